@@ -41,6 +41,7 @@ mod propagation;
 #[cfg(test)]
 #[allow(dead_code, reason = "for `tests/beside`, which uses this file too")]
 pub(crate) mod real;
+mod release;
 mod replication;
 pub mod resp;
 #[cfg(test)]
@@ -54,6 +55,8 @@ pub mod supervised;
 mod unix_time;
 mod usage;
 mod watched;
+
+pub use self::release::Release;
 
 /// Returns the names of all commands that a server knows, in small letters.
 pub(crate) fn command_names() -> impl Iterator<Item = &'static str> {

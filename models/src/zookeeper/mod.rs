@@ -40,6 +40,7 @@ pub mod election;
 pub mod jute;
 mod prepare;
 pub mod protocol;
+mod release;
 pub mod server;
 mod sessions;
 mod settings;
@@ -50,6 +51,7 @@ pub mod tree;
 pub mod txn;
 mod zab;
 
+pub use self::release::Release;
 pub use self::settings::EnsembleSettings;
 
 /// Returns true if the text is a valid path of a node.

@@ -231,12 +231,12 @@ impl Scenario {
         self.check()?;
         let mut world = World::new(seed, self.network.latency);
         let shop = self.add_shop(&mut world);
-        let servers = self.backend.as_ref().and_then(|backend| backend.add(&mut world));
+        let servers =
+            self.backend.as_ref().and_then(|backend| backend.add(&self.deployment, &mut world));
         let address = servers.as_ref().map(|servers| servers.address.clone());
         for (name, client) in self.clients(shop) {
             // A recipe that needs servers fits a backend with some alone.
-            let nobody =
-                || Servers { nodes: Vec::new(), address: shop.store.into(), is_database: false };
+            let nobody = || Servers::at(Vec::new(), shop.store.into());
             let servers = servers.clone().unwrap_or_else(nobody);
             if let Recipe::Own(own) = &self.lock {
                 self.add_own(&mut world, &name, own.clone(), shop, servers.nodes.into());

@@ -22,9 +22,8 @@ use super::{Backend, Recipe};
 pub fn first(lock: &Recipe, backend: Option<&Backend>, file: &str) -> String {
     let recipe = lock.as_str();
     let on = backend.map(|backend| format!(" on {}", backend.as_str())).unwrap_or_default();
-    let servers = backend.map(|backend| {
-        format!("\n[backend]\nkind = \"{}\"\n{}", backend.as_str(), backend.first_keys())
-    });
+    let servers =
+        backend.map(|backend| format!("\n{}{}", backend.new_section(), backend.first_keys()));
     let servers = servers.unwrap_or_default();
     let lease = lock.lease().map(|lease| {
         let line = format!("{} = \"{}\"", lock.lease_key(), show(lease));

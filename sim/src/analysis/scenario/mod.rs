@@ -62,7 +62,9 @@ pub use self::reference::{reference, schema};
 pub use self::render::render;
 pub use self::task::Task;
 pub use self::toml::{Section, sections};
-pub use crate::backends::{Backend, RedisCluster, RedisIndependent, RedisSentinel, ZooKeeper};
+pub use crate::backends::{
+    Backend, Deployment, RedisCluster, RedisIndependent, RedisSentinel, Version, ZooKeeper,
+};
 use crate::judge::{Invariant, JudgeSettings, LockHome, ViolationKind};
 pub use crate::recipes::{Recipe, RedissonMulti};
 use crate::world::{Limits, Role};
@@ -81,6 +83,8 @@ pub struct Scenario {
     pub duration: Duration,
     /// The servers that keep the lock. `None` for recipes that need no server.
     pub backend: Option<Backend>,
+    /// The release that these servers run.
+    pub deployment: Deployment,
     pub lock: Recipe,
     /// The data that the lock protects, and the buyers.
     pub shop: Shop,
@@ -178,6 +182,7 @@ impl Default for Scenario {
             seed: 0,
             duration: Duration::from_secs(60),
             backend: Some(Backend::Redis(RedisSettings::default())),
+            deployment: Deployment::default(),
             lock: Recipe::SetNx(RedisLockSettings::default()),
             shop: Shop::default(),
             load: None,
@@ -218,6 +223,12 @@ impl Scenario {
     pub fn but(mut self, change: impl FnOnce(&mut Self)) -> Self {
         change(&mut self);
         self
+    }
+
+    /// Returns the release that the scenario names, if its servers can run that release.
+    pub fn version(&self) -> Option<Version> {
+        let backend = self.backend.as_ref()?;
+        self.deployment.version.filter(|version| backend.versions().contains(version))
     }
 
     /// Returns the time at which the buyers start.
@@ -323,6 +334,9 @@ impl Scenario {
         let backend = self.backend.as_ref();
         misplaced.extend(self.lock.misplaced(backend));
         misplaced.extend(backend.map(|it| it.misplaced(&self.lock)).unwrap_or_default());
+        if let (Some(named), None) = (self.deployment.version, self.version()) {
+            misplaced.push(format!("version: no server here can run `{}`", named.as_str()));
+        }
         misplaced.extend(self.misplaced_kinds());
         misplaced.extend(self.misplaced_messages());
         misplaced

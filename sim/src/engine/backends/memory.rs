@@ -5,6 +5,7 @@ use std::time::Duration;
 use fencepost_faults::toml::Keys;
 
 use super::system::{Count, Servers, System};
+use crate::backends::Deployment;
 use crate::world::World;
 
 /// The backend `memory`. Its setting is the number of processes.
@@ -47,7 +48,7 @@ impl System for Memory {
         vec![Count { least: 1, number: processes }]
     }
 
-    fn add(_: &u16, _: &mut World) -> Option<Servers> {
+    fn add(_: &u16, _: &Deployment, _: &mut World) -> Option<Servers> {
         None
     }
 }

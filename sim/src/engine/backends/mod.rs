@@ -1,12 +1,15 @@
 //! The backends of a scenario: the servers that keep the lock, with their settings.
 
+mod deployment;
 mod memory;
 mod own;
 mod redis;
 mod rows;
 mod system;
+mod version;
 mod zookeeper;
 
+use std::mem::discriminant;
 use std::time::Duration;
 
 use fencepost_faults::toml::{Keys, Row, same_name};
@@ -14,9 +17,11 @@ use fencepost_models::note::Name;
 use fencepost_models::redis::server::RedisSettings;
 use fencepost_models::rows::RowsSettings;
 
+pub use self::deployment::Deployment;
 pub use self::redis::{RedisCluster, RedisIndependent, RedisSentinel};
 use self::system::{Count, System};
 pub use self::system::{Protocol, Servers};
+pub use self::version::Version;
 pub use self::zookeeper::{TIMEOUT, ZooKeeper};
 use crate::own::OwnServers;
 use crate::recipes::Recipe;
@@ -117,10 +122,27 @@ impl Backend {
         each!(self, S, _it => S::NAME)
     }
 
-    /// Returns the product and release that the servers are modelled on, for example
-    /// `Redis 7.0.15`.
+    /// Returns the product and release that the servers are modelled on if a scenario names no
+    /// version, for example `Redis 7.0.15`.
     pub const fn product(&self) -> Option<&'static str> {
         each!(self, S, _it => S::PRODUCT)
+    }
+
+    /// Returns the release that new scenarios name, or `None` if the backend has only one model.
+    pub const fn current_version(&self) -> Option<Version> {
+        each!(self, S, _it => S::CURRENT)
+    }
+
+    /// Returns the releases that the servers can run.
+    pub fn versions(&self) -> Vec<Version> {
+        let product = self.current_version().as_ref().map(discriminant);
+        Version::all().filter(|version| Some(discriminant(version)) == product).collect()
+    }
+
+    /// The section `[backend]` of a new scenario: the kind and the current release.
+    pub(crate) fn new_section(&self) -> String {
+        let version = self.current_version().map(|it| format!("version = \"{}\"\n", it.as_str()));
+        format!("[backend]\nkind = \"{}\"\n{}", self.as_str(), version.unwrap_or_default())
     }
 
     /// Returns the names of the servers that keep the lock, in the order of their numbers.
@@ -263,7 +285,8 @@ impl Backend {
     }
 
     /// Adds the servers to a world, if there are any.
-    pub(crate) fn add(&self, world: &mut World) -> Option<Servers> {
-        each!(self, S, it => S::add(it, world))
+    pub(crate) fn add(&self, deployment: &Deployment, world: &mut World) -> Option<Servers> {
+        let servers = each!(self, S, it => S::add(it, deployment, world))?;
+        Some(Servers { deployment: deployment.clone(), ..servers })
     }
 }

@@ -6,6 +6,7 @@ use fencepost_faults::toml::Keys;
 use fencepost_models::machine::NodeId;
 
 use super::system::{Protocol, Servers, System};
+use crate::backends::Deployment;
 use crate::own::{OwnServer, OwnServers};
 use crate::world::World;
 
@@ -40,7 +41,7 @@ impl System for Own {
 
     fn keys(_: &mut OwnServers, _: &mut Keys<'_, '_>, _: u16) {}
 
-    fn add(it: &OwnServers, world: &mut World) -> Option<Servers> {
+    fn add(it: &OwnServers, _: &Deployment, world: &mut World) -> Option<Servers> {
         let add = |server: &OwnServer| {
             let (name, server) = (server.name().to_owned(), server.clone());
             world.add_server(&name, move |boot| server.start(boot))

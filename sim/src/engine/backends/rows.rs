@@ -6,6 +6,7 @@ use fencepost_faults::toml::{Keys, Switch};
 use fencepost_models::rows::{RowsSettings, Server};
 
 use super::system::{Servers, System};
+use crate::backends::Deployment;
 use crate::world::World;
 
 /// The backend `rows`.
@@ -36,7 +37,7 @@ impl System for Rows {
         keys.key("synchronous_commit", commit, Switch, &mut it.synchronous_commit);
     }
 
-    fn add(it: &RowsSettings, world: &mut World) -> Option<Servers> {
+    fn add(it: &RowsSettings, _: &Deployment, world: &mut World) -> Option<Servers> {
         let settings = *it;
         let node = world.add_server("database", move |boot| Server::new(boot, settings));
         Some(Servers { is_database: true, ..Servers::of(vec![node])? })

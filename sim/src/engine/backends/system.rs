@@ -7,6 +7,7 @@ use fencepost_models::machine::NodeId;
 use fencepost_models::note::Name;
 use fencepost_models::redis::client::Address;
 
+use crate::backends::{Deployment, Version};
 use crate::recipes::Recipe;
 use crate::world::World;
 
@@ -25,6 +26,8 @@ pub trait System {
     const NAME: &'static str;
     /// The product and release that the servers are modelled on.
     const PRODUCT: Option<&'static str> = None;
+    /// The release that new scenarios name, if the product has several.
+    const CURRENT: Option<Version> = None;
     /// How long the servers take, without faults, to find each other and to have the same data.
     const SETTLES_AFTER: Duration = Duration::ZERO;
     /// The notes that a server writes when a lock is granted or freed. Faults can wait for them.
@@ -102,7 +105,7 @@ pub trait System {
     }
 
     /// Adds the servers to a world. Returns `None` if the lock is in the buyers' own memory.
-    fn add(it: &Self::Settings, world: &mut World) -> Option<Servers>;
+    fn add(it: &Self::Settings, deployment: &Deployment, world: &mut World) -> Option<Servers>;
 }
 
 /// The number of nodes of one kind.
@@ -134,13 +137,20 @@ pub struct Servers {
     pub address: Address,
     /// Whether the server is a database with rows, for locks that work there and on Redis.
     pub is_database: bool,
+    /// The release, for clients that come with the servers or use their newer commands.
+    pub deployment: Deployment,
 }
 
 impl Servers {
     /// Returns servers that clients know by their node ids.
     pub fn of(nodes: Vec<NodeId>) -> Option<Self> {
         let address = (*nodes.first()?).into();
-        Some(Self { nodes, address, is_database: false })
+        Some(Self::at(nodes, address))
+    }
+
+    /// Returns servers that Redis clients find at this address.
+    pub fn at(nodes: Vec<NodeId>, address: Address) -> Self {
+        Self { nodes, address, is_database: false, deployment: Deployment::default() }
     }
 }
 

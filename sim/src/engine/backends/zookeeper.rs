@@ -5,10 +5,11 @@ use std::time::Duration;
 use fencepost_faults::toml::{Keys, Switch, Time, Unit};
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::Name;
-use fencepost_models::zookeeper::EnsembleSettings;
 use fencepost_models::zookeeper::server::Server;
+use fencepost_models::zookeeper::{EnsembleSettings, Release};
 
 use super::system::{Count, Protocol, Servers, System, next_nodes, numbered};
+use crate::backends::{Deployment, Version};
 use crate::keys::MILLISECOND;
 use crate::world::World;
 
@@ -88,7 +89,8 @@ impl System for Ensemble {
     type Settings = ZooKeeper;
 
     const NAME: &'static str = "zookeeper";
-    const PRODUCT: Option<&'static str> = Some("ZooKeeper 3.8.0");
+    const PRODUCT: Option<&'static str> = Some(Release::ZooKeeper38.product());
+    const CURRENT: Option<Version> = Some(Version::ZooKeeper(Release::CURRENT));
     /// It has elected its leader and brought its followers into step within a second or two
     /// (`models/zookeeper/FIDELITY.md`).
     const SETTLES_AFTER: Duration = Duration::from_secs(3);
@@ -138,7 +140,7 @@ impl System for Ensemble {
         vec![Count { least: 3, number: &mut it.servers }]
     }
 
-    fn add(it: &ZooKeeper, world: &mut World) -> Option<Servers> {
+    fn add(it: &ZooKeeper, _: &Deployment, world: &mut World) -> Option<Servers> {
         let nodes = next_nodes(world, it.servers);
         let settings = it.settings(&nodes);
         for name in Self::servers(it) {

@@ -210,13 +210,14 @@ impl Check {
     fn lock(&self) -> LockReport {
         let (known, scenario) = (self.question.lock.as_ref(), &self.question.scenario);
         let lease = scenario.lock.lease().map(|lease| lease.as_millis());
+        let usual = scenario.backend.as_ref().and_then(Backend::product);
         LockReport {
             name: self.question.name().to_owned(),
             class: known.map(|lock| lock.lock.clone()),
             library: known.map(|lock| lock.library.clone()),
             version: known.map(|lock| lock.version.clone()),
             language: known.map(|lock| lock.language.clone()),
-            server: scenario.backend.as_ref().and_then(Backend::product),
+            server: scenario.version().map(|it| it.product()).or(usual),
             recipe: scenario.lock.as_str(),
             has_token: self.question.has_token(),
             lease_ms: lease.map(|lease| u64::try_from(lease).unwrap_or(u64::MAX)),

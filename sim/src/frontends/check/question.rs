@@ -93,10 +93,10 @@ impl Question {
         let (lock, recipe, backend) = find(name, on)?;
         let title = format!("{} {} on {}", lock.library, lock.lock, backend.as_str());
         let text = format!(
-            "title = {}\n\n[backend]\nkind = \"{}\"\n\n[lock]\nrecipe = \"{}\"\n{}\n[shop]\n\
+            "title = {}\n\n{}\n[lock]\nrecipe = \"{}\"\n{}\n[shop]\n\
              work = \"100ms..1s\"\nbuyers = {CLIENTS}\n",
             toml_edit::Value::from(title),
-            backend.as_str(),
+            backend.new_section(),
             recipe.as_str(),
             lock.keys.trim_start(),
         );
@@ -201,6 +201,9 @@ fn key(lock: Option<&KnownLock>, recipe: &Recipe, name: &str) -> Result<String, 
         known.push(("lease".to_owned(), lease));
     }
     known.extend(shop);
+    if recipe.backends().iter().any(|backend| backend.current_version().is_some()) {
+        known.push(("version".to_owned(), "backend.version".to_owned()));
+    }
     let names = || known.iter().map(|(name, _)| name.as_str());
     if let Some(same) = same_name(name, names()) {
         return Ok(known

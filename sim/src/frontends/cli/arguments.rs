@@ -157,6 +157,9 @@ pub struct ServeArguments {
     /// The servers: redis, redis-sentinel, redis-cluster, redis-independent or zookeeper.
     #[arg(value_parser = serve::read_backend)]
     pub backend: Backend,
+    /// The release that the simulated servers run, such as redis-8.4, valkey-9 or zookeeper-3.9.
+    #[arg(long, value_name = "VERSION", conflicts_with = "with")]
+    pub release: Option<String>,
     /// The address of the first node. Without a port, each node has its own address and its product's port: 127.0.0.1:6379,
     /// 127.0.0.2:6379. With a port, all nodes have this address and consecutive ports: 127.0.0.1:7000, 127.0.0.1:7001. Port 0 means any
     /// free ports.

@@ -3,7 +3,7 @@
 use std::io::{self, BufRead, BufReader, Write as _};
 use std::os::unix::net::UnixStream;
 
-use fencepost::scenario::Backend;
+use fencepost::scenario::{Backend, Deployment, Version};
 use fencepost::serve::{self, Serving, Settings};
 use miette::{IntoDiagnostic as _, Report, WrapErr as _, miette};
 use signal_hook::consts::{SIGINT, SIGTERM};
@@ -21,12 +21,26 @@ pub fn read_backend(name: &str) -> Result<Backend, String> {
         .ok_or_else(|| format!("expected one of: {}", names()))
 }
 
+/// Reads the value of `--release`.
+pub fn read_release(name: &str, backend: &Backend) -> Result<Version, Report> {
+    let versions = backend.versions();
+    Version::named(name).filter(|version| versions.contains(version)).ok_or_else(|| {
+        let names: Vec<&str> = versions.iter().map(|version| version.as_str()).collect();
+        let (backend, names) = (backend.as_str(), names.join(", "));
+        miette!("--release: `{backend}` has no release `{name}`; expected one of: {names}")
+    })
+}
+
 pub fn main(arguments: &ServeArguments) -> Result<Ending, Failed> {
-    let mut settings = settings(arguments)?;
+    let (mut settings, mut deployment) = settings(arguments)?;
+    if let Some(name) = &arguments.release {
+        deployment.version = Some(read_release(name, &settings.backend)?);
+    }
     settings.listen = arguments.listen;
     settings.control = arguments.control;
     let stop = listen_for_the_end().into_diagnostic().wrap_err("cannot listen for Ctrl-C")?;
     let mut serving = Serving::bind(settings, stop).into_diagnostic()?;
+    serving.deploy(deployment);
     if let Some(program) = &arguments.with {
         let fencepost = std::env::current_exe().into_diagnostic()?;
         serving.use_real(program.clone(), fencepost).into_diagnostic()?;
@@ -44,10 +58,11 @@ pub fn main(arguments: &ServeArguments) -> Result<Ending, Failed> {
 }
 
 /// What is to be served: a backend as it is by default, or as a scenario has it.
-fn settings(arguments: &ServeArguments) -> Result<Settings, Report> {
+fn settings(arguments: &ServeArguments) -> Result<(Settings, Deployment), Report> {
     let Some(path) = &arguments.scenario else {
         let settings = Settings::new(arguments.backend.clone());
-        return Ok(Settings { seed: arguments.seed.unwrap_or(settings.seed), ..settings });
+        let seed = arguments.seed.unwrap_or(settings.seed);
+        return Ok((Settings { seed, ..settings }, Deployment::default()));
     };
     let (name, text) = source::text(path)?;
     let scenario = serve::read_scenario(&name, &text).map_err(Report::from)?;
@@ -62,7 +77,7 @@ fn settings(arguments: &ServeArguments) -> Result<Settings, Report> {
     for fault in &left_out {
         eprintln!("left out, because `fencepost serve` has no buyers and no shop: {fault}");
     }
-    Ok(settings)
+    Ok((settings, scenario.deployment))
 }
 
 fn print(serving: &Serving) -> io::Result<()> {

@@ -28,6 +28,9 @@ pub struct Arguments {
     /// The servers: redis, sentinel, cluster, independent or zookeeper.
     #[arg(long, value_name = "SERVERS", default_value = usual().backend.as_str(), value_parser = serve::read_backend)]
     on: Backend,
+    /// The release that the simulated servers run, such as redis-8.4, valkey-9 or zookeeper-3.9.
+    #[arg(long, value_name = "VERSION", conflicts_with = "with")]
+    release: Option<String>,
     /// The faults, separated by commas: pause, crash, partition, delay, drop-connection, restart, failover, or none. Each begins while a
     /// copy has the lock.
     #[arg(long, value_name = "FAULTS", default_value_t = Troubles(usual().troubles), value_parser = read_troubles)]
@@ -122,7 +125,7 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
     let fencepost = std::env::current_exe().into_diagnostic().wrap_err("cannot find fencepost")?;
     let stop =
         serve::listen_for_the_end().into_diagnostic().wrap_err("cannot listen for Ctrl-C")?;
-    let trials = Trials::open(settings(arguments), &fencepost).into_diagnostic()?;
+    let trials = Trials::open(settings(arguments)?, &fencepost).into_diagnostic()?;
     let mut first = trials.run(&stop).into_diagnostic()?;
     if !arguments.accept.is_empty() {
         // The report then calls them expected.
@@ -186,15 +189,18 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
     })
 }
 
-fn settings(arguments: &Arguments) -> Settings {
+fn settings(arguments: &Arguments) -> Result<Settings, Report> {
     let mut settings = Settings::new(arguments.command.clone());
     settings.copies = arguments.copies;
     settings.backend = arguments.on.clone();
+    if let Some(name) = &arguments.release {
+        settings.deployment.version = Some(super::serve::read_release(name, &arguments.on)?);
+    }
     settings.troubles = arguments.faults.0.clone();
     (settings.stock, settings.seed) = (arguments.stock, arguments.seed);
     (settings.limit, settings.max_wait) = (arguments.limit.0, Some(arguments.max_wait.0));
     settings.with = arguments.with.clone();
-    settings
+    Ok(settings)
 }
 
 /// Runs a plan that has failed again.

@@ -58,7 +58,8 @@ pub fn controls(scenario: &Scenario, document: &DocumentMut, keeps: &[String]) -
     if backend.is_some() {
         wanted.push(("backend", "kind", "Servers"));
         wanted.extend(
-            ["servers", "masters", "replicas", "processes"].map(|key| ("backend", key, "")),
+            ["version", "servers", "masters", "replicas", "processes"]
+                .map(|key| ("backend", key, "")),
         );
     }
     wanted.extend([

@@ -37,12 +37,25 @@ pub fn fit(document: &mut DocumentMut, before: &Scenario) -> Vec<String> {
     }
     if let Some(servers) = &servers {
         keep_known(document, "backend", ("kind", servers.as_str()));
+        fit_version(document, before, servers);
     }
     if !servers.as_ref().is_some_and(Backend::takes_load) && document.remove("load").is_some() {
         notes.push("The load on the lock's Redis is gone with the Redis.".to_owned());
     }
     notes.extend(fit_faults(document, before));
     notes
+}
+
+/// Gives new servers their current release, unless they can run the release of the old ones.
+fn fit_version(document: &mut DocumentMut, before: &Scenario, servers: &Backend) {
+    if before.backend.as_ref().is_some_and(|old| old.as_str() == servers.as_str()) {
+        return;
+    }
+    let kept = before.version().filter(|version| servers.versions().contains(version));
+    let table = document.get_mut("backend").and_then(Item::as_table_like_mut);
+    if let (Some(version), Some(table)) = (kept.or(servers.current_version()), table) {
+        table.insert("version", value(version.as_str()));
+    }
 }
 
 /// The lease for a lock that takes the place of another: the same as before, if both have one.

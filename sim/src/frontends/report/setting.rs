@@ -67,8 +67,9 @@ fn lock(scenario: &Scenario) -> String {
     }
     let backend = scenario.backend.as_ref().map(|one| format!(" on {}", one.as_str()));
     let backend = backend.unwrap_or_default();
+    let version = scenario.version().map(|it| format!(" ({})", it.product())).unwrap_or_default();
     let lease = recipe.lease().map(|lease| format!(", lease {}", fencepost_faults::show(lease)));
-    format!("lock {name}{backend}{}", lease.unwrap_or_default())
+    format!("lock {name}{backend}{version}{}", lease.unwrap_or_default())
 }
 
 /// In how many processes the buyers are, where they are not one each: ` in 2 processes`.

@@ -109,7 +109,7 @@ use self::settings::set_latencies;
 pub use self::settings::{Settings, read_scenario};
 use self::sockets::Sockets;
 use crate::processes::keeper::Keeper;
-use crate::scenario::Backend;
+use crate::scenario::{Backend, Deployment};
 use crate::world::World;
 
 /// The name of the node that stands for all programs outside.
@@ -118,6 +118,7 @@ pub const CLIENT: &str = "client";
 /// Servers that listen, but do not answer before [`Serving::run`].
 pub struct Serving {
     settings: Settings,
+    deployment: Deployment,
     /// The program of a real server, and that of fencepost.
     real: Option<(OsString, PathBuf)>,
     names: Vec<String>,
@@ -140,7 +141,12 @@ impl Serving {
         raise_descriptor_limit();
         let sockets = Sockets::bind(&addresses, settings.control, stop)
             .map_err(|(address, error)| ServeError::Bind { address, error })?;
-        Ok(Self { settings, real: None, names, sockets })
+        Ok(Self { settings, deployment: Deployment::default(), real: None, names, sockets })
+    }
+
+    /// Sets the release that the simulated servers run.
+    pub fn deploy(&mut self, deployment: Deployment) {
+        self.deployment = deployment;
     }
 
     /// Runs a real Redis or Valkey in place of the simulated one, without persistence. `program` is the
@@ -188,7 +194,7 @@ impl Serving {
     ///
     /// Fails if the simulation stops with an error.
     pub fn run(self, say: &mut dyn FnMut(&str)) -> Result<(), ServeError> {
-        let Self { settings, real, names, sockets } = self;
+        let Self { settings, deployment, real, names, sockets } = self;
         let mut world = World::new(settings.seed, settings.network.latency);
         let real = match real {
             Some((program, fencepost)) => {
@@ -196,7 +202,7 @@ impl Serving {
                 Some(add_real(&mut world, &program, &keeper)?)
             }
             None => {
-                settings.backend.add(&mut world);
+                settings.backend.add(&deployment, &mut world);
                 None
             }
         };

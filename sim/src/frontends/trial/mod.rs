@@ -190,7 +190,7 @@ impl Trials {
         let real = match &settings.with {
             Some(program) => Some(serve::add_real(&mut world, program, &self.keeper)?),
             None => {
-                settings.backend.add(&mut world);
+                settings.backend.add(&settings.deployment, &mut world);
                 None
             }
         };

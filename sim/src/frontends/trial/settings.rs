@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::copies::readable;
 use super::trouble::Trouble;
-use crate::scenario::{Backend, Scenario};
+use crate::scenario::{Backend, Deployment, Scenario};
 
 /// The settings of a trial.
 #[derive(Clone, Debug)]
@@ -17,6 +17,8 @@ pub struct Settings {
     pub copies: u16,
     /// The servers that keep the lock.
     pub backend: Backend,
+    /// The release that these servers run.
+    pub deployment: Deployment,
     /// The faults, in this order.
     pub troubles: Vec<Trouble>,
     /// The number of pieces in the shop.
@@ -41,6 +43,7 @@ impl Settings {
             command,
             copies: 3,
             backend: Backend::named("redis").unwrap_or(Backend::Memory { processes: 1 }),
+            deployment: Deployment::default(),
             troubles: vec![Trouble::Pause],
             stock: 10,
             seed: 0,
@@ -58,6 +61,7 @@ impl Settings {
             s.seed = self.seed;
             s.duration = self.limit;
             s.backend = Some(self.backend.clone());
+            s.deployment = self.deployment.clone();
             (s.shop.stock, s.shop.buyers) = (self.stock, self.copies);
             s.max_wait = self.max_wait;
         })

@@ -2,7 +2,7 @@
 
 use fencepost_faults::toml::{Keys, Row, Value, string, written};
 
-use crate::scenario::{Backend, Shop};
+use crate::scenario::{Backend, Deployment, Shop};
 
 /// The keys that say how many nodes there are.
 const NODES: [&str; 4] = ["replicas", "sentinels", "masters", "servers"];
@@ -13,6 +13,7 @@ pub(super) fn read_backend<'a>(
     section: Option<&Value<'a>>,
     buyers: u16,
     own: Option<&Backend>,
+    deployment: &mut Deployment,
 ) -> Option<Option<(Value<'a>, Backend)>> {
     let Some(section) = section else {
         return Some(None);
@@ -26,6 +27,7 @@ pub(super) fn read_backend<'a>(
     let named = kind.as_str().and_then(Backend::named);
     let mut backend = named.or_else(|| kind.one_of("backend", &backends))?;
     let mut keys = Keys::reading(&mut table);
+    deployment.keys(&mut keys, &backend);
     backend.keys(&mut keys, buyers);
     let is_clear = !keys.has_refused(&NODES);
     table.finish();
@@ -34,12 +36,15 @@ pub(super) fn read_backend<'a>(
 }
 
 /// The keys of a backend beside `kind`.
-pub(super) fn rows(backend: &Backend) -> Vec<Row> {
-    Row::list(|keys| backend.clone().keys(keys, Shop::MAX_BUYERS))
+pub(super) fn rows(backend: &Backend, deployment: &Deployment) -> Vec<Row> {
+    Row::list(|keys| {
+        deployment.clone().keys(keys, backend);
+        backend.clone().keys(keys, Shop::MAX_BUYERS);
+    })
 }
 
-pub(super) fn write_backend(backend: &Backend) -> String {
+pub(super) fn write_backend(backend: &Backend, deployment: &Deployment) -> String {
     let kind = string(backend.as_str());
     let usual = backend.usual_keys(Shop::MAX_BUYERS);
-    format!("\n[backend]\nkind = {kind}\n{}", written(&rows(backend), &usual))
+    format!("\n[backend]\nkind = {kind}\n{}", written(&rows(backend, deployment), &usual))
 }

@@ -153,7 +153,11 @@ impl Scenario {
             );
         }
         text += &written(&rows(self), &rows(&Self::default()));
-        text += &self.backend.as_ref().map(write_backend).unwrap_or_default();
+        text += &self
+            .backend
+            .as_ref()
+            .map(|it| write_backend(it, &self.deployment))
+            .unwrap_or_default();
         text += &write_lock(&self.lock, &self.shop.lock_use);
         text += &write_shop(&self.shop, &self.lock);
         text += &self.shop.lock_use.job.as_ref().map(write_job).unwrap_or_default();
@@ -239,7 +243,8 @@ fn read(mut root: Table<'_>, code: Option<&Scenario>, others: &[String]) -> Scen
     read_job(&mut root, &mut scenario.shop.lock_use.job);
     let most_processes = if shop.is_some() { scenario.shop.buyers } else { Shop::MAX_BUYERS };
     let own_servers = code.and_then(|code| code.backend.as_ref());
-    let backend = read_backend(backend.as_ref(), most_processes, own_servers);
+    let backend =
+        read_backend(backend.as_ref(), most_processes, own_servers, &mut scenario.deployment);
 
     if let (Some(backend), Some(recipe)) = (&backend, &recipe) {
         check_fit(recipe, backend.as_ref());

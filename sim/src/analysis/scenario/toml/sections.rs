@@ -8,7 +8,7 @@ use fencepost_models::load::LoadSettings;
 use fencepost_models::shop::{LockUse, Schedule};
 
 use super::{backend, expect, job, judge, limits, load, lock, network, random_faults, shop, tasks};
-use crate::scenario::{Backend, NetworkSettings, Recipe, Scenario, Shop};
+use crate::scenario::{Backend, Deployment, NetworkSettings, Recipe, Scenario, Shop};
 use crate::world::Limits;
 
 /// A section of a scenario file. If a section has several forms, each form has its own entry.
@@ -45,7 +45,7 @@ pub fn sections() -> Vec<Section> {
     let mut all = vec![one("", "the scenario", super::rows(&Scenario::default()))];
     all.extend(Backend::all().iter().map(|it| {
         let meaning = "the servers that keep the lock";
-        form("backend", meaning, ("kind", it.as_str()), backend::rows(it))
+        form("backend", meaning, ("kind", it.as_str()), backend::rows(it, &Deployment::default()))
     }));
     all.extend(Recipe::all().iter().map(|it| {
         let keys = lock::rows(it, &LockUse::default());

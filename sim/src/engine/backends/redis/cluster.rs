@@ -14,6 +14,7 @@ use fencepost_models::redis::server::{RedisSettings, Server};
 use super::conf::{self, INT_MAX, redis_conf};
 use super::replication::replication;
 use crate::backends::system::{Count, Protocol, Servers, System, next_nodes, numbered};
+use crate::backends::{Deployment, Version};
 use crate::keys::{MILLISECOND, ZERO};
 use crate::recipes::Recipe;
 use crate::world::World;
@@ -91,6 +92,7 @@ impl System for Cluster {
 
     const NAME: &'static str = "redis-cluster";
     const PRODUCT: Option<&'static str> = Some(super::PRODUCT);
+    const CURRENT: Option<Version> = Some(super::CURRENT);
     /// A node takes no writes for two seconds after its start, and a replica gets its copy up to seven after its own.
     const SETTLES_AFTER: Duration = Duration::from_secs(10);
     const GRANTS: &'static [&'static str] = super::GRANTS;
@@ -180,7 +182,7 @@ impl System for Cluster {
         misplaced
     }
 
-    fn add(it: &RedisCluster, world: &mut World) -> Option<Servers> {
+    fn add(it: &RedisCluster, _: &Deployment, world: &mut World) -> Option<Servers> {
         let nodes = next_nodes(world, it.servers());
         let settings = it.node(&nodes);
         for name in Self::servers(it) {
@@ -191,6 +193,6 @@ impl System for Cluster {
             world.set_failover(node, Message::Redis(failover.into()));
         }
         let address = Address::Cluster { nodes: nodes.clone() };
-        Some(Servers { nodes, address, is_database: false })
+        Some(Servers::at(nodes, address))
     }
 }

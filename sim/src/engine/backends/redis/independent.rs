@@ -8,6 +8,7 @@ use fencepost_models::redis::supervised::Supervised;
 
 use super::conf::{self, redis_conf};
 use crate::backends::system::{Count, Protocol, Servers, System, numbered};
+use crate::backends::{Deployment, Version};
 use crate::keys::ZERO;
 use crate::recipes::Recipe;
 use crate::world::World;
@@ -57,6 +58,7 @@ impl System for Independent {
 
     const NAME: &'static str = "redis-independent";
     const PRODUCT: Option<&'static str> = Some(super::PRODUCT);
+    const CURRENT: Option<Version> = Some(super::CURRENT);
     const GRANTS: &'static [&'static str] = super::GRANTS;
     const IS_MAJORITY: bool = true;
     const PROTOCOL: Option<Protocol> = Some(Protocol::Redis);
@@ -87,7 +89,7 @@ impl System for Independent {
         conf::misplaced(&it.redis)
     }
 
-    fn add(it: &RedisIndependent, world: &mut World) -> Option<Servers> {
+    fn add(it: &RedisIndependent, _: &Deployment, world: &mut World) -> Option<Servers> {
         let settings = RedisSettings { replica_of: None, ..it.redis };
         let delay = it.restart_delay;
         let add = |name: String| {

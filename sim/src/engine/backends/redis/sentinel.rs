@@ -13,6 +13,7 @@ use fencepost_models::redis::server::{RedisSettings, Server};
 use super::conf::{self, redis_conf};
 use super::replication::replication;
 use crate::backends::system::{Count, Protocol, Servers, System, numbered};
+use crate::backends::{Deployment, Version};
 use crate::keys::MILLISECOND;
 use crate::recipes::Recipe;
 use crate::world::World;
@@ -107,6 +108,7 @@ impl System for Sentinel {
 
     const NAME: &'static str = "redis-sentinel";
     const PRODUCT: Option<&'static str> = Some(super::PRODUCT);
+    const CURRENT: Option<Version> = Some(super::CURRENT);
     /// A replica gets its copy up to seven seconds after its start, since a master waits five for others that may come
     /// (`repl-diskless-sync-delay`). Sentinels have found each other after two, and look once in a second at replicas that
     /// are not in step.
@@ -178,7 +180,7 @@ impl System for Sentinel {
         conf::misplaced(&it.redis)
     }
 
-    fn add(it: &RedisSentinel, world: &mut World) -> Option<Servers> {
+    fn add(it: &RedisSentinel, _: &Deployment, world: &mut World) -> Option<Servers> {
         let mut servers = Vec::new();
         for name in Self::servers(it) {
             let settings = it.server(servers.first().copied());
@@ -196,6 +198,6 @@ impl System for Sentinel {
             nodes.push(node);
         }
         let address = Address::Sentinels { nodes, master_name: settings.master_name };
-        Some(Servers { nodes: servers, address, is_database: false })
+        Some(Servers::at(servers, address))
     }
 }

@@ -7,6 +7,7 @@ use fencepost_models::redis::server::{RedisSettings, Server};
 
 use super::conf::{self, redis_conf};
 use crate::backends::system::{Protocol, Servers, System};
+use crate::backends::{Deployment, Version};
 use crate::recipes::Recipe;
 use crate::world::World;
 
@@ -28,6 +29,7 @@ impl System for Single {
 
     const NAME: &'static str = "redis";
     const PRODUCT: Option<&'static str> = Some(super::PRODUCT);
+    const CURRENT: Option<Version> = Some(super::CURRENT);
     const GRANTS: &'static [&'static str] = super::GRANTS;
     const PROTOCOL: Option<Protocol> = Some(Protocol::Redis);
 
@@ -47,7 +49,7 @@ impl System for Single {
         conf::misplaced(it)
     }
 
-    fn add(it: &RedisSettings, world: &mut World) -> Option<Servers> {
+    fn add(it: &RedisSettings, _: &Deployment, world: &mut World) -> Option<Servers> {
         let settings = *it;
         let node = world.add_server("redis", move |boot| Server::new(boot, settings));
         Servers::of(vec![node])
