@@ -11,6 +11,7 @@
 
 mod edges;
 mod focused;
+mod pairs;
 mod whom;
 
 use std::time::Duration;

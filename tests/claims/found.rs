@@ -1,7 +1,7 @@
 //! Random faults find each failure of the corpus, and soon.
 //!
-//! Each scenario that shows violations is searched twice, with focused random faults in the place of
-//! its own. One search draws from all kinds of faults, as a user does who does not know the failure.
+//! Each scenario that shows violations is searched twice, with focused random faults and pairs in the place
+//! of its own. One search draws from all kinds of faults, as a user does who does not know the failure.
 //! There, any cause counts. The other search draws from the kinds of the scenario's own faults, and
 //! only runs count in which each of these kinds had an effect.
 
@@ -25,10 +25,6 @@ const ROUNDS: u64 = 5;
 
 /// The highest number of faults in a run, as in the hunts of `seeds/hunts`.
 const MAX: u32 = 6;
-
-/// What random faults of all kinds do not show below [`SEEDS`]: two faults have to come at the same moment.
-/// The scenario's own kinds show it.
-const RARE: [&str; 2] = ["get-del: foreign-release", "zookeeper-empty-disks: token-regression"];
 
 /// What a search draws from.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -62,7 +58,10 @@ impl Search {
             own.faults.iter().map(|fault| fault.kind()).collect();
         let kinds = match draw {
             Draw::OwnKinds => required.iter().copied().collect(),
-            Draw::AllKinds => own.fault_kinds(),
+            // A draw has some kinds, such as an empty disk, only if the user names them.
+            Draw::AllKinds => {
+                (&BTreeSet::from_iter(own.fault_kinds()) | &required).into_iter().collect()
+            }
         };
         if draw == Draw::AllKinds {
             required.clear();
@@ -70,7 +69,7 @@ impl Search {
         let scenario = own.but(|s| {
             s.faults.clear();
             s.random_faults = Some(RandomFaults { kinds, max: MAX });
-            s.random_focused = true;
+            (s.random_focused, s.random_pairs) = (true, true);
         });
         Some(Self { scenario, required, wanted })
     }
@@ -157,10 +156,7 @@ fn random_faults_find_each_failure_of_the_corpus() {
     let rows = search_all(0);
     assert!(rows.len() > 150, "only {} kinds of violations", rows.len());
     let table = table(&rows);
-    let missed = |row: &&Row| match row.finds {
-        [None, Some(_)] => !RARE.contains(&row.to_string().as_str()),
-        [all, own] => all.is_none() || own.is_none(),
-    };
+    let missed = |row: &&Row| row.finds.iter().any(Option::is_none);
     let missed: Vec<String> = rows.iter().filter(missed).map(Row::to_string).collect();
     assert!(missed.is_empty(), "not found below seed {SEEDS}: {missed:#?}\n{table}");
     insta::assert_snapshot!(table);

@@ -106,7 +106,7 @@ impl Exhaust {
     pub fn of(scenario: Scenario, max_faults: u32) -> Result<Self, Failure> {
         let scenario = scenario.but(|s| {
             s.faults.clear();
-            (s.random_faults, s.random_on, s.random_focused) = (None, None, false);
+            s.draw_no_faults();
         });
         let run = scenario.record(scenario.seed)?;
         let right_after = |is_one: fn(&Record) -> bool| {

@@ -42,15 +42,25 @@ impl Scenario {
         if let Some(random) = &self.random_faults {
             let mut choices = Random::new(seed, Purpose::Faults.stream(0, 0));
             let stage = self.stage();
-            plan.extend(match self.random_on {
+            let mut drawn = match self.random_on {
                 on if self.random_focused => {
                     random.draw_focused(&mut choices, &stage, &self.focus(), on)
                 }
                 None => random.draw(&mut choices, &stage),
                 Some(on) => random.draw_on(&mut choices, &stage, on),
-            });
+            };
+            if self.random_pairs {
+                random.add_pairs(&mut drawn, &mut choices, &stage);
+            }
+            plan.extend(drawn);
         }
         plan
+    }
+
+    /// Removes the random faults, with all their settings.
+    pub(crate) fn draw_no_faults(&mut self) {
+        (self.random_faults, self.random_on) = (None, None);
+        (self.random_focused, self.random_pairs) = (false, false);
     }
 
     /// Returns the kinds of faults that can affect the lock.

@@ -101,6 +101,8 @@ pub struct Scenario {
     /// Whether the random faults of a run meet around one client's turn with the lock. Otherwise each
     /// fault is drawn on its own.
     pub random_focused: bool,
+    /// Whether a random fault of a process can hit a second server, or the next holder, too.
+    pub random_pairs: bool,
     /// The limits on events, simulated time and memory.
     pub limits: Limits,
     /// The judge calls a lock stuck if it stays free for longer than this while a client waits for
@@ -191,6 +193,7 @@ impl Default for Scenario {
             random_faults: None,
             random_on: None,
             random_focused: false,
+            random_pairs: false,
             limits: Limits::default(),
             stuck_after: None,
             max_wait: None,

@@ -103,7 +103,7 @@ impl Shrink {
         let faults_before = first.plan.len();
         let scenario = self.scenario.but(|s| {
             s.faults.clone_from(&first.plan);
-            (s.random_faults, s.random_on, s.random_focused) = (None, None, false);
+            s.draw_no_faults();
             s.seed = self.seed;
         });
         let mut smallest = Smallest {

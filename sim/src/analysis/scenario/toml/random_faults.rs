@@ -21,10 +21,11 @@ struct Draw {
     max: u32,
     on: Option<FaultTargets>,
     focused: bool,
+    pairs: bool,
 }
 
 /// An empty section. Three faults are enough for most failures, and few enough to tell which of them did it.
-const EMPTY: Draw = Draw { kinds: None, max: 3, on: None, focused: false };
+const EMPTY: Draw = Draw { kinds: None, max: 3, on: None, focused: false, pairs: false };
 
 fn random_faults(keys: &mut Keys<'_, '_>, it: &mut Draw) {
     let accepted = FaultKind::ALL.map(|kind| (kind.as_str(), kind)).to_vec();
@@ -39,6 +40,9 @@ fn random_faults(keys: &mut Keys<'_, '_>, it: &mut Draw) {
     let focused = "whether the faults of a run meet around one client's turn with the lock; \
                    otherwise each fault is drawn on its own";
     keys.key("focused", focused, Switch, &mut it.focused);
+    let pairs = "whether a fault of a process can hit a second server at the same moment, or the \
+                 next holder of the lock too";
+    keys.key("pairs", pairs, Switch, &mut it.pairs);
 }
 
 /// Reads the section into a scenario that has its backend and its shop. `is_known` says whether
@@ -59,6 +63,7 @@ pub(super) fn read_random_faults(mut table: Table<'_>, scenario: &mut Scenario, 
         let kinds = draw.kinds.unwrap_or_else(|| scenario.kinds_to_draw(draw.on));
         scenario.random_faults = Some(RandomFaults { kinds, max: draw.max });
         (scenario.random_on, scenario.random_focused) = (draw.on, draw.focused);
+        scenario.random_pairs = draw.pairs;
     }
 }
 
@@ -95,7 +100,7 @@ fn rows(it: &Draw) -> Vec<Row> {
 
 /// Writes the kinds in full: a later release may have more, and a draw from more is another draw.
 pub(super) fn write_random_faults(it: &RandomFaults, scenario: &Scenario) -> String {
-    let (on, focused) = (scenario.random_on, scenario.random_focused);
-    let draw = Draw { kinds: Some(it.kinds.clone()), max: it.max, on, focused };
+    let (on, focused, pairs) = (scenario.random_on, scenario.random_focused, scenario.random_pairs);
+    let draw = Draw { kinds: Some(it.kinds.clone()), max: it.max, on, focused, pairs };
     format!("\n[random_faults]\n{}", written(&rows(&draw), &blank_rows()))
 }

@@ -281,6 +281,7 @@ prop_compose! {
             }
             _ => None,
         };
+        scenario.random_pairs = on == 2 && scenario.random_faults.is_some();
         scenario.random_focused = on == 1 && scenario.random_faults.is_some();
         let some = RandomFaults { kinds: FaultKind::ALL.to_vec(), max: count };
         let client = scenario.client_names().swap_remove(0);
