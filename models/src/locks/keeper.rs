@@ -37,12 +37,21 @@ impl Keeper {
     pub(super) fn start(
         host: &Host,
         every: Duration,
+        renew: impl AsyncFnMut() -> bool + 'static,
+    ) -> Self {
+        Self::start_with(host, move || every, renew)
+    }
+
+    /// The same, but asks `wait` for the time until each renewal.
+    pub(super) fn start_with(
+        host: &Host,
+        wait: impl Fn() -> Duration + 'static,
         mut renew: impl AsyncFnMut() -> bool + 'static,
     ) -> Self {
         let state = Rc::new(RefCell::new(State::default()));
         let (own, clock) = (Rc::clone(&state), host.clone());
         host.spawn(async move {
-            while is_time(&own, clock.sleep(every)).await {
+            while is_time(&own, clock.sleep(wait())).await {
                 own.borrow_mut().is_renewing = true;
                 let goes_on = renew().await;
                 own.borrow_mut().is_renewing = false;

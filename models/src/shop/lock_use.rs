@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::schedule::Schedule;
-use crate::locks::redisson::Subscriptions;
+use crate::locks::redisson::{RedissonOptions, Subscriptions};
 use crate::named::named;
 
 /// How the code of a buyer uses its lock. The default is the way in which the documentation of a
@@ -13,6 +13,10 @@ use crate::named::named;
 pub struct LockUse {
     /// How long a buyer waits for the lock before it gives up. `None` waits for ever.
     pub try_for: Option<Duration>,
+    /// How the code configures and calls Redisson's locks.
+    pub redisson: RedissonOptions,
+    /// Whether an extension of a RedLock sets the key on a server that does not have it.
+    pub set_nx_on_extend: bool,
     /// What a buyer does that has given up.
     pub without_lock: WithoutLock,
     /// When the write of an order takes effect.

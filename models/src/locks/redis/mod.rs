@@ -8,9 +8,9 @@
 //! **No answer** ends a call, like an exception in the original clients. The client drops the
 //! connection, waits as long as between two polls, and opens a new connection for the next try.
 //! There is no other back-off, so a client repeats a refused connection as often as a request for a
-//! taken lock. Each try after a lost answer uses a new value. redis-py and Laravel do the same,
-//! because their locks create a value for each `acquire`. If the lost try has set the key, the key
-//! blocks the lock until it expires.
+//! taken lock. Each try after a lost answer uses a new value. Laravel does the same, because its
+//! locks create a value for each `acquire`. If the lost try has set the key, the key blocks the lock
+//! until it expires. Only [`redis_py`] sends the same command again first.
 //!
 //! **Replicas** may lack a grant of their master. With `wait_replicas`, a client sends `WAIT` after
 //! each grant. If too few replicas acknowledge, it takes the grant back and tries again.
@@ -18,6 +18,7 @@
 //! **An error** as an answer counts as no answer for a release, because it does not say who holds
 //! the lock. Redis answers so while it loads its file or has no memory left.
 
+pub mod redis_py;
 mod release;
 mod renewal;
 pub mod set_nx;
@@ -35,7 +36,7 @@ use bytes::Bytes;
 
 pub use self::release::Release;
 pub use self::renewal::Renewal;
-pub(super) use self::renewal::Renewed;
+pub(super) use self::renewal::{EXTEND_OR_SET, Renewed};
 use crate::note::Name;
 use crate::process::Host;
 use crate::redis::client::{Address, Client, ClientSettings, Discovery, Script};
@@ -78,8 +79,12 @@ impl RedisLockSettings {
 
     /// Returns the length of the lease, or `None` for a lock without an expiry.
     pub const fn lease(&self) -> Option<Duration> {
-        if self.ttl.as_nanos() == Self::NO_EXPIRY.as_nanos() { None } else { Some(self.ttl) }
+        lease_of(self.ttl)
     }
+}
+
+const fn lease_of(ttl: Duration) -> Option<Duration> {
+    if ttl.as_nanos() == RedisLockSettings::NO_EXPIRY.as_nanos() { None } else { Some(ttl) }
 }
 
 impl Default for RedisLockSettings {
@@ -95,7 +100,7 @@ impl Default for RedisLockSettings {
             // Jedis, `Protocol.DEFAULT_TIMEOUT = 2000`.
             timeout: Duration::from_secs(2),
             // redis-py before 6.0, `connection.py`: `Retry(NoBackoff(), 0)`; Jedis's single
-            // connection tries nothing again either. redis-py 6.0 sends a command up to three times more.
+            // connection tries nothing again either.
             release_retries: 0,
             discovery: Discovery::OnConnect,
             check_role: false,
@@ -125,7 +130,8 @@ pub(super) const BETWEEN_COMMANDS: RangeInclusive<Duration> =
     Duration::from_micros(20)..=Duration::from_micros(200);
 
 /// The scripts, each with a name for it.
-pub(super) const SCRIPTS: [(&str, &str); 5] = [
+pub(super) const SCRIPTS: [(&str, &str); 6] = [
+    ("redis-py-extend", redis_py::ADD_IF_OWN),
     ("set-nx-acquire", set_nx::ACQUIRE),
     ("set-nx-acquire-without-expiry", set_nx::ACQUIRE_WITHOUT_EXPIRY),
     ("set-nx-release", release::DELETE_IF_OWN),

@@ -53,7 +53,7 @@ end
 return 0";
 
 /// The same, but sets a key that is not there.
-pub(super) const EXTEND_OR_SET: &str = "\
+pub(in crate::locks) const EXTEND_OR_SET: &str = "\
 local value = redis.call('GET', KEYS[1])
 if not value then
   redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2])

@@ -59,7 +59,7 @@ impl SetNx {
     }
 
     /// The script that tries to acquire, with a new value.
-    fn attempt(&mut self) -> ScriptCall {
+    pub(super) fn attempt(&mut self) -> ScriptCall {
         let contender = &mut self.contender;
         contender.renew_value();
         let keys = [contender.key.clone(), contender.counter.clone()];

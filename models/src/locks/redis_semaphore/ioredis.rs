@@ -9,6 +9,7 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use crate::process::Host;
+use crate::redis::client::ioredis::{MAX_RETRIES, reconnect_delay};
 use crate::redis::client::{
     Address, CallError, Client, ClientSettings, Discovery, ScriptCall, unless_refused,
 };
@@ -52,8 +53,6 @@ impl IoRedis {
         &mut self,
         mut send: impl AsyncFnMut(&mut Client) -> Result<Reply, CallError>,
     ) -> Result<Reply, CallError> {
-        /// Source: `maxRetriesPerRequest`.
-        const MAX_RETRIES: u32 = 20;
         let mut retries = 0;
         loop {
             match unless_refused(send(&mut self.client).await) {
@@ -62,16 +61,8 @@ impl IoRedis {
                 Err(_) => {}
                 answer => return answer,
             }
-            self.host.sleep(self.delay(retries)).await;
+            self.host.sleep(reconnect_delay(&self.host, retries)).await;
             retries += 1;
         }
-    }
-
-    /// The wait before the next connection. Source: `retryStrategy`.
-    fn delay(&self, retries: u32) -> Duration {
-        const FIRST: Duration = Duration::from_millis(50);
-        const LONGEST: Duration = Duration::from_secs(5);
-        let jitter = self.host.random(|random| random.below(200));
-        (FIRST * (1 << retries)).min(LONGEST) + Duration::from_millis(jitter)
     }
 }

@@ -2,7 +2,7 @@
 //! have to acknowledge it.
 //!
 //! * **Nothing could be sent** (no connection), or the server has refused for now (`LOADING`,
-//!   `READONLY`, `CLUSTERDOWN`, …): it is tried again, [`RETRY_ATTEMPTS`] times, with a wait before each.
+//!   `READONLY`, `CLUSTERDOWN`, …): it is tried again, [`Retries::attempts`] times, with a wait before each.
 //! * **No answer to what was sent**: on a single server a lock and an unlock fail then, since a second one
 //!   would count twice (`evalWriteNoRetryAsync`). A renewal is sent again.
 //! * **With replicas** every script travels in a batch with a `WAIT`, and a batch is sent again whatever
@@ -21,16 +21,13 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
-use super::RedissonSettings;
+use super::{RedissonSettings, Retries};
 use crate::machine::{InputId, NodeId};
 use crate::process::Host;
 use crate::redis::client::{
     Address, CallError, Client, ClientSettings, Discovery, PubSub, ScriptCall,
 };
 use crate::redis::resp::Reply;
-
-/// How often a command is tried again. Source: `BaseConfig.retryAttempts = 4`.
-pub(super) const RETRY_ATTEMPTS: u32 = 4;
 
 /// The least and the most that Redisson waits between two attempts, before it draws. Source:
 /// `BaseConfig.retryDelay = new EqualJitterDelay(Duration.ofMillis(1000), Duration.ofSeconds(2))`.
@@ -78,6 +75,7 @@ pub(super) struct Answer {
 pub(super) struct Commands {
     host: Host,
     settings: RedissonSettings,
+    pub retries: Cell<Retries>,
     has_replicas: bool,
     /// Sharded channels are used where there are shards. Source:
     /// `PublishSubscribeService.getPublishCommand`.
@@ -105,6 +103,7 @@ impl Commands {
         Self {
             first: Client::new(host.clone(), address, client),
             idle: RefCell::default(),
+            retries: Cell::default(),
             replicas: Cell::new(None),
             host,
             settings,
@@ -123,7 +122,7 @@ impl Commands {
                 Err(error) => error,
             };
             let failure = Failure::from(error);
-            if attempt == RETRY_ATTEMPTS || failure == Failure::NoAnswer && !may_resend {
+            if attempt == self.retry_attempts() || failure == Failure::NoAnswer && !may_resend {
                 return Err(failure);
             }
             self.host.sleep(self.retry_delay(attempt)).await;
@@ -157,9 +156,15 @@ impl Commands {
         self.idle.borrow_mut().iter_mut().for_each(Client::forget_slots);
     }
 
+    /// How many attempts follow the first one.
+    pub(super) const fn retry_attempts(&self) -> u32 {
+        self.retries.get().attempts
+    }
+
     /// How long Redisson waits before the next attempt.
     pub(super) fn retry_delay(&self, attempt: u32) -> Duration {
-        equal_jitter(&self.host, RETRY_DELAY_MS, attempt)
+        let fixed = self.retries.get().interval;
+        fixed.unwrap_or_else(|| equal_jitter(&self.host, RETRY_DELAY_MS, attempt))
     }
 
     async fn on_some_connection(

@@ -11,6 +11,7 @@
 //! wakeups        the channel
 //! subscriptions  how many channels a client can listen to
 //! commands       connections, retries, replicas
+//! options        the retries, and how the caller passes a lease
 //! scripts        the Lua scripts
 //! ```
 //!
@@ -51,6 +52,7 @@
 mod commands;
 pub mod fair;
 pub mod multi;
+mod options;
 pub(super) mod read_write;
 mod renewal;
 pub mod rlock;
@@ -65,6 +67,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
+pub use self::options::{FencedCall, LeaseUnit, RedissonOptions, Retries};
 pub use self::subscriptions::Subscriptions;
 use crate::note::Name;
 

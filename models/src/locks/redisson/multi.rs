@@ -14,6 +14,8 @@
 //!   the time that the requests took, and makes no allowance for clock drift. If one server cannot
 //!   be reached for this, `lock()` throws, and the granted locks stay until twice the try's time is
 //!   over.
+//! * **The lease is not in milliseconds**: since 3.25.1, `lock(lease, unit)` converts the lease again
+//!   for each try. With seconds, each failed try makes the lease 1,000 times longer.
 //! * **The caller sets no lease**: each of the locks has its own watchdog, which does not report
 //!   the loss of its lock. The other locks are renewed, and the holder continues without a
 //!   majority.
@@ -36,7 +38,7 @@ use std::time::Duration;
 
 use super::commands::Failure;
 use super::rlock::RLock;
-use super::{RedissonSettings, Subscriptions};
+use super::{LeaseUnit, RedissonSettings, Retries, Subscriptions};
 use crate::locks::{Grant, Lock};
 use crate::machine::NodeId;
 use crate::note::{Name, ReleaseOutcome};
@@ -73,6 +75,7 @@ pub struct RedissonMultiLock {
     host: Host,
     settings: RedissonSettings,
     needs: Needs,
+    lease_unit: LeaseUnit,
     locks: Vec<RLock>,
     /// How often this thread believes to hold all of it.
     entered: u32,
@@ -83,7 +86,14 @@ impl RedissonMultiLock {
     pub fn new(host: &Host, servers: &[NodeId], settings: RedissonSettings, needs: Needs) -> Self {
         let lock = |server: &NodeId| RLock::plain(host, *server, settings.clone());
         let locks = servers.iter().map(lock).collect();
-        Self { host: host.clone(), settings, needs, locks, entered: 0 }
+        Self {
+            host: host.clone(),
+            settings,
+            needs,
+            lease_unit: LeaseUnit::default(),
+            locks,
+            entered: 0,
+        }
     }
 
     /// Has each lock share the subscriptions of its Redisson object with the rest of the application.
@@ -93,11 +103,46 @@ impl RedissonMultiLock {
         self
     }
 
+    /// Sets how Redisson repeats commands.
+    #[must_use]
+    pub fn retrying(mut self, retries: Retries) -> Self {
+        self.locks = self.locks.into_iter().map(|lock| lock.retrying(retries)).collect();
+        self
+    }
+
+    /// Sets the unit in which the caller passes its lease, if the lease is a whole number in it.
+    #[must_use]
+    pub fn with_lease_in(mut self, unit: LeaseUnit) -> Self {
+        if self.settings.lease.is_some_and(|lease| unit.can_express(lease)) {
+            self.lease_unit = unit;
+        }
+        self
+    }
+
+    /// Source: `lockInterruptibly`, which assigns `unit.toMillis(leaseTime)` to `leaseTime` in its loop.
+    async fn lock(&mut self, unit: LeaseUnit) -> Grant {
+        let mut lease = self.settings.lease;
+        loop {
+            let wait = self.time_for_a_try(lease);
+            match self.try_lock(wait, lease).await {
+                Ok(Some(grant)) => {
+                    self.entered += 1;
+                    return grant;
+                }
+                Ok(None) => lease = lease.map(|lease| unit.convert_again(lease)),
+                Err(_) => {
+                    self.host.sleep(self.settings.retry).await;
+                    lease = self.settings.lease;
+                }
+            }
+        }
+    }
+
     /// How long the next try may take, in whole milliseconds. Source: `lockInterruptibly`.
-    fn time_for_a_try(&self) -> Duration {
+    fn time_for_a_try(&self, lease: Option<Duration>) -> Duration {
         let base =
             WAIT_FOR_EACH.saturating_mul(u32::try_from(self.locks.len()).unwrap_or(u32::MAX));
-        let Some(lease) = self.settings.lease else { return base };
+        let Some(lease) = lease else { return base };
         let (least, most) = if lease <= base { (lease / 2, lease) } else { (base, lease) };
         let (least, most) = (least.as_millis() as u64, most.as_millis() as u64);
         // `ThreadLocalRandom.nextLong` does not give its second bound.
@@ -106,7 +151,11 @@ impl RedissonMultiLock {
     }
 
     /// A try: the grant of the lock that completed it, if it was in time. Source: `tryLock`.
-    async fn try_lock(&mut self, wait: Duration) -> Result<Option<Grant>, Failure> {
+    async fn try_lock(
+        &mut self,
+        wait: Duration,
+        lease: Option<Duration>,
+    ) -> Result<Option<Grant>, Failure> {
         let end = self.host.wall() + wait;
         let number = self.locks.len();
         let wait_for_each = match self.needs {
@@ -141,7 +190,8 @@ impl RedissonMultiLock {
         }
         let Some(grant) = last else { return Ok(None) };
         let grant = Grant { reentered: self.entered > 0, ..grant };
-        let Some(lease) = self.settings.lease else { return Ok(Some(grant)) };
+        // The caller knows only the lease that it has passed.
+        let Some((lease, passed)) = lease.zip(self.settings.lease) else { return Ok(Some(grant)) };
         let set_at = self.host.mono();
         let asked = self.locks.iter().enumerate().filter(|(place, _)| granted.contains(place));
         let all_are_told = Cell::new(Ok(()));
@@ -151,7 +201,7 @@ impl RedissonMultiLock {
             }
         };
         all(asked.map(|(_, lock)| tell(lock))).await;
-        all_are_told.get().map(|()| Some(grant.valid_until(set_at + lease)))
+        all_are_told.get().map(|()| Some(grant.valid_until(set_at + passed)))
     }
 
     /// Asks for one of the locks; one that does not answer is given back.
@@ -186,17 +236,12 @@ impl Lock for RedissonMultiLock {
     }
 
     async fn acquire(&mut self) -> Grant {
-        loop {
-            let wait = self.time_for_a_try();
-            match self.try_lock(wait).await {
-                Ok(Some(grant)) => {
-                    self.entered += 1;
-                    return grant;
-                }
-                Ok(None) => {}
-                Err(_) => self.host.sleep(self.settings.retry).await,
-            }
-        }
+        self.lock(self.lease_unit).await
+    }
+
+    /// A caller with a time limit uses `tryLock`, which converts its lease only once.
+    async fn try_acquire(&mut self, host: &Host, limit: Duration) -> Option<Grant> {
+        host.timeout(limit, self.lock(LeaseUnit::Milliseconds)).await.ok()
     }
 
     async fn release(&mut self, _grant: Grant) -> ReleaseOutcome {

@@ -27,7 +27,7 @@ use bytes::Bytes;
 
 use super::rlock::{Kind, RLock, millis};
 use super::scripts::UNLOCK_MESSAGE;
-use super::{RedissonSettings, Subscriptions};
+use super::{RedissonSettings, Retries, Subscriptions};
 use crate::locks::ReadWrite;
 use crate::note::Name;
 use crate::process::Host;
@@ -204,6 +204,12 @@ impl RLock {
 }
 
 impl ReadWrite<RLock> {
+    /// Sets how Redisson repeats commands.
+    #[must_use]
+    pub fn retrying(self, retries: Retries) -> Self {
+        Self { read: self.read.retrying(retries), write: self.write.retrying(retries) }
+    }
+
     /// Has both locks share the subscriptions of their Redisson object with the rest of the application.
     #[must_use]
     pub fn sharing(self, subscriptions: Subscriptions) -> Self {

@@ -17,12 +17,12 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
-use super::commands::{Answer, Commands, Failure, RETRY_ATTEMPTS, Resend};
+use super::commands::{Answer, Commands, Failure, Resend};
 use super::fair::{FairLockSettings, Queue};
 use super::read_write::{self, Reader};
 use super::renewal::Renewal;
 use super::wakeups::Wakeups;
-use super::{RedissonSettings, Subscriptions, prefixed, scripts};
+use super::{RedissonSettings, Retries, Subscriptions, prefixed, scripts};
 use crate::locks::{Grant, Lock, Origin};
 use crate::note::{Name, ReleaseOutcome};
 use crate::process::Host;
@@ -141,6 +141,13 @@ impl RLock {
     #[must_use]
     pub fn sharing(mut self, subscriptions: Subscriptions) -> Self {
         self.wakeups.share(subscriptions);
+        self
+    }
+
+    /// Sets how Redisson repeats commands.
+    #[must_use]
+    pub fn retrying(self, retries: Retries) -> Self {
+        self.commands.retries.set(retries);
         self
     }
 
@@ -326,7 +333,7 @@ impl RLock {
                 return tried;
             }
             self.take_back().await;
-            if attempt == RETRY_ATTEMPTS {
+            if attempt == self.commands.retry_attempts() {
                 return tried;
             }
             attempt += 1;
@@ -385,7 +392,7 @@ impl RLock {
             if !matches!(left, Ok(Some(0))) {
                 self.lease = self.settings.watchdog_timeout;
             }
-            if left != Err(Failure::NoSyncedSlaves) || attempt == RETRY_ATTEMPTS {
+            if left != Err(Failure::NoSyncedSlaves) || attempt == self.commands.retry_attempts() {
                 return left.map(|left| left.is_some());
             }
             attempt += 1;
@@ -399,8 +406,10 @@ impl RLock {
     async fn leave(&self, request: &str) -> Result<Option<i64>, Failure> {
         let latch = prefixed("redisson_unlock_latch", &self.settings.key);
         let latch = Bytes::from([&latch[..], b":", request.as_bytes()].concat());
-        let answer_kept = (self.settings.timeout + self.commands.retry_delay(RETRY_ATTEMPTS))
-            .saturating_mul(RETRY_ATTEMPTS);
+        let attempts = self.commands.retry_attempts();
+        let answer_kept = (self.settings.timeout + self.commands.retry_delay(attempts))
+            .saturating_mul(attempts)
+            .max(Duration::from_millis(1));
         let script = self.unlock_call(latch.clone(), millis(answer_kept));
         let answer = self.commands.eval(&script, Resend::Never).await?;
         let commands = self.commands.clone();

@@ -26,7 +26,7 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use super::Subscriptions;
-use super::commands::{Commands, Failure, RETRY_ATTEMPTS, equal_jitter};
+use super::commands::{Commands, Failure, equal_jitter};
 use super::read_write::WRITE_UNLOCK_MESSAGE;
 use super::scripts::UNLOCK_MESSAGE;
 use crate::note::Note;
@@ -115,7 +115,8 @@ impl Wakeups {
     async fn wait_in_vain(&self) {
         let text = "waits for a free subscription, and not for the lock".to_owned();
         self.host.note(Note::Remark { text });
-        let attempts = (0..=RETRY_ATTEMPTS).map(|attempt| self.commands.retry_delay(attempt));
+        let attempts =
+            (0..=self.commands.retry_attempts()).map(|attempt| self.commands.retry_delay(attempt));
         let limit = attempts.sum::<Duration>().min(SUBSCRIPTION_TIMEOUT);
         self.host.sleep(limit).await;
     }

@@ -4,8 +4,8 @@
 //! new validity, counted as at the grant. Otherwise it is tried again until the validity is over: then the
 //! client knows that it has lost the lock.
 //!
-//! Source: node-redlock, `src/index.ts`, `using`: `queue` and `extend`, and the signal that is aborted
-//! where an extension fails.
+//! An extension that sets missing keys can succeed after the end of the validity, because redsync's `Extend`
+//! does not look at the old one. So a client that wakes up too late tries that once.
 
 use std::cell::Cell;
 use std::future::{Future, poll_fn};
@@ -64,6 +64,7 @@ pub(super) async fn keep(
     settings: RedlockSettings,
     lease: Rc<Lease>,
     extend: Question,
+    sets_missing_keys: bool,
 ) {
     let is_lost = lease.while_held(async {
         loop {
@@ -71,6 +72,12 @@ pub(super) async fn keep(
             host.sleep(left.saturating_sub(settings.extend_before)).await;
             // An answer that is waited for does not make the lease last.
             let left = lease.until().saturating_since(host.mono());
+            if sets_missing_keys && left.is_zero() {
+                if try_to_extend(&host, &nodes, &settings, &lease, &extend).await {
+                    continue;
+                }
+                return;
+            }
             let extending = until_extended(&host, &nodes, &settings, &lease, &extend);
             if host.timeout(left, extending).await.is_err() {
                 return;
@@ -91,14 +98,24 @@ async fn until_extended(
     lease: &Lease,
     extend: &Question,
 ) {
-    loop {
-        let began = Began::now(host);
-        let votes = nodes.ask(extend).await;
-        let left = settings.left(began, host);
-        if votes.are_for() && !left.is_zero() {
-            lease.until.set(host.mono() + left);
-            return;
-        }
+    while !try_to_extend(host, nodes, settings, lease, extend).await {
         host.work(settings.retry_delay.0..=settings.retry_delay.1).await;
     }
+}
+
+async fn try_to_extend(
+    host: &Host,
+    nodes: &Nodes,
+    settings: &RedlockSettings,
+    lease: &Lease,
+    extend: &Question,
+) -> bool {
+    let began = Began::now(host);
+    let votes = nodes.ask(extend).await;
+    let left = settings.left(began, host);
+    let is_extended = votes.are_for() && !left.is_zero();
+    if is_extended {
+        lease.until.set(host.mono() + left);
+    }
+    is_extended
 }

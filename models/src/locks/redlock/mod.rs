@@ -33,7 +33,8 @@
 //!
 //! The algorithm is described at redis.io, "Distributed Locks with Redis", "The Redlock Algorithm".
 //! The defaults follow redsync 4 (Go), `mutex.go`, which implements that description. node-redlock
-//! 5.0.0-beta.2 (`src/index.ts`) differs in important points, and each of them is a setting:
+//! 5.0.0-beta.2 (`src/index.ts`) differs in the points below, and each of them is a setting. It has
+//! more differences, so [`node`] models that library by itself.
 //!
 //! | | redis.io | redsync | node-redlock |
 //! |---|---|---|---|
@@ -54,6 +55,7 @@
 //! more delay.
 
 mod lease;
+pub mod node;
 mod nodes;
 mod settings;
 #[cfg(test)]
@@ -67,7 +69,7 @@ use bytes::Bytes;
 use self::lease::Lease;
 use self::nodes::{Nodes, Question, Votes};
 pub use self::settings::{AskNodes, Clock, RedlockSettings, ReleaseAfter, Tokens, WaitFor};
-use crate::locks::redis::random_value;
+use crate::locks::redis::{EXTEND_OR_SET, random_value};
 use crate::locks::{Grant, Lock, Origin};
 use crate::machine::NodeId;
 use crate::note::{Name, ReleaseOutcome};
@@ -90,8 +92,11 @@ end
 return 0";
 
 /// The scripts, each with a name for it.
-pub(super) const SCRIPTS: [(&str, &str); 2] =
-    [("redlock-release", DELETE_IF_OWN), ("redlock-extend", EXTEND_IF_OWN)];
+pub(super) const SCRIPTS: [(&str, &str); 3] = [
+    ("node-redlock-acquire", node::SET_IF_FREE),
+    ("redlock-release", DELETE_IF_OWN),
+    ("redlock-extend", EXTEND_IF_OWN),
+];
 
 /// One client's RedLock.
 pub struct Redlock {
@@ -102,7 +107,7 @@ pub struct Redlock {
     /// What marks this client's present tries, and its hold.
     value: Bytes,
     delete_if_own: Script,
-    extend_if_own: Script,
+    set_nx_on_extend: bool,
     /// The lease of the present hold, where it is extended.
     lease: Option<Rc<Lease>>,
 }
@@ -115,11 +120,22 @@ impl Redlock {
             ttl_ms: Bytes::from(settings.ttl.as_millis().to_string()),
             value: Bytes::new(),
             delete_if_own: Script::new(DELETE_IF_OWN),
-            extend_if_own: Script::new(EXTEND_IF_OWN),
+            set_nx_on_extend: false,
             lease: None,
             host,
             settings,
         }
+    }
+
+    /// Sets whether an extension sets the key on a node that does not have it. The lock then survives
+    /// restarts of the nodes. But the holder also extends a lease that is over, and does not learn that
+    /// another client had the lock in between.
+    ///
+    /// Source: redsync 4.17.0, `WithSetNXOnExtend` and `touchWithSetNXScript`.
+    #[must_use]
+    pub const fn with_set_nx_on_extend(mut self, sets: bool) -> Self {
+        self.set_nx_on_extend = sets;
+        self
     }
 
     fn key(&self) -> Bytes {
@@ -157,7 +173,9 @@ impl Redlock {
 
     /// Renews the lease of a grant for as long as it is held.
     fn extend(&mut self, until: Mono) {
-        let call = self.extend_if_own.call([self.key()], [self.value.clone(), self.ttl_ms.clone()]);
+        let script = if self.set_nx_on_extend { EXTEND_OR_SET } else { EXTEND_IF_OWN };
+        let call =
+            Script::new(script).call([self.key()], [self.value.clone(), self.ttl_ms.clone()]);
         let lease = Rc::new(Lease::new(until));
         let keep = lease::keep(
             self.host.clone(),
@@ -165,6 +183,7 @@ impl Redlock {
             self.settings.clone(),
             Rc::clone(&lease),
             Question::Script(call),
+            self.set_nx_on_extend,
         );
         self.lease = Some(lease);
         self.host.spawn(keep);

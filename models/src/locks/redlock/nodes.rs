@@ -76,24 +76,29 @@ impl Votes {
         self.nodes - self.no - self.lost < self.quorum()
     }
 
-    const fn are_complete(&self) -> bool {
+    /// A majority has done it, or a majority has not. A tie is neither.
+    pub(super) const fn have_a_majority(&self) -> bool {
+        self.are_for() || self.no + self.lost >= self.quorum()
+    }
+
+    pub(super) const fn are_complete(&self) -> bool {
         self.yes + self.no + self.lost == self.nodes
     }
 }
 
 /// The votes on one question, as they come in.
-struct Ballot {
+pub(super) struct Ballot {
     votes: Cell<Votes>,
     waker: Cell<Option<Waker>>,
 }
 
 impl Ballot {
-    fn of(nodes: usize) -> Self {
+    pub(super) fn of(nodes: usize) -> Self {
         let votes = Votes { nodes, ..Votes::default() };
         Self { votes: Cell::new(votes), waker: Cell::new(None) }
     }
 
-    fn cast(&self, answer: &Result<Reply, CallError>, brought_by: Option<InputId>) {
+    pub(super) fn cast(&self, answer: &Result<Reply, CallError>, brought_by: Option<InputId>) {
         let mut votes = self.votes.get();
         match answer {
             Ok(Reply::Status(_) | Reply::Int(1)) => {
@@ -109,8 +114,14 @@ impl Ballot {
         wake(&self.waker);
     }
 
+    /// Counts the nodes that have not answered yet as lost.
+    pub(super) fn close(&self) {
+        let votes = self.votes.get();
+        self.votes.set(Votes { lost: votes.nodes - votes.yes - votes.no, ..votes });
+    }
+
     /// Waits until the votes are as they are wanted.
-    async fn until(&self, is_enough: impl Fn(&Votes) -> bool) -> Votes {
+    pub(super) async fn until(&self, is_enough: impl Fn(&Votes) -> bool) -> Votes {
         poll_fn(|context| {
             let votes = self.votes.get();
             if is_enough(&votes) {

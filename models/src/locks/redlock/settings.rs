@@ -79,8 +79,9 @@ impl RedlockSettings {
         share.saturating_add(self.drift_margin)
     }
 
-    /// Changes the settings to node-redlock's behaviour and defaults. Source: `src/index.ts`,
-    /// `defaultSettings`, `acquire`, `_execute`.
+    /// Changes the settings to those that come closest to node-redlock 5. Source: `src/index.ts`,
+    /// `defaultSettings`, `acquire`, `_execute`. [`NodeRedlock`](super::node::NodeRedlock) models the
+    /// library itself.
     #[must_use]
     pub fn as_node_redlock(self) -> Self {
         Self {

@@ -9,9 +9,8 @@
 //! * `CLUSTERDOWN` ends the call after 250 ms.
 //!
 //! A slot that the table lacks and a broken connection also end the call. After each of these three
-//! the client asks for a new table, and the caller tries again. After a broken connection or
-//! `CLUSTERDOWN`, redis-py would send the command up to three more times by itself
-//! (`cluster_error_retry_attempts`), without knowing whether a node has carried it out.
+//! the client asks for a new table, and the caller tries again. The recipe
+//! [`redis_py`](crate::locks::redis::redis_py) does so as often as the library.
 //!
 //! Source: redis-py, `redis/cluster.py`: `_execute_command`, `NodesManager`.
 
@@ -120,18 +119,26 @@ impl Cluster {
         }
     }
 
+    /// See [`Client::ensure_connection`](super::Client::ensure_connection).
+    pub(super) async fn ensure_connection(&mut self, key: &[u8]) -> Result<(), CallError> {
+        let node = self.home(key).await?;
+        let wire = self.wire(node);
+        wire.close_if_broken().await;
+        wire.open().await.inspect_err(|_| self.suspect(node))
+    }
+
+    fn wire(&mut self, node: NodeId) -> &mut Wire {
+        self.wires.entry(node).or_insert_with(|| Wire::new(self.host.clone(), node, self.timeout))
+    }
+
     async fn send(
         &mut self,
         node: NodeId,
         command: &Arc<[Bytes]>,
         asking: bool,
     ) -> Result<Reply, CallError> {
-        let wire = self
-            .wires
-            .entry(node)
-            .or_insert_with(|| Wire::new(self.host.clone(), node, self.timeout));
         self.last = Some(node);
-        let answer = send_on(wire, command, asking).await;
+        let answer = send_on(self.wire(node), command, asking).await;
         if answer.is_err() {
             self.suspect(node);
         }
@@ -182,10 +189,7 @@ impl Cluster {
     /// Asks the nodes in turn until one answers.
     async fn ask_for_table(&mut self) {
         for node in self.nodes.clone() {
-            let wire = self
-                .wires
-                .entry(node)
-                .or_insert_with(|| Wire::new(self.host.clone(), node, self.timeout));
+            let wire = self.wire(node);
             let words = ["CLUSTER", "SLOTS"].map(|word| Bytes::from_static(word.as_bytes()));
             if let Ok(Reply::Array(ranges)) = wire.call(words.into()).await {
                 let ranges = ranges.iter().filter_map(Range::read);

@@ -6,12 +6,14 @@
 //! sentinels     finds the master through Sentinels
 //! cluster       finds the master of a slot
 //! wire          one connection
+//! ioredis       when ioredis connects again
 //! subscription  a connection that receives messages
 //! reshard       an operator who moves a slot
 //! ```
 
 mod address;
 mod cluster;
+pub(crate) mod ioredis;
 pub mod reshard;
 mod sentinels;
 mod subscription;
@@ -130,8 +132,13 @@ pub struct ScriptCall {
 }
 
 impl ScriptCall {
+    /// The `EVALSHA`.
+    pub(crate) fn by_digest(&self) -> Arc<[Bytes]> {
+        Arc::clone(&self.by_digest)
+    }
+
     /// The same as an `EVAL`.
-    fn by_source(&self) -> Arc<[Bytes]> {
+    pub(crate) fn by_source(&self) -> Arc<[Bytes]> {
         const EVAL: Bytes = Bytes::from_static(b"EVAL");
         let rest = self.by_digest.iter().skip(2).cloned();
         [EVAL, self.source.clone()].into_iter().chain(rest).collect()
@@ -288,6 +295,18 @@ impl Client {
             }
             reply => Ok(reply),
         }
+    }
+
+    /// Prepares the connection to the server that has `key`, as a pool does before it hands one out. It
+    /// replaces a connection that the server has closed, and waits until the server answers on a new one.
+    pub(crate) async fn ensure_connection(&mut self, key: &[u8]) -> Result<(), CallError> {
+        if let Finder::Cluster(cluster) = &mut self.finder {
+            return cluster.ensure_connection(key).await;
+        }
+        if let Some(wire) = &mut self.wire {
+            wire.close_if_broken().await;
+        }
+        self.wire().await?.open().await
     }
 
     /// The connection to the server; whoever it is just now.

@@ -3,7 +3,10 @@
 //! The client opens it when it needs it. It drops the connection after an error, because it could
 //! take a late answer for the answer to the next command.
 
+use std::future::poll_fn;
+use std::pin::pin;
 use std::sync::Arc;
+use std::task::Poll;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -41,6 +44,23 @@ impl Wire {
 
     pub(super) fn close(&mut self) {
         self.connection = None;
+    }
+
+    /// Closes an idle connection on which something has arrived, such as its end. It does not wait.
+    pub(super) async fn close_if_broken(&mut self) {
+        let Some(connection) = &self.connection else { return };
+        let look = poll_fn(|context| Poll::Ready(pin!(connection.receive()).poll(context)));
+        if look.await.is_ready() {
+            self.close();
+        }
+    }
+
+    /// Opens the connection if it is closed, and waits until the server answers on it.
+    pub(super) async fn open(&mut self) -> Result<(), CallError> {
+        if !self.is_open() {
+            self.call([Bytes::from_static(b"PING")].into()).await?;
+        }
+        Ok(())
     }
 
     /// Sends a command and waits for its answer, each step no longer than the timeout.

@@ -322,6 +322,7 @@ impl Scenario {
         misplaced.extend(self.misplaced_readers());
         let backend = self.backend.as_ref();
         misplaced.extend(self.lock.misplaced(backend));
+        misplaced.extend(self.lock.misplaced_option(&self.shop.lock_use));
         misplaced.extend(backend.map(|it| it.misplaced(&self.lock)).unwrap_or_default());
         misplaced.extend(self.misplaced_kinds());
         misplaced.extend(self.misplaced_messages());

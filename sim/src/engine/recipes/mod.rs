@@ -10,9 +10,12 @@ mod leader;
 mod lease_row;
 mod lock_registry;
 mod method;
+mod node_redlock;
+mod options;
 mod own;
 mod read_write;
 mod redis;
+mod redis_py;
 mod redisson;
 mod redlock;
 mod semaphore;
@@ -33,12 +36,14 @@ use fencepost_models::locks::laravel_schedule::LaravelScheduleSettings;
 use fencepost_models::locks::lease_row::LeaseRowSettings;
 use fencepost_models::locks::lock_registry::LockRegistrySettings;
 use fencepost_models::locks::redis::RedisLockSettings;
+use fencepost_models::locks::redis::redis_py::RedisPySettings;
 use fencepost_models::locks::redis::set_nx_renewed::RenewedLockSettings;
 use fencepost_models::locks::redis_semaphore::RedisSemaphoreSettings;
 use fencepost_models::locks::redisson::RedissonSettings;
 use fencepost_models::locks::redisson::fair::FairLockSettings;
 use fencepost_models::locks::redisson::spin::SpinLockSettings;
 use fencepost_models::locks::redlock::RedlockSettings;
+use fencepost_models::locks::redlock::node::NodeRedlockSettings;
 use fencepost_models::locks::shedlock::ShedLockSettings;
 use fencepost_models::locks::zookeeper::{EphemeralNodeSettings, ZooKeeperLockSettings};
 use fencepost_models::machine::Boot;
@@ -114,6 +119,10 @@ pub enum Recipe {
     RedissonSpin(SpinLockSettings),
     /// Redisson's `RedissonFairLock`: an `RLock` whose waiting clients stand in a queue.
     RedissonFair(FairLockSettings),
+    /// redis-py's `Lock`, on a client that sends a command again if it got no answer.
+    RedisPy(RedisPySettings),
+    /// node-redlock, the npm package `redlock`, on ioredis.
+    NodeRedlock(NodeRedlockSettings),
     /// The `Semaphore` of redis-semaphore, an npm package.
     RedisSemaphore(RedisSemaphoreSettings),
     /// Curator's `InterProcessSemaphoreV2`.
@@ -156,6 +165,8 @@ macro_rules! each {
             Recipe::CuratorReadWrite($it) => each!(@ read_write::CuratorReadWrite, $Method => $value),
             Recipe::RedissonSpin($it) => each!(@ redisson::Spin, $Method => $value),
             Recipe::RedissonFair($it) => each!(@ redisson::Fair, $Method => $value),
+            Recipe::RedisPy($it) => each!(@ redis_py::RedisPy, $Method => $value),
+            Recipe::NodeRedlock($it) => each!(@ node_redlock::NodeRedlock, $Method => $value),
             Recipe::RedisSemaphore($it) => each!(@ semaphore::RedisSemaphore, $Method => $value),
             Recipe::CuratorSemaphore($it) => each!(@ semaphore::CuratorSemaphore, $Method => $value),
             Recipe::Own($it) => each!(@ own::Own, $Method => $value),
@@ -173,7 +184,7 @@ macro_rules! each {
 
 impl Recipe {
     /// Returns every recipe that a scenario file can name, with its default settings.
-    pub fn all() -> [Self; 27] {
+    pub fn all() -> [Self; 29] {
         let redis = RedisLockSettings::default;
         let redisson = RedissonSettings::default;
         [
@@ -202,6 +213,8 @@ impl Recipe {
             Self::LaravelSchedule(LaravelScheduleSettings::default()),
             Self::RedissonSpin(SpinLockSettings::default()),
             Self::RedissonFair(FairLockSettings::default()),
+            Self::RedisPy(RedisPySettings::default()),
+            Self::NodeRedlock(NodeRedlockSettings::default()),
             Self::RedisSemaphore(RedisSemaphoreSettings::default()),
             Self::CuratorSemaphore(CuratorSemaphoreSettings::default()),
         ]
@@ -257,6 +270,7 @@ impl Recipe {
     pub fn key(&self) -> Option<&Name> {
         match self {
             Self::Own(own) => return Some(&own.name),
+            Self::RedisPy(settings) => return Some(&settings.key),
             Self::ShedLock(settings) => return Some(&settings.key),
             Self::LaravelSchedule(settings) => return Some(&settings.key),
             Self::RedisSemaphore(semaphore) => return Some(&semaphore.key),

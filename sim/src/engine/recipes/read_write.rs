@@ -67,9 +67,12 @@ impl Method for RedissonReadWrite {
 
     fn start(it: &RedissonSettings, boot: Boot, client: &Client, servers: &Servers) -> Process {
         let (address, settings) = (servers.address.clone(), it.clone());
+        let retries = client.lock_use.redisson.retries;
         let subscriptions = client.lock_use.subscriptions;
         client.shares(boot, move |host| {
-            RLock::read_write(host, address.clone(), &settings).sharing(subscriptions)
+            RLock::read_write(host, address.clone(), &settings)
+                .sharing(subscriptions)
+                .retrying(retries)
         })
     }
 

@@ -26,7 +26,7 @@ use crate::keys::{INSTANT, KEY, MAX_RETRIES, MILLISECOND, OrNone, SECOND, ZERO};
 pub const ON_ONE_KEY: &[&str] = &["redis", "redis-sentinel", "redis-cluster"];
 
 /// More than anybody has.
-const MAX_REPLICAS: u32 = 1_000;
+pub const MAX_REPLICAS: u32 = 1_000;
 
 // Redis takes whole numbers: `PX 0` is an error there, and the rest would be cut off.
 pub const MILLISECONDS_OF_PX: Unit =
@@ -35,7 +35,7 @@ const SECONDS_OF_EXPIRE: Unit =
     Unit { one: SECOND, name: "seconds", why: "`EXPIRE` accepts no fractions" };
 
 /// The lease of a recipe whose `SET` has the expiry, so that it can be left out.
-const LEASE_OF_PX: OrNone = OrNone {
+pub const LEASE_OF_PX: OrNone = OrNone {
     time: Time::whole(&MILLISECONDS_OF_PX),
     none: RedisLockSettings::NO_EXPIRY,
     says: "a duration, 1ms or more, whole milliseconds; `none` for a lock without an expiry",

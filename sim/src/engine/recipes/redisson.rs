@@ -6,9 +6,9 @@ mod spin;
 use std::time::Duration;
 
 use fencepost_faults::toml::{Keys, Maybe, OneOf, Switch, Time, Unit};
-use fencepost_models::locks::redisson::RedissonSettings;
 use fencepost_models::locks::redisson::multi::{Needs, RedissonMultiLock};
 use fencepost_models::locks::redisson::rlock::RLock;
+use fencepost_models::locks::redisson::{RedissonOptions, RedissonSettings};
 use fencepost_models::machine::Boot;
 use fencepost_models::process::Process;
 use fencepost_models::redis::server::Persistence;
@@ -19,6 +19,7 @@ use super::Recipe;
 use super::client::{Client, second};
 use super::compared::{Compared, LEASE, masters, redis, sentinel};
 use super::method::Method;
+use super::options::ignores_lease;
 use super::redis::ON_ONE_KEY;
 use crate::backends::{Backend, Servers};
 use crate::keys::{INSTANT, KEY, MILLISECOND};
@@ -32,7 +33,7 @@ pub struct RedissonMulti {
     pub needs: Needs,
 }
 
-const MILLISECONDS_OF_PEXPIRE: Unit =
+pub const MILLISECONDS_OF_PEXPIRE: Unit =
     Unit { one: MILLISECOND, name: "milliseconds", why: "`PEXPIRE` accepts no fractions" };
 
 /// The recipe `redisson`.
@@ -89,9 +90,10 @@ impl Method for Redisson {
     }
 
     fn start(it: &RedissonSettings, boot: Boot, client: &Client, servers: &Servers) -> Process {
+        let retries = client.lock_use.redisson.retries;
         let (address, subscriptions) = (servers.address.clone(), client.lock_use.subscriptions);
         client.buys_under_one_or_two(boot, both(it), move |host, it| {
-            RLock::plain(host, address.clone(), it.clone()).sharing(subscriptions)
+            RLock::plain(host, address.clone(), it.clone()).sharing(subscriptions).retrying(retries)
         })
     }
 
@@ -137,9 +139,14 @@ impl Method for Fenced {
     }
 
     fn start(it: &RedissonSettings, boot: Boot, client: &Client, servers: &Servers) -> Process {
+        let retries = client.lock_use.redisson.retries;
         let (address, subscriptions) = (servers.address.clone(), client.lock_use.subscriptions);
+        let lease = it.lease.filter(|_| !ignores_lease(&client.lock_use));
+        let it = &RedissonSettings { lease, ..it.clone() };
         client.buys_under_one_or_two(boot, both(it), move |host, it| {
-            RLock::fenced(host, address.clone(), it.clone()).sharing(subscriptions)
+            RLock::fenced(host, address.clone(), it.clone())
+                .sharing(subscriptions)
+                .retrying(retries)
         })
     }
 
@@ -180,8 +187,12 @@ impl Method for Multi {
     fn start(it: &RedissonMulti, boot: Boot, client: &Client, servers: &Servers) -> Process {
         let (nodes, settings, needs) = (servers.nodes.clone(), it.lock.clone(), it.needs);
         let subscriptions = client.lock_use.subscriptions;
+        let RedissonOptions { retries, lease_unit, .. } = client.lock_use.redisson;
         client.buys_under(boot, move |host| {
-            RedissonMultiLock::new(host, &nodes, settings.clone(), needs).sharing(subscriptions)
+            RedissonMultiLock::new(host, &nodes, settings.clone(), needs)
+                .with_lease_in(lease_unit)
+                .sharing(subscriptions)
+                .retrying(retries)
         })
     }
 

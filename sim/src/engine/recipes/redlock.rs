@@ -23,6 +23,17 @@ use crate::keys::{INSTANT, KEY, MAX_RETRIES, ZERO};
 /// `src/index.ts`, `using`.
 const LEAST_BEFORE_EXTENSION: Duration = Duration::from_millis(100);
 
+/// A lease has to be long enough to be extended.
+pub fn check_extension(ttl: Duration, extend_before: Duration, table: &mut Table<'_>) {
+    let least = extend_before.saturating_add(LEAST_BEFORE_EXTENSION);
+    if let Some(extend) = table.get("extend").filter(|_| ttl < least) {
+        let message = format!("the client cannot extend a lease of {} in time", show(ttl));
+        let label =
+            format!("expected a `ttl` of {} or more, or a shorter `extend_before`", show(least));
+        extend.problem(message, label, None);
+    }
+}
+
 /// The recipe `redlock`.
 pub struct Redlock;
 
@@ -103,16 +114,9 @@ impl Method for Redlock {
         keys.key("key", "the lock's key, the same on every server", KEY, &mut it.key);
     }
 
-    /// A lease has to be long enough to be extended.
     fn check(it: &RedlockSettings, table: &mut Table<'_>) {
-        let least = it.extend_before.saturating_add(LEAST_BEFORE_EXTENSION);
-        if let Some(extend) = table.get("extend").filter(|_| it.extend && it.ttl < least) {
-            let message = format!("the client cannot extend a lease of {} in time", show(it.ttl));
-            let label = format!(
-                "expected a `ttl` of {} or more, or a shorter `extend_before`",
-                show(least)
-            );
-            extend.problem(message, label, None);
+        if it.extend {
+            check_extension(it.ttl, it.extend_before, table);
         }
     }
 
@@ -122,7 +126,10 @@ impl Method for Redlock {
 
     fn start(it: &RedlockSettings, boot: Boot, client: &Client, servers: &Servers) -> Process {
         let (nodes, settings) = (servers.nodes.clone(), it.clone());
-        client.buys_under(boot, move |host| Lock::new(host.clone(), &nodes, settings.clone()))
+        let sets = client.lock_use.set_nx_on_extend;
+        client.buys_under(boot, move |host| {
+            Lock::new(host.clone(), &nodes, settings.clone()).with_set_nx_on_extend(sets)
+        })
     }
 
     fn compared() -> Vec<Compared> {

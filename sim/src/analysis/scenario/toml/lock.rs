@@ -14,6 +14,7 @@ const MAX_SUBSCRIPTIONS: u32 = 1_000_000;
 /// two scenarios can differ in a single word.
 fn keys(keys: &mut Keys<'_, '_>, recipe: &mut Recipe, lock_use: &mut LockUse) {
     recipe.keys(keys);
+    recipe.option_keys(keys, lock_use);
     if recipe.redisson().is_some() {
         subscriptions(keys, &mut lock_use.subscriptions);
     }
@@ -49,6 +50,7 @@ pub(super) fn read_lock<'a>(
     let mut recipe = value.one_of("recipe", &recipes)?;
     keys(&mut Keys::reading(&mut table), &mut recipe, lock_use);
     recipe.check(&mut table);
+    recipe.set_ignored_lease_aside(lock_use);
     table.finish();
     Some((value, recipe))
 }
@@ -83,7 +85,7 @@ pub(super) fn check_fit(recipe: &(Value<'_>, Recipe), backend: Option<&(Value<'_
 
 /// The keys of a lock beside `recipe`.
 pub(super) fn rows(recipe: &Recipe, lock_use: &LockUse) -> Vec<Row> {
-    Row::list(|list| keys(list, &mut recipe.clone(), &mut lock_use.clone()))
+    Row::list(|list| keys(list, &mut recipe.with_ignored_lease(lock_use), &mut lock_use.clone()))
 }
 
 pub(super) fn write_lock(recipe: &Recipe, lock_use: &LockUse) -> String {

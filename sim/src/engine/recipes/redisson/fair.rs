@@ -66,9 +66,12 @@ impl Method for Fair {
 
     fn start(it: &FairLockSettings, boot: Boot, client: &Client, servers: &Servers) -> Process {
         let (address, settings) = (servers.address.clone(), it.clone());
+        let retries = client.lock_use.redisson.retries;
         let subscriptions = client.lock_use.subscriptions;
         client.buys_under(boot, move |host| {
-            RLock::fair(host, address.clone(), settings.clone()).sharing(subscriptions)
+            RLock::fair(host, address.clone(), settings.clone())
+                .sharing(subscriptions)
+                .retrying(retries)
         })
     }
 

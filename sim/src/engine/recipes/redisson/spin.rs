@@ -66,7 +66,10 @@ impl Method for Spin {
 
     fn start(it: &SpinLockSettings, boot: Boot, client: &Client, servers: &Servers) -> Process {
         let (address, settings) = (servers.address.clone(), it.clone());
-        client.buys_under(boot, move |host| SpinLock::new(host, address.clone(), settings.clone()))
+        let retries = client.lock_use.redisson.retries;
+        client.buys_under(boot, move |host| {
+            SpinLock::new(host, address.clone(), settings.clone()).retrying(retries)
+        })
     }
 
     fn compared() -> Vec<Compared> {

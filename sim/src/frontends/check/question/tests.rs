@@ -11,7 +11,7 @@ fn asked(name: &str, settings: &[&str]) -> Result<Question, NoQuestion> {
 fn options_have_the_names_of_the_library() {
     let question = asked("redis-py", &["timeout=10s", "Sleep=50ms", "work=2s", "clients=5"]);
     let question = question.unwrap();
-    let lock = question.scenario.lock.redis().unwrap();
+    let Recipe::RedisPy(lock) = &question.scenario.lock else { panic!("{question:?}") };
     assert_eq!((lock.ttl, lock.poll), (Duration::from_secs(10), Duration::from_millis(50)));
     assert_eq!(question.scenario.shop.buyer.work, (Duration::from_secs(2), Duration::from_secs(2)));
     assert_eq!(question.scenario.shop.buyers, 5);
@@ -42,7 +42,7 @@ fn wrong_options_say_which_there_are() {
     assert!(
         matches!(&refused, NoQuestion::Option { similar: Some(name), .. } if name == "timeout")
     );
-    let known = "sleep, socket_timeout, timeout, lease, work, clients";
+    let known = "blocking_timeout, replace_ttl, retries, sleep, socket_timeout, timeout, lease, work, clients";
     let said =
         format!("`redis-py` has no option `timeot` that fencepost can set (it has: {known})");
     assert_eq!(refused.to_string(), said);
