@@ -10,6 +10,7 @@ mod healed;
 mod jobs;
 mod laws;
 mod lease_check;
+mod libraries;
 mod load;
 mod locks_that_meet;
 mod paused_holder;
