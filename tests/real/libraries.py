@@ -7,6 +7,8 @@ It starts `redis-server` from the path, on 127.0.0.1. tests/claims/libraries.rs 
 Exit codes: 0 every value is as expected; 1 one is not.
 """
 
+from __future__ import annotations
+
 import argparse
 import json
 import socket
