@@ -336,6 +336,7 @@ impl Scenario {
         misplaced.extend(self.misplaced_readers());
         let backend = self.backend.as_ref();
         misplaced.extend(self.lock.misplaced(backend));
+        misplaced.extend(self.lock.misplaced_option(&self.shop.lock_use));
         misplaced.extend(backend.map(|it| it.misplaced(&self.lock)).unwrap_or_default());
         if let (Some(named), None) = (self.deployment.version, self.version()) {
             misplaced.push(format!("version: no server here can run `{}`", named.as_str()));
