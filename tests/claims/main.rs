@@ -22,6 +22,7 @@ mod redlock;
 mod replicas;
 mod retries;
 mod roles;
+mod row_locks;
 mod semaphores;
 mod shrink;
 mod timings;

@@ -25,6 +25,7 @@ pub mod redis;
 pub mod redis_semaphore;
 pub mod redisson;
 pub mod redlock;
+pub mod rows;
 pub mod shedlock;
 pub(crate) mod standing;
 pub mod zookeeper;

@@ -65,7 +65,24 @@ const ZOOKEEPER: &[&str] = &[
 ];
 
 /// The statements of a database with rows.
-const ROWS: &[&str] = &["update", "insert", "reply"];
+const ROWS: &[&str] = &[
+    "update",
+    "insert",
+    "get",
+    "put",
+    "delete",
+    "check-in",
+    "acquire-trigger",
+    "fire-trigger",
+    "release-trigger",
+    "register",
+    "heartbeat",
+    "claim-job",
+    "finish-job",
+    "prune",
+    "expire-semaphores",
+    "reply",
+];
 
 /// Returns the names of the messages between Redis servers, Sentinels and their clients.
 pub fn of_redis() -> impl Iterator<Item = &'static str> {

@@ -5,6 +5,7 @@ use std::time::Duration;
 use super::{Answer, Request, Row};
 use crate::machine::NodeId;
 use crate::message::Message;
+use crate::payload::Protocol;
 use crate::process::{Connection, Host};
 
 /// There is no answer: the statement may have been carried out, or may yet be.
@@ -13,27 +14,42 @@ pub(crate) struct NoAnswer;
 
 /// A client with one connection, which it opens when it needs one and drops when no answer comes.
 pub(crate) struct Client {
-    host: Host,
+    pub(super) host: Host,
     server: NodeId,
-    timeout: Duration,
+    timeout: Option<Duration>,
     connection: Option<Connection>,
 }
 
 impl Client {
     /// A client that waits so long for a connection, and for an answer.
     pub(crate) const fn new(host: Host, server: NodeId, timeout: Duration) -> Self {
+        Self::waiting(host, server, Some(timeout))
+    }
+
+    pub(super) const fn waiting(host: Host, server: NodeId, timeout: Option<Duration>) -> Self {
         Self { host, server, timeout, connection: None }
+    }
+
+    pub(super) fn sibling(&self) -> Self {
+        Self::waiting(self.host.clone(), self.server, self.timeout)
     }
 
     /// Has the server carry out a statement. Gives the row that it has changed; `None` when it has changed none.
     pub(crate) async fn ask(&mut self, request: Request) -> Result<Option<Row>, NoAnswer> {
+        Ok(self.exchange::<Answer>(request).await?.row)
+    }
+
+    pub(super) async fn exchange<A: Protocol + Clone>(
+        &mut self,
+        request: impl Protocol,
+    ) -> Result<A, NoAnswer> {
         let connection = self.connection().await.ok_or(NoAnswer)?;
         connection.send(Message::from(request));
-        let received = self.host.timeout(self.timeout, connection.receive()).await;
-        let message = received.ok().and_then(Result::ok).ok_or(NoAnswer)?;
-        let Answer { row } = message.get::<Answer>().ok_or(NoAnswer)?.clone();
+        let received = self.in_time(connection.receive()).await;
+        let message = received.and_then(Result::ok).ok_or(NoAnswer)?;
+        let answer = message.get::<A>().ok_or(NoAnswer)?.clone();
         self.connection = Some(connection);
-        Ok(row)
+        Ok(answer)
     }
 
     /// The connection, or a new one where it has been closed meanwhile. Source: HikariCP, `HikariPool.getConnection`,
@@ -44,6 +60,13 @@ impl Client {
         {
             return Some(connection);
         }
-        self.host.timeout(self.timeout, self.host.connect(self.server)).await.ok()?.ok()
+        self.in_time(self.host.connect(self.server)).await?.ok()
+    }
+
+    async fn in_time<T>(&self, future: impl Future<Output = T>) -> Option<T> {
+        match self.timeout {
+            Some(limit) => self.host.timeout(limit, future).await.ok(),
+            None => Some(future.await),
+        }
     }
 }

@@ -24,13 +24,24 @@
 //! assert_eq!((row.owner, row.until), (Name::from("bob"), at_s(60)));
 //! ```
 //!
+//! The same server stands for the API server of Kubernetes, for DynamoDB, for S3 and for the tables of job systems.
+//! Their clients are in [`locks::rows`](crate::locks::rows).
+//!
 //! `models/rows/FIDELITY.md` compares the model with a real database.
 
+mod call;
+mod caller;
 mod client;
+mod items;
+pub(crate) mod quartz;
 mod record;
 mod server;
+pub(crate) mod solid_queue;
 mod statement;
 
+pub(crate) use self::call::{Operation, Reply};
+pub(crate) use self::caller::{Caller, Retries};
 pub(crate) use self::client::{Client, NoAnswer};
+pub(crate) use self::items::{Id, Item};
 pub use self::server::{RowsSettings, Server};
 pub use self::statement::{Answer, Change, Condition, Now, Request, Row, Set};

@@ -7,6 +7,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use super::call::Call;
+use super::items::{Items, Transaction};
 use super::record::{self, Table};
 use super::{Answer, Request, Row};
 use crate::machine::{
@@ -43,6 +45,8 @@ const WAL_WRITER_DELAY: Duration = Duration::from_millis(200);
 pub struct Server {
     settings: RowsSettings,
     table: Table,
+    /// The items of each lock.
+    items: BTreeMap<Name, Items>,
     /// Whose each lock is, as has been written down.
     owners: BTreeMap<Name, Name>,
     /// Records that are not in the file yet.
@@ -59,7 +63,7 @@ struct Outcome {
     connection: ConnectionId,
     input: Option<InputId>,
     notes: Vec<Note>,
-    row: Option<Row>,
+    answer: Message,
 }
 
 impl Outcome {
@@ -68,7 +72,7 @@ impl Outcome {
             context.because(self.input);
         }
         self.notes.into_iter().for_each(|note| context.note(note));
-        context.send(self.connection, Message::from(Answer { row: self.row }));
+        context.send(self.connection, self.answer);
     }
 }
 
@@ -79,9 +83,11 @@ impl Server {
 
     /// Creates a server with the rows on its disk.
     pub fn new(boot: Boot, settings: RowsSettings) -> Self {
+        let (table, items) = boot.files.get(LOG).map(|log| record::replay(log)).unwrap_or_default();
         Self {
             settings,
-            table: boot.files.get(LOG).map(|log| record::replay(log)).unwrap_or_default(),
+            table,
+            items,
             owners: BTreeMap::new(),
             unwritten: Vec::new(),
             waiting: Vec::new(),
@@ -99,16 +105,32 @@ impl Server {
                 context.note(granted(key, row));
             }
         }
+        for (lock, items) in &self.items {
+            record::write_items(lock, items, &mut log);
+            if let Some(granted) = items.granted(lock) {
+                context.note(granted);
+            }
+        }
         if !log.is_empty() {
             let anew = DiskOperation::Replace { file: LOG, bytes: log.into() };
             self.sync(anew, Vec::new(), context);
         }
     }
 
-    fn serve(&mut self, connection: ConnectionId, request: &Request, context: &mut Context<'_>) {
+    fn serve(&mut self, connection: ConnectionId, message: &Message, context: &mut Context<'_>) {
         let was_written = self.unwritten.is_empty();
-        let (row, notes) = self.carry_out(request, context.clock.wall);
-        let outcome = Outcome { connection, input: context.input, notes, row };
+        let (answer, notes) = if let Some(request) = message.get() {
+            let (row, notes) = self.carry_out(request, context.clock.wall);
+            (Message::from(Answer { row }), notes)
+        } else if let Some(Call { lock, operation }) = message.get() {
+            let (items, log) = (self.items.entry(lock.clone()).or_default(), &mut self.unwritten);
+            let mut transaction = Transaction { lock, items, log, notes: Vec::new() };
+            (Message::from(operation.carry_out(&mut transaction)), transaction.notes)
+        } else {
+            // Nobody who knows the protocol says that.
+            return context.close(connection);
+        };
+        let outcome = Outcome { connection, input: context.input, notes, answer };
         if self.settings.synchronous_commit {
             self.waiting.push(outcome);
             return self.commit(context);
@@ -199,11 +221,7 @@ impl Machine for Server {
     fn handle(&mut self, input: Input<'_>, context: &mut Context<'_>) {
         match input {
             Input::Started => self.recover(context),
-            Input::Message { connection, message } => match message.get() {
-                Some(request) => self.serve(connection, request, context),
-                // Nobody who knows the protocol says that.
-                None => context.close(connection),
-            },
+            Input::Message { connection, message } => self.serve(connection, message, context),
             Input::DiskDone(Self::SYNCED) => self.synced(context),
             Input::Timer(Self::WAL_WRITER) => self.write(Vec::new(), context),
             _ => {}

@@ -13,6 +13,7 @@ use super::schedule::Schedule;
 use crate::locks::{Guarded, Lock};
 use crate::note::Note;
 use crate::process::Host;
+use crate::time::Wall;
 
 /// Runs a job on schedule, each time under the lock.
 pub async fn run_on_schedule<L: Lock>(
@@ -23,11 +24,25 @@ pub async fn run_on_schedule<L: Lock>(
     lock_use: LockUse,
     schedule: Schedule,
 ) {
+    let clock = host.clone();
+    let due = async move |last| schedule.next(&clock, last).await;
+    run_when_due(host, lock, shop, settings, lock_use, due).await;
+}
+
+/// Runs a job under the lock each time that `due` returns a tick. `due` gets the last tick of this node.
+pub async fn run_when_due<L: Lock>(
+    host: Host,
+    lock: L,
+    shop: ShopAddress,
+    settings: BuyerSettings,
+    lock_use: LockUse,
+    mut due: impl AsyncFnMut(Option<Wall>) -> Wall,
+) {
     let mut lock = Guarded::new(host.clone(), lock);
     let mut shop = Shop::new(host.clone(), shop, settings, lock_use.commit);
     let (thread, mut last) = (host.thread(), None);
     loop {
-        let tick = schedule.next(&host, last).await;
+        let tick = due(last).await;
         last = Some(tick);
         let tick_ms = tick.as_millis();
         host.note(Note::JobDue { thread, tick_ms });

@@ -77,7 +77,7 @@ impl Schedule {
     }
 
     /// The first tick after a time.
-    fn after(&self, time: Wall) -> Wall {
+    pub(crate) fn after(&self, time: Wall) -> Wall {
         let every = nanos(self.every).max(1);
         Wall::from_nanos((time.as_nanos() / every).saturating_add(1).saturating_mul(every))
     }

@@ -32,6 +32,8 @@ pub fn first(lock: &Recipe, backend: Option<&Backend>, file: &str) -> String {
     let lease = lease.unwrap_or_default();
     let (duration, job) = match lock {
         Recipe::LaravelSchedule(_) => ("5m", format!("{JOB}scheduler = \"laravel\"\n")),
+        // A supervisor looks for dead workers only every five minutes.
+        Recipe::SolidQueue(_) => ("11m", String::new()),
         lock if lock.is_lock() && !lock.waits() => ("5m", JOB.to_owned()),
         _ => ("60s", String::new()),
     };

@@ -15,6 +15,7 @@ mod read_write;
 mod redis;
 mod redisson;
 mod redlock;
+mod rows;
 mod semaphore;
 mod set_nx_renewed;
 mod shedlock;
@@ -39,6 +40,11 @@ use fencepost_models::locks::redisson::RedissonSettings;
 use fencepost_models::locks::redisson::fair::FairLockSettings;
 use fencepost_models::locks::redisson::spin::SpinLockSettings;
 use fencepost_models::locks::redlock::RedlockSettings;
+use fencepost_models::locks::rows::dynamodb::DynamoDbLockSettings;
+use fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings;
+use fencepost_models::locks::rows::quartz::QuartzSettings;
+use fencepost_models::locks::rows::s3::S3LockSettings;
+use fencepost_models::locks::rows::solid_queue::SolidQueueSettings;
 use fencepost_models::locks::shedlock::ShedLockSettings;
 use fencepost_models::locks::zookeeper::{EphemeralNodeSettings, ZooKeeperLockSettings};
 use fencepost_models::machine::Boot;
@@ -126,6 +132,16 @@ pub enum Recipe {
     SetNxRenewed(RenewedLockSettings),
     /// ShedLock, for scheduled jobs, on Redis or in a database.
     ShedLock(ShedLockSettings),
+    /// A job of a Quartz cluster that must not run twice at the same time.
+    Quartz(QuartzSettings),
+    /// Solid Queue's `limits_concurrency`, with the heartbeats of its workers.
+    SolidQueue(SolidQueueSettings),
+    /// The leader election of Kubernetes' client-go: a role, with a Lease.
+    KubernetesLease(KubernetesLeaseSettings),
+    /// The DynamoDB lock client of AWS.
+    DynamoDbLock(DynamoDbLockSettings),
+    /// A lock file in an object store with conditional writes.
+    S3Lock(S3LockSettings),
     /// `withoutOverlapping` and `onOneServer` of Laravel's scheduler.
     LaravelSchedule(LaravelScheduleSettings),
 }
@@ -162,6 +178,11 @@ macro_rules! each {
             Recipe::SetNxGetDel($it) => each!(@ redis::SetNxGetDel, $Method => $value),
             Recipe::SetNxRenewed($it) => each!(@ set_nx_renewed::SetNxRenewed, $Method => $value),
             Recipe::ShedLock($it) => each!(@ shedlock::ShedLock, $Method => $value),
+            Recipe::Quartz($it) => each!(@ rows::Quartz, $Method => $value),
+            Recipe::SolidQueue($it) => each!(@ rows::SolidQueue, $Method => $value),
+            Recipe::KubernetesLease($it) => each!(@ rows::Kubernetes, $Method => $value),
+            Recipe::DynamoDbLock($it) => each!(@ rows::DynamoDb, $Method => $value),
+            Recipe::S3Lock($it) => each!(@ rows::S3, $Method => $value),
             Recipe::LaravelSchedule($it) => each!(@ laravel_schedule::LaravelSchedule, $Method => $value),
         }
     };
@@ -173,7 +194,7 @@ macro_rules! each {
 
 impl Recipe {
     /// Returns every recipe that a scenario file can name, with its default settings.
-    pub fn all() -> [Self; 27] {
+    pub fn all() -> [Self; 32] {
         let redis = RedisLockSettings::default;
         let redisson = RedissonSettings::default;
         [
@@ -200,6 +221,11 @@ impl Recipe {
             Self::SetNxRenewed(RenewedLockSettings::default()),
             Self::ShedLock(ShedLockSettings::default()),
             Self::LaravelSchedule(LaravelScheduleSettings::default()),
+            Self::Quartz(QuartzSettings::default()),
+            Self::SolidQueue(SolidQueueSettings::default()),
+            Self::KubernetesLease(KubernetesLeaseSettings::default()),
+            Self::DynamoDbLock(DynamoDbLockSettings::default()),
+            Self::S3Lock(S3LockSettings::default()),
             Self::RedissonSpin(SpinLockSettings::default()),
             Self::RedissonFair(FairLockSettings::default()),
             Self::RedisSemaphore(RedisSemaphoreSettings::default()),

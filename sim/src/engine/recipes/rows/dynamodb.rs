@@ -1,0 +1,84 @@
+//! The recipe of the DynamoDB lock client of AWS.
+
+use std::time::Duration;
+
+use fencepost_faults::show;
+use fencepost_faults::toml::{Keys, Maybe, Table, Time};
+use fencepost_models::locks::rows::dynamodb::{DynamoDbLock, DynamoDbLockSettings};
+use fencepost_models::machine::Boot;
+use fencepost_models::process::Process;
+
+use super::{LOCK_NAME, ON_ROWS, TIMEOUT, misplaced_commit, refuse, row};
+use crate::backends::{Backend, Servers};
+use crate::keys::MILLISECOND;
+use crate::recipes::method::Method;
+use crate::recipes::{Client, Compared, LEASE, Recipe};
+
+/// The recipe `dynamodb-lock`.
+pub struct DynamoDb;
+
+impl DynamoDb {
+    pub const fn lease(it: &DynamoDbLockSettings) -> Option<Duration> {
+        Some(it.lease_duration)
+    }
+}
+
+impl Method for DynamoDb {
+    type Settings = DynamoDbLockSettings;
+
+    const NAME: &'static str = "dynamodb-lock";
+    const ON: &'static [&'static str] = ON_ROWS;
+    const GIVES_TOKENS: bool = false;
+    const LEASE_KEY: &'static str = "lease_duration";
+
+    /// A call of `acquireLock` can give up just before the lease is over, and the next one counts anew.
+    fn round(it: &DynamoDbLockSettings) -> Duration {
+        it.lease_duration.max(it.timeout).saturating_add(it.refresh_period.saturating_mul(2))
+    }
+
+    fn keys(it: &mut DynamoDbLockSettings, keys: &mut Keys<'_, '_>) {
+        let time = || Time::from(MILLISECOND);
+        let lease = "how long a client waits for a new record version (`leaseDuration`)";
+        keys.key("lease_duration", lease, time(), &mut it.lease_duration);
+        let beat = "the time from one heartbeat to the next (`heartbeatPeriod`); without this key, \
+                    a quarter of the lease";
+        keys.key("heartbeat_period", beat, Maybe(time()), &mut it.heartbeat_period);
+        let refresh = "how long a client waits before it reads the item again (`refreshPeriod`)";
+        keys.key("refresh_period", refresh, time(), &mut it.refresh_period);
+        let safe = "after how long without a heartbeat a session monitor stops the holder \
+                    (`safeTimeWithoutHeartbeat`); without this key, there is no monitor";
+        keys.key("safe_time", safe, Maybe(time()), &mut it.safe_time);
+        keys.key("timeout", TIMEOUT, time(), &mut it.timeout);
+        keys.key("key", "the partition key of the item", LOCK_NAME, &mut it.key);
+    }
+
+    /// Source: the constructor of `AmazonDynamoDBLockClient`, and `sessionMonitorArgsValidate`.
+    fn check(it: &DynamoDbLockSettings, table: &mut Table<'_>) {
+        let (lease, period) = (it.lease_duration, it.period());
+        if period > lease / 2 {
+            let expected = format!("at most half of the lease, {}", show(lease / 2));
+            refuse(table, "heartbeat_period", "the lock client", &expected);
+        }
+        if it.safe_time.is_some_and(|safe| safe <= period || safe >= lease) {
+            let expected = format!("more than {} and less than {}", show(period), show(lease));
+            refuse(table, "safe_time", "the lock client", &expected);
+        }
+    }
+
+    fn misplaced(_: &DynamoDbLockSettings, backend: Option<&Backend>) -> Vec<String> {
+        misplaced_commit("DynamoDB", backend)
+    }
+
+    fn start(it: &DynamoDbLockSettings, boot: Boot, client: &Client, servers: &Servers) -> Process {
+        let (server, settings) = (servers.nodes[0], it.clone());
+        client
+            .buys_under(boot, move |host| DynamoDbLock::new(host.clone(), server, settings.clone()))
+    }
+
+    fn compared() -> Vec<Compared> {
+        let mut lock = DynamoDbLockSettings::default();
+        lock.lease_duration = LEASE;
+        let title = "DynamoDB lock client, 10s lease, heartbeat every 2.5s";
+        vec![row(Self::NAME, title, Recipe::DynamoDbLock(lock))]
+    }
+}
