@@ -210,7 +210,7 @@ impl Type for MessageName<'_> {
     fn accepts(&self) -> Accepts {
         Accepts::Text(
             "a message's name: `read`, `write`, `take`, `record`, `reply`, a Redis command, a packet of \
-             ZooKeeper, or a database's `update` or `insert`",
+             ZooKeeper, or a request to a database, such as `update` or `put`",
         )
     }
 }

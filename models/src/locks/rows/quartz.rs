@@ -79,7 +79,7 @@ struct Node {
     has_recovered: Signal,
     /// The trigger that the node may fire now, with its time.
     reserved: Cell<Option<(Id, Wall)>>,
-    /// The last tick that the node has run or skipped.
+    /// The last tick that the node has run or skipped; at first, the time of its start.
     last_tick: Cell<Wall>,
 }
 
@@ -126,7 +126,7 @@ impl Quartz {
                     node: node.id,
                     now,
                     no_later_than: now + idle,
-                    first: node.after(now),
+                    first: node.after(node.last_tick.get()),
                 }
             };
             let reply = self.commit(acquire).await;

@@ -138,7 +138,7 @@ fn the_holder_and_the_resource_version_outlast_restarts_of_the_server() {
         rig.start_server();
     }
     rig.until(60);
-    assert!(matches!(rig.seconds(0, "granted")[..], [0, 2, 3, 15..]));
+    assert!(matches!(rig.seconds(0, "granted")[..], [0, 2, 3, 15..=30]));
     assert_eq!(rig.tokens(), [1, 3], "the first leader has renewed once");
 }
 

@@ -50,6 +50,11 @@ pub fn cures(question: &Question) -> Vec<Cure> {
         "RFencedLock, and store checks its token",
         &fenced,
     );
+    let generation = ["lock.token=generation", "lock.release=overwrites", FENCED];
+    offer(recipe == "s3-lock", "file stays, and store checks its generation", &generation);
+    let safe_time = scenario.lock.lease().unwrap_or_default() / 4 * 3;
+    let monitor = format!("lock.safe_time={}", show(safe_time));
+    offer(recipe == "dynamodb-lock", "a session monitor stops the holder", &[&monitor]);
     let checks = "client checks its lease before it writes";
     offer(true, checks, &["shop.lease_check=throughout"]);
     match scenario.lock.lease() {
