@@ -87,7 +87,7 @@ pub struct Load {
     /// The wake-ups per thousand grants.
     pub wake_ups_per_1000_grants: Option<u64>,
     /// The grants that went to the client with the longest wait, per thousand grants for which
-    /// other clients waited too.
+    /// other clients waited too. `None` if no run has two such grants.
     pub in_turn_permille: Option<u64>,
     /// Jain's index of the clients' grants, in thousandths.
     pub evenness_permille: Option<u64>,
@@ -179,7 +179,9 @@ fn load(
         longest_wait_us: costs.iter().map(longest_us).max().unwrap_or_default(),
         messages_per_1000_grants: per_thousand(sum(|cost| cost.messages), grants),
         wake_ups_per_1000_grants: per_thousand(sum(|cost| cost.wake_ups.len() as u64), grants),
-        in_turn_permille: per_thousand(sum(|cost| cost.in_turn), sum(|cost| cost.contended)),
+        // All clients begin at the same time, so the first grant of a run is always in turn.
+        in_turn_permille: per_thousand(sum(|cost| cost.in_turn), sum(|cost| cost.contended))
+            .filter(|_| costs.iter().any(|cost| cost.contended > 1)),
         evenness_permille: evenness.and_then(|all| ratio(all.iter().sum(), 1, all.len() as u64)),
     })
 }
@@ -279,6 +281,11 @@ mod tests {
             contended > Some(2_000),
             "each process has a waiter that hears of it: {contended:?}"
         );
+    }
+
+    #[test]
+    fn a_role_that_is_never_handed_on_does_not_count_as_a_queue() {
+        assert_eq!(of("kubernetes-lease", Clients::Eight).in_turn_permille, None);
     }
 
     #[test]
