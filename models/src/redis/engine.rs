@@ -24,7 +24,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 pub use self::data::Data;
-pub(crate) use self::data::Lookups;
+pub(crate) use self::data::{Access, Lookups};
 pub(crate) use self::members::{MemberChange, MemberFate};
 pub(crate) use self::only_database::OnlyDatabase;
 use super::commands::{self, DataCommand, Handler};
@@ -98,7 +98,7 @@ impl Engine {
     /// error, because there is none.
     pub fn execute(&mut self, arguments: &[Bytes], wall: Wall) -> Reply {
         self.data.set_wall(wall);
-        let command = match commands::find(arguments) {
+        let command = match commands::find(self.data.release, arguments) {
             Ok(command) => command,
             Err(reply) => return reply,
         };
@@ -204,6 +204,20 @@ impl Engine {
         true
     }
 
+    /// Drops the loaded keys whose time is over. The replicas hear of it, and the notes leave these keys out.
+    pub(crate) fn drop_expired(&mut self) {
+        for database in Database::all() {
+            self.data.within(database, |data| {
+                for key in data.keyspace.keys().cloned().collect::<Vec<_>>() {
+                    data.expire_if_due(&key);
+                }
+            });
+        }
+        self.data.propagation.end_round();
+        self.take_changes();
+        self.data.note_all();
+    }
+
     /// All keys, as the commands that set them. Source: `rdb.c`, `rdbSaveRio`, which leaves out nothing,
     /// expired keys included.
     pub(crate) fn copy(&self) -> Vec<Arc<[Bytes]>> {
@@ -218,7 +232,7 @@ impl Engine {
         let listeners = self.data.propagation.listeners();
         self.data.propagation.set_listeners(Listeners::default());
         self.data.set_wall(wall);
-        self.data.delete_all();
+        Database::all().for_each(|database| self.data.within(database, Data::delete_all));
         self.data.is_loading = true;
         let events = std::mem::replace(&mut self.data.events, EventClasses::NONE);
         for arguments in commands {

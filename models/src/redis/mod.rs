@@ -1,8 +1,10 @@
 //! Models of Redis 7.0.15, Redis Sentinel and Redis Cluster, and the client that the lock recipes
-//! use.
+//! use. [`Feature`] lists what later releases of Redis and Valkey do differently.
 //!
 //! ```text
 //! server                 a Redis server as a machine: messages, timers, notes
+//! release  feature       the releases, and the table of their differences
+//! installation           the release and the snapshots of one server
 //! supervised             a server that restarts after a delay
 //! session/               the state of each connection: transactions, subscriptions, pauses
 //! engine  commands/      carry out commands: arguments and the time in, a reply out
@@ -11,7 +13,7 @@
 //! keyspace  number  glob keys and values, numbers, patterns
 //! propagation/           the commands that go to the append-only file and to replicas
 //! replication/           masters and replicas: the stream of writes and its offsets
-//! persistence/           the append-only file: written, synced, read at the start
+//! persistence/           snapshots and the append-only file: written, synced, read at the start
 //! memory/                maxmemory: the size of keys, and eviction
 //! channels  watched      subscribers of channels, and watchers of keys
 //! events                 keyspace notifications
@@ -31,8 +33,10 @@ pub mod cluster;
 mod commands;
 pub mod engine;
 mod events;
+mod feature;
 mod glob;
 mod hex;
+mod installation;
 pub mod keyspace;
 mod memory;
 mod number;
@@ -56,6 +60,9 @@ mod unix_time;
 mod usage;
 mod watched;
 
+pub use self::feature::Feature;
+pub use self::installation::Installation;
+pub use self::persistence::SavePoints;
 pub use self::release::Release;
 
 /// Returns the names of all commands that a server knows, in small letters.

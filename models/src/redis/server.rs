@@ -2,6 +2,7 @@
 
 mod config_file;
 mod cron;
+mod loading;
 mod migration;
 
 use bytes::Bytes;
@@ -11,12 +12,14 @@ pub use super::settings::{
 };
 
 use self::cron::{Cron, Need};
+use self::loading::Found;
 use super::cluster::{Cluster, ClusterSettings};
 use super::engine::{Change, Engine, MemberChange, MemberFate};
-use super::persistence::{AOF_FILE, Aof, Contents, Damage, Thread, Waiting, hold_back};
+use super::persistence::{Aof, Snapshots, Thread, Waiting, Writer, hold_back};
 use super::replication::Out;
 use super::session::{Outgoing, Sessions};
-use super::unix_time::millis;
+use super::unix_time::seconds;
+use super::{Feature, Installation};
 use crate::machine::{Boot, Context, DiskToken, Effect, Input, InputId, Machine, TimerId};
 use crate::message::Message;
 use crate::note::{Name, Note};
@@ -24,15 +27,16 @@ use crate::random::Random;
 
 /// A Redis process.
 ///
-/// After a restart the server has the data of its append-only file, if it keeps one. It has no
-/// scripts and no clients.
+/// After a restart the server has the data of its append-only file, if it keeps one, and otherwise
+/// those of its last snapshot. It has no scripts and no clients.
 #[derive(Debug)]
 pub struct Server {
     engine: Engine,
     sessions: Sessions,
     random: Random,
     cron: Cron,
-    disk: Option<Box<Disk>>,
+    aof: Option<Box<Aof>>,
+    found: Option<Box<Found>>,
     /// The thread for commands sleeps, since somebody has sent `DEBUG SLEEP`, or waits for the target of a
     /// `MIGRATE`; what he sent.
     asleep: Option<Option<InputId>>,
@@ -44,14 +48,6 @@ pub struct Server {
     is_gone: bool,
 }
 
-/// What a Redis that keeps an append-only file has besides.
-#[derive(Debug)]
-struct Disk {
-    aof: Aof,
-    /// The file that the process has found and is still loading, and what it holds.
-    found: Option<(Bytes, Contents)>,
-}
-
 impl Server {
     /// The file is read.
     const LOADED: TimerId = TimerId(1);
@@ -60,20 +56,30 @@ impl Server {
     /// The target of a `MIGRATE` has not answered in time.
     const MIGRATION_LATE: TimerId = TimerId(3);
 
-    /// Starts a server.
-    pub fn new(mut boot: Boot, settings: RedisSettings) -> Self {
+    /// Starts a server of Redis 7.0.15 without snapshots.
+    pub fn new(boot: Boot, settings: RedisSettings) -> Self {
+        Self::installed(boot, settings, &Installation::default())
+    }
+
+    /// Like [`Server::new`], with a release and its snapshots.
+    pub fn installed(mut boot: Boot, settings: RedisSettings, installation: &Installation) -> Self {
+        let release = installation.release;
         let mut engine = Engine::new(boot.random.beside());
+        engine.data.release = release;
         engine.apply(&settings, &mut boot.random);
-        let found = boot.files.remove(AOF_FILE).filter(|file| !file.is_empty());
-        let disk = match settings.persistence {
+        let found = Found::among(&mut boot.files, settings.persistence);
+        let aof = match settings.persistence {
             Persistence::None => None,
-            Persistence::Aof(policy) => Some(Box::new(Disk {
-                aof: Aof::new(policy, millis(boot.clock.wall) / 1000),
-                found: found.map(|file| (file.clone(), Contents::read(&file))),
-            })),
+            Persistence::Aof(policy) => {
+                Some(Box::new(Aof::new(policy, Aof::now_ms(boot.clock.wall, release))))
+            }
         };
-        engine.data.is_loading = disk.as_ref().is_some_and(|disk| disk.found.is_some());
+        engine.data.is_loading = found.is_some();
         let mut sessions = Sessions::new(&boot, settings);
+        sessions.synced_to = (aof.is_some() && release.has(Feature::WaitAof)).then_some(0);
+        if let Some(points) = &installation.save {
+            sessions.keep_snapshots().points = points.clone();
+        }
         if let Some(master) = config_file::master(&mut boot, &settings) {
             sessions.start_following(master);
         }
@@ -84,7 +90,8 @@ impl Server {
             sessions,
             cron: Cron::new(boot.clock.mono, settings.hz),
             random: boot.random,
-            disk,
+            aof,
+            found,
             asleep: None,
             waiting: Vec::new(),
             held_back: Vec::new(),
@@ -96,9 +103,20 @@ impl Server {
     ///
     /// The node reads its state from `nodes.conf`. Without that file it starts with the settings in
     /// `cluster`. It ignores [`RedisSettings::replica_of`].
-    pub fn in_cluster(mut boot: Boot, settings: RedisSettings, cluster: ClusterSettings) -> Self {
+    pub fn in_cluster(boot: Boot, settings: RedisSettings, cluster: ClusterSettings) -> Self {
+        Self::installed_in_cluster(boot, settings, cluster, &Installation::default())
+    }
+
+    /// Like [`Server::in_cluster`], with a release and its snapshots.
+    pub fn installed_in_cluster(
+        mut boot: Boot,
+        settings: RedisSettings,
+        cluster: ClusterSettings,
+        installation: &Installation,
+    ) -> Self {
         let cluster = Cluster::new(&mut boot, cluster);
-        let mut server = Self::new(boot, RedisSettings { replica_of: None, ..settings });
+        let mut server =
+            Self::installed(boot, RedisSettings { replica_of: None, ..settings }, installation);
         match cluster {
             Ok(cluster) => server.sessions.join_cluster(cluster, &mut server.engine),
             Err(_) => server.is_gone = true,
@@ -179,6 +197,7 @@ impl Server {
         self.sessions.close_idle(&mut self.engine, context.clock);
         self.engine.expire_some(context.clock.wall, &mut self.random);
         self.sessions.end_copies(&mut self.engine, context.clock);
+        self.sessions.save_if_due(&mut self.engine, context.clock.wall);
         // While a server loads its file, it does nothing else by the clock.
         if due.second && !self.engine.data.is_loading {
             self.sessions.replication_cron(&mut self.engine, context.clock);
@@ -197,16 +216,23 @@ impl Server {
         self.sessions.before_sleep(&mut self.engine, context.clock);
         self.tell(context);
         let mut has_file_work = false;
-        if let Some(disk) = &mut self.disk {
+        if let Some(aof) = &mut self.aof {
             if let Persistence::Aof(policy) = self.sessions.settings().persistence {
-                disk.aof.set_policy(policy);
+                aof.set_policy(policy);
             }
             for command in self.sessions.take_for_file() {
-                disk.aof.feed(&command);
+                aof.feed(&command);
             }
-            disk.aof.flush(millis(context.clock.wall) / 1000, context);
-            has_file_work = disk.aof.waits_for_time();
+            let now_ms = Aof::now_ms(context.clock.wall, self.engine.data.release);
+            aof.flush(now_ms, self.sessions.offset(), context);
+            self.sessions.synced_to = self.sessions.synced_to.and(Some(aof.synced_to()));
+            has_file_work = aof.waits_for_time();
         }
+        if let Some(snapshots) = &mut self.sessions.snapshots {
+            snapshots.flush(context);
+        }
+        let saves_in_s = self.sessions.saves_in_s(&self.engine, context.clock.wall);
+        has_file_work |= saves_in_s.is_some_and(|left_s| left_s <= 1);
         if self.is_blocked() {
             let (_, outbox) = context.parts();
             hold_back(outbox, turn.outbox_length, turn.input, &mut self.held_back);
@@ -216,7 +242,7 @@ impl Server {
             || self.sessions.need_cron();
         let need = if has_file_work || has_work {
             Need::EveryRun
-        } else if self.sessions.need_replication_cron() {
+        } else if self.sessions.need_replication_cron() || saves_in_s.is_some() {
             Need::EverySecond
         } else {
             Need::None
@@ -263,8 +289,8 @@ impl Server {
 
     /// The data are others: the file is made anew. Source: `replication.c`, `restartAOFAfterSYNC`.
     fn replace_file(&mut self, context: &mut Context<'_>) {
-        if let Some((commands, disk)) = self.sessions.take_replaced().zip(self.disk.as_mut()) {
-            disk.aof.begin_anew(&commands, context);
+        if let Some((commands, aof)) = self.sessions.take_replaced().zip(self.aof.as_mut()) {
+            aof.begin_anew(&commands, context);
         }
     }
 
@@ -298,32 +324,20 @@ impl Server {
         members.for_each(|member| context.note(noted_member(member)));
     }
 
-    /// Begins to read the file, if there is one.
-    fn start(&mut self, context: &mut Context<'_>) {
-        if let Some((_, contents)) = self.disk.as_ref().and_then(|disk| disk.found.as_ref()) {
-            context.set_timer(Self::LOADED, contents.loading_time());
-        }
-    }
-
-    /// The file is read: carries out what it says.
-    fn load(&mut self, context: &mut Context<'_>) {
-        let Some(disk) = &mut self.disk else { return };
-        let Some((file, contents)) = disk.found.take() else { return };
-        let is_known = self.engine.load(&contents.commands, context.clock.wall);
-        self.sessions.direct_propagation(&mut self.engine);
-        self.is_gone = !is_known || contents.damage == Some(Damage::BadFormat);
-        if contents.damage == Some(Damage::CutShort) {
-            Aof::cut_off(file.slice(..contents.valid_bytes), context);
-        }
-        self.sessions.start_cluster(&mut self.engine, context.clock);
-    }
-
     /// The disk is done with something. When that frees the thread, it sends what was held back and goes
     /// on.
     fn disk_done(&mut self, token: DiskToken, context: &mut Context<'_>) {
-        let is_free = match &mut self.disk {
+        let is_free = match &mut self.aof {
             _ if self.sessions.cluster_disk_done(token) => true,
-            Some(disk) => disk.aof.disk_done(token, context) == Thread::Free,
+            _ if token == Snapshots::SYNC => {
+                let now_s = seconds(context.clock.wall).cast_signed();
+                self.sessions.keep_snapshots().synced(now_s, context) == Some(Writer::Thread)
+            }
+            Some(aof) => {
+                let thread = aof.disk_done(token, context);
+                self.sessions.synced_to = self.sessions.synced_to.and(Some(aof.synced_to()));
+                thread == Thread::Free
+            }
             None => false,
         };
         if is_free && !self.is_blocked() {
@@ -377,7 +391,8 @@ impl Server {
     /// True while the thread for commands can do nothing: it sleeps, or it is in a call to the disk.
     fn is_blocked(&self) -> bool {
         self.asleep.is_some()
-            || self.disk.as_ref().is_some_and(|disk| disk.aof.is_blocking())
+            || self.aof.as_ref().is_some_and(|aof| aof.is_blocking())
+            || self.sessions.is_saving(Writer::Thread)
             || self.sessions.is_cluster_blocking()
     }
 }

@@ -13,6 +13,7 @@
 
 use std::time::Duration;
 
+use super::Installation;
 use super::server::{RedisSettings, Server};
 use crate::machine::{Boot, Context, Input, Machine, TimerId};
 use crate::note::Note;
@@ -21,6 +22,7 @@ use crate::note::Note;
 #[derive(Debug)]
 pub struct Supervised {
     settings: RedisSettings,
+    installation: Installation,
     stage: Stage,
 }
 
@@ -43,19 +45,30 @@ impl Supervised {
     ///
     /// The delay runs on the host's monotonic clock.
     pub fn new(boot: Boot, settings: RedisSettings, delay: Duration) -> Self {
+        Self::installed(boot, settings, delay, &Installation::default())
+    }
+
+    /// Like [`Supervised::new`], with a release and its snapshots.
+    pub fn installed(
+        boot: Boot,
+        settings: RedisSettings,
+        delay: Duration,
+        installation: &Installation,
+    ) -> Self {
         let stage = if boot.incarnation == 0 || delay.is_zero() {
-            Stage::Running(Box::new(Server::new(boot, settings)))
+            Stage::Running(Box::new(Server::installed(boot, settings, installation)))
         } else {
             Stage::Waiting { boot: Some(Box::new(boot)), delay }
         };
-        Self { settings, stage }
+        Self { settings, installation: installation.clone(), stage }
     }
 
     /// Starts Redis. What it is given is what the supervisor was given, but for the time.
     fn start(&mut self, context: &mut Context<'_>) {
         let Stage::Waiting { boot, .. } = &mut self.stage else { return };
         let Some(boot) = boot.take() else { return };
-        let mut server = Server::new(Boot { clock: context.clock, ..*boot }, self.settings);
+        let boot = Boot { clock: context.clock, ..*boot };
+        let mut server = Server::installed(boot, self.settings, &self.installation);
         context.note(Note::Remark { text: "starts Redis".to_owned() });
         server.handle(Input::Started, context);
         self.stage = Stage::Running(Box::new(server));

@@ -7,6 +7,7 @@ use super::migration::Spread;
 use super::node::{Heard, Node};
 use super::turn::shown;
 use super::{Body, Cluster, Flags, NodeName, Order, Turn};
+use crate::redis::Feature;
 
 /// Every so many turns one node is pinged for no other reason than chance: once a second.
 const TURNS_PER_CHANCE: u64 = 10;
@@ -129,6 +130,9 @@ impl Cluster {
                 let address = shown(node.address);
                 self.note("pfail", address);
                 is_news = true;
+                if self.release.has(Feature::CountsReportsAtOnce) && self.myself.is_voter() {
+                    self.mark_failed_if_agreed(name, turn);
+                }
             }
         }
         is_news

@@ -4,6 +4,7 @@
 use super::node::Heard;
 use super::turn::shown;
 use super::{Body, Cluster, Flags, NodeName, Turn};
+use crate::redis::Feature;
 
 /// For how many node timeouts a report counts. Source: `cluster.h`,
 /// `CLUSTER_FAIL_REPORT_VALIDITY_MULT`.
@@ -54,6 +55,10 @@ impl Cluster {
         node.failed_ms = turn.now_ms;
         let address = shown(node.address);
         self.note("fail", address);
+        if self.release.has(Feature::ElectsAtOnce) && self.myself.master == Some(about) {
+            self.myself.flags.set(Flags::MASTER_FAILED);
+            self.todo.failover = true;
+        }
         self.todo.save_and_update_state();
     }
 

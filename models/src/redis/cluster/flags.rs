@@ -30,6 +30,9 @@ impl Flags {
     pub const MIGRATE_TO: Self = Self(1 << 8);
     /// The node is a replica that never replaces its master by itself.
     pub const NOFAILOVER: Self = Self(1 << 9);
+    /// The node is a replica that has found its master failed. Source: Valkey 9.1.2, `cluster_legacy.h`,
+    /// `CLUSTER_NODE_MY_PRIMARY_FAIL`. A node never clears its own flag there.
+    pub(super) const MASTER_FAILED: Self = Self(1 << 13);
 
     /// The names that `CLUSTER NODES` and `nodes.conf` give. Source: `cluster.c`,
     /// `redisNodeFlagsTable`.

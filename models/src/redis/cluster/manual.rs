@@ -95,6 +95,7 @@ impl Cluster {
         let Some(offset) = self.manual.master_offset else { return };
         if offset == turn.facts.offset {
             self.manual.can_start = true;
+            self.forget_election();
             self.todo.failover = true;
         } else {
             self.todo.manual = true;

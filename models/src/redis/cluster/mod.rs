@@ -78,6 +78,7 @@ pub use self::slots::{SLOTS, SlotSet, key_slot};
 pub(crate) use self::turn::{Facts, Keys, Order, Turn};
 use crate::machine::{Boot, ConnectionId, LOST_AND_FOUND};
 use crate::random::Random;
+use crate::redis::Release;
 use crate::redis::unix_time::millis;
 
 /// A server's part in its cluster: `server.cluster`.
@@ -107,6 +108,7 @@ use crate::redis::unix_time::millis;
 #[derive(Debug)]
 pub(crate) struct Cluster {
     settings: ClusterSettings,
+    pub(crate) release: Release,
     /// The node timeout.
     timeout_ms: i64,
     myself: Node,
@@ -188,6 +190,7 @@ impl Cluster {
         let mut cluster = Self {
             timeout_ms: timeout_ms.min(i64::MAX / 8),
             myself: Node::new(NodeName::of(boot.node), Some(boot.node), flags, now_ms),
+            release: Release::default(),
             others: Others::default(),
             lines: BTreeMap::new(),
             forgotten: BTreeMap::new(),
@@ -261,6 +264,10 @@ impl Cluster {
         }
         self.give_slots(self.myself.name, &free);
         self.save(true);
+    }
+
+    pub(crate) const fn is_replica(&self) -> bool {
+        self.myself.is_replica()
     }
 
     /// Whether [`Cluster::before_sleep`] has something to do.

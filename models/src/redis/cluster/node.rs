@@ -43,6 +43,8 @@ pub(super) struct Heard {
     pub(super) data_received_ms: i64,
     /// How far its data reach.
     pub(super) offset: u64,
+    /// It has said that its master has failed.
+    pub(super) has_lost_master: bool,
     /// Who has said that it fails, and when.
     pub(super) failure_reports: BTreeMap<NodeName, i64>,
 }

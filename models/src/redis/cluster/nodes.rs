@@ -114,6 +114,7 @@ impl Cluster {
         let address = self.node(master).and_then(|node| node.address);
         self.orders.extend(address.map(super::Order::Follow));
         self.reset_manual();
+        self.forget_election();
         self.note("replicates", self.shown(master));
     }
 

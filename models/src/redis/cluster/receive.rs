@@ -68,9 +68,13 @@ impl Cluster {
             return;
         }
         heard.offset = message.offset;
+        heard.has_lost_master = message.flags.any_of(Flags::MASTER_FAILED);
         if is_newer && let Some(node) = self.node_mut(sender) {
             node.config_epoch = message.config_epoch;
             self.todo.save_and_sync();
+            if message.master.is_none() {
+                self.hear_of_winner(message.config_epoch);
+            }
         }
         self.current_epoch = self.current_epoch.max(message.current_epoch);
         self.hear_of_pause(sender, message);

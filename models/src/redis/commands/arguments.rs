@@ -21,7 +21,7 @@ pub(crate) fn integer(argument: &[u8]) -> Result<i64, Reply> {
 /// Reads an argument as an integer that lies in a range.
 ///
 /// Source: `object.c`, `getRangeLongFromObjectOrReply`.
-pub(super) fn integer_in(argument: &[u8], range: RangeInclusive<i64>) -> Result<i64, Reply> {
+pub(crate) fn integer_in(argument: &[u8], range: RangeInclusive<i64>) -> Result<i64, Reply> {
     let number = integer(argument)?;
     if range.contains(&number) {
         return Ok(number);
@@ -31,12 +31,12 @@ pub(super) fn integer_in(argument: &[u8], range: RangeInclusive<i64>) -> Result<
 }
 
 /// What a count says that is below zero or no integer.
-pub(super) const NOT_NEGATIVE: &str = "ERR value is out of range, must be positive";
+pub(crate) const NOT_NEGATIVE: &str = "ERR value is out of range, must be positive";
 
 /// Reads an argument as an integer that is not below zero. `error` answers any other one.
 ///
 /// Source: `object.c`, `getPositiveLongFromObjectOrReply`.
-pub(super) fn not_negative(argument: &[u8], error: &'static str) -> Result<i64, Reply> {
+pub(crate) fn not_negative(argument: &[u8], error: &'static str) -> Result<i64, Reply> {
     parse_i64(argument).filter(|number| *number >= 0).ok_or(Reply::error(error))
 }
 

@@ -7,27 +7,27 @@
 
 use bytes::Bytes;
 
-use super::{COMMANDS, Command, Flags, KeySpec, count, lookup, row};
+use super::{COMMANDS, Command, Flags, KeySpec, count, lookup_in, of_release, row};
+use crate::redis::Release;
 use crate::redis::engine::Data;
 use crate::redis::resp::Reply;
 
-/// The words for flags, as far as the model has them.
-const WORDS: [(Flags, &str); 10] = [
+/// The words for flags, as far as the model has them and Redis tells them.
+const WORDS: [(Flags, &str); 9] = [
     (Flags::WRITE, "write"),
     (Flags::READONLY, "readonly"),
     (Flags::DENYOOM, "denyoom"),
+    (Flags::PUBSUB, "pubsub"),
     (Flags::NOSCRIPT, "noscript"),
     (Flags::LOADING, "loading"),
     (Flags::STALE, "stale"),
     (Flags::NO_AUTH, "no_auth"),
-    (Flags::MAY_REPLICATE, "may_replicate"),
     (Flags::NO_MULTI, "no_multi"),
-    (Flags::TOUCHES_ARBITRARY_KEYS, "touches_arbitrary_keys"),
 ];
 
 /// `COMMAND`
-pub(super) fn command(_: &mut Data, _: &[Bytes]) -> Reply {
-    Reply::Array(COMMANDS.iter().map(described).collect())
+pub(super) fn command(data: &mut Data, _: &[Bytes]) -> Reply {
+    all_described(COMMANDS, data.release)
 }
 
 /// `COMMAND INFO [command …]`
@@ -35,14 +35,17 @@ pub(super) fn info(data: &mut Data, arguments: &[Bytes]) -> Reply {
     if arguments.len() == 2 {
         return command(data, arguments);
     }
-    let one = |name: &Bytes| row(COMMANDS, name).map_or(Reply::NilArray, described);
+    let one = |name: &Bytes| {
+        let known = row(COMMANDS, name).filter(|it| it.is_in(data.release));
+        known.map_or(Reply::NilArray, |it| described(it, data.release))
+    };
     Reply::Array(arguments[2..].iter().map(one).collect())
 }
 
 /// `COMMAND GETKEYS command argument …`
-pub(super) fn get_keys(_: &mut Data, arguments: &[Bytes]) -> Reply {
+pub(super) fn get_keys(data: &mut Data, arguments: &[Bytes]) -> Reply {
     let asked = &arguments[2..];
-    let Some(command) = lookup(asked) else {
+    let Some(command) = lookup_in(data.release, asked) else {
         return Reply::error("ERR Invalid command specified");
     };
     if command.keys == KeySpec::None {
@@ -60,7 +63,11 @@ pub(super) fn get_keys(_: &mut Data, arguments: &[Bytes]) -> Reply {
     Reply::Array(keys)
 }
 
-fn described(command: &Command) -> Reply {
+fn all_described(table: &'static [Command], release: Release) -> Reply {
+    Reply::Array(of_release(table, release).map(|it| described(it, release)).collect())
+}
+
+fn described(command: &Command, release: Release) -> Reply {
     let set = WORDS.iter().filter(|(flag, _)| command.flags.any_of(*flag));
     let mut flags: Vec<Reply> = set.map(|(_, word)| Reply::status(word)).collect();
     let (first, last, step) = match command.keys {
@@ -81,6 +88,6 @@ fn described(command: &Command) -> Reply {
         Reply::Array(Vec::new()),
         Reply::Array(Vec::new()),
         Reply::Array(Vec::new()),
-        Reply::Array(command.subcommands.iter().map(described).collect()),
+        all_described(command.subcommands, release),
     ])
 }

@@ -33,6 +33,8 @@ impl Flags {
 
     /// May make keys expire that nobody has named: what it passes on is no transaction.
     pub(crate) const TOUCHES_ARBITRARY_KEYS: Self = Self(1 << 9);
+    /// Is about channels. A client of a cluster finds the node for such a command by its channel.
+    pub(crate) const PUBSUB: Self = Self(1 << 10);
 
     /// Both sets together.
     pub(crate) const fn and(self, other: Self) -> Self {
@@ -75,6 +77,7 @@ const LISTED: Groups<Flags> = &[
         "rpop", "swapdb", "unlink", "zpopmax", "zpopmin", "zrem", "zremrangebylex",
         "zremrangebyrank", "zremrangebyscore",
     ]),
+    (Flags::WRITE, &["delex", "delifeq"]),
     (Flags::WRITE.and(Flags::NOSCRIPT), &["function|flush"]),
     (Flags::WRITE.and(Flags::DENYOOM), &[
         "append", "copy", "decr", "decrby", "getset", "hincrby", "hincrbyfloat", "hmset", "hset",
@@ -97,27 +100,33 @@ const LISTED: Groups<Flags> = &[
     (Flags::STALE.and(Flags::NOSCRIPT), &["failover", "replicaof", "script|load", "slaveof"]),
     (Flags::NOSCRIPT, &[
         "bgrewriteaof", "bgsave", "function|list", "script|debug", "script|exists", "script|flush",
-        "script|kill", "wait",
+        "script|kill", "wait", "waitaof",
     ]),
     (Flags::NOSCRIPT.and(Flags::NO_MULTI), &["psync", "save", "sync"]),
     (LOADING_STALE, &[
         "client|help", "command", "command|count", "command|docs", "command|getkeys",
         "command|getkeysandflags", "command|help", "command|info", "command|list", "config|help",
         "echo", "info", "lastsave", "latency|help", "memory|help", "object|help",
-        "pubsub|channels", "pubsub|help", "pubsub|numpat", "pubsub|numsub",
-        "pubsub|shardchannels", "pubsub|shardnumsub", "script|help", "select", "slowlog|get",
+        "pubsub|help", "script|help", "select", "slowlog|get",
         "slowlog|help", "slowlog|len", "slowlog|reset", "time",
     ]),
-    (LOADING_STALE.and(Flags::MAY_REPLICATE), &["publish", "spublish"]),
+    (LOADING_STALE.and(Flags::PUBSUB), &[
+        "pubsub|channels", "pubsub|numpat", "pubsub|numsub", "pubsub|shardchannels",
+        "pubsub|shardnumsub",
+    ]),
+    (LOADING_STALE.and(Flags::PUBSUB).and(Flags::MAY_REPLICATE), &["publish", "spublish"]),
+    (NO_SCRIPT_ALWAYS.and(Flags::PUBSUB), &[
+        "psubscribe", "punsubscribe", "ssubscribe", "subscribe", "sunsubscribe", "unsubscribe",
+    ]),
     (NO_SCRIPT_ALWAYS, &[
         "client|caching", "client|getname", "client|getredir", "client|id", "client|info",
         "client|kill", "client|list", "client|no-evict", "client|pause", "client|reply",
-        "client|setname", "client|tracking", "client|trackinginfo", "client|unblock",
-        "client|unpause", "config|get", "config|resetstat", "config|rewrite", "config|set",
+        "client|setinfo", "client|setname", "client|tracking", "client|trackinginfo",
+        "client|unblock", "client|unpause",
+        "config|get", "config|resetstat", "config|rewrite", "config|set",
         "debug", "discard", "exec", "latency|doctor", "latency|graph", "latency|histogram",
-        "latency|history", "latency|latest", "latency|reset", "monitor", "multi", "psubscribe",
-        "punsubscribe", "replconf", "role", "ssubscribe", "subscribe", "sunsubscribe",
-        "unsubscribe", "unwatch", "watch",
+        "latency|history", "latency|latest", "latency|reset", "monitor", "multi", "replconf",
+        "role", "unwatch", "watch",
     ]),
     (LOADING_STALE.and(Flags::NOSCRIPT), &["asking", "readonly", "readwrite"]),
     (Flags::STALE.and(Flags::NOSCRIPT), &["cluster"]),

@@ -21,16 +21,17 @@ mod table;
 use bytes::Bytes;
 pub(crate) use flags::Flags;
 
-use self::arguments::{
-    INT_RANGE, NOT_AN_INTEGER, NOT_NEGATIVE, database, float, integer_in, not_negative, places,
+use self::arguments::{INT_RANGE, NOT_AN_INTEGER, database, float, places};
+pub(super) use self::arguments::{
+    NOT_NEGATIVE, integer, integer_in, is_option, not_negative, printed,
 };
-pub(super) use self::arguments::{integer, is_option, printed};
 pub(crate) use self::keys::dump;
 pub(crate) use self::table::{COMMANDS, session};
 use super::cluster::KeySpec;
 use super::engine::{Data, Engine};
 use super::resp::Reply;
 use super::session::SessionHandler;
+use super::{Feature, Release};
 
 /// What carries out a command that works on the data alone.
 pub(crate) type DataHandler = fn(&mut Data, &[Bytes]) -> Reply;
@@ -62,9 +63,20 @@ pub(crate) struct Command {
     pub(crate) handler: Handler,
     /// What the next argument may be, in the order of the names; none for a plain command.
     subcommands: &'static [Command],
+    /// What a release needs to have this command; `None` if all have it.
+    feature: Option<Feature>,
 }
 
 impl Command {
+    /// The same command, only in the releases with a feature.
+    pub(crate) const fn with(self, feature: Feature) -> Self {
+        Self { feature: Some(feature), ..self }
+    }
+
+    pub(crate) fn is_in(&self, release: Release) -> bool {
+        self.feature.is_none_or(|feature| release.has(feature))
+    }
+
     fn takes(&self, arguments: usize) -> bool {
         let wanted = self.arity.unsigned_abs() as usize;
         if self.arity < 0 { arguments >= wanted } else { arguments == wanted }
@@ -84,13 +96,16 @@ pub(crate) enum NotForScripts {
     Forbidden,
 }
 
+/// What a script is told of a command that does not exist.
+pub(crate) const UNKNOWN_TO_SCRIPTS: &[u8] = b"Unknown Redis command called from script";
+
 /// Finds a client's command.
 ///
 /// # Errors
 ///
 /// The reply to give when there is no such command or it takes another number of arguments.
-pub(crate) fn find(arguments: &[Bytes]) -> Result<&'static Command, Reply> {
-    let Some(command) = lookup(arguments) else {
+pub(crate) fn find(release: Release, arguments: &[Bytes]) -> Result<&'static Command, Reply> {
+    let Some(command) = lookup_in(release, arguments) else {
         return Err(unknown_command(arguments));
     };
     if !command.takes(arguments.len()) {
@@ -127,6 +142,19 @@ pub(crate) fn find_for_script(arguments: &[Bytes]) -> Result<DataCommand, NotFor
 /// True when there is such a command, whatever its arguments.
 pub(crate) fn is_known(arguments: &[Bytes]) -> bool {
     lookup(arguments).is_some()
+}
+
+/// The commands of a table that a release has.
+pub(crate) fn of_release(
+    table: &'static [Command],
+    release: Release,
+) -> impl Iterator<Item = &'static Command> {
+    table.iter().filter(move |command| command.is_in(release))
+}
+
+/// [`lookup`] among the commands of one release.
+pub(crate) fn lookup_in(release: Release, arguments: &[Bytes]) -> Option<&'static Command> {
+    lookup(arguments).filter(|command| command.is_in(release))
 }
 
 /// The row of a command, or of its subcommand. A container stands for itself only when nothing

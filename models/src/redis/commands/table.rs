@@ -6,12 +6,13 @@ use super::{Command, DataHandler, Flags, Handler, key, unknown_command};
 use super::{
     described, expiry, functions, hashes, keys, lists, scripting, server, sorted_sets, strings,
 };
+use crate::redis::Feature;
 use crate::redis::cluster::KeySpec;
 use crate::redis::engine::Engine;
 use crate::redis::resp::Reply;
 use crate::redis::session::{
     self, SessionHandler, client, cluster, config, debug, following, greeting, info, migrate,
-    pubsub, replicas, transaction,
+    pubsub, replicas, saving, transaction,
 };
 
 const fn row_of(
@@ -23,7 +24,7 @@ const fn row_of(
 ) -> Command {
     let flags = Flags::of(full_name);
     let (key, keys) = (key(name.as_bytes()), KeySpec::of(full_name));
-    Command { key, full_name, arity, flags, keys, handler, subcommands }
+    Command { key, full_name, arity, flags, keys, handler, subcommands, feature: None }
 }
 
 const fn data(name: &'static str, arity: i32, run: DataHandler) -> Command {
@@ -70,6 +71,7 @@ pub(crate) static COMMANDS: &[Command] = &[
     data("append", 3, strings::append),
     session("asking", "asking", 1, cluster::asking),
     session("auth", "auth", -2, greeting::auth),
+    session("bgsave", "bgsave", -1, saving::bgsave),
     container("client", client::SUBCOMMANDS),
     session("cluster", "cluster", -2, cluster::cluster),
     row_of(
@@ -92,6 +94,8 @@ pub(crate) static COMMANDS: &[Command] = &[
     data("decr", 2, strings::decr),
     data("decrby", 3, strings::decrby),
     data("del", -2, keys::del),
+    data("delex", -2, strings::delex).with(Feature::Delex),
+    data("delifeq", 3, strings::delifeq).with(Feature::Delifeq),
     session("discard", "discard", 1, transaction::discard),
     data("echo", 2, server::echo),
     engine("eval", "eval", -3, scripting::eval),
@@ -140,6 +144,7 @@ pub(crate) static COMMANDS: &[Command] = &[
     data("incrbyfloat", 3, strings::incrbyfloat),
     session("info", "info", -1, info::info),
     data("keys", 2, keys::keys),
+    session("lastsave", "lastsave", 1, saving::lastsave),
     data("lcs", -3, strings::lcs),
     data("lindex", 3, lists::lindex),
     data("linsert", 5, lists::linsert),
@@ -213,6 +218,7 @@ pub(crate) static COMMANDS: &[Command] = &[
     data("rpoplpush", 3, lists::rpoplpush),
     data("rpush", -3, lists::rpush),
     data("rpushx", -3, lists::rpushx),
+    session("save", "save", 1, saving::save),
     data("scan", -2, keys::scan),
     container(
         "script",
@@ -246,6 +252,7 @@ pub(crate) static COMMANDS: &[Command] = &[
     session("unsubscribe", "unsubscribe", -1, pubsub::unsubscribe),
     session("unwatch", "unwatch", 1, transaction::unwatch),
     session("wait", "wait", 3, session::wait),
+    session("waitaof", "waitaof", 4, session::waitaof).with(Feature::WaitAof),
     session("watch", "watch", -2, transaction::watch),
     data("zadd", -4, sorted_sets::zadd),
     data("zcard", 2, sorted_sets::zcard),

@@ -6,6 +6,7 @@ use bytes::Bytes;
 use super::members::MemberChange;
 use super::{Change, OnlyDatabase};
 use crate::random::Random;
+use crate::redis::Release;
 use crate::redis::channels::Channels;
 use crate::redis::cluster::Reach;
 use crate::redis::commands::{self, DataCommand, Flags};
@@ -25,6 +26,7 @@ use crate::time::Wall;
 /// It lies in a box because a script takes it as a whole while it runs.
 #[derive(Debug, Default)]
 pub struct Data {
+    pub(crate) release: Release,
     /// The keys of all databases; those of the selected one for whoever does not ask.
     pub(crate) keyspace: Databases,
     /// What is kept of when keys were used.
@@ -56,6 +58,10 @@ pub struct Data {
     pub(crate) channels: Channels,
     /// Who watches which keys.
     pub(crate) watched: Watched,
+    /// What has happened to keys, from the moment at which a client has switched tracking on.
+    pub(crate) accesses: Option<Vec<Access>>,
+    /// `FLUSHALL` has run in this turn of the event loop.
+    pub(crate) is_all_flushed: bool,
     /// Up to this millisecond of the wall clock nothing expires: clients are paused.
     pub(crate) constant_until_ms: Option<i64>,
     /// How often keys were found that were to be read.
@@ -67,6 +73,17 @@ pub struct Data {
     pub(super) has_members: bool,
     pub(super) dirty: u64,
     wall: Wall,
+}
+
+/// What concerns the cache of a client.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) enum Access {
+    Read(Bytes),
+    Changed(Bytes),
+    /// The last change was an expiry or an eviction, so it was no client's own.
+    Gone(Bytes),
+    /// A database has lost all its keys.
+    Flushed,
 }
 
 /// How often keys that were to be read were there, until `CONFIG RESETSTAT`.
@@ -96,6 +113,17 @@ impl Data {
 
     /// Carries out a command, and passes on what it changed.
     pub(crate) fn call(&mut self, command: DataCommand, arguments: &[Bytes]) -> Reply {
+        let reply = self.run_and_pass_on(command, arguments);
+        if let Some(accesses) = &mut self.accesses
+            && command.row.flags.any_of(Flags::READONLY)
+        {
+            let keys = command.row.keys.keys(arguments);
+            accesses.extend(keys.map(|key| Access::Read(Bytes::copy_from_slice(key))));
+        }
+        reply
+    }
+
+    fn run_and_pass_on(&mut self, command: DataCommand, arguments: &[Bytes]) -> Reply {
         if !self.propagation.is_on() {
             return (command.run)(self, arguments);
         }
@@ -122,6 +150,9 @@ impl Data {
         const MAY_WRITE: Flags = Flags::WRITE.and(Flags::MAY_REPLICATE);
         const READ_ONLY: Reply =
             Reply::error("ERR Write commands are not allowed from read-only scripts.");
+        if !command.row.is_in(self.release) {
+            return commands::error(commands::UNKNOWN_TO_SCRIPTS);
+        }
         if self.is_read_only && command.row.flags.any_of(MAY_WRITE) {
             return READ_ONLY;
         }
@@ -208,6 +239,9 @@ impl Data {
         self.changes.push(change);
         self.propagation.add_deletion(self.keyspace.selected(), key);
         self.touch(key);
+        if let Some(accesses) = &mut self.accesses {
+            accesses.push(Access::Gone(key.clone()));
+        }
     }
 
     /// True when a date deletes the key that it is set for.
@@ -240,6 +274,9 @@ impl Data {
 
     /// A key has changed: whoever watches it hears of it. Source: `db.c`, `signalModifiedKey`.
     pub(super) fn touch(&mut self, key: &Bytes) {
+        if let Some(accesses) = &mut self.accesses {
+            accesses.push(Access::Changed(key.clone()));
+        }
         if !self.watched.is_empty() {
             let is_there = self.keyspace.contains(key);
             self.watched.touch(self.keyspace.selected(), key, is_there);

@@ -5,7 +5,7 @@
 
 use bytes::Bytes;
 
-use super::{Change, Data};
+use super::{Access, Change, Data};
 use crate::redis::events::EventClasses;
 use crate::redis::keyspace::{Database, Item, Origin, Stored, Type, Value};
 use crate::redis::watched::Exchange;
@@ -168,9 +168,15 @@ impl Data {
 
     /// Deletes every key of the selected database.
     pub(crate) fn delete_all(&mut self) {
+        // A client with a cache gets one message for all keys.
+        let mut accesses = self.accesses.take();
         for key in self.keyspace.clear() {
             self.modified(&key, Change::Deleted { key: key.clone() });
         }
+        if let Some(accesses) = accesses.as_mut().filter(|it| it.last() != Some(&Access::Flushed)) {
+            accesses.push(Access::Flushed);
+        }
+        self.accesses = accesses;
     }
 
     /// Two databases change their numbers. Source: `db.c`, `dbSwapDatabases`.

@@ -1,4 +1,9 @@
-//! The append-only file. The server writes every change to it before it acknowledges the change.
+//! Snapshots and the append-only file.
+//!
+//! A snapshot has all keys of one moment. A server without an append-only file loads its last snapshot
+//! when it starts. Locks that were released since then are back, and counters have their old values.
+//!
+//! The server writes every change to its append-only file before it acknowledges the change.
 //! When it starts, it carries out the commands in the file.
 //!
 //! The table shows when data reach the disk, and which data a fault destroys:
@@ -24,28 +29,37 @@
 //!   until Redis rewrites the file.
 //! * The model does not rewrite the file. By default Redis does so only from 64 MiB on
 //!   (`auto-aof-rewrite-min-size`).
-//! * There are no RDB snapshots.
+//! * A snapshot holds commands, and not the format RDB. A fork takes no time.
 //! * Writes do not fail.
 //! * While Redis loads the file, it answers only once in 1,024 commands
 //!   (`processEventsWhileBlocked`). The model answers at once.
 //!
 //! ```text
-//! aof       writes and syncs the file
-//! loading   reads the file at the start
-//! waiting   keeps inputs while the thread is blocked
+//! aof           writes and syncs the append-only file
+//! snapshots     writes snapshots
+//! save_points   when a snapshot is due
+//! loading       reads a file at the start
+//! waiting       keeps inputs while the thread is blocked
 //! ```
 
 mod aof;
 mod loading;
+mod save_points;
+mod snapshots;
 mod waiting;
 
 pub(crate) use aof::{Aof, Thread};
 pub(crate) use loading::{Contents, Damage};
+pub use save_points::SavePoints;
+pub(crate) use snapshots::{Position, Snapshots, Writer};
 pub(crate) use waiting::{Waiting, hold_back};
 
 /// The name of the append-only file. Source: `aof.c`, `getNewIncrAofName`, and the default of
 /// `appendfilename`.
 pub const AOF_FILE: &str = "appendonly.aof.1.incr.aof";
+
+/// The name of the snapshot. Source: `config.c`, `dbfilename`.
+pub const RDB_FILE: &str = "dump.rdb";
 
 #[cfg(test)]
 mod tests;

@@ -29,7 +29,7 @@ pub(crate) fn rewritten(
         ("set", [value, options @ ..], _) => set(arguments, key, value, options, keyspace),
         ("setex" | "psetex", [_, value], _) => set_until(key, value, keyspace),
         ("getset", [value], _) => Arc::new([word("SET"), key.clone(), value.clone()]),
-        ("getdel", ..) => deletion(key),
+        ("getdel" | "delifeq", ..) | ("delex", [_, _], _) => deletion(key),
         ("getex", ..) => match expiry(key, keyspace) {
             Some(at) => Arc::new([word("PEXPIREAT"), key.clone(), at]),
             None if keyspace.contains(key) => Arc::new([word("PERSIST"), key.clone()]),
@@ -72,14 +72,21 @@ fn set(
     keyspace: &Keyspace,
 ) -> Arc<[Bytes]> {
     let is = |option: &Bytes, names: &[&str]| names.iter().any(|name| is_option(option, name));
-    if options.iter().any(|option| is(option, &["ex", "px", "exat", "pxat"])) {
-        set_until(key, value, keyspace)
-    } else if options.iter().any(|option| is(option, &["get"])) {
-        let kept = options.iter().filter(|option| !is(option, &["get"]));
-        arguments[..3].iter().chain(kept).cloned().collect()
-    } else {
-        arguments.into()
+    let mut kept = smallvec::SmallVec::<[&Bytes; 4]>::new();
+    let mut options = options.iter();
+    while let Some(option) = options.next() {
+        if is(option, &["ex", "px", "exat", "pxat"]) {
+            return set_until(key, value, keyspace);
+        }
+        if !is(option, &["get"]) {
+            kept.push(option);
+        }
+        // The value of a condition can look like an option.
+        if is(option, &["ifeq", "ifne"]) {
+            kept.extend(options.next());
+        }
     }
+    arguments[..3].iter().chain(kept).cloned().collect()
 }
 
 fn set_until(key: &Bytes, value: &Bytes, keyspace: &Keyspace) -> Arc<[Bytes]> {

@@ -31,7 +31,6 @@
 //!   part that a slow replica has still to get, without a limit (`client-output-buffer-limit`).
 //! * There is no `FAILOVER`. A writable replica does not track the expiry of its own keys
 //!   (`expireSlaveKeys`). It removes such a key when a client writes to it.
-//! * A process starts with a new identity, because there is no RDB file.
 //! * `CONFIG REWRITE` does not block the server until the file is synced, as it does in Redis. So
 //!   others can see a promotion before it is on disk.
 //!
@@ -58,6 +57,7 @@ use super::propagation::Passed;
 use super::resp::{Reply, encoded_len};
 use crate::machine::{Boot, ConnectionId, NodeId};
 use crate::message::Message;
+use crate::redis::persistence::Position;
 
 /// What is to go out, in its order.
 #[derive(Debug)]
@@ -268,6 +268,23 @@ impl Replication {
     pub(crate) fn acknowledged(&self, offset: i64) -> i64 {
         let has = |replica: &&Replica| replica.is_online() && replica.acknowledged >= offset;
         self.replicas.iter().filter(has).count() as i64
+    }
+
+    /// How many replicas have the stream on disk up to an offset. Source: Redis 7.2.6,
+    /// `replicationCountAOFAcksByOffset`.
+    pub(crate) fn synced(&self, offset: i64) -> i64 {
+        let has = |replica: &&Replica| replica.is_online() && replica.synced >= offset;
+        self.replicas.iter().filter(has).count() as i64
+    }
+
+    /// The place of the present keys in the stream, if there is a stream. Source: `rdb.c`,
+    /// `rdbPopulateSaveInfo`.
+    pub(crate) fn position(&self) -> Option<Position> {
+        let database = match &self.master {
+            Some(master) => master.can_continue.then_some(master.database),
+            None => self.backlog.as_ref().map(|_| self.selected.unwrap_or_default()),
+        }?;
+        Some(Position { id: self.identity.id().to_owned(), offset: self.offset, database })
     }
 
     /// Counts the replicas that are in step. Source: `refreshGoodSlavesCount`.

@@ -29,6 +29,8 @@ pub(crate) struct Replica {
     pub(crate) sent: i64,
     /// Up to which offset it has said that it is: `repl_ack_off`.
     pub(crate) acknowledged: i64,
+    /// Up to which offset it has said that its file is synced: `repl_aof_off`.
+    pub(crate) synced: i64,
     /// When it was last heard of: Unix seconds, `repl_ack_time`.
     pub(crate) heard_s: i64,
     /// When it asked for its copy: Unix seconds, `lastinteraction`.

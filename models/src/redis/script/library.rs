@@ -11,7 +11,8 @@ use smallvec::SmallVec;
 use super::Digest;
 use super::convert::{error_table, reply_to_lua, status_table, truncated, with_code};
 use super::vm::{Raised, Running, convert, frame, handle};
-use crate::redis::commands::{NotForScripts, find_for_script};
+use crate::redis::Release;
+use crate::redis::commands::{NotForScripts, UNKNOWN_TO_SCRIPTS, find_for_script};
 use crate::redis::number::Decimal;
 use crate::redis::resp::Reply;
 
@@ -76,12 +77,19 @@ fn redis_library(lua: &Lua, running: &Rc<RefCell<Running>>) -> mlua::Result<Tabl
         ("REPL_SLAVE", 2),
         ("REPL_REPLICA", 2),
         ("REPL_ALL", 3),
-        ("REDIS_VERSION_NUM", 0x0007_000F),
     ] {
         redis.set(name, number)?;
     }
-    redis.set("REDIS_VERSION", "7.0.15")?;
+    set_version(&redis, Release::default())?;
     Ok(redis)
+}
+
+/// Writes the version into the table `redis`: as a text, and as a number with a byte for each part.
+pub(super) fn set_version(redis: &Table, release: Release) -> mlua::Result<()> {
+    let version = release.redis_version();
+    let parts = version.split('.').filter_map(|part| part.parse::<u32>().ok());
+    redis.raw_set("REDIS_VERSION_NUM", parts.fold(0, |number, part| number << 8 | part))?;
+    redis.raw_set("REDIS_VERSION", version)
 }
 
 /// Carries out a numbered call: as `redis.call`.
@@ -155,7 +163,7 @@ pub(super) fn answer(reply: Result<Reply, NotForScripts>) -> Result<Reply, Vec<u
             NotForScripts::Arguments => {
                 b"Lua redis lib command arguments must be strings or integers"
             }
-            NotForScripts::Unknown => b"Unknown Redis command called from script",
+            NotForScripts::Unknown => UNKNOWN_TO_SCRIPTS,
             NotForScripts::Arity => b"Wrong number of args calling Redis command from script",
             NotForScripts::Forbidden => b"This Redis command is not allowed from script",
         })),

@@ -15,6 +15,7 @@ use super::convert::{c_string, error_table, lua_to_reply, status_table, with_cod
 use super::library;
 use super::runner::{Call, Plain, Ran};
 use super::strings::Strings;
+use crate::redis::Release;
 use crate::redis::engine::Data;
 use crate::redis::number::Decimal;
 use crate::redis::resp::Reply;
@@ -168,6 +169,9 @@ struct Vm {
     handle: Function,
     /// The globals of plain scripts.
     open: Table,
+    /// The table `redis`, and the release that it names. Servers of several releases share a thread.
+    redis: Table,
+    release: Cell<Release>,
     /// See [`Running::shared_ok`].
     ok: Table,
     scripts: RefCell<BTreeMap<Digest, Script>>,
@@ -184,6 +188,7 @@ impl Vm {
         let host = library::host_functions(&lua, &running)?;
         let prelude = lua.load(include_str!("prelude.lua")).set_name(PRELUDE_NAME);
         let xpcall = lua.globals().get("xpcall")?;
+        let redis = host.get("redis")?;
         let handle = host.get("handle")?;
         let (environment, open, runner_for, plain_script): (Table, Table, Function, Function) =
             prelude.into_function()?.call(host)?;
@@ -198,6 +203,8 @@ impl Vm {
             xpcall,
             handle,
             open,
+            redis,
+            release: Cell::default(),
             ok,
             scripts: RefCell::default(),
             running,
@@ -242,6 +249,11 @@ impl Vm {
         keys: usize,
         arguments: &[Bytes],
     ) -> Reply {
+        if self.release.replace(data.release) != data.release
+            && let Err(error) = library::set_version(&self.redis, data.release)
+        {
+            return broken(&error);
+        }
         std::mem::swap(&mut self.running.borrow_mut().data, data);
         let reply = self.call(digest, script, keys, arguments);
         std::mem::swap(&mut self.running.borrow_mut().data, data);

@@ -15,7 +15,6 @@ use crate::redis::commands::{integer, unknown_command, unknown_subcommand, wrong
 use crate::redis::glob::{self, Case};
 use crate::redis::resp::Reply;
 use crate::redis::session::dispatch::pong_for_subscriber;
-use crate::redis::session::greeting::VERSION;
 use crate::redis::session::resp3::Protocol;
 
 /// The connections of clients.
@@ -175,7 +174,7 @@ impl Sentinel {
             (b"publish", [_, _, _]) => {
                 Reply::error("ERR Only HELLO messages are accepted by Sentinel instances.")
             }
-            (b"info", _) => self.info(),
+            (b"info", [_, sections @ ..]) => self.info(sections),
             (b"role", [_]) => {
                 let names = Reply::Array(vec![Reply::Bulk(self.settings.master_name.clone())]);
                 Reply::Array(vec![Reply::Bulk(Bytes::from_static(b"sentinel")), names])
@@ -203,8 +202,8 @@ impl Sentinel {
         let protocol = self.clients.protocol(connection);
         let number = self.clients.numbers.get(&connection).copied().unwrap_or_default();
         for (name, value) in [
-            ("server", bulk("redis")),
-            ("version", bulk(VERSION)),
+            ("server", bulk(self.release.server())),
+            ("version", bulk(self.release.version())),
             ("proto", Reply::Int(protocol.number())),
             ("id", Reply::Int(number)),
             ("mode", bulk("sentinel")),

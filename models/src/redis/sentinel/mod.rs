@@ -65,6 +65,7 @@ pub use self::events::EVENTS;
 use self::hello::LastHello;
 use self::instance::{Group, Id};
 pub use self::settings::SentinelSettings;
+use super::Release;
 use super::hex::Hex;
 use super::persistence::{Waiting, hold_back};
 use super::unix_time::millis;
@@ -108,6 +109,7 @@ pub struct Sentinel {
     /// Forty hexadecimal digits, the same after a restart: `sentinel.myid`.
     my_id: String,
     current_epoch: u64,
+    release: Release,
     settings: SentinelSettings,
     group: Group,
     clients: Clients,
@@ -141,6 +143,7 @@ impl Sentinel {
             node: boot.node,
             my_id: Hex::of_sha1(text).into(),
             current_epoch: 0,
+            release: Release::default(),
             settings,
             group,
             clients: Clients::default(),
@@ -160,6 +163,12 @@ impl Sentinel {
             None => sentinel.is_config_changed = true,
         }
         sentinel
+    }
+
+    /// Returns the Sentinel as one of this release. Only `HELLO` and `INFO` show a difference.
+    #[must_use]
+    pub fn of_release(self, release: Release) -> Self {
+        Self { release, ..self }
     }
 
     fn take(&mut self, input: Input<'_>, context: &mut Context<'_>) {

@@ -7,6 +7,7 @@ use super::Sentinel;
 use super::instance::{Id, Instance, Reconfiguration, Role};
 use crate::redis::address::{host, redis_port, sentinel_port};
 use crate::redis::resp::Reply;
+use crate::redis::session::info::{is_asked, product};
 
 /// Names and values in turn.
 #[derive(Default)]
@@ -126,14 +127,26 @@ impl Sentinel {
     }
 
     /// The section of `INFO` about what is watched; the others say nothing that the model has.
-    pub(super) fn info(&self) -> Reply {
+    pub(super) fn info(&self, asked: &[Bytes]) -> Reply {
+        let wants = |name| asked.is_empty() || asked.iter().any(|word| is_asked(word, name));
+        let mut sections = Vec::new();
+        if wants("server") {
+            let mut text = "# Server\r\n".to_owned();
+            product(self.release, "sentinel", &mut text);
+            sections.push(text);
+        }
+        sections.extend(wants("sentinel").then(|| self.own_section()));
+        Reply::Bulk(sections.join("\r\n").into())
+    }
+
+    fn own_section(&self) -> String {
         let since_s = self.tilt_since_ms.map_or(-1, |since_ms| (self.now_ms - since_ms) / 1000);
         let status = match (self.group.is_objectively_down, self.group.master.is_down) {
             (true, _) => "odown",
             (false, true) => "sdown",
             (false, false) => "ok",
         };
-        let text = format!(
+        format!(
             "# Sentinel\r\nsentinel_masters:1\r\nsentinel_tilt:{}\r\n\
              sentinel_tilt_since_seconds:{since_s}\r\nsentinel_running_scripts:0\r\n\
              sentinel_scripts_queue_length:0\r\nsentinel_simulate_failure_flags:0\r\n\
@@ -144,8 +157,7 @@ impl Sentinel {
             redis_port(self.group.master.node),
             self.group.replicas.len(),
             self.group.sentinels.len() + 1,
-        );
-        Reply::Bulk(text.into())
+        )
     }
 }
 

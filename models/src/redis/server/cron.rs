@@ -10,7 +10,7 @@ use crate::time::{Mono, nanos};
 pub(super) enum Need {
     /// It has none.
     None,
-    /// Once in a second, for replication.
+    /// Once in a second, for replication or for a save point.
     EverySecond,
     /// At each run.
     EveryRun,

@@ -12,7 +12,7 @@ use bytes::Bytes;
 
 use super::connection::{End, Session};
 use super::{Call, Sessions};
-use crate::redis::commands::{self, integer};
+use crate::redis::commands::{self, NOT_NEGATIVE, integer, integer_in, not_negative};
 use crate::redis::engine::Engine;
 use crate::redis::resp::Reply;
 use crate::redis::unix_time::millis;
@@ -23,18 +23,32 @@ use crate::time::LocalClock;
 pub(super) enum Blocked {
     /// Its command is held back by a pause.
     Postponed(Arc<[Bytes]>),
-    /// It has sent `WAIT`.
+    /// It has sent `WAIT` or `WAITAOF`.
     ForReplicas {
         /// Until when; for ever if it is `None`. Unix milliseconds.
         until_ms: Option<i64>,
-        /// How many.
-        wanted: i64,
+        wanted: Wanted,
         /// What they have to have: an offset of the stream.
         offset: i64,
     },
 }
 
+/// Who has to have the writes of a client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Wanted {
+    /// So many replicas, in memory.
+    Replicas(i64),
+    /// So many replicas, and this server if `local` is set, on disk.
+    Disks { local: bool, replicas: i64 },
+}
+
 impl Blocked {
+    /// True when the wait can end without a message. The thread for fsyncs does not wake the event loop.
+    fn needs_cron(&self) -> bool {
+        self.has_deadline()
+            || matches!(self, Self::ForReplicas { wanted: Wanted::Disks { local: true, .. }, .. })
+    }
+
     /// True when it has to be looked at before long.
     pub(super) fn has_deadline(&self) -> bool {
         matches!(self, Self::ForReplicas { until_ms: Some(_), .. })
@@ -94,10 +108,36 @@ pub(in crate::redis) fn wait(call: &mut Call<'_>, arguments: &[Bytes]) -> Option
         Ok(until_ms) => until_ms,
         Err(error) => return Some(error),
     };
+    wait_for(call, Wanted::Replicas(wanted), until_ms)
+}
+
+/// `WAITAOF numlocal numreplicas timeout`. Source: Redis 7.2.6, `replication.c`, `waitaofCommand`.
+pub(in crate::redis) fn waitaof(call: &mut Call<'_>, arguments: &[Bytes]) -> Option<Reply> {
+    try_waitaof(call, arguments).unwrap_or_else(Some)
+}
+
+fn try_waitaof(call: &mut Call<'_>, arguments: &[Bytes]) -> Result<Option<Reply>, Reply> {
+    let local = integer_in(&arguments[1], 0..=1)? == 1;
+    let replicas = not_negative(&arguments[2], NOT_NEGATIVE)?;
+    let until_ms = deadline(&arguments[3], call.sessions.clock)?;
+    if call.sessions.replication.master.is_some() {
+        return Err(Reply::error(
+            "ERR WAITAOF cannot be used with replica instances. Please also note that writes to \
+             replicas are just local and are not propagated.",
+        ));
+    }
+    if local && !call.sessions.keeps_file() {
+        let text = "ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled.";
+        return Err(Reply::error(text));
+    }
+    Ok(wait_for(call, Wanted::Disks { local, replicas }, until_ms))
+}
+
+fn wait_for(call: &mut Call<'_>, wanted: Wanted, until_ms: Option<i64>) -> Option<Reply> {
     let offset = call.session().written_to;
-    let acknowledged = call.sessions.replication.acknowledged(offset);
-    if acknowledged >= wanted || call.session().transaction.is_some() {
-        return Some(Reply::Int(acknowledged));
+    let (is_enough, reply) = call.sessions.progress(wanted, offset);
+    if is_enough || call.session().transaction.is_some() {
+        return Some(reply);
     }
     call.sessions.block(call.at, Blocked::ForReplicas { until_ms, wanted, offset });
     call.sessions.replication.is_ack_wanted = true;
@@ -117,9 +157,25 @@ pub(super) fn deadline(argument: &[u8], now: LocalClock) -> Result<Option<i64>, 
 }
 
 impl Sessions {
+    /// Whether enough servers have the stream up to an offset, and the reply that says how many.
+    fn progress(&self, wanted: Wanted, offset: i64) -> (bool, Reply) {
+        match wanted {
+            Wanted::Replicas(replicas) => {
+                let count = self.replication.acknowledged(offset);
+                (count >= replicas, Reply::Int(count))
+            }
+            Wanted::Disks { local, replicas } => {
+                let is_here = self.synced_to.is_some_and(|synced| synced >= offset);
+                let count = self.replication.synced(offset);
+                let reply = Reply::Array(vec![Reply::Int(is_here.into()), Reply::Int(count)]);
+                ((is_here || !local) && count >= replicas, reply)
+            }
+        }
+    }
+
     /// True when somebody waits whose time will be over: `serverCron` must come round.
     pub(in crate::redis) fn need_cron(&self) -> bool {
-        let waits = |session: &Session| session.blocked.as_ref().is_some_and(Blocked::has_deadline);
+        let waits = |session: &Session| session.blocked.as_ref().is_some_and(Blocked::needs_cron);
         self.pause.is_on()
             || self.blocked > 0 && self.list.iter().any(waits)
             || self.has_idle_limit()
@@ -154,6 +210,8 @@ impl Sessions {
         if !(self.pause.is_on() && self.replication.is_ack_wanted) {
             self.ask_for_acknowledgements();
         }
+        self.broadcast_invalidations(engine);
+        self.save_if_flushed(engine);
         self.close_ended(engine);
         self.pass_on(engine);
     }
@@ -194,19 +252,18 @@ impl Sessions {
     /// Who waits for replicas and whose time is over is told how many there are: the earliest first.
     fn end_waits(&mut self) {
         let now_ms = millis(self.clock.wall);
-        let mut over: Vec<(i64, i64, i64, usize)> = Vec::new();
+        let mut over = Vec::new();
         for (at, session) in self.list.iter().enumerate() {
-            if let Some(Blocked::ForReplicas { until_ms: Some(until_ms), offset, .. }) =
+            if let Some(Blocked::ForReplicas { until_ms: Some(until_ms), offset, wanted }) =
                 session.blocked
                 && until_ms < now_ms
             {
-                over.push((until_ms, session.id, offset, at));
+                over.push((until_ms, session.id, wanted, offset, at));
             }
         }
         over.sort_unstable();
-        for (_, _, offset, at) in over {
-            let acknowledged = self.replication.acknowledged(offset);
-            self.say(at, Reply::Int(acknowledged));
+        for (_, _, wanted, offset, at) in over {
+            self.say(at, self.progress(wanted, offset).1);
             self.unblock(at);
         }
     }
@@ -215,18 +272,17 @@ impl Sessions {
     /// `replication.c`, `waitCommand`, which puts a client at the head of the list, and
     /// `processClientsWaitingReplicas`.
     fn end_satisfied_waits(&mut self) {
-        let mut satisfied: Vec<(i64, i64, usize)> = Vec::new();
+        let mut satisfied = Vec::new();
         for (at, session) in self.list.iter().enumerate() {
-            if let Some(Blocked::ForReplicas { wanted, offset, .. }) = session.blocked {
-                let acknowledged = self.replication.acknowledged(offset);
-                if acknowledged >= wanted {
-                    satisfied.push((session.id, acknowledged, at));
-                }
+            if let Some(Blocked::ForReplicas { wanted, offset, .. }) = session.blocked
+                && let (true, reply) = self.progress(wanted, offset)
+            {
+                satisfied.push((session.id, reply, at));
             }
         }
-        satisfied.sort_unstable();
-        for (_, acknowledged, at) in satisfied.into_iter().rev() {
-            self.say(at, Reply::Int(acknowledged));
+        satisfied.sort_unstable_by_key(|(id, ..)| *id);
+        for (_, reply, at) in satisfied.into_iter().rev() {
+            self.say(at, reply);
             self.unblock(at);
         }
     }
@@ -298,16 +354,15 @@ pub(super) fn unblock(call: &mut Call<'_>, arguments: &[Bytes]) -> Option<Reply>
     let sessions = &mut *call.sessions;
     let is_meant = |session: &Session| session.id == id && session.end == End::Open;
     let at = sessions.list.iter().position(is_meant);
-    let Some((at, Some(Blocked::ForReplicas { offset, .. }))) =
+    let Some((at, Some(Blocked::ForReplicas { wanted, offset, .. }))) =
         at.map(|at| (at, sessions.list[at].blocked.as_ref()))
     else {
         return Some(Reply::Int(0));
     };
-    let offset = *offset;
     let reply = if as_error {
         Reply::error("UNBLOCKED client unblocked via CLIENT UNBLOCK")
     } else {
-        Reply::Int(sessions.replication.acknowledged(offset))
+        sessions.progress(*wanted, *offset).1
     };
     sessions.say(at, reply);
     sessions.unblock(at);

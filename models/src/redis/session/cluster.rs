@@ -51,7 +51,8 @@ fn facts<'a>(
 
 impl Sessions {
     /// The server is a node of a cluster from its start on.
-    pub(in crate::redis) fn join_cluster(&mut self, cluster: Cluster, engine: &mut Engine) {
+    pub(in crate::redis) fn join_cluster(&mut self, mut cluster: Cluster, engine: &mut Engine) {
+        cluster.release = engine.data.release;
         engine.data.channels.join_cluster();
         self.cluster = Some(Box::new(cluster));
     }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::blocking::Blocked;
+use super::client::Tracking;
 use super::resp3::Protocol;
 use super::transaction::Transaction;
 use crate::machine::{ConnectionId, NodeId};
@@ -116,6 +117,9 @@ pub(super) struct Session {
     /// What it last asked for, with its container.
     pub(super) last_command: &'static str,
     pub(super) name: Option<Bytes>,
+    /// The name and the version of its library: `CLIENT SETINFO`.
+    pub(super) library: Option<Box<[Bytes; 2]>>,
+    pub(super) tracking: Option<Box<Tracking>>,
     /// What it has selected.
     pub(super) database: Database,
     pub(super) no_evict: bool,
@@ -152,6 +156,8 @@ impl Session {
             active_s: now_s,
             last_command: "NULL",
             name: None,
+            library: None,
+            tracking: None,
             database: Database::default(),
             no_evict: false,
             is_replica: false,

@@ -9,6 +9,7 @@ use super::connection::{End, Replies, Session};
 use super::debug::NOT_ALLOWED;
 use super::{Call, Sessions};
 use crate::machine::ConnectionId;
+use crate::redis::Feature;
 use crate::redis::commands::{self, Command, DataCommand, Flags, Handler};
 use crate::redis::engine::Engine;
 use crate::redis::resp::Reply;
@@ -90,8 +91,10 @@ impl Sessions {
     /// Takes a command of a connection that does not wait.
     pub(super) fn process(&mut self, at: usize, arguments: &Arc<[Bytes]>, engine: &mut Engine) {
         engine.set_wall(self.clock.wall);
+        self.invalidate(None, engine);
+        let (release, offset) = (engine.data.release, self.replication.offset);
         let mut is_carried_out = false;
-        match commands::find(arguments) {
+        match commands::find(release, arguments) {
             Ok(command) => {
                 self.list[at].last_command = command.full_name;
                 is_carried_out = self.refuse_queue_or_call(at, command, arguments, engine);
@@ -101,19 +104,22 @@ impl Sessions {
             }
             Err(_) if is_from_a_browser(&arguments[0]) => self.end(at, End::Now, engine),
             Err(error) => {
-                let known = commands::lookup(arguments);
+                let known = commands::lookup_in(release, arguments);
                 self.list[at].last_command = known.map_or("NULL", |command| command.full_name);
                 self.reject(at, arguments, error, engine);
             }
         }
         engine.end_unit();
         self.pass_on(engine);
+        self.invalidate(Some(at), engine);
+        let has_written = self.replication.offset != offset;
         let session = &mut self.list[at];
         // Source: `server.c`, `processCommand`: `c->woff`.
-        if is_carried_out {
+        if is_carried_out && (has_written || !release.has(Feature::WaitsForOwnWrites)) {
             session.written_to = self.replication.offset;
         }
         session.end_asking();
+        session.end_caching();
         if session.replies != Replies::On && session.blocked.is_none() {
             session.end_command();
         }

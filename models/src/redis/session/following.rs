@@ -16,6 +16,7 @@ use crate::redis::commands::{error, integer};
 use crate::redis::engine::Engine;
 use crate::redis::keyspace::Database;
 use crate::redis::number::parse_i64;
+use crate::redis::persistence::Writer;
 use crate::redis::replication::link::{Awaited, Link};
 use crate::redis::replication::{Master, Replica, Standing};
 use crate::redis::resp::Reply;
@@ -309,6 +310,11 @@ impl Sessions {
             master.database = Database::default();
         }
         self.is_in_step(connection, true, engine);
+        self.synced_to = self.synced_to.and(Some(0));
+        // The copy comes as a file, which stays as the replica's snapshot: `repl-diskless-load disabled`.
+        if self.snapshots.is_some() {
+            self.save(Writer::Thread, engine);
+        }
         // The master sends nothing more before it hears that the copy is loaded.
         self.send_acknowledgement(connection);
     }
@@ -360,7 +366,12 @@ impl Sessions {
     /// Source: `replicationSendAck`.
     fn send_acknowledgement(&mut self, connection: ConnectionId) {
         let offset = self.replication.offset.to_string();
-        self.tell_master(connection, &["REPLCONF", "ACK", &offset]);
+        match self.synced_to.map(|synced| synced.to_string()) {
+            Some(synced) => {
+                self.tell_master(connection, &["REPLCONF", "ACK", &offset, "FACK", &synced])
+            }
+            None => self.tell_master(connection, &["REPLCONF", "ACK", &offset]),
+        }
     }
 
     /// The handshake has failed: the next cron begins anew. Source: `syncWithMaster`.

@@ -9,13 +9,10 @@ use super::Call;
 use super::client;
 use super::connection::{End, Replies};
 use super::resp3::Protocol;
-use crate::redis::commands::{self, COMMANDS, SYNTAX_ERROR, count, error, integer};
+use crate::redis::commands::{self, COMMANDS, SYNTAX_ERROR, count, error, integer, of_release};
 use crate::redis::engine::Data;
 use crate::redis::keyspace::Database;
 use crate::redis::resp::Reply;
-
-/// The version that this is a model of.
-pub(in crate::redis) const VERSION: &str = "7.0.15";
 
 /// `HELLO [protover [AUTH user password] [SETNAME name]]`
 pub(in crate::redis) fn hello(call: &mut Call<'_>, arguments: &[Bytes]) -> Option<Reply> {
@@ -49,14 +46,15 @@ fn try_hello(call: &mut Call<'_>, arguments: &[Bytes]) -> Result<Reply, Reply> {
     }
     let bulk = |text: &'static str| Reply::Bulk(Bytes::from_static(text.as_bytes()));
     call.session().protocol = protocol;
+    let release = call.data().release;
     let id = call.session().id;
     let mode = if call.sessions.is_in_cluster() { "cluster" } else { "standalone" };
     let role = if call.sessions.replication.master.is_some() { "replica" } else { "master" };
     Ok(Reply::Array(vec![
         bulk("server"),
-        bulk("redis"),
+        bulk(release.server()),
         bulk("version"),
-        bulk(VERSION),
+        bulk(release.version()),
         bulk("proto"),
         Reply::Int(protocol.number()),
         bulk("id"),
@@ -104,6 +102,7 @@ pub(in crate::redis) fn reset(call: &mut Call<'_>, _: &[Bytes]) -> Option<Reply>
     call.data().keyspace.select(Database::default());
     let session = call.session();
     session.name = None;
+    session.tracking = None;
     session.protocol = Protocol::default();
     if session.replies != Replies::Skip {
         session.replies = Replies::On;
@@ -119,17 +118,19 @@ pub(in crate::redis) fn quit(call: &mut Call<'_>, _: &[Bytes]) -> Option<Reply> 
 }
 
 /// `COMMAND COUNT`: how many there are here, which is fewer than in Redis.
-pub(in crate::redis) fn command_count(_: &mut Data, _: &[Bytes]) -> Reply {
-    count(COMMANDS.len())
+pub(in crate::redis) fn command_count(data: &mut Data, _: &[Bytes]) -> Reply {
+    count(of_release(COMMANDS, data.release).count())
 }
 
 /// `COMMAND LIST`, without its filters.
-pub(in crate::redis) fn command_list(_: &mut Data, arguments: &[Bytes]) -> Reply {
+pub(in crate::redis) fn command_list(data: &mut Data, arguments: &[Bytes]) -> Reply {
     if arguments.len() > 2 {
         return commands::SYNTAX_ERROR;
     }
     let name = |name: &'static str| Reply::Bulk(Bytes::from_static(name.as_bytes()));
-    Reply::Array(COMMANDS.iter().map(|command| name(command.full_name)).collect())
+    Reply::Array(
+        of_release(COMMANDS, data.release).map(|command| name(command.full_name)).collect(),
+    )
 }
 
 /// `COMMAND DOCS [command …]`: the model has no documentation of any.

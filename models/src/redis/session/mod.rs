@@ -10,7 +10,9 @@
 //! output         replies and closings
 //! transaction    MULTI EXEC DISCARD WATCH UNWATCH
 //! pubsub         SUBSCRIBE PUBLISH PUBSUB and similar commands
-//! blocking       clients that wait: WAIT, CLIENT PAUSE
+//! blocking       clients that wait: WAIT, WAITAOF, CLIENT PAUSE
+//! invalidation   tells clients with a cache of changed keys
+//! saving         SAVE BGSAVE LASTSAVE, and save points
 //! client/        CLIENT
 //! config/        CONFIG
 //! info           INFO ROLE
@@ -27,7 +29,7 @@
 //! What differs from Redis 7.0.15:
 //!
 //! * There are no users and no passwords.
-//! * The server does not track clients for caching.
+//! * Scripts cannot call `WAIT`, `WAITAOF` or `LASTSAVE`.
 //! * Output buffers have no limit.
 //! * There is no `redis.setresp`.
 //! * A client may listen for events of keys and change keys in one transaction. It then gets each
@@ -47,11 +49,13 @@ pub(super) mod following;
 pub(super) mod greeting;
 mod idle;
 pub(super) mod info;
+mod invalidation;
 pub(super) mod migrate;
 mod output;
 pub(super) mod pubsub;
 pub(super) mod replicas;
 pub(super) mod resp3;
+pub(super) mod saving;
 pub(super) mod transaction;
 
 use std::collections::VecDeque;
@@ -64,12 +68,14 @@ use self::blocking::Pause;
 use self::config::Config;
 use self::connection::{End, Session};
 use self::info::{Identity, Statistics};
+use self::invalidation::Caches;
 pub(super) use self::migrate::Begin;
 use self::migrate::Migration;
 pub(super) use self::output::Outgoing;
 use self::output::Output;
 use super::cluster::Cluster;
 use super::engine::{Data, Engine};
+use super::persistence::Snapshots;
 use super::propagation::Passed;
 use super::replication::{Out, Replication};
 use super::resp::Reply;
@@ -80,7 +86,7 @@ use crate::machine::{Boot, ConnectionId, NodeId};
 use crate::note::Note;
 use crate::time::LocalClock;
 
-pub(super) use self::blocking::wait;
+pub(super) use self::blocking::{wait, waitaof};
 
 /// What carries out a command that is about a connection; gives what is to be answered last.
 pub(crate) type SessionHandler = fn(&mut Call<'_>, &[Bytes]) -> Option<Reply>;
@@ -143,6 +149,11 @@ pub(super) struct Sessions {
     kept_for_migration: Option<(NodeId, ConnectionId)>,
     /// What is to be written to the file.
     for_file: Vec<Passed>,
+    /// Up to which offset of the stream the file is on disk, if there is a file and the release has `WAITAOF`.
+    pub(super) synced_to: Option<i64>,
+    /// `None` for a server that saves none.
+    pub(super) snapshots: Option<Box<Snapshots>>,
+    caches: Caches,
     /// The data are others: the file has to be made anew from this.
     replaced: Option<Arc<[Arc<[Bytes]>]>>,
     /// The configuration is to be written to its file.
@@ -180,6 +191,9 @@ impl Sessions {
             migration: None,
             kept_for_migration: None,
             for_file: Vec::new(),
+            synced_to: None,
+            snapshots: None,
+            caches: Caches::default(),
             replaced: None,
             is_config_rewritten: false,
             notes: Vec::new(),
@@ -243,6 +257,11 @@ impl Sessions {
         let backlog_bytes = self.settings().replication.backlog_bytes;
         self.replication.send_stream(backlog_bytes);
         self.replication.has_out().then(|| self.replication.take_out())
+    }
+
+    /// How far the stream of writes has come.
+    pub(super) const fn offset(&self) -> i64 {
+        self.replication.offset
     }
 
     /// True when replication has to come round once in a second.

@@ -87,7 +87,8 @@ pub(in crate::redis) fn replconf(call: &mut Call<'_>, arguments: &[Bytes]) -> Op
             // What a replica of this version can is taken for granted.
             b"capa" | b"ip-address" | b"rdb-only" => {}
             b"ack" => {
-                acknowledge(call, value);
+                let synced = pairs.get(1).filter(|[word, _]| word.eq_ignore_ascii_case(b"fack"));
+                acknowledge(call, value, synced.and_then(|[_, offset]| parse_i64(offset)));
                 return None;
             }
             // Only a master may ask for it, and what it says comes another way.
@@ -99,12 +100,13 @@ pub(in crate::redis) fn replconf(call: &mut Call<'_>, arguments: &[Bytes]) -> Op
 }
 
 /// A replica says how far it is; with its first word after a copy, that it has loaded it.
-fn acknowledge(call: &mut Call<'_>, offset: &[u8]) {
+fn acknowledge(call: &mut Call<'_>, offset: &[u8], synced: Option<i64>) {
     let connection = call.connection();
     let now_s = seconds(call.sessions.clock.wall).cast_signed();
     let Some(offset) = parse_i64(offset) else { return };
     let Some(replica) = call.sessions.replication.replica_mut(connection) else { return };
     replica.acknowledged = replica.acknowledged.max(offset);
+    replica.synced = replica.synced.max(synced.unwrap_or(0));
     replica.heard_s = now_s;
     let has_loaded = match replica.phase {
         Phase::Copying => true,
@@ -130,6 +132,7 @@ impl Call<'_> {
             phase,
             sent,
             acknowledged: 0,
+            synced: 0,
             heard_s: now_s,
             asked_s: now_s,
         };
@@ -283,6 +286,13 @@ impl Sessions {
         let keeps_file = self.keeps_file();
         for passed in engine.take_propagated() {
             self.replication.feed(&passed);
+            // `WAITAOF` needs an offset without replicas too. Source: Redis 8.0.6, `replicationFeedSlaves`.
+            if self.synced_to.is_some()
+                && self.replication.master.is_none()
+                && !self.replication.listens()
+            {
+                self.replication.offset += 1;
+            }
             if keeps_file && !passed.is_for_replicas_alone {
                 self.for_file.push(passed);
             }

@@ -80,6 +80,7 @@ fn shaped(command: &str, arguments: &[Bytes], reply: Reply) -> Reply {
     };
     match command {
         "hello" | "hgetall" | "config|get" | "command|docs" | "lcs" => map(reply),
+        "client|trackinginfo" => map(reply),
         "info" | "client|list" | "client|info" => verbatim(reply),
         "cluster" if says(1, b"nodes") || says(1, b"info") => verbatim(reply),
         "cluster" if says(1, b"shards") => each(reply, shard),

@@ -5,6 +5,7 @@
 //! hide REGEX     what matches in a text is not compared: run ids, times
 //! only REGEX     of the lines of a text those are compared that match, in full
 //! sorted         the lines of a text, the parts of a reply, in whatever order: that of a hash table
+//! any            any reply will do: the command only prepares the case
 //! client         what CLIENT LIST and CLIENT INFO say of memory, sockets and the moment
 //! ```
 
@@ -21,6 +22,7 @@ enum Mask {
     Hide(Regex),
     Only(Regex),
     Sorted,
+    Any,
 }
 
 /// How the replies to one step are compared.
@@ -55,7 +57,7 @@ impl Masks {
     }
 
     fn are_alike(&self, expected: &[u8], given: &[u8]) -> bool {
-        if expected == given {
+        if expected == given || self.0.iter().any(|mask| matches!(mask, Mask::Any)) {
             return true;
         }
         match (replies(expected), replies(given)) {
@@ -121,7 +123,7 @@ impl Masks {
                     lines.sort_unstable();
                     text = lines.join("\n");
                 }
-                Mask::Near(_) => {}
+                Mask::Near(_) | Mask::Any => {}
             }
         }
         text.into()
@@ -135,6 +137,7 @@ fn read(line: &str) -> Result<Mask, String> {
         "near" => rest.parse().map(Mask::Near).map_err(|error| format!("{line}: {error}")),
         "hide" => regex(rest).map(Mask::Hide),
         "only" => regex(&format!("^(?:{rest})$")).map(Mask::Only),
+        "any" => Ok(Mask::Any),
         "sorted" => Ok(Mask::Sorted),
         "client" => regex(CLIENT).map(Mask::Hide),
         _ => Err(format!("no way to compare: {line}")),

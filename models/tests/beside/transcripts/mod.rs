@@ -11,18 +11,22 @@
 //! With `redis-server` 7.0.15 on the path, real servers on loopback play the same cases:
 //!
 //! ```text
-//! cargo test -p fencepost-models --test beside transcripts:: -- --ignored --nocapture
-//! FENCEPOST_RECORD=1 cargo test -p fencepost-models --test beside transcripts:: -- --ignored --nocapture
+//! cargo test -p fencepost-models --test beside transcripts::redis -- --ignored --nocapture
+//! FENCEPOST_RECORD=1 cargo test -p fencepost-models --test beside transcripts::redis -- --ignored --nocapture
 //! ```
 //!
 //! The first says what differs from the recordings. The second writes down what is new or differs, and
 //! leaves alone what agrees, so that the next one has nothing to say. A new case is written without
 //! replies, then recorded; a reply is never edited. `FENCEPOST_TRANSCRIPT=strings` plays one file alone.
+//!
+//! A file that names another release is recorded from the `redis-server` on the path if `FENCEPOST_RELEASE`
+//! names that release too. [`releases`] compares a release with its model in the cases of all files.
 
 mod mask;
 mod model;
 mod play;
 mod real;
+mod releases;
 mod servers;
 mod transcript;
 
@@ -114,7 +118,8 @@ fn the_model_says_what_was_recorded() {
     let mut wrong = Vec::new();
     for file in files() {
         for case in &file.transcript.cases {
-            let heard = told(&mut Model::start(file.transcript.servers), &file, case);
+            let heard =
+                told(&mut Model::start(&file.transcript, file.transcript.release), &file, case);
             let is_listed = unmatched.lists(&file.name, &case.title);
             let place = format!("{}.txt:{}: {}", file.name, case.line, case.title);
             match (difference(case, &heard), is_listed) {
@@ -156,11 +161,12 @@ fn there_are_three_hundred_cases_and_each_was_recorded() {
 fn redis_says_what_was_recorded() {
     let records = std::env::var_os("FENCEPOST_RECORD").is_some();
     let mut differences = 0;
-    for mut file in files() {
+    let release = releases::on_the_path();
+    for mut file in files().into_iter().filter(|file| file.transcript.release == release) {
         let mut count = 0;
         for place in 0..file.transcript.cases.len() {
             let case = &file.transcript.cases[place];
-            let heard = told(&mut Real::start(file.transcript.servers), &file, case);
+            let heard = told(&mut Real::start(&file.transcript), &file, case);
             if let Some(difference) = difference(case, &heard) {
                 count += 1;
                 println!("{}.txt:{}: {}\n{difference}", file.name, case.line, case.title);

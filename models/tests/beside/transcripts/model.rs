@@ -6,10 +6,12 @@ use fencepost_models::redis::address::AddressBook;
 use fencepost_models::redis::cluster::ClusterSettings;
 use fencepost_models::redis::sentinel::{Sentinel, SentinelSettings};
 use fencepost_models::redis::server::{RedisSettings, ReplicationSettings, Server};
+use fencepost_models::redis::{Installation, Release, SavePoints};
 
 use super::play::{Side, node};
 use super::real::{DOWN_AFTER, NODE_TIMEOUT, PING_PERIOD_S};
 use super::servers::Servers;
+use super::transcript::Transcript;
 use crate::rig::Rig;
 
 pub struct Model {
@@ -19,19 +21,22 @@ pub struct Model {
 }
 
 impl Model {
-    pub fn start(servers: Servers) -> Self {
-        let count = servers.names().len();
+    pub fn start(transcript: &Transcript, release: Release) -> Self {
+        let count = transcript.servers.names().len();
         let address = |at| (node(at), ([127, 0, 0, 1], Servers::port(at)).into());
         let addresses = AddressBook::open((0..count).map(address));
         let mut rig = Rig::new();
         for at in 0..count {
-            start(&mut rig, servers, at);
+            start(&mut rig, transcript, release, at);
         }
         Self { rig, connections: Vec::new(), _addresses: addresses }
     }
 }
 
-fn start(rig: &mut Rig, servers: Servers, at: usize) {
+fn start(rig: &mut Rig, transcript: &Transcript, release: Release, at: usize) {
+    let Transcript { servers, persistence, .. } = *transcript;
+    let mut installation = Installation::of(release);
+    installation.save = Some(SavePoints::NONE);
     let replication = ReplicationSettings {
         sync_delay_s: 0,
         ping_period_s: PING_PERIOD_S,
@@ -43,6 +48,7 @@ fn start(rig: &mut Rig, servers: Servers, at: usize) {
         has_config_file: servers == Servers::Sentinel,
         replica_of: is_replica.then_some(node(0)),
         replication,
+        persistence,
         ..RedisSettings::default()
     };
     rig.start(node(at).0, |boot| match servers {
@@ -51,14 +57,14 @@ fn start(rig: &mut Rig, servers: Servers, at: usize) {
                 node_timeout: NODE_TIMEOUT,
                 ..ClusterSettings::of(&[node(0), node(1), node(2)], &[])
             };
-            Box::new(Server::in_cluster(boot, settings, cluster))
+            Box::new(Server::installed_in_cluster(boot, settings, cluster, &installation))
         }
         Servers::Sentinel if at == 2 => {
             let settings =
                 SentinelSettings { down_after: DOWN_AFTER, ..SentinelSettings::new(node(0), 1) };
-            Box::new(Sentinel::new(boot, settings))
+            Box::new(Sentinel::new(boot, settings).of_release(release))
         }
-        _ => Box::new(Server::new(boot, settings)),
+        _ => Box::new(Server::installed(boot, settings, &installation)),
     });
 }
 

@@ -4,10 +4,14 @@ use std::path::Path;
 use std::time::Duration;
 
 use bytes::Bytes;
+use fencepost_models::redis::Release;
 use fencepost_models::redis::cluster::{ClusterSettings, NodeName};
+use fencepost_models::redis::server::Persistence;
 
 use super::play::{Side, node};
+use super::releases::on_the_path;
 use super::servers::Servers;
+use super::transcript::Transcript;
 use crate::real::{Connection, Redis, sleep};
 
 /// A master's pings would lengthen the stream of writes at times that are not the same.
@@ -21,13 +25,15 @@ pub struct Real {
 }
 
 impl Real {
-    pub fn start(servers: Servers) -> Self {
-        let servers = (0..servers.names().len()).map(|at| start(servers, at)).collect();
+    pub fn start(transcript: &Transcript) -> Self {
+        let Transcript { servers, persistence, .. } = *transcript;
+        let servers =
+            (0..servers.names().len()).map(|at| start(servers, persistence, at)).collect();
         Self { servers, connections: Vec::new() }
     }
 }
 
-fn start(servers: Servers, at: usize) -> Redis {
+fn start(servers: Servers, persistence: Persistence, at: usize) -> Redis {
     let port = Servers::port(at).to_string();
     let master = Servers::port(0).to_string();
     let ping = PING_PERIOD_S.to_string();
@@ -35,6 +41,9 @@ fn start(servers: Servers, at: usize) -> Redis {
     let mut arguments = vec!["--port", &port, "--bind", "127.0.0.1", "--save", ""];
     arguments.extend(["--enable-debug-command", "yes"]);
     arguments.extend(["--repl-diskless-sync-delay", "0", "--repl-ping-replica-period", &ping]);
+    if let Persistence::Aof(policy) = persistence {
+        arguments.extend(["--appendonly", "yes", "--appendfsync", policy.as_str()]);
+    }
     match (servers, at) {
         (Servers::Sentinel, 2) => arguments = vec!["sentinel.conf", "--sentinel"],
         (Servers::Replica | Servers::Sentinel, 1) => {
@@ -83,8 +92,11 @@ fn nodes_conf(at: usize) -> String {
         let (name, port) = (NodeName::of(known.node), Servers::port(other));
         let (bus, epoch, slots) = (port + 10_000, known.config_epoch, &known.slots);
         let who = if other == at { "myself,master" } else { "master" };
+        // From 7.2 on, the file names the shard of each node.
+        let is_oldest = on_the_path() == Release::Redis70;
+        let shard = if is_oldest { String::new() } else { format!(",,shard-id={name}") };
         text.push_str(&format!(
-            "{name} 127.0.0.1:{port}@{bus} {who} - 0 0 {epoch} connected {slots}\n"
+            "{name} 127.0.0.1:{port}@{bus}{shard} {who} - 0 0 {epoch} connected {slots}\n"
         ));
     }
     text + "vars currentEpoch 3 lastVoteEpoch 0\n"

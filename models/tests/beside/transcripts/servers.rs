@@ -14,8 +14,9 @@ pub enum Servers {
     Cluster,
 }
 
-/// The first port; each server has one of its own.
-const PORT: u16 = 7471;
+/// The first port; each server has one of its own. `FENCEPOST_PORT` sets another, so that several releases can be
+/// compared at once. The recordings have this one.
+const PORT: u64 = 7471;
 
 impl Servers {
     const ALL: [(&'static str, Self, &'static [&'static str]); 4] = [
@@ -52,7 +53,7 @@ impl Servers {
 
     /// Where a server listens.
     pub fn port(at: usize) -> u16 {
-        PORT + at as u16
+        crate::setting::setting("FENCEPOST_PORT", PORT) as u16 + at as u16
     }
 
     /// What has to be there before a case begins: whom to ask, what, and a part of the answer.

@@ -17,8 +17,14 @@
 //! several, `replica.a`. It waits for its reply; `a~` does not, since none may come. `a<` is what came
 //! meanwhile on a connection, whoever had caused it, the line below it what did not fit, indented by
 //! three spaces. `?` says how the replies are compared, and `#` is for the reader.
+//!
+//! Two more lines can follow `servers`. `release: valkey-9` names the release that has answered, and
+//! `persistence: aof-always` gives the servers an append-only file.
 
 use std::fmt::Write as _;
+
+use fencepost_models::redis::Release;
+use fencepost_models::redis::server::Persistence;
 
 use super::servers::Servers;
 
@@ -32,6 +38,8 @@ const WIDTH: usize = 100;
 pub struct Transcript {
     head: Vec<String>,
     pub servers: Servers,
+    pub release: Release,
+    pub persistence: Persistence,
     pub cases: Vec<Case>,
 }
 
@@ -80,6 +88,7 @@ impl Transcript {
     pub fn read(text: &str) -> Result<Self, String> {
         let mut head = Vec::new();
         let mut servers = None;
+        let (mut release, mut persistence) = (Release::default(), Persistence::None);
         let mut cases: Vec<Case> = Vec::new();
         for (line, number) in text.lines().zip(1..) {
             let wrong = |what: &str| format!("line {number}: {what}: {line}");
@@ -89,6 +98,11 @@ impl Transcript {
                 case.take(line, number).map_err(wrong)?;
             } else if let Some(name) = line.strip_prefix("servers: ") {
                 servers = Some(Servers::named(name).ok_or_else(|| wrong("no such servers"))?);
+            } else if let Some(name) = line.strip_prefix("release: ") {
+                release = named(Release::ALL, name).ok_or_else(|| wrong("no such release"))?;
+            } else if let Some(name) = line.strip_prefix("persistence: ") {
+                persistence =
+                    named(&Persistence::ALL, name).ok_or_else(|| wrong("no such mode"))?;
             } else if line.is_empty() || line.starts_with('#') {
                 head.push(line.to_owned());
             } else {
@@ -97,7 +111,7 @@ impl Transcript {
         }
         let servers = servers.ok_or("it does not say which servers it is about")?;
         head.truncate(head.iter().rposition(|line| !line.is_empty()).map_or(0, |last| last + 1));
-        Ok(Self { head, servers, cases })
+        Ok(Self { head, servers, release, persistence, cases })
     }
 
     /// As a file.
@@ -107,12 +121,22 @@ impl Transcript {
             let _ = writeln!(text, "{line}");
         }
         let _ = writeln!(text, "servers: {}", self.servers.name());
+        if self.release != Release::default() {
+            let _ = writeln!(text, "release: {}", self.release.as_str());
+        }
+        if self.persistence != Persistence::None {
+            let _ = writeln!(text, "persistence: {}", self.persistence.as_str());
+        }
         for case in &self.cases {
             let _ = writeln!(text, "\n== {}", case.title);
             case.steps.iter().for_each(|step| step.write(&mut text));
         }
         text
     }
+}
+
+pub fn named<T: Copy>(all: &[(&str, T)], name: &str) -> Option<T> {
+    all.iter().find(|row| row.0 == name).map(|row| row.1)
 }
 
 impl Case {

@@ -115,6 +115,7 @@ impl Cluster {
             self.replace_master(turn);
         } else if is_forced {
             self.manual.can_start = true;
+            self.forget_election();
         } else {
             let message = self.compose(Body::ManualFailoverStart, turn);
             self.send(name, message.into());

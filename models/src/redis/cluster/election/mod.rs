@@ -13,12 +13,7 @@ mod votes;
 
 use super::gossip::Audience;
 use super::{Body, Cluster, Turn};
-
-/// How long a replica waits before it asks for votes: a fixed part, in which the news of the failure
-/// spreads, a random part up to as much, and a part for each replica that has more data.
-const DELAY_MS: i64 = 500;
-const DELAY_RANDOM_MS: u64 = 500;
-const DELAY_PER_RANK_MS: i64 = 1_000;
+use crate::redis::Feature;
 
 /// For how many node timeouts votes count, and how long that is at least.
 const TIMEOUT_TIMEOUTS: i64 = 2;
@@ -38,6 +33,8 @@ pub(super) struct Election {
     pub(super) has_asked: bool,
     /// How many replicas had more data when it was planned.
     pub(super) rank: usize,
+    /// How many other failed masters are replaced first.
+    master_rank: usize,
     /// The epoch that the votes are for.
     epoch: u64,
     /// Why it does not come to its end.
@@ -119,32 +116,34 @@ impl Cluster {
 
     fn plan_election(&mut self, turn: Turn<'_>) {
         let now_ms = turn.now_ms;
-        let random_ms = self.random.below(DELAY_RANDOM_MS) as i64;
-        let rank = self.rank(turn);
-        self.election.at_ms = now_ms + DELAY_MS + random_ms + rank as i64 * DELAY_PER_RANK_MS;
-        self.election.rank = rank;
+        self.election.at_ms = now_ms + self.draw_delay_ms(turn);
         self.election.votes = 0;
         self.election.has_asked = false;
         if self.manual.is_under_way() {
             self.election.at_ms = now_ms;
             self.election.rank = 0;
-            self.todo.failover = true;
         }
+        self.todo.failover |= self.election.at_ms == now_ms;
         let (delay_ms, rank) = (self.election.at_ms - now_ms, self.election.rank);
         self.note("election-planned", format!("in {delay_ms} ms, rank {rank}"));
         // The other replicas learn how far the data here reach, and count anew.
         self.broadcast_pong(Audience::Shard, turn);
     }
 
-    /// Waits longer when others turn out to have more data.
-    fn wait_for_rank(&mut self, turn: Turn<'_>) {
-        if self.election.has_asked || self.manual.is_under_way() {
-            return;
+    /// Valkey forgets its last election, so that the next one need not wait for that one to time out.
+    pub(super) const fn forget_election(&mut self) {
+        if self.release.has(Feature::ElectsAgainSooner) {
+            self.election.at_ms = 0;
         }
-        let rank = self.rank(turn);
-        if rank > self.election.rank {
-            self.election.at_ms += (rank - self.election.rank) as i64 * DELAY_PER_RANK_MS;
-            self.election.rank = rank;
+    }
+
+    /// A master claims its slots under a new epoch. Nobody else can win an election for that epoch or an
+    /// older one.
+    pub(super) const fn hear_of_winner(&mut self, epoch: u64) {
+        let Election { at_ms, has_asked, epoch: own, .. } = self.election;
+        if self.release.has(Feature::ElectsAgainSooner) && at_ms != 0 && has_asked && epoch >= own {
+            self.forget_election();
+            self.todo.failover = true;
         }
     }
 
@@ -176,6 +175,7 @@ impl Cluster {
         self.save(true);
         self.broadcast_pong(Audience::All, turn);
         self.reset_manual();
+        self.forget_election();
     }
 
     /// Notes why it does not go on, once for each reason. Source: `cluster.c`,

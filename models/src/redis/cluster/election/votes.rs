@@ -6,6 +6,7 @@
 //! newer, and refuse its vote.
 
 use super::{Cluster, Turn};
+use crate::redis::Feature;
 use crate::redis::cluster::{Body, BusMessage, NodeName};
 
 /// For how many node timeouts a master votes for no other replica of the same master. Not needed for
@@ -69,7 +70,9 @@ impl Cluster {
         if !master.has_failed() && !request.force_ack {
             return Err("its master works");
         }
-        if now_ms - master.voted_ms < self.timeout_ms * VOTE_AGAIN_TIMEOUTS {
+        if now_ms - master.voted_ms < self.timeout_ms * VOTE_AGAIN_TIMEOUTS
+            && !self.release.has(Feature::ElectsAgainSooner)
+        {
             return Err("has voted about its master lately");
         }
         let claimed = request.slots.minus(&self.not_claimed);

@@ -27,6 +27,8 @@ const LISTED: Groups<KeySpec> = &[
             "append",
             "decr",
             "decrby",
+            "delex",
+            "delifeq",
             "dump",
             "expire",
             "expireat",

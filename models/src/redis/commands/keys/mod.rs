@@ -62,6 +62,7 @@ pub(super) fn flushall(data: &mut Data, arguments: &[Bytes]) -> Reply {
         for database in Database::all() {
             data.within(database, Data::delete_all);
         }
+        data.is_all_flushed = true;
     })
 }
 

@@ -1,6 +1,7 @@
 //! Commands on strings. Source: `t_string.c`.
 
 mod bits;
+mod compare;
 mod counters;
 mod lcs;
 mod options;
@@ -8,6 +9,7 @@ mod parts;
 mod set;
 
 pub(super) use bits::{getbit, setbit};
+pub(super) use compare::{delex, delifeq};
 pub(super) use counters::{decr, decrby, incr, incrby, incrbyfloat};
 pub(super) use lcs::lcs;
 pub(super) use parts::{append, getrange, setrange};

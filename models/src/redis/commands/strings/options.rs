@@ -2,10 +2,12 @@
 
 use bytes::Bytes;
 
+use super::compare::{Condition, refuse_digest};
 use crate::redis::commands::expiry::{Since, Unit, expire_at};
 use crate::redis::commands::{SYNTAX_ERROR, is_option};
 use crate::redis::engine::Data;
 use crate::redis::resp::Reply;
+use crate::redis::{Feature, Release};
 
 /// What `SET` and `GETEX` may be told besides key and value.
 #[derive(Default)]
@@ -15,6 +17,7 @@ pub(super) struct Options<'a> {
     pub(super) get: bool,
     pub(super) keep_ttl: bool,
     pub(super) persist: bool,
+    pub(super) condition: Option<Condition<'a>>,
     expire: Option<(Since, Unit, &'a Bytes)>,
 }
 
@@ -28,15 +31,24 @@ pub(super) enum Family {
 impl<'a> Options<'a> {
     /// Source: `t_string.c`, `parseExtendedStringArgumentsOrReply`. The same kind of expiry may
     /// be given twice, and the last one counts; different kinds may not be mixed.
-    pub(super) fn parse(arguments: &'a [Bytes], family: Family) -> Result<Self, Reply> {
+    pub(super) fn parse(
+        arguments: &'a [Bytes],
+        family: Family,
+        release: Release,
+    ) -> Result<Self, Reply> {
         let mut options = Self::default();
         let mut rest = arguments;
+        let compares = family == Family::Set && release.has(Feature::SetIfEqual);
+        // Redis takes a condition twice, and `NX` or `XX` after one. Valkey takes neither.
+        let is_lenient = compares && release.has(Feature::SetIfNotEqual);
         while let [option, after @ ..] = rest {
             rest = after;
             let is = |name| is_option(option, name);
-            if family == Family::Set && is("nx") && !options.xx {
+            let takes_condition =
+                family == Family::Set && (is_lenient || options.condition.is_none());
+            if takes_condition && is("nx") && !options.xx {
                 options.nx = true;
-            } else if family == Family::Set && is("xx") && !options.nx {
+            } else if takes_condition && is("xx") && !options.nx {
                 options.xx = true;
             } else if family == Family::Set && is("get") {
                 options.get = true;
@@ -44,7 +56,16 @@ impl<'a> Options<'a> {
                 options.keep_ttl = true;
             } else if family == Family::Get && is("persist") && options.expire.is_none() {
                 options.persist = true;
+            } else if takes_condition && (compares && is("ifeq") || is_lenient && is("ifne")) {
+                let (is_equal, value) = (is("ifeq"), rest.split_off_first().ok_or(SYNTAX_ERROR)?);
+                let earlier = options.condition.replace(Condition { is_equal, value });
+                if options.nx || options.xx || earlier.is_some_and(|it| it.is_equal != is_equal) {
+                    return Err(SYNTAX_ERROR);
+                }
             } else {
+                if is_lenient {
+                    refuse_digest(option)?;
+                }
                 let kind = expire_option(option).ok_or(SYNTAX_ERROR)?;
                 let [time, after @ ..] = rest else {
                     return Err(SYNTAX_ERROR);

@@ -9,15 +9,18 @@ use crate::redis::commands::{attempt, bulk_or_nil, wrong_arity, yes_or_no};
 use crate::redis::engine::Data;
 use crate::redis::resp::Reply;
 
-/// `SET key value [NX | XX] [GET] [EX s | PX ms | EXAT s | PXAT ms | KEEPTTL]`
+/// `SET key value [NX | XX | IFEQ value | IFNE value] [GET] [EX s | PX ms | EXAT s | PXAT ms | KEEPTTL]`
 pub(crate) fn set(data: &mut Data, arguments: &[Bytes]) -> Reply {
     attempt(|| {
-        let options = Options::parse(&arguments[3..], Family::Set)?;
+        let options = Options::parse(&arguments[3..], Family::Set, data.release)?;
         let expires_at_ms = options.expires_at_ms(data, "set")?;
         let key = &arguments[1];
         let old = if options.get { Some(data.read_string(key)?.cloned()) } else { None };
         let there = data.lookup(key).is_some();
-        let refused = options.nx && there || options.xx && !there;
+        let mut refused = options.nx && there || options.xx && !there;
+        if !refused && let Some(condition) = options.condition {
+            refused = !condition.holds(data.lookup_string(key)?.as_deref());
+        }
         if !refused {
             let value = arguments[2].clone();
             if options.keep_ttl {
@@ -125,7 +128,7 @@ pub(crate) fn getset(data: &mut Data, arguments: &[Bytes]) -> Reply {
 /// `GETEX key [PERSIST | EX s | PX ms | EXAT s | PXAT ms]`
 pub(crate) fn getex(data: &mut Data, arguments: &[Bytes]) -> Reply {
     attempt(|| {
-        let options = Options::parse(&arguments[2..], Family::Get)?;
+        let options = Options::parse(&arguments[2..], Family::Get, data.release)?;
         let key = &arguments[1];
         let Some(value) = data.read_string(key)?.cloned() else {
             return Ok(Reply::Nil);

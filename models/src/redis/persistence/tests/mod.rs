@@ -3,6 +3,7 @@
 mod beside_redis;
 mod flushing;
 mod restart;
+mod snapshots;
 
 use std::collections::VecDeque;
 

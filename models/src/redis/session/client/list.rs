@@ -5,7 +5,9 @@ use bytes::Bytes;
 use super::super::connection::{End, Session};
 use super::super::{Call, Sessions};
 use super::client_type;
+use super::tracking::redirection;
 use crate::machine::NodeId;
+use crate::redis::Feature;
 use crate::redis::address::{host, redis_port};
 use crate::redis::channels::Kind as Subscription;
 use crate::redis::commands::{SYNTAX_ERROR, integer};
@@ -92,7 +94,7 @@ fn line(sessions: &Sessions, data: &Data, session: &Session) -> String {
     format!(
         "id={} addr={} laddr={} fd={} name={} age={} idle={} flags={} db={} sub={} psub={} ssub={} \
          multi={queued} qbuf=0 qbuf-free=0 argv-mem=0 multi-mem=0 rbs=0 rbp=0 obl=0 oll=0 omem=0 \
-         tot-mem=0 events=r cmd={} user=default redir=-1 resp={}\n",
+         tot-mem=0 events=r cmd={} user=default redir={} resp={}{}\n",
         session.id,
         address(session),
         local_address(sessions.identity.node()),
@@ -106,8 +108,19 @@ fn line(sessions: &Sessions, data: &Data, session: &Session) -> String {
         subscriptions(Subscription::Pattern),
         subscriptions(Subscription::Shard),
         session.last_command,
+        redirection(session),
         session.protocol.number(),
+        library(session, data),
     )
+}
+
+fn library(session: &Session, data: &Data) -> String {
+    if !data.release.has(Feature::ClientSetInfo) {
+        return String::new();
+    }
+    let library = session.library.clone().unwrap_or_default();
+    let [name, version] = library.each_ref().map(|it| String::from_utf8_lossy(it));
+    format!(" lib-name={name} lib-ver={version}")
 }
 
 fn flags(sessions: &Sessions, session: &Session, data: &Data) -> String {
@@ -116,6 +129,9 @@ fn flags(sessions: &Sessions, session: &Session, data: &Data) -> String {
         ('P', session.is_subscriber()),
         ('x', session.transaction.is_some()),
         ('b', session.blocked.is_some()),
+        ('t', session.tracking.is_some()),
+        ('R', session.tracking.as_ref().is_some_and(|it| it.is_broken)),
+        ('B', session.tracking.as_ref().is_some_and(|it| it.broadcast)),
         ('d', data.watched.is_dirty(session.connection)),
         ('c', matches!(session.end, End::AfterReply | End::Written)),
         ('u', sessions.unblocked.contains(&session.connection)),

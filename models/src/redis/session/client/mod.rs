@@ -2,21 +2,24 @@
 
 mod kill;
 mod list;
+mod tracking;
 
 use bytes::Bytes;
 
 pub(super) use self::kill::{client_type, kill};
 pub(super) use self::list::{info, list};
+pub(super) use self::tracking::Tracking;
 use super::Call;
 use super::connection::{Replies, Session};
-use crate::redis::commands::{Command, SYNTAX_ERROR, bulk_or_nil, session};
+use crate::redis::Feature;
+use crate::redis::commands::{Command, SYNTAX_ERROR, bulk_or_nil, error, is_option, session};
 use crate::redis::resp::Reply;
 
 /// The subcommands, in the order of their names.
 pub(in crate::redis) const SUBCOMMANDS: &[Command] = &[
-    session("caching", "client|caching", 3, caching),
+    session("caching", "client|caching", 3, tracking::caching),
     session("getname", "client|getname", 2, getname),
-    session("getredir", "client|getredir", 2, getredir),
+    session("getredir", "client|getredir", 2, tracking::getredir),
     session("id", "client|id", 2, id),
     session("info", "client|info", 2, info),
     session("kill", "client|kill", -3, kill),
@@ -24,7 +27,10 @@ pub(in crate::redis) const SUBCOMMANDS: &[Command] = &[
     session("no-evict", "client|no-evict", 3, no_evict),
     session("pause", "client|pause", -3, super::blocking::pause),
     session("reply", "client|reply", 3, reply),
+    session("setinfo", "client|setinfo", 4, setinfo).with(Feature::ClientSetInfo),
     session("setname", "client|setname", 3, setname),
+    session("tracking", "client|tracking", -3, tracking::tracking),
+    session("trackinginfo", "client|trackinginfo", 2, tracking::info),
     session("unblock", "client|unblock", -3, super::blocking::unblock),
     session("unpause", "client|unpause", 2, super::blocking::unpause),
 ];
@@ -92,15 +98,16 @@ fn no_evict(call: &mut Call<'_>, arguments: &[Bytes]) -> Option<Reply> {
     Some(Reply::OK)
 }
 
-/// `CLIENT GETREDIR`: nobody is tracked.
-fn getredir(_: &mut Call<'_>, _: &[Bytes]) -> Option<Reply> {
-    Some(Reply::Int(-1))
-}
-
-/// `CLIENT CACHING YES | NO`: nobody is tracked.
-fn caching(_: &mut Call<'_>, _: &[Bytes]) -> Option<Reply> {
-    Some(Reply::error(
-        "ERR CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or \
-         OPTOUT mode enabled",
-    ))
+/// `CLIENT SETINFO LIB-NAME name | LIB-VER version`
+fn setinfo(call: &mut Call<'_>, arguments: &[Bytes]) -> Option<Reply> {
+    let (option, value) = (&arguments[2][..], &arguments[3]);
+    let Some(at) = ["lib-name", "lib-ver"].iter().position(|name| is_option(option, name)) else {
+        return Some(error([b"Unrecognized option '", option, b"'"].concat()));
+    };
+    if !value.iter().all(u8::is_ascii_graphic) {
+        let text = b" cannot contain spaces, newlines or special characters.";
+        return Some(error([option, text].concat()));
+    }
+    call.session().library.get_or_insert_default()[at] = value.clone();
+    Some(Reply::OK)
 }

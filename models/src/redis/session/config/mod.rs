@@ -9,6 +9,7 @@ use bytes::Bytes;
 use self::parameters::{Effect, PARAMETERS, Parameter};
 use super::Call;
 use super::info::Statistics;
+use crate::redis::SavePoints;
 use crate::redis::commands::{Command, SYNTAX_ERROR, error, session};
 use crate::redis::engine::Lookups;
 use crate::redis::glob::{self, Case};
@@ -39,8 +40,9 @@ impl Config {
     }
 
     /// A parameter's value, as `CONFIG GET` shows it.
-    fn value(&self, parameter: &Parameter) -> Bytes {
+    fn value(&self, parameter: &Parameter, save: Option<&SavePoints>) -> Bytes {
         match parameter.effect {
+            Effect::Saves => save.map(SavePoints::to_string).unwrap_or_default().into(),
             Effect::Sets { read, .. } | Effect::Shows(read) | Effect::Immutable(read) => {
                 Bytes::from(read(&self.settings))
             }
@@ -75,7 +77,9 @@ fn get(call: &mut Call<'_>, arguments: &[Bytes]) -> Option<Reply> {
         }
     }
     let config = &call.sessions.config;
-    let pairs = found.into_iter().flat_map(|(name, parameter)| [name, config.value(parameter)]);
+    let save = call.sessions.snapshots.as_ref().map(|it| &it.points);
+    let pairs =
+        found.into_iter().flat_map(|(name, parameter)| [name, config.value(parameter, save)]);
     Some(Reply::Array(pairs.map(Reply::Bulk).collect()))
 }
 
@@ -100,13 +104,23 @@ fn set(call: &mut Call<'_>, arguments: &[Bytes]) -> Option<Reply> {
     }
     let config = &mut call.sessions.config;
     let mut settings = config.settings;
+    let mut save = None;
     for (known, parameter, value) in chosen {
+        if matches!(parameter.effect, Effect::Saves) {
+            save = SavePoints::parse(&String::from_utf8_lossy(value));
+            if save.is_none() {
+                return Some(failed(known.as_bytes(), "Invalid save parameters"));
+            }
+        }
         if let Err(why) = parameter.set(&mut settings, value) {
             return Some(failed(known.as_bytes(), &why));
         }
     }
     let is_other_limit = settings.maxmemory_bytes != config.settings.maxmemory_bytes;
     config.settings = settings;
+    if let Some(points) = save {
+        call.sessions.keep_snapshots().points = points;
+    }
     // A stream of its own: who sets a limit leaves all other draws alone.
     let mut random = call.engine.data.random.beside();
     call.engine.apply(&settings, &mut random);

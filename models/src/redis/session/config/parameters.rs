@@ -19,6 +19,8 @@ pub(super) enum Effect {
         /// Takes a value that has been checked, or says why not.
         write: fn(&mut RedisSettings, &str) -> Result<(), String>,
     },
+    /// It sets the save points, which are not among the settings.
+    Saves,
     /// The scenario sets it: any other value is refused, in words that say so.
     Shows(fn(&RedisSettings) -> String),
     /// The model has the default alone: any other value is refused, in words that say so.
@@ -68,6 +70,7 @@ impl Parameter {
         let value = self.check.accept(value)?;
         match self.effect {
             Effect::Sets { write, .. } => write(settings, &value),
+            Effect::Saves => Ok(()),
             Effect::Refuses(why) => Err(why.to_owned()),
             Effect::Immutable(_) => Err(IMMUTABLE.to_owned()),
             Effect::Shows(read) => only(&read(settings), &value),
@@ -297,7 +300,7 @@ pub(super) static PARAMETERS: &[Parameter] = &[
     replication::REPLICA_READ_ONLY,
     replication::REPLICA_SERVE_STALE_DATA,
     fixed("requirepass", "", Check::Text),
-    fixed("save", "", Check::Text),
+    Parameter { effect: Effect::Saves, ..fixed("save", "", Check::Text) },
     fixed("tcp-keepalive", "300", Check::Integer(0, INT_MAX)),
     TIMEOUT,
 ];

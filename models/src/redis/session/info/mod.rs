@@ -25,12 +25,11 @@ use bytes::Bytes;
 use self::replication::replication;
 use self::unmodelled::{
     CPU, MEMORY_FUNCTIONS, MEMORY_PEAK, MEMORY_REST, MEMORY_SCRIPTS, PERSISTENCE_FORKS,
-    PERSISTENCE_RDB, PERSISTENCE_REST, STATS_EVICTION, STATS_EXPIRY, STATS_FORKS, STATS_RATES,
-    STATS_REST,
+    PERSISTENCE_LOAD, PERSISTENCE_RDB, PERSISTENCE_REST, STATS_EVICTION, STATS_EXPIRY, STATS_FORKS,
+    STATS_RATES, STATS_REST,
 };
 use super::blocking::Blocked;
 use super::connection::{End, Session};
-use super::greeting::VERSION;
 use super::{Call, Sessions};
 use crate::machine::{Boot, NodeId};
 use crate::redis::address::redis_port;
@@ -39,10 +38,12 @@ use crate::redis::engine::Data;
 use crate::redis::hex::Hex;
 use crate::redis::keyspace::Database;
 use crate::redis::memory::{EMPTY_SERVER_BYTES, used_bytes};
+use crate::redis::persistence::Writer;
 use crate::redis::resp::Reply;
 use crate::redis::settings::Persistence;
 use crate::redis::unix_time::seconds;
 use crate::redis::usage::lru_clock;
+use crate::redis::{Feature, Release};
 
 /// Who a server is.
 #[derive(Debug)]
@@ -63,6 +64,10 @@ impl Identity {
             run_id: Hex::of_sha1(text).into(),
             started_s: seconds(boot.clock.wall),
         }
+    }
+
+    pub(super) const fn started_s(&self) -> i64 {
+        self.started_s.cast_signed()
     }
 
     pub(super) const fn node(&self) -> NodeId {
@@ -142,9 +147,24 @@ pub(in crate::redis) fn info(call: &mut Call<'_>, arguments: &[Bytes]) -> Option
 }
 
 /// True when a word asks for a section. `modules` is only the name of the title.
-fn is_asked(word: &[u8], section: &str) -> bool {
+pub(in crate::redis) fn is_asked(word: &[u8], section: &str) -> bool {
     let words = [section.as_bytes(), b"default", b"all", b"everything"];
     words.iter().any(|known| known.eq_ignore_ascii_case(word))
+}
+
+/// The first lines of the section `server`, which a Sentinel has too.
+pub(in crate::redis) fn product(release: Release, mode: &str, out: &mut String) {
+    let is_valkey = release.has(Feature::NamesValkey);
+    fields!(out, { "redis_version": release.redis_version(), });
+    if is_valkey {
+        fields!(out, {
+            "server_name": release.server(),
+            "valkey_version": release.version(),
+            "valkey_release_stage": "ga",
+        });
+    }
+    out.push_str("redis_git_sha1:00000000\r\nredis_git_dirty:0\r\nredis_build_id:0\r\n");
+    out.extend([if is_valkey { "server_mode:" } else { "redis_mode:" }, mode, "\r\n"]);
 }
 
 fn server(facts: &Facts<'_>, out: &mut String) {
@@ -152,12 +172,9 @@ fn server(facts: &Facts<'_>, out: &mut String) {
     let now = facts.sessions.clock.wall;
     let uptime_s = seconds(now).saturating_sub(identity.started_s);
     let hz = facts.sessions.settings().hz;
+    let mode = if facts.sessions.is_in_cluster() { "cluster" } else { "standalone" };
+    product(facts.data.release, mode, out);
     fields!(out, {
-        "redis_version": VERSION,
-        "redis_git_sha1": "00000000",
-        "redis_git_dirty": 0,
-        "redis_build_id": 0,
-        "redis_mode": if facts.sessions.is_in_cluster() { "cluster" } else { "standalone" },
         "os": "fencepost",
         "arch_bits": 64,
         "monotonic_clock": "POSIX clock_gettime",
@@ -191,7 +208,7 @@ fn clients(facts: &Facts<'_>, out: &mut String) {
         "client_recent_max_input_buffer": 0,
         "client_recent_max_output_buffer": 0,
         "blocked_clients": sessions.blocked,
-        "tracking_clients": 0,
+        "tracking_clients": sessions.list.iter().filter(|it| it.tracking.is_some()).count(),
         "clients_in_timeout_table": sessions.list.iter().filter(has_timeout).count(),
     });
 }
@@ -233,8 +250,17 @@ fn human(bytes: u64) -> String {
 fn persistence(facts: &Facts<'_>, out: &mut String) {
     fields!(out, { "loading": u8::from(facts.data.is_loading), });
     out.push_str(PERSISTENCE_FORKS);
-    fields!(out, { "rdb_changes_since_last_save": facts.data.dirty(), });
+    let snapshots = facts.sessions.snapshots.as_ref();
+    let (saved, last_s, count) =
+        snapshots.map_or((0, 0, 0), |it| (it.saved_dirty, it.last_s, it.count));
+    fields!(out, {
+        "rdb_changes_since_last_save": facts.data.dirty() - saved,
+        "rdb_bgsave_in_progress": u8::from(facts.sessions.is_saving(Writer::Child)),
+        "rdb_last_save_time": last_s,
+    });
     out.push_str(PERSISTENCE_RDB);
+    fields!(out, { "rdb_saves": count, });
+    out.push_str(PERSISTENCE_LOAD);
     let keeps_file = facts.sessions.settings().persistence != Persistence::None;
     fields!(out, { "aof_enabled": u8::from(keeps_file), });
     out.push_str(PERSISTENCE_REST);

@@ -68,12 +68,12 @@ pub(super) const PERSISTENCE_FORKS: &str = "\
 
 /// After the number of changes.
 pub(super) const PERSISTENCE_RDB: &str = "\
-    rdb_bgsave_in_progress:0\r\n\
-    rdb_last_save_time:0\r\n\
     rdb_last_bgsave_status:ok\r\n\
     rdb_last_bgsave_time_sec:-1\r\n\
-    rdb_current_bgsave_time_sec:-1\r\n\
-    rdb_saves:0\r\n\
+    rdb_current_bgsave_time_sec:-1\r\n";
+
+/// After the number of snapshots.
+pub(super) const PERSISTENCE_LOAD: &str = "\
     rdb_last_cow_size:0\r\n\
     rdb_last_load_keys_expired:0\r\n\
     rdb_last_load_keys_loaded:0\r\n";

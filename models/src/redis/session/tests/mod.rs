@@ -2,6 +2,7 @@
 
 mod clients;
 mod keyspace;
+mod releases;
 mod subscriptions;
 mod transactions;
 mod waiting;
