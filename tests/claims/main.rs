@@ -17,6 +17,7 @@ mod persistence;
 mod read_write;
 mod readme;
 mod recipes;
+mod redis_releases;
 mod redisson;
 mod redlock;
 mod replicas;

@@ -22,6 +22,7 @@ mod release;
 mod renewal;
 pub mod set_nx;
 pub mod set_nx_get_del;
+pub mod set_nx_ifeq;
 pub mod set_nx_plain_del;
 pub mod set_nx_renewed;
 pub mod setnx_expire;

@@ -74,7 +74,7 @@ impl Contender {
     }
 
     /// Gives the lock back by a command that answers how many keys it has removed.
-    async fn release_by(
+    pub(super) async fn release_by(
         &mut self,
         mut remove: impl AsyncFnMut(&mut Client) -> Result<Reply, CallError>,
     ) -> ReleaseOutcome {

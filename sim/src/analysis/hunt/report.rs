@@ -282,6 +282,7 @@ impl FailedSeed {
                 limit @ (LimitReached::Events { .. } | LimitReached::Memory { .. }),
             )) => (FailureKind::Limit, limit.to_string()),
             Failure::Unfit { .. }
+            | Failure::Release { .. }
             | Failure::Buyers { .. }
             | Failure::LoadWithoutBackend
             | Failure::Processes { .. }

@@ -60,6 +60,15 @@ pub enum Failure {
         /// The backend's description.
         backend: String,
     },
+    /// The release of the servers lacks a command that the recipe needs.
+    #[error("`{recipe}` needs {command}, which `{version}` does not have (accepted: {fitting})")]
+    Release {
+        recipe: &'static str,
+        command: &'static str,
+        version: &'static str,
+        /// The names of the releases that have it.
+        fitting: String,
+    },
     /// The shop has no buyers, or more than [`Shop::MAX_BUYERS`].
     #[error("the shop has {buyers} buyers: 1 to {} are accepted", Shop::MAX_BUYERS)]
     Buyers {
@@ -232,7 +241,7 @@ impl Scenario {
         let mut world = World::new(seed, self.network.latency);
         let shop = self.add_shop(&mut world);
         let servers =
-            self.backend.as_ref().and_then(|backend| backend.add(&self.deployment, &mut world));
+            self.backend.as_ref().and_then(|backend| backend.add(&self.deployed(), &mut world));
         let address = servers.as_ref().map(|servers| servers.address.clone());
         for (name, client) in self.clients(shop) {
             // A recipe that needs servers fits a backend with some alone.
@@ -346,6 +355,7 @@ impl Scenario {
             let backend = self.backend.as_ref().map_or("no backend", Backend::as_str).to_owned();
             return Err(Failure::Unfit { recipe: self.lock.as_str(), backend });
         }
+        self.check_version()?;
         for (place, invariant) in self.invariants.iter().enumerate() {
             if let Some(reason) = invariant.misnamed(&self.invariants[..place]) {
                 return Err(Failure::Invariant { name: invariant.name(), reason });

@@ -29,6 +29,7 @@ mod file;
 mod first;
 mod network;
 mod reference;
+mod release;
 mod render;
 mod task;
 #[cfg(test)]
@@ -226,9 +227,12 @@ impl Scenario {
     }
 
     /// Returns the release that the scenario names, if its servers can run that release.
+    ///
+    /// Without one, a lock that needs newer commands gets the first release that has them.
     pub fn version(&self) -> Option<Version> {
         let backend = self.backend.as_ref()?;
-        self.deployment.version.filter(|version| backend.versions().contains(version))
+        let named = self.deployment.version.filter(|version| backend.versions().contains(version));
+        named.or_else(|| self.needed_version())
     }
 
     /// Returns the time at which the buyers start.
@@ -334,7 +338,7 @@ impl Scenario {
         let backend = self.backend.as_ref();
         misplaced.extend(self.lock.misplaced(backend));
         misplaced.extend(backend.map(|it| it.misplaced(&self.lock)).unwrap_or_default());
-        if let (Some(named), None) = (self.deployment.version, self.version()) {
+        if let Some(named) = self.deployment.version.filter(|it| Some(*it) != self.version()) {
             misplaced.push(format!("version: no server here can run `{}`", named.as_str()));
         }
         misplaced.extend(self.misplaced_kinds());

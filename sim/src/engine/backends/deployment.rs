@@ -4,6 +4,7 @@ use fencepost_faults::toml::{Keys, Maybe};
 use fencepost_models::{redis, zookeeper};
 
 use super::Backend;
+use super::redis::save_key;
 use super::version::{Version, Versions};
 
 /// The release that the servers run, and the settings that depend on it.
@@ -14,6 +15,8 @@ use super::version::{Version, Versions};
 pub struct Deployment {
     /// `None` is the model of [`Backend::product`]. A release of another product has no effect.
     pub version: Option<Version>,
+    /// When a Redis saves snapshots. `None` is the default of the release, and no snapshots without one.
+    pub save: Option<redis::SavePoints>,
 }
 
 impl Deployment {
@@ -23,6 +26,13 @@ impl Deployment {
             Some(Version::Redis(release)) => Some(release),
             _ => None,
         }
+    }
+
+    /// Returns what each Redis or Valkey runs.
+    pub(crate) fn installation(&self) -> redis::Installation {
+        let mut it = self.redis().map(redis::Installation::of).unwrap_or_default();
+        it.save = self.save.clone().or(it.save);
+        it
     }
 
     /// Returns the release of ZooKeeper.
@@ -37,9 +47,11 @@ impl Deployment {
     pub(crate) fn keys(&mut self, keys: &mut Keys<'_, '_>, backend: &Backend) {
         let versions = backend.versions();
         if !versions.is_empty() {
-            let meaning =
-                "the release that the servers run; without it, the model of the oldest one";
+            let meaning = "the release that the servers run; without it, the model of the oldest one that has the lock's commands";
             keys.key("version", meaning, Maybe(Versions(versions)), &mut self.version);
+        }
+        if let Some(Version::Redis(_)) = backend.current_version() {
+            save_key(keys, &mut self.save);
         }
     }
 }

@@ -8,7 +8,7 @@ use fencepost_models::process::Process;
 
 use super::client::Client;
 use super::compared::Compared;
-use crate::backends::{Backend, Servers};
+use crate::backends::{Backend, Servers, Version};
 
 /// Everything that distinguishes one recipe from another. No other code in `sim` does.
 ///
@@ -63,6 +63,11 @@ pub trait Method {
     /// end.
     fn is_renewed(_: &Self::Settings) -> bool {
         false
+    }
+
+    /// Returns the command that the recipe needs and a release lacks, if there is one.
+    fn missing_in(_: &Self::Settings, _: Version) -> Option<&'static str> {
+        None
     }
 
     /// Returns a description of each setting that cannot work on that backend.

@@ -16,6 +16,7 @@ mod redis;
 mod redisson;
 mod redlock;
 mod semaphore;
+mod set_nx_ifeq;
 mod set_nx_renewed;
 mod shedlock;
 mod unlocked;
@@ -33,6 +34,7 @@ use fencepost_models::locks::laravel_schedule::LaravelScheduleSettings;
 use fencepost_models::locks::lease_row::LeaseRowSettings;
 use fencepost_models::locks::lock_registry::LockRegistrySettings;
 use fencepost_models::locks::redis::RedisLockSettings;
+use fencepost_models::locks::redis::set_nx_ifeq::IfeqLockSettings;
 use fencepost_models::locks::redis::set_nx_renewed::RenewedLockSettings;
 use fencepost_models::locks::redis_semaphore::RedisSemaphoreSettings;
 use fencepost_models::locks::redisson::RedissonSettings;
@@ -49,7 +51,7 @@ pub use self::client::{Buyers, Client};
 pub use self::compared::{Compared, LEASE};
 use self::method::Method;
 pub use self::redisson::RedissonMulti;
-use crate::backends::{Backend, Servers};
+use crate::backends::{Backend, Servers, Version};
 use crate::own::OwnRecipe;
 
 /// How the buyers lock.
@@ -124,6 +126,8 @@ pub enum Recipe {
     SetNxGetDel(RedisLockSettings),
     /// `SET NX PX` with a lease that the holder renews.
     SetNxRenewed(RenewedLockSettings),
+    /// `SET NX PX` with `IFEQ`, and `DELEX` or `DELIFEQ`, in place of scripts. It can wait for the disk.
+    SetNxIfeq(IfeqLockSettings),
     /// ShedLock, for scheduled jobs, on Redis or in a database.
     ShedLock(ShedLockSettings),
     /// `withoutOverlapping` and `onOneServer` of Laravel's scheduler.
@@ -160,6 +164,7 @@ macro_rules! each {
             Recipe::CuratorSemaphore($it) => each!(@ semaphore::CuratorSemaphore, $Method => $value),
             Recipe::Own($it) => each!(@ own::Own, $Method => $value),
             Recipe::SetNxGetDel($it) => each!(@ redis::SetNxGetDel, $Method => $value),
+            Recipe::SetNxIfeq($it) => each!(@ set_nx_ifeq::SetNxIfeq, $Method => $value),
             Recipe::SetNxRenewed($it) => each!(@ set_nx_renewed::SetNxRenewed, $Method => $value),
             Recipe::ShedLock($it) => each!(@ shedlock::ShedLock, $Method => $value),
             Recipe::LaravelSchedule($it) => each!(@ laravel_schedule::LaravelSchedule, $Method => $value),
@@ -173,7 +178,7 @@ macro_rules! each {
 
 impl Recipe {
     /// Returns every recipe that a scenario file can name, with its default settings.
-    pub fn all() -> [Self; 27] {
+    pub fn all() -> [Self; 28] {
         let redis = RedisLockSettings::default;
         let redisson = RedissonSettings::default;
         [
@@ -198,6 +203,7 @@ impl Recipe {
             Self::CuratorReadWrite(CuratorReadWriteSettings::default()),
             Self::SetNxGetDel(redis()),
             Self::SetNxRenewed(RenewedLockSettings::default()),
+            Self::SetNxIfeq(IfeqLockSettings::default()),
             Self::ShedLock(ShedLockSettings::default()),
             Self::LaravelSchedule(LaravelScheduleSettings::default()),
             Self::RedissonSpin(SpinLockSettings::default()),
@@ -234,9 +240,15 @@ impl Recipe {
             | Self::SetNxPlainDel(settings)
             | Self::SetNxGetDel(settings)
             | Self::SetnxExpire(settings)
+            | Self::SetNxIfeq(IfeqLockSettings { lock: settings, .. })
             | Self::SetNxRenewed(RenewedLockSettings { lock: settings, .. }) => Some(settings),
             _ => None,
         }
+    }
+
+    /// Returns the command that the recipe needs and a release lacks, if there is one.
+    pub(crate) fn missing_in(&self, version: Version) -> Option<&'static str> {
+        each!(self, M, it => M::missing_in(it, version))
     }
 
     /// Returns the settings of a Redisson lock, or `None` for other recipes.

@@ -273,8 +273,11 @@ fn read(mut root: Table<'_>, code: Option<&Scenario>, others: &[String]) -> Scen
     let expect = root.section("expect");
     let expect = expect.and_then(|expect| read_expect(expect, &scenario.invariants));
     check_duration(&mut root, &scenario);
-    if let Some((_, recipe)) = recipe {
+    if let Some((value, recipe)) = recipe {
         scenario.lock = recipe;
+        if let Err(failure) = scenario.check_version() {
+            value.problem(failure.to_string(), "expected another `version` in [backend]", None);
+        }
     }
     if let Some((value, kinds)) = expect {
         check_in_time(&value, &kinds, &scenario);

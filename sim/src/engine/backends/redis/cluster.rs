@@ -182,12 +182,15 @@ impl System for Cluster {
         misplaced
     }
 
-    fn add(it: &RedisCluster, _: &Deployment, world: &mut World) -> Option<Servers> {
+    fn add(it: &RedisCluster, deployment: &Deployment, world: &mut World) -> Option<Servers> {
         let nodes = next_nodes(world, it.servers());
         let settings = it.node(&nodes);
         for name in Self::servers(it) {
             let (redis, settings) = (it.redis, settings.clone());
-            let start = move |boot| Server::in_cluster(boot, redis, settings.clone());
+            let installation = deployment.installation();
+            let start = move |boot| {
+                Server::installed_in_cluster(boot, redis, settings.clone(), &installation)
+            };
             let node = world.add_server(&name, start);
             let failover = ["CLUSTER", "FAILOVER"].map(|word| Bytes::from_static(word.as_bytes()));
             world.set_failover(node, Message::Redis(failover.into()));

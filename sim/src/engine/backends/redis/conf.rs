@@ -1,6 +1,7 @@
 //! The settings of `redis.conf` in the `[backend]` section.
 
-use fencepost_faults::toml::{Keys, OneOf, RedisSize, Switch, Text, Value};
+use fencepost_faults::toml::{Keys, Maybe, OneOf, RedisSize, Switch, Text, Value};
+use fencepost_models::redis::SavePoints;
 use fencepost_models::redis::server::{EventClasses, MaxmemoryPolicy, Persistence, RedisSettings};
 
 /// More than a simulated server will ever have.
@@ -37,6 +38,28 @@ pub fn redis_conf(keys: &mut Keys<'_, '_>, it: &mut RedisSettings) {
     keys.key("timeout_s", timeout, 0..=INT_MAX, &mut it.timeout_s);
     let debug = "whether the server accepts `DEBUG` (`enable-debug-command`)";
     keys.key("enable_debug_command", debug, Switch, &mut it.enable_debug_command);
+}
+
+pub fn save_key(keys: &mut Keys<'_, '_>, it: &mut Option<SavePoints>) {
+    let points = Text {
+        says: "pairs of seconds and changes, as in redis.conf",
+        read: read_save,
+        write: |points: &SavePoints| Some(points.to_string()),
+    };
+    let meaning = "when the server saves a snapshot (`save`); without this key, as the release in \
+                   `version` does, and never without a release";
+    keys.key("save", meaning, Maybe(points), it);
+}
+
+fn read_save(value: &Value<'_>) -> Option<SavePoints> {
+    let points = SavePoints::parse(value.text()?);
+    if points.is_none() {
+        let help = "accepted: pairs of seconds (1 or more) and changes, such as \"3600 1 300 100\", \
+                    or \"\" for none";
+        let message = format!("`{}` is no list of save points", value.key());
+        value.problem(message, "expected pairs of whole numbers", Some(help.to_owned()));
+    }
+    points
 }
 
 fn read_events(value: &Value<'_>) -> Option<EventClasses> {

@@ -89,14 +89,18 @@ impl System for Independent {
         conf::misplaced(&it.redis)
     }
 
-    fn add(it: &RedisIndependent, _: &Deployment, world: &mut World) -> Option<Servers> {
+    fn add(it: &RedisIndependent, deployment: &Deployment, world: &mut World) -> Option<Servers> {
         let settings = RedisSettings { replica_of: None, ..it.redis };
         let delay = it.restart_delay;
         let add = |name: String| {
+            let installation = deployment.installation();
             if delay.is_zero() {
-                world.add_server(&name, move |boot| Server::new(boot, settings))
+                world
+                    .add_server(&name, move |boot| Server::installed(boot, settings, &installation))
             } else {
-                world.add_server(&name, move |boot| Supervised::new(boot, settings, delay))
+                world.add_server(&name, move |boot| {
+                    Supervised::installed(boot, settings, delay, &installation)
+                })
             }
         };
         Servers::of(Self::servers(it).into_iter().map(add).collect())

@@ -10,6 +10,7 @@ mod single;
 use fencepost_models::redis::Release;
 
 pub use self::cluster::{Cluster, RedisCluster};
+pub(super) use self::conf::save_key;
 pub use self::independent::{Independent, RedisIndependent};
 pub use self::sentinel::{RedisSentinel, Sentinel};
 pub use self::single::Single;

@@ -180,20 +180,28 @@ impl System for Sentinel {
         conf::misplaced(&it.redis)
     }
 
-    fn add(it: &RedisSentinel, _: &Deployment, world: &mut World) -> Option<Servers> {
+    fn add(it: &RedisSentinel, deployment: &Deployment, world: &mut World) -> Option<Servers> {
         let mut servers = Vec::new();
         for name in Self::servers(it) {
             let settings = it.server(servers.first().copied());
-            servers.push(world.add_server(&name, move |boot| Server::new(boot, settings)));
+            let installation = deployment.installation();
+            servers.push(
+                world.add_server(&name, move |boot| {
+                    Server::installed(boot, settings, &installation)
+                }),
+            );
         }
         let settings = it.sentinel(*servers.first()?);
         let failover = ["SENTINEL", "FAILOVER"].map(|word| Bytes::from_static(word.as_bytes()));
         let failover: Vec<Bytes> =
             failover.into_iter().chain([settings.master_name.clone()]).collect();
+        let release = deployment.installation().release;
         let mut nodes = Vec::new();
         for name in Self::watchers(it) {
             let settings = settings.clone();
-            let node = world.add_server(&name, move |boot| Watcher::new(boot, settings.clone()));
+            let node = world.add_server(&name, move |boot| {
+                Watcher::new(boot, settings.clone()).of_release(release)
+            });
             world.set_failover(node, Message::Redis(failover.clone().into()));
             nodes.push(node);
         }

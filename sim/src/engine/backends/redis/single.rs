@@ -49,9 +49,11 @@ impl System for Single {
         conf::misplaced(it)
     }
 
-    fn add(it: &RedisSettings, _: &Deployment, world: &mut World) -> Option<Servers> {
+    fn add(it: &RedisSettings, deployment: &Deployment, world: &mut World) -> Option<Servers> {
         let settings = *it;
-        let node = world.add_server("redis", move |boot| Server::new(boot, settings));
+        let installation = deployment.installation();
+        let node =
+            world.add_server("redis", move |boot| Server::installed(boot, settings, &installation));
         Servers::of(vec![node])
     }
 }

@@ -1,0 +1,120 @@
+//! The recipe of a lock on one key that compares in commands, and can wait for the disk.
+
+use std::time::Duration;
+
+use fencepost_faults::show;
+use fencepost_faults::toml::{Keys, Maybe, OneOf, Switch, Table, Time};
+use fencepost_models::locks::redis::RedisLockSettings;
+use fencepost_models::locks::redis::set_nx_ifeq::{IfeqLockSettings, SetNxIfeq as Lock, WaitAof};
+use fencepost_models::machine::Boot;
+use fencepost_models::process::Process;
+use fencepost_models::redis::server::{AppendFsync, Persistence};
+
+use super::Recipe;
+use super::client::{Client, second};
+use super::compared::{Compared, LEASE, redis};
+use super::method::Method;
+use super::redis::{MILLISECONDS_OF_PX, ON_ONE_KEY, check_wait, lock_keys, misplaced, round};
+use crate::backends::{Backend, RedisCluster, RedisSentinel, Servers, Version};
+use crate::keys::MILLISECOND;
+
+/// The recipe `set-nx-ifeq`.
+pub struct SetNxIfeq;
+
+impl SetNxIfeq {
+    pub const fn lease(it: &IfeqLockSettings) -> Option<Duration> {
+        it.lock.lease()
+    }
+}
+
+impl Method for SetNxIfeq {
+    type Settings = IfeqLockSettings;
+
+    const NAME: &'static str = "set-nx-ifeq";
+    const ON: &'static [&'static str] = ON_ONE_KEY;
+    const CAN_BE_TWO: bool = true;
+
+    fn round(it: &IfeqLockSettings) -> Duration {
+        round(&it.lock)
+    }
+
+    fn keys(it: &mut IfeqLockSettings, keys: &mut Keys<'_, '_>) {
+        let every = "the time from one renewal to the next; without this key, there is none";
+        keys.key("renew_every", every, Maybe(Time::from(MILLISECOND)), &mut it.renew_every);
+        let disks = "which servers need a grant on disk within `wait_timeout` (`WAITAOF`); \
+                     `wait_replicas` is the number of replicas";
+        keys.key("wait_aof", disks, OneOf("choice of servers", WaitAof::ALL), &mut it.wait_aof);
+        let scripts =
+            "whether the client compares in scripts, for releases without `DELEX` or `DELIFEQ`";
+        keys.key("scripts", scripts, Switch, &mut it.scripts);
+        lock_keys(&mut it.lock, keys, Time::whole(&MILLISECONDS_OF_PX));
+    }
+
+    fn check(it: &IfeqLockSettings, table: &mut Table<'_>) {
+        // The wait for the master's disk has the same time limit as that for a replica.
+        let wait_replicas = it.lock.wait_replicas.max(u32::from(it.wait_aof != WaitAof::Off));
+        check_wait(&RedisLockSettings { wait_replicas, ..it.lock.clone() }, table);
+    }
+
+    fn is_renewed(it: &IfeqLockSettings) -> bool {
+        it.renew_every.is_some()
+    }
+
+    fn missing_in(it: &IfeqLockSettings, version: Version) -> Option<&'static str> {
+        let Version::Redis(release) = version else { return None };
+        it.missing_in(release)
+    }
+
+    fn misplaced(it: &IfeqLockSettings, backend: Option<&Backend>) -> Vec<String> {
+        let mut misplaced = misplaced(&it.lock, backend);
+        if it.renew_every.is_some_and(|every| every >= it.lock.ttl) {
+            let lease = show(it.lock.ttl);
+            misplaced
+                .push(format!("renew_every: a lease of {lease} ends before its first renewal"));
+        }
+        if it.wait_aof != WaitAof::Off && !backend.is_some_and(syncs) {
+            let text = "wait_aof: no client gets the lock unless `persistence` is `aof-everysec` or \
+                        `aof-always`";
+            misplaced.push(text.to_owned());
+        }
+        if it.wait_aof == WaitAof::MasterAndReplicas && it.lock.wait_replicas == 0 {
+            misplaced.push("wait_aof: waits for no replica without `wait_replicas`".to_owned());
+        }
+        misplaced
+    }
+
+    fn start(it: &IfeqLockSettings, boot: Boot, client: &Client, servers: &Servers) -> Process {
+        let address = servers.address.clone();
+        let release = servers.deployment.redis().unwrap_or_default();
+        let mut other = it.clone();
+        other.lock.key = second(&it.lock.key);
+        client.buys_under_one_or_two(boot, [it.clone(), other], move |host, it| {
+            Lock::new(host.clone(), address.clone(), release, it.clone())
+        })
+    }
+
+    fn compared() -> Vec<Compared> {
+        let row = |name, title, wait_aof, persistence| {
+            let mut it = IfeqLockSettings::default();
+            (it.lock.ttl, it.wait_aof) = (LEASE, wait_aof);
+            Compared::new(name, title, Recipe::SetNxIfeq(it), redis(persistence))
+        };
+        let waits = "SET NX PX, WAITAOF, one Redis 8.4, appendfsync everysec";
+        let everysec = Persistence::Aof(AppendFsync::EverySecond);
+        vec![
+            row(Self::NAME, "SET NX PX, DELEX, one Redis 8.4", WaitAof::Off, Persistence::None),
+            row("set-nx-waitaof", waits, WaitAof::Master, everysec),
+        ]
+    }
+}
+
+/// Whether the servers ever sync an append-only file.
+const fn syncs(backend: &Backend) -> bool {
+    let (Backend::Redis(redis)
+    | Backend::RedisSentinel(RedisSentinel { redis, .. })
+    | Backend::RedisCluster(RedisCluster { redis, .. })) = backend
+    else {
+        return false;
+    };
+    matches!(redis.persistence, Persistence::Aof(AppendFsync::EverySecond | AppendFsync::Always))
+}
