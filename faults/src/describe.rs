@@ -68,6 +68,9 @@ impl fmt::Display for Action {
         if let Self::EmptyDisk { .. } = self {
             return f.write_str(" (empty disk)");
         }
+        if let Self::Suspend { .. } = self {
+            return f.write_str(" (machine suspended)");
+        }
         let (_, details) = self.parts();
         match (self.kind().row().detail, details.message) {
             (Detail::Longer(_), _) => write!(f, " by {}", show(details.by)),

@@ -204,6 +204,16 @@ kinds! {
         end: End::Restart,
         hit: ("restart", "restarts", "delayed"),
     }
+    Suspend {
+        parts: { node } => (alone(node), NOTHING),
+        action: |whom, _| Action::Suspend { node: only(whom.one) },
+        name: "suspend",
+        short: "susp",
+        aim: Aim::Process("the node whose machine is suspended"),
+        detail: Detail::None,
+        end: End::Later,
+        hit: ("input", "inputs", "waited"),
+    }
 }
 
 impl FaultKind {
@@ -217,10 +227,10 @@ impl FaultKind {
         self.row().short
     }
 
-    /// Returns true if random draws and searches have this kind even if the user names no kinds. A
-    /// disk is never empty by chance alone.
-    pub(crate) const fn is_usual(self) -> bool {
-        !matches!(self, Self::EmptyDisk)
+    /// Returns true if random draws and searches have this kind even if the user names no kinds. The
+    /// kinds after the first release are not, so that a file keeps its draws.
+    pub const fn is_usual(self) -> bool {
+        !matches!(self, Self::EmptyDisk | Self::Suspend)
     }
 
     /// Returns the kind under which scenario files have faults of this kind. The others have a key
@@ -235,6 +245,7 @@ impl FaultKind {
     pub const fn in_files(self) -> Self {
         match self {
             Self::EmptyDisk => Self::Crash,
+            Self::Suspend => Self::Pause,
             other => other,
         }
     }

@@ -122,6 +122,9 @@ pub enum Action {
     /// The process dies as in [`Action::Crash`], and finds an empty disk when it starts again. This
     /// happens to a container whose data have no volume, or after an operator has replaced the disk.
     EmptyDisk { node: String },
+    /// The machine is suspended. The process stops as in [`Action::Pause`], and the monotonic clock
+    /// stands still. The wall clock is right again when the machine wakes up.
+    Suspend { node: String },
 }
 
 impl Action {

@@ -87,7 +87,7 @@ impl Stage {
     }
 
     /// Returns the kinds of faults that have a target here and that a draw or a search has if the
-    /// user names no kinds. [`FaultKind::EmptyDisk`] is not among them.
+    /// user names no kinds. See [`FaultKind::is_usual`].
     pub fn kinds(&self) -> Vec<FaultKind> {
         self.possible_kinds().filter(|kind| kind.is_usual()).collect()
     }

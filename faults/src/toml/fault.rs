@@ -20,6 +20,10 @@ use crate::plan::{Fault, Groups, HOLDER, Plan, REQUESTER, Start, Trigger};
 /// The state of a server's disk after a crash. The key decides between two kinds of faults.
 const DISKS: [(&str, FaultKind); 2] = [("kept", FaultKind::Crash), ("empty", FaultKind::EmptyDisk)];
 
+/// The state of the machine during a pause. This key decides between two kinds too.
+const MACHINES: [(&str, FaultKind); 2] =
+    [("running", FaultKind::Pause), ("suspended", FaultKind::Suspend)];
+
 /// The shortest time that is one.
 const INSTANT: Duration = Duration::from_nanos(1);
 
@@ -82,6 +86,11 @@ impl Draft {
         }
         self.whom_keys(keys, nodes);
         self.detail_keys(keys, nodes);
+        if self.kind.in_files() == FaultKind::Pause {
+            let machine = "whether the machine runs on, or is suspended so that its monotonic clock \
+                           stands still";
+            keys.key("machine", machine, OneOf("state of a machine", &MACHINES), &mut self.kind);
+        }
         if self.kind.in_files() == FaultKind::Crash {
             let disk = "what the process finds on its disk when it starts again: its files, or \
                         nothing";

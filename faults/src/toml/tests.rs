@@ -100,6 +100,16 @@ fn fault_of(lines: &str) -> Result<String, String> {
 }
 
 #[test]
+fn a_pause_can_suspend_the_machine() {
+    let of = |state| {
+        fault_of(&format!("kind = 'pause'\nat = '1s'\nnode = 'redis'\nmachine = '{state}'"))
+    };
+    assert_eq!(of("running").unwrap(), "pause redis at 1s");
+    assert_eq!(of("suspended").unwrap(), "pause redis (machine suspended) at 1s");
+    assert!(of("off").is_err());
+}
+
+#[test]
 fn a_crash_can_leave_an_empty_disk() {
     let crash = "kind = 'crash'\nat = '1s'\nnode = 'redis'\n";
     assert_eq!(fault_of(&format!("{crash}disk = 'kept'")).unwrap(), "crash redis at 1s");

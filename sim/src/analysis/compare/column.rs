@@ -89,8 +89,7 @@ const CRASHES_AFTER: Duration = Duration::from_millis(100);
 impl Column {
     /// Returns the columns of the table of faults, in order.
     pub fn of_faults() -> impl Iterator<Item = Self> {
-        // No row has an empty disk among its kinds, since a draw has none without being asked.
-        let drawn = FaultKind::ALL.into_iter().filter(|kind| *kind != FaultKind::EmptyDisk);
+        let drawn = FaultKind::ALL.into_iter().filter(|kind| kind.is_usual());
         let kinds = drawn.map(Self::Kind);
         [Self::Calm].into_iter().chain(kinds).chain([Self::Mixed, Self::Fenced])
     }

@@ -35,13 +35,21 @@ pub struct NodeClock {
     mono: u64,
     /// As asked for; [`NodeClock::rate`] is what comes of it.
     drift_ppm: i64,
+    /// What the monotonic clock showed when the machine was suspended.
+    suspended_at: Option<u64>,
 }
 
 impl NodeClock {
     /// Returns correct clocks. The monotonic clock has been running for `uptime`.
     pub fn new(uptime: Duration) -> Self {
         let mono = SimTime::after(uptime).as_nanos();
-        Self { since: SimTime::ZERO, wall: WALL_EPOCH_NANOS, mono, drift_ppm: 0 }
+        Self {
+            since: SimTime::ZERO,
+            wall: WALL_EPOCH_NANOS,
+            mono,
+            drift_ppm: 0,
+            suspended_at: None,
+        }
     }
 
     /// Returns what the clocks show at `now`.
@@ -95,6 +103,20 @@ impl NodeClock {
     pub fn boot(&mut self, now: SimTime) {
         self.rebase(now);
         self.mono = 0;
+    }
+
+    /// Suspends the machine. No process reads the clocks until [`NodeClock::wake`].
+    pub(super) fn suspend(&mut self, now: SimTime) {
+        self.rebase(now);
+        self.suspended_at.get_or_insert(self.mono);
+    }
+
+    /// Lets the monotonic clock go on from where it was suspended. Returns whether it was.
+    pub(super) fn wake(&mut self, now: SimTime) -> bool {
+        let Some(mono) = self.suspended_at.take() else { return false };
+        self.rebase(now);
+        self.mono = mono;
+        true
     }
 
     fn rebase(&mut self, now: SimTime) {

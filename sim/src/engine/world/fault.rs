@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use fencepost_faults::Action;
+use fencepost_faults::{Action, FaultKind};
 use fencepost_models::machine::{ConnectionId, NodeId};
 
 use super::history::{Event, FaultId, LossReason, RecordId, SignedNanos};
@@ -45,6 +45,7 @@ impl Running {
         let (links, place) = (armed.links.clone(), armed.place());
         let fired = match action {
             Action::Pause { .. } => self.pause(place, id, record),
+            Action::Suspend { .. } => self.suspend(place, id, record),
             Action::Crash { .. } => self.crash(place, id, record),
             Action::EmptyDisk { .. } => {
                 self.node(place).disk.replace();
@@ -100,7 +101,7 @@ impl Running {
         let (action, links) = (armed.fault.action.clone(), armed.links.clone());
         let place = armed.place();
         match action {
-            Action::Pause { .. } => self.resume(place, id, record),
+            Action::Pause { .. } | Action::Suspend { .. } => self.resume(place, id, record),
             Action::Crash { .. } | Action::PowerLoss { .. } | Action::EmptyDisk { .. } => {
                 self.restart(place, id, record);
             }
@@ -151,11 +152,49 @@ impl Running {
         is_foreign
     }
 
+    /// Pauses the process and stops its monotonic clock. Returns whether there is a process.
+    fn suspend(&mut self, id: NodeId, fault: FaultId, record: RecordId) -> bool {
+        let now = self.kernel.now;
+        let node = self.node(id);
+        if node.machine.is_none() {
+            return false;
+        }
+        let mut clock = node.clock.get();
+        clock.suspend(now);
+        node.clock.set(clock);
+        self.pause(id, fault, record);
+        true
+    }
+
+    /// Lets the monotonic clock run again, unless a fault still suspends the machine. Each timer then has
+    /// as long to go as it had before.
+    fn wake(&mut self, id: NodeId) {
+        let node = &self.nodes[usize::from(id.0)];
+        let suspends =
+            |it: &FaultId| self.injector.faults[it.0 as usize].fault.kind() == FaultKind::Suspend;
+        let mut clock = node.clock.get();
+        if !node.pauses.iter().any(suspends) && clock.wake(self.kernel.now) {
+            node.clock.set(clock);
+            self.move_timers(id);
+        }
+    }
+
+    /// Sets the timers of a node again after a change of its monotonic clock. Returns whether it has any.
+    fn move_timers(&mut self, id: NodeId) -> bool {
+        let timers = self.node(id).timers.all();
+        for &(timer, at) in &timers {
+            set_timer(&mut self.kernel, &mut self.nodes[usize::from(id.0)], id, timer, at);
+        }
+        !timers.is_empty()
+    }
+
     /// What came while the process was paused is handed over now, in the order in which it came.
     fn resume(&mut self, id: NodeId, fault: FaultId, record: RecordId) {
         let node = self.node(id);
         let was_paused = node.is_paused();
         node.pauses.retain(|one| *one != fault);
+        self.wake(id);
+        let node = self.node(id);
         if !was_paused || node.is_paused() {
             // What waits goes on waiting, for the others now.
             if !node.backlog.is_empty() {
@@ -236,6 +275,7 @@ impl Running {
                 _ => {}
             }
         }
+        self.wake(id);
         connections
     }
 
@@ -311,11 +351,7 @@ impl Running {
         clock.add_drift(now, by_ppm);
         let ppm = clock.drift_ppm();
         node.clock.set(clock);
-        let timers = node.timers.all();
-        let is_seen = node.is_foreign() || !timers.is_empty();
-        for (timer, at) in timers {
-            set_timer(&mut self.kernel, &mut self.nodes[usize::from(id.0)], id, timer, at);
-        }
+        let is_seen = node.is_foreign() | self.move_timers(id);
         self.kernel.record(Some(record), id, Event::ClockDrifts { ppm });
         is_seen
     }

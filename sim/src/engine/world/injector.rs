@@ -6,6 +6,7 @@
 //! | fault | it fires if |
 //! |---|---|
 //! | `pause` | something had to wait for the paused process: a message, the news of a connection, a timer that is still set, a disk operation. Also if it held back what the end of another pause would have released |
+//! | `pause` of a suspended machine | there was a process. Its monotonic clock is behind from then on |
 //! | `crash`, also with an empty disk | there was a process, or the fault kept one down that another fault would have restarted |
 //! | `power-loss` | the host had power, or the fault kept it down as a crash does |
 //! | `partition`, `one-way-partition`, `delay`, `hold-message` | it met something on its way |

@@ -81,7 +81,7 @@ fn a_draw_without_kinds_has_all_that_can_do_something() {
     let without = |others: &[FaultKind]| {
         let mut kinds = FaultKind::ALL.to_vec();
         // It is drawn only if a file names it.
-        kinds.retain(|kind| !others.contains(kind) && *kind != FaultKind::EmptyDisk);
+        kinds.retain(|kind| !others.contains(kind) && kind.is_usual());
         kinds
     };
     use FaultKind::{Failover, SlowDisk};

@@ -185,3 +185,31 @@ fn a_drift_that_puts_a_timer_off_beyond_the_end_has_fired() {
     assert_eq!(fired(&run, 0), (true, 0));
     assert_eq!(only(&run, "client", "sent"), Vec::<String>::new());
 }
+
+fn suspend(at_ms: u64, for_ms: u64) -> Fault {
+    fault(at_ms, for_ms, Action::Suspend { node: "reader".to_owned() })
+}
+
+#[test]
+fn only_the_monotonic_clock_stands_still_while_a_machine_is_suspended() {
+    let read = |faults| readings(&[2000, 7000], faults, 0, 0);
+    assert_eq!(read(vec![suspend(1000, 3000)]), [(4000, 1000), (7000, 4000)]);
+    assert_eq!(read(vec![suspend(1000, 3000), suspend(3000, 2000)]), [(5000, 1000), (7000, 3000)]);
+    let paused = fault(500, 4500, pause("reader"));
+    assert_eq!(read(vec![paused, suspend(1000, 3000)]), [(5000, 2000), (7000, 4000)]);
+}
+
+#[test]
+fn a_timer_has_as_long_to_go_after_a_suspension_as_before() {
+    assert_eq!(
+        timers(vec![suspend(900, 600)]),
+        ["900ms paused", "1500ms resumed", "1600ms 1", "2600ms 2"]
+    );
+}
+
+#[test]
+fn a_crash_ends_a_suspension() {
+    let crash = fault(200, 100, Action::Crash { node: "reader".to_owned() });
+    let seen = timers(vec![suspend(100, 900), crash]);
+    assert_eq!(seen[seen.len() - 2..], ["1300ms 1", "2300ms 2"]);
+}

@@ -29,6 +29,7 @@ fn two_groups() -> impl Strategy<Value = Groups> {
 fn action() -> impl Strategy<Value = Action> {
     prop_oneof![
         node().prop_map(|node| Action::Pause { node }),
+        node().prop_map(|node| Action::Suspend { node }),
         node().prop_map(|node| Action::Crash { node }),
         node().prop_map(|node| Action::PowerLoss { node }),
         two_groups().prop_map(Action::Partition),

@@ -119,6 +119,7 @@ pub fn clause(fault: &Fault) -> String {
     };
     match &fault.action.renamed(in_words) {
         Action::Pause { node } => format!("{node} stops{lasting}"),
+        Action::Suspend { node } => format!("the machine of {node} is suspended{lasting}"),
         Action::Crash { node } => format!("{node} crashes"),
         Action::EmptyDisk { node } => format!("{node} crashes and comes back with an empty disk"),
         Action::PowerLoss { node } => format!("{node} loses power"),

@@ -249,7 +249,9 @@ impl<'a> State<'a> {
             Event::FaultBegan(fault) => {
                 self.active.insert(fault);
                 match self.action(fault) {
-                    Some(Action::Pause { .. }) => self.pause(node, record.at),
+                    Some(Action::Pause { .. } | Action::Suspend { .. }) => {
+                        self.pause(node, record.at)
+                    }
                     Some(Action::Crash { .. } | Action::EmptyDisk { .. }) => self.go_down(node),
                     Some(Action::PowerLoss { .. }) => self.lose_power(node),
                     _ => {}
