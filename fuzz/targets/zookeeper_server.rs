@@ -17,7 +17,7 @@ mod rig;
 use self::machine::ConnectionId;
 use self::rig::Rig;
 use self::zookeeper::jute::Frames;
-use self::zookeeper::jute::door::{Door, Next};
+use self::zookeeper::jute::door::{Door, HangUp};
 
 const STRANGERS: usize = 2;
 
@@ -40,11 +40,14 @@ struct Stranger {
     connection: ConnectionId,
     door: Door,
     has_hung_up: bool,
+    /// The answer to a four-letter word is no frame.
+    has_said_word: bool,
 }
 
 impl Stranger {
     fn at(rig: &mut Rig) -> Self {
-        Self { connection: rig.client(1), door: Door::default(), has_hung_up: false }
+        let connection = rig.client(1);
+        Self { connection, door: Door::default(), has_hung_up: false, has_said_word: false }
     }
 
     fn say(&mut self, rig: &mut Rig, bytes: &[u8]) {
@@ -54,10 +57,13 @@ impl Stranger {
         self.door.feed(bytes);
         let mut out = Vec::new();
         loop {
-            match self.door.next(&mut out) {
-                Next::Nothing => break,
-                Next::Packet(packet) => rig.tell(self.connection, packet),
-                Next::HangUp => {
+            match self.door.next_message(&mut out) {
+                Ok(None) => break,
+                Ok(Some(message)) => {
+                    self.has_said_word |= matches!(&*message.name(), "srvr" | "envi");
+                    rig.say(self.connection, message);
+                }
+                Err(HangUp) => {
                     rig.hang_up(self.connection);
                     self.has_hung_up = true;
                     // Here a word of four letters may have been answered, which is no frame.
@@ -70,10 +76,12 @@ impl Stranger {
 
     fn hear(&mut self, rig: &mut Rig) {
         let mut out = Vec::new();
-        while let Some(packet) = rig.hear(self.connection) {
-            self.door.encode(&packet, &mut out).expect("is for clients");
+        while let Some(message) = rig.heard(self.connection).pop_front() {
+            self.door.encode_message(&message, &mut out).expect("is for clients");
         }
-        are_frames(&out);
+        if !self.has_said_word {
+            are_frames(&out);
+        }
     }
 }
 

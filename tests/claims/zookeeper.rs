@@ -266,6 +266,49 @@ fn zookeeper_3_8_0_can_forget_and_then_no_token_helps() {
     assert_eq!(one_history(&outcome), Ok(()));
 }
 
+#[test]
+fn zookeeper_3_9_forgets_nothing_under_the_same_faults() {
+    let text = FORGETS.replace("[backend]\n", "[backend]\nversion = 'zookeeper-3.9'\n");
+    let outcome =
+        Scenario::from_toml("forgets.toml", &text).expect("a scenario").run(1).expect("runs");
+    assert_eq!(outcome.verdict.violations, []);
+    assert_eq!(one_history(&outcome), Ok(()));
+}
+
+#[test]
+fn each_recipe_loses_its_lock_sooner_if_its_client_ends_the_session() {
+    let (plain, curator) = ("on_disconnect = 'ignores'", "on_suspended = 'goes-on'");
+    for (recipe, keys) in [
+        ("zookeeper", plain),
+        ("ephemeral-node", plain),
+        ("curator", curator),
+        ("curator-read-write", curator),
+        ("curator-semaphore", curator),
+        ("leader-latch", curator),
+        ("leader-selector", curator),
+    ] {
+        let lost_at = |version: &str, more: &str| {
+            let text = format!(
+                "title = 'A cut'\nduration = '90s'\n\
+                 [backend]\nkind = 'zookeeper'\nversion = 'zookeeper-{version}'\n\
+                 [lock]\nrecipe = '{recipe}'\nsession_timeout = '12s'\n{keys}\n{more}\n\
+                 [shop]\nstock = 1\nbuyers = 1\nfencing = 'off'\nwork = '80s'\n\
+                 [[faults]]\nkind = 'partition'\nbetween = 'buyer-1'\nat = '5s'\nfor = '30s'"
+            );
+            let outcome =
+                Scenario::from_toml("cut.toml", &text).expect("a scenario").run(0).expect("runs");
+            let loss = outcome.run.history.notes().find(|(_, _, note)| note.kind() == "lock-lost");
+            loss.expect(recipe).1.at
+        };
+        let (old, new) = (lost_at("3.8", ""), lost_at("3.9", ""));
+        assert!(new < old, "{recipe}");
+        assert_eq!(lost_at("3.9", "client_ends_session = false"), old, "{recipe}");
+        if keys == curator {
+            assert!(lost_at("3.8", "session_expiration_percent = 25") < new, "{recipe}");
+        }
+    }
+}
+
 /// The documentation's recipe, and what `WriteLock` is meant to do: whoever meets its own node again has the token that it had.
 #[test]
 fn a_node_that_is_used_again_has_one_token_for_two_holds() {

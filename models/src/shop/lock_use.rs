@@ -5,6 +5,7 @@ use std::time::Duration;
 use super::schedule::Schedule;
 use crate::locks::redisson::Subscriptions;
 use crate::named::named;
+use crate::zookeeper::client::SessionEnd;
 
 /// How the code of a buyer uses its lock. The default is the way in which the documentation of a
 /// lock shows it: wait for the lock, change the data, commit, release.
@@ -22,6 +23,8 @@ pub struct LockUse {
     /// How a buyer goes over from one lock of a read-write lock to the other. It has no effect on
     /// other locks.
     pub conversion: Conversion,
+    /// When the buyer's client of ZooKeeper gives up its session. It has no effect on other locks.
+    pub session_end: SessionEnd,
     /// When the buyer's code runs, if it is a scheduled job. `None` for a buyer that comes back by
     /// itself.
     pub job: Option<Schedule>,

@@ -5,6 +5,10 @@
 use bytes::Bytes;
 
 use super::protocol::Path;
+use super::protocol::null::{is_null, null};
+
+/// The length that stands for null. Source: `BinaryOutputArchive.java`, `writeString`, `writeBuffer`.
+pub(super) const NULL: u32 = u32::MAX;
 
 /// Writes what a [`Reader`] reads.
 #[derive(Debug, Default)]
@@ -40,6 +44,9 @@ impl Writer {
     }
 
     pub(super) fn data(&mut self, data: &[u8]) {
+        if is_null(data) {
+            return self.u32(NULL);
+        }
         self.count(data.len());
         self.bytes.extend_from_slice(data);
     }
@@ -109,7 +116,15 @@ impl<'a> Reader<'a> {
         self.bytes(length)
     }
 
-    pub(super) fn bytes(&mut self, length: usize) -> Option<Bytes> {
+    /// Data that may be null.
+    pub(super) fn buffer(&mut self) -> Option<Bytes> {
+        match self.u32()? {
+            NULL => Some(null()),
+            length => self.bytes(usize::try_from(length).ok()?),
+        }
+    }
+
+    fn bytes(&mut self, length: usize) -> Option<Bytes> {
         self.take(length).map(Bytes::copy_from_slice)
     }
 

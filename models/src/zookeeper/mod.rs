@@ -1,4 +1,4 @@
-//! ZooKeeper 3.8.0: an ensemble of servers. The servers agree on a log of transactions (Zab) and
+//! ZooKeeper 3.8.0 and 3.9: an ensemble. The servers agree on a log of transactions (Zab) and
 //! build the tree of znodes from it. The leader expires the sessions.
 //!
 //! ```text
@@ -13,6 +13,7 @@
 //! zab/        leader and follower: discovery, synchronisation, broadcast
 //! storage     log, snapshot and epochs on disk
 //! server/     the machine, its clients, and the requests that wait for the log
+//! release     the differences between the releases
 //! settings    the settings of an ensemble
 //! ```
 //!
@@ -20,7 +21,7 @@
 //!
 //! * Every client may do everything. There are no ACLs, quotas, authentication or digests of the
 //!   tree.
-//! * There are no container or TTL nodes, no persistent or recursive watches and no `multiRead`.
+//! * There are no container or TTL nodes, and no `multiRead`.
 //! * The ensemble never changes. There is no `reconfig`, observer, read-only mode or local session.
 //! * A server writes a snapshot only when a follower has received another log than its own.
 //!   ZooKeeper also writes one every 100,000 transactions and when a server begins to lead. The log

@@ -162,12 +162,12 @@ impl Txn {
         Some(match from.u8()? {
             1 => Self::Create {
                 path: from.path()?,
-                data: from.data()?,
+                data: from.buffer()?,
                 ephemeral: from.u8()? != 0,
                 parent_cversion: from.i32()?,
             },
             2 => Self::Delete { path: from.path()? },
-            5 => Self::SetData { path: from.path()?, data: from.data()?, version: from.i32()? },
+            5 => Self::SetData { path: from.path()?, data: from.buffer()?, version: from.i32()? },
             13 => Self::Check { path: from.path()? },
             Self::ERROR => Self::Error(ErrorCode::from_code(from.i32()?)?),
             10 => Self::CreateSession { timeout_ms: from.u32()? },

@@ -10,7 +10,10 @@ import time
 
 JARS = os.environ.get("ZOOKEEPER_JARS", "/usr/share/java")
 NEEDED = ("zookeeper", "netty", "slf4j-api", "slf4j-simple", "jackson", "metrics", "snappy", "commons-cli", "audience")
+NEEDED += ("commons-io",)  # since 3.9
 PATIENCE = 60
+# Several virtual machines start at once, and none runs for long.
+LIGHT = ("-Xmx128m", "-XX:TieredStopAtLevel=1")
 
 
 class Processes(contextlib.ExitStack):
@@ -40,6 +43,10 @@ def kill(process):
     process.wait()
 
 
+def class_path() -> str:
+    return ":".join(sorted(jar for jar in glob.glob(f"{JARS}/*.jar") if os.path.basename(jar).startswith(NEEDED)))
+
+
 def free_ports(count):
     """So many ports at which nobody listens."""
     with contextlib.ExitStack() as stack:
@@ -64,7 +71,7 @@ class Ensemble(Processes):
             with open(f"{data}.cfg", "w") as file:
                 file.write(f"tickTime=2000\ninitLimit=10\nsyncLimit=5\ndataDir={data}\n")
                 file.write(f"clientPort={port}\nclientPortAddress=127.0.0.1\n")
-                file.write(f"admin.enableServer=false\n4lw.commands.whitelist=srvr\n{peers}")
+                file.write(f"admin.enableServer=false\n4lw.commands.whitelist=srvr,envi\n{peers}")
             self.start(server)
         end = time.monotonic() + PATIENCE
         while not all(self.mode(server) for server in self.ports):
@@ -74,9 +81,8 @@ class Ensemble(Processes):
 
     def start(self, server):
         """Starts a server with the files that it has."""
-        jars = sorted(jar for jar in glob.glob(f"{JARS}/*.jar") if os.path.basename(jar).startswith(NEEDED))
         main = "org.apache.zookeeper.server.quorum.QuorumPeerMain"
-        self.run(server, ["java", "-Xmx128m", "-cp", ":".join(jars), main, f"{self.folder}/{server}.cfg"])
+        self.run(server, ["java", *LIGHT, "-cp", class_path(), main, f"{self.folder}/{server}.cfg"])
 
     def mode(self, server):
         """What a server says that it is: `leader`, `follower`, or nothing while it does not serve."""

@@ -2,7 +2,7 @@
 //! connection stands.
 //!
 //! A lost connection is [`ConnectionState::Suspended`]. It becomes [`ConnectionState::Lost`] when a server says that
-//! the session is over, or when so much time has passed as the session's timeout is, by this host's wall clock: the
+//! the session is over, or after [`SessionEnd::curator_percent`] of its timeout, by this host's wall clock: the
 //! client gives the session up itself then, without a word to the servers, where it may live on for a while. Either
 //! way a new session begins, and when a server has taken the client it is [`ConnectionState::Reconnected`].
 //!
@@ -20,7 +20,9 @@ use std::time::Duration;
 use super::retry::RetryPolicy;
 use crate::process::Host;
 use crate::time::{Mono, Wall};
-use crate::zookeeper::client::{ClientSettings, Event, Events, KeeperState, Reply, ZooKeeper};
+use crate::zookeeper::client::{
+    ClientSettings, Event, Events, KeeperState, Reply, SessionEnd, ZooKeeper,
+};
 use crate::zookeeper::protocol::{Op, SessionId};
 
 /// While there is no connection, it is looked for one so often at the least. Source:
@@ -47,6 +49,7 @@ pub(super) enum ConnectionState {
 pub(super) struct Settings {
     pub(super) client: ClientSettings,
     pub(super) connection_timeout: Duration,
+    pub(super) end: SessionEnd,
     pub(super) policy: RetryPolicy,
 }
 
@@ -67,8 +70,8 @@ struct Shared {
 struct State {
     /// The handle of the session that is going on.
     handle: ZooKeeper,
-    /// How long its session may be silent, as the servers have granted it last; before that, what is asked for.
-    session_timeout: Duration,
+    /// How long it may be suspended: a share of the timeout that the servers have granted last.
+    lost_after: Duration,
     /// What the listener was told last; [`ConnectionState::Reconnected`] for the first connection, too.
     connection: Option<ConnectionState>,
     /// While it is suspended, for how long is looked at again.
@@ -93,11 +96,11 @@ impl Framework {
         settings: Settings,
         listener: impl Fn(&Self, ConnectionState) + 'static,
     ) -> Self {
-        let handle = ZooKeeper::new(host, &settings.client);
+        let handle = ZooKeeper::with_session_end(host, &settings.client, settings.end);
         let events = handle.listen();
         let state = RefCell::new(State {
             handle,
-            session_timeout: settings.client.session_timeout,
+            lost_after: settings.end.lost_after(settings.client.session_timeout),
             connection: None,
             suspension: None,
             has_connected: false,
@@ -216,14 +219,12 @@ impl Framework {
         Some(suspension.look_at.saturating_since(self.host().mono()))
     }
 
-    /// Gives the session up when it has been suspended for as long as it may be silent: the next event is that it is
-    /// over. The wall clock may have been set back meanwhile. Source: `ConnectionStateManager.checkSessionExpiration`,
-    /// `getUseSessionTimeoutMs` with its default, `sessionExpirationPercent` of 100.
+    /// Gives the session up when it has been suspended for long enough: the next event is that it is
+    /// over. The wall clock may have been set back meanwhile. Source: `ConnectionStateManager.checkSessionExpiration`.
     fn check_session_expiration(&self) {
         let left = {
             let mut state = self.0.state.borrow_mut();
-            let (wall, mono, timeout) =
-                (self.host().wall(), self.host().mono(), state.session_timeout);
+            let (wall, mono, timeout) = (self.host().wall(), self.host().mono(), state.lost_after);
             let Some(suspension) = &mut state.suspension else { return };
             let left = (suspension.since + timeout).saturating_since(wall);
             if left.is_zero() {
@@ -240,7 +241,8 @@ impl Framework {
 
     /// Begins a new session. Source: `ConnectionState.reset`, `HandleHolder.closeAndReset`.
     fn reset(&self) -> Events {
-        let handle = ZooKeeper::new(self.host(), &self.0.settings.client);
+        let Settings { client, end, .. } = &self.0.settings;
+        let handle = ZooKeeper::with_session_end(self.host(), client, *end);
         let events = handle.listen();
         self.0.state.borrow_mut().handle = handle;
         events
@@ -258,8 +260,8 @@ impl Framework {
             }
             KeeperState::Expired => self.now(ConnectionState::Lost),
             KeeperState::SyncConnected => {
-                let session_timeout = self.handle().session_timeout();
-                self.0.state.borrow_mut().session_timeout = session_timeout;
+                let lost_after = self.0.settings.end.lost_after(self.handle().session_timeout());
+                self.0.state.borrow_mut().lost_after = lost_after;
                 self.now(ConnectionState::Reconnected);
             }
         }
@@ -273,7 +275,7 @@ impl Framework {
             if state.connection.replace(connection) == Some(connection) {
                 return;
             }
-            let (since, look_at) = (self.host().wall(), self.host().mono() + state.session_timeout);
+            let (since, look_at) = (self.host().wall(), self.host().mono() + state.lost_after);
             let is_suspended = connection == ConnectionState::Suspended;
             state.suspension = is_suspended.then_some(Suspension { since, look_at });
             let is_connected = connection == ConnectionState::Reconnected;

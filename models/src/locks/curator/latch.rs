@@ -18,7 +18,7 @@ use crate::machine::{InputId, NodeId};
 use crate::named::named;
 use crate::note::{Name, Note, ReleaseOutcome};
 use crate::process::Host;
-use crate::zookeeper::client::{ClientSettings, Event, KeeperState};
+use crate::zookeeper::client::{ClientSettings, Event, KeeperState, SessionEnd};
 use crate::zookeeper::protocol::{Answer, ErrorCode, EventKind, Op, Path};
 
 /// What every candidate's node is called, before its number. Source: `LeaderLatch.LOCK_NAME`.
@@ -143,13 +143,19 @@ struct Leadership {
 impl LeaderLatch {
     /// Creates a latch on an ensemble. Its client begins to connect at once, and takes part in the
     /// election from the first `acquire` on.
-    pub fn new(host: &Host, servers: &[NodeId], settings: LeaderLatchSettings) -> Self {
+    pub fn new(
+        host: &Host,
+        servers: &[NodeId],
+        settings: LeaderLatchSettings,
+        end: SessionEnd,
+    ) -> Self {
         let client = framework::Settings {
             client: ClientSettings {
                 servers: servers.to_vec(),
                 session_timeout: settings.session_timeout,
             },
             connection_timeout: settings.connection_timeout,
+            end,
             policy: RetryPolicy::new(settings.retry_base, settings.max_retries),
         };
         let base = Path::from(settings.path.to_string());

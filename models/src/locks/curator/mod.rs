@@ -44,6 +44,7 @@
 //!   connection for the session's timeout. The client counts from the suspension, which may come
 //!   two thirds of the timeout after the last contact. So the servers have ended the session
 //!   earlier, and another client may hold the lock. The mutex itself still counts it as held.
+//!   [`SessionEnd`](crate::zookeeper::client::SessionEnd) makes the client give up sooner.
 //! * **A waiting client loses its session**: it lists the queue in the new session. If its node is
 //!   gone, it queues up again. If the servers have not ended the old session yet, the node is still
 //!   there, and the client keeps its place. It may then get the lock by a node that disappears with

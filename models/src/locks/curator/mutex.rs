@@ -18,7 +18,7 @@ use crate::machine::{InputId, NodeId};
 use crate::note::{Name, ReleaseOutcome};
 use crate::process::Host;
 use crate::time::Wall;
-use crate::zookeeper::client::ClientSettings;
+use crate::zookeeper::client::{ClientSettings, SessionEnd};
 use crate::zookeeper::protocol::{Answer, ErrorCode, Op, Path, Zxid};
 
 /// A mutex for one thread, with its own client.
@@ -52,10 +52,21 @@ struct First {
 impl InterProcessMutex {
     /// Creates a mutex on an ensemble. Its client begins to connect at once.
     pub fn new(host: Host, servers: &[NodeId], settings: CuratorSettings) -> Self {
+        Self::with_session_end(&host, servers, &settings, SessionEnd::default())
+    }
+
+    /// Creates a mutex whose client may give up its session sooner.
+    pub fn with_session_end(
+        host: &Host,
+        servers: &[NodeId],
+        settings: &CuratorSettings,
+        end: SessionEnd,
+    ) -> Self {
         let [mutex] = Self::with_one_client(
-            &host,
+            host,
             servers,
-            &settings,
+            settings,
+            end,
             [(Driver::Mutex, LockPath::default())],
         );
         mutex
@@ -66,11 +77,12 @@ impl InterProcessMutex {
         host: &Host,
         servers: &[NodeId],
         settings: &CuratorReadWriteSettings,
+        end: SessionEnd,
     ) -> ReadWrite<Self> {
         let (write_lock, keeps_place) = (LockPath::default(), settings.keeps_place);
         let reader = Driver::Read { write_lock: LockPath::clone(&write_lock), keeps_place };
         let drivers = [(reader, LockPath::default()), (Driver::Write, write_lock)];
-        let [read, write] = Self::with_one_client(host, servers, &settings.lock, drivers);
+        let [read, write] = Self::with_one_client(host, servers, &settings.lock, end, drivers);
         ReadWrite { read, write }
     }
 
@@ -92,11 +104,12 @@ impl InterProcessMutex {
         host: &Host,
         servers: &[NodeId],
         settings: &CuratorSettings,
+        end: SessionEnd,
         drivers: [(Driver, LockPath); N],
     ) -> [Self; N] {
         let locks = drivers.map(|driver| (driver, Rc::new(Watch::new(settings))));
         let listeners = locks.iter().map(|(_, watch)| Rc::clone(watch)).collect();
-        let framework = start_client(host, servers, settings, listeners);
+        let framework = start_client(host, servers, settings, end, listeners);
         locks.map(|((driver, lock_path), watch)| Self {
             settings: settings.clone(),
             base: Path::from(settings.path.to_string()),
@@ -320,6 +333,7 @@ pub(super) fn start_client(
     host: &Host,
     servers: &[NodeId],
     settings: &CuratorSettings,
+    end: SessionEnd,
     listeners: Vec<Rc<Watch>>,
 ) -> Framework {
     let client = framework::Settings {
@@ -328,6 +342,7 @@ pub(super) fn start_client(
             session_timeout: settings.session_timeout,
         },
         connection_timeout: settings.connection_timeout,
+        end,
         policy: RetryPolicy::new(settings.retry_base, settings.max_retries),
     };
     Framework::start(host, client, move |framework, state| {

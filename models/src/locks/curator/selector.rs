@@ -10,6 +10,7 @@ use crate::locks::{Grant, Lock, Lost};
 use crate::machine::NodeId;
 use crate::note::{Name, ReleaseOutcome};
 use crate::process::Host;
+use crate::zookeeper::client::SessionEnd;
 
 /// The settings of a selector.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -64,8 +65,13 @@ pub struct LeaderSelector {
 
 impl LeaderSelector {
     /// Creates a selector on an ensemble. Its client begins to connect at once.
-    pub fn new(host: &Host, servers: &[NodeId], settings: &LeaderSelectorSettings) -> Self {
-        let mutex = InterProcessMutex::new(host.clone(), servers, settings.mutex.clone());
+    pub fn new(
+        host: &Host,
+        servers: &[NodeId],
+        settings: &LeaderSelectorSettings,
+        end: SessionEnd,
+    ) -> Self {
+        let mutex = InterProcessMutex::with_session_end(host, servers, &settings.mutex, end);
         let auto_requeue = settings.auto_requeue;
         Self { host: host.clone(), mutex, auto_requeue, is_over: false }
     }

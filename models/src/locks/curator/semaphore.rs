@@ -17,6 +17,7 @@ use crate::machine::{InputId, NodeId};
 use crate::note::{Name, ReleaseOutcome};
 use crate::process::Host;
 use crate::time::Wall;
+use crate::zookeeper::client::SessionEnd;
 use crate::zookeeper::protocol::{Answer, CreateMode, ErrorCode, Op, Path};
 
 /// What every lease's node is called, before its number. Source: `LEASE_BASE_NAME`.
@@ -84,10 +85,15 @@ enum Attempt {
 
 impl InterProcessSemaphoreV2 {
     /// Creates a semaphore on an ensemble. Its client begins to connect at once.
-    pub fn new(host: &Host, servers: &[NodeId], settings: &CuratorSemaphoreSettings) -> Self {
+    pub fn new(
+        host: &Host,
+        servers: &[NodeId],
+        settings: &CuratorSemaphoreSettings,
+        end: SessionEnd,
+    ) -> Self {
         let CuratorSemaphoreSettings { permits, client } = settings;
         let watch = Rc::new(Watch::new(client));
-        let framework = start_client(host, servers, client, vec![Rc::clone(&watch)]);
+        let framework = start_client(host, servers, client, end, vec![Rc::clone(&watch)]);
         let lock = CuratorSettings {
             path: Name::from(format!("{}/locks", client.path).as_str()),
             // The user listens for its lease, and not for the mutex.

@@ -12,7 +12,7 @@ use crate::locks::{Grant, Lock, Lost, Origin};
 use crate::machine::{InputId, NodeId};
 use crate::note::{Name, ReleaseOutcome};
 use crate::process::Host;
-use crate::zookeeper::client::{Event, KeeperState, Reply, ZooKeeper};
+use crate::zookeeper::client::{Event, KeeperState, Reply, SessionEnd, ZooKeeper};
 use crate::zookeeper::protocol::{Answer, CreateMode, ErrorCode, EventKind, Op, Path, Stat, Zxid};
 
 #[cfg(test)]
@@ -85,6 +85,7 @@ struct Client {
     host: Host,
     servers: Vec<NodeId>,
     settings: ZooKeeperLockSettings,
+    end: SessionEnd,
     session: RefCell<Session>,
 }
 
@@ -93,7 +94,7 @@ impl Client {
     fn handle(&self) -> ZooKeeper {
         let mut session = self.session.borrow_mut();
         if session.client.keeper_state() == KeeperState::Expired {
-            *session = Session::new(&self.host, &self.servers, &self.settings);
+            *session = Session::new(&self.host, &self.servers, &self.settings, self.end);
         }
         session.client.clone()
     }
@@ -150,7 +151,12 @@ type Created = (Zxid, Option<InputId>);
 
 impl EphemeralNode {
     /// Creates a lock on an ensemble. Its client begins to connect at once.
-    pub fn new(host: &Host, servers: &[NodeId], settings: EphemeralNodeSettings) -> Self {
+    pub fn new(
+        host: &Host,
+        servers: &[NodeId],
+        settings: EphemeralNodeSettings,
+        end: SessionEnd,
+    ) -> Self {
         let session = ZooKeeperLockSettings {
             path: settings.path.clone(),
             session_timeout: settings.session_timeout,
@@ -160,7 +166,8 @@ impl EphemeralNode {
         let client = Rc::new(Client {
             host: host.clone(),
             servers: servers.to_vec(),
-            session: RefCell::new(Session::new(host, servers, &session)),
+            session: RefCell::new(Session::new(host, servers, &session, end)),
+            end,
             settings: session,
         });
         host.spawn(Rc::clone(&client).run());

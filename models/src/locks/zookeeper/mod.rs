@@ -35,7 +35,9 @@ use crate::machine::NodeId;
 use crate::named::named;
 use crate::note::{Name, Note};
 use crate::process::Host;
-use crate::zookeeper::client::{ClientSettings, Event, Events, KeeperState, Reply, ZooKeeper};
+use crate::zookeeper::client::{
+    ClientSettings, Event, Events, KeeperState, Reply, SessionEnd, ZooKeeper,
+};
 use crate::zookeeper::protocol::{CreateMode, ErrorCode, Op, Path};
 
 /// The node that a waiting client watches.
@@ -152,10 +154,15 @@ struct Session {
 
 impl Session {
     /// Begins a session, and watches over what is held in it.
-    fn new(host: &Host, servers: &[NodeId], settings: &ZooKeeperLockSettings) -> Self {
+    fn new(
+        host: &Host,
+        servers: &[NodeId],
+        settings: &ZooKeeperLockSettings,
+        end: SessionEnd,
+    ) -> Self {
         let session_timeout = settings.session_timeout;
-        let client =
-            ZooKeeper::new(host, &ClientSettings { servers: servers.to_vec(), session_timeout });
+        let client = ClientSettings { servers: servers.to_vec(), session_timeout };
+        let client = ZooKeeper::with_session_end(host, &client, end);
         let standing = Standing::default();
         let guard = Guard {
             host: host.clone(),

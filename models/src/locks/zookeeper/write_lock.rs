@@ -9,7 +9,8 @@
 //!   tried again, as `unlock` has it; the node is there until the session is over or the next `acquire` in the
 //!   same session meets it. See [`Leftover`](super::Leftover) for what it makes of it.
 //! * **The session is over while it is held**: the node is gone, and the next has the lock. The client hears of it
-//!   when it reaches a server. See [`OnDisconnect`](super::OnDisconnect) for what it does before.
+//!   when it reaches a server, or ends the session by itself ([`SessionEnd`]).
+//!   See [`OnDisconnect`](super::OnDisconnect) for what it does before.
 //!
 //! Source: `zookeeper-docs`, `recipes.md`, "Locks", "Recoverable Errors and the GUID"; `WriteLock.java`,
 //! `ProtocolSupport.java`, `ZNodeName.java` of 3.8.0. Three things differ. A node of its session that it finds is its
@@ -27,7 +28,7 @@ use crate::locks::{Grant, Lock, Lost, Origin};
 use crate::machine::{InputId, NodeId};
 use crate::note::{Name, ReleaseOutcome};
 use crate::process::Host;
-use crate::zookeeper::client::{Event, Events, KeeperState, ZooKeeper};
+use crate::zookeeper::client::{Event, Events, KeeperState, SessionEnd, ZooKeeper};
 use crate::zookeeper::protocol::{Answer, CreateMode, ErrorCode, Op, Path, Zxid};
 
 /// How often a lost connection is tried again with ever longer waits. Source: `ProtocolSupport.java`,
@@ -41,6 +42,7 @@ pub struct WriteLock {
     host: Host,
     servers: Vec<NodeId>,
     settings: ZooKeeperLockSettings,
+    end: SessionEnd,
     parent: Path,
     session: Option<Session>,
     own: Option<Own>,
@@ -60,14 +62,24 @@ struct Own {
 impl WriteLock {
     /// Creates a lock on an ensemble.
     pub fn new(host: Host, servers: &[NodeId], settings: ZooKeeperLockSettings) -> Self {
+        Self::with_session_end(host, servers, settings, SessionEnd::default())
+    }
+
+    /// Creates a lock whose client may end its session by itself.
+    pub fn with_session_end(
+        host: Host,
+        servers: &[NodeId],
+        settings: ZooKeeperLockSettings,
+        end: SessionEnd,
+    ) -> Self {
         let parent = Path::from(settings.path.to_string());
         let servers = servers.to_vec();
-        Self { host, servers, settings, parent, session: None, own: None, leftover: None }
+        Self { host, servers, settings, end, parent, session: None, own: None, leftover: None }
     }
 
     /// Waits in the queue until the client's node is the lowest; what brought the list that says so.
     async fn wait_for_turn(&mut self) -> Result<(Own, Option<InputId>), ErrorCode> {
-        let begin = || Session::new(&self.host, &self.servers, &self.settings);
+        let begin = || Session::new(&self.host, &self.servers, &self.settings, self.end);
         let client = self.session.get_or_insert_with(begin).client.clone();
         let mut events = client.listen();
         self.remove_leftover(&client).await?;

@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use super::servers::Servers;
 use super::state::{Sent, Stage, State};
-use super::{Event, KeeperState};
+use super::{Event, KeeperState, SessionEnd};
 use crate::machine::CloseReason;
 use crate::message::Message;
 use crate::process::{Connection, Host, TimedOut};
@@ -29,24 +29,39 @@ const MAX_PING_INTERVAL: Duration = Duration::from_secs(10);
 /// Who comes back waits for a random time, up to this. Source: `startConnect`.
 const MAX_RECONNECT_WAIT: Duration = Duration::from_millis(999);
 
-/// The connection is of no more use.
-struct Lost;
+/// Why a connection is of no more use.
+#[derive(PartialEq)]
+enum Lost {
+    Silent,
+    Broken,
+}
 
 impl From<TimedOut> for Lost {
     fn from(TimedOut: TimedOut) -> Self {
-        Self
+        Self::Silent
     }
 }
 
 impl From<CloseReason> for Lost {
     fn from(_: CloseReason) -> Self {
-        Self
+        Self::Broken
     }
 }
 
 /// Keeps the client connected until its session is over. Source: `run`.
-pub(super) async fn run(host: Host, state: Rc<RefCell<State>>, mut servers: Servers) {
-    let mut is_first = true;
+pub(super) async fn run(
+    host: Host,
+    state: Rc<RefCell<State>>,
+    mut servers: Servers,
+    end: SessionEnd,
+) {
+    let (mut is_first, mut heard) = (true, host.mono());
+    // The client has no timer for this. It looks before each attempt to connect, and after each timeout.
+    let is_over = |heard| {
+        let state = state.borrow();
+        let has_session = state.session != SessionId::NONE && !state.is_closing;
+        has_session && end.is_reached(host.mono().saturating_since(heard), state.session_timeout)
+    };
     while state.borrow().is_alive() {
         let Some((server, wait)) = servers.next() else { return };
         if !wait.is_zero() {
@@ -55,12 +70,27 @@ pub(super) async fn run(host: Host, state: Rc<RefCell<State>>, mut servers: Serv
         if !is_first {
             host.work(Duration::ZERO..=MAX_RECONNECT_WAIT).await;
         }
+        if is_over(heard) {
+            return state.borrow_mut().expire();
+        }
         let limit = state.borrow().session_timeout / servers.len();
-        if let Ok(Ok(connection)) = host.timeout(limit, host.connect(server)).await {
-            is_first = false;
-            let now = host.mono();
-            let link = Link { host: &host, state: &state, connection, heard: now, sent: now };
-            let Err(Lost) = link.serve(limit, &mut servers).await;
+        let lost = match host.timeout(limit, host.connect(server)).await {
+            Ok(Ok(connection)) => {
+                is_first = false;
+                // An accepted connection counts as contact, even if the server says nothing. Source:
+                // `ClientCnxnSocketNIO.java`, `doTransport`.
+                let now = host.mono();
+                let mut link =
+                    Link { host: &host, state: &state, connection, heard: now, sent: now };
+                let Err(lost) = link.serve(limit, &mut servers).await;
+                heard = link.heard;
+                lost
+            }
+            Ok(Err(_)) => Lost::Broken,
+            Err(TimedOut) => Lost::Silent,
+        };
+        if lost == Lost::Silent && is_over(heard) {
+            return state.borrow_mut().expire();
         }
         let mut state = state.borrow_mut();
         if state.is_alive() {
@@ -108,7 +138,7 @@ enum Turn {
 
 impl Link<'_> {
     async fn serve(
-        mut self,
+        &mut self,
         connect_timeout: Duration,
         servers: &mut Servers,
     ) -> Result<std::convert::Infallible, Lost> {
@@ -146,16 +176,16 @@ impl Link<'_> {
 
     /// The server takes the session up, or says that it is over. Source: `onConnected`.
     fn session_taken_up(&mut self, message: &Message) -> Result<(), Lost> {
-        let Message::ZooKeeper(packet) = message else { return Err(Lost) };
+        let Message::ZooKeeper(packet) = message else { return Err(Lost::Broken) };
         let Packet::Connected(Connected { timeout_ms, session, password }) = **packet else {
-            return Err(Lost);
+            return Err(Lost::Broken);
         };
         let watches = {
             let mut state = self.state.borrow_mut();
             if timeout_ms == 0 || session == SessionId::NONE {
                 state.stage = Stage::Closed;
                 state.tell(&Event::State(KeeperState::Expired));
-                return Err(Lost);
+                return Err(Lost::Broken);
             }
             state.session = session;
             state.password = password;
@@ -189,7 +219,7 @@ impl Link<'_> {
         let now = self.host.mono();
         let left = read_timeout.saturating_sub(now.saturating_since(self.heard));
         if left.is_zero() {
-            return Err(Lost);
+            return Err(Lost::Silent);
         }
         let idle = now.saturating_since(self.sent);
         let second = Duration::from_secs(1);
@@ -221,7 +251,7 @@ impl Link<'_> {
 
     /// Source: `readResponse`.
     fn hear(&self, message: &Message) -> Result<(), Lost> {
-        let Message::ZooKeeper(packet) = message else { return Err(Lost) };
+        let Message::ZooKeeper(packet) = message else { return Err(Lost::Broken) };
         let mut state = self.state.borrow_mut();
         match &**packet {
             Packet::Event(event) => {
@@ -233,19 +263,19 @@ impl Link<'_> {
             Packet::Reply { xid: PING_XID | SET_WATCHES_XID, .. } => Ok(()),
             Packet::Reply { xid, zxid, result } => {
                 if state.pending.front().is_none_or(|sent| sent.xid != *xid) {
-                    return Err(Lost);
+                    return Err(Lost::Broken);
                 }
-                let sent = state.pending.pop_front().ok_or(Lost)?;
+                let sent = state.pending.pop_front().ok_or(Lost::Broken)?;
                 state.last_zxid = state.last_zxid.max(*zxid);
                 state.watches.answered(&sent.op, result);
                 sent.slot.borrow_mut().fill(result.clone(), self.host.last_taken());
                 if sent.op == Op::CloseSession {
                     state.stage = Stage::Closed;
-                    return Err(Lost);
+                    return Err(Lost::Broken);
                 }
                 Ok(())
             }
-            _ => Err(Lost),
+            _ => Err(Lost::Broken),
         }
     }
 

@@ -2,8 +2,8 @@
 //! connections.
 //!
 //! * **The session** begins at the first server that accepts the client, and continues at any other
-//!   server. Only a server can report its end ([`KeeperState::Expired`]). A client that reaches no
-//!   server considers its session alive without a limit.
+//!   server. A server reports its end ([`KeeperState::Expired`]). A client of 3.8.0 that reaches no
+//!   server considers its session alive without a limit. A client of 3.9 ends it ([`SessionEnd`]).
 //! * **The connection** is closed after two thirds of the session timeout without a message from
 //!   the server. The client sends a ping after a third. So it has a third of the timeout to find
 //!   another server.
@@ -15,6 +15,7 @@
 
 mod connection;
 mod servers;
+mod session_end;
 mod state;
 #[cfg(test)]
 pub(crate) mod testing;
@@ -30,7 +31,8 @@ use std::time::Duration;
 
 use serde::Serialize;
 
-use self::state::{Outgoing, Slot, Stage, State, Subscriber};
+pub use self::session_end::SessionEnd;
+use self::state::{Outgoing, Slot, State, Subscriber};
 use super::protocol::{Answer, ErrorCode, Op, SessionId, WatchedEvent};
 use crate::machine::{InputId, NodeId};
 use crate::process::Host;
@@ -51,7 +53,7 @@ pub enum KeeperState {
     SyncConnected,
     /// The client is not connected. Its session may be alive or over.
     Disconnected,
-    /// A server has reported that the session is over.
+    /// A server has reported that the session is over, or the client has ended it.
     Expired,
 }
 
@@ -85,9 +87,14 @@ impl ZooKeeper {
     ///
     /// Source: `ZooKeeper.java`, the constructor; `ClientCnxn.java`, `start`.
     pub fn new(host: &Host, settings: &ClientSettings) -> Self {
+        Self::with_session_end(host, settings, SessionEnd::default())
+    }
+
+    /// Creates a client that may end its session by itself.
+    pub fn with_session_end(host: &Host, settings: &ClientSettings, end: SessionEnd) -> Self {
         let state = Rc::new(RefCell::new(State::new(settings)));
         let servers = servers::Servers::new(host, settings.servers.clone());
-        let connection = connection::run(host.clone(), Rc::clone(&state), servers);
+        let connection = connection::run(host.clone(), Rc::clone(&state), servers, end);
         host.spawn(connection::unless_given_up(Rc::clone(&state), connection));
         Self { state }
     }
@@ -101,9 +108,7 @@ impl ZooKeeper {
     pub fn give_up_session(&self) {
         let mut state = self.state.borrow_mut();
         if state.is_alive() {
-            state.stage = Stage::Closed;
-            state.lose_all();
-            state.tell(&Event::State(KeeperState::Expired));
+            state.expire();
             state.give_up();
         }
     }

@@ -146,6 +146,13 @@ impl State {
         slots.iter().for_each(|slot| slot.borrow_mut().fill(Err(error), None));
     }
 
+    /// Ends the session without a server's word.
+    pub(super) fn expire(&mut self) {
+        self.stage = Stage::Closed;
+        self.lose_all();
+        self.tell(&Event::State(KeeperState::Expired));
+    }
+
     /// Tells everybody who listens.
     pub(super) fn tell(&mut self, event: &Event) {
         self.subscribers.retain(|subscriber| {

@@ -7,6 +7,7 @@ use std::time::Duration;
 use super::testing::{Desk, SESSION};
 use super::{ClientSettings, Event, KeeperState, Reply, ZooKeeper};
 use crate::machine::{CloseReason, NodeId};
+use crate::zookeeper::Release;
 use crate::zookeeper::protocol::{
     Answer, Connected, ErrorCode, EventKind, Op, Packet, Password, Path, SessionId, SetWatches,
     Stat, WatchedEvent, Zxid,
@@ -25,6 +26,10 @@ struct Client {
 
 impl Client {
     fn new() -> Self {
+        Self::of(Release::ZooKeeper38)
+    }
+
+    fn of(release: Release) -> Self {
         let zookeeper = Rc::new(RefCell::new(None));
         let events = Rc::new(RefCell::new(Vec::new()));
         let host = Rc::new(RefCell::new(None));
@@ -34,7 +39,11 @@ impl Client {
                 servers: vec![NodeId(11), NodeId(12), NodeId(13)],
                 session_timeout: 30 * SECOND,
             };
-            let client = ZooKeeper::new(&host, &settings);
+            let client = ZooKeeper::with_session_end(
+                &host,
+                &settings,
+                super::SessionEnd::default().or_as_in(release),
+            );
             let mut listener = client.listen();
             *made.borrow_mut() = Some(client);
             *on.borrow_mut() = Some(host);
@@ -294,4 +303,37 @@ fn a_session_can_be_given_up_without_a_connection() {
     client.ask(delete("/a"));
     assert_eq!(client.results(), [Err(ErrorCode::SessionExpired)]);
     assert!(client.desk.connects.len() <= 2, "it looks for no other server");
+}
+
+#[test]
+fn a_client_of_3_9_ends_its_session_after_four_thirds_of_the_timeout() {
+    for (release, ends) in [(Release::ZooKeeper38, false), (Release::ZooKeeper39, true)] {
+        let mut client = Client::of(release);
+        client.admit();
+        client.desk.pass(39 * SECOND);
+        assert_eq!(client.state(), KeeperState::Disconnected);
+        client.desk.pass(4 * SECOND);
+        assert_eq!(client.events().contains(&Event::State(KeeperState::Expired)), ends);
+    }
+}
+
+#[test]
+fn a_client_of_3_9_waits_for_its_first_session_without_a_limit() {
+    let mut client = Client::of(Release::ZooKeeper39);
+    client.desk.pass(200 * SECOND);
+    assert_eq!(client.state(), KeeperState::Disconnected);
+}
+
+#[test]
+fn a_silent_server_that_accepts_connections_keeps_a_client_of_3_9_waiting() {
+    let mut client = Client::of(Release::ZooKeeper39);
+    client.admit();
+    for _ in 0..200 {
+        client.desk.connects.clear();
+        client.desk.pass(SECOND);
+        if !client.desk.connects.is_empty() {
+            client.desk.connected();
+        }
+    }
+    assert_eq!(client.state(), KeeperState::Disconnected);
 }

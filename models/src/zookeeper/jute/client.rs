@@ -7,7 +7,7 @@ use super::super::protocol::{
     WatchedEvent, Zxid,
 };
 use super::frames::frame;
-use super::records::{buffer, flag, stat, text, texts, write_texts};
+use super::records::{flag, stat, text, texts, write_texts};
 use super::{acl, kind};
 
 /// Writes the first message of a client.
@@ -82,7 +82,7 @@ pub fn read_connected(frame: &[u8]) -> Option<Connected> {
     let _protocol = reader.i32()?;
     let timeout_ms = u32::try_from(reader.i32()?).unwrap_or(0);
     let session = SessionId(reader.u64()?);
-    let password = Password(buffer(&mut reader)?[..].try_into().ok()?);
+    let password = Password(reader.buffer()?[..].try_into().ok()?);
     Some(Connected { timeout_ms, session, password })
 }
 
@@ -110,7 +110,7 @@ fn read_answer(reader: &mut Reader<'_>, asked: &Op) -> Option<Answer> {
             Answer::Created { path, stat: if *with_stat { Some(stat(reader)?) } else { None } }
         }
         Op::Exists { .. } | Op::SetData { .. } => Answer::Stat(stat(reader)?),
-        Op::GetData { .. } => Answer::Data { data: buffer(reader)?, stat: stat(reader)? },
+        Op::GetData { .. } => Answer::Data { data: reader.buffer()?, stat: stat(reader)? },
         Op::GetChildren { with_stat, .. } => {
             let names = texts(reader)?;
             Answer::Children { names, stat: if *with_stat { Some(stat(reader)?) } else { None } }

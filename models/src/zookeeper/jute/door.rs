@@ -6,13 +6,16 @@
 //! request within a transaction, the model's server does so too.
 
 use std::collections::VecDeque;
+use std::sync::Arc;
 
 use bytes::Bytes;
 
 use super::{
-    AUTH_FAILED, Asked, BadLength, Frames, INVALID_ACL, MARSHALLING_ERROR, UNIMPLEMENTED, kind,
-    server,
+    AUTH_FAILED, Asked, BadLength, Frames, INVALID_ACL, MARSHALLING_ERROR, UNIMPLEMENTED, extra,
+    kind, server,
 };
+use crate::message::Message;
+use crate::zookeeper::protocol::extra::{Extra, ExtraOp, Word};
 use crate::zookeeper::protocol::{Answer, Op, Packet, Path, Zxid};
 
 /// The largest number of a client's outstanding answers. If a client has more of them when a
@@ -88,6 +91,8 @@ pub enum Next {
 pub struct Door {
     frames: Frames,
     has_greeted: bool,
+    /// A server reads nothing after a four-letter word.
+    has_said_word: bool,
     /// It wants to hear whether it may only read.
     is_new: bool,
     has_proved: bool,
@@ -103,34 +108,89 @@ pub struct NotForClients;
 
 /// The connection is over: something cannot be read at which the real one throws (`ZooKeeperServer.java`,
 /// `processPacket`), or the client has been told why.
-struct TheEnd;
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("the connection has to be closed")]
+pub struct HangUp;
 
 impl Door {
     /// Adds bytes from the client.
     pub fn feed(&mut self, bytes: &[u8]) {
-        self.frames.feed(bytes);
+        if !self.has_said_word {
+            self.frames.feed(bytes);
+        }
     }
 
     /// Returns the next step. Answers that need no server are written to `out`.
+    ///
+    /// This function refuses the requests that are no [`Op`], such as `addWatch`, and all four-letter
+    /// words. [`Door::next_message`] passes them on.
     pub fn next(&mut self, out: &mut Vec<u8>) -> Next {
+        match self.advance(false, out) {
+            Ok(Some(Message::ZooKeeper(packet))) => Next::Packet(Arc::unwrap_or_clone(packet)),
+            Ok(_) => Next::Nothing,
+            Err(HangUp) => Next::HangUp,
+        }
+    }
+
+    /// Returns the next message for the server, or `None` if more bytes are needed. Answers that need no
+    /// server are written to `out`.
+    ///
+    /// # Errors
+    ///
+    /// The client's connection has to be closed.
+    pub fn next_message(&mut self, out: &mut Vec<u8>) -> Result<Option<Message>, HangUp> {
+        self.advance(true, out)
+    }
+
+    fn advance(&mut self, with_extras: bool, out: &mut Vec<u8>) -> Result<Option<Message>, HangUp> {
         loop {
             let frame = match self.frames.next_frame() {
                 Ok(Some(frame)) => frame,
-                Ok(None) => return Next::Nothing,
+                Ok(None) => return Ok(None),
+                Err(_) if self.has_greeted => return Err(HangUp),
                 Err(BadLength(length)) => {
-                    if !self.has_greeted {
-                        refuse_word(length, out);
-                    }
-                    return Next::HangUp;
+                    let word = match &length.to_be_bytes() {
+                        b"srvr" if with_extras => Word::Srvr,
+                        b"envi" if with_extras => Word::Envi,
+                        _ => {
+                            refuse_word(length, out);
+                            return Err(HangUp);
+                        }
+                    };
+                    (self.has_said_word, self.frames) = (true, Frames::default());
+                    return Ok(Some(Extra::Word(word).into()));
                 }
             };
-            match self.read(&frame, out) {
-                Ok(Some(packet)) => return Next::Packet(packet),
-                Ok(None) if self.expected.len() > MOST_EXPECTED => return Next::HangUp,
-                Ok(None) => {}
-                Err(TheEnd) => return Next::HangUp,
+            match self.read(&frame, with_extras, out)? {
+                Some(message) => return Ok(Some(message)),
+                None if self.expected.len() > MOST_EXPECTED => return Err(HangUp),
+                None => {}
             }
         }
+    }
+
+    /// Writes any message of the server as bytes. See [`Door::encode`].
+    ///
+    /// # Errors
+    ///
+    /// The message is of a kind that servers never send to clients.
+    pub fn encode_message(
+        &mut self,
+        message: &Message,
+        out: &mut Vec<u8>,
+    ) -> Result<(), NotForClients> {
+        match (message, message.get()) {
+            (Message::ZooKeeper(packet), _) => return self.encode(packet, out),
+            (_, Some(Extra::Text(text))) => out.extend_from_slice(text.as_bytes()),
+            (_, Some(Extra::Reply { xid, zxid, answer })) => {
+                self.zxid = *zxid;
+                self.take_shape(*xid);
+                out.extend(extra::reply(*xid, *zxid, answer));
+                self.refuse_in_turn(out);
+            }
+            _ => return Err(NotForClients),
+        }
+        Ok(())
     }
 
     /// Writes a packet of the server as bytes, and then the refusals that have waited behind it.
@@ -159,13 +219,32 @@ impl Door {
     }
 
     /// What the server is to be sent, if anything.
-    fn read(&mut self, frame: &[u8], out: &mut Vec<u8>) -> Result<Option<Packet>, TheEnd> {
+    fn read(
+        &mut self,
+        frame: &[u8],
+        with_extras: bool,
+        out: &mut Vec<u8>,
+    ) -> Result<Option<Message>, HangUp> {
         if !self.has_greeted {
-            let (connect, is_new) = server::read_connect(frame).ok_or(TheEnd)?;
+            let (connect, is_new) = server::read_connect(frame).ok_or(HangUp)?;
             (self.has_greeted, self.is_new) = (true, is_new);
-            return Ok(Some(Packet::Connect(connect)));
+            return Ok(Some(Message::ZooKeeper(Arc::new(Packet::Connect(connect)))));
         }
-        let (xid, asked) = server::read_request(frame).ok_or(TheEnd)?;
+        let (xid, asked) = server::read_request(frame).ok_or(HangUp)?;
+        if with_extras {
+            match extra::read_request(frame) {
+                Some(Some(op)) => {
+                    let shape = match &op {
+                        ExtraOp::Multi(parts) => Shape::Multi(parts.iter().map(kind::of).collect()),
+                        _ => Shape::Plain,
+                    };
+                    self.expect_reply(xid, shape);
+                    return Ok(Some(Extra::Request { xid, op, bytes: frame.len() }.into()));
+                }
+                Some(None) => {}
+                None => return Ok(self.refuse(xid, MARSHALLING_ERROR, out)),
+            }
+        }
         let (op, shape) = match asked {
             Asked::Op(op) => {
                 let shape = match &op {
@@ -184,19 +263,23 @@ impl Door {
                 let is_over = matches!(proof, Proof::Failed);
                 let error = if is_over { AUTH_FAILED } else { 0 };
                 out.extend(server::bare_reply(xid, Zxid::default(), error));
-                return if is_over { Err(TheEnd) } else { Ok(None) };
+                return if is_over { Err(HangUp) } else { Ok(None) };
             }
             Asked::Unknown(_) => return Ok(self.refuse(xid, UNIMPLEMENTED, out)),
             Asked::Malformed => return Ok(self.refuse(xid, MARSHALLING_ERROR, out)),
         };
+        self.expect_reply(xid, shape);
+        Ok(Some(Message::ZooKeeper(Arc::new(Packet::Request { xid, op }))))
+    }
+
+    fn expect_reply(&mut self, xid: i32, shape: Shape) {
         // Pings and the like have numbers of their own, and no turn.
         if xid >= 0 {
             self.expected.push_back(Expected::Reply { xid, shape });
         }
-        Ok(Some(Packet::Request { xid, op }))
     }
 
-    fn refuse(&mut self, xid: i32, error: i32, out: &mut Vec<u8>) -> Option<Packet> {
+    fn refuse(&mut self, xid: i32, error: i32, out: &mut Vec<u8>) -> Option<Message> {
         self.expected.push_back(Expected::Refusal { xid, error });
         self.refuse_in_turn(out);
         None
@@ -221,7 +304,7 @@ impl Door {
     }
 }
 
-/// Answers a word of four letters, all of which are switched off. Source: `NIOServerCnxn.java`,
+/// Answers a word of four letters that is switched off. Source: `NIOServerCnxn.java`,
 /// `checkFourLetterWord`; `NopCommand.java`.
 fn refuse_word(word: i32, out: &mut Vec<u8>) {
     let word = Bytes::copy_from_slice(&word.to_be_bytes());

@@ -38,6 +38,16 @@ pub const CREATE_CONTAINER: i32 = 19;
 pub const AUTH: i32 = 100;
 /// `setWatches`
 pub const SET_WATCHES: i32 = 101;
+/// `checkWatches`
+pub(super) const CHECK_WATCHES: i32 = 17;
+/// `removeWatches`
+pub(super) const REMOVE_WATCHES: i32 = 18;
+/// `getEphemerals`
+pub(super) const GET_EPHEMERALS: i32 = 103;
+/// `getAllChildrenNumber`
+pub(super) const GET_ALL_CHILDREN_NUMBER: i32 = 104;
+/// `addWatch`
+pub(super) const ADD_WATCH: i32 = 106;
 /// `setWatches2`
 pub const SET_WATCHES2: i32 = 105;
 /// `closeSession`

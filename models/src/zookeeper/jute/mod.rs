@@ -21,6 +21,7 @@
 mod acl;
 pub mod client;
 pub mod door;
+mod extra;
 mod frames;
 pub mod kind;
 mod records;
@@ -55,7 +56,7 @@ pub enum Asked {
     /// invalid mode, a node with a time to live, or a change of the ensemble. The last two are
     /// switched off.
     Refused(i32),
-    /// A request with this number, which the model does not know.
+    /// A request with this number, which is no [`Op`].
     Unknown(i32),
     Malformed,
 }

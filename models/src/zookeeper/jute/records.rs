@@ -2,11 +2,9 @@
 
 use bytes::Bytes;
 
-use super::super::codec::{Reader, Writer};
+use super::super::codec::{NULL, Reader, Writer};
+use super::super::protocol::null::is_null;
 use super::super::protocol::{Path, SessionId, Stat, Zxid};
-
-/// A length that stands for nothing at all. Source: `BinaryOutputArchive.java`, `writeString`, `writeBuffer`.
-const NULL: u32 = u32::MAX;
 
 pub(super) fn flag(reader: &mut Reader<'_>) -> Option<bool> {
     reader.u8().map(|byte| byte != 0)
@@ -18,17 +16,9 @@ pub(super) fn text(reader: &mut Reader<'_>) -> Option<Path> {
     Some(Path::from(String::from_utf8_lossy(&bytes)))
 }
 
-/// Data; none at all counts as none.
-pub(super) fn buffer(reader: &mut Reader<'_>) -> Option<Bytes> {
-    nullable(reader).map(Option::unwrap_or_default)
-}
-
 /// Data or a text, or none at all.
 pub(super) fn nullable(reader: &mut Reader<'_>) -> Option<Option<Bytes>> {
-    match reader.u32()? {
-        NULL => Some(None),
-        length => reader.bytes(usize::try_from(length).ok()?).map(Some),
-    }
+    reader.buffer().map(|data| (!is_null(&data)).then_some(data))
 }
 
 /// Several texts. No room is made for what is only announced.

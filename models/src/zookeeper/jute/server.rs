@@ -2,13 +2,14 @@
 //! whole frame.
 
 use super::super::codec::{Reader, Writer};
+use super::super::protocol::extra::without_stats;
 use super::super::protocol::{
     Answer, Connect, Connected, CreateMode, ErrorCode, EventKind, Op, Password, SessionId,
     SetWatches, Stat, WatchedEvent, Zxid,
 };
 use super::acl::{self, Acl};
 use super::frames::frame;
-use super::records::{buffer, flag, nullable, text, texts, write_stat, write_texts};
+use super::records::{flag, nullable, text, texts, write_stat, write_texts};
 use super::{Asked, RECONFIG_DISABLED, UNIMPLEMENTED, kind};
 
 /// The number of an event, for which nobody has asked. Source: `ClientCnxn.java`, `NOTIFICATION_XID`.
@@ -26,7 +27,7 @@ pub fn read_connect(frame: &[u8]) -> Option<(Connect, bool)> {
     let timeout_ms = u32::try_from(reader.i32()?).unwrap_or(0);
     let session = SessionId(reader.u64()?);
     // One of another length is the wrong one.
-    let password = buffer(&mut reader)?;
+    let password = reader.buffer()?;
     let password = Password(password[..].try_into().unwrap_or_default());
     let is_new = flag(&mut reader).is_some();
     Some((Connect { last_zxid_seen, timeout_ms, session, password }, is_new))
@@ -85,7 +86,7 @@ fn read_op(reader: &mut Reader<'_>, kind: i32) -> Option<Option<Op>> {
         kind::EXISTS => Op::Exists { path: text(reader)?, watch: flag(reader)? },
         kind::GET_DATA => Op::GetData { path: text(reader)?, watch: flag(reader)? },
         kind::SET_DATA => {
-            let (path, data) = (text(reader)?, buffer(reader)?);
+            let (path, data) = (text(reader)?, reader.buffer()?);
             Op::SetData { path, data, version: reader.i32()? }
         }
         kind::GET_CHILDREN | kind::GET_CHILDREN2 => {
@@ -97,7 +98,7 @@ fn read_op(reader: &mut Reader<'_>, kind: i32) -> Option<Option<Op>> {
         kind::PING => Op::Ping,
         kind::SET_WATCHES => Op::SetWatches(read_watches(reader)?),
         kind::CLOSE_SESSION => Op::CloseSession,
-        kind::MULTI => return read_multi(reader),
+        kind::MULTI => return Some(read_multi(reader)?.map(without_stats)),
         _ => return Some(None),
     }))
 }
@@ -105,7 +106,7 @@ fn read_op(reader: &mut Reader<'_>, kind: i32) -> Option<Option<Op>> {
 /// A creation, or the error that its flags have, and what becomes of its list of who may do what. Source:
 /// `PrepRequestProcessor.java`, `pRequest2TxnCreate`, `validateCreateRequest`.
 fn read_create(reader: &mut Reader<'_>, kind: i32) -> Option<(Result<Op, i32>, Acl)> {
-    let (path, data, acl) = (text(reader)?, buffer(reader)?, Acl::read(reader)?);
+    let (path, data, acl) = (text(reader)?, reader.buffer()?, Acl::read(reader)?);
     let flags = reader.i32()?;
     let create = match kind::mode(flags) {
         Some(_) if kind == kind::CREATE_CONTAINER => Ok(CreateMode::PERSISTENT),
@@ -119,7 +120,7 @@ fn read_create(reader: &mut Reader<'_>, kind: i32) -> Option<(Result<Op, i32>, A
 }
 
 /// Source: `SetWatches` in `zookeeper.jute`.
-fn read_watches(reader: &mut Reader<'_>) -> Option<SetWatches> {
+pub(super) fn read_watches(reader: &mut Reader<'_>) -> Option<SetWatches> {
     let relative_zxid = Zxid(reader.u64()?);
     let (data, exist, child) = (texts(reader)?, texts(reader)?, texts(reader)?);
     Some(SetWatches { relative_zxid, data, exist, child })
@@ -127,12 +128,12 @@ fn read_watches(reader: &mut Reader<'_>) -> Option<SetWatches> {
 
 /// Parts, each with its number before it, until one that says that it is none. Source:
 /// `MultiOperationRecord.java`, `deserialize`.
-fn read_multi(reader: &mut Reader<'_>) -> Option<Option<Op>> {
+pub(super) fn read_multi(reader: &mut Reader<'_>) -> Option<Option<Vec<Op>>> {
     let mut parts = Vec::new();
     loop {
         let (kind, is_done, _error) = (reader.i32()?, flag(reader)?, reader.i32()?);
         if is_done {
-            return Some(Some(Op::Multi(parts)));
+            return Some(Some(parts));
         }
         match kind {
             // Another kind in there cannot be read, not even over.
@@ -140,10 +141,6 @@ fn read_multi(reader: &mut Reader<'_>) -> Option<Option<Op>> {
             _ => return Some(None),
         }
         match read_op(reader, kind)? {
-            // The real one forgets the difference, so that its answer has no stat.
-            Some(Op::Create { path, data, mode, .. }) => {
-                parts.push(Op::Create { path, data, mode, with_stat: false });
-            }
             Some(part) => parts.push(part),
             None => return Some(None),
         }
@@ -201,7 +198,7 @@ pub fn event(event: &WatchedEvent) -> Vec<u8> {
 }
 
 /// Source: `ReplyHeader` in `zookeeper.jute`.
-fn head(xid: i32, zxid: Zxid, error: i32) -> Writer {
+pub(super) fn head(xid: i32, zxid: Zxid, error: i32) -> Writer {
     let mut writer = Writer::default();
     writer.i32(xid);
     writer.u64(zxid.0);
@@ -243,7 +240,8 @@ fn write_answer(writer: &mut Writer, answer: &Answer, parts: &[i32]) {
 fn write_part(writer: &mut Writer, result: &Result<Answer, ErrorCode>, kind: i32) {
     match result {
         Ok(answer) => {
-            write_part_head(writer, kind, false, 0);
+            let is_plain = matches!(answer, Answer::Created { stat: None, .. });
+            write_part_head(writer, if is_plain { kind::CREATE } else { kind }, false, 0);
             write_answer(writer, answer, &[]);
         }
         Err(error) => {

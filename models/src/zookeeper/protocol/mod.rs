@@ -1,7 +1,9 @@
 //! The messages between clients and servers.
 
 mod error;
+pub(super) mod extra;
 mod ids;
+pub(super) mod null;
 mod op;
 mod packet;
 

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 
 use crate::machine::{ConnectionId, Context};
 use crate::time::Mono;
+use crate::zookeeper::Release;
 use crate::zookeeper::protocol::SessionId;
 use crate::zookeeper::sessions::ExpiryQueue;
 use crate::zookeeper::tree::Watches;
@@ -32,12 +33,16 @@ impl Clients {
     /// How exactly silence is measured, in milliseconds. Source: `zookeeper.nio.sessionlessCnxnTimeout`.
     const IDLE_INTERVAL_MS: u64 = 10_000;
 
-    pub(in crate::zookeeper) fn new(now: Mono) -> Self {
+    pub(in crate::zookeeper) fn new(release: Release, now: Mono) -> Self {
         Self {
             connections: BTreeMap::new(),
-            watches: Watches::default(),
+            watches: Watches::new(release),
             idle: ExpiryQueue::new(Self::IDLE_INTERVAL_MS, now.as_millis()),
         }
+    }
+
+    pub(super) fn count(&self) -> usize {
+        self.connections.len()
     }
 
     pub(in crate::zookeeper) fn has(&self, connection: ConnectionId) -> bool {

@@ -6,9 +6,11 @@ use std::sync::Arc;
 
 use super::clients::Clients;
 use super::pipeline::{ClientRequest, Pipeline};
+use super::words::Statistics;
 use crate::machine::{ConnectionId, Context};
 use crate::message::Message;
 use crate::note::{Name, Note};
+use crate::zookeeper::Release;
 use crate::zookeeper::protocol::{
     Answer, Connect, Connected, ErrorCode, Forwarded, Op, Packet, Password, Quorum, ServerId,
     SessionId, Zxid,
@@ -32,6 +34,8 @@ pub(in crate::zookeeper) struct Core {
     pub(in crate::zookeeper) session_ids: SessionIds,
     /// The last transaction that this server knows to be committed.
     pub(in crate::zookeeper) committed: Zxid,
+    pub(super) release: Release,
+    pub(super) statistics: Statistics,
 }
 
 /// A client that may stay, for all that this server knows.
@@ -47,6 +51,7 @@ impl Core {
     /// Serves clients from now on.
     pub(in crate::zookeeper) fn open(&mut self, leads: bool, context: &Context<'_>) {
         self.pipeline = Some(Pipeline::new(!leads));
+        self.statistics = Statistics::default();
         self.session_ids = SessionIds::new(self.id, context.clock.mono);
     }
 
@@ -67,6 +72,7 @@ impl Core {
             context.close(connection);
             return None;
         }
+        self.statistics.received += 1;
         let (min_ms, max_ms) = self.settings.session_timeouts_ms();
         let timeout_ms = connect.timeout_ms.clamp(min_ms, max_ms);
         let is_new = connect.session == SessionId::NONE;
@@ -97,6 +103,7 @@ impl Core {
         } else {
             Connected { timeout_ms: 0, session: SessionId::NONE, password: Password::default() }
         };
+        self.statistics.sent += 1;
         send(connection, Packet::Connected(connected), context);
         if !is_valid {
             self.clients.close(connection, context);
@@ -108,20 +115,13 @@ impl Core {
         &mut self,
         connection: ConnectionId,
         xid: i32,
-        op: &Op,
+        op: Op,
         context: &Context<'_>,
     ) -> Option<(ClientRequest, u32)> {
         let client = self.clients.get_mut(connection).filter(|client| client.is_open)?;
         let (session, timeout_ms) = (client.session, client.timeout_ms);
-        let request = ClientRequest {
-            connection,
-            session,
-            cxid: xid,
-            what: Forwarded::Op(op.clone()),
-            refused: None,
-            input: context.input,
-        };
-        Some((request, timeout_ms))
+        self.statistics.received += 1;
+        Some((ClientRequest::new(connection, session, xid, Forwarded::Op(op), context), timeout_ms))
     }
 
     /// Takes a request in; answers it when it waits for nothing.
@@ -151,7 +151,7 @@ impl Core {
         for change in &changes {
             self.clients.watches.fire(change, &mut notices);
         }
-        tell(notices, context);
+        self.tell(notices, context);
         let waiting = self.pipeline.as_mut();
         let waiting = waiting.and_then(|waiting| waiting.commit(proposal.session, proposal.cxid));
         let is_close = matches!(proposal.txn, Txn::CloseSession { .. });
@@ -202,6 +202,9 @@ impl Core {
 
     fn answer_read(&mut self, request: &ClientRequest, context: &mut Context<'_>) {
         let Forwarded::Op(op) = &request.what else { return };
+        if let (Some(extra), None) = (&request.extra, request.refused) {
+            return self.answer_extra(request, extra, context);
+        }
         let result = match request.refused {
             Some(error) => Err(error),
             None => self.read(request.connection, op, context),
@@ -246,11 +249,18 @@ impl Core {
             Op::SetWatches(set) => {
                 let mut notices = Vec::new();
                 watches.set(set, tree, connection, &mut notices);
-                tell(notices, context);
+                self.tell(notices, context);
                 Ok(Answer::Done)
             }
             Op::Sync { path } => Ok(Answer::Synced { path: path.clone() }),
             _ => Ok(Answer::Done),
+        }
+    }
+
+    pub(super) fn tell(&mut self, notices: Vec<Notice>, context: &mut Context<'_>) {
+        for (connection, event) in notices {
+            self.statistics.sent += 1;
+            send(connection, Packet::Event(event), context);
         }
     }
 
@@ -267,6 +277,7 @@ impl Core {
             return;
         }
         if !has_moved {
+            self.statistics.answered(request, context);
             let zxid = self.database.tree.last_zxid();
             let reply = Packet::Reply { xid: request.cxid, zxid, result };
             because(request, context, |context| send(connection, reply, context));
@@ -295,7 +306,11 @@ fn answer(op: &Op, outcome: Outcome) -> Result<Answer, ErrorCode> {
 }
 
 /// What follows comes of a client's request, and not of what is being handled.
-fn because(request: &ClientRequest, context: &mut Context<'_>, act: impl FnOnce(&mut Context<'_>)) {
+pub(super) fn because(
+    request: &ClientRequest,
+    context: &mut Context<'_>,
+    act: impl FnOnce(&mut Context<'_>),
+) {
     let now = context.input;
     if request.input == now {
         return act(context);
@@ -303,12 +318,6 @@ fn because(request: &ClientRequest, context: &mut Context<'_>, act: impl FnOnce(
     context.because(request.input);
     act(context);
     context.because(now);
-}
-
-fn tell(notices: Vec<Notice>, context: &mut Context<'_>) {
-    for (connection, event) in notices {
-        send(connection, Packet::Event(event), context);
-    }
 }
 
 /// Writes down what a committed transaction changed. One server does it, or a reader would find it as often

@@ -8,16 +8,21 @@
 
 pub(super) mod clients;
 pub(super) mod core;
+mod extra;
 pub(super) mod pipeline;
 pub(super) mod timer;
 mod voting;
+mod words;
 
 use std::collections::BTreeSet;
 
 use self::clients::Clients;
 use self::core::{Core, note};
+use self::words::Statistics;
+use super::Release;
 use super::election::{Candidate, Election, Links, PeerState, Vote};
-use super::protocol::{Packet, Quorum, ServerId, Zxid};
+use super::protocol::extra::{Extra, ExtraOp};
+use super::protocol::{Op, Packet, Quorum, ServerId, Zxid};
 use super::sessions::SessionIds;
 use super::settings::EnsembleSettings;
 use super::storage::{Database, Done, Storage};
@@ -65,8 +70,14 @@ pub struct Server {
 }
 
 impl Server {
-    /// Creates a server. A node that the settings do not name has no number, and does not vote.
+    /// Creates a server of 3.8.0. A node that the settings do not name has no number, and does not vote.
     pub fn new(boot: &Boot, settings: EnsembleSettings) -> Self {
+        Self::of_release(boot, settings, Release::default())
+    }
+
+    /// Creates a server of this release.
+    pub fn of_release(boot: &Boot, mut settings: EnsembleSettings, release: Release) -> Self {
+        settings.logs_before_ack |= release.logs_before_ack();
         let mine = settings.servers.iter().find(|(_, node)| **node == boot.node);
         let id = mine.map_or(ServerId(0), |(id, _)| *id);
         let storage = Storage::load(&boot.files);
@@ -84,10 +95,12 @@ impl Server {
                 settings,
                 storage,
                 database,
-                clients: Clients::new(boot.clock.mono),
+                clients: Clients::new(release, boot.clock.mono),
                 pipeline: None,
                 session_ids: SessionIds::new(id, boot.clock.mono),
                 committed: Zxid::default(),
+                release,
+                statistics: Statistics::default(),
             },
         }
     }
@@ -172,20 +185,57 @@ impl Server {
                 Role::Stopping(..) | Role::Looking => context.close(connection),
             },
             Packet::Request { xid, op } => {
-                self.core.clients.heard(connection, context.clock.mono);
-                let core = &mut self.core;
-                match &mut self.role {
-                    Role::Leading(leader) => {
-                        return leader.request(connection, *xid, op, core, context);
-                    }
-                    Role::Following(follower) => {
-                        follower.request(connection, *xid, op, core, context);
-                    }
-                    Role::Stopping(..) | Role::Looking => {}
-                }
+                return self.request(connection, *xid, op.clone(), None, context);
             }
             _ if self.core.clients.has(connection) => self.core.clients.close(connection, context),
             _ => context.close(connection),
+        }
+        Ok(())
+    }
+
+    fn hear_extra(
+        &mut self,
+        connection: ConnectionId,
+        message: &Message,
+        context: &mut Context<'_>,
+    ) -> Result<(), GivesUp> {
+        match message.get() {
+            Some(Extra::Request { xid, op, .. }) => {
+                return self.request(
+                    connection,
+                    *xid,
+                    op.queued_as(self.core.release),
+                    Some(op),
+                    context,
+                );
+            }
+            Some(Extra::Word(word)) if self.strangers.remove(&connection) => {
+                context.send(connection, Extra::Text(self.answer_word(*word)).into());
+                context.close(connection);
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn request(
+        &mut self,
+        connection: ConnectionId,
+        xid: i32,
+        op: Op,
+        extra: Option<&ExtraOp>,
+        context: &mut Context<'_>,
+    ) -> Result<(), GivesUp> {
+        let core = &mut self.core;
+        core.clients.heard(connection, context.clock.mono);
+        let Some((mut request, timeout_ms)) = core.request(connection, xid, op, context) else {
+            return Ok(());
+        };
+        request.extra = extra.cloned().map(Box::new);
+        match &mut self.role {
+            Role::Leading(leader) => return leader.request(request, timeout_ms, core, context),
+            Role::Following(follower) => follower.pass_on(request, timeout_ms, core, context),
+            Role::Stopping(..) | Role::Looking => {}
         }
         Ok(())
     }
@@ -325,7 +375,8 @@ impl Machine for Server {
             Input::Closed { connection, .. } => self.closed(connection, context),
             Input::Timer(timer) => self.timer(timer, context),
             Input::DiskDone(token) => self.disk_done(token, context),
-            Input::Message { .. } | Input::Operator { .. } => Ok(()),
+            Input::Message { connection, message } => self.hear_extra(connection, message, context),
+            Input::Operator { .. } => Ok(()),
         };
         if let Err(why) = outcome {
             self.give_up(why, context);

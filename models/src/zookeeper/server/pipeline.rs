@@ -8,7 +8,9 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use crate::machine::{ConnectionId, InputId};
+use crate::machine::{ConnectionId, Context, InputId};
+use crate::time::Mono;
+use crate::zookeeper::protocol::extra::ExtraOp;
 use crate::zookeeper::protocol::{ErrorCode, Forwarded, Op, SessionId};
 
 /// A request of a client that is connected to this server.
@@ -23,6 +25,23 @@ pub(in crate::zookeeper) struct ClientRequest {
     pub(in crate::zookeeper) refused: Option<ErrorCode>,
     /// The input that brought it.
     pub(in crate::zookeeper) input: Option<InputId>,
+    /// The request that `what` stands for. See [`ExtraOp::queued_as`].
+    pub(super) extra: Option<Box<ExtraOp>>,
+    pub(super) arrived: Mono,
+}
+
+impl ClientRequest {
+    /// A request that has just arrived.
+    pub(in crate::zookeeper) const fn new(
+        connection: ConnectionId,
+        session: SessionId,
+        cxid: i32,
+        what: Forwarded,
+        context: &Context<'_>,
+    ) -> Self {
+        let (input, arrived) = (context.input, context.clock.mono);
+        Self { connection, session, cxid, what, refused: None, input, extra: None, arrived }
+    }
 }
 
 /// What waits.
@@ -38,6 +57,11 @@ pub(in crate::zookeeper) struct Pipeline {
 impl Pipeline {
     pub(in crate::zookeeper) const fn new(matches_syncs: bool) -> Self {
         Self { pending: BTreeMap::new(), writes: VecDeque::new(), matches_syncs }
+    }
+
+    /// The number of requests that wait.
+    pub(super) fn outstanding(&self) -> usize {
+        self.pending.values().map(VecDeque::len).sum()
     }
 
     fn needs_commit(&self, request: &ClientRequest) -> bool {
@@ -101,6 +125,8 @@ mod tests {
             what: Forwarded::Op(op),
             refused: None,
             input: None,
+            extra: None,
+            arrived: Mono::from_nanos(0),
         }
     }
 

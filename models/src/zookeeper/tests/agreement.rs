@@ -2,6 +2,7 @@
 
 use super::client::{Client, create};
 use super::rig::Rig;
+use crate::zookeeper::Release;
 use crate::zookeeper::protocol::{Answer, CreateMode, Op, Zxid};
 
 const PERSISTENT: CreateMode = CreateMode::PERSISTENT;
@@ -167,8 +168,12 @@ fn what_was_answered_survives_the_loss_of_all_power() {
 /// Later versions write the log first. Source: issues ZOOKEEPER-4643, ZOOKEEPER-4646.
 #[test]
 fn a_follower_that_acknowledges_a_log_before_it_is_on_disk_loses_what_was_answered() {
-    for (logs_before_ack, is_kept) in [(false, false), (true, true)] {
-        let mut rig = Rig::of(3, 8, |settings| settings.logs_before_ack = logs_before_ack);
+    let (old, new) = (Release::ZooKeeper38, Release::ZooKeeper39);
+    for (release, logs_before_ack, is_kept) in
+        [(old, false, false), (old, true, true), (new, false, true)]
+    {
+        let mut rig =
+            Rig::of_release(release, 3, 8, |settings| settings.logs_before_ack = logs_before_ack);
         rig.settle();
         let mut client = Client::new(&mut rig, 3, 40_000).unwrap();
         rig.crash(1);
@@ -180,7 +185,7 @@ fn a_follower_that_acknowledges_a_log_before_it_is_on_disk_loses_what_was_answer
             rig.pass(1);
         }
         rig.pass(150);
-        assert_eq!(rig.leads() == Some(2), !logs_before_ack);
+        assert_eq!(rig.leads() == Some(2), !is_kept);
         rig.lose_power(1);
         rig.crash(2);
         rig.start(1);

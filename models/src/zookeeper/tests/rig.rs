@@ -8,9 +8,9 @@ use crate::message::Message;
 use crate::network::{MILLI, Network};
 use crate::process::{Host, Process};
 use crate::random::Random;
-use crate::zookeeper::EnsembleSettings;
 use crate::zookeeper::protocol::Packet;
 use crate::zookeeper::server::Server;
+use crate::zookeeper::{EnsembleSettings, Release};
 
 /// Who is on the network. Clients that are machines are recipes.
 pub(super) enum Member {
@@ -30,6 +30,7 @@ impl AsMut<dyn Machine> for Member {
 /// Servers 1 to N on the nodes 1 to N.
 pub(super) struct Rig {
     pub(super) settings: EnsembleSettings,
+    release: Release,
     network: Network<Member>,
 }
 
@@ -50,9 +51,19 @@ impl DerefMut for Rig {
 impl Rig {
     /// An ensemble that has just been started.
     pub(super) fn of(servers: u16, seed: u64, adjust: impl FnOnce(&mut EnsembleSettings)) -> Self {
+        Self::of_release(Release::default(), servers, seed, adjust)
+    }
+
+    pub(super) fn of_release(
+        release: Release,
+        servers: u16,
+        seed: u64,
+        adjust: impl FnOnce(&mut EnsembleSettings),
+    ) -> Self {
         let mut settings = EnsembleSettings::new((1..=servers).map(NodeId));
         adjust(&mut settings);
-        let mut rig = Self { settings, network: Network::empty(MILLI / 5..=2 * MILLI, seed) };
+        let mut rig =
+            Self { settings, release, network: Network::empty(MILLI / 5..=2 * MILLI, seed) };
         rig.sync_takes_ms = 1;
         (1..=servers).for_each(|server| rig.start(server));
         rig
@@ -75,8 +86,8 @@ impl Rig {
 
     /// Starts a server's process, with the files that the last one has left.
     pub(super) fn start(&mut self, server: u16) {
-        let settings = self.settings.clone();
-        let make = |boot| Member::Server(Box::new(Server::new(&boot, settings)));
+        let (settings, release) = (self.settings.clone(), self.release);
+        let make = |boot| Member::Server(Box::new(Server::of_release(&boot, settings, release)));
         self.network.start(server, make);
     }
 

@@ -8,6 +8,7 @@ pub(super) mod path;
 mod snapshot;
 #[cfg(test)]
 mod tests;
+mod watchers;
 mod watches;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -231,6 +232,22 @@ impl DataTree {
     pub(super) fn data(&self, path: &str) -> Result<(Bytes, Stat), ErrorCode> {
         let node = self.node(path).ok_or(ErrorCode::NoNode)?;
         Ok((node.data.clone(), node.stat()))
+    }
+
+    /// The number of nodes. ZooKeeper has the root under two paths, and counts both.
+    pub(super) fn node_count(&self) -> usize {
+        self.nodes.len() + 1
+    }
+
+    /// The number of all nodes below a node. Source: `DataTree.java`, `getAllChildrenNumber`.
+    pub(super) fn descendants(&self, path: &str) -> Option<usize> {
+        self.node(path)?;
+        if path == "/" {
+            return Some(self.nodes.len() - 1);
+        }
+        let prefix = Path::from(format!("{path}/"));
+        let from_there = self.nodes.range(prefix.clone()..);
+        Some(from_there.take_while(|(below, _)| below.starts_with(&*prefix)).count())
     }
 
     /// A node's stat.

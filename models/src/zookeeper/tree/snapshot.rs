@@ -73,7 +73,7 @@ fn write_node(node: &Node, to: &mut Writer) {
 }
 
 fn read_node(from: &mut Reader<'_>) -> Option<Node> {
-    let data = from.data()?;
+    let data = from.buffer()?;
     let stat = Persisted {
         czxid: Zxid(from.u64()?),
         mzxid: Zxid(from.u64()?),

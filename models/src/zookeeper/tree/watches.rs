@@ -1,35 +1,15 @@
-//! One-shot watches, and whom they tell what.
+//! Watches, and whom they tell what.
 //!
 //! A watch belongs to a connection, not to a session: a client that comes back leaves its watches anew.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
+use super::watchers::Watchers;
 use super::{Change, DataTree, path};
 use crate::machine::ConnectionId;
+use crate::zookeeper::Release;
+use crate::zookeeper::protocol::extra::{WatchMode, WatcherType};
 use crate::zookeeper::protocol::{EventKind, Path, SetWatches, WatchedEvent};
-
-/// Who watches what, by path. Source: `WatchManager.java`.
-#[derive(Debug, Default)]
-struct Manager {
-    watchers: BTreeMap<Path, BTreeSet<ConnectionId>>,
-}
-
-impl Manager {
-    fn add(&mut self, path: &Path, watcher: ConnectionId) {
-        self.watchers.entry(path.clone()).or_default().insert(watcher);
-    }
-
-    fn trigger(&mut self, path: &str) -> BTreeSet<ConnectionId> {
-        self.watchers.remove(path).unwrap_or_default()
-    }
-
-    fn forget(&mut self, watcher: ConnectionId) {
-        self.watchers.retain(|_, watchers| {
-            watchers.remove(&watcher);
-            !watchers.is_empty()
-        });
-    }
-}
 
 /// An event and whom it is for.
 pub(in crate::zookeeper) type Notice = (ConnectionId, WatchedEvent);
@@ -37,19 +17,76 @@ pub(in crate::zookeeper) type Notice = (ConnectionId, WatchedEvent);
 /// All watches that a server's clients have left with it.
 #[derive(Debug, Default)]
 pub(in crate::zookeeper) struct Watches {
-    data: Manager,
-    child: Manager,
+    release: Release,
+    data: Watchers,
+    child: Watchers,
 }
 
 impl Watches {
+    pub(in crate::zookeeper) fn new(release: Release) -> Self {
+        Self { release, data: Watchers::new(release), child: Watchers::new(release) }
+    }
+
+    /// Adds a watch that stays. Source: `DataTree.java`, `addWatch`.
+    pub(in crate::zookeeper) fn add(
+        &mut self,
+        path: &Path,
+        watcher: ConnectionId,
+        mode: WatchMode,
+    ) {
+        self.data.add(path, watcher, mode);
+        if mode != WatchMode::Recursive || !self.release.keeps_watch_modes_apart() {
+            self.child.add(path, watcher, mode);
+        }
+    }
+
+    /// Returns whether there is such a watch, or `None` if the release does not know the type.
+    pub(in crate::zookeeper) fn contains(
+        &mut self,
+        path: &str,
+        watcher: ConnectionId,
+        which: WatcherType,
+    ) -> Option<bool> {
+        self.of_type(which, |watchers, mode| watchers.contains(path, watcher, mode))
+    }
+
+    /// Removes such watches. The result is that of [`Watches::contains`].
+    pub(in crate::zookeeper) fn remove(
+        &mut self,
+        path: &str,
+        watcher: ConnectionId,
+        which: WatcherType,
+    ) -> Option<bool> {
+        self.of_type(which, |watchers, mode| watchers.remove(path, watcher, mode))
+    }
+
+    /// Source: `DataTree.java`, `containsWatcher`, `removeWatch`.
+    fn of_type(
+        &mut self,
+        which: WatcherType,
+        visit: impl Fn(&mut Watchers, Option<WatchMode>) -> bool,
+    ) -> Option<bool> {
+        let mode = match which {
+            WatcherType::Children => {
+                return Some(visit(&mut self.child, Some(WatchMode::Standard)));
+            }
+            WatcherType::Data => return Some(visit(&mut self.data, Some(WatchMode::Standard))),
+            WatcherType::Any => None,
+            _ if !self.release.keeps_watch_modes_apart() => return None,
+            WatcherType::Persistent => Some(WatchMode::Persistent),
+            WatcherType::Recursive => Some(WatchMode::Recursive),
+        };
+        Some(visit(&mut self.child, mode) | visit(&mut self.data, mode))
+    }
+
     /// Watches a node's data, its end, and its beginning where it is not there.
     pub(in crate::zookeeper) fn watch_data(&mut self, path: &Path, watcher: ConnectionId) {
-        self.data.add(path, watcher);
+        self.data.add(path, watcher, WatchMode::Standard);
     }
 
     /// Watches a node's children, and its end.
     pub(in crate::zookeeper) fn watch_children(&mut self, path: &Path, watcher: ConnectionId) {
-        self.child.add(path, watcher);
+        self.child.add(path, watcher, WatchMode::Standard);
     }
 
     /// The connection is gone.
@@ -65,25 +102,35 @@ impl Watches {
     pub(in crate::zookeeper) fn fire(&mut self, change: &Change, to: &mut Vec<Notice>) {
         match change {
             Change::Created(path) => {
-                tell(self.data.trigger(path), EventKind::NodeCreated, path, to);
+                tell(
+                    self.data.trigger(path, EventKind::NodeCreated),
+                    EventKind::NodeCreated,
+                    path,
+                    to,
+                );
                 self.fire_parent(path, to);
             }
             Change::Deleted(path) => {
-                let told = self.data.trigger(path);
-                let others = &self.child.trigger(path) - &told;
+                let told = self.data.trigger(path, EventKind::NodeDeleted);
+                let others = &self.child.trigger(path, EventKind::NodeDeleted) - &told;
                 tell(told, EventKind::NodeDeleted, path, to);
                 tell(others, EventKind::NodeDeleted, path, to);
                 self.fire_parent(path, to);
             }
             Change::DataSet(path) => {
-                tell(self.data.trigger(path), EventKind::NodeDataChanged, path, to);
+                tell(
+                    self.data.trigger(path, EventKind::NodeDataChanged),
+                    EventKind::NodeDataChanged,
+                    path,
+                    to,
+                );
             }
         }
     }
 
     fn fire_parent(&mut self, path: &str, to: &mut Vec<Notice>) {
         let Some(parent) = path::parent(path) else { return };
-        let watchers = self.child.trigger(parent);
+        let watchers = self.child.trigger(parent, EventKind::NodeChildrenChanged);
         // Mostly nobody watches: then there is no path to make.
         if !watchers.is_empty() {
             tell(watchers, EventKind::NodeChildrenChanged, &Path::from(parent), to);
@@ -108,13 +155,13 @@ impl Watches {
                 Some(node) if node.stat.mzxid > watches.relative_zxid => {
                     event(EventKind::NodeDataChanged, path);
                 }
-                Some(_) => self.data.add(path, watcher),
+                Some(_) => self.data.add(path, watcher, WatchMode::Standard),
             }
         }
         for path in &watches.exist {
             match tree.node(path) {
                 Some(_) => event(EventKind::NodeCreated, path),
-                None => self.data.add(path, watcher),
+                None => self.data.add(path, watcher, WatchMode::Standard),
             }
         }
         for path in &watches.child {
@@ -123,7 +170,7 @@ impl Watches {
                 Some(node) if node.stat.pzxid > watches.relative_zxid => {
                     event(EventKind::NodeChildrenChanged, path);
                 }
-                Some(_) => self.child.add(path, watcher),
+                Some(_) => self.child.add(path, watcher, WatchMode::Standard),
             }
         }
     }

@@ -150,14 +150,7 @@ impl Leader {
         }
         let what = Forwarded::CreateSession { timeout_ms: client.timeout_ms };
         core.submit(
-            ClientRequest {
-                connection,
-                session: client.session,
-                cxid: 0,
-                what: what.clone(),
-                refused: None,
-                input: context.input,
-            },
+            ClientRequest::new(connection, client.session, 0, what.clone(), context),
             context,
         );
         self.propose(client.session, 0, &what, Some(Owner::Local), core, context)
@@ -166,21 +159,17 @@ impl Leader {
     /// A client of the leader's own asks for something. Source: `ZooKeeperServer.java`, `submitRequestNow`.
     pub(in crate::zookeeper) fn request(
         &mut self,
-        connection: ConnectionId,
-        xid: i32,
-        op: &Op,
+        mut request: ClientRequest,
+        timeout_ms: u32,
         core: &mut Core,
         context: &mut Context<'_>,
     ) -> Result<(), GivesUp> {
-        let Some((mut request, timeout_ms)) = core.request(connection, xid, op, context) else {
-            return Ok(());
-        };
         let Some(sessions) = &mut self.broadcast.sessions else { return Ok(()) };
-        let session = request.session;
+        let (session, xid) = (request.session, request.cxid);
         if !sessions.touch(session, timeout_ms, context.clock.mono) {
             return Ok(());
         }
-        if !op.is_write() {
+        if matches!(&request.what, Forwarded::Op(op) if !op.is_write()) {
             request.refused = sessions.check(session, Owner::Local).err();
             core.submit(request, context);
             return Ok(());

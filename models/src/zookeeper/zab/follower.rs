@@ -271,27 +271,12 @@ impl Follower {
             return self.say(Quorum::Revalidate { session, timeout_ms }, context);
         }
         let what = Forwarded::CreateSession { timeout_ms };
-        let (refused, input) = (None, context.input);
-        let request = ClientRequest { connection, session, cxid: 0, what, refused, input };
+        let request = ClientRequest::new(connection, session, 0, what, context);
         self.pass_on(request, timeout_ms, core, context);
     }
 
-    /// A client asks for something.
-    pub(in crate::zookeeper) fn request(
-        &mut self,
-        connection: ConnectionId,
-        xid: i32,
-        op: &Op,
-        core: &mut Core,
-        context: &mut Context<'_>,
-    ) {
-        if let Some((request, timeout_ms)) = core.request(connection, xid, op, context) {
-            self.pass_on(request, timeout_ms, core, context);
-        }
-    }
-
     /// Source: `FollowerRequestProcessor.java`, `run`.
-    fn pass_on(
+    pub(in crate::zookeeper) fn pass_on(
         &mut self,
         request: ClientRequest,
         timeout_ms: u32,

@@ -1,8 +1,9 @@
-//! The model beside ZooKeeper 3.8.0, both spoken to in bytes: by transcripts, and by random requests.
+//! The model beside ZooKeeper 3.8 and 3.9, both spoken to in bytes: by transcripts, and by random requests.
 //!
 //! `tests/transcripts/zookeeper/*.transcript` hold cases as real servers answered them: recorded, never edited. A
 //! step stands at the beginning of its line, what was answered is indented below it. What the model cannot match
-//! stands in `unmatched.txt`, each with its reason. Replaying them needs nothing:
+//! stands in `unmatched.txt`, each with its reason. The folder `zookeeper-3.9` has the cases that this release answers
+//! differently. Replaying them needs nothing:
 //!
 //! ```text
 //! cargo test -p fencepost-models --test beside against_zookeeper::
@@ -35,6 +36,8 @@ mod script;
 mod shown;
 mod transcript;
 
+use fencepost_models::zookeeper::Release;
+
 use self::model::Model;
 use self::real::Real;
 use self::transcript::{Transcript, folder};
@@ -42,12 +45,19 @@ use crate::unmatched::Unmatched;
 
 #[test]
 fn the_model_answers_as_recorded() {
+    Release::ALL.iter().for_each(|(_, release)| replay(*release));
+}
+
+fn replay(release: Release) {
+    let (mut cases, mut listed) = (0, 0);
     let mut unmatched = Unmatched::read(folder());
     let mut wrong = Vec::new();
-    for transcript in Transcript::all() {
-        let played = transcript.play(&mut Model::of(transcript.servers, transcript.tick_ms));
+    for transcript in Transcript::all(release) {
+        let played =
+            transcript.play(&mut Model::of(release, transcript.servers, transcript.tick_ms));
         for (case, played) in transcript.cases.iter().zip(&played) {
             let is_listed = unmatched.lists(&transcript.name, &case.title);
+            (cases, listed) = (cases + 1, listed + usize::from(is_listed));
             match (case.difference(&transcript, played), is_listed) {
                 (Some(difference), false) => wrong.push(difference),
                 (None, true) => wrong.push(format!(
@@ -59,13 +69,14 @@ fn the_model_answers_as_recorded() {
         }
     }
     wrong.extend(unmatched.never_met());
+    println!("{}: {cases} cases, {listed} unmatched, {} wrong", release.as_str(), wrong.len());
     assert!(wrong.is_empty(), "{} cases:\n{}", wrong.len(), wrong.join("\n"));
 }
 
 #[test]
 fn there_are_enough_cases_and_no_two_of_a_name() {
     let mut names = Vec::new();
-    for transcript in Transcript::all() {
+    for transcript in Transcript::all(Release::default()) {
         println!("{:4} {}", transcript.cases.len(), transcript.name);
         names.extend(
             transcript.cases.iter().map(|case| (transcript.name.clone(), case.title.clone())),
@@ -82,15 +93,15 @@ fn there_are_enough_cases_and_no_two_of_a_name() {
 #[test]
 #[ignore = "starts real servers"]
 fn what_is_recorded_is_what_zookeeper_says() {
+    let release = Real::release();
     let only = std::env::var("FENCEPOST_TRANSCRIPT").unwrap_or_default();
     let mut differences = Vec::new();
-    for transcript in Transcript::all().iter().filter(|it| it.name.contains(&only)) {
+    for transcript in Transcript::all(release).iter().filter(|it| it.name.contains(&only)) {
         let played = transcript.play(&mut Real::of(transcript.servers, transcript.tick_ms));
         let cases = transcript.cases.iter().zip(&played);
         differences.extend(cases.filter_map(|(case, played)| case.difference(transcript, played)));
         if std::env::var_os("FENCEPOST_RECORD").is_some() {
-            let text = transcript.written(&played);
-            std::fs::write(&transcript.path, text).expect("can be written");
+            transcript.record(release, &played);
         }
     }
     println!("{} cases differ\n{}", differences.len(), differences.join("\n"));

@@ -1,8 +1,9 @@
 //! The model as a side: an ensemble on a small simulated network, spoken to in bytes.
 
 use fencepost_models::machine::ConnectionId;
+use fencepost_models::zookeeper::Release;
 use fencepost_models::zookeeper::jute::Frames;
-use fencepost_models::zookeeper::jute::door::{Door, Next};
+use fencepost_models::zookeeper::jute::door::{Door, HangUp};
 
 use super::play::{Heard, Side};
 use super::rig::Rig;
@@ -22,8 +23,8 @@ pub struct Model {
 
 impl Model {
     /// An ensemble that serves.
-    pub fn of(servers: u16, tick_ms: u64) -> Self {
-        let mut rig = Rig::of(servers, 1, |settings| {
+    pub fn of(release: Release, servers: u16, tick_ms: u64) -> Self {
+        let mut rig = Rig::of_release(release, servers, 1, |settings| {
             settings.tick = std::time::Duration::from_millis(tick_ms)
         });
         rig.settle();
@@ -31,12 +32,18 @@ impl Model {
     }
 
     fn take_in(&mut self, line: usize) {
+        let sent = self.sent(line);
+        self.lines[line].frames.feed(&sent);
+    }
+
+    /// The bytes that the server has sent since the last look.
+    fn sent(&mut self, line: usize) -> Vec<u8> {
         let line = &mut self.lines[line];
         let mut out = Vec::new();
-        while let Some(packet) = self.rig.hear(line.connection) {
-            line.door.encode(&packet, &mut out).expect("is for clients");
+        while let Some(message) = self.rig.heard(line.connection).pop_front() {
+            line.door.encode_message(&message, &mut out).expect("is for clients");
         }
-        line.frames.feed(&out);
+        out
     }
 
     fn heard(&mut self, line: usize) -> Option<Heard> {
@@ -57,10 +64,10 @@ impl Side for Model {
         let mut out = Vec::new();
         door.feed(bytes);
         loop {
-            match door.next(&mut out) {
-                Next::Nothing => break,
-                Next::Packet(packet) => self.rig.tell(*connection, packet),
-                Next::HangUp => {
+            match door.next_message(&mut out) {
+                Ok(None) => break,
+                Ok(Some(message)) => self.rig.say(*connection, message),
+                Err(HangUp) => {
                     self.rig.hang_up(*connection);
                     break;
                 }
@@ -84,6 +91,14 @@ impl Side for Model {
             self.rig.pass(1);
         }
         Heard::Nothing
+    }
+
+    fn word(&mut self, server: u16, word: &str) -> String {
+        let line = self.open(server);
+        self.write(line, word.as_bytes());
+        self.rig.pass(20);
+        assert!(!self.rig.is_open(self.lines[line].connection), "the server hangs up");
+        String::from_utf8(self.sent(line)).expect("is text")
     }
 
     fn close(&mut self, line: usize) {

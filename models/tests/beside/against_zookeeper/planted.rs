@@ -1,5 +1,7 @@
 //! The shrinker, on a difference that was planted: no real server is needed.
 
+use fencepost_models::zookeeper::Release;
+
 use super::model::Model;
 use super::play::Play;
 use super::random_requests::Generator;
@@ -19,7 +21,7 @@ fn what_two_steps_show_together_is_left() {
 fn a_planted_difference_shrinks_to_the_requests_that_make_it() {
     let steps: Vec<String> = Generator::new(3).steps(120);
     let differs = |steps: &[String]| {
-        let mut model = Model::of(1, 2000);
+        let mut model = Model::of(Release::default(), 1, 2000);
         let mut play = Play::begin(&mut model);
         let mut steps = steps.iter();
         steps.any(|step| play.step(step).iter().any(|line| line.ends_with(" bad-version")))

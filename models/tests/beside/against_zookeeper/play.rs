@@ -25,6 +25,8 @@ pub trait Side {
     fn write(&mut self, line: usize, bytes: &[u8]);
     /// The next frame, if one comes in so many milliseconds.
     fn wait(&mut self, line: usize, limit_ms: u64) -> Heard;
+    /// The answer to a four-letter word.
+    fn word(&mut self, server: u16, word: &str) -> String;
     fn close(&mut self, line: usize);
     fn pass(&mut self, ms: u64);
     fn now_ms(&self) -> u64;
@@ -115,6 +117,10 @@ impl<'a> Play<'a> {
         if let Some(ms) = step.strip_prefix("sleep ") {
             self.side.pass(ms.trim_end_matches("ms").parse().expect("milliseconds"));
             return Vec::new();
+        }
+        if let Some(server) = step.strip_prefix("srvr ") {
+            let text = self.side.word(server.parse().expect("a server"), "srvr");
+            return text.lines().map(|line| self.names.srvr(line)).collect();
         }
         let (name, what) = step.split_once(' ').expect("a client and what it does");
         let words: Vec<&str> = what.split_whitespace().collect();

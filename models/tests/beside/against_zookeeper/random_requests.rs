@@ -184,7 +184,7 @@ fn random_requests_are_answered_alike() {
     let seeds = setting("FENCEPOST_SEEDS", 4);
     let mut count = 0;
     for seed in first..first + seeds {
-        let (mut model, mut real) = (Model::of(1, 2000), Real::of(1, 2000));
+        let (mut model, mut real) = (Model::of(Real::release(), 1, 2000), Real::of(1, 2000));
         let mut generator = Generator::new(seed);
         let mut of_seed = 0;
         while of_seed < requests.div_ceil(seeds) {

@@ -1,4 +1,4 @@
-//! Real servers of ZooKeeper 3.8.0 on 127.0.0.1, in a folder of their own, stopped when dropped.
+//! Real servers of ZooKeeper on 127.0.0.1, in a folder of their own, stopped when dropped.
 
 use std::io::{ErrorKind, Read, Write};
 use std::net::{TcpListener, TcpStream};
@@ -6,12 +6,13 @@ use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
+use fencepost_models::zookeeper::Release;
 use fencepost_models::zookeeper::jute::Frames;
 
 use super::play::{Heard, Side};
 
 /// Jars whose names begin so are needed.
-const NEEDED: [&str; 9] = [
+const NEEDED: [&str; 10] = [
     "zookeeper",
     "netty",
     "slf4j-api",
@@ -20,6 +21,7 @@ const NEEDED: [&str; 9] = [
     "metrics",
     "snappy",
     "commons-cli",
+    "commons-io",
     "audience",
 ];
 
@@ -84,7 +86,7 @@ impl Real {
             let file = folder.join(format!("{server}.cfg"));
             std::fs::write(&file, config).expect("can be written");
             let process = Command::new("java")
-                .args(["-Xmx128m", "-cp", &class_path()])
+                .args(["-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", &class_path()])
                 .arg("org.apache.zookeeper.server.quorum.QuorumPeerMain")
                 .arg(&file)
                 .stdout(Stdio::null())
@@ -96,25 +98,33 @@ impl Real {
         for server in 0..servers {
             let serves = (0..300).any(|_| {
                 sleep(100);
-                real.says(server, "Zookeeper version: 3.8.0") && real.says(server, "Mode: ")
+                real.says(server, "Mode: ")
             });
             assert!(serves, "server {} does not serve", server + 1);
         }
         real
     }
 
+    /// The release of the jars.
+    pub fn release() -> Release {
+        let jars = class_path();
+        let found = Release::ALL
+            .iter()
+            .find(|(name, _)| jars.contains(&format!("/{}.", name.replace('-', "-jute-"))));
+        found.unwrap_or_else(|| panic!("no jar of a modelled release of ZooKeeper in: {jars}")).1
+    }
+
     /// Whether a server's `srvr` has this in it.
     fn says(&self, server: u16, what: &str) -> bool {
-        let Ok(mut stream) = TcpStream::connect(("127.0.0.1", self.ports[usize::from(server)]))
-        else {
-            return false;
-        };
-        let mut text = String::new();
+        self.ask(server, "srvr").is_ok_and(|text| text.contains(what))
+    }
+
+    fn ask(&self, server: u16, word: &str) -> std::io::Result<String> {
+        let mut stream = TcpStream::connect(("127.0.0.1", self.ports[usize::from(server)]))?;
         // Somebody else may listen there, who never says anything.
-        stream.set_read_timeout(Some(Duration::from_secs(1))).is_ok()
-            && stream.write_all(b"srvr").is_ok()
-            && stream.read_to_string(&mut text).is_ok()
-            && text.contains(what)
+        stream.set_read_timeout(Some(Duration::from_secs(3)))?;
+        stream.write_all(word.as_bytes())?;
+        std::io::read_to_string(stream)
     }
 }
 
@@ -184,6 +194,10 @@ impl Side for Real {
                 Err(_) => return Heard::Closed,
             }
         }
+    }
+
+    fn word(&mut self, server: u16, word: &str) -> String {
+        self.ask(server - 1, word).expect("is answered")
     }
 
     fn close(&mut self, line: usize) {

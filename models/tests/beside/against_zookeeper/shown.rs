@@ -114,6 +114,23 @@ impl Names {
         }
     }
 
+    /// A line of `srvr`. Figures that depend on earlier cases or on the machine are `N`.
+    pub fn srvr(&self, line: &str) -> String {
+        let (name, value) = line.split_once(": ").expect("a name and a value");
+        let value = match name {
+            "Mode" | "Node count" | "Outstanding" => value.to_owned(),
+            "Zookeeper version" => value.split('.').take(2).collect::<Vec<_>>().join("."),
+            "Zxid" => self.zxid(Zxid(u64::from_str_radix(&value[2..], 16).expect("a number"))),
+            _ => {
+                let mut shape: Vec<char> =
+                    value.chars().map(|it| if it.is_ascii_digit() { 'N' } else { it }).collect();
+                shape.dedup();
+                shape.into_iter().collect()
+            }
+        };
+        format!("{name}: {value}")
+    }
+
     /// A reply's frame.
     pub fn reply(&self, frame: &[u8], asked: &Request) -> String {
         let word = |at: usize| frame[at..at + 4].try_into().map_or(0, i32::from_be_bytes);
@@ -129,7 +146,7 @@ impl Names {
                 }
             }
             _ if error != 0 => error_name(error),
-            Request::Raw(6 | 7 | 19, _) if frame.len() >= HEAD_BYTES + STAT_BYTES => {
+            Request::Raw(4..=7 | 19, _) if frame.len() >= HEAD_BYTES + STAT_BYTES => {
                 let end = frame.len() - STAT_BYTES;
                 format!("{} and a stat", frame[HEAD_BYTES..end].escape_ascii())
             }

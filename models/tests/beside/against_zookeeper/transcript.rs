@@ -3,6 +3,8 @@
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
+use fencepost_models::zookeeper::Release;
+
 use super::play::{Play, Side};
 
 /// One file.
@@ -30,14 +32,14 @@ pub fn folder() -> PathBuf {
 }
 
 impl Transcript {
-    /// All files, in the order of their names.
-    pub fn all() -> Vec<Self> {
+    /// All files, in the order of their names, with the answers of this release.
+    pub fn all(release: Release) -> Vec<Self> {
         let entries = std::fs::read_dir(folder()).expect("the folder is there");
         let mut paths: Vec<PathBuf> =
             entries.map(|entry| entry.expect("can be read").path()).collect();
         paths.retain(|path| path.extension().is_some_and(|it| it == "transcript"));
         paths.sort();
-        paths.into_iter().map(Self::read).collect()
+        paths.into_iter().map(|path| Self::read(path).with_answers_of(release)).collect()
     }
 
     fn read(path: PathBuf) -> Self {
@@ -70,14 +72,47 @@ impl Transcript {
         self.cases.iter().map(|case| case.play(side)).collect()
     }
 
-    /// The file with these answers in it.
-    pub fn written(&self, played: &[Vec<String>]) -> String {
-        let mut text = self.head.clone();
-        for (place, (case, lines)) in self.cases.iter().zip(played).enumerate() {
-            let gap = if place > 0 { "\n" } else { "" };
-            let _ = writeln!(text, "{gap}== {}\n{}", case.title, lines.join("\n"));
+    /// Writes these answers down. A later release keeps only the cases that differ from the first one.
+    pub fn record(&self, release: Release, played: &[Vec<String>]) {
+        let (first, is_first) = (Self::read(self.path.clone()), release == Release::default());
+        let cases = first
+            .cases
+            .iter()
+            .zip(played)
+            .filter(|(case, lines)| is_first || case.lines != **lines);
+        let cases: Vec<String> = cases
+            .map(|(case, lines)| format!("== {}\n{}\n", case.title, lines.join("\n")))
+            .collect();
+        let (path, head) = match is_first {
+            true => (first.path, first.head),
+            false => (
+                self.path_of(release),
+                format!(
+                    "# The cases that {} answers differently. Recorded, never edited.\n\n",
+                    release.product()
+                ),
+            ),
+        };
+        if !cases.is_empty() {
+            std::fs::write(path, head + &cases.join("\n")).expect("can be written");
+        } else if path.exists() {
+            std::fs::remove_file(path).expect("can be removed");
         }
-        text
+    }
+
+    fn path_of(&self, release: Release) -> PathBuf {
+        folder().join(release.as_str()).join(format!("{}.transcript", self.name))
+    }
+
+    fn with_answers_of(mut self, release: Release) -> Self {
+        let path = self.path_of(release);
+        if path.exists() {
+            for other in Self::read(path).cases {
+                let case = self.cases.iter_mut().find(|case| case.title == other.title);
+                case.unwrap_or_else(|| panic!("no case `{}`", other.title)).lines = other.lines;
+            }
+        }
+        self
     }
 }
 

@@ -305,8 +305,9 @@ impl Scenario {
     ) {
         let names: Rc<[String]> = self.node_names().into();
         let (opens_after, settings) = (self.opens_after(), self.shop.buyer.clone());
+        let zookeeper = self.deployment.zookeeper();
         world.add_foreign(name, move |host| {
-            let node = Node::new(host.clone(), Rc::clone(&names), Rc::clone(&servers));
+            let node = Node::new(host.clone(), Rc::clone(&names), Rc::clone(&servers), zookeeper);
             let buys = own.start(node, shop, settings.clone());
             async move {
                 if !opens_after.is_zero() && host.incarnation() == 0 {

@@ -131,7 +131,8 @@ impl System for Ensemble {
                     (`syncLimit`)";
         keys.key("sync_limit", sync, 1..=MOST_TICKS, &mut it.sync_limit);
         let logs = "whether a follower writes a new leader's log to disk before it acknowledges \
-                    the log; ZooKeeper 3.8.0 does not (ZOOKEEPER-4643)";
+                    the log; ZooKeeper 3.8.0 does not (ZOOKEEPER-4643), and 3.9 does whatever \
+                    this key says";
         keys.key("logs_before_ack", logs, Switch, &mut it.logs_before_ack);
     }
 
@@ -140,12 +141,14 @@ impl System for Ensemble {
         vec![Count { least: 3, number: &mut it.servers }]
     }
 
-    fn add(it: &ZooKeeper, _: &Deployment, world: &mut World) -> Option<Servers> {
+    fn add(it: &ZooKeeper, deployment: &Deployment, world: &mut World) -> Option<Servers> {
         let nodes = next_nodes(world, it.servers);
-        let settings = it.settings(&nodes);
+        let (settings, release) = (it.settings(&nodes), deployment.zookeeper());
         for name in Self::servers(it) {
             let settings = settings.clone();
-            world.add_server(&name, move |boot| Server::new(&boot, settings.clone()));
+            world.add_server(&name, move |boot| {
+                Server::of_release(&boot, settings.clone(), release)
+            });
         }
         Servers::of(nodes)
     }

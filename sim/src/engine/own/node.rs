@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use fencepost_models::machine::{CloseReason, NodeId};
 use fencepost_models::process::{Connection, Host};
+use fencepost_models::zookeeper::Release;
 use fencepost_models::zookeeper::client::{self, ClientSettings};
 
 use super::zookeeper::ZooKeeper;
@@ -59,6 +60,7 @@ pub struct Node {
     host: Host,
     names: Rc<[String]>,
     servers: Rc<[NodeId]>,
+    zookeeper: Release,
 }
 
 /// The error for a name that no node has.
@@ -85,8 +87,13 @@ pub enum NotConnected {
 }
 
 impl Node {
-    pub(crate) const fn new(host: Host, names: Rc<[String]>, servers: Rc<[NodeId]>) -> Self {
-        Self { host, names, servers }
+    pub(crate) const fn new(
+        host: Host,
+        names: Rc<[String]>,
+        servers: Rc<[NodeId]>,
+        zookeeper: Release,
+    ) -> Self {
+        Self { host, names, servers, zookeeper }
     }
 
     /// Returns the node's host: its clocks, sockets and random numbers.
@@ -138,6 +145,7 @@ impl Node {
     pub fn zookeeper(&self, session_timeout: Duration) -> ZooKeeper {
         let servers = self.servers.to_vec();
         let settings = ClientSettings { servers, session_timeout };
-        ZooKeeper::new(client::ZooKeeper::new(&self.host, &settings))
+        let end = client::SessionEnd::default().or_as_in(self.zookeeper);
+        ZooKeeper::new(client::ZooKeeper::with_session_end(&self.host, &settings, end))
     }
 }

@@ -13,7 +13,7 @@ use super::Recipe;
 use super::client::{Client, second};
 use super::compared::{Compared, LEASE};
 use super::method::Method;
-use super::zookeeper::{ensemble, queue};
+use super::zookeeper::{ensemble, queue, session_end};
 use crate::backends::{Servers, TIMEOUT};
 
 /// The recipe `curator`.
@@ -61,8 +61,9 @@ impl Method for Curator {
     fn start(it: &CuratorSettings, boot: Boot, client: &Client, servers: &Servers) -> Process {
         let nodes = servers.nodes.clone();
         let second = CuratorSettings { path: second(&it.path), ..it.clone() };
+        let end = session_end(client, servers);
         client.buys_under_one_or_two(boot, [it.clone(), second], move |host, it| {
-            InterProcessMutex::new(host.clone(), &nodes, it.clone())
+            InterProcessMutex::with_session_end(host, &nodes, it, end)
         })
     }
 

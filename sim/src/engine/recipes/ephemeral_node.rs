@@ -13,7 +13,7 @@ use super::Recipe;
 use super::client::Client;
 use super::compared::{Compared, LEASE};
 use super::method::Method;
-use super::zookeeper::{PATH, ensemble};
+use super::zookeeper::{PATH, ensemble, session_end};
 use crate::backends::{Servers, TIMEOUT};
 
 /// The recipe `ephemeral-node`.
@@ -60,7 +60,8 @@ impl Method for EphemeralNode {
         servers: &Servers,
     ) -> Process {
         let (nodes, settings) = (servers.nodes.clone(), it.clone());
-        client.buys_under(boot, move |host| Lock::new(host, &nodes, settings.clone()))
+        let end = session_end(client, servers);
+        client.buys_under(boot, move |host| Lock::new(host, &nodes, settings.clone(), end))
     }
 
     fn compared() -> Vec<Compared> {

@@ -16,7 +16,7 @@ use super::client::Client;
 use super::compared::{Compared, LEASE};
 use super::curator::{Curator, client_keys};
 use super::method::Method;
-use super::zookeeper::{PATH, ensemble};
+use super::zookeeper::{PATH, ensemble, session_end};
 use crate::backends::Servers;
 use crate::keys::MILLISECOND;
 
@@ -72,7 +72,10 @@ impl Method for Latch {
         let (nodes, settings) = (servers.nodes.clone(), it.clone());
         let mut term = Term::default();
         term.stays_candidate = true;
-        client.leads_under(boot, term, move |host| LeaderLatch::new(host, &nodes, settings.clone()))
+        let end = session_end(client, servers);
+        client.leads_under(boot, term, move |host| {
+            LeaderLatch::new(host, &nodes, settings.clone(), end)
+        })
     }
 
     fn compared() -> Vec<Compared> {
@@ -127,7 +130,9 @@ impl Method for Selector {
         let (nodes, settings) = (servers.nodes.clone(), it.clone());
         let mut term = Term::default();
         term.turn = Some(it.turn);
-        client.leads_under(boot, term, move |host| LeaderSelector::new(host, &nodes, &settings))
+        let end = session_end(client, servers);
+        client
+            .leads_under(boot, term, move |host| LeaderSelector::new(host, &nodes, &settings, end))
     }
 
     fn compared() -> Vec<Compared> {

@@ -18,7 +18,7 @@ use super::compared::{Compared, LEASE, redis, sentinel};
 use super::curator::Curator;
 use super::method::Method;
 use super::redisson::{Redisson, watchdog};
-use super::zookeeper::ensemble;
+use super::zookeeper::{ensemble, session_end};
 use crate::backends::{Backend, Servers};
 
 /// The recipe `redisson-read-write`.
@@ -114,7 +114,8 @@ impl Method for CuratorReadWrite {
         servers: &Servers,
     ) -> Process {
         let (nodes, settings) = (servers.nodes.clone(), it.clone());
-        client.shares(boot, move |host| InterProcessMutex::read_write(host, &nodes, &settings))
+        let end = session_end(client, servers);
+        client.shares(boot, move |host| InterProcessMutex::read_write(host, &nodes, &settings, end))
     }
 
     fn compared() -> Vec<Compared> {

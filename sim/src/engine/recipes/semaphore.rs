@@ -17,7 +17,7 @@ use super::compared::{Compared, LEASE, redis, sentinel};
 use super::curator::{Curator, client_keys, reaction_keys};
 use super::method::Method;
 use super::redis::{MILLISECONDS_OF_PX, ON_ONE_KEY};
-use super::zookeeper::{ensemble, path_key};
+use super::zookeeper::{ensemble, path_key, session_end};
 use crate::backends::Servers;
 use crate::keys::{INSTANT, KEY, MILLISECOND, ZERO};
 
@@ -144,7 +144,10 @@ impl Method for CuratorSemaphore {
         servers: &Servers,
     ) -> Process {
         let (nodes, settings) = (servers.nodes.clone(), it.clone());
-        client.buys_under(boot, move |host| InterProcessSemaphoreV2::new(host, &nodes, &settings))
+        let end = session_end(client, servers);
+        client.buys_under(boot, move |host| {
+            InterProcessSemaphoreV2::new(host, &nodes, &settings, end)
+        })
     }
 
     fn compared() -> Vec<Compared> {

@@ -3,13 +3,14 @@
 
 use std::time::Duration;
 
-use fencepost_faults::toml::{Keys, OneOf, Text, Value};
+use fencepost_faults::toml::{Keys, Maybe, OneOf, Switch, Text, Value};
 use fencepost_models::locks::zookeeper::{
     Leftover, OnDisconnect, Token, Watching, WriteLock, ZooKeeperLockSettings,
 };
 use fencepost_models::machine::Boot;
 use fencepost_models::note::Name;
 use fencepost_models::process::Process;
+use fencepost_models::zookeeper::client::SessionEnd;
 use fencepost_models::zookeeper::is_path;
 
 use super::Recipe;
@@ -66,8 +67,9 @@ impl Method for ZooKeeper {
     ) -> Process {
         let nodes = servers.nodes.clone();
         let second = ZooKeeperLockSettings { path: second(&it.path), ..it.clone() };
+        let end = session_end(client, servers);
         client.buys_under_one_or_two(boot, [it.clone(), second], move |host, it| {
-            WriteLock::new(host.clone(), &nodes, it.clone())
+            WriteLock::with_session_end(host.clone(), &nodes, it.clone(), end)
         })
     }
 
@@ -88,6 +90,35 @@ impl Method for ZooKeeper {
             row("zookeeper-herd", "ZooKeeper WriteLock, 3 servers, 10s, watches the parent", herd),
         ]
     }
+}
+
+impl Recipe {
+    /// Reads or writes the keys that say when a client of ZooKeeper gives up its session.
+    pub(crate) fn session_keys(&self, keys: &mut Keys<'_, '_>, it: &mut SessionEnd) {
+        let is_of_curator = matches!(
+            self,
+            Self::Curator(_)
+                | Self::CuratorReadWrite(_)
+                | Self::CuratorSemaphore(_)
+                | Self::LeaderLatch(_)
+                | Self::LeaderSelector(_)
+        );
+        if is_of_curator {
+            let percent = "the time from `SUSPENDED` to `LOST`, in per cent of the session timeout \
+                           (`simulatedSessionExpirationPercent`)";
+            keys.key("session_expiration_percent", percent, 1..=100, &mut it.curator_percent);
+        }
+        if is_of_curator || matches!(self, Self::ZooKeeper(_) | Self::EphemeralNode(_)) {
+            let ends = "whether the client ends its session after 4/3 of the timeout without contact; \
+                        without this key, as the Java client of the backend's `version` does";
+            keys.key("client_ends_session", ends, Maybe(Switch), &mut it.by_client);
+        }
+    }
+}
+
+/// Returns when a client of these servers gives up its session.
+pub fn session_end(client: &Client, servers: &Servers) -> SessionEnd {
+    client.lock_use.session_end.or_as_in(servers.deployment.zookeeper())
 }
 
 /// Returns an ensemble of three servers.

@@ -1,9 +1,7 @@
 //! ZooKeeper's client protocol. The model's own parser and writer do the work.
 
-use std::sync::Arc;
-
 use fencepost_models::message::Message;
-use fencepost_models::zookeeper::jute::door::{self, Door};
+use fencepost_models::zookeeper::jute::door::{Door, HangUp};
 
 use super::wire::{Next, Unspeakable, Wire};
 
@@ -17,21 +15,22 @@ impl Wire for Jute {
     }
 
     fn next(&mut self, out: &mut Vec<u8>) -> Next {
-        match self.0.next(out) {
-            door::Next::Nothing => Next::Nothing,
-            door::Next::Packet(packet) => Next::Message(Message::ZooKeeper(Arc::new(packet))),
-            door::Next::HangUp => Next::HangUp,
+        match self.0.next_message(out) {
+            Ok(None) => Next::Nothing,
+            Ok(Some(message)) => Next::Message(message),
+            Err(HangUp) => Next::HangUp,
         }
     }
 
     fn encode(&mut self, message: &Message, out: &mut Vec<u8>) -> Result<(), Unspeakable> {
-        let Message::ZooKeeper(packet) = message else { return Err(Unspeakable) };
-        self.0.encode(packet, out).map_err(|_| Unspeakable)
+        self.0.encode_message(message, out).map_err(|_| Unspeakable)
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use std::sync::Arc;
+
     use fencepost_models::zookeeper::jute::door::MOST_EXPECTED;
     use fencepost_models::zookeeper::jute::{Frames, UNIMPLEMENTED, client};
     use fencepost_models::zookeeper::protocol::{

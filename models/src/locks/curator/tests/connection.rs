@@ -10,7 +10,7 @@ use crate::locks::curator::framework::ConnectionState::{
 use crate::locks::curator::framework::{ConnectionState, Framework, Settings};
 use crate::locks::curator::retry::RetryPolicy;
 use crate::locks::curator::{OnReconnected, Reaction};
-use crate::zookeeper::client::ClientSettings;
+use crate::zookeeper::client::{ClientSettings, SessionEnd};
 
 const SUSPENDED: &str = "its connection is suspended";
 const LOST: &str = "its connection is lost";
@@ -171,6 +171,7 @@ impl Listening {
         let listener = Rc::clone(&told);
         let desk = Desk::new(move |host| async move {
             let settings = Settings {
+                end: SessionEnd::default(),
                 client: ClientSettings { servers: SERVERS.to_vec(), session_timeout: 60 * SECOND },
                 connection_timeout: 15 * SECOND,
                 policy: RetryPolicy::new(SECOND, 3),

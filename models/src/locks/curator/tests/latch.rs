@@ -3,6 +3,7 @@
 use super::*;
 use crate::locks::curator::{LatchVersion, LeaderLatch, LeaderLatchSettings, Reaction};
 use crate::note::Name;
+use crate::zookeeper::client::SessionEnd;
 
 const SUSPENDED: &str = "its connection is suspended";
 const LOST: &str = "its connection is lost";
@@ -13,7 +14,7 @@ fn latch(change: impl FnOnce(&mut LeaderLatchSettings)) -> Bench {
     let mut settings = LeaderLatchSettings { path, ..LeaderLatchSettings::default() };
     change(&mut settings);
     let desk = Desk::new(move |host| async move {
-        let latch = LeaderLatch::new(&host, &SERVERS, settings);
+        let latch = LeaderLatch::new(&host, &SERVERS, settings, SessionEnd::default());
         let mut lock = Guarded::new(host.clone(), latch);
         loop {
             let held = lock.acquire().await;

@@ -3,6 +3,7 @@
 use super::*;
 use crate::locks::curator::{LeaderSelector, LeaderSelectorSettings, Reaction};
 use crate::note::Name;
+use crate::zookeeper::client::SessionEnd;
 
 /// A client that is connected, and waits with its node number 3 behind another one.
 fn candidate(change: impl FnOnce(&mut LeaderSelectorSettings)) -> (Bench, String) {
@@ -10,7 +11,7 @@ fn candidate(change: impl FnOnce(&mut LeaderSelectorSettings)) -> (Bench, String
     settings.mutex.path = Name::from_static("/locks/stock");
     change(&mut settings);
     let desk = Desk::new(move |host| async move {
-        let selector = LeaderSelector::new(&host, &SERVERS, &settings);
+        let selector = LeaderSelector::new(&host, &SERVERS, &settings, SessionEnd::default());
         let mut lock = Guarded::new(host.clone(), selector);
         loop {
             let held = lock.acquire().await;

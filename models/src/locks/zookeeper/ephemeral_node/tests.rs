@@ -3,6 +3,7 @@
 use super::*;
 use crate::locks::Guarded;
 use crate::machine::CloseReason;
+use crate::zookeeper::client::SessionEnd;
 use crate::zookeeper::client::testing::{Desk, SESSION};
 use crate::zookeeper::protocol::{Connected, Packet, Password, SessionId};
 
@@ -22,7 +23,7 @@ impl Bench {
         let mut settings = EphemeralNodeSettings::default();
         change(&mut settings);
         let desk = Desk::new(move |host| async move {
-            let node = EphemeralNode::new(&host, &SERVERS, settings);
+            let node = EphemeralNode::new(&host, &SERVERS, settings, SessionEnd::default());
             let mut lock = Guarded::new(host.clone(), node);
             for _ in 0..2 {
                 let held = lock.acquire().await;

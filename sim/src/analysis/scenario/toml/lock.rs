@@ -14,6 +14,7 @@ const MAX_SUBSCRIPTIONS: u32 = 1_000_000;
 /// two scenarios can differ in a single word.
 fn keys(keys: &mut Keys<'_, '_>, recipe: &mut Recipe, lock_use: &mut LockUse) {
     recipe.keys(keys);
+    recipe.session_keys(keys, &mut lock_use.session_end);
     if recipe.redisson().is_some() {
         subscriptions(keys, &mut lock_use.subscriptions);
     }

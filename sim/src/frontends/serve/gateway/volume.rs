@@ -42,6 +42,7 @@ pub fn size_of_message(message: &Message) -> usize {
                 arguments.iter().map(|argument| size_of_val(argument) + argument.len()).sum()
             }
             Message::Bytes(bytes) => bytes.len(),
+            Message::Other(payload) => payload.bytes(),
             Message::ZooKeeper(packet) => match &**packet {
                 Packet::Request { op, .. } => size_of_request(op),
                 _ => 0,
