@@ -274,7 +274,11 @@ pub fn refusal(fault: &Fault) -> Option<String> {
     let kind = fault.kind();
     let is_impossible = matches!(
         kind,
-        FaultKind::ClockJump | FaultKind::ClockDrift | FaultKind::SlowDisk | FaultKind::Failover
+        FaultKind::ClockJump
+            | FaultKind::ClockDrift
+            | FaultKind::Suspend
+            | FaultKind::SlowDisk
+            | FaultKind::Failover
     );
     if is_impossible {
         return Some(format!("a real server cannot have the fault `{kind}`"));
