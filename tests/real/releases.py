@@ -5,6 +5,8 @@ conda-forge if there is a `micromamba`, and from PyPI the releases that conda-fo
 127.0.0.1. The exit status is 1 if a comparison fails or nothing was compared.
 """
 
+from __future__ import annotations
+
 import argparse
 import dataclasses
 import json

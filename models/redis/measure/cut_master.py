@@ -6,6 +6,8 @@ The cluster has three masters with a replica each, and a node timeout of 5 s. Ea
 for its bus. The first master connects from 127.0.0.2, so the proxies know its connections.
 """
 
+from __future__ import annotations
+
 import argparse
 import asyncio
 import contextlib
