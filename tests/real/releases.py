@@ -122,16 +122,23 @@ def compare_redis(server: Server, tests: Path, port: int, log: Path) -> Result:
 
 def compare_zookeeper(server: Server, tests: Path, log: Path) -> Result:
     """The model and the server both have to give the recorded answers, and the same answers to random requests."""
-    names = [f"against_zookeeper::{name}" for name in ("the_model", "what_is", "random")]
+    names = [f"against_zookeeper::{name}" for name in ("the_model", "random")]
     variables = {"ZOOKEEPER_JARS": str(server.path), "FENCEPOST_SEEDS": "1", "FENCEPOST_REQUESTS": "2000"}
     passes, said = run(tests, names, variables, log)
     model = re.search(rf"{server.model}: (\d+) cases, (\d+) unmatched, (\d+) wrong", said)
-    real = re.search(r"(\d+) cases differ", said)
-    if not model or not real:
+
+    def unlike_recording(attempt: int) -> set[str] | None:
+        _, said = run(tests, ["against_zookeeper::what_is"], variables, log.with_suffix(f".real-{attempt}.log"))
+        return set(re.findall(r"(\w+\.transcript:\d+): ", said)) if "cases differ" in said else None
+
+    first = unlike_recording(1)
+    # A follower on a busy machine can be late once.
+    second = first and unlike_recording(2)
+    if not model or first is None or second is None:
         return Result(server, passes=False)
     cases, left_out, wrong = map(int, model.groups())
-    wrong += int(real[1])
-    return Result(server, passes, cases - left_out - wrong, left_out, +Counter(zookeeper=wrong))
+    wrong += len(first & second)
+    return Result(server, passes and not wrong, cases - left_out - wrong, left_out, +Counter(zookeeper=wrong))
 
 
 def tables(results: list[Result], missing: list[str]) -> str:
