@@ -267,6 +267,7 @@ prop_compose! {
             kinds.retain(|kind| !kind.is_about_jobs());
         }
         let mut scenario = Scenario {
+            deployment: Scenario::default().deployment,
             title, explain, seed, duration, backend, lock, shop, load, network,
             faults: Vec::new(), random_faults, random_on: None, random_focused: false, limits, stuck_after, max_wait,
             invariants: Vec::new(), expect, tasks: Vec::new(),
