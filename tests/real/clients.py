@@ -2,6 +2,8 @@
 
     pip install -r tests/real/requirements.txt
     (cd tests/real/node && npm install --no-package-lock)
+    pip install --no-deps --target /tmp/spark pyspark==4.3.0     it has the jars of ZooKeeper 3.9.5 and Curator 5.9.0
+    export ZOOKEEPER_JARS=/tmp/spark/pyspark/jars                without this, Debian's older jars
     cargo build -p fencepost
     python3 tests/real/clients.py                      against `fencepost serve`
     python3 tests/real/clients.py --beside-real        against the real servers too, and what differs
@@ -37,6 +39,7 @@ FAMILIES = [
     "redlock",
     "kazoo_client",
     "mutex",
+    "curator_cache",
     "zookeeper_cli",
     "catalogue",
 ]

@@ -52,9 +52,10 @@ class Named:
 class Served(Named, Processes):
     """A backend of `fencepost serve`, at ports that the kernel picks."""
 
-    def __init__(self, fencepost, backend, scenario=None):
+    def __init__(self, fencepost, backend, scenario=None, release=None):
         super().__init__()
         self.command = [fencepost, "serve", backend, "--listen", "127.0.0.1:0", "--control", "127.0.0.1:0"]
+        self.command += ["--release", release] if release else []
         self.scenario = scenario
 
     def begin(self):

@@ -40,3 +40,8 @@ def jar(name):
     names = map(os.path.basename, glob.glob(f"{ensemble.JARS}/{name}-*.jar"))
     found = (re.fullmatch(rf"{name}-([0-9.]+)\.jar", one) for one in names)
     return next((match[1] for match in found if match), None)
+
+
+def zookeeper_release() -> str:
+    """The name that fencepost has for the release of ZooKeeper's jars."""
+    return "zookeeper-" + jar("zookeeper").rsplit(".", 1)[0]

@@ -4,6 +4,7 @@ import traceback
 from collections.abc import Callable
 from dataclasses import dataclass
 
+import versions
 from fixtures import RealCluster, RealRedis, RealSentinel, RealZooKeeper, Served
 
 # What each client does at least. A step is of the kind that its name begins with, or of none.
@@ -84,4 +85,4 @@ on_group = on(
     lambda: RealSentinel(masters(3), DOWN_AFTER_MS, FAILOVER_TIMEOUT_MS),
 )
 on_cluster = on(lambda binary: Served(binary, "redis-cluster"), RealCluster)
-on_ensemble = on(lambda binary: Served(binary, "zookeeper"), RealZooKeeper)
+on_ensemble = on(lambda binary: Served(binary, "zookeeper", release=versions.zookeeper_release()), RealZooKeeper)

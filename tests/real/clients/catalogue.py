@@ -123,6 +123,8 @@ def silence_story(servers: Any, name: str) -> Iterator[tuple[str, Any]]:
     with Recorder(servers, "redis") as recorder, python(name, *places(recorder, "redis"), "--timeout=0.2") as client:
         for step in ("take", "release", "take"):
             yield step, client.ask(f"{step} 60000")
+            # pottery's goes on after its answer.
+            time.sleep(0.2)
         begun = now()
         recorder.loses = True
         yield "release without an answer", client.ask("release")

@@ -129,4 +129,4 @@ def classes():
 def java(*arguments):
     """The one in Java."""
     path = f"{classes().name}:{jars(*CURATOR)}"
-    return Driver(["java", "-Xmx128m", "-cp", path, "CuratorDriver", *arguments])
+    return Driver(["java", *ensemble.LIGHT, "-cp", path, "CuratorDriver", *arguments])

@@ -70,6 +70,8 @@ def kazoo_requests(servers):
     yield "create", client.create("/r", b"data", makepath=True)
     yield "sequence", [client.create("/r/s-", sequence=True, ephemeral=True) for _ in range(2)]
     yield "data", client.get("/r")[0]
+    yield "null and empty data", [client.get(client.create("/n", data, sequence=True))[0] for data in (None, b"")]
+    yield "version", client.server_version()[:2]
     stat = client.exists("/r")
     yield "stat", (stat.version, stat.cversion, stat.data_length, stat.numChildren, stat.ephemeralOwner)
     yield "its transactions", stat.czxid == stat.mzxid < stat.pzxid

@@ -1,20 +1,24 @@
-"""redis-py: its lock, its pub/sub, transactions and scripts, its Sentinel and its cluster client."""
+"""redis-py: its lock, its pub/sub, transactions and scripts, its Sentinel and its cluster client. valkey-py is a fork
+with the same lock."""
 
 import threading
+from collections.abc import Iterator
+from typing import Any
 
 import redis
+import valkey
 from fixtures import PATIENCE, until
 from redis.cluster import ClusterNode, RedisCluster
-from redis.sentinel import MasterNotFoundError, Sentinel
+from redis.sentinel import MasterNotFoundError
 
 from .cases import on_cluster, on_group, on_redis
 from .failover import loses_in_failover
 from .lease import expires
 
 
-def redis_at(servers, name="redis", **options):
+def redis_at(servers, name="redis", library=redis, **options):
     host, port = servers.address(name)
-    return redis.Redis(host=host, port=port, socket_timeout=PATIENCE, **options)
+    return library.Redis(host=host, port=port, socket_timeout=PATIENCE, **options)
 
 
 class Locks:
@@ -38,13 +42,13 @@ class Locks:
 def said(attempt):
     try:
         return attempt()
-    except redis.exceptions.LockError as error:
+    except (redis.exceptions.LockError, valkey.exceptions.LockError) as error:
         return type(error).__name__
 
 
-def lock_story(servers, protocol):
+def lock_story(servers, protocol, library=redis):
     """redis-py's Lock on one server, in RESP2 or RESP3: take, contend, extend, wait, expire, release."""
-    locks = Locks(*(redis_at(servers, protocol=protocol) for _ in range(2)))
+    locks = Locks(*(redis_at(servers, library=library, protocol=protocol) for _ in range(2)))
     one, other = locks.locks["one"], locks.locks["other"]
     yield "take", locks.take("one", 60_000)
     yield "contend", locks.take("other", 60_000)
@@ -90,8 +94,8 @@ def redis_py_pubsub_and_transactions(servers):
         yield f"info {protocol}", client.info("server")["redis_version"]
 
 
-def sentinels_of(servers):
-    return Sentinel([servers.address(name) for name in servers.names("sentinel")], socket_timeout=PATIENCE)
+def sentinels_of(servers, library=redis):
+    return library.Sentinel([servers.address(name) for name in servers.names("sentinel")], socket_timeout=PATIENCE)
 
 
 @on_group("redis-py")
@@ -127,15 +131,15 @@ def answers(client):
     """Whether it reaches the master: its pool looks for it anew when a connection breaks."""
     try:
         return client.ping()
-    except redis.exceptions.ConnectionError:
+    except (redis.exceptions.ConnectionError, valkey.exceptions.ConnectionError):
         return False
 
 
 class AtMaster(Locks):
     """Its lock at the master that its Sentinel client finds."""
 
-    def __init__(self, servers):
-        self.client = sentinels_of(servers).master_for("mymaster", socket_timeout=PATIENCE)
+    def __init__(self, servers, library=redis):
+        self.client = sentinels_of(servers, library).master_for("mymaster", socket_timeout=PATIENCE)
         super().__init__(self.client, self.client)
 
     def refresh(self):
@@ -162,3 +166,18 @@ def redis_py_cluster(servers):
     yield "release another's", locks.release("other")
     yield "release", locks.release("one")
     yield from expires(locks, 500)
+
+
+@on_redis("valkey-py", lock_story)
+def valkey_py_lock_resp2(servers: Any) -> Iterator[tuple[str, Any]]:
+    yield from lock_story(servers, 2, valkey)
+
+
+@on_redis("valkey-py", lock_story)
+def valkey_py_lock_resp3(servers: Any) -> Iterator[tuple[str, Any]]:
+    yield from lock_story(servers, 3, valkey)
+
+
+@on_group("valkey-py", loses_in_failover)
+def valkey_py_failover(servers: Any) -> Iterator[tuple[str, Any]]:
+    yield from loses_in_failover(servers, AtMaster(servers, valkey))

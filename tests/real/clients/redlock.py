@@ -36,6 +36,8 @@ def redlock_story(servers, locks):
     servers.heal()
     until("connections", locks.refresh)
     yield "take when they are back", until("a majority", lambda: taken(locks.take("one", 60_000)))
+    # pottery returns with a majority, and would send the rest again to masters that have come back.
+    until("the key at each", lambda: all(said_by(servers.address(name), "DBSIZE") == ":1\r\n" for name in names[:3]))
     crash(servers, names[:3])
     servers.heal()
     until("connections", locks.refresh)

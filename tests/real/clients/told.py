@@ -10,10 +10,12 @@ from .cases import DIED, KINDS, Case, kind_of
 CLIENTS = {
     "redis-cli": lambda: versions.said("redis-cli"),
     "redis-py": lambda: versions.python("redis"),
+    "valkey-py": lambda: versions.python("valkey"),
     "python-redis-lock": lambda: versions.python("python-redis-lock"),
     "django-redis": lambda: versions.python("django-redis"),
     "pottery": lambda: versions.python("pottery"),
     "ioredis": lambda: versions.node("ioredis"),
+    "node-redis": lambda: versions.node("redis"),
     "redlock with ioredis": lambda: f"{versions.node('redlock')}, {versions.node('ioredis')}",
     "redlock 5 with ioredis": lambda: f"{versions.node('redlock-5')}, {versions.node('ioredis')}",
     "redis-semaphore with ioredis": lambda: f"{versions.node('redis-semaphore')}, {versions.node('ioredis')}",

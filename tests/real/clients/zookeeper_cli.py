@@ -11,7 +11,7 @@ from .mutex import SESSION_MS, ends_in_time
 
 LOCK = "/lock"
 # What it says of itself when it starts, and of its connection at any time.
-NO_ANSWER = ("Connecting to", "Welcome to", "JLine support", "WATCHER::", "WatchedEvent")
+NO_ANSWER = ("Connecting to", "Welcome to", "JLine support", "WATCHER::", "WatchedEvent", "SLF4J")
 
 
 class Shell(drivers.Driver):

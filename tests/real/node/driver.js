@@ -1,12 +1,14 @@
-// Locks with ioredis and with redlock, for clients.py: a line in, a line out.
+// Locks with ioredis, node-redis and redlock, for clients.py: a line in, a line out.
 //
 //     node driver.js sentinel ADDR…    SET NX PX at the master that Sentinels name
+//     node driver.js node-redis ADDR…  the same with node-redis
 //     node driver.js redlock ADDR…     RedLock on these masters
 //
 // `take WHO MS`, `extend WHO MS`, `release WHO`, and `refresh` to wait until it is connected again.
 
 const readline = require("node:readline");
 const { Redis } = require("ioredis");
+const { createSentinel } = require("redis");
 const Redlock = require("redlock");
 
 const RELEASE =
@@ -50,6 +52,34 @@ class AtMaster {
   }
 }
 
+class NodeRedisAtMaster {
+  constructor(places) {
+    const sentinelRootNodes = places.map(([host, port]) => ({ host, port: Number(port) }));
+    this.client = createSentinel({ name: "mymaster", sentinelRootNodes });
+    this.client.on("error", () => {});
+    this.connected = this.client.connect();
+  }
+
+  async refresh() {
+    await this.connected;
+    await this.client.ping();
+    return "refreshed";
+  }
+
+  async take(who, ms) {
+    const options = { condition: "NX", expiration: { type: "PX", value: ms } };
+    return (await this.client.set("lock", who, options)) === "OK" ? "taken" : "refused";
+  }
+
+  async extend(who, ms) {
+    return String(await this.client.eval(EXTEND, { keys: ["lock"], arguments: [who, String(ms)] }));
+  }
+
+  async release(who) {
+    return String(await this.client.eval(RELEASE, { keys: ["lock"], arguments: [who] }));
+  }
+}
+
 class OnMajority {
   constructor(places) {
     this.clients = places.map(([host, port]) => new Redis({ host, port, ...IMPATIENT }));
@@ -85,7 +115,7 @@ class OnMajority {
 async function main() {
   const [kind, ...words] = process.argv.slice(2);
   const places = words.map((word) => word.split(":"));
-  const locks = kind === "sentinel" ? new AtMaster(places) : new OnMajority(places);
+  const locks = new { sentinel: AtMaster, "node-redis": NodeRedisAtMaster, redlock: OnMajority }[kind](places);
   await locks.refresh();
   for await (const line of readline.createInterface({ input: process.stdin })) {
     const [verb, who, ms] = line.split(" ");
