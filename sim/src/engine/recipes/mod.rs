@@ -20,6 +20,7 @@ mod redisson;
 mod redlock;
 mod rows;
 mod semaphore;
+mod set_nx_ifeq;
 mod set_nx_renewed;
 mod shedlock;
 mod unlocked;
@@ -38,6 +39,7 @@ use fencepost_models::locks::lease_row::LeaseRowSettings;
 use fencepost_models::locks::lock_registry::LockRegistrySettings;
 use fencepost_models::locks::redis::RedisLockSettings;
 use fencepost_models::locks::redis::redis_py::RedisPySettings;
+use fencepost_models::locks::redis::set_nx_ifeq::IfeqLockSettings;
 use fencepost_models::locks::redis::set_nx_renewed::RenewedLockSettings;
 use fencepost_models::locks::redis_semaphore::RedisSemaphoreSettings;
 use fencepost_models::locks::redisson::RedissonSettings;
@@ -60,7 +62,7 @@ pub use self::client::{Buyers, Client};
 pub use self::compared::{Compared, LEASE};
 use self::method::Method;
 pub use self::redisson::RedissonMulti;
-use crate::backends::{Backend, Servers};
+use crate::backends::{Backend, Servers, Version};
 use crate::own::OwnRecipe;
 
 /// How the buyers lock.
@@ -139,6 +141,8 @@ pub enum Recipe {
     SetNxGetDel(RedisLockSettings),
     /// `SET NX PX` with a lease that the holder renews.
     SetNxRenewed(RenewedLockSettings),
+    /// `SET NX PX` with `IFEQ`, and `DELEX` or `DELIFEQ`, in place of scripts. It can wait for the disk.
+    SetNxIfeq(IfeqLockSettings),
     /// ShedLock, for scheduled jobs, on Redis or in a database.
     ShedLock(ShedLockSettings),
     /// A job of a Quartz cluster that must not run twice at the same time.
@@ -187,6 +191,7 @@ macro_rules! each {
             Recipe::CuratorSemaphore($it) => each!(@ semaphore::CuratorSemaphore, $Method => $value),
             Recipe::Own($it) => each!(@ own::Own, $Method => $value),
             Recipe::SetNxGetDel($it) => each!(@ redis::SetNxGetDel, $Method => $value),
+            Recipe::SetNxIfeq($it) => each!(@ set_nx_ifeq::SetNxIfeq, $Method => $value),
             Recipe::SetNxRenewed($it) => each!(@ set_nx_renewed::SetNxRenewed, $Method => $value),
             Recipe::ShedLock($it) => each!(@ shedlock::ShedLock, $Method => $value),
             Recipe::Quartz($it) => each!(@ rows::Quartz, $Method => $value),
@@ -205,7 +210,7 @@ macro_rules! each {
 
 impl Recipe {
     /// Returns every recipe that a scenario file can name, with its default settings.
-    pub fn all() -> [Self; 34] {
+    pub fn all() -> [Self; 35] {
         let redis = RedisLockSettings::default;
         let redisson = RedissonSettings::default;
         [
@@ -230,6 +235,7 @@ impl Recipe {
             Self::CuratorReadWrite(CuratorReadWriteSettings::default()),
             Self::SetNxGetDel(redis()),
             Self::SetNxRenewed(RenewedLockSettings::default()),
+            Self::SetNxIfeq(IfeqLockSettings::default()),
             Self::ShedLock(ShedLockSettings::default()),
             Self::LaravelSchedule(LaravelScheduleSettings::default()),
             Self::Quartz(QuartzSettings::default()),
@@ -273,9 +279,15 @@ impl Recipe {
             | Self::SetNxPlainDel(settings)
             | Self::SetNxGetDel(settings)
             | Self::SetnxExpire(settings)
+            | Self::SetNxIfeq(IfeqLockSettings { lock: settings, .. })
             | Self::SetNxRenewed(RenewedLockSettings { lock: settings, .. }) => Some(settings),
             _ => None,
         }
+    }
+
+    /// Returns the command that the recipe needs and a release lacks, if there is one.
+    pub(crate) fn missing_in(&self, version: Version) -> Option<&'static str> {
+        each!(self, M, it => M::missing_in(it, version))
     }
 
     /// Returns the settings of a Redisson lock, or `None` for other recipes.

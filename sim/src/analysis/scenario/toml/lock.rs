@@ -15,6 +15,7 @@ const MAX_SUBSCRIPTIONS: u32 = 1_000_000;
 fn keys(keys: &mut Keys<'_, '_>, recipe: &mut Recipe, lock_use: &mut LockUse) {
     recipe.keys(keys);
     recipe.option_keys(keys, lock_use);
+    recipe.session_keys(keys, &mut lock_use.session_end);
     if recipe.redisson().is_some() {
         subscriptions(keys, &mut lock_use.subscriptions);
     }
