@@ -87,7 +87,7 @@ use self::kernel::Kernel;
 pub use self::limits::{LimitReached, Limits};
 use self::network::Network;
 pub use self::network::{
-    Latency, LinkId, MAX_RETRANSMISSION_TIMEOUT, MAX_RETRANSMISSIONS, MAX_SYN_RETRIES,
+    Keepalive, Latency, LinkId, MAX_RETRANSMISSION_TIMEOUT, MAX_RETRANSMISSIONS, MAX_SYN_RETRIES,
     RETRANSMISSION_TIMEOUT, SYN_TIMEOUT,
 };
 use self::node::{Body, Node};
@@ -117,6 +117,7 @@ pub struct World {
     seed: u64,
     latency: Latency,
     link_latencies: Vec<(LinkId, Latency)>,
+    keepalives: Vec<(NodeId, Keepalive)>,
     names: Vec<String>,
     roles: Vec<Role>,
     nodes: Vec<Node>,
@@ -136,6 +137,7 @@ impl World {
             seed,
             latency,
             link_latencies: Vec::new(),
+            keepalives: Vec::new(),
             names: Vec::new(),
             roles: Vec::new(),
             nodes: Vec::new(),
@@ -214,6 +216,12 @@ impl World {
     /// Sets the latency of one link, in one direction.
     pub fn set_latency(&mut self, link: LinkId, latency: Latency) {
         self.link_latencies.push((link, latency));
+    }
+
+    /// Switches TCP keepalives on for the connections that a node accepts. The other end of such a
+    /// connection probes too, at the default times.
+    pub fn set_keepalive(&mut self, node: NodeId, keepalive: Keepalive) {
+        self.keepalives.push((node, keepalive));
     }
 
     /// Sets a node's clocks wrong.
@@ -321,6 +329,9 @@ impl World {
         let mut network = Network::new(self.nodes.len(), self.seed, self.latency);
         for (link, latency) in self.link_latencies {
             network.set_latency(link, latency);
+        }
+        for (node, keepalive) in self.keepalives {
+            network.set_keepalive(node, keepalive);
         }
         let faults = self.plan.iter().map(|fault| fault.kind()).collect();
         let mut kernel = Kernel::new(self.names, faults);

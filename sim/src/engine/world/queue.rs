@@ -48,6 +48,8 @@ pub enum Upcoming {
     ResetArrival { connection: ConnectionId, node: NodeId },
     /// A sender's retransmission timer fires.
     Retransmission { connection: ConnectionId, direction: Direction },
+    /// A host's keepalive timer for a connection fires.
+    Keepalive { connection: ConnectionId, node: NodeId },
     /// A connection request reaches the other host.
     Syn { connection: ConnectionId },
     /// The kernel sends the connection request, again if `attempt` is above 0.

@@ -18,6 +18,7 @@ mod connection;
 mod ending;
 mod faults;
 mod handshake;
+mod keepalive;
 mod link;
 mod stream;
 mod transmission;
@@ -28,6 +29,8 @@ use fencepost_models::machine::{CloseReason, ConnectionId, NodeId};
 
 use self::connection::Connections;
 use self::faults::Holds;
+pub use self::keepalive::Keepalive;
+use self::keepalive::Keepalives;
 use self::link::Links;
 pub use self::link::{Latency, LinkId};
 use super::history::MessageId;
@@ -84,6 +87,7 @@ pub struct Network {
     connections: Connections,
     hosts: Vec<HostState>,
     holds: Holds,
+    keepalives: Keepalives,
 }
 
 impl Network {
@@ -94,6 +98,7 @@ impl Network {
             connections: Connections::new(nodes),
             hosts: vec![HostState { powered: true, listening: false }; nodes],
             holds: Holds::default(),
+            keepalives: Keepalives::default(),
         }
     }
 
@@ -161,6 +166,7 @@ impl Network {
             Upcoming::SynAttempt { connection, attempt } => {
                 self.attempt_syn(kernel, connection, attempt)
             }
+            Upcoming::Keepalive { connection, node } => self.probe(kernel, connection, node),
             Upcoming::Syn { connection } => self.syn(kernel, connection),
             Upcoming::SynAck { connection, accepted } => self.syn_ack(kernel, connection, accepted),
             _ => None,

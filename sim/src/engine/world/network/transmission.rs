@@ -160,8 +160,12 @@ impl Network {
     ) -> Option<(NodeId, Handover)> {
         let one = self.connections.get_mut(connection)?;
         let (from, to) = one.ends_of(direction);
+        if self.keepalives.are_used() {
+            self.keepalives.hear(kernel.now, connection, [from, to]);
+        }
         match segment {
             Segment::Open => {
+                self.keepalives.open(kernel, connection, from, to);
                 *one.end_mut(to) = End::Open;
                 Some((to, Handover::Accepted { connection, peer: from }))
             }
@@ -204,7 +208,13 @@ impl Network {
 
 /// Counts a segment that gets no answer against the cuts that are the reason: those of its own
 /// way, or those of the reset's. Where there is no power, no cut makes a difference.
-fn hit_cuts(kernel: &mut Kernel, links: &Links, hosts: &[HostState], from: NodeId, to: NodeId) {
+pub(super) fn hit_cuts(
+    kernel: &mut Kernel,
+    links: &Links,
+    hosts: &[HostState],
+    from: NodeId,
+    to: NodeId,
+) {
     if hosts[usize::from(to.0)].powered {
         let [forth, back] = [links.way(from, to), links.way(to, from)];
         kernel.hit(if forth.is_cut() { &forth.cuts } else { &back.cuts });
