@@ -189,7 +189,7 @@ kinds! {
         action: |whom, _| Action::Failover { node: only(whom.one) },
         name: "failover",
         short: "fail",
-        aim: Aim::FailoverTarget("the Sentinel or cluster replica that gets the failover command"),
+        aim: Aim::FailoverTarget("the Sentinel, cluster replica or standby that gets the command"),
         detail: Detail::None,
         end: End::AtOnce,
         hit: ("command", "commands", "given"),

@@ -28,6 +28,7 @@
 //! | [`redis`] | the Redis server: engine, scripts, keyspace |
 //! | [`zookeeper`] | the ZooKeeper ensemble: elections, log, tree, sessions |
 //! | [`rows`] | a database with a table whose rows are locks |
+//! | [`postgresql`] | PostgreSQL with its own locks, standbys and a pooler |
 //! | [`locks`] | the lock recipes |
 //! | [`shop`] | the shop that the locks protect |
 //! | [`load`] | another client that writes to the lock's Redis |
@@ -42,6 +43,7 @@ mod named;
 mod network;
 pub mod note;
 pub mod payload;
+pub mod postgresql;
 pub mod process;
 pub mod random;
 pub mod redis;
@@ -52,4 +54,4 @@ pub mod zookeeper;
 
 /// What servers write down beside what becomes of a lock ([`note::Note::Event`] and the notes of its kind): a list for each
 /// product.
-const EVENTS: &[&[&str]] = &[&redis::sentinel::EVENTS];
+const EVENTS: &[&[&str]] = &[&redis::sentinel::EVENTS, postgresql::event::ALL];

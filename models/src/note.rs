@@ -429,6 +429,23 @@ pub enum Note {
         /// expired permits.
         by_score: bool,
     },
+    /// A server has ended a session, and a lock has gone with it.
+    SessionEnded {
+        lock: Name,
+        /// The server's name for the owner.
+        owner: Name,
+        reason: &'static str,
+    },
+    /// Something has happened on a PostgreSQL server.
+    #[serde(rename = "postgresql")]
+    PostgreSql {
+        /// One of [`postgresql::event`](crate::postgresql::event).
+        event: &'static str,
+        /// The client or the other server that the event concerns.
+        peer: NodeId,
+        /// The lock, or the number of orders that a server drops when it follows a new primary.
+        detail: String,
+    },
 }
 
 /// Why an owner has lost its lock on a server.
@@ -476,7 +493,7 @@ pub const SHOP_KINDS: [&str; 22] = [
 ];
 
 /// The other kinds of notes that have one kind each.
-const OTHER_KINDS: [&str; 55] = [
+const OTHER_KINDS: [&str; 56] = [
     "key-set",
     "key-deleted",
     "key-expired",
@@ -532,6 +549,7 @@ const OTHER_KINDS: [&str; 55] = [
     "permitted",
     "member-set",
     "member-removed",
+    "session-ended",
 ];
 
 /// How many there are in the lists.
@@ -624,6 +642,7 @@ impl Note {
             Self::Sentinel { event, .. }
             | Self::Cluster { event, .. }
             | Self::ZooKeeper { event, .. }
+            | Self::PostgreSql { event, .. }
             | Self::Event { event, .. } => event,
             Self::Remark { .. } => "remark",
             Self::Sharing { .. } => "sharing",
@@ -639,6 +658,7 @@ impl Note {
             Self::Permitted { .. } => "permitted",
             Self::MemberSet { .. } => "member-set",
             Self::MemberRemoved { .. } => "member-removed",
+            Self::SessionEnded { .. } => "session-ended",
         }
     }
 }

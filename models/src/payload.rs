@@ -45,6 +45,12 @@ pub trait Protocol: fmt::Debug + PartialEq + Serialize + Send + Sync + 'static {
     fn bytes(&self) -> usize {
         0
     }
+
+    /// Returns whether a proxy only passes the message on. The judge then asks who sent it to the
+    /// proxy.
+    fn is_passed_on(&self) -> bool {
+        false
+    }
 }
 
 /// A message of any [`Protocol`]. Clones share it.
@@ -56,6 +62,7 @@ trait Value: fmt::Debug + erased_serde::Serialize + Send + Sync {
     fn name(&self) -> Cow<'_, str>;
     fn sort(&self) -> Sort;
     fn bytes(&self) -> usize;
+    fn is_passed_on(&self) -> bool;
     fn is(&self, other: &dyn Value) -> bool;
     fn as_any(&self) -> &dyn Any;
 }
@@ -71,6 +78,10 @@ impl<T: Protocol> Value for T {
 
     fn bytes(&self) -> usize {
         Protocol::bytes(self)
+    }
+
+    fn is_passed_on(&self) -> bool {
+        Protocol::is_passed_on(self)
     }
 
     fn is(&self, other: &dyn Value) -> bool {
@@ -105,6 +116,12 @@ impl<T: Protocol> From<T> for Message {
 }
 
 impl Message {
+    /// See [`Protocol::is_passed_on`].
+    #[inline]
+    pub fn is_passed_on(&self) -> bool {
+        matches!(self, Self::Other(payload) if payload.0.is_passed_on())
+    }
+
     /// Returns the message as a value of the protocol `T`, if it is one.
     pub fn get<T: Protocol>(&self) -> Option<&T> {
         match self {

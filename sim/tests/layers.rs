@@ -73,7 +73,7 @@ const NEUTRAL: [&str; 5] = [
 ];
 
 /// How code names the notes, messages and types of a product.
-const PRODUCTS: [&str; 13] = [
+const PRODUCTS: [&str; 15] = [
     "Note::Key",
     "Note::ReplicaOf",
     "Note::Promoted",
@@ -82,9 +82,11 @@ const PRODUCTS: [&str; 13] = [
     "Note::Cluster",
     "Note::Znode",
     "Note::ZooKeeper",
+    "Note::PostgreSql",
     "Message::Redis",
     "Message::ClusterBus",
     "Message::ZooKeeper",
+    "models::postgresql",
     "models::redis",
     "models::zookeeper",
 ];

@@ -14,6 +14,7 @@ mod load;
 mod locks_that_meet;
 mod paused_holder;
 mod persistence;
+mod postgresql;
 mod read_write;
 mod readme;
 mod recipes;

@@ -50,7 +50,7 @@ impl<'n> Nodes<'n> {
                 [] => "this backend has no failover".to_owned(),
                 targets => format!("accepted: {}", listing(targets.iter().map(String::as_str))),
             };
-            value.problem(message, "expected a Sentinel or a replica of a cluster", Some(help));
+            value.problem(message, "expected a Sentinel, cluster replica or standby", Some(help));
             return None;
         }
         Some(name)

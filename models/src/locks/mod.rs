@@ -20,6 +20,7 @@ pub mod lease_row;
 pub mod lock_registry;
 pub mod none;
 pub mod own;
+pub mod postgresql;
 mod read_write;
 pub mod redis;
 pub mod redis_semaphore;
@@ -36,6 +37,7 @@ pub use self::standing::Lost;
 use crate::machine::InputId;
 use crate::note::{Name, Note, ReleaseOutcome};
 use crate::process::Host;
+use crate::shop::Database;
 use crate::time::Mono;
 
 /// Returns the name and the text of every Lua script that the recipes run on Redis.
@@ -146,6 +148,11 @@ pub trait Lock {
     /// for recipes that do not find out by themselves.
     fn lost(&self) -> Lost {
         Lost::never()
+    }
+
+    /// Returns the lock's own connection, if the stock is in the same database as the lock.
+    fn database(&self) -> Option<Database> {
+        None
     }
 }
 

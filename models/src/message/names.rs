@@ -87,5 +87,8 @@ pub fn of_zookeeper() -> impl Iterator<Item = &'static str> {
 /// ```
 pub fn all() -> impl Iterator<Item = &'static str> {
     let others = [SHOP, ROWS].into_iter().flatten().copied();
-    others.chain(of_redis()).chain(of_zookeeper())
+    others
+        .chain(of_redis())
+        .chain(of_zookeeper())
+        .chain(crate::postgresql::MESSAGES.iter().copied())
 }

@@ -99,8 +99,9 @@ pub async fn buy_with<L: Lock>(
     settings: BuyerSettings,
     lock_use: LockUse,
 ) {
+    let database = lock.database();
     let mut lock = Guarded::new(host.clone(), lock);
-    let mut shop = Shop::new(host, shop, settings, lock_use.commit);
+    let mut shop = Shop::new(host, shop, settings, lock_use.commit).through(database);
     loop {
         let order = shop.next_order();
         let outcome = order_under(&mut shop, order, &mut lock, &lock_use, || ()).await;
@@ -124,7 +125,7 @@ pub(super) async fn order_under<L: Lock>(
         Some(held) => {
             begins();
             let outcome = hold(shop, order, lock, &held).await;
-            lock.release(held).await;
+            let outcome = shop.after_release(outcome, lock.release(held).await);
             shop.commit(outcome).await
         }
         None if lock_use.without_lock == WithoutLock::GoesOn => {

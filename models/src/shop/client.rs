@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use super::Database;
 use super::protocol::{CountOrders, OrderCount, ShopReply, ShopRequest};
 use crate::machine::NodeId;
 use crate::message::Message;
@@ -16,11 +17,13 @@ pub(super) struct Client {
     timeout: Duration,
     retries: u32,
     connection: Option<Connection>,
+    /// Takes the place of the server, if the data are in the database of the lock.
+    pub database: Option<Database>,
 }
 
 impl Client {
     pub const fn new(host: Host, server: NodeId, timeout: Duration, retries: u32) -> Self {
-        Self { host, server, timeout, retries, connection: None }
+        Self { host, server, timeout, retries, connection: None, database: None }
     }
 
     /// Asks, and asks the same again on a new connection when no answer comes. It cannot know
@@ -28,6 +31,10 @@ impl Client {
     /// connection look the same whether the request was lost or the answer. `None` when there was
     /// no answer to the last one either.
     pub async fn ask(&mut self, request: ShopRequest) -> Option<ShopReply> {
+        if let Some(database) = &self.database {
+            // Boxed, so that the future stays small for all other locks.
+            return Box::pin(database.ask(request)).await;
+        }
         match self.ask_for(request.name(), &Message::Shop(request)).await? {
             Message::ShopReply(reply) => Some(reply),
             _ => None,
@@ -37,6 +44,9 @@ impl Client {
     /// Asks for the number of orders in the same way. `Err` has the highest token that a store has seen which refuses
     /// this one.
     pub async fn count_orders(&mut self, token: Option<u64>) -> Option<Result<u64, u64>> {
+        if let Some(database) = &self.database {
+            return Box::pin(database.count_orders()).await.map(Ok);
+        }
         let answer = self.ask_for(CountOrders::NAME, &CountOrders { token }.into()).await?;
         match answer {
             Message::ShopReply(ShopReply::Fenced { mark }) => Some(Err(mark)),

@@ -23,8 +23,9 @@ pub async fn run_on_schedule<L: Lock>(
     lock_use: LockUse,
     schedule: Schedule,
 ) {
+    let database = lock.database();
     let mut lock = Guarded::new(host.clone(), lock);
-    let mut shop = Shop::new(host.clone(), shop, settings, lock_use.commit);
+    let mut shop = Shop::new(host.clone(), shop, settings, lock_use.commit).through(database);
     let (thread, mut last) = (host.thread(), None);
     loop {
         let tick = schedule.next(&host, last).await;

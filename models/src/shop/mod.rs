@@ -16,6 +16,7 @@
 pub mod buyer;
 mod client;
 pub mod conversion;
+mod database;
 pub mod ids;
 pub mod job;
 pub mod leader;
@@ -27,6 +28,7 @@ pub mod reader;
 mod schedule;
 pub mod store;
 
+pub use self::database::Database;
 pub use self::lock_use::{Commit, Conversion, LockUse, SecondLock, WithoutLock};
 pub use self::protocol::{Fencing, Orders, ShopReply, ShopRequest};
 pub use self::schedule::{Schedule, Scheduler};

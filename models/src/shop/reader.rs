@@ -24,8 +24,9 @@ pub async fn read_with<L: Lock>(
     settings: BuyerSettings,
     lock_use: LockUse,
 ) {
+    let database = lock.database();
     let mut lock = Guarded::new(host.clone(), lock);
-    let mut shop = Shop::new(host.clone(), shop, settings, lock_use.commit);
+    let mut shop = Shop::new(host.clone(), shop, settings, lock_use.commit).through(database);
     loop {
         let outcome = match lock.acquire_within(lock_use.try_for).await {
             Some(held) => {

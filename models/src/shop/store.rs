@@ -58,6 +58,13 @@ impl Store {
         Self { books, settings, first_start: incarnation == 0, peers: Peers::default() }
     }
 
+    /// Returns a store that does not note its stock at the start, because the shop keeps the stock
+    /// elsewhere.
+    #[must_use]
+    pub fn unused(self) -> Self {
+        Self { first_start: false, ..self }
+    }
+
     /// Handles one request, and returns the answer and a note about it. Returns `None` for a
     /// request that only the store of the orders can handle.
     pub fn serve(

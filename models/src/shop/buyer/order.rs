@@ -3,8 +3,9 @@
 use std::time::Duration;
 
 use super::{BuyerSettings, LeaseCheck, ShopAddress};
-use crate::note::Note;
+use crate::note::{Note, ReleaseOutcome};
 use crate::process::Host;
+use crate::shop::Database;
 use crate::shop::client::Client;
 use crate::shop::lock_use::Commit;
 use crate::shop::protocol::{Orders, ShopReply, ShopRequest};
@@ -66,6 +67,24 @@ impl Shop {
             count: 0,
             is_placing: false,
             backoff: BACKOFF,
+        }
+    }
+
+    /// Lets the buyer use the connection of its lock for the stock, if the lock offers it.
+    pub fn through(mut self, database: Option<Database>) -> Self {
+        if self.settings.orders == Orders::WithStock {
+            self.orders.database.clone_from(&database);
+        }
+        self.store.database = database;
+        self
+    }
+
+    /// Returns what came of an order after the release of its lock, which can be its commit.
+    pub fn after_release(&self, outcome: Outcome, release: ReleaseOutcome) -> Outcome {
+        let commits = self.store.database.as_ref().is_some_and(|it| it.release_commits);
+        match outcome {
+            Outcome::Placed if commits && release != ReleaseOutcome::Removed => Outcome::Unknown,
+            outcome => outcome,
         }
     }
 

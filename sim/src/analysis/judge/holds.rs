@@ -251,7 +251,7 @@ impl<'h> Listener<'h> for Beliefs<'h> {
 /// Returns the record that sent the message delivered by `delivery`.
 pub fn sent_by(history: &History, delivery: RecordId) -> Option<RecordId> {
     match history.record(delivery)?.event {
-        Event::Delivered(message) => Some(history.message(message).sent),
+        Event::Delivered(message) => Some(crate::owners::original(history, message).sent),
         _ => None,
     }
 }

@@ -5,7 +5,7 @@
 //! ```text
 //! deed       what servers do to locks        redis      what a Redis writes down, as deeds
 //! marks      who is known by which mark      zookeeper  the queues that locks of an ensemble are
-//! locks      locks by number
+//! locks      locks by number                 origin     who has sent a message to a proxy
 //! ```
 //!
 //! A server knows an owner by a mark. The message that brought the mark to the server identifies
@@ -19,6 +19,7 @@
 mod deed;
 mod locks;
 mod marks;
+mod origin;
 mod redis;
 pub mod zookeeper;
 
@@ -31,6 +32,7 @@ use fencepost_models::note::{Freed, Name, Note};
 pub use self::deed::Deed;
 pub use self::locks::{LockId, Locks, grown};
 use self::marks::{Asked, Marks};
+pub use self::origin::original;
 use self::zookeeper::{Change, Queues, SessionId, Sessions};
 use crate::world::history::{History, Record, RecordId};
 
@@ -91,7 +93,7 @@ pub enum End {
     Expired,
     /// The server needed the memory.
     Evicted,
-    /// The ensemble heard nothing from the session for too long.
+    /// The servers ended the session, for example because they heard nothing from it for too long.
     SessionExpired,
     /// The servers no longer have the lock, or have another owner, although no client removed it.
     Forgotten,
@@ -172,7 +174,18 @@ impl<'h> Owners<'h> {
         match Deed::of(note) {
             Some((name, deed)) => self.carry_out(id, record, name, deed),
             None if zookeeper::is_of_queue(note) => self.follow_queues(id, record, note),
-            None => {}
+            None => self.follow_session(record, note),
+        }
+    }
+
+    /// Takes a lock from the owner whose session a server has ended.
+    #[inline]
+    fn follow_session(&mut self, record: &Record, note: &Note) {
+        if let Note::SessionEnded { lock, owner, .. } = note
+            && let Some(lock) = self.locks.find(lock.as_bytes())
+        {
+            let (place, mark) = (Place::Server(record.node), owner.as_bytes());
+            self.lose(lock, End::SessionExpired, |it| it.place == place && it.mark == mark);
         }
     }
 
@@ -395,7 +408,7 @@ impl<'h> Owners<'h> {
 
     /// Returns the client's request that caused a record.
     pub fn request(&self, record: &Record) -> Option<Request> {
-        let envelope = self.history.message(self.history.brought_by(record)?);
+        let envelope = original(self.history, self.history.brought_by(record)?);
         let is_client = *self.clients.get(usize::from(envelope.from.0))?;
         is_client.then_some(Request { client: envelope.from, sent: envelope.sent })
     }

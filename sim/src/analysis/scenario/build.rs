@@ -9,6 +9,7 @@ use std::rc::Rc;
 use fencepost_faults::Plan;
 use fencepost_models::load::set_keys;
 use fencepost_models::machine::NodeId;
+use fencepost_models::postgresql::Stock;
 use fencepost_models::process::Process;
 use fencepost_models::random::OtherFuture;
 use fencepost_models::redis::client::Address;
@@ -231,8 +232,7 @@ impl Scenario {
         self.check()?;
         let mut world = World::new(seed, self.network.latency);
         let shop = self.add_shop(&mut world);
-        let servers =
-            self.backend.as_ref().and_then(|backend| backend.add(&self.deployment, &mut world));
+        let servers = self.add_servers(&mut world);
         let address = servers.as_ref().map(|servers| servers.address.clone());
         for (name, client) in self.clients(shop) {
             // A recipe that needs servers fits a backend with some alone.
@@ -317,12 +317,26 @@ impl Scenario {
         });
     }
 
+    fn add_servers(&self, world: &mut World) -> Option<Servers> {
+        match self.backend.as_ref()? {
+            Backend::PostgreSql(database) if self.lock.has_stock() => {
+                let stock = Stock { pieces: self.shop.stock, orders: self.shop.buyer.orders };
+                Servers::of(database.add(Some(stock), world))
+            }
+            backend => backend.add(&self.deployment, world),
+        }
+    }
+
     fn add_shop(&self, world: &mut World) -> ShopAddress {
         let ids = OrderIds::new(self.shop.order_id);
         let books = Books::opened_with(self.shop.stock, ids.clone());
         let settings = StoreSettings { fencing: self.shop.fencing, orders: self.shop.buyer.orders };
-        let store = world
-            .add_server("store", move |boot| Store::new(books.clone(), settings, boot.incarnation));
+        // The node is there in any case, so that a seed draws the same faults wherever the stock is.
+        let is_unused = self.lock.has_stock();
+        let store = world.add_server("store", move |boot| {
+            let store = Store::new(books.clone(), settings, boot.incarnation);
+            if is_unused { store.unused() } else { store }
+        });
         if !self.shop.has_order_store() {
             return ShopAddress { store, orders: store };
         }

@@ -62,6 +62,7 @@ pub use self::reference::{reference, schema};
 pub use self::render::render;
 pub use self::task::Task;
 pub use self::toml::{Section, sections};
+pub use crate::backends::PostgreSql;
 pub use crate::backends::{
     Backend, Deployment, RedisCluster, RedisIndependent, RedisSentinel, Version, ZooKeeper,
 };
@@ -328,6 +329,12 @@ impl Scenario {
                 (false, _) => "not a lock",
             };
             misplaced.push(format!("reenters: `{recipe}` is {why}"));
+        }
+        if self.lock.has_stock() && self.shop.fencing != Fencing::Off {
+            misplaced.push("fencing: the database with the stock checks no tokens".to_owned());
+        }
+        if self.lock.has_stock() && self.shop.buyer.retries > 0 && !self.shop.has_order_store() {
+            misplaced.push("retries: a buyer repeats no statement to the database".to_owned());
         }
         misplaced.extend(self.misplaced_lock_use());
         misplaced.extend(self.misplaced_readers());

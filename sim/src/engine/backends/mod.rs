@@ -3,6 +3,7 @@
 mod deployment;
 mod memory;
 mod own;
+mod postgresql;
 mod redis;
 mod rows;
 mod system;
@@ -18,6 +19,7 @@ use fencepost_models::redis::server::RedisSettings;
 use fencepost_models::rows::RowsSettings;
 
 pub use self::deployment::Deployment;
+pub use self::postgresql::PostgreSql;
 pub use self::redis::{RedisCluster, RedisIndependent, RedisSentinel};
 use self::system::{Count, System};
 pub use self::system::{Protocol, Servers};
@@ -60,6 +62,8 @@ pub enum Backend {
     /// Your own servers, for a lock of your own. See [`crate::own`]. A scenario file cannot name
     /// them.
     Own(OwnServers),
+    /// PostgreSQL with its own locks, and with standbys and a pooler if you ask for them.
+    PostgreSql(PostgreSql),
 }
 
 /// The list of all backends: for each the type that has all that is special about it. `$System` is that type, and `$it`
@@ -73,6 +77,7 @@ macro_rules! each {
             Backend::RedisIndependent($it) => each!(@ redis::Independent, $System => $value),
             Backend::ZooKeeper($it) => each!(@ zookeeper::Ensemble, $System => $value),
             Backend::Rows($it) => each!(@ rows::Rows, $System => $value),
+            Backend::PostgreSql($it) => each!(@ postgresql::Database, $System => $value),
             Backend::Memory { processes: $it } => each!(@ memory::Memory, $System => $value),
             Backend::Own($it) => each!(@ own::Own, $System => $value),
         }
@@ -85,7 +90,7 @@ macro_rules! each {
 
 impl Backend {
     /// Returns every backend that a scenario file can name, with its default settings.
-    pub fn all() -> [Self; 7] {
+    pub fn all() -> [Self; 8] {
         [
             Self::Redis(RedisSettings::default()),
             Self::RedisSentinel(RedisSentinel::default()),
@@ -94,6 +99,7 @@ impl Backend {
             Self::ZooKeeper(ZooKeeper::default()),
             Self::Rows(RowsSettings::default()),
             Self::Memory { processes: 1 },
+            Self::PostgreSql(PostgreSql::default()),
         ]
     }
 

@@ -11,6 +11,7 @@ mod lease_row;
 mod lock_registry;
 mod method;
 mod own;
+mod postgresql;
 mod read_write;
 mod redis;
 mod redisson;
@@ -32,6 +33,7 @@ use fencepost_models::locks::jvm::JvmLockSettings;
 use fencepost_models::locks::laravel_schedule::LaravelScheduleSettings;
 use fencepost_models::locks::lease_row::LeaseRowSettings;
 use fencepost_models::locks::lock_registry::LockRegistrySettings;
+use fencepost_models::locks::postgresql::{PgLockSettings, StockIn};
 use fencepost_models::locks::redis::RedisLockSettings;
 use fencepost_models::locks::redis::set_nx_renewed::RenewedLockSettings;
 use fencepost_models::locks::redis_semaphore::RedisSemaphoreSettings;
@@ -118,6 +120,10 @@ pub enum Recipe {
     RedisSemaphore(RedisSemaphoreSettings),
     /// Curator's `InterProcessSemaphoreV2`.
     CuratorSemaphore(CuratorSemaphoreSettings),
+    /// An advisory lock of PostgreSQL.
+    PgAdvisory(PgLockSettings),
+    /// The lock of a row in PostgreSQL: `SELECT … FOR UPDATE`.
+    PgRow(PgLockSettings),
     /// Your own lock. See [`crate::own`]. A scenario file cannot name it.
     Own(OwnRecipe),
     /// `SET NX PX`, released with `GET`, then `DEL`.
@@ -158,6 +164,8 @@ macro_rules! each {
             Recipe::RedissonFair($it) => each!(@ redisson::Fair, $Method => $value),
             Recipe::RedisSemaphore($it) => each!(@ semaphore::RedisSemaphore, $Method => $value),
             Recipe::CuratorSemaphore($it) => each!(@ semaphore::CuratorSemaphore, $Method => $value),
+            Recipe::PgAdvisory($it) => each!(@ postgresql::Advisory, $Method => $value),
+            Recipe::PgRow($it) => each!(@ postgresql::Row, $Method => $value),
             Recipe::Own($it) => each!(@ own::Own, $Method => $value),
             Recipe::SetNxGetDel($it) => each!(@ redis::SetNxGetDel, $Method => $value),
             Recipe::SetNxRenewed($it) => each!(@ set_nx_renewed::SetNxRenewed, $Method => $value),
@@ -173,7 +181,7 @@ macro_rules! each {
 
 impl Recipe {
     /// Returns every recipe that a scenario file can name, with its default settings.
-    pub fn all() -> [Self; 27] {
+    pub fn all() -> [Self; 29] {
         let redis = RedisLockSettings::default;
         let redisson = RedissonSettings::default;
         [
@@ -200,6 +208,8 @@ impl Recipe {
             Self::SetNxRenewed(RenewedLockSettings::default()),
             Self::ShedLock(ShedLockSettings::default()),
             Self::LaravelSchedule(LaravelScheduleSettings::default()),
+            Self::PgAdvisory(postgresql::Advisory::defaults()),
+            Self::PgRow(postgresql::Row::defaults()),
             Self::RedissonSpin(SpinLockSettings::default()),
             Self::RedissonFair(FairLockSettings::default()),
             Self::RedisSemaphore(RedisSemaphoreSettings::default()),
@@ -279,7 +289,7 @@ impl Recipe {
     pub const fn gives_tokens(&self) -> bool {
         match self {
             Self::Own(own) => own.gives_tokens,
-            recipe => each!(recipe, M, _it => M::GIVES_TOKENS),
+            recipe => each!(recipe, M, _it => M::GIVES_TOKENS) && !recipe.has_stock(),
         }
     }
 
@@ -394,6 +404,14 @@ impl Recipe {
             Self::RedisSemaphore(semaphore) => semaphore.permits,
             Self::CuratorSemaphore(semaphore) => semaphore.permits,
             _ => 1,
+        }
+    }
+
+    /// Whether the stock is in the lock's database, and not in the store.
+    pub(crate) const fn has_stock(&self) -> bool {
+        match self {
+            Self::PgAdvisory(it) | Self::PgRow(it) => matches!(it.stock_in, StockIn::Database),
+            _ => false,
         }
     }
 

@@ -64,6 +64,13 @@ pub fn cures(question: &Question) -> Vec<Cure> {
     offer(is_redis && !fails_over, "Redis syncs each write to disk", &synced);
     let zookeeper = ["backend={kind=\"zookeeper\"}", "lock={recipe=\"zookeeper\"}", FENCED];
     offer(is_redis, "ZooKeeper's lock, and store checks its czxid", &zookeeper);
+    let on_postgresql = servers.is_some_and(|servers| servers.as_str() == "postgresql");
+    offer(on_postgresql, "data on the lock's own connection", &["lock.stock_in=database"]);
+    offer(on_postgresql, "pg_advisory_xact_lock", &["lock.scope=transaction"]);
+    let probes = ["backend.tcp_keepalives_idle=10s", "backend.tcp_keepalives_interval=1s"];
+    offer(on_postgresql, "keepalives after 10s, then each second", &probes);
+    let waits = ["backend.synchronous_standbys=1"];
+    offer(on_postgresql && fails_over, "commits wait for a standby", &waits);
     let no_lock = ["lock={recipe=\"conditional-update\"}"];
     offer(true, "no lock: store checks and writes in one step", &no_lock);
 

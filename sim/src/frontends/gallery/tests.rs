@@ -37,7 +37,7 @@ fn a_page_leads_to_its_neighbours() {
     assert!(first.contains("href=\"jvm.html\"") && first.contains("href=\"index.html\""));
     assert!(!first.contains("rel=\"prev\""));
     let last = page("choosing");
-    assert!(last.contains("href=\"read-write.html\"") && !last.contains("rel=\"next\""));
+    assert!(last.contains("href=\"database.html\"") && !last.contains("rel=\"next\""));
 }
 
 #[test]

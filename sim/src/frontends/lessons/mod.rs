@@ -38,6 +38,7 @@ macro_rules! cure {
 
 mod choosing;
 mod consensus;
+mod database;
 mod fencing;
 mod leases;
 mod many_redis;
@@ -104,6 +105,7 @@ pub const CHAPTERS: &[Chapter] = &[
     },
     Chapter { title: "Consensus: ZooKeeper and Curator", lessons: consensus::LESSONS },
     Chapter { title: "Read-write locks", lessons: read_write::LESSONS },
+    Chapter { title: "Locks in a database", lessons: database::LESSONS },
     Chapter { title: "Choose a lock", lessons: choosing::LESSONS },
 ];
 

@@ -31,6 +31,7 @@ fn habits(scenario: &Scenario) -> String {
         &scenario.shop;
     let retries = u64::from(*retries);
     let habits = [
+        scenario.lock.has_stock().then(|| "the stock in the same database".to_owned()),
         match lease_check {
             LeaseCheck::None => None,
             LeaseCheck::BeforeWrite => Some("a lease check before each write".to_owned()),

@@ -1,10 +1,11 @@
 //! Advice from the table without faults.
 
 use super::{Rule, Sentence, listed};
-use crate::compare::column::Clients;
+use crate::compare::column::{Clients, Column};
 use crate::compare::figures::thousandths;
 use crate::compare::quiet::{Crash, Load};
 use crate::compare::report::{CompareReport, RowReport};
+use crate::judge::ViolationKind::TwoHolders;
 
 pub const RULES: &[Rule] =
     &[latency, busy_waiting, herds, messages, many_clients, in_turn, crashes];
@@ -12,6 +13,8 @@ pub const RULES: &[Rule] =
 /// Whose lock lives on servers: others cost no messages, and say nothing to other processes.
 fn loads(report: &CompareReport, clients: Clients) -> Vec<&Load> {
     let rows = report.locks().filter(|row| row.is_on_servers());
+    // A lock that excludes no client is fast for the wrong reason.
+    let rows = rows.filter(|row| row.cell(Column::Calm).is_none_or(|it| it.count(TwoHolders) == 0));
     rows.filter_map(|row| row.quiet.load(clients)).collect()
 }
 

@@ -15,6 +15,7 @@ use crate::writing::words::count;
 pub const RULES: &[Rule] = &[
     no_lock,
     not_shared,
+    pooled_sessions,
     pauses,
     unbroken_pauses,
     clocks,
@@ -52,7 +53,8 @@ pub fn no_lock(report: &CompareReport) -> Option<Sentence> {
 
 /// A lock that each process has for itself.
 pub fn not_shared(report: &CompareReport) -> Option<Sentence> {
-    let cells = report.locks().filter_map(|row| row.cell(Column::Calm));
+    let cells =
+        report.locks().filter(|row| !row.is_on_servers()).filter_map(|row| row.cell(Column::Calm));
     let cells: Vec<&Cell> = cells.filter(|cell| cell.count(TwoHolders) > 0).collect();
     let first = *cells.first()?;
     let text = format!(
@@ -61,6 +63,19 @@ pub fn not_shared(report: &CompareReport) -> Option<Sentence> {
         count(first.seeds, "seed", "seeds"),
     );
     Some(Sentence::new(text, names(cells)))
+}
+
+/// The lock of a session that a pooler lends to several clients.
+fn pooled_sessions(report: &CompareReport) -> Option<Sentence> {
+    let cell =
+        report.cell("pg-advisory-pooled", Column::Calm).filter(|it| it.count(TwoHolders) > 0)?;
+    let text = format!(
+        "Behind a pooler in transaction mode, use the lock of a transaction: even without faults, there were two \
+         holders with {} of {}.",
+        counted(&[cell], TwoHolders),
+        count(cell.seeds, "seed", "seeds"),
+    );
+    Some(Sentence::new(text, names(vec![cell])))
 }
 
 /// Whose holder is paused, of those that others can follow.
@@ -138,7 +153,9 @@ pub fn no_tokens(report: &CompareReport) -> Option<Sentence> {
         cell.count(Oversell) > 0 && report.row(&cell.cell.row).is_some_and(|row| !row.gives_tokens)
     };
     let cells = report.told(Column::Mixed, Oversell);
-    let cells: Vec<&Cell> = cells.into_iter().filter(gives_none).collect();
+    // No token would help a stock in the lock's own transaction: only a lost commit oversells it.
+    let needs_tokens = |cell: &&Cell| !cell.cell.row.starts_with("pg-row-stock");
+    let cells: Vec<&Cell> = cells.into_iter().filter(gives_none).filter(needs_tokens).collect();
     let first = *cells.first()?;
     let text = format!(
         "If two holders can do harm, avoid locks without fencing tokens: under mixed faults, the shop oversold \

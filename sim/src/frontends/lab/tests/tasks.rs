@@ -6,7 +6,7 @@ use super::answer;
 use crate::{corpus, lessons};
 
 /// A solution of each task, one after the other.
-const SOLUTIONS: [(&str, &[&[&str]]); 20] = [
+const SOLUTIONS: [(&str, &[&[&str]]); 21] = [
     ("race", &[&["lock.recipe=set-nx"]]),
     ("jvm", &[&["backend.processes=2"]]),
     ("expiry", &[&["lock.recipe=set-nx"]]),
@@ -29,6 +29,7 @@ const SOLUTIONS: [(&str, &[&[&str]]); 20] = [
     ("curator", &[&["lock.protection=true"]]),
     ("leaders", &[&["lock.version=v5.7"]]),
     ("read-write", &[&["shop.orders=with-stock"]]),
+    ("database", &[&["lock.stock_in=database"]]),
     ("choosing", &[&["lock.recipe=conditional-update"]]),
 ];
 

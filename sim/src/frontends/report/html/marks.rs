@@ -47,6 +47,7 @@ fn of_note(state: &State<'_>, note: &Note) -> Option<(&'static str, String)> {
         Note::Freed { lock, cause: Freed::Evicted, .. } => {
             ("expired", format!("{lock} is evicted"))
         }
+        Note::SessionEnded { lock, .. } => ("expired", format!("{lock} ends with its session")),
         note => return product(note)?.mark(state, note),
     })
 }

@@ -67,6 +67,22 @@ pub fn freed(
     sentence(weight, sign, text)
 }
 
+/// Describes that a lock goes with its session. `state` is the state before the record.
+pub fn session_ended(
+    state: &State<'_>,
+    record: &Record,
+    lock: &Name,
+    mark: &Name,
+    reason: &str,
+) -> Sentence {
+    let (server, node) =
+        (state.name(record.node), state.owner(record.node, lock, Some(mark.as_bytes())));
+    let owner = node.map_or("a client", |owner| state.name(owner));
+    let belief = node.map_or_else(String::new, |owner| state.yet_believes(owner, lock));
+    let text = format!("{server} ends the session of {owner} ({reason}) and frees {lock}{belief}");
+    sentence(Weight::Telling, Some(Glyph::Expired), text)
+}
+
 /// What a server has granted of a lock under a mark.
 fn known<'s, 'a>(
     state: &'s State<'a>,

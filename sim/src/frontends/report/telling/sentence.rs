@@ -171,6 +171,14 @@ fn say_note(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence>
             let pieces = words::count(*stock, "piece", "pieces");
             (Ordinary, None, format!("{name} opens with {pieces}"))
         }
+        Note::WriteTaken { from, before, after, .. }
+        | Note::StockWritten { from, before, after, .. }
+            if *from == record.node =>
+        {
+            let text =
+                format!("{name} finds an unconfirmed order in its log: stock {before}→{after}");
+            (Telling, None, text)
+        }
         Note::WriteTaken { from, before, after, token, .. } => {
             let (from, token) = (state.name(*from), with_token(*token));
             (
@@ -227,6 +235,9 @@ fn say_note(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence>
         }
         Note::Freed { lock, owner, cause } => {
             return Some(grants::freed(state, record, lock, owner, *cause));
+        }
+        Note::SessionEnded { lock, owner, reason } => {
+            return Some(grants::session_ended(state, record, lock, owner, reason));
         }
         Note::JobDue { tick_ms, .. } => {
             (Quiet, None, format!("the job of {} is due on {name}", as_right_clocks_show(*tick_ms)))

@@ -10,7 +10,7 @@ use super::client::Client;
 use super::glyph::Glyph;
 use super::products::product;
 use super::requests::answers;
-use crate::owners::{Grant, Owners, Place};
+use crate::owners::{Grant, Owners, Place, original};
 use crate::report::cast::Cast;
 use crate::world::history::{Envelope, Event, FaultId, History, Record, RecordId};
 use crate::world::{Run, SimTime};
@@ -113,7 +113,7 @@ impl<'a> State<'a> {
     /// Returns the node whose message caused the record, or `None` if a server sent the message, as
     /// a master does to its replica.
     pub fn asker(&self, record: &Record) -> Option<NodeId> {
-        let asker = self.brought_by(record).map(|envelope| envelope.from);
+        let asker = self.history().brought_by(record).map(|it| original(self.history(), it).from);
         asker.filter(|asker| !self.cast.servers.contains(asker))
     }
 

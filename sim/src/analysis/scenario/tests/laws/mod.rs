@@ -110,6 +110,11 @@ fn backend_for(lock: &Recipe, redis: RedisSettings, choice: usize, buyers: u16) 
         sync_limit: 1 + choice as u32,
         logs_before_ack: choice.is_multiple_of(2),
     };
+    let database = crate::scenario::PostgreSql {
+        replicas: processes % 3,
+        pooler: choice.is_multiple_of(2).then_some(fencepost_models::postgresql::PoolMode::Session),
+        ..Default::default()
+    };
     let mut all = vec![
         None,
         Some(Backend::ZooKeeper(ensemble)),
@@ -120,6 +125,7 @@ fn backend_for(lock: &Recipe, redis: RedisSettings, choice: usize, buyers: u16) 
         Some(Backend::Rows(RowsSettings { synchronous_commit: choice.is_multiple_of(2) })),
         Some(Backend::Memory { processes }),
         Some(Backend::Rows(RowsSettings::default())),
+        Some(Backend::PostgreSql(database)),
     ];
     all.retain(|backend| lock.fits(backend.as_ref()));
     all.swap_remove(choice % all.len())
@@ -267,6 +273,7 @@ prop_compose! {
             kinds.retain(|kind| !kind.is_about_jobs());
         }
         let mut scenario = Scenario {
+            deployment: Scenario::default().deployment,
             title, explain, seed, duration, backend, lock, shop, load, network,
             faults: Vec::new(), random_faults, random_on: None, random_focused: false, limits, stuck_after, max_wait,
             invariants: Vec::new(), expect, tasks: Vec::new(),

@@ -2,6 +2,7 @@
 //! writes only neutral notes ([`Note::Granted`], [`Note::Freed`], [`Note::Event`]) needs no file.
 
 mod permits;
+mod postgresql;
 mod redis;
 mod steps;
 mod zookeeper;
@@ -57,6 +58,7 @@ pub fn product(note: &Note) -> Option<&'static dyn Product> {
         Note::ZnodeCreated { .. } | Note::ZnodeDeleted { .. } | Note::ZooKeeper { .. } => {
             Some(&zookeeper::ZooKeeper)
         }
+        Note::PostgreSql { .. } => Some(&postgresql::PostgreSql),
         _ => None,
     }
 }

@@ -1,0 +1,40 @@
+//! A stock in the database that has the lock.
+
+use super::protocol::{ShopReply, ShopRequest};
+use crate::postgresql::{Client, Reply, Statement};
+
+/// The connection of a lock, on which a buyer reads and writes the stock too. The database checks no
+/// tokens. The buyer repeats no statement, because a new connection would not have the lock.
+#[derive(Clone)]
+pub struct Database {
+    pub(crate) client: Client,
+    /// Whether the release of the lock is the commit of the writes under it.
+    pub(crate) release_commits: bool,
+}
+
+impl Database {
+    pub(super) async fn ask(&self, request: ShopRequest) -> Option<ShopReply> {
+        match request {
+            ShopRequest::Read { .. } => {
+                Some(ShopReply::Stock { stock: self.number(Statement::Read).await? })
+            }
+            ShopRequest::Write { order, stock, .. } => {
+                let reply = self.client.ask(Statement::Write { order, stock }).await?;
+                (reply == Reply::Updated).then_some(ShopReply::Taken)
+            }
+            // These are for semaphores and for the store of the orders.
+            ShopRequest::Take { .. } | ShopRequest::Record { .. } => None,
+        }
+    }
+
+    pub(super) async fn count_orders(&self) -> Option<u64> {
+        self.number(Statement::CountOrders).await
+    }
+
+    async fn number(&self, statement: Statement) -> Option<u64> {
+        match self.client.ask(statement).await? {
+            Reply::Number(number) => Some(number),
+            _ => None,
+        }
+    }
+}

@@ -1,0 +1,139 @@
+//! The recipes of PostgreSQL's own locks.
+
+use std::time::Duration;
+
+use fencepost_faults::toml::{Keys, Maybe, OneOf, Text, Time, Times};
+use fencepost_models::locks::postgresql::{PgLock, PgLockSettings, StockIn};
+use fencepost_models::machine::Boot;
+use fencepost_models::postgresql::{IfTaken, LockKind, PoolMode};
+use fencepost_models::process::Process;
+
+use super::Recipe;
+use super::client::Client;
+use super::compared::{Compared, LEASE};
+use super::method::Method;
+use crate::backends::{Backend, PostgreSql, Servers};
+use crate::keys::{MILLISECOND, read_name, write_name};
+
+/// The recipe `pg-advisory`.
+pub type Advisory = Locks<false>;
+/// The recipe `pg-row`.
+pub type Row = Locks<true>;
+
+pub struct Locks<const IS_ROW: bool>;
+
+const SCOPES: &[(&str, LockKind)] =
+    &[("session", LockKind::Advisory), ("transaction", LockKind::AdvisoryXact)];
+const ADVISORY: &[(&str, IfTaken)] = &[("wait", IfTaken::Wait), ("try", IfTaken::Skip)];
+const ROW: &[(&str, IfTaken)] =
+    &[("wait", IfTaken::Wait), ("nowait", IfTaken::Fail), ("skip-locked", IfTaken::Skip)];
+
+impl<const IS_ROW: bool> Locks<IS_ROW> {
+    pub const fn lease(_: &PgLockSettings) -> Option<Duration> {
+        None
+    }
+
+    pub fn defaults() -> PgLockSettings {
+        PgLockSettings::new(if IS_ROW { LockKind::Row } else { LockKind::Advisory })
+    }
+}
+
+impl<const IS_ROW: bool> Method for Locks<IS_ROW> {
+    type Settings = PgLockSettings;
+
+    const NAME: &'static str = if IS_ROW { "pg-row" } else { "pg-advisory" };
+    const ON: &'static [&'static str] = &["postgresql"];
+    const IS_REENTRANT: bool = true;
+
+    fn round(it: &PgLockSettings) -> Duration {
+        let answer = it.timeouts.answer.unwrap_or_default();
+        it.poll.1.saturating_add(it.timeouts.connect).saturating_add(answer)
+    }
+
+    fn keys(it: &mut PgLockSettings, keys: &mut Keys<'_, '_>) {
+        if !IS_ROW {
+            let scope = "what the lock belongs to: the session (`pg_advisory_lock`) or the \
+                         transaction (`pg_advisory_xact_lock`)";
+            keys.key("scope", scope, OneOf("scope", SCOPES), &mut it.kind);
+        }
+        let taken = "whether a statement waits for a lock that is taken, or returns at once";
+        let ways = OneOf("way to ask", if IS_ROW { ROW } else { ADVISORY });
+        keys.key("if_taken", taken, ways, &mut it.if_taken);
+        let stock = "where the stock is: in the shop's store, or in the lock's database, where the \
+                     buyer uses the lock's connection";
+        keys.key("stock_in", stock, OneOf("place", StockIn::ALL), &mut it.stock_in);
+        keys.key("poll", "how long a client waits before it tries again", Times, &mut it.poll);
+        let time = Time::from(MILLISECOND);
+        let connect = "how long a client waits for a session on one server";
+        keys.key("connect_timeout", connect, time, &mut it.timeouts.connect);
+        let answer = "how long a client waits for an answer before it closes its connection; \
+                      without the key, it waits without end";
+        keys.key("timeout", answer, Maybe(time), &mut it.timeouts.answer);
+        let name = Text {
+            says: "a text in one line",
+            read: |value| read_name(value, "the lock's name"),
+            write: write_name,
+        };
+        keys.key("name", "the name of the lock", name, &mut it.name);
+    }
+
+    fn start(it: &PgLockSettings, boot: Boot, client: &Client, servers: &Servers) -> Process {
+        let (servers, settings) = (servers.nodes.clone(), it.clone());
+        client.buys_under(boot, move |host| PgLock::new(host.clone(), &servers, settings.clone()))
+    }
+
+    fn compared() -> Vec<Compared> {
+        if IS_ROW { compared_rows() } else { compared_advisory() }
+    }
+}
+
+fn compared_advisory() -> Vec<Compared> {
+    let row = |name, title, kind, pooler| {
+        let backend = Backend::PostgreSql(PostgreSql { pooler, ..PostgreSql::default() });
+        Compared::new(name, title, Recipe::PgAdvisory(PgLockSettings::new(kind)), backend)
+    };
+    let pooled = Some(PoolMode::Transaction);
+    vec![
+        row("pg-advisory", "pg_advisory_lock, one PostgreSQL", LockKind::Advisory, None),
+        row(
+            "pg-advisory-pooled",
+            "pg_advisory_lock, PgBouncer in transaction mode",
+            LockKind::Advisory,
+            pooled,
+        ),
+        row(
+            "pg-xact-pooled",
+            "pg_advisory_xact_lock, PgBouncer in transaction mode",
+            LockKind::AdvisoryXact,
+            pooled,
+        ),
+    ]
+}
+
+fn compared_rows() -> Vec<Compared> {
+    let row = |name, title, stock_in, [replicas, synchronous]: [u16; 2]| {
+        let (mut lock, mut servers) =
+            (Row::defaults(), PostgreSql { replicas, ..PostgreSql::default() });
+        lock.stock_in = stock_in;
+        servers.server.synchronous_standbys = synchronous;
+        servers.server.idle_in_transaction_session_timeout = LEASE;
+        Compared::new(name, title, Recipe::PgRow(lock), Backend::PostgreSql(servers))
+    };
+    let same = StockIn::Database;
+    vec![
+        row(
+            "pg-row",
+            "FOR UPDATE, idle timeout 10s, stock in another store",
+            StockIn::Store,
+            [0, 0],
+        ),
+        row("pg-row-stock", "FOR UPDATE on the stock, idle timeout 10s", same, [0, 0]),
+        row(
+            "pg-row-stock-async",
+            "FOR UPDATE on the stock, 10s, asynchronous standby",
+            same,
+            [1, 0],
+        ),
+        row("pg-row-stock-sync", "FOR UPDATE on the stock, 10s, synchronous standby", same, [1, 1]),
+    ]
+}
