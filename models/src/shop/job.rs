@@ -38,8 +38,9 @@ pub async fn run_when_due<L: Lock>(
     lock_use: LockUse,
     mut due: impl AsyncFnMut(Option<Wall>) -> Wall,
 ) {
+    let database = lock.database();
     let mut lock = Guarded::new(host.clone(), lock);
-    let mut shop = Shop::new(host.clone(), shop, settings, lock_use.commit);
+    let mut shop = Shop::new(host.clone(), shop, settings, lock_use.commit).through(database);
     let (thread, mut last) = (host.thread(), None);
     loop {
         let tick = due(last).await;

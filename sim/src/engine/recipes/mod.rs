@@ -13,6 +13,7 @@ mod method;
 mod node_redlock;
 mod options;
 mod own;
+mod postgresql;
 mod read_write;
 mod redis;
 mod redis_py;
@@ -37,6 +38,7 @@ use fencepost_models::locks::jvm::JvmLockSettings;
 use fencepost_models::locks::laravel_schedule::LaravelScheduleSettings;
 use fencepost_models::locks::lease_row::LeaseRowSettings;
 use fencepost_models::locks::lock_registry::LockRegistrySettings;
+use fencepost_models::locks::postgresql::{PgLockSettings, StockIn};
 use fencepost_models::locks::redis::RedisLockSettings;
 use fencepost_models::locks::redis::redis_py::RedisPySettings;
 use fencepost_models::locks::redis::set_nx_ifeq::IfeqLockSettings;
@@ -135,6 +137,10 @@ pub enum Recipe {
     RedisSemaphore(RedisSemaphoreSettings),
     /// Curator's `InterProcessSemaphoreV2`.
     CuratorSemaphore(CuratorSemaphoreSettings),
+    /// An advisory lock of PostgreSQL.
+    PgAdvisory(PgLockSettings),
+    /// The lock of a row in PostgreSQL: `SELECT … FOR UPDATE`.
+    PgRow(PgLockSettings),
     /// Your own lock. See [`crate::own`]. A scenario file cannot name it.
     Own(OwnRecipe),
     /// `SET NX PX`, released with `GET`, then `DEL`.
@@ -189,6 +195,8 @@ macro_rules! each {
             Recipe::NodeRedlock($it) => each!(@ node_redlock::NodeRedlock, $Method => $value),
             Recipe::RedisSemaphore($it) => each!(@ semaphore::RedisSemaphore, $Method => $value),
             Recipe::CuratorSemaphore($it) => each!(@ semaphore::CuratorSemaphore, $Method => $value),
+            Recipe::PgAdvisory($it) => each!(@ postgresql::Advisory, $Method => $value),
+            Recipe::PgRow($it) => each!(@ postgresql::Row, $Method => $value),
             Recipe::Own($it) => each!(@ own::Own, $Method => $value),
             Recipe::SetNxGetDel($it) => each!(@ redis::SetNxGetDel, $Method => $value),
             Recipe::SetNxIfeq($it) => each!(@ set_nx_ifeq::SetNxIfeq, $Method => $value),
@@ -210,7 +218,7 @@ macro_rules! each {
 
 impl Recipe {
     /// Returns every recipe that a scenario file can name, with its default settings.
-    pub fn all() -> [Self; 35] {
+    pub fn all() -> [Self; 37] {
         let redis = RedisLockSettings::default;
         let redisson = RedissonSettings::default;
         [
@@ -243,6 +251,8 @@ impl Recipe {
             Self::KubernetesLease(KubernetesLeaseSettings::default()),
             Self::DynamoDbLock(DynamoDbLockSettings::default()),
             Self::S3Lock(S3LockSettings::default()),
+            Self::PgAdvisory(postgresql::Advisory::defaults()),
+            Self::PgRow(postgresql::Row::defaults()),
             Self::RedissonSpin(SpinLockSettings::default()),
             Self::RedissonFair(FairLockSettings::default()),
             Self::RedisPy(RedisPySettings::default()),
@@ -331,7 +341,7 @@ impl Recipe {
     pub const fn gives_tokens(&self) -> bool {
         match self {
             Self::Own(own) => own.gives_tokens,
-            recipe => each!(recipe, M, _it => M::GIVES_TOKENS),
+            recipe => each!(recipe, M, _it => M::GIVES_TOKENS) && !recipe.has_stock(),
         }
     }
 
@@ -446,6 +456,14 @@ impl Recipe {
             Self::RedisSemaphore(semaphore) => semaphore.permits,
             Self::CuratorSemaphore(semaphore) => semaphore.permits,
             _ => 1,
+        }
+    }
+
+    /// Whether the stock is in the lock's database, and not in the store.
+    pub(crate) const fn has_stock(&self) -> bool {
+        match self {
+            Self::PgAdvisory(it) | Self::PgRow(it) => matches!(it.stock_in, StockIn::Database),
+            _ => false,
         }
     }
 
