@@ -72,3 +72,9 @@ fn a_look_that_takes_the_lock_can_keep_every_server_from_running_the_job() {
     of_corpus("laravel-nobody-runs").sweep(0..400).must_find(JobMissed);
     of_corpus("laravel-reads-lock").sweep(0..400).must_never(JobMissed);
 }
+
+#[test]
+fn a_job_that_ran_under_the_tick_of_a_wrong_clock_is_not_missed() {
+    let without_restart = of_corpus("shedlock-row-db-time").but(|s| s.faults.truncate(1));
+    without_restart.sweep(0..20).must_never(JobMissed);
+}

@@ -19,9 +19,10 @@
 //! * The job was due on no client, because all of them were down, paused or busy.
 //! * A client skipped the tick at another time: before a right clock showed it, or after the next tick. A schedule
 //!   keeps such a tick from a time at which the client's clock was wrong.
+//! * A client ran the job before the next tick, under such a tick from a wrong clock.
 //! * The run ends before a client has decided.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use fencepost_faults::show;
@@ -46,6 +47,8 @@ pub struct Jobs<'h> {
     running: Vec<Run>,
     /// The run that ended last.
     last: Option<Run>,
+    /// When the runs began whose tick was a whole period or more away from the true time.
+    strays: BTreeSet<SimTime>,
 }
 
 /// A thread of a process.
@@ -89,6 +92,7 @@ impl<'h> Jobs<'h> {
             due: BTreeMap::new(),
             running: Vec::new(),
             last: None,
+            strays: BTreeSet::new(),
         }
     }
 
@@ -121,6 +125,10 @@ impl<'h> Jobs<'h> {
         self.due.remove(&client);
         let run = Run { client, from: record.at, until: record.at, has_died: false };
         self.running.push(run);
+        let away = |tick: SimTime| tick.max(run.from).saturating_since(tick.min(run.from));
+        if when_right_clocks_show(tick_ms).is_none_or(|tick| away(tick) >= self.every()) {
+            self.strays.insert(run.from);
+        }
         match &mut self.ticks.entry(tick_ms).or_default().first {
             Some(first) => {
                 let first = *first;
@@ -146,7 +154,7 @@ impl<'h> Jobs<'h> {
 
     fn skip(&mut self, id: RecordId, record: &Record, client: Client, tick_ms: u64) {
         let (since, _) = self.due.remove(&client).unwrap_or((record.at, tick_ms));
-        let every = self.settings.job_every.unwrap_or(Duration::MAX);
+        let every = self.every();
         let is_present = when_right_clocks_show(tick_ms)
             .is_some_and(|tick| tick <= since && since.saturating_since(tick) < every);
         if !is_present {
@@ -181,7 +189,8 @@ impl<'h> Jobs<'h> {
         let without_run = self.ticks.iter().filter(|(_, tick)| tick.first.is_none());
         let skipped =
             without_run.filter_map(|(tick_ms, tick)| Some((*tick_ms, tick.skipped.as_ref()?)));
-        let skipped: Vec<_> = skipped.filter(|(_, skipped)| !skipped.is_busy).collect();
+        let skipped: Vec<_> =
+            skipped.filter(|(tick_ms, it)| !it.is_busy && !self.has_stray(*tick_ms)).collect();
         if skipped.is_empty() {
             return (Vec::new(), unjudged);
         }
@@ -196,6 +205,16 @@ impl<'h> Jobs<'h> {
             unjudged.push(Unjudged { kind: ViolationKind::JobMissed, reason });
         }
         (missed, unjudged)
+    }
+
+    fn every(&self) -> Duration {
+        self.settings.job_every.unwrap_or(Duration::MAX)
+    }
+
+    /// Whether the job ran between this tick and the next, under a tick from a wrong clock.
+    fn has_stray(&self, tick_ms: u64) -> bool {
+        let Some(tick) = when_right_clocks_show(tick_ms) else { return false };
+        self.strays.range(tick..).next().is_some_and(|at| at.saturating_since(tick) < self.every())
     }
 
     /// The times without a fault.
