@@ -2,6 +2,9 @@
 
 const byId = (id) => document.getElementById(id);
 
+// Waits until the browser has drawn the page. A hidden tab draws nothing.
+const painted = () => new Promise((done) => (document.hidden ? done() : requestAnimationFrame(() => setTimeout(done))));
+
 class Lab {
   constructor(start) {
     Object.assign(this, { section: byId("run1"), before: null, isDraft: false });
@@ -73,8 +76,10 @@ class Lab {
       try {
         const answer = await (await ask("run", { ...state, before: this.before, every_event: this.player?.everyEvent })).json();
         this.show(state, answer, how);
-        // The time until the browser has drawn the page, for measurements.
-        requestAnimationFrame(() => setTimeout(() => { document.documentElement.dataset.took = Math.round(performance.now() - since); }));
+        await painted();
+        // The time until the browser has drawn the run, for measurements.
+        document.documentElement.dataset.took = Math.round(performance.now() - since);
+        if (!how.isSame) this.showRest(state, answer, how);
       } catch (error) {
         this.refuse(error, how);
       }
@@ -101,7 +106,7 @@ class Lab {
   }
 
   // `isSame`: only the number of events on the chart is another.
-  show(state, answer, { isStill = false, isOld = false, isText = false, isSame = false }) {
+  show(state, answer, { isStill = false, isText = false, isSame = false }) {
     byId("left-out").textContent = answer.left_out ?? "";
     byId("left-out").hidden = !answer.left_out;
     if (isSame) return this.player.refine(answer.data);
@@ -111,9 +116,6 @@ class Lab {
     byId("headline").textContent = answer.headline;
     byId("headline").className = answer.is_wrong ? "bad" : "good";
     byId("said").textContent = answer.said ?? answer.title;
-    document.title = `${answer.title} · fencepost lab`;
-    this.list.show(answer.faults, answer.offers, answer.keeps_faults);
-    this.settings.show(answer.controls);
     // Without bars, the faults stand on the chart as on the page of a run.
     const bars = answer.keeps_faults ? [] : answer.faults;
     this.bars?.show(bars);
@@ -128,6 +130,13 @@ class Lab {
       this.bars.show(bars);
       this.bars.place(this.player);
     }
+  }
+
+  // The controls and the address follow a frame after the run: they take the browser as long as the chart does.
+  showRest(state, answer, { isStill = false, isOld = false }) {
+    document.title = `${answer.title} · fencepost lab`;
+    this.list.show(answer.faults, answer.offers, answer.keeps_faults);
+    this.settings.show(answer.controls);
     this.range.showValue(answer.sliders, answer.controls, isStill);
     if (isStill) return;
     this.settled = state;
