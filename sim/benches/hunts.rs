@@ -156,12 +156,12 @@ fn measure_sizes(rounds: usize) {
     for pair in PAIRS {
         let scenarios = [0, 1].map(|place| pair.scenario(place));
         let event = |scenario: &Scenario| {
-            let mut records = 0;
+            let mut events = 0;
             let seconds = seconds(|| {
-                records = scenario.record(0).expect("it runs").history.records().len();
+                events = scenario.record(0).expect("it runs").events;
             });
-            assert!(records > 1_000, "the buyers keep buying");
-            seconds / records as f64
+            assert!(events > 1_000, "the buyers keep buying");
+            seconds / events as f64
         };
         let turns = (0..=rounds).map(|_| event(&scenarios[1]) / event(&scenarios[0])).skip(1);
         println!("| {} | {:.2} |", pair.name, middle(turns));
