@@ -70,7 +70,7 @@ impl Edges {
     }
 
     /// Just above a timeout, or so long that everybody has noticed.
-    fn above(&self, choices: &mut impl Choices) -> Duration {
+    pub fn above(&self, choices: &mut impl Choices) -> Duration {
         self.tenths(choices, &[11, 15, 20, 50])
     }
 

@@ -5,41 +5,59 @@
 
 use std::time::Duration;
 
-use super::RandomFaults;
+use super::edges::Edges;
+use super::{Focus, RandomFaults};
 use crate::choices::Choices;
-use crate::plan::{Fault, Plan, REQUESTER, Start, Trigger};
-use crate::stage::Stage;
+use crate::kind::{Aim, NOTHING};
+use crate::plan::{Fault, Groups, Plan, REQUESTER, Start, Trigger};
+use crate::stage::{FaultTargets, Stage};
 
 impl RandomFaults {
-    /// Adds the second fault of a pair to half of the faults that hit a process, for as long as the
-    /// plan has fewer than `max` faults. The faults of the plan stay as they are.
-    pub fn add_pairs(&self, plan: &mut Plan, choices: &mut impl Choices, stage: &Stage) {
+    /// Adds pairs to a plan, for as long as the plan has at most `max` faults. The faults of the plan
+    /// stay as they are. Half of those that hit a server's process hit a second server too. In a
+    /// quarter of the plans, two holders fail in a row, unless `on` spares the clients.
+    pub fn add_pairs(
+        &self,
+        plan: &mut Plan,
+        choices: &mut impl Choices,
+        stage: &Stage,
+        on: Option<FaultTargets>,
+    ) {
+        let max = self.max as usize;
         for place in 0..plan.len() {
-            let has_room = plan.len() < self.max as usize;
-            if has_room && plan[place].kind().is_of_processes() && choices.ratio(1, 2) {
-                plan.extend(second(&plan[place], choices, stage));
+            if plan.len() < max && plan[place].kind().is_of_processes() && choices.ratio(1, 2) {
+                plan.extend(second_server(&plan[place], choices, stage));
             }
         }
+        if plan.len() + 2 <= max && on != Some(FaultTargets::Servers) && choices.ratio(1, 4) {
+            plan.extend(self.two_holders(choices, stage).into_iter().flatten());
+        }
+    }
+
+    /// A fault that outlasts the lease of a holder, and the same fault for the next holder.
+    fn two_holders(&self, choices: &mut impl Choices, stage: &Stage) -> Option<[Fault; 2]> {
+        const HOLDS: [&str; 3] = ["acquired", "stock-seen", "releasing"];
+        let mut kinds = self.kinds.clone();
+        kinds.retain(|kind| matches!(kind.row().aim, Aim::Process(_)));
+        let kind = *choices.pick(&kinds).filter(|_| stage.buyer_events.contains(&HOLDS[0]))?;
+        let turn = choices.range(1..=2) as u32;
+        let moments = [(*choices.pick(&HOLDS)?, turn), (HOLDS[0], turn + 1)];
+        let length = Some(Edges::new(stage, &Focus::default()).above(choices));
+        Some(moments.map(|(event, nth)| {
+            let when = Trigger { node: None, event: event.to_owned(), nth, after: Duration::ZERO };
+            let whom = Groups { one: vec![REQUESTER.to_owned()], other: Vec::new() };
+            Fault { start: Start::When(when), length, action: kind.action(whom, NOTHING) }
+        }))
     }
 }
 
-/// The same fault for another server at the same moment, or for the next holder of the lock.
-fn second(first: &Fault, choices: &mut impl Choices, stage: &Stage) -> Option<Fault> {
+/// The same fault at the same moment for another server, if the first fault hits a server.
+fn second_server(first: &Fault, choices: &mut impl Choices, stage: &Stage) -> Option<Fault> {
     let node = first.action.sides().0.first()?;
-    let (other, start) = if stage.buyers.contains(node) {
-        let event = stage.buyer_events.iter().find(|event| **event == "acquired")?;
-        let turn = match &first.start {
-            Start::When(trigger) => trigger.nth,
-            Start::At(_) => 1,
-        };
-        let (event, nth) = ((*event).to_owned(), turn.saturating_add(1));
-        (REQUESTER, Start::When(Trigger { node: None, event, nth, after: Duration::ZERO }))
-    } else {
-        let group = [&stage.servers, &stage.watchers].into_iter().find(|it| it.contains(node))?;
-        let others: Vec<&String> = group.iter().filter(|other| *other != node).collect();
-        (choices.pick(&others)?.as_str(), first.start.clone())
-    };
-    Some(Fault { start, length: first.length, action: first.action.renamed(|_| other.to_owned()) })
+    let group = [&stage.servers, &stage.watchers].into_iter().find(|it| it.contains(node))?;
+    let others: Vec<&String> = group.iter().filter(|other| *other != node).collect();
+    let other = *choices.pick(&others)?;
+    Some(Fault { action: first.action.renamed(|_| other.clone()), ..first.clone() })
 }
 
 #[cfg(test)]
@@ -53,7 +71,7 @@ mod tests {
 
     fn second_of(node: &str, servers: &[&str]) -> Option<Fault> {
         let stage = Stage { servers: servers.iter().map(|&it| it.into()).collect(), ..stage() };
-        second(&crash(node), &mut Random::new(0, 0), &stage)
+        second_server(&crash(node), &mut Random::new(0, 0), &stage)
     }
 
     fn crash(node: &str) -> Fault {
@@ -71,9 +89,16 @@ mod tests {
 
     #[test]
     fn a_second_client_fails_when_it_gets_the_lock() {
-        let next = Trigger { node: None, event: "acquired".into(), nth: 2, after: Duration::ZERO };
-        let expected = Fault { start: Start::When(next), ..crash(REQUESTER) };
-        assert_eq!(second_of("buyer-1", &[]), Some(expected));
+        let random = RandomFaults { kinds: vec![FaultKind::Crash], max: 2 };
+        let [first, second] = random.two_holders(&mut Random::new(0, 0), &stage()).unwrap();
+        let Start::When(Trigger { nth, .. }) = first.start else { panic!("{first}") };
+        let next =
+            Trigger { node: None, event: "acquired".into(), nth: nth + 1, after: Duration::ZERO };
+        assert!(first.length > Some(stage().ttl));
+        assert_eq!(
+            second,
+            Fault { start: Start::When(next), length: first.length, ..crash(REQUESTER) }
+        );
     }
 
     #[test]
@@ -84,7 +109,7 @@ mod tests {
             let mut choices = Random::new(seed, 0);
             let drawn = random.draw(&mut choices, &stage());
             let mut plan = drawn.clone();
-            random.add_pairs(&mut plan, &mut choices, &stage());
+            random.add_pairs(&mut plan, &mut choices, &stage(), None);
             assert!(plan.starts_with(&drawn) && plan.len() <= 3, "{plan:?}");
             assert!(plan[drawn.len()..].iter().all(|fault| fault.kind() == FaultKind::Pause));
             added += plan.len() - drawn.len();

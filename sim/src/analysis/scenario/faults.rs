@@ -50,7 +50,7 @@ impl Scenario {
                 Some(on) => random.draw_on(&mut choices, &stage, on),
             };
             if self.random_pairs {
-                random.add_pairs(&mut drawn, &mut choices, &stage);
+                random.add_pairs(&mut drawn, &mut choices, &stage, self.random_on);
             }
             plan.extend(drawn);
         }
