@@ -102,7 +102,7 @@ pub enum Statement {
 /// A statement on its way to a server.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Query {
-    pub(super) statement: Statement,
+    pub(crate) statement: Statement,
     /// The client for which a pooler sends the statement. A server uses it only for its notes.
     pub(super) client: Option<NodeId>,
 }

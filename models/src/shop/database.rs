@@ -1,7 +1,8 @@
 //! A stock in the database that has the lock.
 
 use super::protocol::{ShopReply, ShopRequest};
-use crate::postgresql::{Client, Reply, Statement};
+use crate::message::Message;
+use crate::postgresql::{Client, Query, Reply, Statement};
 
 /// The connection of a lock, on which a buyer reads and writes the stock too. The database checks no
 /// tokens. The buyer repeats no statement, because a new connection would not have the lock.
@@ -10,6 +11,20 @@ pub struct Database {
     pub(crate) client: Client,
     /// Whether the release of the lock is the commit of the writes under it.
     pub(crate) release_commits: bool,
+}
+
+impl ShopRequest {
+    /// Returns the request that a buyer makes with this message, to a store or to a database.
+    pub fn of(message: &Message) -> Option<Self> {
+        if let Message::Shop(request) = message {
+            return Some(*request);
+        }
+        match message.get::<Query>().filter(|_| !message.is_passed_on())?.statement {
+            Statement::Read => Some(Self::Read { token: None }),
+            Statement::Write { order, stock } => Some(Self::Write { order, stock, token: None }),
+            _ => None,
+        }
+    }
 }
 
 impl Database {

@@ -165,3 +165,19 @@ fn of_the_paused_holder_both_orders_are_ok_and_its_release_fails() {
     assert_eq!(failed.len(), 1);
     assert_eq!((failed[0].f.as_str(), failed[0].name.as_deref()), ("release", Some("buyer-1")));
 }
+
+#[test]
+fn an_order_in_a_transaction_is_ok_after_its_commit() {
+    let scenario = fencepost_stories::of_corpus("pg-row-one-transaction").but(|s| s.faults.clear());
+    let outcome = scenario.run(scenario.seed).expect("runs");
+    let history = history(&scenario, &outcome);
+    let first = history.iter().find(|it| it.kind == Kind::Ok).map(|it| &it.name);
+    let done: Vec<&str> = history
+        .iter()
+        .filter(|it| it.kind == Kind::Ok && Some(&it.name) == first)
+        .map(|it| it.f.as_str())
+        .collect();
+    let orders = history.iter().filter(|it| it.f == "order" && it.kind == Kind::Ok).count();
+    assert_eq!(orders as u64, scenario.shop.stock);
+    assert_eq!(done[..4], ["acquire", "read", "release", "order"]);
+}

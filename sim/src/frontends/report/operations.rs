@@ -12,7 +12,7 @@ use fencepost_models::shop::{Orders, ShopReply, ShopRequest};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use self::threads::{Threads, Who};
+use self::threads::{Threads, Who, order_in_database};
 use super::jsonl::line;
 use crate::scenario::{Outcome, Scenario};
 use crate::world::history::{Event, FaultId, MessageId, Record};
@@ -50,6 +50,9 @@ use crate::writing::words;
 /// request that the client sends again is a new operation. The `stock` of an order is the number
 /// that the client writes, or `null` if the store subtracts one itself.
 ///
+/// If the stock is in the database of the lock, a write ends when the client notes the result of its
+/// order. That can be after the release, so the write belongs to the process of its connection.
+///
 /// The nemesis has `start-KIND` and `stop-KIND` for each fault, with the fault's target as `value`.
 /// As in Jepsen, each has two lines of type `info` at the same moment. A fault without a duration
 /// has no `stop-KIND`.
@@ -76,6 +79,7 @@ pub fn operations(
         lives: BTreeMap::new(),
         open: BTreeMap::new(),
         holds: BTreeMap::new(),
+        in_database: BTreeMap::new(),
     };
     run.history.records().iter().try_for_each(|record| told.enter(record))
 }
@@ -123,6 +127,8 @@ struct Operations<'a, W: ?Sized> {
     open: BTreeMap<Who, Open>,
     /// Whose each hold is, and its token.
     holds: BTreeMap<(NodeId, u32), (Who, Option<u64>)>,
+    /// The writes to a database that are under way, by their orders.
+    in_database: BTreeMap<(NodeId, u64), Who>,
 }
 
 #[derive(Clone, Copy, Default)]
@@ -169,6 +175,19 @@ impl<W: io::Write + ?Sized> Operations<'_, W> {
                 let learned = Some(("token", json!(token)));
                 self.complete(at, own, End { learned, remark, ..End::OK })
             }
+            // The answer of a store has ended its read already, but not that of a database.
+            Note::StockSeen { stock, .. }
+                if self.open.get(&own).is_some_and(|it| it.f == "read") =>
+            {
+                self.complete(at, own, End { learned: Some(("stock", json!(stock))), ..End::OK })
+            }
+            Note::OrderPlaced { order, .. }
+            | Note::OrderRefused { order, .. }
+            | Note::OrderUnknown { order, .. } => {
+                let Some(who) = self.in_database.remove(&(node, *order)) else { return Ok(()) };
+                let is_placed = matches!(note, Note::OrderPlaced { .. });
+                self.complete(at, who, if is_placed { End::OK } else { End::info("not confirmed") })
+            }
             Note::GaveUp { .. } => self.complete(at, own, End::info("gave up")),
             Note::Releasing { lock, hold } => {
                 let Some((who, token)) = self.holds.remove(&(node, *hold)) else { return Ok(()) };
@@ -195,7 +214,7 @@ impl<W: io::Write + ?Sized> Operations<'_, W> {
 
     fn send(&mut self, record: &Record, message: MessageId) -> io::Result<()> {
         let sent = self.run.history.message(message);
-        let Message::Shop(request) = sent.message else { return Ok(()) };
+        let Some(request) = ShopRequest::of(&sent.message) else { return Ok(()) };
         let (f, value) = match request {
             ShopRequest::Read { token } => ("read", json!({ "stock": null, "token": token })),
             ShopRequest::Write { order, stock, token } => {
@@ -208,7 +227,10 @@ impl<W: io::Write + ?Sized> Operations<'_, W> {
                 ("order", json!({ "order": order, "stock": null, "token": null }))
             }
         };
-        let who = self.threads.of_connection(sent.from, sent.connection);
+        let who = self.threads.of_request(sent);
+        if let Some(order) = order_in_database(&sent.message) {
+            self.in_database.insert((sent.from, order), who);
+        }
         let connection = Some(sent.connection);
         self.invoke(record.at, who, Open { f, value, releases: None, connection })
     }

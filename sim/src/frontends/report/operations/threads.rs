@@ -7,7 +7,7 @@ use fencepost_models::message::Message;
 use fencepost_models::note::Note;
 use fencepost_models::shop::ShopRequest;
 
-use crate::world::history::History;
+use crate::world::history::{Envelope, History};
 
 /// A thread of a node's process. If no note names the thread, its connection stands for it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -67,13 +67,19 @@ impl Threads {
             }
         }
         let mut threads = Self { all: Vec::new(), connections, many };
-        for sent in
-            history.messages().iter().filter(|sent| matches!(sent.message, Message::Shop(_)))
-        {
-            all.insert(threads.of_connection(sent.from, sent.connection));
-        }
+        let requests =
+            history.messages().iter().filter(|it| ShopRequest::of(&it.message).is_some());
+        all.extend(requests.map(|sent| threads.of_request(sent)));
         threads.all.extend(all);
         threads
+    }
+
+    /// A write to a database can last until the release commits it, so it is not the thread's own.
+    pub fn of_request(&self, sent: &Envelope) -> Who {
+        match order_in_database(&sent.message) {
+            Some(_) => Who::Connection(sent.from, sent.connection),
+            None => self.of_connection(sent.from, sent.connection),
+        }
     }
 
     pub fn of_connection(&self, node: NodeId, connection: ConnectionId) -> Who {
@@ -83,6 +89,11 @@ impl Threads {
             None => Who::Thread(node, 0),
         }
     }
+}
+
+/// Returns the number of the order that a message writes to a database.
+pub fn order_in_database(message: &Message) -> Option<u64> {
+    order(ShopRequest::of(message).filter(|_| !matches!(message, Message::Shop(_)))?)
 }
 
 const fn order(request: ShopRequest) -> Option<u64> {

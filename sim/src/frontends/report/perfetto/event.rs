@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::io;
 
-use fencepost_models::machine::NodeId;
 use serde::Serialize;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
@@ -45,8 +44,8 @@ impl Phase {
 /// Writes a trace.
 pub struct Trace<'a, W: ?Sized> {
     pub history: &'a History,
-    /// The number of orders in each store.
-    pub sold: BTreeMap<NodeId, u64>,
+    /// The number of orders so far.
+    pub sold: u64,
     out: &'a mut W,
     is_first: bool,
     threads: BTreeMap<Track, u32>,
@@ -56,7 +55,7 @@ impl<'a, W: io::Write + ?Sized> Trace<'a, W> {
     pub fn begin(out: &'a mut W, history: &'a History, other: &Value) -> io::Result<Self> {
         // `chrome://tracing` compares the ends of slices as exactly as that.
         writeln!(out, "{{\"displayTimeUnit\":\"ns\",\"otherData\":{other},\"traceEvents\":[")?;
-        Ok(Self { history, sold: BTreeMap::new(), out, is_first: true, threads: BTreeMap::new() })
+        Ok(Self { history, sold: 0, out, is_first: true, threads: BTreeMap::new() })
     }
 
     pub fn end(self) -> io::Result<()> {

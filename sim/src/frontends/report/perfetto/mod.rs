@@ -348,9 +348,9 @@ fn count<W: io::Write + ?Sized>(
         event.at(record.at).write(Phase::Counter, json!({ "left": stock }))?;
     }
     if let Note::WriteTaken { .. } | Note::OrderRecorded { .. } = note {
-        let sold = trace.sold.entry(record.node).or_default();
-        *sold += 1;
-        let sold = *sold;
+        // After a failover, another database goes on with the same books.
+        trace.sold += 1;
+        let sold = trace.sold;
         let event = trace.event(Track::Node(record.node), "sold", "shop")?;
         event.at(record.at).write(Phase::Counter, json!({ "orders": sold }))?;
     }
