@@ -45,7 +45,12 @@ fn set<'h>(key: &'h Name, value: &'h Name, until_ms: Option<u64>) -> (&'h [u8], 
     }
     let (key, value) = (key.as_bytes(), value.as_bytes());
     let mut fields = value.split(|byte| *byte == b' ');
-    let mark = if fields.clone().any(|field| field == b"mode") {
+    // The long values of other clients have one field, and `contains` sees that fast.
+    let has_mode = match value.contains(&b' ') {
+        true => fields.clone().any(|field| field == b"mode"),
+        false => **value == *b"mode",
+    };
+    let mark = if has_mode {
         match fields.find_map(|field| field.strip_suffix(b":write")) {
             Some(writer) => writer,
             None => return (key, Deed::Shared),
