@@ -72,7 +72,7 @@ struct File {
 /// ```
 /// let locks = fencepost::check::known_locks();
 /// let redis_py = locks.iter().find(|lock| lock.name == "redis-py").expect("a known lock");
-/// assert_eq!(redis_py.recipe.as_deref(), Some("set-nx"));
+/// assert_eq!(redis_py.recipe.as_deref(), Some("redis-py"));
 /// ```
 pub fn known_locks() -> Vec<KnownLock> {
     let file: Result<File, _> = toml::from_str(include_str!("locks.toml"));
