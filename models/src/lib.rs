@@ -36,6 +36,7 @@
 pub mod list;
 pub mod load;
 pub mod locks;
+mod lookup;
 pub mod machine;
 pub mod message;
 mod named;

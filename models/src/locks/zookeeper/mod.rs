@@ -20,6 +20,7 @@
 //! handle SESSION_EXPIRED?".
 
 mod ephemeral_node;
+mod sequence;
 #[cfg(test)]
 mod tests;
 mod write_lock;

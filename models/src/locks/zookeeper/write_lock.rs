@@ -23,12 +23,13 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
+use super::sequence::{previous, sequence};
 use super::{Leftover, Session, Token, Watching, ZooKeeperLockSettings, make_path};
 use crate::locks::{Grant, Lock, Lost, Origin};
 use crate::machine::{InputId, NodeId};
 use crate::note::{Name, ReleaseOutcome};
 use crate::process::Host;
-use crate::zookeeper::client::{Event, Events, KeeperState, SessionEnd, ZooKeeper};
+use crate::zookeeper::client::{Event, Events, KeeperState, SessionEnd, SharedReply, ZooKeeper};
 use crate::zookeeper::protocol::{Answer, CreateMode, ErrorCode, Op, Path, Zxid};
 
 /// How often a lost connection is tried again with ever longer waits. Source: `ProtocolSupport.java`,
@@ -93,12 +94,16 @@ impl WriteLock {
             self.own = Some(own.clone());
             events.forget();
             let watches_parent = self.settings.watching == Watching::Parent;
-            let (names, input) = self.children(&client, watches_parent).await?;
-            let Some(place) = names.iter().position(|name| *name == own.name) else {
+            let reply = self.children(&client, watches_parent).await;
+            let (names, input) = (names_in(&reply)?, reply.input);
+            // The model's servers sort the names.
+            let place = names.binary_search(&own.name).ok();
+            let Some(place) = place.or_else(|| names.iter().position(|name| *name == own.name))
+            else {
                 self.own = None;
                 continue;
             };
-            let Some(previous) = previous(&names, place) else {
+            let Some(previous) = previous(names, place) else {
                 return Ok((own, input));
             };
             let watched = match self.settings.watching {
@@ -132,8 +137,13 @@ impl WriteLock {
     async fn find_or_create(&self, client: &ZooKeeper) -> Result<Own, ErrorCode> {
         // Java's `long` in decimal, signed as it is.
         let prefix = format!("x-{}-", client.session().0.cast_signed());
-        let (names, _) = self.children(client, false).await?;
-        if let Some(name) = names.into_iter().find(|name| name.starts_with(&prefix)) {
+        // Sessions differ in their last digits, so one byte rules out most names.
+        let last = prefix.len() - 2;
+        let is_own = |name: &&Path| {
+            name.as_bytes().get(last) == prefix.as_bytes().get(last) && name.starts_with(&prefix)
+        };
+        let reply = self.children(client, false).await;
+        if let Some(name) = names_in(&reply)?.iter().find(is_own).cloned() {
             let exists = Op::Exists { path: self.path(&name), watch: false };
             let Answer::Stat(stat) = client.request(exists).await.result? else {
                 return Err(ErrorCode::RuntimeInconsistency);
@@ -154,17 +164,13 @@ impl WriteLock {
         Ok(Own { name: Path::from(name), czxid: stat.czxid })
     }
 
-    async fn children(
+    fn children(
         &self,
         client: &ZooKeeper,
         watch: bool,
-    ) -> Result<(Vec<Path>, Option<InputId>), ErrorCode> {
+    ) -> impl Future<Output = SharedReply> + use<> {
         let path = Path::clone(&self.parent);
-        let reply = client.request(Op::GetChildren { path, watch, with_stat: false }).await;
-        let Answer::Children { names, .. } = reply.result? else {
-            return Err(ErrorCode::RuntimeInconsistency);
-        };
-        Ok((names, reply.input))
+        client.request_shared(Op::GetChildren { path, watch, with_stat: false })
     }
 
     fn token(&self, own: &Own) -> u64 {
@@ -245,16 +251,9 @@ async fn wait_for_change(events: &mut Events, watched: &str) -> Result<(), Error
     }
 }
 
-/// Returns the node that is served right before the one at a place. `WriteLock` sorts all names for that.
-fn previous(names: &[Path], place: usize) -> Option<&Path> {
-    let turn = |place: usize| (sequence(&names[place]), place);
-    let own = turn(place);
-    let (_, last) = (0..names.len()).map(turn).filter(|other| *other < own).max()?;
-    names.get(last)
-}
-
-/// The number that the server has put behind a name. Source: `ZNodeName.java`.
-fn sequence(name: &str) -> i64 {
-    let digits = name.bytes().rev().take_while(|byte| *byte != b'-').count();
-    name[name.len() - digits..].parse().unwrap_or(i64::MAX)
+fn names_in(reply: &SharedReply) -> Result<&[Path], ErrorCode> {
+    match reply.result()? {
+        Answer::Children { names, .. } => Ok(names),
+        _ => Err(ErrorCode::RuntimeInconsistency),
+    }
 }

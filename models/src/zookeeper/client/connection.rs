@@ -268,7 +268,7 @@ impl Link<'_> {
                 let sent = state.pending.pop_front().ok_or(Lost::Broken)?;
                 state.last_zxid = state.last_zxid.max(*zxid);
                 state.watches.answered(&sent.op, result);
-                sent.slot.borrow_mut().fill(result.clone(), self.host.last_taken());
+                sent.slot.borrow_mut().fill(Ok(Arc::clone(packet)), self.host.last_taken());
                 if sent.op == Op::CloseSession {
                     state.stage = Stage::Closed;
                     return Err(Lost::Broken);

@@ -26,6 +26,7 @@ mod watches;
 use std::cell::RefCell;
 use std::future::{Future, poll_fn};
 use std::rc::Rc;
+use std::sync::Arc;
 use std::task::Poll;
 use std::time::Duration;
 
@@ -33,7 +34,7 @@ use serde::Serialize;
 
 pub use self::session_end::SessionEnd;
 use self::state::{Outgoing, Slot, State, Subscriber};
-use super::protocol::{Answer, ErrorCode, Op, SessionId, WatchedEvent};
+use super::protocol::{Answer, ErrorCode, Op, Packet, SessionId, WatchedEvent};
 use crate::machine::{InputId, NodeId};
 use crate::process::Host;
 
@@ -73,6 +74,21 @@ pub struct Reply {
     pub result: Result<Answer, ErrorCode>,
     /// The input that brought the answer, if there was one.
     pub input: Option<InputId>,
+}
+
+/// A [`Reply`] whose answer stays in the server's packet: a long list of children needs no copy.
+pub(crate) struct SharedReply {
+    packet: Result<Arc<Packet>, ErrorCode>,
+    pub(crate) input: Option<InputId>,
+}
+
+impl SharedReply {
+    pub(crate) fn result(&self) -> Result<&Answer, ErrorCode> {
+        match self.packet.as_deref().map_err(|error| *error)? {
+            Packet::Reply { result, .. } => result.as_ref().map_err(|error| *error),
+            _ => Err(ErrorCode::RuntimeInconsistency),
+        }
+    }
 }
 
 /// A client with its session. It is cheap to clone, and all clones share the connection and the
@@ -131,6 +147,19 @@ impl ZooKeeper {
     /// Sends a request as soon as there is a connection, and waits for the answer. Answers come in
     /// the order of the requests.
     pub fn request(&self, op: Op) -> impl Future<Output = Reply> + use<> {
+        self.request_as(op, |reply| Reply { result: reply.result().cloned(), input: reply.input })
+    }
+
+    /// Like [`ZooKeeper::request`], without a copy of the answer.
+    pub(crate) fn request_shared(&self, op: Op) -> impl Future<Output = SharedReply> + use<> {
+        self.request_as(op, |reply| reply)
+    }
+
+    fn request_as<T>(
+        &self,
+        op: Op,
+        convert: fn(SharedReply) -> T,
+    ) -> impl Future<Output = T> + use<T> {
         let slot = Rc::new(RefCell::new(Slot::default()));
         let mut state = self.state.borrow_mut();
         if state.is_alive() && !state.is_closing {
@@ -145,7 +174,7 @@ impl ZooKeeper {
         poll_fn(move |context| {
             let mut slot = slot.borrow_mut();
             match slot.take() {
-                Some(reply) => Poll::Ready(reply),
+                Some(reply) => Poll::Ready(convert(reply)),
                 None => {
                     slot.wait(context.waker());
                     Poll::Pending

@@ -3,13 +3,14 @@
 use std::cell::RefCell;
 use std::collections::VecDeque;
 use std::rc::{Rc, Weak};
+use std::sync::Arc;
 use std::task::Waker;
 use std::time::Duration;
 
 use super::watches::Registered;
-use super::{ClientSettings, Event, KeeperState, Reply};
+use super::{ClientSettings, Event, KeeperState, SharedReply};
 use crate::machine::InputId;
-use crate::zookeeper::protocol::{Answer, ErrorCode, Op, Password, SessionId, Zxid};
+use crate::zookeeper::protocol::{ErrorCode, Op, Packet, Password, SessionId, Zxid};
 
 /// How far a connection is. Source: `ZooKeeper.java`, `States`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,19 +39,19 @@ pub(super) struct Sent {
 /// Where an answer is put for who waits for it.
 #[derive(Default)]
 pub(super) struct Slot {
-    reply: Option<Reply>,
+    reply: Option<SharedReply>,
     waker: Option<Waker>,
 }
 
 impl Slot {
-    pub(super) fn fill(&mut self, result: Result<Answer, ErrorCode>, input: Option<InputId>) {
-        self.reply = Some(Reply { result, input });
+    pub(super) fn fill(&mut self, packet: Result<Arc<Packet>, ErrorCode>, input: Option<InputId>) {
+        self.reply = Some(SharedReply { packet, input });
         if let Some(waker) = self.waker.take() {
             waker.wake();
         }
     }
 
-    pub(super) fn take(&mut self) -> Option<Reply> {
+    pub(super) fn take(&mut self) -> Option<SharedReply> {
         self.reply.take()
     }
 

@@ -78,7 +78,7 @@ impl FromStr for Zxid {
 pub struct NoZxid;
 
 /// A session's number. The highest byte is the server that created the session. 0 means no session.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(transparent)]
 pub struct SessionId(pub u64);
 

@@ -2,8 +2,7 @@
 //!
 //! Source: `NIOServerCnxnFactory.java`, `ServerCnxnFactory.java`.
 
-use std::collections::BTreeMap;
-
+use crate::lookup::Lookup;
 use crate::machine::{ConnectionId, Context};
 use crate::time::Mono;
 use crate::zookeeper::Release;
@@ -23,7 +22,7 @@ pub(in crate::zookeeper) struct Client {
 /// All of them, and what they watch.
 #[derive(Debug)]
 pub(in crate::zookeeper) struct Clients {
-    connections: BTreeMap<ConnectionId, Client>,
+    connections: Lookup<ConnectionId, Client>,
     pub(in crate::zookeeper) watches: Watches,
     /// Connections that say nothing for longer than their session lasts are closed.
     idle: ExpiryQueue<ConnectionId>,
@@ -35,7 +34,7 @@ impl Clients {
 
     pub(in crate::zookeeper) fn new(release: Release, now: Mono) -> Self {
         Self {
-            connections: BTreeMap::new(),
+            connections: Lookup::default(),
             watches: Watches::new(release),
             idle: ExpiryQueue::new(Self::IDLE_INTERVAL_MS, now.as_millis()),
         }
@@ -110,17 +109,12 @@ impl Clients {
         session: SessionId,
         context: &mut Context<'_>,
     ) {
-        let of_session: Vec<ConnectionId> = self
-            .connections
-            .iter()
-            .filter(|(_, client)| client.session == session)
-            .map(|(connection, _)| *connection)
-            .collect();
+        let of_session = self.connections.keys_of(|client| client.session == session);
         of_session.into_iter().for_each(|connection| self.close(connection, context));
     }
 
     pub(in crate::zookeeper) fn close_all(&mut self, context: &mut Context<'_>) {
-        let all: Vec<ConnectionId> = self.connections.keys().copied().collect();
+        let all: Vec<ConnectionId> = self.connections.keys_of(|_| true);
         all.into_iter().for_each(|connection| self.close(connection, context));
     }
 }

@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 
 pub(super) use self::expiry::ExpiryQueue;
 use super::protocol::{ErrorCode, ServerId, SessionId};
+use crate::lookup::Lookup;
 use crate::machine::ConnectionId;
 use crate::time::Mono;
 
@@ -51,7 +52,7 @@ struct Session {
 /// All sessions, counted down by the leader.
 #[derive(Debug)]
 pub(super) struct SessionTracker {
-    sessions: BTreeMap<SessionId, Session>,
+    sessions: Lookup<SessionId, Session>,
     queue: ExpiryQueue<SessionId>,
 }
 
@@ -60,7 +61,7 @@ impl SessionTracker {
     /// `SessionTrackerImpl.java`, the constructor.
     pub(super) fn new(known: &BTreeMap<SessionId, u32>, tick_ms: u64, now: Mono) -> Self {
         let mut tracker =
-            Self { sessions: BTreeMap::new(), queue: ExpiryQueue::new(tick_ms, now.as_millis()) };
+            Self { sessions: Lookup::default(), queue: ExpiryQueue::new(tick_ms, now.as_millis()) };
         for (session, timeout_ms) in known {
             tracker.track(*session, *timeout_ms, now);
         }
@@ -69,7 +70,7 @@ impl SessionTracker {
 
     /// Counts a session down, from now on or anew.
     pub(super) fn track(&mut self, session: SessionId, timeout_ms: u32, now: Mono) {
-        self.sessions.entry(session).or_default();
+        self.sessions.get_or_default(session);
         self.queue.update(session, u64::from(timeout_ms), now.as_millis());
     }
 

@@ -19,12 +19,13 @@ pub(super) use self::node::{Node, Persisted};
 pub(super) use self::watches::{Notice, Watches};
 use super::protocol::{ErrorCode, Path, SessionId, Stat, Zxid};
 use super::txn::{Proposal, Txn};
+use crate::lookup::Lookup;
 
 /// All znodes, and the sessions in the log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DataTree {
-    nodes: BTreeMap<Path, Node>,
-    ephemerals: BTreeMap<SessionId, BTreeSet<Path>>,
+    nodes: Lookup<Path, Node>,
+    ephemerals: Lookup<SessionId, BTreeSet<Path>>,
     /// The sessions that have begun and not ended, with the milliseconds after which each is over.
     sessions: BTreeMap<SessionId, u32>,
     /// The last transaction that made it what it is: `lastProcessedZxid`.
@@ -60,7 +61,7 @@ pub(super) enum Outcome {
 impl Default for DataTree {
     /// A tree in which nothing has happened: four nodes that no transaction made.
     fn default() -> Self {
-        let mut nodes = BTreeMap::new();
+        let mut nodes = Lookup::default();
         for (path, children) in [
             ("/", &["zookeeper"][..]),
             ("/zookeeper", &["config", "quota"]),
@@ -72,7 +73,7 @@ impl Default for DataTree {
         }
         Self {
             nodes,
-            ephemerals: BTreeMap::new(),
+            ephemerals: Lookup::default(),
             sessions: BTreeMap::new(),
             last_zxid: Zxid::default(),
         }
@@ -118,7 +119,7 @@ impl DataTree {
             Txn::Create { path, data, ephemeral, parent_cversion } => {
                 let owner = if *ephemeral { proposal.session } else { SessionId::NONE };
                 let stat = Persisted::of_new(proposal.zxid, proposal.time_ms, owner);
-                let node = Node { data: data.clone(), stat, children: BTreeSet::new() };
+                let node = Node { data: data.clone(), stat, children: Vec::new() };
                 match self.create(path, node, *parent_cversion) {
                     Ok(stat) => {
                         changes.push(Change::Created(path.clone()));
@@ -181,7 +182,7 @@ impl DataTree {
     fn create(&mut self, path: &Path, node: Node, creations: i32) -> Result<Stat, ErrorCode> {
         let parent = path::parent(path).and_then(|parent| self.nodes.get_mut(parent));
         let parent = parent.ok_or(ErrorCode::NoNode)?;
-        if !parent.children.insert(Path::from(path::name(path))) {
+        if !parent.add_child(path::name(path)) {
             return Err(ErrorCode::NodeExists);
         }
         if creations > parent.stat.creations {
@@ -190,7 +191,7 @@ impl DataTree {
         }
         let owner = node.stat.ephemeral_owner;
         if owner != SessionId::NONE {
-            self.ephemerals.entry(owner).or_default().insert(path.clone());
+            self.ephemerals.get_or_default(owner).insert(path.clone());
         }
         let stat = node.stat();
         self.nodes.insert(path.clone(), node);
@@ -201,7 +202,7 @@ impl DataTree {
     fn delete(&mut self, path: &str, zxid: Zxid) -> Result<(), ErrorCode> {
         let parent = path::parent(path).and_then(|parent| self.nodes.get_mut(parent));
         let parent = parent.ok_or(ErrorCode::NoNode)?;
-        parent.children.remove(path::name(path));
+        parent.remove_child(path::name(path));
         parent.stat.pzxid = parent.stat.pzxid.max(zxid);
         let node = self.nodes.remove(path).ok_or(ErrorCode::NoNode)?;
         let owner = node.stat.ephemeral_owner;
@@ -245,9 +246,8 @@ impl DataTree {
         if path == "/" {
             return Some(self.nodes.len() - 1);
         }
-        let prefix = Path::from(format!("{path}/"));
-        let from_there = self.nodes.range(prefix.clone()..);
-        Some(from_there.take_while(|(below, _)| below.starts_with(&*prefix)).count())
+        let prefix = format!("{path}/");
+        Some(self.nodes.count_keys(|below| below.starts_with(&prefix)))
     }
 
     /// A node's stat.
@@ -258,6 +258,6 @@ impl DataTree {
     /// The names of a node's children, and its stat.
     pub(super) fn children(&self, path: &str) -> Result<(Vec<Path>, Stat), ErrorCode> {
         let node = self.node(path).ok_or(ErrorCode::NoNode)?;
-        Ok((node.children.iter().cloned().collect(), node.stat()))
+        Ok((node.children.clone(), node.stat()))
     }
 }

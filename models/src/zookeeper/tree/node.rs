@@ -1,7 +1,5 @@
 //! One znode.
 
-use std::collections::BTreeSet;
-
 use bytes::Bytes;
 
 use crate::zookeeper::protocol::{Path, SessionId, Stat, Zxid};
@@ -12,7 +10,7 @@ pub(in crate::zookeeper) struct Node {
     pub(in crate::zookeeper) data: Bytes,
     pub(in crate::zookeeper) stat: Persisted,
     /// The names of its children, in order: the real server keeps them in a hash set, whose order means nothing.
-    pub(in crate::zookeeper) children: BTreeSet<Path>,
+    pub(in crate::zookeeper) children: Vec<Path>,
 }
 
 /// What is kept of a node's stat; the rest follows from the node. Source: `zookeeper.jute`,
@@ -47,6 +45,23 @@ impl Persisted {
 }
 
 impl Node {
+    /// Returns false if the node has a child of that name already.
+    pub(super) fn add_child(&mut self, name: &str) -> bool {
+        let Err(place) = self.place_of(name) else { return false };
+        self.children.insert(place, Path::from(name));
+        true
+    }
+
+    pub(super) fn remove_child(&mut self, name: &str) {
+        if let Ok(place) = self.place_of(name) {
+            self.children.remove(place);
+        }
+    }
+
+    fn place_of(&self, name: &str) -> Result<usize, usize> {
+        self.children.binary_search_by(|child| (**child).cmp(name))
+    }
+
     /// What clients are told. A child that is gone was created and deleted, one that is there only
     /// created: that is how often there was a change. Source: `DataNode.java`, `copyStat`.
     pub(in crate::zookeeper) fn stat(&self) -> Stat {

@@ -17,7 +17,7 @@ fn is_refused(character: char) -> bool {
 
 /// The path of a node's parent: what stands before the last slash. `None` where there is no slash.
 pub(in crate::zookeeper) fn parent(path: &str) -> Option<&str> {
-    match path.rfind('/')? {
+    match last_slash(path)? {
         0 => Some("/"),
         slash => Some(&path[..slash]),
     }
@@ -25,7 +25,11 @@ pub(in crate::zookeeper) fn parent(path: &str) -> Option<&str> {
 
 /// What stands behind the last slash.
 pub(in crate::zookeeper) fn name(path: &str) -> &str {
-    path.rsplit('/').next().unwrap_or(path)
+    last_slash(path).map_or(path, |slash| &path[slash + 1..])
+}
+
+fn last_slash(path: &str) -> Option<usize> {
+    memchr::memrchr(b'/', path.as_bytes())
 }
 
 /// True for the nodes that are always there. Source: `DataTree.java`, `isSpecialPath`.

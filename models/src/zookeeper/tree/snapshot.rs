@@ -3,11 +3,10 @@
 //! Source: `FileSnap.java`, `SerializeUtils.java`, `serializeSnapshot`: the sessions, then the nodes, each
 //! before its children.
 
-use std::collections::BTreeSet;
-
 use bytes::Bytes;
 
 use super::{DataTree, Node, Persisted, path};
+use crate::lookup::Lookup;
 use crate::zookeeper::codec::{Reader, Writer};
 use crate::zookeeper::protocol::{Path, SessionId, Zxid};
 
@@ -22,7 +21,7 @@ impl DataTree {
             to.u32(*timeout_ms);
         }
         to.count(self.nodes.len());
-        for (path, node) in &self.nodes {
+        for (path, node) in self.nodes.sorted() {
             to.path(path);
             write_node(node, &mut to);
         }
@@ -33,7 +32,7 @@ impl DataTree {
     pub(in crate::zookeeper) fn from_bytes(bytes: &[u8]) -> Option<Self> {
         let from = &mut Reader::new(bytes);
         let mut tree = Self { last_zxid: Zxid(from.u64()?), ..Self::default() };
-        tree.nodes.clear();
+        tree.nodes = Lookup::default();
         for _ in 0..from.count()? {
             tree.sessions.insert(SessionId(from.u64()?), from.u32()?);
         }
@@ -48,11 +47,11 @@ impl DataTree {
     fn take_in(&mut self, path: Path, node: Node) -> Option<()> {
         if &*path != "/" {
             let parent = self.nodes.get_mut(path::parent(&path)?)?;
-            parent.children.insert(Path::from(path::name(&path)));
+            parent.add_child(path::name(&path));
         }
         let owner = node.stat.ephemeral_owner;
         if owner != SessionId::NONE {
-            self.ephemerals.entry(owner).or_default().insert(path.clone());
+            self.ephemerals.get_or_default(owner).insert(path.clone());
         }
         self.nodes.insert(path, node);
         Some(())
@@ -84,5 +83,5 @@ fn read_node(from: &mut Reader<'_>) -> Option<Node> {
         creations: from.i32()?,
         ephemeral_owner: SessionId(from.u64()?),
     };
-    Some(Node { data, stat, children: BTreeSet::new() })
+    Some(Node { data, stat, children: Vec::new() })
 }

@@ -1,8 +1,9 @@
 //! Which connection watches which path. Source: `WatchManager.java` of 3.8.0 and 3.9.5.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use super::path;
+use crate::lookup::Lookup;
 use crate::machine::ConnectionId;
 use crate::zookeeper::Release;
 use crate::zookeeper::protocol::extra::WatchMode;
@@ -12,7 +13,7 @@ use crate::zookeeper::protocol::{EventKind, Path};
 #[derive(Debug, Default)]
 pub(super) struct Watchers {
     release: Release,
-    by_path: BTreeMap<Path, BTreeSet<(ConnectionId, WatchMode)>>,
+    by_path: Lookup<Path, BTreeSet<(ConnectionId, WatchMode)>>,
     /// Without a recursive watch, a change needs no look at the paths above its node.
     has_had_recursive: bool,
 }
@@ -23,7 +24,7 @@ impl Watchers {
     }
 
     pub(super) fn add(&mut self, path: &Path, watcher: ConnectionId, mode: WatchMode) {
-        let watches = self.by_path.entry(path.clone()).or_default();
+        let watches = self.by_path.get_or_default(path.clone());
         if !self.release.keeps_watch_modes_apart() {
             watches.retain(|(other, _)| *other != watcher);
         }
@@ -83,7 +84,7 @@ impl Watchers {
     }
 
     pub(super) fn forget(&mut self, watcher: ConnectionId) {
-        self.by_path.retain(|_, watches| {
+        self.by_path.retain(|watches| {
             watches.retain(|(other, _)| *other != watcher);
             !watches.is_empty()
         });
