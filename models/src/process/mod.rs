@@ -59,7 +59,9 @@ impl Process {
     {
         let host = Host::new(Mailbox::new(boot));
         let mut tasks = Tasks::default();
-        tasks.push(Box::pin(main(host.clone())));
+        // A buyer's future has several kilobytes. If its memory is there first, it needs no copy.
+        let future: Box<F> = Box::write(Box::new_uninit(), main(host.clone()));
+        tasks.push(Box::into_pin(future));
         Self { host, tasks }
     }
 

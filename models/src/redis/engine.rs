@@ -119,7 +119,9 @@ impl Engine {
             _ if settings.maxmemory_bytes == 0 => {
                 self.memory = None;
                 self.data.is_out_of_memory = false;
-                self.data.keyspace.iter_mut().for_each(Keyspace::ignore_events);
+                for used in self.data.keyspace.used() {
+                    self.data.keyspace.of_mut(used).ignore_events();
+                }
             }
             Some(memory) => memory.set(settings),
             None => self.memory = Some(Box::new(Memory::new(settings, &mut self.data, random))),
@@ -175,6 +177,10 @@ impl Engine {
     /// Sets the time at which the next commands are carried out.
     pub(crate) fn set_wall(&mut self, wall: Wall) {
         self.data.set_wall(wall);
+    }
+
+    pub(super) fn has_changes(&self) -> bool {
+        !self.data.changes.is_empty() || !self.data.members.is_empty()
     }
 
     /// Returns the changes since the last call, in order.
@@ -269,7 +275,7 @@ impl Engine {
 
     /// True when there are any.
     pub(crate) fn has_volatile_keys(&self) -> bool {
-        self.data.keyspace.iter().any(|keyspace| keyspace.volatile_len() > 0)
+        self.data.keyspace.used().any(|it| self.data.keyspace.of(it).volatile_len() > 0)
     }
 
     /// Removes some expired keys that no command has asked for, as `serverCron` does.
@@ -291,7 +297,7 @@ impl Engine {
         if is_off || self.data.is_constant() {
             return;
         }
-        for database in Database::all() {
+        for database in self.data.keyspace.used() {
             // Mostly there are none.
             if self.data.keyspace.of(database).volatile_len() == 0 {
                 continue;

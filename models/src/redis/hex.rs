@@ -9,11 +9,14 @@ pub(crate) struct Hex([u8; 2 * BYTES]);
 
 impl Hex {
     pub(crate) fn new(bytes: [u8; BYTES]) -> Self {
-        const DIGITS: &[u8; 16] = b"0123456789abcdef";
         let mut digits = [0; 2 * BYTES];
         let (pairs, _) = digits.as_chunks_mut::<2>();
         for (pair, byte) in pairs.iter_mut().zip(bytes) {
-            *pair = [DIGITS[usize::from(byte >> 4)], DIGITS[usize::from(byte & 15)]];
+            *pair = [byte >> 4, byte & 15];
+        }
+        // Without a table, the compiler converts sixteen digits at once.
+        for digit in &mut digits {
+            *digit += if *digit < 10 { b'0' } else { b'a' - 10 };
         }
         Self(digits)
     }

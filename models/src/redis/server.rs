@@ -259,6 +259,9 @@ impl Server {
         }
         self.replicate(context);
         self.sessions.flush_cluster(context);
+        if !self.sessions.has_output() {
+            return;
+        }
         for outgoing in self.sessions.take_output() {
             match outgoing {
                 Outgoing::Reply { connection, reply } => {
@@ -295,6 +298,9 @@ impl Server {
     }
 
     fn write_down(&mut self, context: &mut Context<'_>) {
+        if !self.sessions.has_notes() && !self.engine.has_changes() {
+            return;
+        }
         for note in self.sessions.take_notes() {
             context.note(note);
         }

@@ -157,6 +157,10 @@ impl Cluster {
 
     /// Takes over what nodes a new node knows. Where there is a master, it is one of them.
     pub(super) fn introduce(&mut self, known: &[KnownNode], now_ms: i64) {
+        self.others.reserve(known.len());
+        // In this order, each node goes to the end of the table.
+        let mut known: Vec<&KnownNode> = known.iter().collect();
+        known.sort_by_cached_key(|it| NodeName::of(it.node));
         for introduced in known {
             let role = if introduced.master.is_some() { Flags::REPLICA } else { Flags::MASTER };
             let name = NodeName::of(introduced.node);

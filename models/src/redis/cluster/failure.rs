@@ -17,9 +17,8 @@ const UNDO_TIMEOUTS: i64 = 2;
 impl Cluster {
     /// A master says that a node fails. Source: `cluster.c`, `clusterNodeAddFailureReport`.
     pub(super) fn add_failure_report(&mut self, about: NodeName, by: NodeName, now_ms: i64) {
-        if let Some(heard) = self.others.heard_mut(about) {
-            heard.failure_reports.insert(by, now_ms);
-        }
+        self.others
+            .hear(about, |heard| heard.failure_reports.get_or_insert_default().insert(by, now_ms));
     }
 
     /// Since when a report counts.
@@ -38,7 +37,7 @@ impl Cluster {
         }
         let own = usize::from(self.myself.is_master());
         let since_ms = self.reports_count_since(turn.now_ms);
-        let reports = self.others.heard_mut(about).map_or(0, |heard| heard.count_reports(since_ms));
+        let reports = self.others.hear(about, |heard| heard.count_reports(since_ms)).unwrap_or(0);
         if reports + own < self.majority() {
             return;
         }
@@ -83,18 +82,21 @@ impl Cluster {
 
 impl Heard {
     /// A master says that the node works. Source: `cluster.c`, `clusterNodeDelFailureReport`.
+    #[inline]
     pub(super) fn remove_report(&mut self, by: NodeName) {
-        if !self.failure_reports.is_empty() {
-            self.failure_reports.remove(&by);
+        if let Some(reports) = &mut self.failure_reports {
+            reports.remove(&by);
         }
     }
 
     /// How many have said lately that the node fails. Source: `cluster.c`,
     /// `clusterNodeFailureReportsCount`.
+    #[inline]
     pub(super) fn count_reports(&mut self, since_ms: i64) -> usize {
-        if !self.failure_reports.is_empty() {
-            self.failure_reports.retain(|_, at_ms| *at_ms >= since_ms);
-        }
-        self.failure_reports.len()
+        let Some(reports) = &mut self.failure_reports else { return 0 };
+        reports.retain(|_, at_ms| *at_ms >= since_ms);
+        let count = reports.len();
+        self.failure_reports.take_if(|_| count == 0);
+        count
     }
 }

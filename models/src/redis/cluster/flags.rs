@@ -47,6 +47,11 @@ impl Flags {
         (Self::NOFAILOVER, "nofailover"),
     ];
 
+    /// Returns the flags as the number that `cluster.h` has for them.
+    pub const fn bits(self) -> u16 {
+        self.0
+    }
+
     /// Returns the flags of both sets.
     #[must_use]
     pub const fn with(self, other: Self) -> Self {
@@ -92,12 +97,19 @@ impl Flags {
     }
 }
 
+impl Flags {
+    /// Writes the names. Into a `String`, this is several times as fast as the formatter.
+    pub(super) fn write_to(self, out: &mut impl fmt::Write) -> fmt::Result {
+        let mut set = Self::NAMES.iter().filter(|(flag, _)| self.any_of(*flag));
+        let Some((_, first)) = set.next() else { return out.write_str("noflags") };
+        out.write_str(first)?;
+        set.try_for_each(|(_, name)| out.write_char(',').and_then(|()| out.write_str(name)))
+    }
+}
+
 impl fmt::Display for Flags {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut set = Self::NAMES.iter().filter(|(flag, _)| self.any_of(*flag));
-        let Some((_, first)) = set.next() else { return f.write_str("noflags") };
-        f.write_str(first)?;
-        set.try_for_each(|(_, name)| write!(f, ",{name}"))
+        self.write_to(f)
     }
 }
 

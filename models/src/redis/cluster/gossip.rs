@@ -1,10 +1,10 @@
 //! The facts about third nodes that each ping and pong carries.
 
-use smallvec::SmallVec;
-
 use super::node::Node;
+use super::others::Others;
 use super::{Body, BusMessage, Cluster, Flags, Gossip, GossipEntry, NodeName, Turn};
 use crate::machine::ConnectionId;
+use crate::random::Random;
 
 /// How many entries a ping has at least, where there are so many nodes; a tenth of the nodes when
 /// that is more. Source: `cluster.c`, `clusterSendPing`.
@@ -13,6 +13,9 @@ const ENTRIES_MIN: usize = 3;
 /// By how much the clock of whoever tells when a node was last heard of may be ahead of this one's,
 /// in milliseconds. Source: `cluster.c`, `clusterProcessGossipSection`.
 const AHEAD_MAX_MS: i64 = 500;
+
+/// About as many loads from memory as a processor has under way at once.
+const TRIES_AT_ONCE: usize = 12;
 
 /// Which of the three messages with gossip: [`Body::Ping`], [`Body::Pong`] or [`Body::Meet`].
 pub(super) type Kind = fn(Gossip) -> Body;
@@ -32,8 +35,8 @@ impl Cluster {
     pub(super) fn send_ping(&mut self, name: NodeName, kind: Kind, turn: Turn<'_>) {
         let gossip = self.gossip();
         let message = self.compose(kind(gossip), turn);
-        if let (Body::Ping(_), Some(heard)) = (&message.body, self.others.heard_mut(name)) {
-            heard.ping_sent_ms = turn.now_ms;
+        if let Body::Ping(_) = message.body {
+            self.others.hear(name, |heard| heard.ping_sent_ms = turn.now_ms);
         }
         self.send(name, message.into());
     }
@@ -68,19 +71,29 @@ impl Cluster {
         // All but this node and the one that is told.
         let mut fresh = known.saturating_sub(2);
         let wanted = (known / 10).max(ENTRIES_MIN).min(fresh);
-        let mut gossip = SmallVec::with_capacity(wanted);
+        let gossip = &mut self.spare_gossip;
+        gossip.clear();
         let mut tries = wanted * 3;
-        while fresh > 0 && gossip.len() < wanted && tries > 0 {
-            tries -= 1;
-            let Some(node) = self.any_node().filter(|node| !node.flags.any_of(Flags::PFAIL)) else {
-                continue;
-            };
-            let is_unknown = node.flags.any_of(Flags::HANDSHAKE.with(Flags::NOADDR));
-            if is_unknown || node.link.is_none() && node.slots.is_empty() {
-                fresh -= 1;
-            } else if gossip.iter().all(|entry: &GossipEntry| entry.name != node.name) {
-                gossip.push(entry(node));
-                fresh -= 1;
+        loop {
+            // Redis tries one node at a time. So many tries are certain, and their nodes can be loaded together.
+            let mut places = [0; TRIES_AT_ONCE];
+            let places =
+                &mut places[..(wanted - gossip.len()).min(fresh).min(tries).min(TRIES_AT_ONCE)];
+            if places.is_empty() {
+                break;
+            }
+            tries -= places.len();
+            places.fill_with(|| any_place(&mut self.random, &self.others));
+            places.iter().for_each(|place| self.others.preload_at(*place));
+            let nodes = places.iter().filter_map(|place| self.others.at(*place));
+            for node in nodes.filter(|node| !node.flags.any_of(Flags::PFAIL)) {
+                let is_unknown = node.flags.any_of(Flags::HANDSHAKE.with(Flags::NOADDR));
+                if is_unknown || !self.others.is_linked(node) && node.slots.is_empty() {
+                    fresh -= 1;
+                } else if gossip.iter().all(|entry: &GossipEntry| entry.name != node.name) {
+                    gossip.push(entry(node));
+                    fresh -= 1;
+                }
             }
         }
         if self.pfail_nodes > 0 {
@@ -91,14 +104,37 @@ impl Cluster {
                 .filter(|node| node.flags.any_of(Flags::PFAIL) && !node.flags.any_of(unknown));
             gossip.extend(unreached.take(self.pfail_nodes).map(entry));
         }
-        gossip
+        // `SmallVec` would collect into room for the next power of two.
+        if gossip.len() > Gossip::new().inline_size() {
+            Gossip::from_vec(gossip.clone())
+        } else {
+            gossip.iter().cloned().collect()
+        }
     }
 
     /// Any node, each equally likely; none when chance picks this one. Source: `dict.c`,
     /// `dictGetRandomKey`, over a table that has this node too.
+    #[inline(always)]
     pub(super) fn any_node(&mut self) -> Option<&Node> {
-        let place = self.random.below(self.others.len() as u64 + 1) as usize;
+        let place = any_place(&mut self.random, &self.others);
         self.others.at(place)
+    }
+
+    /// Loads the nodes that a message names into the processor's cache.
+    #[inline]
+    pub(crate) fn preload(&self, message: &BusMessage) {
+        /// The tables of so few nodes stay in the cache.
+        const FEW: usize = 12;
+        if self.others.len() <= FEW {
+            return;
+        }
+        for name in [Some(message.sender), message.master, self.myself.master].into_iter().flatten()
+        {
+            self.others.preload_claim(name);
+        }
+        if let Body::Ping(gossip) | Body::Pong(gossip) = &message.body {
+            gossip.iter().for_each(|entry| self.others.preload(entry.name));
+        }
     }
 
     /// Takes what a node tells about others. Source: `cluster.c`, `clusterProcessGossipSection`.
@@ -142,18 +178,19 @@ impl Cluster {
             return;
         }
         let since_ms = self.reports_count_since(now_ms);
-        let Some(heard) = self.others.heard_at(place) else { return };
-        if let Some(voice) = voice {
-            heard.remove_report(voice);
-        }
-        // Somebody else has heard of it later than this node: then it need not be pinged yet.
-        let pong_ms = i64::from(entry.pong_received_s) * 1000;
-        if heard.count_reports(since_ms) == 0
-            && heard.ping_sent_ms == 0
-            && pong_ms <= now_ms + AHEAD_MAX_MS
-        {
-            heard.pong_received_ms = heard.pong_received_ms.max(pong_ms);
-        }
+        self.others.hear_at(place, |heard| {
+            if let Some(voice) = voice {
+                heard.remove_report(voice);
+            }
+            // Somebody else has heard of it later than this node: then it need not be pinged yet.
+            let pong_ms = i64::from(entry.pong_received_s) * 1000;
+            if heard.count_reports(since_ms) == 0
+                && heard.ping_sent_ms == 0
+                && pong_ms <= now_ms + AHEAD_MAX_MS
+            {
+                heard.pong_received_ms = heard.pong_received_ms.max(pong_ms);
+            }
+        });
         // It fails here and not there: perhaps it is somewhere else.
         let is_elsewhere = |node: &Node| node.is_failing() && node.address != entry.address;
         if entry.address.is_some()
@@ -174,6 +211,11 @@ impl Cluster {
             self.add_node(Node::new(entry.name, entry.address, entry.flags, now_ms));
         }
     }
+}
+
+#[inline(always)]
+fn any_place(random: &mut Random, others: &Others) -> usize {
+    random.below(others.len() as u64 + 1) as usize
 }
 
 fn entry(node: &Node) -> GossipEntry {

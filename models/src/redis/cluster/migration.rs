@@ -53,7 +53,7 @@ impl Cluster {
             return;
         }
         let (mut target, mut candidate) = (None, self.myself.name);
-        let names: Vec<NodeName> = self.others.names().to_vec();
+        let names: Vec<NodeName> = self.others.names();
         for name in names {
             let Some(node) = self.node(name) else { continue };
             let working = if node.is_master() { self.working_replicas(name) } else { 0 };

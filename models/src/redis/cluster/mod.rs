@@ -76,6 +76,7 @@ pub use self::settings::{ClusterSettings, KnownNode};
 pub(crate) use self::slots::{KeySpec, Query, Reach};
 pub use self::slots::{SLOTS, SlotSet, key_slot};
 pub(crate) use self::turn::{Facts, Keys, Order, Turn};
+use crate::lookup::Lookup;
 use crate::machine::{Boot, ConnectionId, LOST_AND_FOUND};
 use crate::random::Random;
 use crate::redis::Release;
@@ -114,7 +115,7 @@ pub(crate) struct Cluster {
     myself: Node,
     others: Others,
     /// The connections of the bus.
-    lines: BTreeMap<ConnectionId, Line>,
+    lines: Lookup<ConnectionId, Line>,
     /// Nodes that are not taken in again before a second on the wall clock.
     forgotten: BTreeMap<NodeName, i64>,
     current_epoch: u64,
@@ -145,6 +146,8 @@ pub(crate) struct Cluster {
     statistics: Statistics,
     orders: Vec<Order>,
     out: Vec<Out>,
+    /// Memory in which the gossip of a message is put together.
+    spare_gossip: Vec<GossipEntry>,
     random: Random,
 }
 
@@ -192,7 +195,7 @@ impl Cluster {
             myself: Node::new(NodeName::of(boot.node), Some(boot.node), flags, now_ms),
             release: Release::default(),
             others: Others::default(),
-            lines: BTreeMap::new(),
+            lines: Lookup::default(),
             forgotten: BTreeMap::new(),
             current_epoch: 0,
             last_vote_epoch: 0,
@@ -212,6 +215,7 @@ impl Cluster {
             statistics: Statistics::default(),
             orders: Vec::new(),
             out: Vec::new(),
+            spare_gossip: Vec::new(),
             // Another stream of the process's own.
             random: Random::new(boot.random.bits(), 0),
             settings,

@@ -36,7 +36,9 @@ impl NodeName {
         Self(std::array::from_fn(|place| u32::from_be_bytes(parts[place])))
     }
 
-    fn bytes(self) -> [u8; Self::BYTES] {
+    /// Returns the bytes that the digits stand for.
+    #[inline]
+    pub fn bytes(self) -> [u8; Self::BYTES] {
         let mut bytes = [0; Self::BYTES];
         let (parts, _) = bytes.as_chunks_mut::<4>();
         parts.iter_mut().zip(self.0).for_each(|(part, number)| *part = number.to_be_bytes());

@@ -8,45 +8,53 @@ use crate::machine::{ConnectionId, NodeId};
 
 /// A node, as this one knows it: `clusterNode`. Times are Unix milliseconds on the wall clock, as
 /// Redis keeps them; 0 for never.
+///
+/// The fields that gossip reads come first, so that they share a line of the processor's cache.
 #[derive(Debug)]
+#[repr(C, align(64))]
 pub(super) struct Node {
     pub(super) name: NodeName,
     /// Where it is; none with [`Flags::NOADDR`].
     pub(super) address: Option<NodeId>,
     pub(super) flags: Flags,
+    pub(super) heard: Heard,
     /// The epoch of its claim, as far as it is known.
     pub(super) config_epoch: u64,
     /// The slots that it serves, as far as this node thinks. A slot is in one node's set at most.
     pub(super) slots: SlotSet,
     /// Its master, when it is a replica and its master is known.
     pub(super) master: Option<NodeName>,
+    /// The connection that this node has opened to it.
+    pub(super) link: Option<Link>,
     pub(super) created_ms: i64,
     pub(super) failed_ms: i64,
     /// When this node voted for one of its replicas.
     pub(super) voted_ms: i64,
     /// Since when it has been without a working replica.
     pub(super) orphaned_ms: i64,
-    pub(super) heard: Heard,
-    /// The connection that this node has opened to it.
-    pub(super) link: Option<Link>,
     /// The connection that it has opened to this node.
     pub(super) inbound: Option<ConnectionId>,
 }
 
 /// What changes with the messages of a node, and with those that tell of it.
 #[derive(Debug, Default)]
+#[repr(C)]
 pub(super) struct Heard {
     /// When the ping was sent to which no pong has come yet; 0 when there is none.
     pub(super) ping_sent_ms: i64,
     pub(super) pong_received_ms: i64,
+    /// Who has said that it fails, and when. `None` if no node has.
+    #[allow(
+        clippy::box_collection,
+        reason = "the map would not fit into the first line of the cache"
+    )]
+    pub(super) failure_reports: Option<Box<BTreeMap<NodeName, i64>>>,
     /// When anything came from it.
     pub(super) data_received_ms: i64,
     /// How far its data reach.
     pub(super) offset: u64,
     /// It has said that its master has failed.
     pub(super) has_lost_master: bool,
-    /// Who has said that it fails, and when.
-    pub(super) failure_reports: BTreeMap<NodeName, i64>,
 }
 
 /// A connection that this node has opened to another: `clusterLink`.

@@ -23,9 +23,17 @@ impl Cluster {
         if name == self.myself.name { Some(&mut self.myself) } else { self.others.get_mut(name) }
     }
 
-    pub(super) fn heard_mut(&mut self, name: NodeName) -> Option<&mut Heard> {
+    pub(super) fn hear<T>(
+        &mut self,
+        name: NodeName,
+        change: impl FnOnce(&mut Heard) -> T,
+    ) -> Option<T> {
         let is_myself = name == self.myself.name;
-        if is_myself { Some(&mut self.myself.heard) } else { self.others.heard_mut(name) }
+        if is_myself {
+            Some(change(&mut self.myself.heard))
+        } else {
+            self.others.hear(name, change)
+        }
     }
 
     /// The replicas of a node, as far as they are known.
@@ -52,7 +60,7 @@ impl Cluster {
             self.out.push(super::out::Out::Close { connection: inbound });
         }
         for other in self.others.iter_mut().chain(iter::once(&mut self.myself)) {
-            other.heard.failure_reports.remove(&name);
+            other.heard.remove_report(name);
             if other.master == Some(name) {
                 other.master = None;
             }
@@ -63,8 +71,8 @@ impl Cluster {
     pub(super) fn rename(&mut self, from: NodeName, to: NodeName) {
         let Some(mut node) = self.others.remove(from) else { return };
         node.name = to;
-        if let Some(link) = &node.link {
-            self.lines.extend(link.connection.map(|at| (at, super::links::Line::To(to))));
+        if let Some(connection) = node.link.as_ref().and_then(|link| link.connection) {
+            self.lines.insert(connection, super::links::Line::To(to));
         }
         self.others.insert(node);
     }

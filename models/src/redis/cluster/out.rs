@@ -18,7 +18,14 @@ pub(super) enum Out {
 
 impl Cluster {
     /// Hands out what has come up since the last time, in its order.
+    #[inline]
     pub(crate) fn flush(&mut self, context: &mut Context<'_>) {
+        if !self.out.is_empty() {
+            self.hand_out(context);
+        }
+    }
+
+    fn hand_out(&mut self, context: &mut Context<'_>) {
         let mut all = std::mem::take(&mut self.out);
         for out in all.drain(..) {
             match out {

@@ -62,13 +62,16 @@ impl Cluster {
         let Some(node) = self.node(sender) else { return };
         let is_in_handshake = node.is_in_handshake();
         let is_newer = message.config_epoch > node.config_epoch;
-        let Some(heard) = self.heard_mut(sender) else { return };
-        heard.data_received_ms = turn.now_ms;
+        self.hear(sender, |heard| {
+            heard.data_received_ms = turn.now_ms;
+            if !is_in_handshake {
+                heard.offset = message.offset;
+                heard.has_lost_master = message.flags.any_of(Flags::MASTER_FAILED);
+            }
+        });
         if is_in_handshake {
             return;
         }
-        heard.offset = message.offset;
-        heard.has_lost_master = message.flags.any_of(Flags::MASTER_FAILED);
         if is_newer && let Some(node) = self.node_mut(sender) {
             node.config_epoch = message.config_epoch;
             self.todo.save_and_sync();
@@ -232,9 +235,10 @@ impl Cluster {
 
     /// A node has answered.
     fn receive_pong(&mut self, name: NodeName, turn: Turn<'_>) {
-        let Some(heard) = self.others.heard_mut(name) else { return };
-        heard.pong_received_ms = turn.now_ms;
-        heard.ping_sent_ms = 0;
+        self.others.hear(name, |heard| {
+            heard.pong_received_ms = turn.now_ms;
+            heard.ping_sent_ms = 0;
+        });
         if self.others.get(name).is_none_or(|node| !node.is_failing()) {
             return;
         }

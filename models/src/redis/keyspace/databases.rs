@@ -46,6 +46,8 @@ impl Database {
 pub(crate) struct Databases {
     all: Box<[Keyspace; Database::COUNT as usize]>,
     selected: Database,
+    /// The databases after this one have never been changed.
+    last_used: Database,
 }
 
 impl Databases {
@@ -66,7 +68,15 @@ impl Databases {
 
     /// One of them, to be changed.
     pub(crate) const fn of_mut(&mut self, database: Database) -> &mut Keyspace {
+        if self.last_used.0 < database.0 {
+            self.last_used = database;
+        }
         &mut self.all[database.place()]
+    }
+
+    /// Those that can have keys, in order. Periodic work looks at no others.
+    pub(crate) fn used(&self) -> impl Iterator<Item = Database> + use<> {
+        (0..self.last_used.0 + 1).map(Database)
     }
 
     /// All of them, in order.
@@ -76,6 +86,7 @@ impl Databases {
 
     /// All of them, in order, to be changed.
     pub(crate) fn iter_mut(&mut self) -> impl Iterator<Item = &mut Keyspace> {
+        self.last_used = Database(Database::COUNT - 1);
         self.all.iter_mut()
     }
 

@@ -47,7 +47,14 @@ impl Clients {
     }
 
     /// Sends what was published, then what is answered.
+    #[inline]
     pub(super) fn send(&mut self, context: &mut Context<'_>) {
+        if self.channels.has_published() || !self.replies.is_empty() {
+            self.hand_out(context);
+        }
+    }
+
+    fn hand_out(&mut self, context: &mut Context<'_>) {
         if self.channels.has_published() {
             for (connection, message) in self.channels.take_published() {
                 let protocol = self.protocol(connection);

@@ -21,17 +21,19 @@ pub(super) const CHANNEL: &str = "__sentinel__:hello";
 pub(super) type LastHello = ((u64, NodeId, u64), Arc<[Bytes]>);
 
 /// What a hello says.
-struct Hello<'a> {
+#[derive(Debug)]
+pub(super) struct Hello {
+    line: Vec<u8>,
     from: NodeId,
-    id: &'a str,
+    id: String,
     current_epoch: u64,
     master: NodeId,
     config_epoch: u64,
 }
 
-impl<'a> Hello<'a> {
+impl Hello {
     /// Reads eight words with commas between them: about the master of that name, or nothing.
-    fn parse(line: &'a [u8], master_name: &[u8]) -> Option<Self> {
+    fn parse(line: &[u8], master_name: &[u8]) -> Option<Self> {
         let mut words = line.split(|byte| *byte == b',');
         let [ip, port, id, current_epoch, name, master, master_port, config_epoch] =
             std::array::from_fn(|_| words.next());
@@ -40,8 +42,9 @@ impl<'a> Hello<'a> {
         }
         let number = |word: &[u8]| std::str::from_utf8(word).ok()?.parse().ok();
         Some(Self {
+            line: line.to_vec(),
             from: address::node(ip?, port?)?,
-            id: std::str::from_utf8(id?).ok()?,
+            id: std::str::from_utf8(id?).ok()?.to_owned(),
             current_epoch: number(current_epoch?)?,
             master: address::node(master?, master_port?)?,
             config_epoch: number(config_epoch?)?,
@@ -80,13 +83,13 @@ impl Sentinel {
         let Reply::Array(items) = reply else { return };
         let [Reply::Bulk(word), Reply::Bulk(_), Reply::Bulk(line)] = &items[..] else { return };
         if &word[..] == b"message" {
-            self.take_hello(&line.clone(), context);
+            self.take_hello(line, context);
         }
     }
 
     /// Source: `sentinelProcessHelloMessage`. A Sentinel's own words come back to it and tell it nothing.
     pub(super) fn take_hello(&mut self, line: &[u8], context: &mut Context<'_>) {
-        let Some(hello) = Hello::parse(line, &self.settings.master_name) else { return };
+        let Some(hello) = self.read_hello(line) else { return };
         if hello.id == self.my_id {
             return;
         }
@@ -104,15 +107,26 @@ impl Sentinel {
         self.group.sentinels[at].peer.hello_ms = self.now_ms;
     }
 
+    /// Parses a hello, unless its sender has sent the same line before, as it nearly always has.
+    fn read_hello(&mut self, line: &[u8]) -> Option<Arc<Hello>> {
+        if let Some(known) = self.heard_hellos.iter().find(|hello| hello.line == line) {
+            return Some(Arc::clone(known));
+        }
+        let hello = Arc::new(Hello::parse(line, &self.settings.master_name)?);
+        self.heard_hellos.retain(|older| older.from != hello.from);
+        self.heard_hellos.push(Arc::clone(&hello));
+        Some(hello)
+    }
+
     /// The place of the Sentinel that a hello is from; one that was not known is from now on. None has
     /// another address than before: a node keeps its own.
-    fn known_sentinel(&mut self, hello: &Hello<'_>, context: &mut Context<'_>) -> usize {
+    fn known_sentinel(&mut self, hello: &Hello, context: &mut Context<'_>) -> usize {
         let is_it = |peer: &Instance| peer.node == hello.from;
         if let Some(at) = self.group.sentinels.iter().position(is_it) {
             return at;
         }
         let mut peer = Instance::new(hello.from, Role::Master, self.now_ms);
-        peer.run_id = Some(hello.id.to_owned());
+        peer.run_id = Some(hello.id.clone());
         self.group.sentinels.push(peer);
         let at = self.group.sentinels.len() - 1;
         self.event_about("+sentinel", Id::Sentinel(at), "", context);

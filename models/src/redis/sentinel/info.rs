@@ -1,10 +1,17 @@
 //! Reads the parts of `INFO` that a Sentinel uses.
 
-use memchr::memchr_iter;
+use std::sync::LazyLock;
+
+use memchr::memmem::Finder;
+use memchr::{memchr, memchr_iter};
 
 use super::instance::Role;
 use crate::machine::NodeId;
 use crate::redis::address;
+
+static RUN_ID: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("run_id:"));
+/// The first field of the section about replication.
+static ROLE: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("role:"));
 
 /// The fields of an `INFO`.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -23,20 +30,12 @@ pub(super) struct Info {
 }
 
 impl Info {
-    /// Reads it line by line. Source: `sentinelRefreshInstanceInfo`.
+    /// Reads the run id and the section about replication, a tenth of the lines. Source: `sentinelRefreshInstanceInfo`.
     pub(super) fn parse(text: &[u8]) -> Self {
         let mut info = Self::default();
         let mut master_host = &b""[..];
-        let mut start = 0;
-        for end in memchr_iter(b'\n', text).chain([text.len()]) {
-            let line = &text[start..end];
-            start = end + 1;
-            // Most of the two hundred lines are about nothing that matters here.
-            if !matches!(line, [b'r', b'o' | b'u', ..] | [b'm', b'a', ..] | [b's', b'l', ..]) {
-                continue;
-            }
-            let line = line.strip_suffix(b"\r").unwrap_or(line);
-            let Some(colon) = line.iter().position(|byte| *byte == b':') else { continue };
+        for line in lines_from(&RUN_ID, text).take(1).chain(lines_from(&ROLE, text)) {
+            let Some(colon) = memchr(b':', line) else { continue };
             let (name, value) = (&line[..colon], &line[colon + 1..]);
             match name {
                 b"run_id" => info.run_id = text_of(value).map(str::to_owned),
@@ -56,6 +55,18 @@ impl Info {
         }
         info
     }
+}
+
+/// Returns the lines from the one that begins with a field to the end of its section.
+fn lines_from<'t>(field: &Finder<'_>, text: &'t [u8]) -> impl Iterator<Item = &'t [u8]> {
+    let first = field.find_iter(text).find(|at| matches!(text[..*at], [] | [.., b'\n']));
+    let text = &text[first.unwrap_or(text.len())..];
+    let mut start = 0;
+    let lines = memchr_iter(b'\n', text).chain([text.len()]).map(move |end| {
+        let line = &text[std::mem::replace(&mut start, end + 1)..end];
+        line.strip_suffix(b"\r").unwrap_or(line)
+    });
+    lines.take_while(|line| !line.is_empty())
 }
 
 fn text_of(value: &[u8]) -> Option<&str> {

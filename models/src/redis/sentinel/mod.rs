@@ -62,7 +62,7 @@ use bytes::Bytes;
 
 use self::clients::Clients;
 pub use self::events::EVENTS;
-use self::hello::LastHello;
+use self::hello::{Hello, LastHello};
 use self::instance::{Group, Id};
 pub use self::settings::SentinelSettings;
 use super::Release;
@@ -114,6 +114,8 @@ pub struct Sentinel {
     group: Group,
     clients: Clients,
     last_hello: Option<LastHello>,
+    /// The last hello of each Sentinel.
+    heard_hellos: Vec<Arc<Hello>>,
     random: Random,
     /// Since when it is in TILT: Unix milliseconds.
     tilt_since_ms: Option<i64>,
@@ -148,6 +150,7 @@ impl Sentinel {
             group,
             clients: Clients::default(),
             last_hello: None,
+            heard_hellos: Vec::new(),
             random: boot.random,
             tilt_since_ms: None,
             previous_ms: now_ms,

@@ -145,6 +145,9 @@ impl Sessions {
         now: LocalClock,
     ) {
         self.clock = now;
+        if let Some(cluster) = &self.cluster {
+            cluster.preload(message);
+        }
         if !self.is_of_bus(connection) {
             let peer = self.find(connection).ok().and_then(|at| self.list[at].peer);
             self.close(connection, engine);

@@ -226,6 +226,10 @@ impl Sessions {
         std::mem::take(&mut self.sleep)
     }
 
+    pub(super) const fn has_output(&self) -> bool {
+        !self.output.is_empty()
+    }
+
     /// What is to go out, in its order.
     pub(super) fn take_output(&mut self) -> std::vec::Drain<'_, Outgoing> {
         self.output.drain()
@@ -245,6 +249,10 @@ impl Sessions {
     pub(super) fn take_config(&mut self) -> Option<Option<NodeId>> {
         let is_rewritten = std::mem::take(&mut self.is_config_rewritten);
         is_rewritten.then(|| self.replication.master.as_ref().map(|master| master.node))
+    }
+
+    pub(super) const fn has_notes(&self) -> bool {
+        !self.notes.is_empty()
     }
 
     /// What is to be written down.

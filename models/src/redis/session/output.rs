@@ -54,6 +54,10 @@ impl Output {
         });
     }
 
+    pub(super) const fn is_empty(&self) -> bool {
+        self.items.is_empty()
+    }
+
     /// Gives everything.
     pub(super) fn drain(&mut self) -> std::vec::Drain<'_, Outgoing> {
         self.items.drain(..)

@@ -171,7 +171,7 @@ impl Cluster {
         self.reset_manual();
         let slots = self.myself.slots.clone();
         self.take_slots(me, &slots);
-        for name in self.others.names().to_vec() {
+        for name in self.others.names() {
             self.remove_node(name);
         }
         if is_hard {

@@ -50,7 +50,7 @@ impl Cluster {
     pub(super) fn show_failure_reports(&mut self, arguments: &[Bytes], turn: Turn<'_>) -> Shown {
         let name = self.named_or_unknown(&arguments[2])?.name;
         let since_ms = self.reports_count_since(turn.now_ms);
-        Ok(count(self.heard_mut(name).map_or(0, |heard| heard.count_reports(since_ms))))
+        Ok(count(self.hear(name, |heard| heard.count_reports(since_ms)).unwrap_or(0)))
     }
 
     /// `CLUSTER COUNTKEYSINSLOT slot`
@@ -200,7 +200,9 @@ impl Cluster {
         }
         push_number(line, ':', port);
         push_number(line, '@', bus_port);
-        let _ = write!(line, " {} ", node.flags);
+        line.push(' ');
+        let _ = node.flags.write_to(line);
+        line.push(' ');
         match node.master {
             Some(master) => line.push_str(master.hex().as_str()),
             None => line.push('-'),
@@ -211,7 +213,8 @@ impl Cluster {
         line.push(' ');
         line.push_str(link);
         if !node.slots.is_empty() {
-            let _ = write!(line, " {}", node.slots);
+            line.push(' ');
+            let _ = node.slots.write_to(line);
         }
         if is_myself {
             for (slot, to) in &self.migrating {

@@ -146,18 +146,27 @@ impl PartialEq for SlotSet {
 
 impl Eq for SlotSet {}
 
-/// As `CLUSTER NODES` shows them: `0-5460 5462`.
-impl fmt::Display for SlotSet {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl SlotSet {
+    /// Writes the ranges. Into a `String`, this is several times as fast as the formatter.
+    pub(in crate::redis::cluster) fn write_to(&self, out: &mut impl fmt::Write) -> fmt::Result {
         for (at, (first, last)) in self.ranges().iter().enumerate() {
-            let space = if at == 0 { "" } else { " " };
-            if first == last {
-                write!(f, "{space}{first}")?;
-            } else {
-                write!(f, "{space}{first}-{last}")?;
+            if at > 0 {
+                out.write_char(' ')?;
+            }
+            out.write_str(itoa::Buffer::new().format(*first))?;
+            if first != last {
+                out.write_char('-')?;
+                out.write_str(itoa::Buffer::new().format(*last))?;
             }
         }
         Ok(())
+    }
+}
+
+/// As `CLUSTER NODES` shows them: `0-5460 5462`.
+impl fmt::Display for SlotSet {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.write_to(f)
     }
 }
 

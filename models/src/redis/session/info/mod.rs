@@ -7,15 +7,20 @@
 //!
 //! Source: `server.c`, `genRedisInfoString`.
 
-/// Writes lines of fields and values, all at once: each call of the formatter has its price.
+/// Writes lines of fields and values.
 macro_rules! fields {
     ($out:expr, { $($name:literal: $value:expr,)* }) => {
-        let _ = write!($out, concat!($($name, ":{}\r\n"),*), $($value),*);
+        $(
+            $out.push_str(concat!($name, ":"));
+            Value::push_to(&$value, $out);
+            $out.push_str("\r\n");
+        )*
     };
 }
 
 mod replication;
 mod unmodelled;
+mod value;
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -28,6 +33,7 @@ use self::unmodelled::{
     PERSISTENCE_LOAD, PERSISTENCE_RDB, PERSISTENCE_REST, STATS_EVICTION, STATS_EXPIRY, STATS_FORKS,
     STATS_RATES, STATS_REST,
 };
+use self::value::Value;
 use super::blocking::Blocked;
 use super::connection::{End, Session};
 use super::{Call, Sessions};

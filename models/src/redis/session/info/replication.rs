@@ -4,7 +4,7 @@
 
 use std::fmt::Write;
 
-use super::Facts;
+use super::{Facts, Value};
 use crate::redis::address::{host, redis_port};
 use crate::redis::replication::Master;
 use crate::redis::replication::link::Link;
