@@ -1,8 +1,11 @@
 //! The digest of a run. It is XXH3-128 (from the `xxhash-rust` crate) over the nodes' names and all
 //! records, with the messages and notes that the records name. Equal digests mean equal runs.
 
+mod bus;
+
 use std::fmt;
 
+use fencepost_models::message::Message;
 use postcard::ser_flavors::Flavor;
 use serde::Serialize;
 use xxhash_rust::xxh3::Xxh3;
@@ -49,6 +52,7 @@ impl History {
     /// Appends one record to `buffer` in full, as bytes that can be compared between two runs.
     ///
     /// Time, cause and node have a fixed width. The rest is in postcard's encoding.
+    #[inline(always)]
     pub fn encode_record(&self, buffer: &mut Vec<u8>, record: &Record) {
         let cause = record.cause.map_or(u32::MAX, |id| id.0);
         let mut head = [0; 14];
@@ -58,7 +62,10 @@ impl History {
         buffer.extend_from_slice(&head);
         encode_event(buffer, record.event);
         match record.event {
-            Event::Sent(id) => encode(buffer, &self.message(id).message),
+            Event::Sent(id) => match &self.message(id).message {
+                Message::ClusterBus(message) => bus::encode_bus(buffer, message),
+                message => encode(buffer, message),
+            },
             Event::Noted(id) => encode(buffer, self.note(id)),
             _ => {}
         }
@@ -66,6 +73,7 @@ impl History {
 }
 
 /// Appends an event's postcard encoding. The most frequent events are written here, in a third of the time.
+#[inline(always)]
 fn encode_event(buffer: &mut Vec<u8>, event: Event) {
     let (place, number) = match event {
         Event::Sent(message) => (1, message.0),
@@ -76,7 +84,12 @@ fn encode_event(buffer: &mut Vec<u8>, event: Event) {
         other => return encode(buffer, &other),
     };
     buffer.push(place);
-    let mut rest = number;
+    encode_number(buffer, number.into());
+}
+
+/// Appends postcard's encoding of an unsigned integer of more than one byte.
+#[inline(always)]
+fn encode_number(buffer: &mut Vec<u8>, mut rest: u64) {
     while rest >= 0x80 {
         buffer.push(rest as u8 | 0x80);
         rest >>= 7;
@@ -106,12 +119,10 @@ impl Flavor for Appender<'_> {
 
     #[inline]
     fn try_extend(&mut self, bytes: &[u8]) -> postcard::Result<()> {
-        /// The longest encoding of an integer.
-        const SHORT: usize = 10;
-        if bytes.len() <= SHORT {
-            bytes.iter().for_each(|byte| self.0.push(*byte));
-        } else {
-            self.0.extend_from_slice(bytes);
+        match bytes {
+            [byte] => self.0.push(*byte),
+            [low, high] => self.0.extend_from_slice(&[*low, *high]),
+            _ => self.0.extend_from_slice(bytes),
         }
         Ok(())
     }

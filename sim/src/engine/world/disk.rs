@@ -81,8 +81,7 @@ impl Disk {
             }
             DiskOperation::Replace { file, bytes } => {
                 self.contents += 1;
-                let content =
-                    Content { number: self.contents, bytes: bytes.to_vec(), synced: None };
+                let content = Content { number: self.contents, bytes: bytes.into(), synced: None };
                 self.files.entry(file).or_default().push(content);
                 self.settle(now);
                 now + self.speed.write + self.speed.extra

@@ -59,6 +59,7 @@ impl Running {
             return;
         };
         self.future = Some(OtherFuture::begin(ahead.future));
+        self.network.forget_draws();
         self.injector.call_off(ahead.kept_faults);
         for mut armed in ahead.injector.faults {
             let begins = match armed.fault.start {

@@ -215,16 +215,27 @@ impl Queue {
         let mut hole = 0;
         loop {
             let first = hole * ARITY + 1;
-            let children = &heap[first.min(heap.len())..(first + ARITY).min(heap.len())];
-            let least = children.iter().enumerate().min_by_key(|(_, child)| **child);
-            let Some((offset, least)) = least.filter(|(_, least)| **least < key) else {
-                break;
+            let (offset, least) = match *heap.get(first..).unwrap_or_default() {
+                [] => break,
+                [a] => (0, a),
+                [a, b] => lesser((0, a), (1, b)),
+                [a, b, c] => lesser(lesser((0, a), (1, b)), (2, c)),
+                [a, b, c, d, ..] => lesser(lesser((0, a), (1, b)), lesser((2, c), (3, d))),
             };
-            heap[hole] = *least;
+            if key <= least {
+                break;
+            }
+            heap[hole] = least;
             hole = first + offset;
         }
         heap[hole] = key;
     }
+}
+
+/// Returns the child with the lesser key. The processor cannot predict which one that is.
+#[inline(always)]
+fn lesser(one: (usize, u128), other: (usize, u128)) -> (usize, u128) {
+    std::hint::select_unpredictable(one.1 < other.1, one, other)
 }
 
 #[inline]

@@ -243,6 +243,13 @@ impl Running {
     /// Carries out the effects that a process has asked for.
     pub fn carry_out(&mut self, id: NodeId, record: RecordId) {
         let mut cause = Some(record);
+        // Most inputs have one effect or none.
+        if self.outbox.len() <= 1 {
+            if let Some(effect) = self.outbox.pop() {
+                self.carry_out_one(id, &mut cause, effect);
+            }
+            return;
+        }
         let mut outbox = std::mem::take(&mut self.outbox);
         for effect in outbox.drain(..) {
             self.carry_out_one(id, &mut cause, effect);

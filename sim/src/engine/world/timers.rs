@@ -61,8 +61,11 @@ impl Timers {
     #[inline]
     pub fn take(&mut self, id: TimerId, turn: Turn) -> bool {
         let place = self.set.iter().position(|timer| timer.id == id && timer.due.1 == turn);
-        if let Some(place) = place {
-            self.set.remove(place);
+        match place {
+            // Most processes have one timer, and `remove` calls `memmove` even for the last.
+            Some(place) if place + 1 == self.set.len() => self.set.truncate(place),
+            Some(place) => _ = self.set.remove(place),
+            None => {}
         }
         place.is_some()
     }

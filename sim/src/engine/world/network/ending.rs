@@ -67,12 +67,12 @@ impl Network {
         };
         let from = one.peer_of(to);
         let direction = one.direction_from(from);
-        let link = self.links.way_mut(from, to);
+        let link = self.links.way(from, to);
         if link.is_cut() {
             kernel.hit(&link.cuts);
             return;
         }
-        let at = one.stream_mut(direction).line_up(link.arrival(kernel));
+        let at = one.stream_mut(direction).line_up(self.links.arrival(kernel, from, to));
         kernel.queue.push(at, Upcoming::ResetArrival { connection, node: to });
     }
 

@@ -45,12 +45,12 @@ impl Network {
             return self.end(kernel, connection, opener, CloseReason::TimedOut);
         }
         (one.syn_attempt, one.syn_sent_at) = (attempt, kernel.now);
-        let link = self.links.way_mut(opener, listener);
+        let link = self.links.way(opener, listener);
         if link.is_cut() {
             kernel.hit(&link.cuts);
             return self.expect_no_answer(kernel, connection);
         }
-        let at = link.arrival(kernel);
+        let at = self.links.arrival(kernel, opener, listener);
         kernel.queue.push(at, Upcoming::Syn { connection });
         None
     }
@@ -95,7 +95,7 @@ impl Network {
         if listening {
             self.connections.get_mut(connection)?.begin_handshake();
         }
-        let at = self.links.way_mut(listener, opener).arrival(kernel);
+        let at = self.links.arrival(kernel, listener, opener);
         kernel.queue.push(at, Upcoming::SynAck { connection, accepted: listening });
         None
     }

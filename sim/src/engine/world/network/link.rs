@@ -7,6 +7,7 @@ use fencepost_models::machine::NodeId;
 use fencepost_models::random::Random;
 use fencepost_models::time::nanos;
 
+use super::draws::Draws;
 use crate::world::history::FaultId;
 use crate::world::kernel::Kernel;
 use crate::world::streams::Purpose;
@@ -54,7 +55,7 @@ impl Latency {
     /// In nanoseconds: to make a [`Duration`] of them and take it apart again is a division and a
     /// multiplication per message.
     #[inline]
-    fn draw(self, random: &mut Random) -> u64 {
+    pub(super) fn draw(self, random: &mut Random) -> u64 {
         match self {
             Self::Fixed(latency) => nanos(latency),
             Self::Uniform { min, max } => random.range(nanos(min)..=nanos(max)),
@@ -72,20 +73,29 @@ impl Latency {
     }
 }
 
-/// All links.
+/// All links. Their number is the square of the nodes, so a link without faults takes little memory.
 pub(super) struct Links {
     nodes: usize,
-    /// One for each pair of nodes, those from one node side by side.
-    links: Vec<Link>,
+    seed: u64,
+    /// Stands for each link that no fault and no setting has changed.
+    usual: Link,
+    /// A place for each pair of nodes, those from one node side by side. It ends with the last changed link.
+    changed: Vec<Option<Box<Link>>>,
+    /// In the same order.
+    draws: Vec<Draws>,
 }
 
 impl Links {
     /// Returns the links among `nodes` nodes, all with the same latency.
     pub fn new(nodes: usize, seed: u64, latency: Latency) -> Self {
-        let node = |number: usize| NodeId(number as u16);
-        let id = |place| LinkId { from: node(place / nodes), to: node(place % nodes) };
-        let links = (0..nodes * nodes).map(|place| Link::new(seed, id(place), latency));
-        Self { nodes, links: links.collect() }
+        let usual = Link { latency, cuts: Vec::new(), delays: Vec::new() };
+        Self {
+            nodes,
+            seed,
+            usual,
+            changed: Vec::new(),
+            draws: vec![Draws::default(); nodes * nodes],
+        }
     }
 
     /// Returns whether the node exists.
@@ -94,54 +104,70 @@ impl Links {
     }
 
     #[inline]
-    pub fn way(&self, from: NodeId, to: NodeId) -> &Link {
-        &self.links[usize::from(from.0) * self.nodes + usize::from(to.0)]
+    fn place(&self, from: NodeId, to: NodeId) -> usize {
+        usize::from(from.0) * self.nodes + usize::from(to.0)
     }
 
     #[inline]
+    pub fn way(&self, from: NodeId, to: NodeId) -> &Link {
+        self.changed.get(self.place(from, to)).and_then(Option::as_deref).unwrap_or(&self.usual)
+    }
+
     pub fn way_mut(&mut self, from: NodeId, to: NodeId) -> &mut Link {
-        &mut self.links[usize::from(from.0) * self.nodes + usize::from(to.0)]
+        let place = self.place(from, to);
+        if self.changed.len() <= place {
+            self.changed.resize(place + 1, None);
+        }
+        self.changed[place].get_or_insert_with(|| Box::new(self.usual.clone()))
+    }
+
+    pub fn set_latency(&mut self, from: NodeId, to: NodeId, latency: Latency) {
+        self.way_mut(from, to).latency = latency;
+        let place = self.place(from, to);
+        self.draws[place].forget();
+    }
+
+    pub fn forget_draws(&mut self) {
+        self.draws.iter_mut().for_each(Draws::forget);
+    }
+
+    /// Returns when a message that leaves now arrives.
+    #[inline]
+    pub fn arrival(&mut self, kernel: &mut Kernel, from: NodeId, to: NodeId) -> SimTime {
+        let place = self.place(from, to);
+        // Most messages get an answer, and two reads at once wait for memory only once.
+        self.draws[self.place(to, from)].preload();
+        let link = self.changed.get(place).and_then(Option::as_deref).unwrap_or(&self.usual);
+        // The stream depends on the two ends alone: a node more or less leaves the other links' draws as they are.
+        let random = || Random::new(self.seed, Purpose::Link.stream(from.0.into(), to.0.into()));
+        let mut arrival = kernel.now.plus_nanos(self.draws[place].next(&link.latency, random));
+        for (_, by) in &link.delays {
+            arrival = arrival + *by;
+        }
+        for (fault, _) in &link.delays {
+            kernel.slow(*fault, arrival);
+        }
+        arrival
     }
 }
 
-/// One of them, one way.
+/// One link, one way.
+#[derive(Clone)]
 pub(super) struct Link {
-    pub latency: Latency,
+    latency: Latency,
     /// The faults that cut the link now.
     pub cuts: Vec<FaultId>,
     /// The faults that slow the link now, with the time that each adds.
     pub delays: Vec<(FaultId, Duration)>,
-    seed: u64,
-    stream: u64,
-    /// Made at the first draw: most links of a large network are never used.
-    random: Option<Box<Random>>,
 }
 
 impl Link {
-    /// A link as it is before anything happens. Its stream depends on its two ends alone: a node
-    /// more or less leaves the other links' draws as they are.
-    fn new(seed: u64, id: LinkId, latency: Latency) -> Self {
-        let stream = Purpose::Link.stream(u64::from(id.from.0), u32::from(id.to.0));
-        Self { latency, cuts: Vec::new(), delays: Vec::new(), seed, stream, random: None }
+    pub const fn latency(&self) -> Latency {
+        self.latency
     }
 
     #[inline]
     pub fn is_cut(&self) -> bool {
         !self.cuts.is_empty()
-    }
-
-    /// Returns when a message that leaves now arrives.
-    #[inline]
-    pub fn arrival(&mut self, kernel: &mut Kernel) -> SimTime {
-        let (seed, stream) = (self.seed, self.stream);
-        let random = self.random.get_or_insert_with(|| Box::new(Random::new(seed, stream)));
-        let mut arrival = kernel.now.plus_nanos(self.latency.draw(random));
-        for (_, by) in &self.delays {
-            arrival = arrival + *by;
-        }
-        for (fault, _) in &self.delays {
-            kernel.slow(*fault, arrival);
-        }
-        arrival
     }
 }

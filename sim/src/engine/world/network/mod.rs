@@ -15,6 +15,7 @@
 //! half-closed connections.
 
 mod connection;
+mod draws;
 mod ending;
 mod faults;
 mod handshake;
@@ -105,16 +106,21 @@ impl Network {
     /// Sets the latency of one link, in one direction. An unknown link is ignored.
     pub fn set_latency(&mut self, link: LinkId, latency: Latency) {
         if self.links.reach(link.from) && self.links.reach(link.to) {
-            self.links.way_mut(link.from, link.to).latency = latency;
+            self.links.set_latency(link.from, link.to, latency);
         }
     }
 
     /// Gives the links of a node the latencies of another node's links.
     pub fn copy_latencies(&mut self, of: NodeId, to: NodeId) {
         for peer in (0..self.hosts.len() as u16).map(NodeId) {
-            self.links.way_mut(to, peer).latency = self.links.way(of, peer).latency;
-            self.links.way_mut(peer, to).latency = self.links.way(peer, of).latency;
+            self.links.set_latency(to, peer, self.links.way(of, peer).latency());
+            self.links.set_latency(peer, to, self.links.way(peer, of).latency());
         }
+    }
+
+    /// Drops the latencies that links have drawn ahead, because the run goes on with other random numbers.
+    pub fn forget_draws(&mut self) {
+        self.links.forget_draws();
     }
 
     /// Returns the state of a host.

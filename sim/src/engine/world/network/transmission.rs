@@ -62,7 +62,7 @@ impl Network {
         };
         let (from, to) = one.ends_of(direction);
         let stream = one.stream_mut(direction);
-        let link = self.links.way_mut(from, to);
+        let link = self.links.way(from, to);
         if let Some(reason) = stream.sender_gone() {
             kernel.lose_all(from, [segment], reason);
             return;
@@ -76,7 +76,7 @@ impl Network {
             return;
         }
         let left_at = kernel.now;
-        let arrival = link.arrival(kernel);
+        let arrival = self.links.arrival(kernel, from, to);
         let held_until = match segment {
             Segment::Message(message) => self.holds.take(kernel, from, to, message),
             _ => None,
