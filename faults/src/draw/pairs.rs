@@ -1,21 +1,23 @@
-//! Pairs: the same fault at two nodes.
+//! Pairs: two faults with one cause.
 //!
 //! Nodes seldom fail independently. A deployment restarts two servers at once, and the load that stops
-//! one holder stops the next one too. Faults that are drawn one by one almost never have this form.
+//! one holder stops the next one too. A bad network at a client hits all its connections.
+//! Faults that are drawn one by one almost never have this form.
 
 use std::time::Duration;
 
 use super::edges::Edges;
 use super::{Focus, RandomFaults};
 use crate::choices::Choices;
-use crate::kind::{Aim, NOTHING};
-use crate::plan::{Fault, Groups, Plan, REQUESTER, Start, Trigger};
+use crate::kind::{Aim, FaultKind, NOTHING};
+use crate::plan::{Action, Fault, Groups, Plan, REQUESTER, Start, Trigger};
 use crate::stage::{FaultTargets, Stage};
 
 impl RandomFaults {
     /// Adds pairs to a plan, for as long as the plan has at most `max` faults. The faults of the plan
     /// stay as they are. Half of those that hit a server's process hit a second server too. In a
-    /// quarter of the plans, two holders fail in a row, unless `on` spares the clients.
+    /// quarter of the plans, two holders fail in a row, unless `on` spares the clients. Half of the
+    /// clients whose order is held lose their release too.
     pub fn add_pairs(
         &self,
         plan: &mut Plan,
@@ -31,6 +33,12 @@ impl RandomFaults {
         }
         if plan.len() + 2 <= max && on != Some(FaultTargets::Servers) && choices.ratio(1, 4) {
             plan.extend(self.two_holders(choices, stage).into_iter().flatten());
+        }
+        if plan.len() < max
+            && self.kinds.contains(&FaultKind::DropConnection)
+            && choices.ratio(1, 2)
+        {
+            plan.extend(plan.iter().find_map(|fault| lost_release(fault, stage)));
         }
     }
 
@@ -60,13 +68,33 @@ fn second_server(first: &Fault, choices: &mut impl Choices, stage: &Stage) -> Op
     Some(Fault { action: first.action.renamed(|_| other.clone()), ..first.clone() })
 }
 
+/// Breaks a client's connections to the lock while it releases, if the first fault holds its message to the store.
+fn lost_release(first: &Fault, stage: &Stage) -> Option<Fault> {
+    const RELEASES: &str = "releasing";
+    let Action::HoldMessage { from, to, .. } = &first.action else { return None };
+    let is_order = stage.buyers.contains(from) && *to == stage.store;
+    if !is_order || stage.servers.is_empty() || !stage.buyer_events.contains(&RELEASES) {
+        return None;
+    }
+    let nth = match &first.start {
+        Start::When(when) if when.node.as_ref() == Some(from) => when.nth,
+        _ => 1,
+    };
+    let when = Trigger {
+        node: Some(from.clone()),
+        event: RELEASES.to_owned(),
+        nth,
+        after: Duration::ZERO,
+    };
+    let whom = Groups { one: vec![from.clone()], other: stage.servers.clone() };
+    Some(Fault { start: Start::When(when), length: None, action: Action::DropConnection(whom) })
+}
+
 #[cfg(test)]
 mod tests {
     use fencepost_models::random::Random;
 
     use super::*;
-    use crate::kind::FaultKind;
-    use crate::plan::Action;
     use crate::stage::testing::stage;
 
     fn second_of(node: &str, servers: &[&str]) -> Option<Fault> {
@@ -99,6 +127,29 @@ mod tests {
             second,
             Fault { start: Start::When(next), length: first.length, ..crash(REQUESTER) }
         );
+    }
+
+    #[test]
+    fn a_client_whose_order_is_held_loses_the_release_of_that_turn() {
+        let at = |event: &str| {
+            Start::When(Trigger {
+                node: Some("buyer-2".into()),
+                event: event.into(),
+                nth: 3,
+                after: Duration::ZERO,
+            })
+        };
+        let held = |to: &str| {
+            let action =
+                Action::HoldMessage { from: "buyer-2".into(), to: to.into(), message: None };
+            lost_release(&Fault { start: at("stock-seen"), length: None, action }, &stage())
+        };
+        let action = Action::DropConnection(Groups {
+            one: vec!["buyer-2".into()],
+            other: vec!["redis".into()],
+        });
+        assert_eq!(held("store"), Some(Fault { start: at("releasing"), length: None, action }));
+        assert_eq!(held("redis"), None);
     }
 
     #[test]

@@ -75,7 +75,7 @@ impl Scenario {
     pub fn stage(&self) -> Stage {
         let taken = if self.shop.has_order_store() { "stock-written" } else { "write-taken" };
         let backend = self.backend.as_ref();
-        let grants = backend.filter(|_| self.lock.is_lock()).map_or(&[][..], Backend::grants);
+        let grants = if self.lock.is_lock() { self.grants() } else { &[] };
         let mut server_events = if grants.is_empty() { vec![taken] } else { grants.to_vec() };
         server_events.extend(backend.map_or(&[][..], Backend::events));
         // Where no lease can run out, faults last as long as where the default one does.
@@ -95,12 +95,17 @@ impl Scenario {
         }
     }
 
+    /// The notes with which the servers grant or free the lock.
+    fn grants(&self) -> &'static [&'static str] {
+        self.lock.grants().or(self.backend.as_ref().map(Backend::grants)).unwrap_or_default()
+    }
+
     /// What focused faults meet at.
     pub(super) fn focus(&self) -> Focus {
         /// What the masters note when an operator begins to move a slot.
         const MOVES: [&str; 2] = ["slot-importing", "slot-migrating"];
         let (stage, backend) = (self.stage(), self.backend.as_ref());
-        let grants = backend.map_or(&[][..], Backend::grants);
+        let grants = self.grants();
         let mut focus = Focus::default();
         focus.grantors = backend.map(|it| it.grantors(self.lock.key())).unwrap_or_default();
         focus.grants = stage.server_events.clone();

@@ -40,6 +40,8 @@ pub trait Method {
     const WAITS: bool = true;
     /// The notes of the clients that faults can wait for.
     const EVENTS: &'static [&'static str] = &["acquired", "stock-seen", "releasing"];
+    /// The notes with which a server grants this lock, if they are not the usual ones of the backend.
+    const GRANTS: Option<&'static [&'static str]> = None;
     /// The key in `[lock]` that sets the lease.
     const LEASE_KEY: &'static str = "ttl";
 

@@ -445,6 +445,11 @@ impl Recipe {
         each!(self, M, _it => M::EVENTS)
     }
 
+    /// See [`Method::GRANTS`].
+    pub(crate) const fn grants(&self) -> Option<&'static [&'static str]> {
+        each!(self, M, _it => M::GRANTS)
+    }
+
     /// See [`Method::sends_tokens`].
     pub(crate) fn sends_tokens(&self) -> bool {
         each!(self, M, it => M::sends_tokens(it))

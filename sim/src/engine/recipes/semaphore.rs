@@ -56,6 +56,7 @@ impl Method for RedisSemaphore {
     /// The package tells its user only that a permit is lost.
     const KNOWS_ITS_END: bool = false;
     const EVENTS: &'static [&'static str] = &["acquired", "releasing"];
+    const GRANTS: Option<&'static [&'static str]> = Some(&["member-set"]);
 
     fn round(it: &RedisSemaphoreSettings) -> Duration {
         /// The longest wait of ioredis before a new connection, with its jitter.

@@ -8,6 +8,7 @@ use fencepost_models::shop::Fencing;
 use super::FULL;
 use crate::scenario::{LinkSettings, Recipe, Scenario};
 use crate::world::Latency;
+use crate::world::history::Event;
 
 fn hunted() -> Scenario {
     Scenario::default().but(|s| {
@@ -151,5 +152,17 @@ fn the_first_grant_comes_from_a_server_that_is_said_to_grant() {
         assert!(focus.grantors.iter().any(|one| one == server), "{backend}: {server}, {focus:?}");
         let all = scenario.backend.as_ref().unwrap().server_names().len();
         assert!(focus.grantors.len() == 1 || focus.grantors.len() == all, "{focus:?}");
+    }
+}
+
+#[test]
+fn the_servers_of_each_lock_write_the_note_that_faults_wait_for() {
+    for lock in Recipe::all().into_iter().filter(Recipe::is_lock) {
+        let (name, backend) = (lock.as_str(), lock.backends().first().cloned());
+        let scenario = Scenario::default().but(|s| (s.lock, s.backend) = (lock, backend));
+        let (grant, history) = (scenario.focus().grants[0], scenario.record(0).unwrap().history);
+        let is_grant =
+            |event| matches!(event, Event::Noted(id) if history.note(id).kind() == grant);
+        assert!(history.records().iter().any(|it| is_grant(it.event)), "{name}: no `{grant}`");
     }
 }

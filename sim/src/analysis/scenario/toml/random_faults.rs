@@ -40,8 +40,8 @@ fn random_faults(keys: &mut Keys<'_, '_>, it: &mut Draw) {
     let focused = "whether the faults of a run meet around one client's turn with the lock; \
                    otherwise each fault is drawn on its own";
     keys.key("focused", focused, Switch, &mut it.focused);
-    let pairs = "whether a fault of a process can hit a second server at the same moment, or the \
-                 next holder of the lock too";
+    let pairs = "whether a fault can bring a second one: at another server, at the next holder of \
+                 the lock, or on the client's other connections";
     keys.key("pairs", pairs, Switch, &mut it.pairs);
 }
 
