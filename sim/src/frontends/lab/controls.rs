@@ -107,7 +107,11 @@ pub fn controls(scenario: &Scenario, document: &DocumentMut, keeps: &[String]) -
                 let row = section(path)?.keys.iter().find(|row| row.name == key)?;
                 let default = row.value.as_ref().and_then(|value| value.parse::<Value>().ok());
                 let meaning = format!("{}; takes {}", row.meaning, row.accepts);
-                (accepted(&row.accepts), meaning, default.as_ref().map(plain))
+                let default = match (path, key) {
+                    ("backend", "version") => running_version(scenario),
+                    _ => default.as_ref().map(plain),
+                };
+                (accepted(&row.accepts), meaning, default)
             }
         };
         let is_kept = is_kept(keeps, &dotted);
@@ -116,6 +120,12 @@ pub fn controls(scenario: &Scenario, document: &DocumentMut, keeps: &[String]) -
         Some(Control { key: dotted, label, meaning, value, accepts, is_kept })
     };
     wanted.into_iter().filter_map(control).collect()
+}
+
+/// Servers run their oldest release unless the file or the lock asks for another.
+fn running_version(scenario: &Scenario) -> Option<String> {
+    let oldest = scenario.backend.as_ref()?.versions().first().copied();
+    Some(scenario.version().or(oldest)?.as_str().to_owned())
 }
 
 /// Returns the settings whose whole range the page can try.

@@ -177,6 +177,32 @@ fn no_lesson_and_no_scenario_sends_much_to_the_page() {
 }
 
 #[test]
+fn the_chart_of_a_busy_run_has_fewer_messages_and_every_hold() {
+    let [every, few] = [true, false].map(|every_event| {
+        let changes = ["shop.buyers=2", "shop.work=100ms..100ms"];
+        let state = json!({"from": "read-write", "changes": changes, "every_event": every_event});
+        answer(state).unwrap()["data"]["runs"][0].take()
+    });
+    let count = |list: &Value| list.as_array().unwrap().len();
+    assert!(count(&every["messages"]["sent"]) > 2_000);
+    assert!(count(&few["messages"]["sent"]) < 1_100);
+    assert_eq!(few["is_thinned"], true);
+    for whole in ["spans", "marks", "faults"] {
+        assert_eq!(count(&few[whole]), count(&every[whole]), "{whole}");
+    }
+}
+
+#[test]
+fn a_file_without_a_version_shows_the_release_that_runs() {
+    for (recipe, release) in [("set-nx", "redis-7.0"), ("set-nx-ifeq", "redis-8.4")] {
+        let file = format!("title = 'x'\n[backend]\nkind = 'redis'\n[lock]\nrecipe = '{recipe}'");
+        let answer = answer(json!({"text": file})).unwrap();
+        let mut controls = answer["controls"].as_array().unwrap().iter();
+        assert_eq!(controls.find(|it| it["key"] == "backend.version").unwrap()["value"], release);
+    }
+}
+
+#[test]
 fn a_run_of_many_nodes_has_fewer_events() {
     let limit = |buyers: u32| {
         let change = format!("shop.buyers={buyers}");

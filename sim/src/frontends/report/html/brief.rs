@@ -2,6 +2,7 @@
 //! say and hear, and the messages that changed something. It leaves out what servers say among themselves, which is most of a
 //! run with a group of servers.
 
+use super::data::Line;
 use super::part::Part;
 use crate::report::cast::Cast;
 use crate::report::telling::{Sentence, Weight};
@@ -9,6 +10,12 @@ use crate::world::history::{Event, History, MessageId, Record};
 
 /// Clients that wait can ask thousands of times. Of their messages, a chart has no more than these.
 const MOST_MESSAGES: usize = 1_500;
+/// The same in a busy run, whose holds take time to draw too.
+const MOST_BUSY_MESSAGES: usize = 1_000;
+
+/// A run with more sentences is busy: its clients take the lock hundreds of times. Its chart leaves out the quiet
+/// sentences, and has only some of the messages of ordinary grants and releases.
+const MOST_SENTENCES: usize = 1_000;
 
 /// Messages that stay together if some are left out, so that most requests have their answers.
 const TOGETHER: usize = 8;
@@ -28,8 +35,8 @@ pub struct Choice<'h> {
     history: &'h History,
     /// Whether each node is a client or the store.
     is_party: Vec<bool>,
-    /// Whether each message brought about a note with a sentence.
-    is_telling: Vec<bool>,
+    /// The weightiest sentence about a note that each message brought about.
+    told: Vec<Option<Weight>>,
 }
 
 impl<'h> Choice<'h> {
@@ -38,7 +45,7 @@ impl<'h> Choice<'h> {
         for node in cast.clients.iter().chain(&cast.store) {
             is_party[usize::from(node.0)] = true;
         }
-        Self { history, is_party, is_telling: vec![false; history.messages().len()] }
+        Self { history, is_party, told: vec![None; history.messages().len()] }
     }
 
     /// Returns whether the chart has the sentences about a record.
@@ -48,7 +55,8 @@ impl<'h> Choice<'h> {
         }
         if matches!(record.event, Event::Noted(_)) {
             if let Some(MessageId(message)) = self.history.brought_by(record) {
-                self.is_telling[message as usize] = true;
+                let told = &mut self.told[message as usize];
+                *told = sentences.iter().map(|one| one.weight).chain(*told).max();
             }
             return true;
         }
@@ -71,20 +79,28 @@ impl<'h> Choice<'h> {
         [envelope.from, envelope.to].iter().any(|node| self.is_party[usize::from(node.0)])
     }
 
-    pub fn messages(self, part: Part) -> Chosen {
+    /// Chooses the messages, and removes the sentences that a busy run has no room for.
+    pub fn finish(self, part: Part, lines: &mut Vec<Line>) -> Chosen {
+        let is_busy = lines.len() > MOST_SENTENCES;
+        if is_busy {
+            lines.retain(|Line(_, weight, .., is_listed)| {
+                *is_listed || *weight > Weight::Quiet as u8
+            });
+        }
         let all = (0..).map(MessageId).zip(self.history.messages());
         let in_part = all.filter(|(_, envelope)| part.place(envelope.sent).is_some());
         let said: Vec<MessageId> =
             in_part.map(|(id, _)| id).filter(|id| self.is_of_party(*id)).collect();
         let groups = said.len().div_ceil(TOGETHER);
-        let most = groups.min(MOST_MESSAGES / TOGETHER);
-        let mut messages = self.is_telling;
+        let most = groups.min(if is_busy { MOST_BUSY_MESSAGES } else { MOST_MESSAGES } / TOGETHER);
+        let least = Some(if is_busy { Weight::Telling } else { Weight::Quiet });
+        let mut messages: Vec<bool> = self.told.iter().map(|told| *told >= least).collect();
         for (place, group) in said.chunks(TOGETHER).enumerate() {
             // Evenly over the whole run.
             if (place + 1) * most / groups > place * most / groups {
                 group.iter().for_each(|message| messages[message.0 as usize] = true);
             }
         }
-        Chosen { messages, is_thinned: most < groups }
+        Chosen { messages, is_thinned: is_busy || most < groups }
     }
 }

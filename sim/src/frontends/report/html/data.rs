@@ -137,7 +137,7 @@ impl<'o> RunData<'o> {
         let store = lanes.iter().position(|lane| Some(lane.node) == cast.store);
         let (books, books_spans) = books.end(store, part);
         spans.extend(books_spans);
-        let chosen = choice.map(|choice| choice.messages(part));
+        let chosen = choice.map(|choice| choice.finish(part, &mut said));
         let is_shown = |message: usize| chosen.as_ref().is_none_or(|it| it.messages[message]);
         let mut collected = Collected::new(history, part, is_shown);
         let mut data = Self {
