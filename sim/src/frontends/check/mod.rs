@@ -215,7 +215,7 @@ impl Check {
             name: self.question.name().to_owned(),
             class: known.map(|lock| lock.lock.clone()),
             library: known.map(|lock| lock.library.clone()),
-            version: known.map(|lock| lock.version.clone()),
+            version: self.question.library_version(),
             language: known.map(|lock| lock.language.clone()),
             server: scenario.version().map(|it| it.product()).or(usual),
             recipe: scenario.lock.as_str(),

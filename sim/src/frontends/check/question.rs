@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use fencepost_faults::toml::{near_miss, same_name};
+use fencepost_faults::toml::{Row, near_miss, same_name};
 use toml_edit::DocumentMut;
 
 use super::catalogue::{KnownLock, UnknownLock, find};
@@ -64,7 +64,22 @@ const LEAST_DURATION: Duration = Duration::from_secs(60);
 /// And at most this time: an hour of a busy shop takes seconds to simulate.
 const LONGEST_DURATION: Duration = Duration::from_secs(600);
 
+/// The value of `[lock] version`, for recipes that model several releases of their library.
+fn lock_version(scenario: &Scenario) -> Option<String> {
+    let rows = Row::list(|keys| scenario.lock.clone().keys(keys));
+    let written = rows.into_iter().find(|row| row.name == "version")?.value?;
+    Some(written.trim_matches('"').to_owned())
+}
+
 impl Question {
+    /// The release in the catalogue, or the one that the user has set in its place.
+    pub(super) fn library_version(&self) -> Option<String> {
+        let lock = self.lock.as_ref()?;
+        let usual = || lock_version(&Self::about(&lock.name, None, &[]).ok()?.scenario);
+        let chosen = lock_version(&self.scenario).filter(|it| Some(it) != usual().as_ref());
+        Some(chosen.map_or_else(|| lock.version.clone(), |chosen| format!("({chosen})")))
+    }
+
     /// Asks about a lock that fencepost knows by name.
     ///
     /// `settings` have the form `NAME=VALUE`. The name is an option of the library, such as

@@ -91,3 +91,15 @@ fn the_text_fits_a_terminal_and_the_page_escapes_names() {
     let page = page(&report);
     assert!(page.contains("&lt;b&gt;&amp;") && !page.contains("<b>&"), "{page}");
 }
+
+#[test]
+fn the_answer_names_the_release_of_the_library_that_was_checked() {
+    for (name, release, shown) in [
+        ("redis-py", "redis-py-8", "8.2.1"),
+        ("redis-py", "redis-py-6", "(redis-py-6)"),
+        ("redlock-5", "redlock-4", "(redlock-4)"),
+    ] {
+        let question = Question::about(name, None, &[format!("lock.version={release}")]).unwrap();
+        assert_eq!(Check::new(question).lock().version.as_deref(), Some(shown));
+    }
+}
