@@ -302,7 +302,7 @@ pub struct ExhaustArguments {
 
 #[derive(clap::Args)]
 pub struct CompareArguments {
-    /// The seeds of every cell: a number, or A..B. The default takes about a minute on two cores.
+    /// The seeds of every cell: a number, or A..B. With the default, all rows take about five minutes on two cores.
     #[arg(long, value_name = "N", value_parser = compare::read_seeds, allow_hyphen_values = true)]
     pub seeds: Option<Range<u64>>,
     /// Compares only these rows, separated by commas.
