@@ -7,7 +7,9 @@
 //! * **Runs**: each hunt of `seeds/hunts` on one thread, beside the bare event loop of `peers`. The ratio says how many
 //!   messages the bare loop delivers in the time of one run.
 //! * **Threads**: the same hunt on two threads and on one.
-//! * **Size**: the time for one event, with ten times as many buyers, servers or faults.
+//! * **Size**: the time for one event, with ten times as many buyers, servers or faults. The larger scenario has more
+//!   events, and a long history alone misses the processor's cache more often. So the smaller scenario runs twice: until it
+//!   has about as many events, and for the same simulated time.
 //!
 //! All that is compared takes turns, and ratios are taken within a round.
 #![allow(
@@ -151,20 +153,25 @@ fn measure_hunts(rounds: usize) {
 }
 
 fn measure_sizes(rounds: usize) {
-    println!("| scenarios | time for one event, second ÷ first |");
-    println!("|---|--:|");
+    println!(
+        "| time for one event, second ÷ first | same number of events | same simulated time |"
+    );
+    println!("|---|--:|--:|");
+    let events = |scenario: &Scenario| scenario.record(0).expect("it runs").events;
     for pair in PAIRS {
-        let scenarios = [0, 1].map(|place| pair.scenario(place));
+        let [small, large] = [0, 1].map(|place| pair.scenario(place));
+        let times = events(&large) as f64 / events(&small) as f64;
+        let longer = small.clone().but(|s| s.duration = s.duration.mul_f64(times));
         let event = |scenario: &Scenario| {
-            let mut events = 0;
-            let seconds = seconds(|| {
-                events = scenario.record(0).expect("it runs").events;
-            });
-            assert!(events > 1_000, "the buyers keep buying");
-            seconds / events as f64
+            let mut count = 0;
+            let seconds = seconds(|| count = events(scenario));
+            assert!(count > 1_000, "the buyers keep buying");
+            seconds / count as f64
         };
-        let turns = (0..=rounds).map(|_| event(&scenarios[1]) / event(&scenarios[0])).skip(1);
-        println!("| {} | {:.2} |", pair.name, middle(turns));
+        // A turn is short, and other work on the machine can double its time.
+        let [by_events, by_time] = [&longer, &small]
+            .map(|first| middle((0..5 * rounds).map(|_| event(&large) / event(first))));
+        println!("| {} | {by_events:.2} | {by_time:.2} |", pair.name);
     }
 }
 
