@@ -9,7 +9,7 @@ from typing import NamedTuple
 OF_CONNECTIONS = ("HELLO", "CLIENT", "INFO", "PING", "SELECT", "CONNECT")
 OF_FOLDERS = (["exists"], ["create"])
 # What scripts with these commands do.
-TAKING = ("SET INCR", "EXISTS SET")
+TAKING = ("SET", "SET INCR", "EXISTS SET")
 TAKING_PERMIT = "ZREMRANGEBYSCORE ZCARD ZADD PEXPIRE"
 RELEASING = "GET DEL"
 # The commands in each script that the servers know, by its hash.

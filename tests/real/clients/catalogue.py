@@ -142,9 +142,11 @@ def tries_story(servers: Any, name: str) -> Iterator[tuple[str, Any]]:
         with start(name, *places(near, "redis")) as one, start(name, *places(far, "redis")) as other:
             yield "take", one.ask("take 60000")
             yield "contend", other.ask("take 60000")
+            # Version 5 answers after a majority, and goes on at the other servers.
+            time.sleep(0.2)
             tried = asked(far.between(0, now()))
     yield "contend: sends", ", ".join(dict.fromkeys(tried))
-    tries = tomllib.loads(model.known(name)["keys"])["tries"]
+    tries = tomllib.loads(model.known(name)["keys"])["retry_count"] + 1
     yield "as often as in the catalogue", same(tried.count("take for 60000 ms"), tries)
 
 

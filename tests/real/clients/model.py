@@ -41,13 +41,19 @@ kind = "crash"
 when = {{ event = "released", node = "{SLEEPS}" }}
 node = "{SLEEPS}"
 """
-# A server says nothing any more when a client releases the lock again: the first time it has the script.
+# One request is lost when a client releases the lock again: the first time the server gets the script. The greeting on
+# a new connection gets through, as it does through the recorder.
 SILENCE = f"""
 [[faults]]
-kind = "pause"
-when = {{ event = "releasing", node = "{SLEEPS}", nth = 2 }}
-node = "SERVER"
+kind = "hold-message"
+when = {{ event = "acquired", node = "{SLEEPS}", nth = 2 }}
+from = "{SLEEPS}"
+to = "SERVER"
+message = "EVALSHA"
+for = "1m"
 """
+# More than any library sends.
+LOST_REQUESTS = 12
 
 
 @dataclass
@@ -97,10 +103,14 @@ def of_run(found: dict[str, list[Turn]]) -> Sent:
 
 
 def sent_in_silence(name: str, lease: dict[str, str]) -> list[str]:
-    """What a client of the model sends to release a lock when no server answers."""
+    """What a client of the model sends to release a lock when its releases are lost."""
     servers = [f"redis-{number}" for number in range(1, 6)] if known(name)["on"] == ["redis-independent"] else ["redis"]
-    faults = "".join(SILENCE.replace("SERVER", server) for server in servers)
-    return asked(turns(run(scenario(name, lease, faults), SEEDS[0]))[SLEEPS][1].releasing)
+    faults = "".join(SILENCE.replace("SERVER", server) * LOST_REQUESTS for server in servers)
+    events = run(scenario(name, lease, faults), SEEDS[0])
+    releasing = turns(events)[SLEEPS][1].releasing
+    if not any(event["event"] == "held" and event["at_ns"] / 1e6 == releasing[0].at for event in events):
+        raise AssertionError(f"the release of the model of {name} was not lost")
+    return asked(releasing)
 
 
 def known(name: str) -> dict:
