@@ -157,7 +157,11 @@ fn measure_sizes(rounds: usize) {
         "| time for one event, second ÷ first | same number of events | same simulated time |"
     );
     println!("|---|--:|--:|");
-    let events = |scenario: &Scenario| scenario.record(0).expect("it runs").events;
+    let events = |scenario: &Scenario| {
+        let events = scenario.record(0).expect("it runs").events;
+        assert!(events > 1_000, "the buyers keep buying");
+        events
+    };
     for pair in PAIRS {
         let [small, large] = [0, 1].map(|place| pair.scenario(place));
         let times = events(&large) as f64 / events(&small) as f64;
@@ -165,7 +169,6 @@ fn measure_sizes(rounds: usize) {
         let event = |scenario: &Scenario| {
             let mut count = 0;
             let seconds = seconds(|| count = events(scenario));
-            assert!(count > 1_000, "the buyers keep buying");
             seconds / count as f64
         };
         // A turn is short, and other work on the machine can double its time.
