@@ -1,4 +1,5 @@
-//! Puts the scenarios under `seeds/` into the program: a list of their names and texts, for `src/corpus.rs`.
+//! Puts the scenarios under `seeds/` into the program: a list of their names and texts, for `corpus.rs`. Also
+//! chooses the tier of the tests.
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
@@ -7,6 +8,10 @@ use std::{env, fs, io};
 fn main() -> io::Result<()> {
     let variable = |name: &str| env::var_os(name).map(PathBuf::from).ok_or(io::ErrorKind::NotFound);
     let seeds = variable("CARGO_MANIFEST_DIR")?.join("seeds");
+    // An optimised build has the second tier of tests too.
+    if env::var("OPT_LEVEL").is_ok_and(|level| level != "0") {
+        println!("cargo::rustc-cfg=long_tests");
+    }
     let mut list = String::new();
     let folders = [
         ("SCENARIOS", seeds.clone()),

@@ -1,10 +1,18 @@
 //! Stories live in the test targets of this package; here is what several of them need.
 
 use std::fs;
+use std::ops::Range;
 use std::path::Path;
 use std::time::Duration;
 
+use fencepost::claim::Claims as _;
+use fencepost::judge::ViolationKind;
 use fencepost::scenario::{Backend, Recipe, Scenario};
+
+/// The seeds of a claim that takes long: `quick` seeds in `cargo test`, and `long` seeds in the second tier.
+pub const fn seeds(quick: u64, long: u64) -> Range<u64> {
+    0..if cfg!(long_tests) { long } else { quick }
+}
 
 /// Three buyers who want three pieces and have half a minute.
 pub fn sale(lock: Recipe, backend: Backend) -> Scenario {
@@ -16,6 +24,19 @@ pub fn sale(lock: Recipe, backend: Backend) -> Scenario {
         s.shop.buyers = 3;
         s.duration = Duration::from_secs(30);
     })
+}
+
+/// Claims that no run shows a violation of any kind, and that the runs are long enough for a stuck lock.
+///
+/// # Panics
+///
+/// The claim does not hold.
+#[track_caller]
+pub fn must_never_go_wrong(scenario: Scenario, seeds: Range<u64>) {
+    scenario.clone().sweep(seeds.clone()).must_never(ViolationKind::StuckLock);
+    scenario.sweep(seeds).must_hold("nothing goes wrong", |outcome| {
+        outcome.verdict.violations.first().map_or(Ok(()), |violation| Err(violation.detail.clone()))
+    });
 }
 
 /// The scenario of the corpus with this name.

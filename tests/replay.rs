@@ -96,6 +96,7 @@ fn fencepost_seed_replays_one_seed_and_shows_it() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn fencepost_seeds_runs_another_range() {
     let (guilty, innocent) = guilty_and_innocent();
     let only = |seed: u64| format!("{seed}..{}", seed + 1);

@@ -219,13 +219,13 @@ mod tests {
     use crate::toml::{plan_from_toml, plan_to_toml};
 
     fn everything(max: u32) -> RandomFaults {
-        RandomFaults { kinds: FaultKind::ALL.to_vec(), max }
+        RandomFaults { kinds: FaultKind::list().to_vec(), max }
     }
 
     /// A kind that comes later changes none of them.
     #[test]
     fn drawn_plans_are_pinned() {
-        let random = RandomFaults { kinds: FaultKind::ALL[..12].to_vec(), max: 6 };
+        let random = RandomFaults { kinds: FaultKind::list()[..12].to_vec(), max: 6 };
         let plans: Vec<String> = (0..8)
             .map(|seed| {
                 let plan = random.draw(&mut Random::new(seed, 0), &stage());
@@ -280,7 +280,7 @@ mod tests {
                 }
             }
         }
-        let all = FaultKind::ALL.len();
+        let all = FaultKind::list().len();
         let is_rare = |count: &u32| *count as usize <= faults as usize / all / 2;
         assert!(kinds.len() == all && !kinds.values().any(is_rare), "{kinds:?}");
         assert!((faults * 9 / 20..faults * 11 / 20).contains(&by_trigger), "{by_trigger}/{faults}");
@@ -309,7 +309,7 @@ mod tests {
             seed in any::<u64>(),
             (servers, buyers, max) in (0..4_usize, 0..4_usize, 0..10_u32),
             (duration, ttl) in (0..1_u64 << 45, 0..1_u64 << 45),
-            kinds in prop::sample::subsequence(FaultKind::ALL.to_vec(), 0..=FaultKind::ALL.len()),
+            kinds in prop::sample::subsequence(FaultKind::list().to_vec(), 0..=FaultKind::list().len()),
             with_moments in any::<bool>(),
         ) {
             let names = |name: &str, count| (1..=count).map(|n| format!("{name}-{n}")).collect();

@@ -36,8 +36,14 @@ macro_rules! kinds {
         }
 
         impl FaultKind {
-            /// All kinds.
-            pub const ALL: [Self; [$(stringify!($kind)),+].len()] = [$(Self::$kind),+];
+            /// Returns all kinds.
+            pub const fn list() -> &'static [Self] {
+                &[$(Self::$kind),+]
+            }
+
+            /// The first 14 of [`FaultKind::list`]. The array never grows, because its length is part of its type.
+            #[deprecated(note = "lacks every newer kind: use `FaultKind::list`")]
+            pub const ALL: [Self; 14] = *Self::list().first_chunk().expect("no kind is ever removed");
 
             pub(crate) const fn row(self) -> Row {
                 match self {
@@ -308,7 +314,7 @@ mod tests {
     fn what_is_put_together_is_taken_apart_the_same() {
         let message = Some("write".to_owned());
         let all = Details { by: Duration::from_secs(1), by_nanos: -2, ppm: 3, message };
-        for kind in FaultKind::ALL {
+        for kind in FaultKind::list().iter().copied() {
             let row = kind.row();
             let other = if kind.is_of_links() { vec!["b".to_owned()] } else { Vec::new() };
             let whom = Groups { one: vec!["a".to_owned()], other };

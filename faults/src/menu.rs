@@ -52,7 +52,7 @@ impl Stage {
     /// Adds all that can be done to a node with such an aim: the first form of each kind, then the second ones.
     fn add(&self, menu: &mut Vec<Fault>, node: &str, is_meant: fn(Aim) -> bool) {
         let mut faults = Vec::new();
-        for kind in FaultKind::ALL.into_iter().filter(|kind| is_meant(kind.row().aim)) {
+        for kind in FaultKind::list().iter().copied().filter(|kind| is_meant(kind.row().aim)) {
             for (form, (length, details)) in self.forms(kind).into_iter().enumerate() {
                 for whom in self.targets(kind.row().aim, node) {
                     let action = kind.action(whom, details.clone());
@@ -112,7 +112,7 @@ mod tests {
 
     /// The kinds of the first release. A later one changes nothing about them.
     fn is_old(fault: &&Fault) -> bool {
-        FaultKind::ALL[..12].contains(&fault.kind())
+        FaultKind::list()[..12].contains(&fault.kind())
     }
 
     /// A search that goes on from a file counts on the order.

@@ -63,7 +63,7 @@ impl Stage {
     /// Returns the kinds of faults that can hit a group.
     pub fn kinds_on(&self, on: FaultTargets) -> Vec<FaultKind> {
         let has_target = |kind: &FaultKind| !self.members(on, kind.row().aim).is_empty();
-        FaultKind::ALL.into_iter().filter(has_target).collect()
+        FaultKind::list().iter().copied().filter(has_target).collect()
     }
 
     /// The nodes of a group that a fault with this aim can be about.
@@ -96,7 +96,7 @@ impl Stage {
     pub(crate) fn possible_kinds(&self) -> impl Iterator<Item = FaultKind> {
         let needs_failover = |kind: &FaultKind| matches!(kind.row().aim, Aim::FailoverTarget(_));
         let has_failover = !self.failover_targets.is_empty();
-        FaultKind::ALL.into_iter().filter(move |kind| has_failover || !needs_failover(kind))
+        FaultKind::list().iter().copied().filter(move |kind| has_failover || !needs_failover(kind))
     }
 
     fn stores(&self) -> impl Iterator<Item = &String> {

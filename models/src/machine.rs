@@ -214,8 +214,8 @@ pub trait Machine {
         false
     }
 
-    /// Returns true if the process will do nothing more, whatever it gets. A client is finished when
-    /// it has done its work.
+    /// Returns true if the process has no work left, whatever it gets. It may still keep its
+    /// connections and its session alive.
     fn is_finished(&self) -> bool {
         false
     }

@@ -50,6 +50,9 @@
 //!
 //! The command `fencepost` does the same from a shell: see `fencepost --help`.
 //!
+//! The features `cli` (the command), `lab`, `serve` and `try` (the module `trial`) are on by default. Tests
+//! of locks need none of them, and compile sooner with `default-features = false`.
+//!
 //! # A single run
 //!
 //! A [`Scenario`] describes what is simulated. A seed decides everything that is random in the run,
@@ -93,6 +96,7 @@
 
 pub use fencepost_faults as faults;
 pub use fencepost_models as models;
+pub use fencepost_world as world;
 
 // Where things are is for those who read the code: programs have every module at the top.
 mod analysis;
@@ -104,8 +108,15 @@ pub use analysis::{
     compare, counterfactual, determinism, exhaust, hunt, judge, likelihood, scenario, seeds,
     shrink, story,
 };
+pub use engine::own;
 use engine::{backends, keys, quiet, recipes};
-pub use engine::{own, world};
+#[cfg(feature = "lab")]
+pub use frontends::lab;
+#[cfg(feature = "serve")]
 #[doc(hidden)]
 pub use frontends::processes;
-pub use frontends::{check, claim, corpus, gallery, lab, lessons, report, serve, trial};
+#[cfg(feature = "serve")]
+pub use frontends::serve;
+#[cfg(feature = "try")]
+pub use frontends::trial;
+pub use frontends::{check, claim, corpus, gallery, lessons, report};

@@ -22,7 +22,7 @@ static PAGE: LazyLock<String> = LazyLock::new(|| {
     let rows = rows().into_iter().filter(|row| ROWS.contains(&row.name));
     let mut report = Compare::new(rows.collect(), 0..1).run().expect("it runs");
     for cell in report.rows.iter_mut().flat_map(|row| &mut row.cells) {
-        cell.violations_by_kind = ViolationKind::ALL.map(|kind| (kind, 1)).into();
+        cell.violations_by_kind = ViolationKind::BUILT_IN.iter().map(|kind| (*kind, 1)).collect();
         cell.violating_seeds = 1;
     }
     write_page("compare", &compare::html(&report))

@@ -24,6 +24,7 @@ fn slow_buyers() -> Scenario {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn an_ensemble_forgets_nothing_if_one_server_loses_its_disk() {
     for server in ["zk-1", "zk-2", "zk-3"] {
         let scenario = slow_buyers().but(|s| {

@@ -1,6 +1,6 @@
 //! An ensemble of ZooKeeper in the world: what its clients were told is written is there at the end, whatever
 //! befell a minority of it, and an epoch has one leader.
-//! `FENCEPOST_SEEDS=0..50000 cargo test --release -p fencepost-stories --test claims ensemble::` is the long suite.
+//! `FENCEPOST_SEEDS=0..50000 .ci/long --test claims ensemble::` is the long suite.
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -210,6 +210,7 @@ fn check(seed: u64) -> Shown {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn whatever_befalls_a_minority_nothing_that_was_answered_is_lost_and_no_server_differs() {
     let Some(seeds) = Seeds::from_environment(0..100).range() else { return };
     let runs = seeds.end() - seeds.start() + 1;
@@ -222,6 +223,7 @@ fn whatever_befalls_a_minority_nothing_that_was_answered_is_lost_and_no_server_d
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_same_seed_is_the_same_run() {
     assert_eq!(run(7).history.digest(), run(7).history.digest());
     assert_ne!(run(7).history.digest(), run(8).history.digest());

@@ -2,8 +2,8 @@
 //! long suite, no two.
 //!
 //! ```text
-//! cargo test --release -p fencepost-stories --test claims exhaustive:: -- --ignored --nocapture
-//! FENCEPOST_SHARD=1/8 cargo test --release -p fencepost-stories --test claims any_kinds -- --ignored --nocapture
+//! .ci/long --test claims exhaustive:: -- --ignored --nocapture
+//! FENCEPOST_SHARD=1/8 .ci/long --test claims any_kinds -- --ignored --nocapture
 //! ```
 //!
 //! Two pauses or crashes are 178,000 placements, two faults of any kinds 5,446,651, at 0.5 to 1.1 ms of one core each:
@@ -55,6 +55,7 @@ fn is_complete(report: &ExhaustReport) {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn no_single_fault_makes_a_fenced_sale_on_an_ensemble_oversell() {
     let exhaust = Exhaust::of(fenced_sale(), 1).expect("runs").at_changes();
     let report = exhaust.run().expect("threads");

@@ -152,6 +152,7 @@ impl fmt::Display for Row {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn random_faults_find_each_failure_of_the_corpus() {
     let rows = search_all(0);
     assert!(rows.len() > 150, "only {} kinds of violations", rows.len());
@@ -162,7 +163,7 @@ fn random_faults_find_each_failure_of_the_corpus() {
     insta::assert_snapshot!(table);
 }
 
-/// `cargo test --release -p fencepost-stories --test claims found:: -- --ignored --nocapture`
+/// `.ci/long --test claims found:: -- --ignored --nocapture`
 #[test]
 #[ignore = "prints how much time of a processor each search takes"]
 fn how_soon_random_faults_find_each_failure_of_the_corpus() {
@@ -198,6 +199,7 @@ fn shown(time: Duration) -> String {
 
 /// With `--nocapture`, it prints the table of the manual's figures.
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn focused_faults_make_more_runs_fail() {
     const RUNS: u64 = 400;
     println!("| hunt | drawn one by one | focused |\n|---|--:|--:|");

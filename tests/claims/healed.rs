@@ -30,18 +30,21 @@ fn busy_shop(kinds: &[FaultKind]) -> Scenario {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_lock_with_a_lease_is_free_again_once_all_is_healed() {
     let kinds = [Pause, Crash, PowerLoss, Partition, Delay, DropConnection];
     busy_shop(&kinds).sweep(0..150).must_never(StuckLock);
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn compare_and_delete_removes_nobody_elses_lock() {
     let kinds = [Pause, Crash, PowerLoss, Partition, Delay, DropConnection, ClockJump];
     busy_shop(&kinds).sweep(0..150).must_never(ForeignRelease);
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn tokens_grow_for_as_long_as_redis_forgets_nothing() {
     let kinds = [Pause, Partition, Delay, DropConnection, ClockJump];
     busy_shop(&kinds).sweep(0..150).must_never(TokenRegression);
@@ -49,6 +52,7 @@ fn tokens_grow_for_as_long_as_redis_forgets_nothing() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_lease_that_was_granted_under_a_clock_far_ahead_outlives_its_holder() {
     let set_ahead = Fault {
         start: Start::At(Duration::ZERO),
@@ -72,6 +76,7 @@ fn a_lease_that_was_granted_under_a_clock_far_ahead_outlives_its_holder() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_redis_whose_fsync_takes_long_has_not_healed_before_it_is_done() {
     // Under seed 10 an fsync takes 20 s of a disk that is slow for 50 ms.
     let persistence = Persistence::Aof(AppendFsync::Always);

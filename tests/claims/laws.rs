@@ -1,5 +1,4 @@
-//! Laws: what holds of every run. A few seeds each, so that they are tried with every change;
-//! `FENCEPOST_SEEDS=0..100000 cargo test --release -p fencepost-stories --test claims laws::` is the long suite.
+//! Laws: what holds of every run. `FENCEPOST_SEEDS=0..100000 .ci/long --test claims laws::` tries more seeds.
 
 use std::time::Duration;
 
@@ -11,6 +10,7 @@ use fencepost_models::locks::redis::RedisLockSettings;
 use fencepost_models::note::Note;
 use fencepost_models::redis::server::{AppendFsync, Persistence, RedisSettings};
 use fencepost_models::shop::Fencing;
+use fencepost_stories::{of_corpus, seeds};
 
 const FENCING_MODES: [Fencing; 3] = [Fencing::Off, Fencing::Writes, Fencing::ReadsAndWrites];
 
@@ -18,7 +18,8 @@ const FENCING_MODES: [Fencing; 3] = [Fencing::Off, Fencing::Writes, Fencing::Rea
 fn sale(lock: Recipe) -> Scenario {
     Scenario::default().but(|s| {
         s.title = format!("A sale under {}", lock.as_str());
-        s.backend = Backend::all().into_iter().find(|one| lock.is_lock() && lock.fits(Some(one)));
+        s.backend =
+            Backend::list().iter().find(|one| lock.is_lock() && lock.fits(Some(one))).cloned();
         s.lock = lock;
         s.shop.stock = 3;
         s.shop.buyers = 3;
@@ -66,13 +67,13 @@ fn redis_with(persistence: Persistence) -> Backend {
 
 #[test]
 fn while_nothing_goes_wrong_every_lock_sells_what_there_is_and_no_more() {
-    for lock in Recipe::all().into_iter().filter(|lock| *lock != Recipe::None) {
+    for lock in Recipe::list().iter().filter(|lock| **lock != Recipe::None) {
         // Not everything gives tokens to check.
         for fencing in
             FENCING_MODES.into_iter().filter(|mode| lock.gives_tokens() || *mode == Fencing::Off)
         {
             let scenario = sale(lock.clone()).but(|s| s.shop.fencing = fencing);
-            scenario.sweep(0..100).must_hold("a sale without a fault is right", |outcome| {
+            scenario.sweep(seeds(1, 100)).must_hold("a sale without a fault is right", |outcome| {
                 let books = outcome.verdict.books;
                 match (outcome.verdict.violations.first(), books.sold, books.fenced_off) {
                     (None, 3, 0) => Ok(()),
@@ -94,11 +95,13 @@ fn sound_sale() -> Scenario {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn tokens_that_never_go_back_and_are_checked_on_reads_and_writes_let_no_fault_oversell() {
     sound_sale().sweep(0..400).must_never(Oversell);
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn any_of_the_three_conditions_left_out_lets_some_fault_oversell() {
     sound_sale().but(|s| s.shop.fencing = Fencing::Off).sweep(0..2_000).must_find(Oversell);
     sound_sale().but(|s| s.shop.fencing = Fencing::Writes).sweep(0..2_000).must_find(Oversell);
@@ -125,8 +128,9 @@ fn stock_is_conserved(outcome: &Outcome) -> Result<(), String> {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn stock_is_conserved_wherever_nothing_is_oversold() {
-    let unfenced = Recipe::all().into_iter().map(|lock| (lock, Fencing::Off));
+    let unfenced = Recipe::list().iter().cloned().map(|lock| (lock, Fencing::Off));
     let set_nx = || Recipe::SetNx(RedisLockSettings::default());
     let fenced = [(set_nx(), Fencing::Writes), (set_nx(), Fencing::ReadsAndWrites)];
     for (lock, fencing) in unfenced.chain(fenced) {
@@ -138,8 +142,9 @@ fn stock_is_conserved_wherever_nothing_is_oversold() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_same_seed_gives_the_same_run_and_another_seed_another() {
-    for lock in Recipe::all() {
+    for lock in Recipe::list().iter().cloned() {
         let scenario = sale_in_bad_times(lock);
         // A run has its own thread the second time: nothing of the first may be left there.
         let again = |seed| std::thread::scope(|s| s.spawn(|| scenario.run(seed)).join());
@@ -163,18 +168,25 @@ fn the_same_seed_gives_the_same_run_and_another_seed_another() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn every_kind_of_violation_has_a_fault_that_brings_it_about() {
-    let redis = RedisLockSettings::default;
-    let kinds = [
-        (ViolationKind::TwoHolders, Recipe::SetNx(redis())),
-        (ViolationKind::Oversell, Recipe::SetNx(redis())),
-        (ViolationKind::StaleWrite, Recipe::SetNx(redis())),
-        (ViolationKind::TokenRegression, Recipe::SetNx(redis())),
-        (ViolationKind::ForeignRelease, Recipe::SetNxPlainDel(redis())),
-        (ViolationKind::StuckLock, Recipe::SetnxExpire(redis())),
-    ];
-    assert_eq!(kinds.each_ref().map(|(kind, _)| *kind), ViolationKind::ALL);
-    for (kind, lock) in kinds {
-        sale_in_bad_times(lock).sweep(0..2_000).must_find(kind);
+    let in_bad_times = |recipe| sale_in_bad_times(Recipe::named(recipe).expect("a recipe"));
+    for &kind in ViolationKind::BUILT_IN {
+        let scenario = match kind.as_str() {
+            "two-holders" | "oversell" | "stale-write" | "token-regression" => {
+                in_bad_times("set-nx")
+            }
+            "foreign-release" => in_bad_times("set-nx-plain-del"),
+            "stuck-lock" => in_bad_times("setnx-expire"),
+            "long-wait" => {
+                in_bad_times("set-nx").but(|s| s.max_wait = Some(Duration::from_secs(30)))
+            }
+            "deadlock" => of_corpus("hunts/two-locks"),
+            "torn-read" => of_corpus("hunts/redisson-read-write"),
+            "job-ran-twice" | "job-missed" => of_corpus("hunts/scheduled-job"),
+            "too-many-holders" => of_corpus("hunts/redis-permits"),
+            new => panic!("name a scenario that shows {new}"),
+        };
+        scenario.sweep(0..2_000).must_find(kind);
     }
 }

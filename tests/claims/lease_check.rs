@@ -39,6 +39,7 @@ fn paused_at(event: &str, length: Duration) -> Scenario {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_pause_before_the_look_is_seen_and_nothing_is_written() {
     let paused = || paused_at("stock-seen", TTL * 3 / 2);
     paused().sweep(0..200).must_never(Oversell);
@@ -67,6 +68,7 @@ fn a_write_that_is_under_way_for_longer_than_the_lease_was_in_time_when_it_was_s
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_clock_that_runs_slow_believes_for_too_long() {
     let paused = || paused_at("stock-seen", Duration::from_millis(10_500));
     paused().sweep(0..200).must_never(Oversell);

@@ -8,6 +8,7 @@ use fencepost::scenario::{Recipe, Scenario};
 use fencepost_faults::{Action, Fault, Start, Trigger};
 use fencepost_models::load::LoadSettings;
 use fencepost_models::note::Note;
+use fencepost_stories::must_never_go_wrong;
 
 fn busy() -> Scenario {
     Scenario::default().but(|s| {
@@ -23,10 +24,9 @@ fn busy() -> Scenario {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_load_fills_redis_at_its_rate_and_harms_nobody() {
-    for kind in ViolationKind::ALL {
-        busy().but(|s| s.duration = Duration::from_secs(15)).sweep(0..20).must_never(kind);
-    }
+    must_never_go_wrong(busy().but(|s| s.duration = Duration::from_secs(15)), 0..20);
     let outcome = busy().run(1).expect("runs");
     let is_load = |note: &Note| match note {
         Note::KeySet { key, value, .. } => {

@@ -14,7 +14,7 @@ fn two_locks(recipe: &str, order: SecondLock) -> Scenario {
     let lock = Recipe::named(recipe).expect("a recipe");
     Scenario::default().but(|s| {
         s.title = format!("Two locks of {recipe}");
-        s.backend = Backend::all().into_iter().find(|backend| lock.fits(Some(backend)));
+        s.backend = Backend::list().iter().find(|backend| lock.fits(Some(backend))).cloned();
         s.lock = lock;
         s.shop.stock = 20;
         s.shop.lock_use.second_lock = order;
@@ -24,6 +24,7 @@ fn two_locks(recipe: &str, order: SecondLock) -> Scenario {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn one_order_for_all_clients_prevents_every_deadlock() {
     for recipe in ["set-nx", "redisson", "curator", "zookeeper", "jvm"] {
         let (seeds, same) = (0..20, two_locks(recipe, SecondLock::SameOrder));

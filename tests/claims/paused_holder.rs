@@ -4,11 +4,12 @@
 use std::time::Duration;
 
 use fencepost::claim::Claims as _;
-use fencepost::judge::ViolationKind::{self, Oversell, StaleWrite, TwoHolders};
+use fencepost::judge::ViolationKind::{Oversell, StaleWrite, TwoHolders};
 use fencepost::scenario::{Recipe, Scenario};
 use fencepost_faults::{Action, Fault, Start, Trigger};
 use fencepost_models::locks::redis::RedisLockSettings;
 use fencepost_models::shop::Fencing;
+use fencepost_stories::must_never_go_wrong;
 
 const TTL: Duration = Duration::from_secs(10);
 
@@ -41,17 +42,15 @@ fn flash_sale_with_a_pause_of(length: Duration) -> Scenario {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn nobody_is_harmed_while_nothing_goes_wrong() {
-    for kind in ViolationKind::ALL {
-        flash_sale().sweep(0..300).must_never(kind);
-    }
+    must_never_go_wrong(flash_sale(), 0..300);
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_pause_shorter_than_the_lease_is_harmless() {
-    for kind in ViolationKind::ALL {
-        flash_sale_with_a_pause_of(TTL / 2).sweep(0..300).must_never(kind);
-    }
+    must_never_go_wrong(flash_sale_with_a_pause_of(TTL / 2), 0..300);
 }
 
 #[test]
@@ -64,6 +63,7 @@ fn a_pause_longer_than_the_lease_hands_one_lock_to_two_holders_and_oversells() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn tokens_checked_on_reads_and_writes_make_the_same_seeds_harmless() {
     let scenario = || {
         flash_sale_with_a_pause_of(TTL * 3 / 2).but(|s| s.shop.fencing = Fencing::ReadsAndWrites)

@@ -62,6 +62,7 @@ fn a_crash_takes_the_lock_from_a_redis_that_keeps_nothing() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_crash_takes_nothing_that_was_acknowledged_under_any_policy() {
     for policy in [NO, EVERY_SECOND, ALWAYS] {
         away(policy, INSTANT, crash()).sweep(0..100).must_never(TwoHolders);
@@ -69,6 +70,7 @@ fn a_crash_takes_nothing_that_was_acknowledged_under_any_policy() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_power_loss_takes_what_was_not_synced() {
     for policy in [NO, EVERY_SECOND] {
         away(policy, INSTANT, power_loss()).sweep(0..100).must_find(TwoHolders);
@@ -95,6 +97,7 @@ fn a_clock_that_was_set_back_keeps_everysec_from_syncing() {
 /// The fsync of the first grant hangs. Meanwhile the lock is given back and granted once more: those
 /// writes wait for the fsync, their replies do not. After the crash Redis has the first grant again.
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn while_an_fsync_hangs_a_crash_takes_what_was_acknowledged() {
     let mut crash = after_the_grant(INSTANT, Duration::from_millis(100), crash());
     if let Start::When(trigger) = &mut crash.start {
@@ -111,6 +114,7 @@ fn while_an_fsync_hangs_a_crash_takes_what_was_acknowledged() {
 
 /// The time to live runs while the grant waits for the disk, and the next grant does not wait.
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn with_always_a_disk_that_hangs_for_a_moment_hands_one_lock_to_two_holders() {
     let scenario = |by: Duration| {
         slow_buyers(ALWAYS).but(|s| {

@@ -14,7 +14,7 @@ fn busy(lock: &str) -> Scenario {
     let lock = Recipe::named(lock).expect("a recipe");
     Scenario::default().but(|s| {
         s.title = format!("Readers and writers under {}", lock.as_str());
-        s.backend = Backend::all().into_iter().find(|backend| lock.fits(Some(backend)));
+        s.backend = Backend::list().iter().find(|backend| lock.fits(Some(backend))).cloned();
         s.shop = Shop::for_lock(&lock);
         (s.shop.stock, s.shop.buyers, s.shop.readers) = (20, 6, Some(4));
         s.shop.buyer.orders = Orders::AfterStock;
@@ -31,6 +31,7 @@ fn without_a_lock_readers_see_half_an_order() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn readers_share_the_lock_and_never_see_half_an_order() {
     for lock in READ_WRITE {
         for kind in [TwoHolders, TornRead] {
@@ -45,6 +46,7 @@ fn readers_share_the_lock_and_never_see_half_an_order() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_mutex_protects_readers_too_and_lets_one_in_at_a_time() {
     busy("redisson").sweep(0..20).must_never(TornRead);
     let outcome = busy("redisson").run(1).expect("runs");

@@ -17,7 +17,7 @@ const TTL: Duration = Duration::from_secs(10);
 fn contention(lock: Recipe) -> Scenario {
     Scenario::default().but(|s| {
         s.title = format!("Contention under {}", lock.as_str());
-        s.backend = Backend::all().into_iter().find(|backend| lock.fits(Some(backend)));
+        s.backend = Backend::list().iter().find(|backend| lock.fits(Some(backend))).cloned();
         s.lock = lock;
         s.shop.stock = 3;
         s.shop.buyers = 4;
@@ -90,6 +90,7 @@ fn late_release(recipe: fn(RedisLockSettings) -> Recipe) -> Scenario {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_late_plain_del_lets_a_third_one_in_and_a_compare_and_delete_does_not() {
     late_release(Recipe::SetNxPlainDel).sweep(0..80).must_find(Oversell);
     late_release(Recipe::SetNx).sweep(0..80).must_never(Oversell);
@@ -103,6 +104,7 @@ fn a_release_in_two_steps_removes_another_clients_lock_and_one_step_does_not() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn only_a_renewal_that_looks_tells_a_holder_in_time_that_it_has_lost_the_lock() {
     for blind in ["renewal-expires", "renewal-sets-again", "renewal-retakes"] {
         of_corpus(blind).sweep(0..40).must_find(Oversell);

@@ -84,6 +84,7 @@ fn under(name: &str, kinds: &[FaultKind]) -> Scenario {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn no_power_loss_takes_back_a_token_that_waitaof_has_confirmed() {
     let kinds = [FaultKind::PowerLoss, FaultKind::Crash, FaultKind::SlowDisk];
     under("ifeq-power-loss", &kinds).sweep(0..200).must_find(TokenRegression);
@@ -91,6 +92,7 @@ fn no_power_loss_takes_back_a_token_that_waitaof_has_confirmed() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn no_pause_between_the_commands_disorders_tokens_or_releases_anothers_lock() {
     let scenario = under("ifeq-paused-holder-fenced", &[FaultKind::Pause, FaultKind::HoldMessage]);
     for kind in [TokenRegression, ForeignRelease, Oversell] {
@@ -128,6 +130,7 @@ fn both_take_writes(version: &str) -> usize {
 
 /// The ranges are the 95 % intervals of the real rates in `docs/releases.md`.
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn both_sides_of_a_cut_take_writes_as_often_as_on_real_servers() {
     for (version, real) in [("redis-7.0", 0..=9), ("valkey-8", 5..=23), ("valkey-9", 37..=63)] {
         let model = both_take_writes(version);

@@ -1,5 +1,5 @@
 //! Laws of Redisson's locks. A few seeds each;
-//! `FENCEPOST_SEEDS=0..20000 cargo test --release -p fencepost-stories --test claims redisson::` is the long suite.
+//! `FENCEPOST_SEEDS=0..20000 .ci/long --test claims redisson::` is the long suite.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -76,6 +76,7 @@ fn is_right(outcome: &Outcome) -> Result<(), String> {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn without_a_fault_all_is_sold_once_and_what_is_entered_is_left() {
     for lock in recipes() {
         for backend in backends() {
@@ -133,6 +134,7 @@ fn expires_for_nobody(outcome: &Outcome) -> Result<(), String> {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_lock_that_a_watchdog_holds_never_expires_while_its_process_runs_and_its_redis_answers() {
     for lock in recipes() {
         let scenario = long_work(lock);
@@ -166,6 +168,7 @@ fn in_bad_times(lock: Recipe, backend: Backend) -> Scenario {
 /// A release that arrives late can remove what the same thread has got since: both have its name. No
 /// release removes the lock of another client.
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn whatever_goes_wrong_nobody_removes_what_is_somebody_elses() {
     for lock in recipes() {
         for backend in backends() {
@@ -181,6 +184,7 @@ fn whatever_goes_wrong_nobody_removes_what_is_somebody_elses() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_token_that_is_never_forgotten_and_checked_on_reads_and_writes_lets_no_fault_oversell() {
     let persistence = Persistence::Aof(AppendFsync::Always);
     let backend = Backend::Redis(RedisSettings { persistence, ..RedisSettings::default() });
@@ -189,6 +193,7 @@ fn a_token_that_is_never_forgotten_and_checked_on_reads_and_writes_lets_no_fault
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_same_seed_gives_the_same_run() {
     for lock in recipes() {
         for backend in backends() {
@@ -208,6 +213,7 @@ fn overtaken(outcome: &Outcome) -> u64 {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn only_the_fair_lock_keeps_the_order_in_which_clients_came() {
     let crowded = |lock| {
         sale(lock, Backend::Redis(RedisSettings::default())).but(|s| {

@@ -1,5 +1,5 @@
 //! RedLock: what it keeps its promise under, and what it does not. A few hundred seeds each;
-//! `FENCEPOST_SEEDS=0..100000 cargo test --release -p fencepost-stories --test claims redlock::` is the long suite.
+//! `FENCEPOST_SEEDS=0..100000 .ci/long --test claims redlock::` is the long suite.
 
 use std::time::Duration;
 
@@ -60,6 +60,7 @@ fn redlock(scenario: &mut Scenario) -> &mut RedlockSettings {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn good_clocks_and_synced_votes_never_have_two_holders() {
     for servers in [3, 5, 7] {
         with_faults(synced(servers), &PROMISED).sweep(0..200).must_never(TwoHolders);
@@ -67,6 +68,7 @@ fn good_clocks_and_synced_votes_never_have_two_holders() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn nor_do_they_however_the_nodes_are_asked_and_with_leases_that_are_extended() {
     let ways: [fn(&mut RedlockSettings); 3] = [
         |lock| lock.ask = AskNodes::InTurn,
@@ -80,6 +82,7 @@ fn nor_do_they_however_the_nodes_are_asked_and_with_leases_that_are_extended() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn while_nothing_goes_wrong_nothing_is_wrong() {
     synced(5).sweep(0..100).must_hold("a sale without a fault is right", |outcome| {
         match outcome.verdict.violations.first() {
@@ -93,6 +96,7 @@ fn while_nothing_goes_wrong_nothing_is_wrong() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_clock_that_jumps_makes_two_majorities() {
     let kinds = [FaultKind::ClockJump, FaultKind::Partition];
     with_faults(synced(5), &kinds).sweep(0..2_000).must_find(TwoHolders);
@@ -100,6 +104,7 @@ fn a_clock_that_jumps_makes_two_majorities() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn votes_that_a_restart_forgets_are_given_twice_and_a_delayed_restart_forgets_none() {
     let kinds = [FaultKind::Crash, FaultKind::PowerLoss, FaultKind::Partition];
     let forgets = || with_faults(sale(3, Persistence::None), &kinds);
@@ -112,6 +117,7 @@ fn votes_that_a_restart_forgets_are_given_twice_and_a_delayed_restart_forgets_no
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_pause_finds_the_holder_who_does_not_look() {
     let pauses = || with_faults(synced(5), &[FaultKind::Pause]);
     pauses().but(|s| s.shop.buyer.lease_check = LeaseCheck::None).sweep(0..300).must_find(Oversell);
@@ -119,6 +125,7 @@ fn a_pause_finds_the_holder_who_does_not_look() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_random_value_as_a_token_goes_back_without_any_fault() {
     let values = |s: &mut Scenario| {
         redlock(s).token = Tokens::ValueAsToken;
@@ -129,6 +136,7 @@ fn a_random_value_as_a_token_goes_back_without_any_fault() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_store_without_power_makes_a_holder_wait_for_longer_than_its_lease() {
     let sale = |lease_check| {
         with_faults(synced(5), &[FaultKind::PowerLoss]).but(|s| {

@@ -1,6 +1,6 @@
 //! A Redis with replicas, under Sentinels and in a cluster: what holds whatever goes wrong, and what a
 //! hunt finds soon.
-//! `FENCEPOST_SEEDS=0..20000 cargo test --release -p fencepost-stories --test claims replicas::` is the long suite.
+//! `FENCEPOST_SEEDS=0..20000 .ci/long --test claims replicas::` is the long suite.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -57,6 +57,7 @@ fn has_work(kind: &FaultKind) -> bool {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn while_nothing_goes_wrong_every_lock_sells_what_there_is_and_no_more() {
     let is_right = |outcome: &Outcome| {
         let sold = outcome.verdict.books.sold;
@@ -67,7 +68,7 @@ fn while_nothing_goes_wrong_every_lock_sells_what_there_is_and_no_more() {
         }
     };
     for lock in
-        Recipe::all().into_iter().filter(|lock| lock.key().is_some() && lock.fits(Some(&cluster())))
+        Recipe::list().iter().filter(|lock| lock.key().is_some() && lock.fits(Some(&cluster())))
     {
         for backend in [sentinels(), cluster()] {
             sale(lock.clone(), backend).sweep(0..40).must_hold("a quiet sale is right", is_right);
@@ -76,6 +77,7 @@ fn while_nothing_goes_wrong_every_lock_sells_what_there_is_and_no_more() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_hunt_finds_two_holders_and_tokens_that_go_back() {
     for kind in [TwoHolders, TokenRegression] {
         for backend in [sentinels(), cluster()] {
@@ -185,6 +187,7 @@ fn replicas_follow(history: &History) -> Result<(), String> {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_replica_in_step_has_what_its_master_had_and_never_goes_back() {
     for backend in [sentinels(), cluster()] {
         let follows = |outcome: &Outcome| replicas_follow(&outcome.run.history);
@@ -219,6 +222,7 @@ fn one_leader_an_epoch(outcome: &Outcome) -> Result<(), String> {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn no_two_sentinels_lead_in_one_epoch() {
     // Whoever is told to fail over by command asks for nobody's vote.
     in_bad_times(sentinels(), |kind| *kind != Failover)
@@ -245,6 +249,7 @@ fn one_winner_an_epoch_and_shard(outcome: &Outcome) -> Result<(), String> {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn no_two_nodes_of_a_shard_are_elected_in_one_epoch() {
     in_bad_times(cluster(), has_work)
         .sweep(0..100)
@@ -252,6 +257,7 @@ fn no_two_nodes_of_a_shard_are_elected_in_one_epoch() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn once_all_is_healed_somebody_grants_the_lock_again() {
     // A clock that was set far ahead lets leases live for as long.
     let kinds = |kind: &FaultKind| !matches!(kind, ClockJump | ClockDrift | SlowDisk);
@@ -264,6 +270,7 @@ fn once_all_is_healed_somebody_grants_the_lock_again() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_same_seed_gives_the_same_run() {
     for backend in [sentinels(), cluster()] {
         let scenario = in_bad_times(backend, has_work);

@@ -34,6 +34,7 @@ fn retried() -> Scenario {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn who_does_not_retry_does_not_know_and_harms_nobody() {
     the_first_answer_is_lost().sweep(0..200).must_never(Oversell);
     let outcome = the_first_answer_is_lost().run(1).expect("runs");
@@ -49,6 +50,7 @@ fn a_retried_order_is_sold_twice() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn it_is_sold_twice_under_one_lock_and_one_token() {
     let fenced = || retried().but(|s| s.shop.fencing = Fencing::ReadsAndWrites);
     fenced().sweep(0..200).must_find(Oversell);

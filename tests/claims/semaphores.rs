@@ -25,7 +25,7 @@ fn curator_semaphore(permits: u32) -> Recipe {
 fn busy(lock: Recipe) -> Scenario {
     Scenario::default().but(|s| {
         s.title = format!("Contention under {}", lock.as_str());
-        s.backend = Backend::all().into_iter().find(|backend| lock.fits(Some(backend)));
+        s.backend = Backend::list().iter().find(|backend| lock.fits(Some(backend))).cloned();
         s.lock = lock;
         (s.shop.stock, s.shop.buyers) = (10, 4);
         s.shop.buyer.work = (Duration::from_millis(100), Duration::from_millis(300));
@@ -34,6 +34,7 @@ fn busy(lock: Recipe) -> Scenario {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn as_many_clients_work_as_there_are_permits() {
     for permits in 1..=3 {
         for lock in [redis_semaphore(permits), curator_semaphore(permits)] {

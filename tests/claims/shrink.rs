@@ -1,6 +1,6 @@
 //! A violating run shrinks to what it needs: from plans of ten faults, two or fewer in nine of ten cases.
 //!
-//! `cargo test --release -p fencepost-stories --test claims shrink:: -- --nocapture` prints how many are left of each.
+//! `.ci/long --test claims shrink:: -- --nocapture` prints how many are left of each.
 
 use std::time::Duration;
 
@@ -50,6 +50,7 @@ fn cases(sale: &Scenario) -> Vec<u64> {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn two_faults_or_fewer_are_left_of_ten() {
     let left: Vec<(String, usize, u32)> = backends()
         .into_par_iter()
@@ -74,6 +75,7 @@ fn two_faults_or_fewer_are_left_of_ten() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_failover_alone_can_hand_one_lock_to_two_holders() {
     let [_, sentinels, _] = backends();
     let found = sale(sentinels).sweep(0..300).must_find(TwoHolders).shrunk_to(2);

@@ -5,12 +5,13 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use fencepost::claim::Claims as _;
-use fencepost::judge::ViolationKind::{self, Oversell, StaleWrite};
+use fencepost::judge::ViolationKind::{Oversell, StaleWrite};
 use fencepost::scenario::{Outcome, Recipe, Scenario};
 use fencepost_faults::{Action, Fault, Start, Trigger};
 use fencepost_models::locks::redis::RedisLockSettings;
 use fencepost_models::note::Note;
 use fencepost_models::shop::{Fencing, Orders};
+use fencepost_stories::must_never_go_wrong;
 
 const TTL: Duration = Duration::from_secs(10);
 
@@ -52,11 +53,10 @@ fn orders_recorded(outcome: &Outcome) -> Vec<u64> {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn nobody_is_harmed_while_nothing_goes_wrong_wherever_the_run_ends() {
     for orders in [Orders::AfterStock, Orders::BeforeStock] {
-        for kind in ViolationKind::ALL {
-            shop(orders).sweep(0..100).must_never(kind);
-        }
+        must_never_go_wrong(shop(orders), 0..100);
         for milliseconds in 1..200 {
             let cut = shop(orders).but(|s| s.duration = Duration::from_millis(milliseconds));
             let verdict = cut.run(1).expect("runs").verdict;
@@ -80,6 +80,7 @@ fn a_crash_after_the_stock_loses_a_piece() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_buyer_that_starts_again_has_forgotten_the_order_and_makes_others() {
     let crashed = shop(Orders::AfterStock)
         .but(|s| s.faults.push(when("store", "stock-written", crash(), Duration::from_secs(1))));
@@ -112,6 +113,7 @@ fn an_order_before_the_stock_is_not_undone_when_the_token_is_refused() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_store_without_a_mark_takes_the_order_of_a_holder_that_was() {
     let paused = || {
         shop(Orders::AfterStock)

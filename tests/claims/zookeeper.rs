@@ -1,6 +1,6 @@
 //! Locks on an ensemble of ZooKeeper: what holds whatever goes wrong, what a hunt finds soon, and what it costs to
 //! watch the wrong node.
-//! `FENCEPOST_SEEDS=0..50000 cargo test --release -p fencepost-stories --test claims zookeeper::` is the long suite.
+//! `FENCEPOST_SEEDS=0..50000 .ci/long --test claims zookeeper::` is the long suite.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -70,6 +70,7 @@ fn only(kinds: &[FaultKind]) -> impl FnOnce(&mut Scenario) {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn while_nothing_goes_wrong_every_sale_is_right() {
     let herd = || zookeeper(|lock| lock.watching = Watching::Parent);
     for (servers, lock) in
@@ -86,6 +87,7 @@ fn while_nothing_goes_wrong_every_sale_is_right() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_transaction_of_the_holders_node_grows_with_every_grant_whatever_fails() {
     let sequence = zookeeper(|lock| lock.token = Token::Sequence);
     for (servers, lock) in [(3, by_the_book()), (5, by_the_book()), (3, curator()), (3, sequence)] {
@@ -170,6 +172,7 @@ fn one_history(outcome: &Outcome) -> Result<(), String> {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn leaders_have_all_that_was_committed_and_an_epoch_has_one_of_them() {
     for servers in [3, 5] {
         let scenario = in_bad_times(by_the_book(), servers);
@@ -178,6 +181,7 @@ fn leaders_have_all_that_was_committed_and_an_epoch_has_one_of_them() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_store_that_checks_transactions_in_reads_and_writes_never_oversells() {
     let herd = zookeeper(|lock| lock.watching = Watching::Parent);
     let careless = zookeeper(|lock| lock.on_disconnect = OnDisconnect::Ignores);
@@ -311,6 +315,7 @@ fn each_recipe_loses_its_lock_sooner_if_its_client_ends_the_session() {
 
 /// The documentation's recipe, and what `WriteLock` is meant to do: whoever meets its own node again has the token that it had.
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_node_that_is_used_again_has_one_token_for_two_holds() {
     let reused = zookeeper(|lock| lock.leftover = Leftover::Reused);
     let dropped = in_bad_times(reused, 3).but(only(&[DropConnection]));
@@ -318,6 +323,7 @@ fn a_node_that_is_used_again_has_one_token_for_two_holds() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn once_all_is_healed_the_lock_can_be_taken() {
     let patient = in_bad_times(by_the_book(), 3).but(|s| {
         s.duration = Duration::from_secs(300);
@@ -327,6 +333,7 @@ fn once_all_is_healed_the_lock_can_be_taken() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_hunt_finds_the_paused_holder_who_oversells_within_500_seeds() {
     let pauses = in_bad_times(by_the_book(), 3).but(only(&[Pause]));
     pauses.sweep(0..500).must_find(Oversell);
@@ -335,6 +342,7 @@ fn a_hunt_finds_the_paused_holder_who_oversells_within_500_seeds() {
 
 /// Sessions are counted by the monotonic clock.
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn no_servers_wall_clock_makes_two_holders() {
     for number in 1..=3 {
         for by_nanos in [-86_400_000_000_000, 86_400_000_000_000] {
@@ -360,6 +368,7 @@ fn no_servers_wall_clock_makes_two_holders() {
 
 /// Ten buyers of whom all wake up, or one, when a lock is given back.
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_herd_costs_messages_that_the_queue_does_not() {
     let messages = |buyers, watching| {
         let lock = zookeeper(|lock| lock.watching = watching);

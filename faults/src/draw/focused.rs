@@ -287,7 +287,7 @@ mod tests {
     /// A seed keeps its faults. A kind that comes later changes none of them.
     #[test]
     fn focused_plans_are_pinned() {
-        let shown = plans(&FaultKind::ALL[..12], 4).take(8).enumerate().map(|(seed, plan)| {
+        let shown = plans(&FaultKind::list()[..12], 4).take(8).enumerate().map(|(seed, plan)| {
             let lines: Vec<String> = plan.iter().map(ToString::to_string).collect();
             format!("seed {seed}\n  {}", lines.join("\n  "))
         });

@@ -135,7 +135,7 @@ mod tests {
             decisions in proptest::collection::vec(any::<u64>(), 0..80),
             seed in any::<u64>(),
             (servers, watchers, buyers, max) in (0..4_usize, 0..3_usize, 1..4_usize, 0..10_u32),
-            kinds in prop::sample::subsequence(FaultKind::ALL.to_vec(), 0..=FaultKind::ALL.len()),
+            kinds in prop::sample::subsequence(FaultKind::list().to_vec(), 0..=FaultKind::list().len()),
             (on_clients, has_orders) in (any::<bool>(), any::<bool>()),
         ) {
             let watchers = if servers == 0 { Vec::new() } else { names("sentinel", watchers) };
@@ -185,7 +185,7 @@ mod tests {
 
     #[test]
     fn each_kind_that_can_hit_a_group_comes_up() {
-        let random = RandomFaults { kinds: FaultKind::ALL.to_vec(), max: 6 };
+        let random = RandomFaults { kinds: FaultKind::list().to_vec(), max: 6 };
         for on in [FaultTargets::Clients, FaultTargets::Servers] {
             let plans =
                 (0..300).flat_map(|seed| random.draw_on(&mut Random::new(seed, 0), &stage(), on));

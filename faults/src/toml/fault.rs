@@ -190,7 +190,7 @@ fn one_node<T: Type<Value = String>>(
 
 /// Reads one fault; `None` when something about it is wrong, which has been reported then.
 fn read_fault(mut table: Table<'_>, nodes: Nodes<'_>) -> Option<Fault> {
-    let kinds = FaultKind::ALL.into_iter().filter(|kind| kind.in_files() == *kind);
+    let kinds = FaultKind::list().iter().copied().filter(|kind| kind.in_files() == *kind);
     let kinds: Vec<_> = kinds.map(|kind| (kind.as_str(), kind)).collect();
     let kind = table.required("kind", "kind = \"pause\"")?.one_of("kind of fault", &kinds)?;
     let begins = check_start(&mut table) & check_length(&mut table, kind);

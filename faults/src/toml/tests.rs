@@ -282,7 +282,7 @@ fn some_action() -> impl Strategy<Value = Action> {
     let details = (some_duration(), signed, ppm, message)
         .prop_map(|(by, by_nanos, ppm, message)| Details { by, by_nanos, ppm, message });
     let pair = (some_name(), some_name()).prop_filter("one node", |(from, to)| from != to);
-    let kind = prop::sample::select(FaultKind::ALL.to_vec());
+    let kind = prop::sample::select(FaultKind::list().to_vec());
     (kind, some_groups(), pair, details).prop_map(|(kind, groups, (from, to), details)| {
         let whom = match kind.row().aim {
             Aim::Between | Aim::FromTo => groups,

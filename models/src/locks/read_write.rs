@@ -10,3 +10,11 @@ pub struct ReadWrite<L> {
     /// The lock for clients that write.
     pub write: L,
 }
+
+impl<L> ReadWrite<L> {
+    /// Wraps both locks. For `fencepost` alone: no promise.
+    #[doc(hidden)]
+    pub fn map<M>(self, wrap: impl Fn(L) -> M) -> ReadWrite<M> {
+        ReadWrite { read: wrap(self.read), write: wrap(self.write) }
+    }
+}

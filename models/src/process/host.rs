@@ -87,6 +87,17 @@ impl Host {
         self.mailbox().spawn(Box::pin(task));
     }
 
+    /// Runs a future like [`Host::spawn`], as a daemon thread of Java runs: the process has done its work
+    /// when only such futures are left. The future may keep a connection alive and listen. It must not
+    /// ask a server for a change by itself.
+    pub(crate) fn spawn_daemon(&self, task: impl Future<Output = ()> + 'static) {
+        self.mailbox().daemons += 1;
+        let (host, mut task) = (self.clone(), Box::pin(task));
+        self.spawn(poll_fn(move |context| {
+            task.as_mut().poll(context).map(|()| host.mailbox().daemons -= 1)
+        }));
+    }
+
     /// Starts a thread of the process. It is a future of its own, and locks and the judge treat it
     /// as a separate client. A future of [`Host::spawn`] belongs to the thread that has spawned it.
     pub fn spawn_thread<F: Future<Output = ()> + 'static>(&self, main: impl FnOnce(Self) -> F) {

@@ -55,6 +55,8 @@ pub(super) struct Mailbox {
     deadlines: Vec<Mono>,
     armed: Option<Mono>,
     spawned: Vec<BoxedFuture>,
+    /// How many futures of [`Host::spawn_daemon`](super::Host::spawn_daemon) have not ended.
+    pub daemons: usize,
     /// What the future that is being polled waits for, where that is kept.
     pub waits: Box<Waits>,
     pub keeps_waits: bool,
@@ -82,6 +84,7 @@ impl Mailbox {
             deadlines: Vec::new(),
             armed: None,
             spawned: Vec::new(),
+            daemons: 0,
             waits: Box::default(),
             keeps_waits: false,
             polled: 0,

@@ -101,7 +101,7 @@ impl Machine for Process {
     }
 
     fn is_finished(&self) -> bool {
-        self.tasks.is_empty()
+        self.tasks.len() == self.host.mailbox().daemons
     }
 }
 

@@ -6,4 +6,3 @@ pub mod keys;
 pub mod own;
 pub mod quiet;
 pub mod recipes;
-pub mod world;

@@ -5,9 +5,13 @@ pub mod check;
 pub mod claim;
 pub mod corpus;
 pub mod gallery;
+#[cfg(feature = "lab")]
 pub mod lab;
 pub mod lessons;
+#[cfg(feature = "serve")]
 pub mod processes;
 pub mod report;
+#[cfg(feature = "serve")]
 pub mod serve;
+#[cfg(feature = "try")]
 pub mod trial;

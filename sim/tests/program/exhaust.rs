@@ -9,6 +9,7 @@ fn exhaust(name: &str, more: &[&str]) -> Output {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn every_placement_of_one_fault_is_run_and_the_first_that_violates_is_named() {
     let output = exhaust("paused-holder.toml", &["--format", "json"]);
     let report = json(&output);
@@ -25,6 +26,7 @@ fn every_placement_of_one_fault_is_run_and_the_first_that_violates_is_named() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn what_stands_every_single_fault_says_within_which_bound() {
     let output = exhaust("conditional-update.toml", &[]);
     let page = stdout(&output);
@@ -41,6 +43,7 @@ fn without_faults_there_is_one_placement() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_second_call_goes_on_where_the_first_was_ended_and_another_one_does_not() {
     let folder = folder("exhaust");
     let out = path(&folder);

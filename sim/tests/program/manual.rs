@@ -28,6 +28,7 @@ fn commands(page: &str) -> Vec<(&str, Vec<i32>)> {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn every_command_in_the_manual_does_what_the_page_says() {
     let mut run = 0;
     for path in pages() {

@@ -33,6 +33,7 @@ fn check_refused(output: &Output, texts: &[&str]) {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn any_split_merges_to_the_report_of_the_whole_hunt_to_the_byte() {
     let folder = folder("merge/splits");
     let whole = folder.join("whole");
@@ -161,6 +162,7 @@ fn wait_for_a_chunk(folder: &Path) -> u64 {
 
 #[cfg(unix)]
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_hunt_that_is_killed_goes_on_with_the_same_command_and_the_same_result() {
     let folder = folder("merge/killed");
     let (whole, killed) = (folder.join("whole"), folder.join("killed"));
@@ -177,7 +179,10 @@ fn a_hunt_that_is_killed_goes_on_with_the_same_command_and_the_same_result() {
     fs::write(killed.join("report.json.1.part"), "half of").expect("writable");
 
     let merged = fencepost(&["merge", path(&killed)]);
-    check_refused(&merged, &["of 20000 seeds: its hunt was interrupted"]);
+    assert_eq!(merged.status.code(), Some(130), "{}", stderr(&merged));
+    assert!(stdout(&merged).contains("of 20000 run: interrupted"), "{}", stdout(&merged));
+    let twice = fencepost(&["merge", path(&killed), path(&killed)]);
+    check_refused(&twice, &["of 20000 seeds: its hunt was interrupted"]);
     let resumed = fencepost(&arguments);
     let said = stderr(&resumed);
     assert!(said.contains("of 20000 seeds are done"), "{said}");
@@ -188,6 +193,7 @@ fn a_hunt_that_is_killed_goes_on_with_the_same_command_and_the_same_result() {
 
 #[cfg(unix)]
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn an_interrupted_hunt_leaves_its_report_so_far_in_the_folder() {
     let folder = folder("merge/interrupted");
     let scenario = seed("race.toml");

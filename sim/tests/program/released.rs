@@ -1,11 +1,13 @@
-//! What the first release has written opens in this one.
+//! What earlier releases have written opens in this one.
 
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::process::Output;
 
 use fencepost::hunt::HuntReport;
 use fencepost::scenario::Scenario;
+use serde_json::Value;
 
 use super::{fencepost, folder, path, stderr, stdout};
 
@@ -18,6 +20,7 @@ fn text(name: &str) -> String {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn scenarios_are_read_whole_and_run_as_they_did() {
     let digests = text("digests.txt");
     let digests: BTreeMap<&str, &str> =
@@ -53,31 +56,68 @@ fn reports_are_read_and_merged() {
     assert_eq!(fencepost::hunt::merge(vec![one, two]).expect("parts of one hunt"), finished);
 }
 
+/// A copy of a released folder.
+fn copy_of(name: &str, test: &str) -> PathBuf {
+    let copy = folder(&format!("released/{test}/{name}"));
+    fs::copy(released(name).join("report.json"), copy.join("report.json")).expect("a copy");
+    copy
+}
+
+fn resume(folder: &Path, seeds: &str) -> Output {
+    fencepost(&["hunt", path(&released("hunt.toml")), "--seeds", seeds, "--out", path(folder)])
+}
+
+/// Checks that the hunt is refused with these words, and that its folder stays as it is.
+#[track_caller]
+fn check_refused(folder: &Path, seeds: &str, words: &[&str]) {
+    let before = fs::read(folder.join("report.json")).expect("a report");
+    let run = resume(folder, seeds);
+    let said = stderr(&run).replace('│', " ").split_whitespace().collect::<Vec<_>>().join(" ");
+    assert_eq!(run.status.code(), Some(2), "{said}");
+    assert!(words.iter().all(|word| said.contains(word)), "{said}");
+    assert_eq!(fs::read(folder.join("report.json")).expect("a report"), before);
+}
+
 #[test]
-fn a_folder_that_another_build_has_begun_stays_whole_and_the_way_on_is_named() {
-    for (name, seeds, way_on) in [
-        ("half-done", "0..100000", "--seeds 117..100000 --out OTHER"),
-        ("finished", "0..40", "fencepost merge"),
-    ] {
-        let copy = folder(&format!("released/{name}"));
-        let report = released(name).join("report.json");
-        fs::copy(&report, copy.join("report.json")).expect("a copy");
-        let hunt = released("hunt.toml");
-        let run = fencepost(&["hunt", path(&hunt), "--seeds", seeds, "--out", path(&copy)]);
-        let error = stderr(&run);
-        let said = error.replace('│', " ").split_whitespace().collect::<Vec<_>>().join(" ");
-        assert_eq!(run.status.code(), Some(2), "{error}");
-        assert!(said.contains("another build") && said.contains(way_on), "{error}");
-        assert_eq!(
-            fs::read(copy.join("report.json")).ok(),
-            fs::read(&report).ok(),
-            "it is as it was"
-        );
-        if name == "finished" {
-            let merged = fencepost(&["merge", path(&copy)]);
-            assert!(stdout(&merged).contains("0..40, all 40 run"));
-        }
+fn a_half_done_hunt_is_shown_as_far_as_it_goes() {
+    for (name, so_far) in [("half-done", "117 of 100000"), ("half-done-9226c9a", "14 of 120")] {
+        let merged = fencepost(&["merge", path(&released(name))]);
+        assert_eq!(merged.status.code(), Some(130), "{}", stderr(&merged));
+        let page = stdout(&merged);
+        assert!(page.contains(&format!("{so_far} run: interrupted")), "{page}");
+        assert!(page.contains("two-holders"), "{page}");
     }
+}
+
+#[test]
+fn a_half_done_hunt_with_the_same_runs_is_resumed_and_ends_like_an_undivided_one() {
+    let (half_done, whole) = (copy_of("half-done-9226c9a", "same"), folder("released/whole"));
+    let resumed = resume(&half_done, "0..120");
+    assert!(stderr(&resumed).contains("resuming: 14 of 120"), "{}", stderr(&resumed));
+    resume(&whole, "0..120");
+    let report = |folder: &Path| fs::read_to_string(folder.join("report.json")).expect("a report");
+    assert_eq!(report(&half_done), report(&whole));
+}
+
+#[test]
+fn a_half_done_hunt_with_other_runs_stays_whole_and_the_difference_is_named() {
+    // Buyers of the first release did not back off.
+    let words =
+        ["other runs for its 117 seeds", "in the report", "--seeds 117..100000 --out OTHER"];
+    check_refused(&copy_of("half-done", "other"), "0..100000", &words);
+
+    let copy = copy_of("half-done-9226c9a", "digest");
+    let mut report: Value = serde_json::from_str(&text("half-done-9226c9a/report.json")).unwrap();
+    report["digest"] = "1".into();
+    fs::write(copy.join("report.json"), report.to_string()).expect("writable");
+    check_refused(&copy, "0..120", &["digest: 00000000000000000000000000000001 in the report"]);
+}
+
+#[test]
+fn a_finished_hunt_stays_whole_and_is_shown() {
+    let copy = copy_of("finished", "finished");
+    check_refused(&copy, "0..40", &["another build", "fencepost merge"]);
+    assert!(stdout(&fencepost(&["merge", path(&copy)])).contains("0..40, all 40 run"));
 }
 
 #[test]

@@ -7,6 +7,7 @@ use fencepost::scenario::Scenario;
 use super::{fencepost, folder, json, path, said, seed};
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_hunts_finding_becomes_a_scenario_that_replays_as_expected() {
     let (hunted, file) =
         (seed("hunts/single-redis.toml"), folder("shrink/small").join("small.toml"));

@@ -62,6 +62,7 @@ fn a_paused_holder_oversells_unless_its_token_is_checked() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_wait_for_a_paused_holder_is_no_violation() {
     if !has_python() {
         return;
@@ -75,6 +76,7 @@ fn a_wait_for_a_paused_holder_is_no_violation() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_fault_that_shows_nothing_is_named() {
     if !has_python() {
         return;
@@ -103,6 +105,7 @@ fn without_a_fault_nothing_is_wrong_though_copies_say_late_that_they_have_releas
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_program_that_never_releases_is_named() {
     if !has_python() {
         return;

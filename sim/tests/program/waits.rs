@@ -32,6 +32,7 @@ fn a_long_wait_and_a_short_one_look_different() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_bound_tells_them_apart() {
     for (work, code) in [("100s", 1), ("33ms", 0)] {
         let file = sale("bound", work, "judge.max_wait = \"1m\"\n");

@@ -109,7 +109,7 @@ impl Framework {
         });
         let listener = Box::new(listener);
         let framework = Self(Rc::new(Shared { host: host.clone(), settings, listener, state }));
-        host.spawn(framework.clone().run(events));
+        host.spawn_daemon(framework.clone().run(events));
         framework
     }
 

@@ -171,7 +171,7 @@ impl Session {
             standing: standing.clone(),
             on_disconnect: settings.on_disconnect,
         };
-        host.spawn(guard.watch_over(client.listen()));
+        host.spawn_daemon(guard.watch_over(client.listen()));
         Self { client, standing }
     }
 }

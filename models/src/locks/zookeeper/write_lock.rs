@@ -136,7 +136,8 @@ impl WriteLock {
     /// Source: `WriteLock.java`, `findPrefixInChildren`.
     async fn find_or_create(&self, client: &ZooKeeper) -> Result<Own, ErrorCode> {
         // Java's `long` in decimal, signed as it is.
-        let prefix = format!("x-{}-", client.session().0.cast_signed());
+        let prefix =
+            ["x-", itoa::Buffer::new().format(client.session().0.cast_signed()), "-"].concat();
         // Sessions differ in their last digits, so one byte rules out most names.
         let last = prefix.len() - 2;
         let is_own = |name: &&Path| {
@@ -181,7 +182,7 @@ impl WriteLock {
     }
 
     fn path(&self, name: &str) -> Path {
-        Path::from(format!("{}/{name}", self.parent))
+        Path::from([&self.parent, "/", name].concat())
     }
 }
 

@@ -63,11 +63,11 @@ impl Sentinels {
             match discovery {
                 Discovery::Scanning => {
                     let wires = nodes.iter().map(wire).collect();
-                    host.spawn(scan(host.clone(), wires, name(), heard.clone()));
+                    host.spawn_daemon(scan(host.clone(), wires, name(), heard.clone()));
                 }
                 Discovery::Listening | Discovery::OnConnect => {
                     for wire in nodes.iter().map(wire) {
-                        host.spawn(listen(host.clone(), wire, name(), heard.clone()));
+                        host.spawn_daemon(listen(host.clone(), wire, name(), heard.clone()));
                     }
                 }
             }

@@ -111,7 +111,7 @@ impl ZooKeeper {
         let state = Rc::new(RefCell::new(State::new(settings)));
         let servers = servers::Servers::new(host, settings.servers.clone());
         let connection = connection::run(host.clone(), Rc::clone(&state), servers, end);
-        host.spawn(connection::unless_given_up(Rc::clone(&state), connection));
+        host.spawn_daemon(connection::unless_given_up(Rc::clone(&state), connection));
         Self { state }
     }
 

@@ -168,7 +168,7 @@ impl Server {
         packet: &Packet,
         context: &mut Context<'_>,
     ) -> Result<(), GivesUp> {
-        let is_new = self.strangers.remove(&connection);
+        let is_new = !self.strangers.is_empty() && self.strangers.remove(&connection);
         match packet {
             Packet::ElectionHello(from) => self.links.hello(*from, connection, context),
             Packet::Notification(heard) if self.links.has(connection) => {

@@ -89,7 +89,7 @@ const CRASHES_AFTER: Duration = Duration::from_millis(100);
 impl Column {
     /// Returns the columns of the table of faults, in order.
     pub fn of_faults() -> impl Iterator<Item = Self> {
-        let drawn = FaultKind::ALL.into_iter().filter(|kind| kind.is_usual());
+        let drawn = FaultKind::list().iter().copied().filter(|kind| kind.is_usual());
         let kinds = drawn.map(Self::Kind);
         [Self::Calm].into_iter().chain(kinds).chain([Self::Mixed, Self::Fenced])
     }

@@ -205,7 +205,7 @@ impl Compare {
             let why = outcome.verdict.why_unjudged(kind)?.to_owned();
             Some(Gap { what: kind, why })
         };
-        measured.unjudged = ViolationKind::ALL.into_iter().filter_map(gap).collect();
+        measured.unjudged = ViolationKind::BUILT_IN.iter().copied().filter_map(gap).collect();
         Ok(())
     }
 }

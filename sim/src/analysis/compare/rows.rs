@@ -29,7 +29,7 @@ pub struct Row {
 
 /// Returns all rows. All recipes have the same shop.
 pub fn rows() -> Vec<Row> {
-    Recipe::all().iter().flat_map(Recipe::compared).map(Row::from).collect()
+    Recipe::list().iter().flat_map(Recipe::compared).map(Row::from).collect()
 }
 
 /// Returns buyers who want the lock again soon. If a lock does not let them wait, they come back as often as others

@@ -180,6 +180,13 @@ impl Exhaust {
         Ok(self)
     }
 
+    /// Runs only the placements below `end`. For the command `fencepost` alone: no promise.
+    #[doc(hidden)]
+    pub fn end_before(mut self, end: u64) -> Self {
+        self.hunt = self.hunt.end_before(end);
+        self
+    }
+
     /// How many faults in how many places: a single one.
     const fn single(&self) -> u64 {
         self.menu.len() as u64 * self.moments.len() as u64

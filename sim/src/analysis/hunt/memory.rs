@@ -4,8 +4,6 @@ use std::fs;
 use std::num::NonZeroUsize;
 use std::path::Path;
 
-use rustix::process::{Resource, getrlimit};
-
 /// Returns how many runs fit into the memory if each takes as much as its limit allows. At least one does: its limit
 /// or the operating system ends it.
 pub fn runs_that_fit(limit: u64) -> NonZeroUsize {
@@ -20,7 +18,8 @@ fn available() -> Option<u64> {
     let group = groups.into_iter().find_map(|file| fs::read_to_string(Path::new(file)).ok());
     let group = group.and_then(|text| text.trim().parse().ok());
     let left = fs::read_to_string("/proc/meminfo").ok().and_then(|text| left(&text));
-    [left, group, getrlimit(Resource::As).current].into_iter().flatten().min()
+    let limit = fs::read_to_string("/proc/self/limits").ok().and_then(|text| address_space(&text));
+    [left, group, limit].into_iter().flatten().min()
 }
 
 /// Returns the memory that the system can give to processes without swapping, from the text of `/proc/meminfo`.
@@ -28,6 +27,12 @@ fn left(text: &str) -> Option<u64> {
     let line = text.lines().find_map(|line| line.strip_prefix("MemAvailable:"))?;
     let kibibytes: u64 = line.trim().strip_suffix("kB")?.trim().parse().ok()?;
     kibibytes.checked_mul(1024)
+}
+
+/// Returns the soft limit of the address space, from the text of `/proc/self/limits`.
+fn address_space(text: &str) -> Option<u64> {
+    let line = text.lines().find_map(|line| line.strip_prefix("Max address space"))?;
+    line.split_whitespace().next()?.parse().ok()
 }
 
 #[cfg(test)]
@@ -39,6 +44,15 @@ mod tests {
         let text = "MemTotal:       24599204 kB\nMemAvailable:   20000000 kB\n";
         assert_eq!(left(text), Some(20_480_000_000));
         assert_eq!(left("MemTotal: 5 kB"), None);
+    }
+
+    #[test]
+    fn the_soft_limit_of_the_address_space_counts() {
+        let limits = |soft| {
+            format!("Max file locks  7  7  locks\nMax address space  {soft}  unlimited  bytes\n")
+        };
+        assert_eq!(address_space(&limits("1048576")), Some(1_048_576));
+        assert_eq!(address_space(&limits("unlimited")), None);
     }
 
     #[test]

@@ -159,6 +159,15 @@ impl Hunt {
         Ok(self)
     }
 
+    /// Runs only the seeds below `end`. For the command `fencepost` alone: no promise.
+    #[doc(hidden)]
+    pub fn end_before(mut self, end: u64) -> Self {
+        let mut beginning = self.beginning();
+        beginning.asked.end = beginning.asked.end.min(end);
+        self.earlier = Some(beginning);
+        self
+    }
+
     /// Sets the number of seeds that run at the same time.
     pub const fn jobs(mut self, jobs: NonZeroUsize) -> Self {
         self.jobs = Some(jobs);

@@ -207,7 +207,7 @@ fn violation(name: &str) -> Result<ViolationKind, String> {
 }
 
 fn fault(name: &str) -> Result<FaultKind, String> {
-    let found = FaultKind::ALL.into_iter().find(|kind| kind.as_str() == name);
+    let found = FaultKind::list().iter().copied().find(|kind| kind.as_str() == name);
     found.ok_or_else(|| format!("`{name}` is not a kind of fault"))
 }
 

@@ -288,11 +288,7 @@ impl FailedSeed {
             | Failure::Processes { .. }
             | Failure::UnknownNode { .. }
             | Failure::Invariant { .. }
-            | Failure::Run(
-                RunError::UnknownNode(_)
-                | RunError::NeedsMadsim
-                | RunError::Limit(LimitReached::Simulated { .. } | LimitReached::NoMemory { .. }),
-            ) => return Err(failure),
+            | Failure::Run(_) => return Err(failure),
         };
         Ok(Self { seed, kind, message: cut(message), at })
     }

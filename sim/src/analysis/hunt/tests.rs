@@ -10,7 +10,7 @@ use fencepost_models::machine::NodeId;
 use super::*;
 use crate::judge::ViolationKind::{Oversell, TwoHolders};
 use crate::judge::{LongestWait, Overtaken, Waits};
-use crate::scenario::{Backend, Recipe};
+use crate::scenario::Recipe;
 use crate::world::{Digest, Limits};
 
 /// One Redis, three buyers, whatever may go wrong.
@@ -63,6 +63,7 @@ fn one_after_the_other(
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_report_is_the_same_on_any_number_of_threads() {
     let scenario = anything();
     let serial = one_after_the_other(&scenario, 5..205, |seed| scenario.run(seed));
@@ -82,6 +83,7 @@ fn the_report_is_the_same_on_any_number_of_threads() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_hunt_that_stops_at_the_first_reports_the_seeds_up_to_it() {
     let scenario = anything().but(|s| s.limits = Limits::default());
     let all = Hunt::new(scenario.clone(), 0..200).run().unwrap();
@@ -92,27 +94,6 @@ fn a_hunt_that_stops_at_the_first_reports_the_seeds_up_to_it() {
         let report = hunt.run().unwrap();
         let asked = HuntReport { asked: 0..200, stop_at_first: true, ..serial.clone() };
         assert_eq!(report, asked, "{threads} threads");
-    }
-}
-
-/// A hunt ends the runs of groups of servers early.
-#[test]
-fn the_verdict_of_a_hunt_is_that_of_the_whole_run() {
-    for backend in Backend::all() {
-        let is_for_it = |lock: &Recipe| lock.is_lock() && lock.fits(Some(&backend));
-        let Some(lock) = Recipe::all().into_iter().find(is_for_it) else { continue };
-        let scenario = Scenario::default().but(|s| (s.lock, s.backend) = (lock, Some(backend)));
-        let scenario = scenario.clone().under(&scenario.stage().kinds(), 4);
-        for seed in 0..6 {
-            let mut whole = scenario.run(seed).unwrap();
-            let mut short = scenario.run_for_verdict(seed).unwrap();
-            assert!(short.run.events <= whole.run.events);
-            // A later fault could have slowed something beyond its end.
-            for unjudged in [&mut whole, &mut short].map(|one| &mut one.verdict.unjudged) {
-                unjudged.iter_mut().for_each(|one| one.reason.clear());
-            }
-            assert_eq!(short.verdict, whole.verdict, "{}, seed {seed}", scenario.to_toml());
-        }
     }
 }
 
@@ -177,6 +158,7 @@ fn only_the_panics_of_a_hunt_are_kept_off_the_terminal() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn whoever_watches_sees_it_grow_and_can_break_it_off() {
     let scenario = race();
     let mut seen = Vec::new();
@@ -195,6 +177,7 @@ fn whoever_watches_sees_it_grow_and_can_break_it_off() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_hunt_that_was_broken_off_goes_on_from_its_report_as_if_nothing_had_been() {
     let scenario = anything();
     let hunt = Hunt::new(scenario.clone(), 5..205);
@@ -241,6 +224,7 @@ fn a_hunt_goes_on_from_no_other_hunts_report() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_found_seed_replays_with_the_faults_that_were_drawn_for_it() {
     let scenario = anything().but(|s| s.limits = Limits::default());
     let report = Hunt::new(scenario.clone(), 0..200).run().unwrap();

@@ -323,7 +323,7 @@ mod tests {
                 ViolationKind::StuckLock,
             ]
         );
-        assert_eq!(verdict.kinds(), BTreeSet::from(ViolationKind::ALL));
+        assert_eq!(verdict.kinds(), BTreeSet::from_iter(kinds));
         assert_eq!(
             verdict.first(ViolationKind::Oversell).map(|first| first.at.as_millis()),
             Some(5)
@@ -332,6 +332,7 @@ mod tests {
     }
 
     #[test]
+    #[cfg_attr(not(long_tests), ignore = "second tier")]
     fn judging_a_long_run_takes_time_in_proportion() {
         // A quadratic check would take minutes here.
         let mut story = Story::new();
@@ -347,6 +348,7 @@ mod tests {
     }
 
     #[test]
+    #[cfg_attr(not(long_tests), ignore = "second tier")]
     fn so_it_does_where_servers_restart_faults_come_and_go_and_locks_are_stuck() {
         let mut story = Story::new();
         let faults = story.faults(&[FaultKind::Crash; 1_000]);

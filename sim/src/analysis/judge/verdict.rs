@@ -50,7 +50,8 @@ pub enum ViolationKind {
 }
 
 impl ViolationKind {
-    /// The kinds that the judge always checks.
+    /// The six kinds of the first release. The array never grows, because its length is part of its type.
+    #[deprecated(note = "lacks every newer kind: use `ViolationKind::BUILT_IN`")]
     pub const ALL: [Self; 6] = [
         Self::TwoHolders,
         Self::Oversell,
@@ -60,8 +61,7 @@ impl ViolationKind {
         Self::StuckLock,
     ];
 
-    /// All kinds of the judge: [`ViolationKind::ALL`], and those that need a setting of the scenario or
-    /// another use of the lock.
+    /// All kinds of the judge.
     pub const BUILT_IN: &'static [Self] = &[
         Self::TwoHolders,
         Self::Oversell,

@@ -11,6 +11,7 @@ mod version;
 mod zookeeper;
 
 use std::mem::discriminant;
+use std::sync::LazyLock;
 use std::time::Duration;
 
 use fencepost_faults::toml::{Keys, Row, same_name};
@@ -90,8 +91,20 @@ macro_rules! each {
 
 impl Backend {
     /// Returns every backend that a scenario file can name, with its default settings.
+    pub fn list() -> &'static [Self] {
+        static LIST: LazyLock<Vec<Backend>> = LazyLock::new(Backend::with_defaults);
+        &LIST
+    }
+
+    /// Returns the first 8 of [`Backend::list`]. The array never grows, because its length is part of its type.
+    #[deprecated(note = "lacks every newer backend: use `Backend::list`")]
     pub fn all() -> [Self; 8] {
-        [
+        std::array::from_fn(|place| Self::list()[place].clone())
+    }
+
+    /// A new backend comes last, so that `all` stays as it is.
+    fn with_defaults() -> Vec<Self> {
+        vec![
             Self::Redis(RedisSettings::default()),
             Self::RedisSentinel(RedisSentinel::default()),
             Self::RedisCluster(RedisCluster::default()),
@@ -116,7 +129,7 @@ impl Backend {
     /// assert_eq!(Backend::named("mysql"), None);
     /// ```
     pub fn named(name: &str) -> Option<Self> {
-        let all = Self::all();
+        let all = Self::list();
         let names = || all.iter().map(Self::as_str);
         let long = format!("redis-{name}");
         let meant = same_name(name, names()).or_else(|| same_name(&long, names()))?;

@@ -1,5 +1,6 @@
 //! The nodes that run the buyers.
 
+use std::rc::Rc;
 use std::time::Duration;
 
 use fencepost_models::locks::{Lock, ReadWrite};
@@ -13,6 +14,8 @@ use fencepost_models::shop::job::run_on_schedule;
 use fencepost_models::shop::leader::{Term, lead_under};
 use fencepost_models::shop::reader::read_with;
 use fencepost_models::shop::{LockUse, SecondLock};
+
+use super::any_lock::{AnyFuture, AnyLock, on_heap};
 
 /// A node that runs buyers.
 #[derive(Clone, Debug)]
@@ -33,6 +36,16 @@ pub struct Client {
     pub shop: ShopAddress,
 }
 
+/// Makes the lock of a buyer.
+type NewLock = Box<dyn Fn(&Host) -> AnyLock>;
+
+/// Makes both locks of a buyer's read-write lock.
+type NewReadWrite = Box<dyn Fn(&Host) -> ReadWrite<AnyLock>>;
+
+fn any<L: Lock + 'static>(lock: impl Fn(&Host) -> L + 'static) -> NewLock {
+    Box::new(move |host| AnyLock::new(lock(host)))
+}
+
 /// Returns the name of the second lock.
 pub fn second(name: &Name) -> Name {
     Name::from(&*format!("{name}-2"))
@@ -47,6 +60,7 @@ pub enum Buyers {
     Threads(u16),
 }
 
+// The generic functions only hide the type of their lock, so that the compiler copies little for each recipe.
 impl Client {
     /// Returns the node with buyers that ask for the lock once and do not wait.
     #[must_use]
@@ -62,6 +76,10 @@ impl Client {
         boot: Boot,
         lock: impl Fn(&Host) -> L + 'static,
     ) -> Process {
+        self.buys_under_any(boot, any(lock))
+    }
+
+    fn buys_under_any(&self, boot: Boot, lock: NewLock) -> Process {
         let (shop, buyer, lock_use) = (self.shop, self.buyer.clone(), self.lock_use.clone());
         if self.only_reads {
             return self.process(boot, move |host| {
@@ -90,14 +108,23 @@ impl Client {
         settings: [S; 2],
         lock: impl Fn(&Host, &S) -> L + 'static,
     ) -> Process {
+        let lock = Rc::new(lock);
+        let locks = settings.map(|it| {
+            let lock = Rc::clone(&lock);
+            any(move |host| lock(host, &it))
+        });
+        self.buys_under_any_two(boot, locks)
+    }
+
+    fn buys_under_any_two(&self, boot: Boot, [stock, second]: [NewLock; 2]) -> Process {
         let order = self.lock_use.second_lock;
         if order == SecondLock::None {
-            return self.buys_under(boot, move |host| lock(host, &settings[0]));
+            return self.buys_under_any(boot, stock);
         }
         let (shop, buyer, lock_use) = (self.shop, self.buyer.clone(), self.lock_use.clone());
         let place = u32::from(self.place);
         self.process(boot, move |host| {
-            let [stock, second] = settings.each_ref().map(|it| lock(&host, it));
+            let (stock, second) = (stock(&host), second(&host));
             // The threads of a process have numbers from 1 on.
             let number = place + host.thread().saturating_sub(1);
             let second_first = order == SecondLock::OppositeOrder && number % 2 == 1;
@@ -114,6 +141,10 @@ impl Client {
         term: Term,
         lock: impl Fn(&Host) -> L + 'static,
     ) -> Process {
+        self.leads_under_any(boot, term, any(lock))
+    }
+
+    fn leads_under_any(&self, boot: Boot, term: Term, lock: NewLock) -> Process {
         let (shop, buyer, lock_use) = (self.shop, self.buyer.clone(), self.lock_use.clone());
         self.process(boot, move |host| {
             let lock = lock(&host);
@@ -128,8 +159,12 @@ impl Client {
         boot: Boot,
         locks: impl Fn(&Host) -> ReadWrite<L> + 'static,
     ) -> Process {
+        self.shares_any(boot, Box::new(move |host| locks(host).map(AnyLock::new)))
+    }
+
+    fn shares_any(&self, boot: Boot, locks: NewReadWrite) -> Process {
         if self.only_reads {
-            return self.buys_under(boot, move |host| locks(host).read);
+            return self.buys_under_any(boot, Box::new(move |host| locks(host).read));
         }
         let (shop, buyer, lock_use) = (self.shop, self.buyer.clone(), self.lock_use.clone());
         self.process(boot, move |host| {
@@ -143,6 +178,14 @@ impl Client {
         &self,
         boot: Boot,
         buyer: impl Fn(Host) -> F + 'static,
+    ) -> Process {
+        self.process_of_any(boot, Box::new(move |host| on_heap(|| buyer(host))))
+    }
+
+    fn process_of_any(
+        &self,
+        boot: Boot,
+        buyer: Box<dyn Fn(Host) -> AnyFuture<'static, ()>>,
     ) -> Process {
         let opens_after = self.opens_after;
         match self.buyers {

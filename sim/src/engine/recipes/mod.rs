@@ -1,5 +1,6 @@
 //! The recipes of a scenario: how the buyers lock, with their settings.
 
+mod any_lock;
 mod client;
 mod compared;
 mod curator;
@@ -27,6 +28,7 @@ mod shedlock;
 mod unlocked;
 mod zookeeper;
 
+use std::sync::LazyLock;
 use std::time::Duration;
 
 use fencepost_faults::toml::{Keys, Table, same_name};
@@ -218,10 +220,22 @@ macro_rules! each {
 
 impl Recipe {
     /// Returns every recipe that a scenario file can name, with its default settings.
+    pub fn list() -> &'static [Self] {
+        static LIST: LazyLock<Vec<Recipe>> = LazyLock::new(Recipe::with_defaults);
+        &LIST
+    }
+
+    /// Returns the first 37 of [`Recipe::list`]. The array never grows, because its length is part of its type.
+    #[deprecated(note = "lacks every newer recipe: use `Recipe::list`")]
     pub fn all() -> [Self; 37] {
+        std::array::from_fn(|place| Self::list()[place].clone())
+    }
+
+    /// A new recipe comes last, so that `all` stays as it is.
+    fn with_defaults() -> Vec<Self> {
         let redis = RedisLockSettings::default;
         let redisson = RedissonSettings::default;
-        [
+        vec![
             Self::None,
             Self::ConditionalUpdate,
             Self::Jvm(JvmLockSettings::default()),
@@ -272,7 +286,7 @@ impl Recipe {
     /// assert_eq!(Recipe::named("advisory"), None);
     /// ```
     pub fn named(name: &str) -> Option<Self> {
-        let all = Self::all();
+        let all = Self::list();
         let meant = same_name(name, all.iter().map(Self::as_str))?;
         all.iter().find(|recipe| recipe.as_str() == meant).cloned()
     }
@@ -413,7 +427,7 @@ impl Recipe {
 
     /// Returns the backends on which the recipe can lock, with their default settings.
     pub fn backends(&self) -> Vec<Backend> {
-        Backend::all().into_iter().filter(|backend| self.fits(Some(backend))).collect()
+        Backend::list().iter().filter(|backend| self.fits(Some(backend))).cloned().collect()
     }
 
     /// Returns whether the recipe can lock on that backend. A recipe without a lock fits every

@@ -12,6 +12,7 @@ fn count(report: &CheckReport, trouble: Trouble, kind: ViolationKind) -> u64 {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_lease_is_broken_by_pauses_and_cured_by_a_token() {
     let report = checked("redis-py", &["timeout=10s"], 60);
     assert_eq!(report.safe, Some(false));
@@ -27,6 +28,7 @@ fn a_lease_is_broken_by_pauses_and_cured_by_a_token() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_lock_without_an_expiry_outlives_its_crashed_holder() {
     let report = checked("redis-py", &[], 40);
     assert!(count(&report, Trouble::Crash, StuckLock) > 0);
@@ -37,6 +39,7 @@ fn a_lock_without_an_expiry_outlives_its_crashed_holder() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn so_it_does_where_a_failover_takes_minutes_and_where_clients_are_patient() {
     let question = |name, on| Question::about(name, Backend::named(on).as_ref(), &[]).unwrap();
     for question in [question("redis-py", "sentinel"), question("laravel", "redis")] {
@@ -55,6 +58,7 @@ fn work_that_outlasts_the_lease_needs_no_fault() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_worst_run_can_be_shown_again() {
     let report = checked("redis-py", &["timeout=10s"], 60);
     let worst = report.worst.as_ref().unwrap();
@@ -65,6 +69,7 @@ fn the_worst_run_can_be_shown_again() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_answer_does_not_depend_on_the_threads() {
     let check = |jobs| {
         let question = Question::about("redlock", None, &[]).unwrap();
@@ -75,6 +80,7 @@ fn the_answer_does_not_depend_on_the_threads() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_text_fits_a_terminal_and_the_page_escapes_names() {
     let report = checked("redis-py", &["timeout=10s"], 20);
     let options = TextOptions { colour: false, command: Some("fencepost check redis-py") };

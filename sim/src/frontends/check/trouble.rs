@@ -134,7 +134,7 @@ impl Trouble {
                 name: "mixed",
                 label: "all together",
                 cause: "a mix of faults",
-                kinds: &FaultKind::ALL,
+                kinds: FaultKind::list(),
                 on: None,
             },
         }

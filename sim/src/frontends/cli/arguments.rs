@@ -93,7 +93,8 @@ pub enum Command {
     /// Adds up the reports of a hunt that was split with `hunt --shard`.
     ///
     /// The result is byte-identical to the report of the whole hunt. All parts have to be there, complete, and made by the same
-    /// build of fencepost. The exit codes are those of `hunt`.
+    /// build of fencepost. A single report of an interrupted hunt is printed as far as it goes. The exit codes are those of
+    /// `hunt`.
     #[command(after_help = "Example: fencepost merge part-1 part-2")]
     Merge(MergeArguments),
     /// Tries every single fault at every moment of a run, or every pair of faults.

@@ -9,6 +9,7 @@ use fencepost_faults::toml::same_name;
 use miette::miette;
 
 use super::folder::{self, Folder};
+use super::resume::resume;
 use super::{Ending, ExhaustArguments, Failed, HuntFormat, hunt, output, progress, source};
 
 pub fn main(arguments: &ExhaustArguments) -> Result<Ending, Failed> {
@@ -25,11 +26,13 @@ pub fn main(arguments: &ExhaustArguments) -> Result<Ending, Failed> {
     }
     let mut folder = arguments.out.as_deref().map(Folder::open).transpose()?;
     let earlier = folder.as_ref().map(Folder::earlier).transpose()?.flatten();
-    let what = "placements";
-    exhaust = folder::go_on(folder.as_ref(), earlier, what, exhaust, Exhaust::go_on_from)?;
+    if let Some((out, earlier)) = arguments.out.as_deref().zip(earlier) {
+        let Some(resumed) = resume(exhaust, out, earlier)? else { return Ok(Ending::Interrupted) };
+        exhaust = resumed;
+    }
     let all = 0..exhaust.placements();
     let part = arguments.shard.map_or(all.clone(), |shard| shard.seeds(&all));
-    let (report, _) = progress::show(part.end - part.start, what, |progress| {
+    let (report, _) = progress::show(part.end - part.start, "placements", |progress| {
         folder::watch(folder.as_mut(), progress, |tick| exhaust.watch(tick))
     })?;
     let report = report?;
@@ -60,8 +63,8 @@ fn set_up(arguments: &ExhaustArguments, scenario: Scenario) -> Result<Exhaust, F
 
 /// Reads the name of a kind of fault.
 pub fn read_kind(text: &str) -> Result<FaultKind, String> {
-    let names = || FaultKind::ALL.iter().map(|kind| kind.as_str());
+    let names = || FaultKind::list().iter().map(|kind| kind.as_str());
     let meant = same_name(text, names());
-    let kind = FaultKind::ALL.into_iter().find(|kind| Some(kind.as_str()) == meant);
+    let kind = FaultKind::list().iter().copied().find(|kind| Some(kind.as_str()) == meant);
     kind.ok_or_else(|| format!("accepted: {}", names().collect::<Vec<_>>().join(", ")))
 }

@@ -5,7 +5,7 @@ use std::io;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
-use fencepost::hunt::{self, AnotherHunt, HuntError, HuntReport};
+use fencepost::hunt::{self, HuntError, HuntReport};
 use miette::{IntoDiagnostic, Report, WrapErr, miette};
 
 use super::output;
@@ -26,7 +26,6 @@ const MAX_REPORT_BYTES: u64 = 64 * 1024 * 1024;
 
 /// A folder that this hunt alone writes to.
 pub struct Folder {
-    path: PathBuf,
     report: PathBuf,
     /// Held by the process: whoever kills it lets go of the folder.
     _lock: File,
@@ -61,7 +60,7 @@ impl Folder {
         }
         remove_leftovers(path).into_diagnostic().wrap_err_with(cannot)?;
         let report = path.join(REPORT);
-        Ok(Self { path: path.to_owned(), report, _lock: lock, written: None, ticks: 0 })
+        Ok(Self { report, _lock: lock, written: None, ticks: 0 })
     }
 
     /// The report that an earlier call has left.
@@ -128,49 +127,6 @@ pub fn watch<T>(
         progress(so_far)
     })?;
     Ok(unwritten.map_or(Ok(report), Err))
-}
-
-/// Goes on from where the report in a folder ends, if there is one; returns what has been counted.
-///
-/// # Errors
-///
-/// The report is about something else.
-pub fn go_on<T>(
-    folder: Option<&Folder>,
-    earlier: Option<HuntReport>,
-    what: &str,
-    begun: T,
-    go_on_from: impl FnOnce(T, HuntReport) -> Result<T, AnotherHunt>,
-) -> Result<T, Report> {
-    let (Some(folder), Some(earlier)) = (folder, earlier) else { return Ok(begun) };
-    let (run, all) = (earlier.seeds, earlier.asked.end - earlier.asked.start);
-    let rest = earlier.range.end..earlier.asked.end;
-    let begun = go_on_from(begun, earlier).map_err(|another| {
-        let folder = output::quoted(&folder.path);
-        if !matches!(another.differences.as_slice(), [only] if only.what == "build") {
-            let help = "choose another folder, or repeat the arguments of the hunt in this folder";
-            return miette!(help = help, "cannot resume the hunt in {folder}: {another}");
-        }
-        // Two builds may count differently, and a report holds sums alone.
-        let help = if rest.is_empty() {
-            format!("the hunt is complete: `fencepost merge {folder}` prints its report")
-        } else if what == "seeds" {
-            let (from, to) = (rest.start, rest.end);
-            format!(
-                "finish the hunt with the build that began it, or run the remaining seeds in another \
-                 folder: --seeds {from}..{to} --out OTHER"
-            )
-        } else {
-            "finish the search with the build that began it, or start again in another folder"
-                .to_owned()
-        };
-        miette!(
-            help = help,
-            "cannot resume the hunt in {folder}: another build of fencepost began it"
-        )
-    })?;
-    eprintln!("resuming: {run} of {all} {what} are done");
-    Ok(begun)
 }
 
 /// Reads a report from a file, or from the folder of a hunt.

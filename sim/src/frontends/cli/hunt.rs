@@ -13,6 +13,7 @@ use miette::{IntoDiagnostic, Report, WrapErr};
 use xxhash_rust::xxh3::Xxh3;
 
 use super::folder::{self, Folder};
+use super::resume::resume;
 use super::{Ending, Failed, HuntArguments, HuntFormat, output, progress, source};
 
 /// More threads than this are a slip of the finger.
@@ -24,7 +25,10 @@ pub fn main(arguments: &HuntArguments) -> Result<Ending, Failed> {
     let mut folder = arguments.out.as_deref().map(Folder::open).transpose()?;
     let earlier = folder.as_ref().map(Folder::earlier).transpose()?.flatten();
     let before = earlier.clone().unwrap_or_else(|| hunt.blank());
-    hunt = folder::go_on(folder.as_ref(), earlier, "seeds", hunt, Hunt::go_on_from)?;
+    if let Some((out, earlier)) = arguments.out.as_deref().zip(earlier) {
+        let Some(resumed) = resume(hunt, out, earlier)? else { return Ok(Ending::Interrupted) };
+        hunt = resumed;
+    }
     let seeds = before.asked.end - before.asked.start;
     let (report, elapsed) = progress::show(seeds, "seeds", |progress| {
         folder::watch(folder.as_mut(), progress, |tick| hunt.watch(tick))

@@ -13,7 +13,10 @@ pub fn main(arguments: &MergeArguments) -> Result<Ending, Failed> {
         read_report(path).map(|report| (path.display().to_string(), report))
     };
     let reports: Result<Vec<_>, Report> = arguments.reports.iter().map(read).collect();
-    let merged = hunt::merge(reports?).map_err(explain)?;
+    let merged = match reports?.as_slice() {
+        [(_, partial)] if !partial.is_complete() => partial.clone(),
+        reports => hunt::merge(reports.to_vec()).map_err(explain)?,
+    };
     let write = |out: &mut output::Out<'_>, colour: bool| match arguments.format {
         HuntFormat::Json => hunt::json(&merged, None, out),
         HuntFormat::Text => {
@@ -25,7 +28,11 @@ pub fn main(arguments: &MergeArguments) -> Result<Ending, Failed> {
         Some(path) => output::to_file(path, |out| write(out, false))?,
         None => output::to_stdout(|out| write(out, output::wants_colour(&io::stdout())))?,
     }
-    Ok(if merged.is_as_expected() { Ending::AsExpected } else { Ending::NotAsExpected })
+    Ok(match (merged.is_complete(), merged.is_as_expected()) {
+        (false, _) => Ending::Interrupted,
+        (true, true) => Ending::AsExpected,
+        (true, false) => Ending::NotAsExpected,
+    })
 }
 
 /// What can be done about it.

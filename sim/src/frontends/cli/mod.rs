@@ -14,6 +14,7 @@ mod merge;
 mod new;
 mod output;
 mod progress;
+mod resume;
 mod run;
 mod scenarios;
 mod schema;

@@ -65,13 +65,13 @@ fn unfit(recipe: &Recipe, backend: &Backend) -> Report {
 }
 
 fn read_recipe(name: &str) -> Result<Recipe, String> {
-    let names = || Recipe::all().map(|recipe| recipe.as_str()).join(", ");
+    let names = || Recipe::list().iter().map(Recipe::as_str).collect::<Vec<_>>().join(", ");
     Recipe::named(name).ok_or_else(|| format!("expected one of: {}", names()))
 }
 
 /// Reads a backend's name, the full one or a short one.
 pub fn read_backend(name: &str) -> Result<Backend, String> {
-    let names = || Backend::all().map(|backend| backend.as_str()).join(", ");
+    let names = || Backend::list().iter().map(Backend::as_str).collect::<Vec<_>>().join(", ");
     Backend::named(name).ok_or_else(|| format!("expected one of: {}", names()))
 }
 
@@ -84,14 +84,15 @@ mod tests {
     use super::*;
 
     #[test]
+    #[cfg_attr(not(long_tests), ignore = "second tier")]
     fn every_lock_on_every_backend_that_fits_gives_a_scenario_that_runs() {
-        for recipe in Recipe::all() {
+        for recipe in Recipe::list() {
             let none = if recipe.is_lock() { None } else { Some(None) };
             let fitting = recipe.backends().into_iter().map(Some);
             for backend in none.into_iter().chain(fitting) {
-                let text = first(&recipe, backend.as_ref(), "first.toml");
+                let text = first(recipe, backend.as_ref(), "first.toml");
                 let scenario = Scenario::from_toml("first.toml", &text).unwrap();
-                assert_eq!(scenario.lock, recipe, "the defaults are the lock's own");
+                assert_eq!(scenario.lock, *recipe, "the defaults are the lock's own");
                 let report = Hunt::new(scenario, 0..5).run().unwrap();
                 assert_eq!((report.seeds, report.failed_seeds), (5, 0), "{text}");
             }
@@ -99,6 +100,7 @@ mod tests {
     }
 
     #[test]
+    #[cfg_attr(not(long_tests), ignore = "second tier")]
     fn a_first_scenario_finds_what_is_wrong_with_its_lock() {
         let (lock, redis) = (Recipe::named("set-nx").unwrap(), Backend::named("redis"));
         let text = first(&lock, redis.as_ref(), "first.toml");

@@ -13,7 +13,7 @@ use super::{Ending, Failed, ServeArguments, source};
 /// Reads the name of a backend that can be served.
 pub fn read_backend(name: &str) -> Result<Backend, String> {
     let names = || {
-        let served = Backend::all().into_iter().filter(Backend::is_served);
+        let served = Backend::list().iter().filter(|it| it.is_served()).cloned();
         served.map(|backend| backend.as_str()).collect::<Vec<_>>().join(", ")
     };
     Backend::named(name)

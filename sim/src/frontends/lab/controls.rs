@@ -96,7 +96,7 @@ pub fn controls(scenario: &Scenario, document: &DocumentMut, keeps: &[String]) -
         let written = written.and_then(Item::as_value).map(plain);
         let (accepts, meaning, default) = match (path, key) {
             ("lock", "recipe") => {
-                let all = Recipe::all().map(|recipe| recipe.as_str()).to_vec();
+                let all = Recipe::list().iter().map(Recipe::as_str).collect();
                 (Accepted::Names(all), "the lock that the buyers use".to_owned(), None)
             }
             ("backend", "kind") => {

@@ -64,7 +64,7 @@ fn another_lock_brings_its_servers_and_keeps_the_lease_and_the_faults() {
     assert_eq!(back.scenario.faults[0].action.nodes(), ["redis"]);
     assert_eq!(back.scenario.lock.lease(), Some(Duration::from_secs(10)));
     // The user has set the lease of the second lock. The third has none.
-    for recipe in Recipe::all() {
+    for recipe in Recipe::list() {
         let third = format!("lock.recipe={}", recipe.as_str());
         let third = change(&["lock.recipe=zookeeper", "lock.session_timeout=20s", &third]);
         let lease = recipe.lease().map(|_| Duration::from_secs(20));
@@ -79,7 +79,7 @@ fn every_choice_on_the_page_gives_a_scenario() {
     for name in
         ["sentinel-minority", "zookeeper-minority-stops", "jvm-two-processes", "evicted-lock"]
     {
-        for recipe in Recipe::all() {
+        for recipe in Recipe::list() {
             let change = format!("lock.recipe={}", recipe.as_str());
             if let Err(refusal) = edited(text(name), &[&change]) {
                 panic!("{name}: {change}: {refusal}");
@@ -151,6 +151,7 @@ fn the_command_names_the_users_file_as_a_shell_takes_it() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_chart_of_a_long_run_says_what_it_leaves_out() {
     let busy = "title = 'Busy'\nduration = '100s'\nbackend.kind = 'redis'\nlock.recipe = 'set-nx'\nshop = { stock = 1000000, buyers = 30 }";
     let found = answer(json!({"text": busy})).unwrap();
@@ -164,6 +165,7 @@ fn the_chart_of_a_long_run_says_what_it_leaves_out() {
 
 /// A browser needs about 10 ms for each megabyte, of the 100 ms in which a change has to show.
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn no_lesson_and_no_scenario_sends_much_to_the_page() {
     for known in corpus::scenarios() {
         let request = serde_json::from_value(json!({"from": known.name})).unwrap();
@@ -177,6 +179,7 @@ fn no_lesson_and_no_scenario_sends_much_to_the_page() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_chart_of_a_busy_run_has_fewer_messages_and_every_hold() {
     let [every, few] = [true, false].map(|every_event| {
         let changes = ["shop.buyers=2", "shop.work=100ms..100ms"];
@@ -244,6 +247,7 @@ fn the_example_of_the_manual_is_a_scenario_with_two_tasks() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_saved_page_is_that_of_the_changed_run() {
     let request = json!({"from": "race", "changes": ["seed=3"]});
     let page = run::page(&serde_json::from_value(request).unwrap()).unwrap();

@@ -9,8 +9,8 @@ use fencepost_models::note::{Name, Note, ReleaseOutcome};
 use crate::judge::judge;
 use crate::judge::testing::{A, B, LOCK, REDIS, STORE, Story};
 use crate::scenario::{Outcome, Scenario};
+use crate::world::SimTime;
 use crate::world::history::{Event, FaultId, SignedNanos};
-use crate::world::{FaultOutcome, Run, SimTime};
 
 pub fn fault(action: Action, at_ms: u64, for_ms: u64) -> Fault {
     let start = Start::At(Duration::from_millis(at_ms));
@@ -38,25 +38,27 @@ pub fn faults_without_redis() -> Vec<Fault> {
 
 /// Closes a story: every fault began when it was to begin, and hit something.
 pub fn outcome(mut story: Story, faults: &[Fault], seconds: u64) -> Outcome {
-    let came_of = |fault: &Fault| FaultOutcome {
-        fault: fault.clone(),
-        began_at: match &fault.start {
+    // Only a world makes these types.
+    let mut run = Scenario::default()
+        .under(&[], 1)
+        .but(|s| s.duration = Duration::from_millis(1))
+        .record(7)
+        .unwrap();
+    let any = run.faults[0].clone();
+    let came_of = |fault: &Fault| {
+        let mut outcome = any.clone();
+        outcome.began_at = match &fault.start {
             Start::At(at) => Some(SimTime::after(*at)),
             Start::When(_) => None,
-        },
-        fired: true,
-        hits: 3,
+        };
+        (outcome.fault, outcome.fired, outcome.hits) = (fault.clone(), true, 3);
+        outcome
     };
     story.history.faults = faults.iter().map(Fault::kind).collect();
     story.end_ms(seconds * 1_000);
     let verdict = judge(&story.history, &Scenario::default().judge_settings());
-    let run = Run {
-        seed: 7,
-        history: story.history,
-        faults: faults.iter().map(came_of).collect(),
-        simulated: Duration::from_secs(seconds),
-        events: 100,
-    };
+    (run.history, run.faults) = (story.history, faults.iter().map(came_of).collect());
+    (run.simulated, run.events) = (Duration::from_secs(seconds), 100);
     Outcome { plan: faults.to_vec(), run, verdict }
 }
 

@@ -128,6 +128,7 @@ impl<'s> Front<'s> {
                 Health::Paused => "paused",
                 Health::Down => "down",
                 Health::Dark => "without power",
+                _ => "not running",
             };
             parts.push(format!("{name} {health}"));
         }

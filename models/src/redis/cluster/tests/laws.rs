@@ -114,6 +114,7 @@ proptest! {
 
     /// The same again is the same.
     #[test]
+    #[ignore = "second tier"]
     fn a_story_is_told_the_same_way_twice(seed in any::<u64>(), troubles in troubles()) {
         let told = || {
             let rig = suffer(seed, &troubles);

@@ -60,7 +60,7 @@ fn with_code(text: &str) -> Markup {
 fn legend() -> Markup {
     html! {
         ul class="legend" {
-            @for kind in ViolationKind::ALL { li { b { (letter(kind)) } " " (kind.as_str()) } }
+            @for &kind in ViolationKind::BUILT_IN { li { b { (letter(kind)) } " " (kind.as_str()) } }
             li { "capital letter: in 10 % of the seeds or more" }
             li { "small letter: in fewer" }
             li { b { "·" } " no violation in these seeds, though more seeds may show one" }

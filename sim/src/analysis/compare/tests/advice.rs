@@ -23,6 +23,7 @@ fn has(said: &[String], start: &str) -> bool {
 const PAUSE: Column = Column::Kind(fencepost_faults::FaultKind::Pause);
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn every_sentence_names_cells_that_are_there() {
     assert!(REPORT.advice.len() > 8, "{:?}", REPORT.advice);
     for Sentence { text, cells } in &REPORT.advice {
@@ -40,6 +41,7 @@ fn every_sentence_names_cells_that_are_there() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_short_guide_has_a_dozen_sentences_of_which_each_rests_on_cells() {
     let short = guide(&REPORT);
     assert!((6..=12).contains(&short.len()), "{short:?}");
@@ -53,6 +55,7 @@ fn the_short_guide_has_a_dozen_sentences_of_which_each_rests_on_cells() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_guide_names_the_locks_with_the_fewest_and_the_most_runs_with_two_holders() {
     let mut report = REPORT.clone();
     for (row, seeds) in [("set-nx", 3), ("redlock", 0), ("zookeeper", 1)] {
@@ -66,6 +69,7 @@ fn the_guide_names_the_locks_with_the_fewest_and_the_most_runs_with_two_holders(
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_sentence_is_gone_when_its_cells_say_otherwise() {
     let all = said(|_| ());
     assert_eq!(all, REPORT.advice.iter().map(|one| one.text.clone()).collect::<Vec<_>>());
@@ -86,6 +90,7 @@ fn a_sentence_is_gone_when_its_cells_say_otherwise() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn pauses_are_blamed_for_what_they_do_alone() {
     let pauses = "Do not rely on a lock alone";
     let one = |cell: &mut Cell| {
@@ -100,6 +105,7 @@ fn pauses_are_blamed_for_what_they_do_alone() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn what_hit_nobody_and_what_was_not_judged_says_nothing() {
     let pauses = ["Do not rely on a lock alone", "The same pauses"];
     let silent = said(|report| cells_of(report, PAUSE).for_each(|cell| cell.fired.clear()));
@@ -110,6 +116,7 @@ fn what_hit_nobody_and_what_was_not_judged_says_nothing() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn fencing_is_advised_where_it_left_nothing_and_not_where_it_did() {
     let counts = |report: &mut CompareReport, mixed: u64, fenced: u64| {
         let of = |column| if column == Column::Mixed { mixed } else { fenced };
@@ -127,6 +134,7 @@ fn fencing_is_advised_where_it_left_nothing_and_not_where_it_did() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn differences_that_chance_would_make_are_none() {
     let deletes = |bare: u64, compared: u64| {
         let kind = ViolationKind::ForeignRelease;

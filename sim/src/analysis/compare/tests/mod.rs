@@ -26,6 +26,7 @@ fn load(row: &str, clients: Clients) -> &'static Load {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn any_number_of_jobs_gives_the_same() {
     assert_eq!(*REPORT, compare(2).run().expect("runs"));
 }
@@ -66,6 +67,7 @@ fn a_row_is_a_lock_that_fits_and_none_of_its_settings_is_misplaced() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_scenario_of_every_cell_is_a_file_that_says_the_same() {
     let rows = rows();
     for (row, column) in rows.iter().flat_map(|row| Column::all().map(move |column| (row, column)))
@@ -84,6 +86,7 @@ fn the_scenario_of_every_cell_is_a_file_that_says_the_same() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_cell_is_the_hunt_in_its_scenario() {
     let cell = REPORT.row("set-nx").and_then(|row| row.cell(Column::Mixed)).expect("a cell");
     let scenario = scenario_of(&rows(), "set-nx:mixed").expect("a cell");
@@ -93,6 +96,7 @@ fn a_cell_is_the_hunt_in_its_scenario() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_control_group_sells_what_there_is_and_the_race_does_not() {
     for cell in &REPORT.row("conditional-update").expect("a row").cells {
         assert_eq!(cell.violations_by_kind.len(), 0, "{}", cell.cell);
@@ -104,6 +108,7 @@ fn the_control_group_sells_what_there_is_and_the_race_does_not() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn alone_an_acquire_and_its_release_are_two_requests_with_their_answers() {
     let alone = load("set-nx", Clients::One);
     let messages = |load: &Load| load.messages_per_1000_grants.expect("grants");
@@ -119,6 +124,7 @@ fn alone_an_acquire_and_its_release_are_two_requests_with_their_answers() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_queue_serves_in_turn_and_polling_does_not() {
     let (queue, polling) = (load("zookeeper", Clients::Eight), load("set-nx", Clients::Eight));
     assert!(queue.in_turn_permille > Some(900), "{queue:?}");
@@ -129,6 +135,7 @@ fn a_queue_serves_in_turn_and_polling_does_not() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_crashed_holder_blocks_the_others_for_a_lease_and_only_some_keep_asking() {
     let crash = |row| REPORT.row(row).and_then(|row| row.quiet.crash.as_ref()).expect("measured");
     for row in ["set-nx", "redlock", "zookeeper"] {
@@ -144,6 +151,7 @@ fn a_crashed_holder_blocks_the_others_for_a_lease_and_only_some_keep_asking() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn hunts_for_the_first_two_holders_are_those_of_the_mixed_cell() {
     let first = REPORT.row("jvm-2").and_then(|row| row.first.as_ref()).expect("measured");
     assert_eq!((first.median, first.found, first.hunts), (Some(1), 20, 20));

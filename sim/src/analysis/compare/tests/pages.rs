@@ -4,6 +4,7 @@ use super::*;
 use crate::hunt::{FailedSeed, FailureKind};
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_page() {
     let page = text(&REPORT, &TextOptions::default());
     for line in page.lines().filter(|line| !line.starts_with("  fencepost")) {
@@ -15,6 +16,7 @@ fn the_page() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_details() {
     insta::assert_snapshot!(details(&REPORT, &TextOptions::default()));
 }
@@ -26,12 +28,13 @@ fn full() -> CompareReport {
     let row = |row: Row| RowReport { name: row.name, title: row.title, ..measured.clone() };
     report.rows = rows().into_iter().map(row).collect();
     for cell in report.rows.iter_mut().flat_map(|row| &mut row.cells) {
-        cell.violations_by_kind = ViolationKind::ALL.map(|kind| (kind, 1)).into();
+        cell.violations_by_kind = ViolationKind::BUILT_IN.iter().map(|kind| (*kind, 1)).collect();
     }
     report
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_page_of_all_rows_fits_the_screen() {
     let report = full();
     let page = text(&report, &TextOptions::default());
@@ -44,6 +47,21 @@ fn the_page_of_all_rows_fits_the_screen() {
 }
 
 #[test]
+fn both_legends_explain_every_letter() {
+    let rows = rows().into_iter().filter(|row| row.name == "none");
+    let report = Compare::new(rows.collect(), 0..1).run().expect("runs");
+    let words =
+        text(&report, &TextOptions::default()).split_whitespace().collect::<Vec<_>>().join(" ");
+    let page = crate::compare::html(&report);
+    for &kind in ViolationKind::BUILT_IN {
+        let letter = crate::compare::cell::letter(kind);
+        assert!(words.contains(&format!("{letter} {kind}")), "{kind}");
+        assert!(page.contains(&format!("<b>{letter}</b> {kind}")), "{kind}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_object() {
     let mut report = REPORT.clone();
     report.rows.retain(|row| row.name == "set-nx");
@@ -70,6 +88,7 @@ fn odd() -> CompareReport {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn what_failed_and_what_hit_nobody_is_told() {
     let page = text(&odd(), &TextOptions::default());
     let line = page.lines().find(|line| line.starts_with("redlock ")).expect("a row");
@@ -82,6 +101,7 @@ fn what_failed_and_what_hit_nobody_is_told() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_html_page_is_whole_and_nothing_in_it_is_taken_for_markup() {
     let page = html(&odd());
     assert!(page.starts_with("<!DOCTYPE html>") && page.ends_with("</html>"));
@@ -96,6 +116,7 @@ fn the_html_page_is_whole_and_nothing_in_it_is_taken_for_markup() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_html_page_has_every_cell_and_every_sentence() {
     let page = html(&REPORT);
     for cell in REPORT.rows.iter().flat_map(|row| &row.cells) {

@@ -129,7 +129,8 @@ pub fn shown(row: &RowReport, column: Column) -> String {
 }
 
 fn legend<W: Write>(painter: &mut Painter<'_, W>, is_cut: bool) -> fmt::Result {
-    let kinds = ViolationKind::ALL.map(|kind| format!("{} {kind}", letter(kind)));
+    let kinds = ViolationKind::BUILT_IN.iter().map(|kind| format!("{} {kind}", letter(*kind)));
+    let kinds: Vec<String> = kinds.collect();
     painter.paragraph("", Style::new(), &format!("{}.", kinds.join(", ")))?;
     let small = "A small letter: in fewer than 10 % of the seeds.";
     painter.paragraph("", Style::new(), small)?;

@@ -171,7 +171,7 @@ fn what_a_fault_has_slowed_is_waited_for() {
 fn what_never_heals_leaves_no_verdict() {
     let is_instant =
         |kind: &&FaultKind| matches!(kind, FaultKind::DropConnection | FaultKind::Failover);
-    let lasting = FaultKind::ALL.iter().filter(|kind| !is_instant(kind));
+    let lasting = FaultKind::list().iter().filter(|kind| !is_instant(kind));
     for kind in lasting {
         let mut story = released();
         let faults = story.faults(&[*kind]);

@@ -284,6 +284,7 @@ fn faults() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_file_of_another_kind_is_not_repeated_at_length() {
     let one_line = "x".repeat(200_000);
     let many_lines = "What is this?\n".repeat(10_000);
@@ -296,6 +297,7 @@ fn a_file_of_another_kind_is_not_repeated_at_length() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_megabyte_of_anything_is_read_in_no_time() {
     let megabyte = |one: &str| one.repeat((MAX_FILE_BYTES as usize - 1_000) / one.len());
     let nodes = format!("[[faults]]\nkind = \"partition\"\nat = \"1s\"\nbetween = [{}]\n", {

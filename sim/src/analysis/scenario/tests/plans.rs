@@ -80,7 +80,7 @@ fn a_draw_without_kinds_has_all_that_can_do_something() {
         random.kinds
     };
     let without = |others: &[FaultKind]| {
-        let mut kinds = FaultKind::ALL.to_vec();
+        let mut kinds = FaultKind::list().to_vec();
         // It is drawn only if a file names it.
         kinds.retain(|kind| !others.contains(kind) && kind.is_usual());
         kinds
@@ -157,7 +157,7 @@ fn the_first_grant_comes_from_a_server_that_is_said_to_grant() {
 
 #[test]
 fn the_servers_of_each_lock_write_the_note_that_faults_wait_for() {
-    for lock in Recipe::all().into_iter().filter(Recipe::is_lock) {
+    for lock in Recipe::list().iter().filter(|it| it.is_lock()).cloned() {
         let (name, backend) = (lock.as_str(), lock.backends().first().cloned());
         let scenario = Scenario::default().but(|s| (s.lock, s.backend) = (lock, backend));
         let (grant, history) = (scenario.focus().grants[0], scenario.record(0).unwrap().history);

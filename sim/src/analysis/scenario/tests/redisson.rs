@@ -124,7 +124,7 @@ fn what_is_bad_about_redisson_is_told() {
 #[test]
 fn settings_without_an_effect_are_named() {
     assert_eq!(scenario(LOCK).misplaced_settings(), [""; 0]);
-    let on_one = scenario(LOCK).but(|s| s.backend = Backend::all().into_iter().next());
+    let on_one = scenario(LOCK).but(|s| s.backend = Backend::list().first().cloned());
     assert_eq!(
         on_one.misplaced_settings(),
         [

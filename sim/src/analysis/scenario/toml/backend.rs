@@ -21,7 +21,7 @@ pub(super) fn read_backend<'a>(
     let mut table = section.table()?;
     let kind = table.required("kind", "kind = \"redis\"")?;
     let own = own.filter(|backend| matches!(backend, Backend::Own(_))).cloned();
-    let backends = Backend::all().into_iter().chain(own);
+    let backends = Backend::list().iter().cloned().chain(own);
     let backends: Vec<_> = backends.map(|backend| (backend.as_str(), backend)).collect();
     // What else an unknown backend may be given, nobody knows.
     let named = kind.as_str().and_then(Backend::named);

@@ -46,7 +46,7 @@ pub(super) fn read_lock<'a>(
     let mut table = root.required("lock", "lock.recipe = \"set-nx\"")?.table()?;
     let value = table.required("recipe", "recipe = \"set-nx\"")?;
     let own = own.filter(|recipe| matches!(recipe, Recipe::Own(_))).cloned();
-    let recipes = Recipe::all().into_iter().chain(own);
+    let recipes = Recipe::list().iter().cloned().chain(own);
     let recipes: Vec<_> = recipes.map(|recipe| (recipe.as_str(), recipe)).collect();
     let mut recipe = value.one_of("recipe", &recipes)?;
     keys(&mut Keys::reading(&mut table), &mut recipe, lock_use);

@@ -147,5 +147,7 @@ fn latency(latency: Latency) -> String {
             duration(max),
             Times.write(&(spike_min, spike_max)).unwrap_or_default(),
         ),
+        // The reader refuses this, so a new kind of latency cannot get lost in a file.
+        other => format!("\"{other:?}\""),
     }
 }

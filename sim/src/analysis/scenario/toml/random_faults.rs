@@ -28,7 +28,7 @@ struct Draw {
 const EMPTY: Draw = Draw { kinds: None, max: 3, on: None, focused: false, pairs: false };
 
 fn random_faults(keys: &mut Keys<'_, '_>, it: &mut Draw) {
-    let accepted = FaultKind::ALL.map(|kind| (kind.as_str(), kind)).to_vec();
+    let accepted = FaultKind::list().iter().map(|kind| (kind.as_str(), *kind)).collect();
     let kinds = "the kinds of faults that each seed draws from; without this key, all that can do \
                  something in this scenario";
     keys.key("kinds", kinds, Maybe(AllOf("kind of fault", accepted)), &mut it.kinds);

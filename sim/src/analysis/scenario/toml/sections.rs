@@ -43,11 +43,11 @@ pub fn sections() -> Vec<Section> {
         ..one(path, meaning, keys)
     };
     let mut all = vec![one("", "the scenario", super::rows(&Scenario::default()))];
-    all.extend(Backend::all().iter().map(|it| {
+    all.extend(Backend::list().iter().map(|it| {
         let meaning = "the servers that keep the lock";
         form("backend", meaning, ("kind", it.as_str()), backend::rows(it, &Deployment::default()))
     }));
-    all.extend(Recipe::all().iter().map(|it| {
+    all.extend(Recipe::list().iter().map(|it| {
         let keys = lock::rows(it, &LockUse::default());
         form("lock", "the lock that the buyers use", ("recipe", it.as_str()), keys)
     }));
@@ -73,7 +73,7 @@ pub fn sections() -> Vec<Section> {
             ..one("network.links", "links with a latency of their own", network::blank_link_rows())
         },
     ]);
-    let in_files = FaultKind::ALL.into_iter().filter(|kind| kind.in_files() == *kind);
+    let in_files = FaultKind::list().iter().copied().filter(|kind| kind.in_files() == *kind);
     all.extend(in_files.map(|kind| Section {
         is_list: true,
         ..form("faults", "a fault of every run", ("kind", kind.as_str()), fault_keys(kind))

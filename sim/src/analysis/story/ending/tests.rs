@@ -30,6 +30,7 @@ fn endings(name: &str) -> Vec<Ending> {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn what_the_corpus_shows_ends_as_it_says() {
     let cases = [
         ("paused-holder", Ending::Expired),
@@ -64,7 +65,7 @@ fn a_session_expires_with_its_znode() {
     let action = Action::Pause { node: "buyer-1".to_owned() };
     let asleep = Scenario::default().but(|s| {
         s.backend = Some(Backend::ZooKeeper(ZooKeeper::default()));
-        s.lock = Recipe::all().into_iter().find(|one| one.as_str() == "zookeeper").unwrap();
+        s.lock = Recipe::list().iter().find(|one| one.as_str() == "zookeeper").cloned().unwrap();
         (s.shop.stock, s.duration) = (20, Duration::from_secs(150));
         s.faults = vec![Fault { start, length: Some(Duration::from_secs(90)), action }];
     });

@@ -122,7 +122,7 @@ pub fn find(name: &str, on: Option<&Backend>) -> Result<Found, UnknownLock> {
     let Some(first) = found.first() else {
         return recipe(name, on).unwrap_or_else(|| {
             let mut all: Vec<&str> = names.into_iter().collect();
-            Recipe::all().iter().for_each(|recipe| all.push(recipe.as_str()));
+            Recipe::list().iter().for_each(|recipe| all.push(recipe.as_str()));
             let similar = near_miss(name, all).map(str::to_owned);
             Err(UnknownLock::Name { name: name.to_owned(), similar })
         });

@@ -48,6 +48,7 @@ fn one_of_everything() {
 
 /// On all scenarios under `seeds/`: what is drawn is well formed, and what the eye sees is what the judge says.
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn two_are_drawn_as_holders_where_the_judge_sees_two() {
     let mut with_overlap = 0;
     for file in seed_files() {
@@ -105,6 +106,7 @@ fn every_violation_and_every_fault_that_began_is_drawn() {
 
 /// On scenarios of each kind of servers: a brief chart tells the same story at the same times.
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_brief_chart_leaves_out_only_what_servers_say_among_themselves() {
     for name in ["sentinel-lost-lock", "cluster-minority", "zookeeper-leader-crash", "evicted-lock"]
     {
@@ -165,6 +167,7 @@ fn names_and_texts_are_text_wherever_they_stand() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_page_of_a_run_that_goes_wrong_shows_the_cure_and_the_curve() {
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("seeds/paused-holder.toml");
     let scenario = Scenario::read(&file).unwrap();
@@ -193,6 +196,7 @@ fn a_run_without_a_violation_needs_no_cure() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn what_is_left_out_of_the_list_is_counted() {
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("seeds/sentinel-minority.toml");
     let scenario = Scenario::read(&file).unwrap();
@@ -210,6 +214,7 @@ fn what_is_left_out_of_the_list_is_counted() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_page_of_a_long_run_shows_the_part_around_the_violation_and_says_so() {
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("seeds/paused-holder.toml");
     let busy = Scenario::read(&file).unwrap().but(|s| {
@@ -243,6 +248,7 @@ fn the_page_of_a_long_run_shows_the_part_around_the_violation_and_says_so() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_page_of_a_long_run_without_a_violation_names_no_violation() {
     let calm = Scenario::default().but(|s| {
         (s.shop.stock, s.shop.buyers, s.duration) = (1_000_000, 30, Duration::from_secs(100));

@@ -342,11 +342,13 @@ fn route(state: &State<'_>, message: MessageId) -> String {
     format!("the {what} from {from} to {to}")
 }
 
+#[deny(clippy::wildcard_enum_match_arm)]
 const fn loss(reason: LossReason) -> &'static str {
     match reason {
         LossReason::ConnectionGone => "its connection is gone",
         LossReason::SenderLostPower => "its sender has lost power",
         LossReason::GaveUp => "the kernel has given up",
         LossReason::ReceiverGone => "nobody is there to read it",
+        _ => "it is lost",
     }
 }

@@ -137,6 +137,7 @@ fn a_real_paused_holder() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn real_runs_on_redis_are_readable() {
     for seed in 0..30 {
         let scenario = real_paused_holder().but(|s| {
@@ -254,6 +255,7 @@ fn assert_readable_at(wide: usize, scenario: &Scenario, outcome: &Outcome, what:
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn whatever_happens_is_readable() {
     for seed in 0..300 {
         let scenario = testing::scenario(&"A title without end ".repeat(9));
@@ -262,6 +264,7 @@ fn whatever_happens_is_readable() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn real_runs_with_real_faults_are_readable() {
     for seed in 0..30 {
         let scenario = Scenario::default().but(|s| {

@@ -229,7 +229,7 @@ fn network() -> impl Strategy<Value = NetworkSettings> {
 }
 
 fn random_faults() -> impl Strategy<Value = RandomFaults> {
-    (prop::sample::subsequence(FaultKind::ALL.to_vec(), 1..=12), 0..=100_u32)
+    (prop::sample::subsequence(FaultKind::list().to_vec(), 1..=12), 0..=100_u32)
         .prop_map(|(kinds, max)| RandomFaults { kinds, max })
 }
 
@@ -290,7 +290,7 @@ prop_compose! {
         };
         scenario.random_pairs = on == 2 && scenario.random_faults.is_some();
         scenario.random_focused = on == 1 && scenario.random_faults.is_some();
-        let some = RandomFaults { kinds: FaultKind::ALL.to_vec(), max: count };
+        let some = RandomFaults { kinds: FaultKind::list().to_vec(), max: count };
         let client = scenario.client_names().swap_remove(0);
         for link in &mut scenario.network.links {
             let place = if link.from.is_empty() { &mut link.from } else { &mut link.to };

@@ -32,7 +32,7 @@ use super::{duration, milliseconds, name, range};
 use crate::scenario::{Recipe, RedissonMulti};
 
 pub fn recipe() -> impl Strategy<Value = Recipe> {
-    let defaults = prop::sample::select(Recipe::all().to_vec());
+    let defaults = prop::sample::select(Recipe::list().to_vec());
     let jvm = (name(), any::<bool>())
         .prop_map(|(name, fair)| Recipe::Jvm(JvmLockSettings { name, fair }));
     let ttl = || prop_oneof![4 => milliseconds(), 1 => Just(RedisLockSettings::NO_EXPIRY)];

@@ -1,0 +1,513 @@
+//! The history of a run: a list of typed records, to which the world only appends. The judge, the
+//! reports and the digest read nothing else.
+//!
+//! ```
+//! use fencepost::models::note::Note;
+//! use fencepost::scenario::Scenario;
+//!
+//! let history = Scenario::default().record(3)?.history;
+//! let is_grant = |note: &Note| matches!(note, Note::Acquired { .. });
+//! let (id, grant, _) = history.notes().find(|(_, _, note)| is_grant(note)).expect("somebody gets the lock");
+//! println!("{}: {} gets it", grant.at, history.name(grant.node));
+//!
+//! // It has a cause, which came before it: here the message with the answer.
+//! let answer = history.message(history.brought_by(grant).expect("a message"));
+//! assert!(grant.cause < Some(id) && history.sent_at(answer) < grant.at);
+//! # Ok::<(), fencepost::scenario::Failure>(())
+//! ```
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use fencepost_faults::FaultKind;
+use fencepost_models::list::push;
+use fencepost_models::machine::{CloseReason, ConnectionId, NodeId};
+use fencepost_models::message::Message;
+use fencepost_models::note::Note;
+use serde::Serialize;
+
+use super::recycled::Recycled;
+use super::role::Role;
+use super::time::SimTime;
+
+/// What filters of `tracing` name: the module's public path, wherever its file is.
+const TARGET: &str = "fencepost::world::history";
+
+/// The position of a record in the history.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(transparent)]
+pub struct RecordId(pub u32);
+
+/// The position of a message among all messages of the run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(transparent)]
+pub struct MessageId(pub u32);
+
+/// The position of a note among all notes of the run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(transparent)]
+pub struct NoteId(pub u32);
+
+/// The position of a fault in its plan.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(transparent)]
+pub struct FaultId(pub u32);
+
+/// One event of a run, with its time, its node and its cause.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Record {
+    /// The true time, which no process sees.
+    pub at: SimTime,
+    /// The record that caused this one: the input that the node was handling, or the fault.
+    pub cause: Option<RecordId>,
+    /// The node on which the event happened.
+    pub node: NodeId,
+    pub event: Event,
+}
+
+/// A signed number of nanoseconds.
+///
+/// The type is aligned to four bytes, so that an [`Event`] takes 12 bytes instead of 16, and a
+/// [`Record`] 32 instead of 40.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[repr(Rust, packed(4))]
+#[serde(into = "i64")]
+pub struct SignedNanos(pub i64);
+
+impl From<SignedNanos> for i64 {
+    fn from(nanos: SignedNanos) -> Self {
+        nanos.0
+    }
+}
+
+const _: () = assert!(size_of::<Record>() == 32, "most of a history's memory is records");
+
+/// Why a message never arrives.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum LossReason {
+    /// The connection was closed or reset before the message arrived.
+    ConnectionGone,
+    /// The sender's host lost its power before the message had left it.
+    SenderLostPower,
+    /// The sender's kernel gave up retransmitting.
+    GaveUp,
+    /// The receiving process ended before it read the message.
+    ReceiverGone,
+}
+
+/// The kind of a record, with its details.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Event {
+    /// The process started.
+    Started {
+        /// The number of restarts before this start.
+        incarnation: u32,
+    },
+    /// The process wrote a message to a connection.
+    Sent(MessageId),
+    /// The process read a message.
+    Delivered(MessageId),
+    /// A message reached the host of a paused process, and waits there.
+    Waiting(MessageId),
+    /// A message met a network cut. The sender's kernel retransmits it.
+    Blocked(MessageId),
+    /// A fault holds a message back.
+    Held(MessageId),
+    /// A message will never arrive.
+    Lost { message: MessageId, reason: LossReason },
+    /// The process asked for a connection.
+    Connecting {
+        connection: ConnectionId,
+        /// The node that the process connects to.
+        peer: NodeId,
+    },
+    /// The process learned that its connection is open.
+    Connected(ConnectionId),
+    /// The process accepted a connection from a peer.
+    Accepted(ConnectionId),
+    /// The process closed a connection.
+    Closed(ConnectionId),
+    /// The process learned that a connection is gone.
+    ConnectionLost { connection: ConnectionId, reason: CloseReason },
+    /// A timer of the process fired.
+    TimerFired,
+    /// A disk operation of the process is done.
+    DiskDone,
+    /// The process wrote a note, such as "lock acquired".
+    Noted(NoteId),
+    /// A fault began.
+    FaultBegan(FaultId),
+    /// A fault ended.
+    FaultEnded(FaultId),
+    /// The process was paused.
+    Paused,
+    /// The process runs again after a pause.
+    Resumed,
+    /// The process crashed. Its host still runs.
+    Crashed,
+    /// The host lost its power.
+    PowerLost,
+    /// The wall clock was set.
+    ClockJumped { by_nanos: SignedNanos },
+    /// The rate of both clocks was changed.
+    ClockDrifts {
+        /// How much too fast the clocks run, in parts per million.
+        ppm: i32,
+    },
+    /// The process's own async tasks asked for an effect, such as sending a message. The cause is
+    /// the record that woke them. There is no cause if they woke by themselves, for example after a
+    /// sleep.
+    TasksRan,
+    /// An operator sent the process a command.
+    OperatorAsked,
+}
+
+impl Event {
+    /// Returns the event's name in reports, which is also its name in serde.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Started { .. } => "started",
+            Self::Sent(_) => "sent",
+            Self::Delivered(_) => "delivered",
+            Self::Waiting(_) => "waiting",
+            Self::Blocked(_) => "blocked",
+            Self::Held(_) => "held",
+            Self::Lost { .. } => "lost",
+            Self::Connecting { .. } => "connecting",
+            Self::Connected(_) => "connected",
+            Self::Accepted(_) => "accepted",
+            Self::Closed(_) => "closed",
+            Self::ConnectionLost { .. } => "connection-lost",
+            Self::TimerFired => "timer-fired",
+            Self::DiskDone => "disk-done",
+            Self::OperatorAsked => "operator-asked",
+            Self::Noted(_) => "noted",
+            Self::FaultBegan(_) => "fault-began",
+            Self::FaultEnded(_) => "fault-ended",
+            Self::Paused => "paused",
+            Self::Resumed => "resumed",
+            Self::Crashed => "crashed",
+            Self::PowerLost => "power-lost",
+            Self::ClockJumped { .. } => "clock-jumped",
+            Self::ClockDrifts { .. } => "clock-drifts",
+            Self::TasksRan => "tasks-ran",
+        }
+    }
+}
+
+/// A message with its sender, its receiver and its connection.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Envelope {
+    pub message: Message,
+    pub from: NodeId,
+    pub to: NodeId,
+    pub connection: ConnectionId,
+    /// The record of the sending.
+    pub sent: RecordId,
+}
+
+/// Everything that happened in a run.
+///
+/// A live run forgets old records (see [`live`](super::live)). The methods that look up a forgotten
+/// message, note or sending time panic.
+#[derive(Clone, Debug, Default)]
+pub struct History {
+    /// The names of the nodes, by [`NodeId`].
+    pub nodes: Vec<String>,
+    /// The kinds of the planned faults, by [`FaultId`].
+    pub faults: Vec<FaultKind>,
+    /// What each node is there for, where that was said.
+    roles: Vec<Role>,
+    /// Until when the run went on, with or without records.
+    ended: SimTime,
+    /// Until when faults keep what they have slowed, over or not.
+    slowed_until: BTreeMap<FaultId, SimTime>,
+    lists: Recycled,
+    delivered: u64,
+    payload_bytes: u64,
+    forgotten: Forgotten,
+}
+
+/// What a history that goes on for days has let go of.
+#[derive(Clone, Debug, Default)]
+struct Forgotten {
+    /// How many there were of each. The numbers begin anew after 2^32.
+    records: u32,
+    messages: u32,
+    notes: u32,
+    /// Messages of that time that are still under way.
+    kept: BTreeMap<MessageId, Envelope>,
+}
+
+impl History {
+    /// Returns an empty history for these nodes and faults.
+    pub fn new(nodes: Vec<String>, faults: Vec<FaultKind>) -> Self {
+        Self { nodes, faults, lists: Recycled::new(), ..Self::default() }
+    }
+
+    /// Returns all records, in order.
+    pub fn records(&self) -> &[Record] {
+        &self.lists.records
+    }
+
+    /// Returns all messages that were sent, in order.
+    pub fn messages(&self) -> &[Envelope] {
+        &self.lists.messages
+    }
+
+    pub fn message(&self, id: MessageId) -> &Envelope {
+        let place = id.0.wrapping_sub(self.forgotten.messages) as usize;
+        self.lists.messages.get(place).unwrap_or_else(|| &self.forgotten.kept[&id])
+    }
+
+    /// Returns a record, or `None` if the history has forgotten it.
+    pub fn record(&self, id: RecordId) -> Option<&Record> {
+        self.lists.records.get(self.place(id))
+    }
+
+    #[inline]
+    fn place(&self, id: RecordId) -> usize {
+        id.0.wrapping_sub(self.forgotten.records) as usize
+    }
+
+    /// Returns the note that a record is about, or `None` if it is about something else.
+    pub fn note_of(&self, record: &Record) -> Option<&Note> {
+        match record.event {
+            Event::Noted(id) => Some(self.note(id)),
+            _ => None,
+        }
+    }
+
+    pub fn note(&self, id: NoteId) -> &Note {
+        &self.lists.notes[id.0.wrapping_sub(self.forgotten.notes) as usize]
+    }
+
+    /// Returns all notes in order, each with its record and the record's id.
+    ///
+    /// This is faster than going through the records, since most of them are about messages and
+    /// timers.
+    pub fn notes(&self) -> impl Iterator<Item = (RecordId, &Record, &Note)> {
+        let noted = self.lists.noted.iter().zip(&self.lists.notes);
+        noted.map(|(id, note)| (*id, &self.lists.records[self.place(*id)], note))
+    }
+
+    /// Returns the records of all faults that begin or end and of all processes that crash or lose
+    /// their power, in order.
+    pub fn incidents(&self) -> impl Iterator<Item = (RecordId, &Record)> {
+        self.lists.incidents.iter().map(|id| (*id, &self.lists.records[self.place(*id)]))
+    }
+
+    /// Returns the records of all processes that crash or lose their power, in order.
+    pub fn deaths(&self) -> impl Iterator<Item = (RecordId, &Record)> {
+        let is_death = |record: &Record| matches!(record.event, Event::Crashed | Event::PowerLost);
+        self.incidents().filter(move |(_, record)| is_death(record))
+    }
+
+    /// Says what each node is there for, by its number.
+    #[doc(hidden)]
+    pub fn set_roles(&mut self, roles: Vec<Role>) {
+        self.roles = roles;
+    }
+
+    /// Returns the role of a node, or `None` if the world was built without roles.
+    pub fn role(&self, node: NodeId) -> Option<Role> {
+        self.roles.get(usize::from(node.0)).copied()
+    }
+
+    pub fn name(&self, node: NodeId) -> &str {
+        self.nodes.get(usize::from(node.0)).map_or("?", String::as_str)
+    }
+
+    /// Returns the name of a thread of a node's process, such as `buyer-1` or `thread 2 of jvm-1`.
+    pub fn thread_name(&self, node: NodeId, thread: u32) -> String {
+        let node = self.name(node);
+        if thread == 0 { node.to_owned() } else { format!("thread {thread} of {node}") }
+    }
+
+    /// Returns the number of messages that processes have read.
+    pub const fn delivered(&self) -> u64 {
+        self.delivered
+    }
+
+    /// Returns the approximate size of the history in memory, in bytes.
+    pub fn memory(&self) -> u64 {
+        let records = self.lists.records.len() * size_of::<Record>();
+        let messages = self.lists.messages.len() + self.forgotten.kept.len();
+        let messages = messages * size_of::<Envelope>();
+        let notes = self.lists.notes.len() * (size_of::<Note>() + size_of::<RecordId>());
+        (records + messages + notes) as u64 + self.payload_bytes
+    }
+
+    /// Gets memory for the next events. Returns false if there is none.
+    pub(super) fn make_room(&mut self) -> bool {
+        self.lists.make_room()
+    }
+
+    /// Returns the time at which a message was sent.
+    pub fn sent_at(&self, envelope: &Envelope) -> SimTime {
+        self.lists.records[self.place(envelope.sent)].at
+    }
+
+    /// Returns the message whose delivery caused a record, or `None` if the cause was something
+    /// else.
+    pub fn brought_by(&self, record: &Record) -> Option<MessageId> {
+        match self.record(record.cause?)?.event {
+            Event::Delivered(message) => Some(message),
+            _ => None,
+        }
+    }
+
+    /// Returns how long a message took, if it was delivered at `at`.
+    pub fn under_way(&self, envelope: &Envelope, at: SimTime) -> Duration {
+        at.saturating_since(self.sent_at(envelope))
+    }
+
+    /// Returns the end of the run. It can be later than the last record.
+    pub fn end(&self) -> SimTime {
+        let last = self.lists.records.last().map_or(SimTime::ZERO, |record| record.at);
+        last.max(self.ended)
+    }
+
+    /// Returns the time until which a fault slows something, which can be after its end.
+    ///
+    /// An fsync stays slow if it began on a slow disk, and so does a message that left on a slow
+    /// link.
+    pub fn slowed_until(&self, fault: FaultId) -> SimTime {
+        self.slowed_until.get(&fault).copied().unwrap_or_default()
+    }
+
+    /// A fault has slowed something, which will be done then.
+    #[doc(hidden)]
+    pub fn slow_until(&mut self, fault: FaultId, done: SimTime) {
+        let last = self.slowed_until.entry(fault).or_default();
+        *last = done.max(*last);
+    }
+
+    /// Lets go of everything so far but these messages, which are still under way: a run that goes on for days
+    /// must not grow for days. What comes has the numbers that it would have had.
+    pub(crate) fn forget(&mut self, under_way: &BTreeSet<MessageId>) {
+        let kept = under_way.iter().map(|id| (*id, self.message(*id).clone())).collect();
+        let forgotten = &mut self.forgotten;
+        forgotten.kept = kept;
+        let add = |count: &mut u32, more: usize| *count = count.wrapping_add(more as u32);
+        add(&mut forgotten.records, self.lists.records.len());
+        add(&mut forgotten.messages, self.lists.messages.len());
+        add(&mut forgotten.notes, self.lists.notes.len());
+        let kept = forgotten.kept.values();
+        self.payload_bytes = kept.map(|envelope| payload_bytes(&envelope.message)).sum();
+        self.lists.clear();
+    }
+
+    /// The run has come to its end, then.
+    #[doc(hidden)]
+    pub const fn close(&mut self, at: SimTime) {
+        self.ended = at;
+    }
+
+    /// Inlined whatever its size, as [`History::push_sent`] is: a record that is built somewhere
+    /// else and copied from there makes the processor wait for its single fields to be written.
+    #[inline(always)]
+    #[doc(hidden)]
+    pub fn push(
+        &mut self,
+        at: SimTime,
+        cause: Option<RecordId>,
+        node: NodeId,
+        event: Event,
+    ) -> RecordId {
+        let id = self.next_record();
+        if let Event::Delivered(_) = event {
+            self.delivered += 1;
+        }
+        if let Event::FaultBegan(_) | Event::FaultEnded(_) | Event::Crashed | Event::PowerLost =
+            event
+        {
+            self.lists.incidents.push(id);
+        }
+        if tracing::enabled!(target: TARGET, tracing::Level::DEBUG) {
+            self.trace(at, node, event);
+        }
+        push(&mut self.lists.records, Record { at, cause, node, event });
+        id
+    }
+
+    #[inline]
+    fn next_record(&self) -> RecordId {
+        RecordId((self.lists.records.len() as u32).wrapping_add(self.forgotten.records))
+    }
+
+    /// A message on its way `from` one node `to` another.
+    #[inline(always)]
+    #[doc(hidden)]
+    pub fn push_sent(
+        &mut self,
+        at: SimTime,
+        cause: Option<RecordId>,
+        [from, to]: [NodeId; 2],
+        connection: ConnectionId,
+        message: Message,
+    ) -> MessageId {
+        let messages = self.lists.messages.len() as u32;
+        let id = MessageId(messages.wrapping_add(self.forgotten.messages));
+        let sent = self.next_record();
+        self.payload_bytes += payload_bytes(&message);
+        push(&mut self.lists.messages, Envelope { message, from, to, connection, sent });
+        self.push(at, cause, from, Event::Sent(id));
+        id
+    }
+
+    #[inline]
+    #[doc(hidden)]
+    pub fn push_note(
+        &mut self,
+        at: SimTime,
+        cause: Option<RecordId>,
+        node: NodeId,
+        note: Note,
+    ) -> RecordId {
+        let id = NoteId((self.lists.notes.len() as u32).wrapping_add(self.forgotten.notes));
+        let record = self.next_record();
+        push(&mut self.lists.notes, note);
+        push(&mut self.lists.noted, record);
+        self.push(at, cause, node, Event::Noted(id))
+    }
+
+    /// Says the same through `tracing`, for whoever listens. The history is the truth, not this.
+    #[cold]
+    fn trace(&self, at: SimTime, node: NodeId, event: Event) {
+        let node = self.name(node);
+        match event {
+            Event::Noted(id) => {
+                tracing::debug!(target: TARGET, sim_time = %at, node, note = ?self.note(id))
+            }
+            Event::Sent(id) | Event::Delivered(id) => {
+                tracing::trace!(target: TARGET, sim_time = %at, node, ?event, message = ?self.message(id).message);
+            }
+            Event::TimerFired => tracing::trace!(target: TARGET, sim_time = %at, node, ?event),
+            _ => tracing::debug!(target: TARGET, sim_time = %at, node, ?event),
+        }
+    }
+}
+
+fn command_bytes(arguments: &[bytes::Bytes]) -> u64 {
+    arguments.iter().map(|argument| (size_of_val(argument) + argument.len()) as u64).sum()
+}
+
+/// About how much memory a message points to; a number and the shop's requests point nowhere.
+#[inline]
+fn payload_bytes(message: &Message) -> u64 {
+    match message {
+        Message::Bytes(bytes) => bytes.len() as u64,
+        Message::Redis(arguments) => command_bytes(arguments),
+        Message::RedisStream(commands) | Message::RedisSnapshot(commands) => {
+            commands.iter().map(|command| command_bytes(command)).sum()
+        }
+        Message::Other(payload) => payload.bytes() as u64,
+        _ => 0,
+    }
+}

@@ -1,0 +1,409 @@
+//! The simulated world: nodes, their clocks and disks, the network between them, and the history of
+//! what happens.
+//!
+//! Each node runs a process, which is a state machine ([`Machine`]) or async code. An event loop
+//! inside a madsim `Runtime` gives the processes their inputs, in simulated time:
+//!
+//! ```
+//! use std::time::Duration;
+//! use fencepost::world::{Latency, World};
+//! use fencepost::models::machine::{Context, Input, Machine};
+//! use fencepost::models::message::Message;
+//! use fencepost::models::process::Process;
+//!
+//! struct Echo;
+//!
+//! impl Machine for Echo {
+//!     fn handle(&mut self, input: Input<'_>, context: &mut Context<'_>) {
+//!         if let Input::Message { connection, message } = input {
+//!             context.send(connection, message.clone());
+//!         }
+//!     }
+//! }
+//!
+//! let mut world = World::new(7, Latency::Fixed(Duration::from_millis(2)));
+//! let server = world.add_server("server", |_boot| Echo);
+//! world.add_client("client", move |boot| {
+//!     Process::new(boot, move |host| async move {
+//!         let begun = host.mono();
+//!         let connection = host.connect(server).await.unwrap();
+//!         connection.send(Message::Number(42));
+//!         assert_eq!(connection.receive().await, Ok(Message::Number(42)));
+//!         assert_eq!(host.mono().saturating_since(begun), Duration::from_millis(8));
+//!     })
+//! });
+//! let run = world.run(Duration::from_secs(1)).unwrap();
+//! assert_eq!(run.history.delivered(), 2);
+//! ```
+
+mod clients;
+mod clock;
+mod decided;
+mod digest;
+mod disk;
+mod fault;
+#[cfg(madsim)]
+mod foreign;
+#[cfg(not(madsim))]
+#[path = "without_madsim.rs"]
+mod foreign;
+mod fork;
+pub mod history;
+mod injector;
+mod kernel;
+mod limits;
+pub mod live;
+mod network;
+mod node;
+mod queue;
+mod recycled;
+mod role;
+mod running;
+mod streams;
+mod time;
+mod timers;
+
+use std::future::Future;
+use std::rc::Rc;
+use std::time::Duration;
+
+use fencepost_faults::Plan;
+use fencepost_models::machine::{Boot, Context, Input, Machine, NodeId};
+use fencepost_models::message::Message;
+use fencepost_models::process::Host;
+use fencepost_models::random::Random;
+
+use self::clock::NodeClock;
+#[doc(hidden)]
+pub use self::clock::{as_right_clocks_show, when_right_clocks_show};
+pub use self::digest::Digest;
+pub use self::disk::{Disk, DiskSpeed};
+use self::foreign::{ForeignBody, Gate};
+use self::fork::Ahead;
+pub use self::fork::Fork;
+use self::history::History;
+use self::injector::Injector;
+pub use self::injector::{FaultOutcome, UnknownNode};
+use self::kernel::Kernel;
+pub use self::limits::{LimitReached, Limits};
+use self::network::Network;
+pub use self::network::{
+    Keepalive, Latency, LinkId, MAX_RETRANSMISSION_TIMEOUT, MAX_RETRANSMISSIONS, MAX_SYN_RETRIES,
+    RETRANSMISSION_TIMEOUT, SYN_TIMEOUT,
+};
+use self::node::{Body, Node};
+use self::queue::Upcoming;
+pub use self::role::Role;
+use self::running::Running;
+#[doc(hidden)]
+pub use self::streams::Purpose;
+pub use self::time::SimTime;
+
+/// The result of a finished run.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Run {
+    pub seed: u64,
+    /// Everything that happened, in order.
+    pub history: History,
+    /// The outcome of each fault in the plan.
+    pub faults: Vec<FaultOutcome>,
+    /// The length of the run in simulated time.
+    pub simulated: Duration,
+    /// The number of events that the loop has handled.
+    pub events: u64,
+}
+
+/// A world that has not run yet, with its nodes, its links and its fault plan.
+pub struct World {
+    seed: u64,
+    latency: Latency,
+    link_latencies: Vec<(LinkId, Latency)>,
+    keepalives: Vec<(NodeId, Keepalive)>,
+    names: Vec<String>,
+    roles: Vec<Role>,
+    nodes: Vec<Node>,
+    plan: Plan,
+    limits: Limits,
+    fork: Option<Fork>,
+    ends_when_decided: bool,
+    /// Why it cannot run, if so.
+    missing: Option<RunError>,
+}
+
+impl World {
+    /// Returns a world without nodes. Every link has the latency `latency`, drawn from a random
+    /// stream of its own.
+    pub fn new(seed: u64, latency: Latency) -> Self {
+        Self {
+            seed,
+            latency,
+            link_latencies: Vec::new(),
+            keepalives: Vec::new(),
+            names: Vec::new(),
+            roles: Vec::new(),
+            nodes: Vec::new(),
+            plan: Plan::new(),
+            limits: Limits::default(),
+            fork: None,
+            ends_when_decided: false,
+            missing: None,
+        }
+    }
+
+    /// Says what each node is there for, by its number.
+    #[doc(hidden)]
+    pub fn set_roles(&mut self, roles: Vec<Role>) {
+        self.roles = roles;
+    }
+
+    /// Returns the id of the node that is added next.
+    pub fn next_node(&self) -> NodeId {
+        NodeId(self.nodes.len() as u16)
+    }
+
+    /// Adds a node that accepts connections. `spawn` makes its process, at the start and again at
+    /// each restart.
+    pub fn add_server<M: Machine + 'static>(
+        &mut self,
+        name: &str,
+        spawn: impl FnMut(Boot) -> M + 'static,
+    ) -> NodeId {
+        self.add(name, boxed(spawn), true)
+    }
+
+    /// Adds a node that only opens connections. `spawn` makes its process, at the start and again
+    /// at each restart.
+    pub fn add_client<M: Machine + 'static>(
+        &mut self,
+        name: &str,
+        spawn: impl FnMut(Boot) -> M + 'static,
+    ) -> NodeId {
+        self.add(name, boxed(spawn), false)
+    }
+
+    /// Adds a node whose process is your own async code.
+    ///
+    /// `main` runs on madsim's executor. It may sleep, spawn tasks and wait there, and reaches the
+    /// world through its [`Host`]. A run of such a world needs a build with `--cfg madsim`.
+    ///
+    /// ```
+    /// # #[cfg(madsim)] {
+    /// use std::time::Duration;
+    /// use fencepost::world::{Latency, World};
+    ///
+    /// let mut world = World::new(7, Latency::Fixed(Duration::from_millis(1)));
+    /// world.add_foreign("sleeper", |host| async move {
+    ///     let begun = std::time::Instant::now();
+    ///     madsim::time::sleep(Duration::from_secs(3600)).await;
+    ///     assert!(begun.elapsed() >= Duration::from_secs(3600), "an hour, in no time");
+    ///     assert!(host.mono().as_nanos() > 0);
+    /// });
+    /// world.run(Duration::from_secs(4000))?;
+    /// # }
+    /// # Ok::<(), fencepost::world::RunError>(())
+    /// ```
+    pub fn add_foreign<F: Future<Output = ()> + 'static>(
+        &mut self,
+        name: &str,
+        mut main: impl FnMut(Host) -> F + 'static,
+    ) -> NodeId {
+        let spawn = Box::new(move |host| Box::pin(main(host)) as _);
+        let body = ForeignBody::new(name, spawn).map(Body::Foreign).unwrap_or_else(|missing| {
+            self.missing = Some(missing);
+            boxed(|_| Absent)
+        });
+        self.add(name, body, true)
+    }
+
+    /// Sets the latency of one link, in one direction.
+    pub fn set_latency(&mut self, link: LinkId, latency: Latency) {
+        self.link_latencies.push((link, latency));
+    }
+
+    /// Switches TCP keepalives on for the connections that a node accepts. The other end of such a
+    /// connection probes too, at the default times.
+    pub fn set_keepalive(&mut self, node: NodeId, keepalive: Keepalive) {
+        self.keepalives.push((node, keepalive));
+    }
+
+    /// Sets a node's clocks wrong.
+    ///
+    /// `wall_offset_nanos` is added to the wall clock. `drift_ppm` changes the rate of both clocks
+    /// in parts per million: above zero they run too fast, below zero too slow.
+    pub fn set_clock(&mut self, node: NodeId, wall_offset_nanos: i64, drift_ppm: i32) {
+        if let Some(node) = self.nodes.get_mut(usize::from(node.0)) {
+            let mut clock = node.clock.get();
+            clock.jump(wall_offset_nanos);
+            clock.add_drift(SimTime::ZERO, i64::from(drift_ppm));
+            node.clock.set(clock);
+        }
+    }
+
+    /// Sets every wall clock so that it shows `unix_time`, the time since the Unix epoch, when the
+    /// run is `at` old.
+    pub fn set_wall_clocks(&mut self, at: Duration, unix_time: Duration) {
+        for node in &self.nodes {
+            let mut clock = node.clock.get();
+            clock.show(SimTime::after(at), unix_time);
+            node.clock.set(clock);
+        }
+    }
+
+    pub fn set_disk_speed(&mut self, node: NodeId, speed: DiskSpeed) {
+        if let Some(node) = self.nodes.get_mut(usize::from(node.0)) {
+            node.disk.speed = speed;
+        }
+    }
+
+    /// Sets the message that a `failover` fault sends to a node.
+    ///
+    /// It is the command with which an operator promotes a replica. A node without such a message
+    /// ignores the fault.
+    pub fn set_failover(&mut self, node: NodeId, message: Message) {
+        if let Some(node) = self.nodes.get_mut(usize::from(node.0)) {
+            node.failover = Some(message);
+        }
+    }
+
+    /// Adds faults to the plan.
+    ///
+    /// ```
+    /// use std::time::Duration;
+    /// use fencepost::faults::{Action, Fault, Start};
+    /// use fencepost::models::process::Process;
+    /// use fencepost::world::{Latency, World};
+    ///
+    /// let mut world = World::new(7, Latency::Fixed(Duration::from_millis(1)));
+    /// world.add_client("client", |boot| Process::new(boot, |host| async move {
+    ///     host.sleep(Duration::from_secs(2)).await;
+    /// }));
+    /// world.inject(vec![Fault {
+    ///     start: Start::At(Duration::from_secs(1)),
+    ///     length: Some(Duration::from_secs(5)),
+    ///     action: Action::Pause { node: "client".to_owned() },
+    /// }]);
+    /// let run = world.run(Duration::from_secs(10))?;
+    /// assert!(run.faults[0].fired, "the timer had to wait");
+    /// # Ok::<(), fencepost::world::RunError>(())
+    /// ```
+    pub fn inject(&mut self, plan: Plan) {
+        self.plan.extend(plan);
+    }
+
+    pub fn set_limits(&mut self, limits: Limits) {
+        self.limits = limits;
+    }
+
+    /// Lets the run continue differently from some point on. Random numbers that your own tasks
+    /// draw from madsim's generator stay the same.
+    pub fn fork(&mut self, fork: Fork) {
+        self.fork = Some(fork);
+    }
+
+    /// Runs the world for `duration` of simulated time.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the plan names an unknown node, if a limit is reached, or if a process needs a
+    /// build with `--cfg madsim`.
+    pub fn run(self, duration: Duration) -> Result<Run, RunError> {
+        self.limits.check_duration(duration)?;
+        let seed = self.seed;
+        let mut running = self.start()?;
+        foreign::run(&mut running, SimTime::after(duration))?;
+        running.kernel.history.close(SimTime::after(duration));
+        Ok(Run {
+            seed,
+            faults: running.injector.outcomes(&running.kernel.hits),
+            history: running.kernel.history,
+            simulated: duration,
+            events: running.events,
+        })
+    }
+
+    /// Puts the world in motion: every node is about to start.
+    fn start(self) -> Result<Running, RunError> {
+        if let Some(missing) = self.missing {
+            return Err(missing);
+        }
+        let injector = Injector::new(&self.plan, &self.names)?;
+        let ahead = self.fork.map(|fork| Ahead::new(fork, &self.names)).transpose()?;
+        let mut network = Network::new(self.nodes.len(), self.seed, self.latency);
+        for (link, latency) in self.link_latencies {
+            network.set_latency(link, latency);
+        }
+        for (node, keepalive) in self.keepalives {
+            network.set_keepalive(node, keepalive);
+        }
+        let faults = self.plan.iter().map(|fault| fault.kind()).collect();
+        let mut kernel = Kernel::new(self.names, faults);
+        kernel.history.set_roles(self.roles);
+        for place in 0..self.nodes.len() {
+            let node = NodeId(place as u16);
+            kernel.queue.push(SimTime::ZERO, Upcoming::Start { node });
+        }
+        // After the starts: a fault at zero finds the processes running.
+        for (fault, at) in injector.fixed() {
+            kernel.queue.push(at, Upcoming::FaultBegins(fault));
+        }
+        Ok(Running {
+            seed: self.seed,
+            kernel,
+            network,
+            nodes: self.nodes,
+            injector,
+            gate: Rc::new(Gate::default()),
+            outbox: Vec::new(),
+            limits: self.limits,
+            events: 0,
+            ahead,
+            future: None,
+            next_look: SimTime::from_nanos(if self.ends_when_decided { 0 } else { u64::MAX }),
+        })
+    }
+
+    fn add(&mut self, name: &str, body: Body, listens: bool) -> NodeId {
+        /// Hosts have been up for up to an hour when the simulation begins, each for another time:
+        /// a model that compares two hosts' monotonic clocks must be found out.
+        const MAX_UPTIME: Duration = Duration::from_secs(3600);
+        let id = NodeId(self.nodes.len() as u16);
+        let mut random = Random::new(self.seed, Purpose::Uptime.stream(u64::from(id.0), 0));
+        let clock = NodeClock::new(random.duration(Duration::ZERO..=MAX_UPTIME));
+        self.names.push(name.to_owned());
+        self.nodes.push(Node::new(body, listens, clock));
+        id
+    }
+}
+
+fn boxed<M: Machine + 'static>(mut spawn: impl FnMut(Boot) -> M + 'static) -> Body {
+    Body::Machine(Box::new(move |boot| Box::new(spawn(boot))))
+}
+
+/// Stands where a process is that this build cannot have.
+struct Absent;
+
+impl Machine for Absent {
+    fn handle(&mut self, _: Input<'_>, _: &mut Context<'_>) {}
+}
+
+/// Why a world did not run to its end.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[non_exhaustive]
+pub enum RunError {
+    /// The plan names a node that does not exist.
+    #[error(transparent)]
+    UnknownNode(#[from] UnknownNode),
+    /// The run reached one of its [`Limits`].
+    #[error(transparent)]
+    Limit(#[from] LimitReached),
+    /// A process is your own async code ([`World::add_foreign`], `fencepost::own`), and the build has
+    /// no simulated clock for it.
+    #[error("{}", include_str!("needs_madsim.txt").trim_end())]
+    NeedsMadsim,
+}
+
+#[cfg(test)]
+mod determinism;
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,131 @@
+//! TCP keepalives. A kernel probes a connection that has been silent, and gives it up if the other
+//! kernel does not answer. That kernel answers for a paused process too.
+//!
+//! A probe and its answer take no time, and the history does not have them.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use fencepost_models::machine::{CloseReason, ConnectionId, NodeId};
+
+use super::connection::End;
+use super::transmission::hit_cuts;
+use super::{Handover, Network};
+use crate::kernel::Kernel;
+use crate::queue::Upcoming;
+use crate::time::SimTime;
+
+/// When a kernel probes a silent connection.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Keepalive {
+    /// The silence before the first probe.
+    pub idle: Duration,
+    /// The time between two probes.
+    pub interval: Duration,
+    /// After how many probes without an answer the kernel gives up.
+    pub count: u8,
+}
+
+impl Keepalive {
+    /// Returns the silence after which the kernel gives up.
+    pub const fn gives_up_after(&self) -> Duration {
+        self.idle.saturating_add(self.interval.saturating_mul(self.count as u32))
+    }
+}
+
+impl Default for Keepalive {
+    /// Source: Linux, the sysctls `tcp_keepalive_time`, `tcp_keepalive_intvl` and
+    /// `tcp_keepalive_probes`.
+    fn default() -> Self {
+        Self { idle: Duration::from_secs(7200), interval: Duration::from_secs(75), count: 9 }
+    }
+}
+
+/// The keepalives of all connections.
+#[derive(Default)]
+pub(super) struct Keepalives {
+    listeners: BTreeMap<NodeId, Keepalive>,
+    ends: BTreeMap<(ConnectionId, NodeId), Watch>,
+}
+
+/// The keepalive at one end of a connection.
+struct Watch {
+    times: Keepalive,
+    heard: SimTime,
+    unanswered: u8,
+}
+
+impl Keepalives {
+    #[inline]
+    pub fn are_used(&self) -> bool {
+        !self.listeners.is_empty()
+    }
+
+    /// A connection is complete.
+    pub fn open(
+        &mut self,
+        kernel: &mut Kernel,
+        connection: ConnectionId,
+        opener: NodeId,
+        listener: NodeId,
+    ) {
+        let Some(times) = self.listeners.get(&listener) else { return };
+        for (node, times) in [(listener, *times), (opener, Keepalive::default())] {
+            self.ends.insert((connection, node), Watch { times, heard: kernel.now, unanswered: 0 });
+            kernel.queue.push(kernel.now + times.idle, Upcoming::Keepalive { connection, node });
+        }
+    }
+
+    /// One end has got a segment, and the other end its acknowledgement.
+    #[cold]
+    pub fn hear(&mut self, now: SimTime, connection: ConnectionId, ends: [NodeId; 2]) {
+        for node in ends {
+            if let Some(watch) = self.ends.get_mut(&(connection, node)) {
+                (watch.heard, watch.unanswered) = (now, 0);
+            }
+        }
+    }
+}
+
+impl Network {
+    /// See [`World::set_keepalive`](crate::World::set_keepalive).
+    pub fn set_keepalive(&mut self, listener: NodeId, times: Keepalive) {
+        self.keepalives.listeners.insert(listener, times);
+    }
+
+    /// The keepalive timer of one end fires.
+    pub(super) fn probe(
+        &mut self,
+        kernel: &mut Kernel,
+        connection: ConnectionId,
+        node: NodeId,
+    ) -> Option<(NodeId, Handover)> {
+        let mut watch = self.keepalives.ends.remove(&(connection, node))?;
+        let one = self.connections.get_mut(connection).filter(|it| it.end_of(node) == End::Open)?;
+        let (peer, direction) = (one.peer_of(node), one.direction_from(node));
+        let (Keepalive { idle, interval, count }, now) = (watch.times, kernel.now);
+        let is_cut = self.links.way(node, peer).is_cut() || self.links.way(peer, node).is_cut();
+        let next = if one.stream_mut(direction).is_waiting() {
+            // A kernel that retransmits sends no probes.
+            now + idle
+        } else if now < watch.heard + idle {
+            watch.heard + idle
+        } else if watch.unanswered >= count {
+            self.send_reset(kernel, connection, peer);
+            return self.end(kernel, connection, node, CloseReason::TimedOut);
+        } else if is_cut || !self.hosts[usize::from(peer.0)].powered {
+            hit_cuts(kernel, &self.links, &self.hosts, node, peer);
+            watch.unanswered += 1;
+            now + interval
+        } else if one.end_of(peer) == End::Closed {
+            return self.end(kernel, connection, node, CloseReason::Reset);
+        } else {
+            (watch.heard, watch.unanswered) = (now, 0);
+            now + idle.max(interval)
+        };
+        self.keepalives.ends.insert((connection, node), watch);
+        kernel.queue.push(next, Upcoming::Keepalive { connection, node });
+        None
+    }
+}

@@ -1,0 +1,257 @@
+//! One direction of a connection. It decides which segment may be delivered next.
+//!
+//! Segments on a link do not overtake each other, so a stream usually needs only the time of its
+//! last arrival. If a segment meets a cut, is held by a fault or loses its sender, the stream also
+//! records what is out of order ([`Trouble`]): the segments to send again, the late ones, and those
+//! that arrived early. A segment is delivered after all segments before it. If the sender is gone,
+//! a missing segment never comes, and all later ones are lost with it.
+
+use std::collections::VecDeque;
+use std::time::Duration;
+
+use super::{MAX_RETRANSMISSION_TIMEOUT, MAX_RETRANSMISSIONS, RETRANSMISSION_TIMEOUT};
+use crate::history::LossReason;
+use crate::queue::Segment;
+use crate::time::SimTime;
+
+/// One direction of a connection.
+#[derive(Default)]
+pub(super) struct Stream {
+    /// When the last segment so far arrives: none may overtake it.
+    last_arrival: SimTime,
+    /// `None` in the usual case.
+    trouble: Option<Box<Trouble>>,
+}
+
+/// What is out of order in a stream. Each list is in the order of sending.
+#[derive(Default)]
+struct Trouble {
+    /// At the sender: to be sent again.
+    waiting: VecDeque<Segment>,
+    /// How often the first of them has been sent again in vain.
+    attempts: u8,
+    /// On their way, sent again or held by a fault: what was sent after them may come earlier.
+    late: VecDeque<Segment>,
+    /// At the receiver: came ahead of their turn.
+    early: VecDeque<Segment>,
+    /// The sender is gone. What is still on its way may arrive, but nothing is sent again; what
+    /// is lost then is lost for this reason.
+    sender_gone: Option<LossReason>,
+    /// When the sender's host lost its power.
+    power_lost_at: Option<SimTime>,
+    /// The first segment that never arrives.
+    gap: Option<Segment>,
+}
+
+impl Stream {
+    /// Returns `arrival`, or a later time if earlier segments arrive later.
+    #[inline]
+    pub fn line_up(&mut self, arrival: SimTime) -> SimTime {
+        self.last_arrival = self.last_arrival.max(arrival);
+        self.last_arrival
+    }
+
+    /// Records that a segment arrives so late that later ones may overtake it. Segments sent before
+    /// it do not.
+    pub fn delay(&mut self, segment: Segment, arrival: SimTime) -> SimTime {
+        insert(&mut self.trouble.get_or_insert_default().late, segment);
+        arrival.max(self.last_arrival)
+    }
+
+    /// Returns whether segments wait to be sent again. Later segments wait behind them.
+    #[inline]
+    pub fn is_waiting(&self) -> bool {
+        self.trouble.as_ref().is_some_and(|trouble| !trouble.waiting.is_empty())
+    }
+
+    /// Lets a segment wait to be sent again. If it is the only one, returns the time until the next
+    /// retransmission, since no timer is set yet.
+    ///
+    /// A segment that was under way when the link was cut goes before those that were sent since.
+    pub fn wait(&mut self, segment: Segment) -> Option<Duration> {
+        let trouble = self.trouble.get_or_insert_default();
+        insert(&mut trouble.waiting, segment);
+        (trouble.waiting.len() == 1).then(|| trouble.timeout())
+    }
+
+    /// Counts a failed retransmission. Returns the time until the next one.
+    pub fn back_off(&mut self) -> Duration {
+        let trouble = self.trouble.get_or_insert_default();
+        trouble.attempts += 1;
+        trouble.timeout()
+    }
+
+    /// Returns whether the last retransmission has failed too.
+    pub fn has_given_up(&self) -> bool {
+        self.trouble.as_ref().is_some_and(|trouble| trouble.attempts == MAX_RETRANSMISSIONS)
+    }
+
+    /// Returns all waiting segments, to be sent again. They count as late.
+    pub fn resume(&mut self) -> VecDeque<Segment> {
+        let Some(trouble) = &mut self.trouble else {
+            return VecDeque::new();
+        };
+        trouble.attempts = 0;
+        let again = std::mem::take(&mut trouble.waiting);
+        for segment in &again {
+            insert(&mut trouble.late, *segment);
+        }
+        again
+    }
+
+    /// Removes a segment from the late ones, since it is no longer on its way.
+    #[inline]
+    pub fn land(&mut self, segment: Segment) {
+        if let Some(trouble) = &mut self.trouble {
+            trouble.late.retain(|other| *other != segment);
+        }
+    }
+
+    /// Takes a segment at the receiver. Returns whether it can be delivered now. If not, it waits
+    /// at the receiver.
+    #[inline]
+    pub fn take(&mut self, segment: Segment) -> bool {
+        let Some(trouble) = &mut self.trouble else {
+            return true;
+        };
+        let in_turn = !trouble.misses_one_before(segment)
+            && trouble.early.front().is_none_or(|first| *first > segment);
+        if in_turn {
+            self.calm_down();
+        } else {
+            insert(&mut trouble.early, segment);
+        }
+        in_turn
+    }
+
+    /// Returns whether a segment that arrived early can be delivered now.
+    #[inline]
+    pub fn has_next(&self) -> bool {
+        self.trouble.as_ref().is_some_and(|trouble| trouble.next().is_some())
+    }
+
+    /// Takes out the segment that can be delivered now, if there is one.
+    pub fn take_next(&mut self) -> Option<Segment> {
+        let trouble = self.trouble.as_mut()?;
+        let next = trouble.next()?;
+        trouble.early.pop_front();
+        self.calm_down();
+        Some(next)
+    }
+
+    /// Returns why the sender is gone, or `None` if it is not.
+    #[inline]
+    pub fn sender_gone(&self) -> Option<LossReason> {
+        self.trouble.as_ref()?.sender_gone
+    }
+
+    /// Ends the stream at the sender, whose kernel has forgotten the connection. Returns the
+    /// segments that are lost: those that wait to be sent again, and those that arrived ahead of
+    /// them.
+    pub fn abandon(&mut self, reason: LossReason) -> VecDeque<Segment> {
+        let trouble = self.trouble.get_or_insert_default();
+        trouble.sender_gone.get_or_insert(reason);
+        let mut lost = std::mem::take(&mut trouble.waiting);
+        if let Some(first) = lost.front() {
+            let behind = trouble.tear(*first);
+            lost.extend(behind);
+        }
+        lost
+    }
+
+    /// Ends the stream because the sender's host loses its power. This works like
+    /// [`Stream::abandon`], but segments that have not left the host are lost too.
+    pub fn lose_power(&mut self, now: SimTime) -> VecDeque<Segment> {
+        let lost = self.abandon(LossReason::SenderLostPower);
+        self.trouble.get_or_insert_default().power_lost_at.get_or_insert(now);
+        lost
+    }
+
+    /// Drops everything that is under way. Returns the other segments that are lost by that.
+    pub fn sever(&mut self) -> VecDeque<Segment> {
+        let mut lost = self.abandon(LossReason::ConnectionGone);
+        lost.extend(self.trouble.get_or_insert_default().tear(Segment::Open));
+        lost
+    }
+
+    /// Returns why a segment that left at `left_at` and would arrive now is lost with its sender,
+    /// or `None` if it is not.
+    ///
+    /// It is lost if it follows a lost segment, or if it had not left the host when that lost its
+    /// power. The first half of the way counts as the sender's: its queueing discipline, its
+    /// network card and its switch.
+    pub fn loss(&self, now: SimTime, segment: Segment, left_at: SimTime) -> Option<LossReason> {
+        let trouble = self.trouble.as_ref()?;
+        let half_way = left_at + now.saturating_since(left_at) / 2;
+        if trouble.power_lost_at.is_some_and(|lost_at| half_way > lost_at) {
+            return Some(LossReason::SenderLostPower);
+        }
+        trouble.sender_gone.filter(|_| trouble.gap.is_some_and(|gap| gap <= segment))
+    }
+
+    /// Marks a segment as lost after the sender is gone. Returns all segments that are lost by
+    /// that: this one, and those that arrived ahead of it.
+    pub fn lose(&mut self, segment: Segment) -> VecDeque<Segment> {
+        let mut lost = self.trouble.get_or_insert_default().tear(segment);
+        lost.push_front(segment);
+        lost
+    }
+
+    /// Returns the segments that waited at the receiver, whose kernel has forgotten the connection.
+    pub fn take_early(&mut self) -> VecDeque<Segment> {
+        self.trouble.as_mut().map(|trouble| std::mem::take(&mut trouble.early)).unwrap_or_default()
+    }
+
+    /// Returns all segments that are not on their way: those that were never sent successfully, and
+    /// those that were never delivered.
+    pub fn unsent(self) -> impl Iterator<Item = Segment> {
+        self.trouble
+            .into_iter()
+            .flat_map(|trouble| trouble.waiting.into_iter().chain(trouble.early))
+    }
+
+    /// Returns the segments that the stream has on record.
+    pub fn segments(&self) -> impl Iterator<Item = Segment> {
+        let lists = self.trouble.as_deref().map(|one| [&one.waiting, &one.late, &one.early]);
+        lists.into_iter().flatten().flatten().copied()
+    }
+
+    /// Back to the usual case, if nothing is out of order any more.
+    fn calm_down(&mut self) {
+        let is_over = |trouble: &Trouble| {
+            let lists = [&trouble.waiting, &trouble.late, &trouble.early];
+            lists.into_iter().all(VecDeque::is_empty) && trouble.sender_gone.is_none()
+        };
+        if self.trouble.as_deref().is_some_and(is_over) {
+            self.trouble = None;
+        }
+    }
+}
+
+impl Trouble {
+    /// The time until the next retransmission: doubled with each attempt, up to the kernel's limit.
+    fn timeout(&self) -> Duration {
+        (RETRANSMISSION_TIMEOUT * (1 << self.attempts.min(16))).min(MAX_RETRANSMISSION_TIMEOUT)
+    }
+
+    fn misses_one_before(&self, segment: Segment) -> bool {
+        let is_before = |list: &VecDeque<Segment>| list.front().is_some_and(|one| *one < segment);
+        is_before(&self.waiting) || is_before(&self.late)
+    }
+
+    fn next(&self) -> Option<Segment> {
+        self.early.front().copied().filter(|first| !self.misses_one_before(*first))
+    }
+
+    /// This segment never arrives: what came ahead of it will never have its turn.
+    fn tear(&mut self, segment: Segment) -> VecDeque<Segment> {
+        self.gap = Some(self.gap.map_or(segment, |gap| gap.min(segment)));
+        let place = self.early.partition_point(|other| *other < segment);
+        self.early.split_off(place)
+    }
+}
+
+fn insert(list: &mut VecDeque<Segment>, segment: Segment) {
+    let place = list.partition_point(|other| *other < segment);
+    list.insert(place, segment);
+}
