@@ -72,8 +72,15 @@ fn a_failing_claim_names_its_seed_and_the_command_that_replays_it() {
     assert!(said.contains(&format!("seed {guilty} of \"The race\" shows it")), "{said}");
     let command =
         said.split("replay: ").nth(1).and_then(|rest| rest.lines().next()).unwrap_or_default();
-    let cargo =
-        format!("FENCEPOST_SEED={guilty} cargo test -p fencepost-stories --test replay -- ");
+    let program = std::env::current_exe().expect("a program");
+    let profile = match program.ancestors().nth(2).and_then(|it| it.file_name()?.to_str()) {
+        Some("release") => " --release",
+        Some("long") => " --profile long",
+        _ => "",
+    };
+    let cargo = format!(
+        "FENCEPOST_SEED={guilty} cargo test{profile} -p fencepost-stories --test replay -- "
+    );
     assert!(command.starts_with(&cargo), "{said}");
     assert!(command.contains("--exact the_race_never_oversells"), "{said}");
     assert!(said.contains("VIOLATION oversell"), "{said}");

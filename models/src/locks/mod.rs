@@ -17,6 +17,7 @@ pub mod jvm;
 mod keeper;
 pub mod laravel_schedule;
 pub mod lease_row;
+mod lent;
 pub mod lock_registry;
 pub mod none;
 pub mod own;

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use self::order::{Outcome, Shop};
 use self::section::{hold, without_lock};
-use super::lock_use::{Commit, LockUse, WithoutLock};
+use super::lock_use::{LockUse, WithoutLock};
 use super::protocol::{Orders, ShopRequest};
 use crate::locks::{Guarded, Lock};
 use crate::machine::NodeId;
@@ -101,7 +101,7 @@ pub async fn buy_with<L: Lock>(
 ) {
     let database = lock.database();
     let mut lock = Guarded::new(host.clone(), lock);
-    let mut shop = Shop::new(host, shop, settings, lock_use.commit).through(database);
+    let mut shop = Shop::new(host, shop, settings, &lock_use).through(database);
     loop {
         let order = shop.next_order();
         let outcome = order_under(&mut shop, order, &mut lock, &lock_use, || ()).await;
@@ -139,7 +139,7 @@ pub(super) async fn order_under<L: Lock>(
 
 /// Buys with the store's conditional update and without a lock, until the shop is sold out.
 pub async fn buy_conditionally(host: Host, shop: ShopAddress, settings: BuyerSettings) {
-    let mut shop = Shop::new(host, shop, settings, Commit::UnderLock);
+    let mut shop = Shop::new(host, shop, settings, &LockUse::default());
     loop {
         let order = shop.next_order();
         let outcome = shop.place(order, ShopRequest::Take { order }).await;

@@ -24,7 +24,7 @@ pub async fn buy_with_both<L: Lock>(
     settings: BuyerSettings,
     lock_use: LockUse,
 ) {
-    let mut shop = Shop::new(host.clone(), shop, settings, lock_use.commit);
+    let mut shop = Shop::new(host.clone(), shop, settings, &lock_use);
     let mut locks = Both {
         read: Guarded::new(host.clone(), locks.read),
         write: Guarded::new(host, locks.write),

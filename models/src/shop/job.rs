@@ -40,7 +40,7 @@ pub async fn run_when_due<L: Lock>(
 ) {
     let database = lock.database();
     let mut lock = Guarded::new(host.clone(), lock);
-    let mut shop = Shop::new(host.clone(), shop, settings, lock_use.commit).through(database);
+    let mut shop = Shop::new(host.clone(), shop, settings, &lock_use).through(database);
     let (thread, mut last) = (host.thread(), None);
     loop {
         let tick = due(last).await;

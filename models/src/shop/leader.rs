@@ -48,7 +48,8 @@ pub async fn lead_under<L: Lock>(
     let mut lock = Guarded::new(host.clone(), lock);
     // A leader does not stand for the role that it has.
     let settings = BuyerSettings { reenters: false, ..settings };
-    let mut shop = Shop::new(host, shop, settings, Commit::UnderLock);
+    let lock_use = LockUse { commit: Commit::UnderLock, ..lock_use };
+    let mut shop = Shop::new(host, shop, settings, &lock_use);
     loop {
         let Some(held) = lock.acquire_within(lock_use.try_for).await else {
             if give_up(&mut shop, &lock, lock_use.without_lock).await {

@@ -34,6 +34,11 @@ pub struct LockUse {
     pub job: Option<Schedule>,
     /// The subscriptions that Redisson's locks share with the rest of the buyer's code.
     pub subscriptions: Subscriptions,
+    /// How long a buyer works between its read and its write: the shortest and the longest time. `None` is as long as
+    /// between any two requests.
+    pub hold: Option<(Duration, Duration)>,
+    /// How much later than the first buyer the others start. Under a semaphore, one buyer for each permit is first.
+    pub rivals_after: Duration,
 }
 
 /// What a buyer does after it has waited for the lock for too long.

@@ -26,7 +26,7 @@ pub async fn read_with<L: Lock>(
 ) {
     let database = lock.database();
     let mut lock = Guarded::new(host.clone(), lock);
-    let mut shop = Shop::new(host.clone(), shop, settings, lock_use.commit).through(database);
+    let mut shop = Shop::new(host.clone(), shop, settings, &lock_use).through(database);
     loop {
         let outcome = match lock.acquire_within(lock_use.try_for).await {
             Some(held) => {
@@ -88,7 +88,7 @@ impl Seen {
         };
         let stock_by = host.last_taken();
         host.note(Note::StockSeen { thread, stock });
-        shop.work().await;
+        shop.hold().await;
         let orders = match shop.orders.count_orders(token).await {
             Some(Ok(orders)) => orders,
             Some(Err(mark)) => return Err(Outcome::Refused { mark }),

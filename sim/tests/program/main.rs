@@ -1,5 +1,6 @@
 //! The program `fencepost` as scripts see it: exit codes, formats, files.
 
+mod check;
 mod cli;
 mod compare;
 mod counterfactual;

@@ -21,6 +21,7 @@
 //! clock fault on such a process fires when it begins. A fault whose trigger never came has not
 //! fired.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use fencepost_faults::{Action, Fault, HOLDER, Plan, REQUESTER, Start};
@@ -290,12 +291,12 @@ pub fn links(action: &Action, nodes: &[NodeId], all: usize) -> Vec<LinkId> {
         named
     };
     let pairs = one.iter().flat_map(|from| other.iter().map(|to| (*from, *to)));
-    let mut links = Vec::new();
+    let (mut links, mut seen) = (Vec::new(), BTreeSet::new());
     for (from, to) in pairs.filter(|(from, to)| from != to) {
         let back = (!kind.is_one_way()).then_some(LinkId { from: to, to: from });
         for link in [LinkId { from, to }].into_iter().chain(back) {
             // A node may stand on both sides: its links are still hit once.
-            if !links.contains(&link) {
+            if seen.insert((link.from, link.to)) {
                 links.push(link);
             }
         }

@@ -64,8 +64,8 @@ end
 return 0";
 
 /// One client's key, with the value and the lease that a renewal gives it.
+#[derive(Clone)]
 pub(in crate::locks) struct Renewed {
-    pub client: Client,
     pub key: Bytes,
     pub value: Bytes,
     pub ttl_ms: Bytes,
@@ -77,45 +77,50 @@ impl Renewed {
     /// # Errors
     ///
     /// No answer came, or an error.
-    pub async fn renew(&mut self, host: &Host, how: Renewal) -> Result<bool, CallError> {
+    pub async fn renew(
+        &self,
+        client: &mut Client,
+        host: &Host,
+        how: Renewal,
+    ) -> Result<bool, CallError> {
         let reply = match how {
-            Renewal::Compares => self.run(EXTEND_IF_OWN).await?,
-            Renewal::Retakes => self.run(EXTEND_OR_SET).await?,
+            Renewal::Compares => self.run(client, EXTEND_IF_OWN).await?,
+            Renewal::Retakes => self.run(client, EXTEND_OR_SET).await?,
             Renewal::SetsAgain => {
                 let words = [b"SET".as_slice(), b"", b"", b"PX", b"", b"XX"];
                 let [set, _, _, px, _, xx] = words.map(Bytes::from_static);
                 let (key, value, ttl_ms) = self.arguments();
-                self.call([set, key, value, px, ttl_ms, xx].into()).await?
+                self.call(client, [set, key, value, px, ttl_ms, xx].into()).await?
             }
             Renewal::Expires => {
-                self.expire().await?;
+                self.expire(client).await?;
                 return Ok(true);
             }
             Renewal::LooksFirst => {
                 let look = [Bytes::from_static(b"GET"), self.key.clone()].into();
-                if self.call(look).await? != Reply::Bulk(self.value.clone()) {
+                if self.call(client, look).await? != Reply::Bulk(self.value.clone()) {
                     return Ok(false);
                 }
                 host.work(BETWEEN_COMMANDS).await;
-                self.expire().await?;
+                self.expire(client).await?;
                 return Ok(true);
             }
         };
         Ok(!matches!(reply, Reply::Int(0) | Reply::Nil))
     }
 
-    async fn expire(&mut self) -> Result<Reply, CallError> {
+    async fn expire(&self, client: &mut Client) -> Result<Reply, CallError> {
         let (key, _, ttl_ms) = self.arguments();
-        self.call([Bytes::from_static(b"PEXPIRE"), key, ttl_ms].into()).await
+        self.call(client, [Bytes::from_static(b"PEXPIRE"), key, ttl_ms].into()).await
     }
 
-    async fn run(&mut self, script: &'static str) -> Result<Reply, CallError> {
+    async fn run(&self, client: &mut Client, script: &'static str) -> Result<Reply, CallError> {
         let (key, value, ttl_ms) = self.arguments();
-        unless_refused(self.client.run(&Script::new(script).call([key], [value, ttl_ms])).await)
+        unless_refused(client.run(&Script::new(script).call([key], [value, ttl_ms])).await)
     }
 
-    async fn call(&mut self, command: Arc<[Bytes]>) -> Result<Reply, CallError> {
-        unless_refused(self.client.call(command).await)
+    async fn call(&self, client: &mut Client, command: Arc<[Bytes]>) -> Result<Reply, CallError> {
+        unless_refused(client.call(command).await)
     }
 
     fn arguments(&self) -> (Bytes, Bytes, Bytes) {

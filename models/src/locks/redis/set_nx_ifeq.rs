@@ -22,6 +22,7 @@ use bytes::Bytes;
 use super::renewal::EXTEND_IF_OWN;
 use super::{Contender, RedisLockSettings};
 use crate::locks::keeper::Keeper;
+use crate::locks::lent::Lent;
 use crate::locks::standing::Standing;
 use crate::locks::{Grant, Lock, Lost, Origin};
 use crate::named::named;
@@ -82,6 +83,7 @@ pub struct SetNxIfeq {
     settings: IfeqLockSettings,
     release: Release,
     keeper: Option<Keeper>,
+    lent: Lent<Client>,
     /// The end of the lease, as far as the client knows.
     until: Rc<Cell<Option<Mono>>>,
     standing: Standing,
@@ -95,6 +97,7 @@ impl SetNxIfeq {
             settings,
             release,
             keeper: None,
+            lent: Lent::default(),
             until: Rc::default(),
             standing: Standing::default(),
         }
@@ -154,14 +157,18 @@ impl SetNxIfeq {
     }
 
     /// Renews the lease of the present hold until it is given back or lost.
-    fn keep(&self, every: Duration) -> Keeper {
+    fn keep(&mut self, every: Duration) -> Keeper {
         let (host, lock) = (self.contender.host.clone(), self.contender.name());
         let (lease, ttl) = (self.lease(), self.settings.lock.ttl);
         let (until, standing) = (Rc::clone(&self.until), self.standing.clone());
-        let mut client = self.contender.client.sibling();
+        let spare = self.contender.client.sibling();
+        let client = self.lent.lend(&mut self.contender.client, spare);
         Keeper::start(&self.contender.host, every, async move || {
             let asked_at = host.mono();
-            let Ok(is_own) = lease.renew(&mut client).await else { return true };
+            let Some(answer) = client.with(async |it| lease.renew(it).await).await else {
+                return false;
+            };
+            let Ok(is_own) = answer else { return true };
             if is_own {
                 until.set(Some(asked_at + ttl));
             } else if standing.lose() {
@@ -175,6 +182,7 @@ impl SetNxIfeq {
     async fn stop_renewing(&mut self) {
         if let Some(keeper) = self.keeper.take() {
             keeper.stop().await;
+            self.lent.take_back(&mut self.contender.client);
         }
     }
 }

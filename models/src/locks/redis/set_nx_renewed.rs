@@ -2,7 +2,7 @@
 //!
 //! * **Acquire**: like [`SetNx`], with the same behaviour after lost answers.
 //! * **Renewal**: the client renews its lease after [`RenewedLockSettings::renew_every`], again and
-//!   again, on a connection of its own. [`Renewal`] has the ways in which libraries do this. Some of
+//!   again, on the connection that it has. [`Renewal`] has the ways in which libraries do this. Some of
 //!   them look whose key it is. Others extend the lease of another holder, or take its lock.
 //! * **The lease has ended before a renewal**, because the process was paused or Redis did not answer: a
 //!   renewal that looks finds this out. The renewals then end. The holder stops its work only if it
@@ -21,12 +21,13 @@ use super::renewal::Renewed;
 use super::set_nx::SetNx;
 use super::{RedisLockSettings, Release, Renewal};
 use crate::locks::keeper::Keeper;
+use crate::locks::lent::Lent;
 use crate::locks::standing::Standing;
 use crate::locks::{Grant, Lock, Lost};
 use crate::named::named;
 use crate::note::{Name, Note, ReleaseOutcome};
 use crate::process::Host;
-use crate::redis::client::Address;
+use crate::redis::client::{Address, Client};
 use crate::time::Mono;
 
 /// The settings of a lock with a lease that is renewed.
@@ -69,6 +70,7 @@ pub struct SetNxRenewed {
     lock: SetNx,
     settings: RenewedLockSettings,
     keeper: Option<Keeper>,
+    lent: Lent<Client>,
     /// The end of the lease, as far as the client knows.
     until: Rc<Cell<Option<Mono>>>,
     standing: Standing,
@@ -82,27 +84,31 @@ impl SetNxRenewed {
             host,
             settings,
             keeper: None,
+            lent: Lent::default(),
             until: Rc::default(),
             standing: Standing::default(),
         }
     }
 
     /// Renews the lease of the present hold until it is given back or lost.
-    fn keep(&self) -> Keeper {
+    fn keep(&mut self) -> Keeper {
         let RenewedLockSettings { renewal, on_lost, .. } = self.settings;
         let (host, contender, ttl) =
-            (self.host.clone(), &self.lock.contender, self.settings.lock.ttl);
+            (self.host.clone(), &mut self.lock.contender, self.settings.lock.ttl);
         let (until, standing, lock) =
             (Rc::clone(&self.until), self.standing.clone(), contender.name());
-        let mut renewed = Renewed {
-            client: contender.client.sibling(),
+        let spare = contender.client.sibling();
+        let client = self.lent.lend(&mut contender.client, spare);
+        let renewed = Renewed {
             key: contender.key.clone(),
             value: contender.value.clone(),
             ttl_ms: Bytes::from(ttl.as_millis().to_string()),
         };
         Keeper::start(&self.host, self.settings.interval(), async move || {
             let asked_at = host.mono();
-            match renewed.renew(&host, renewal).await {
+            let renew = async |client: &mut Client| renewed.renew(client, &host, renewal).await;
+            let Some(answer) = client.with(renew).await else { return false };
+            match answer {
                 Ok(true) => until.set(Some(asked_at + ttl)),
                 Ok(false) => {
                     if on_lost == OnLost::Stops && standing.lose() {
@@ -120,6 +126,7 @@ impl SetNxRenewed {
     async fn stop_renewing(&mut self) {
         if let Some(keeper) = self.keeper.take() {
             keeper.stop().await;
+            self.lent.take_back(&mut self.lock.contender.client);
         }
     }
 }

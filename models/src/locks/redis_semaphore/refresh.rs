@@ -7,6 +7,7 @@ use std::time::Duration;
 use super::ioredis::IoRedis;
 use crate::locks::Lost;
 use crate::locks::curator::Reaction;
+use crate::locks::lent::Lent;
 use crate::locks::standing::Standing;
 use crate::note::{Name, Note};
 use crate::process::Host;
@@ -16,7 +17,7 @@ use crate::redis::resp::Reply;
 /// A permit that is refreshed.
 pub(super) struct Refresh<F> {
     pub(super) host: Host,
-    pub(super) client: IoRedis,
+    pub(super) client: Lent<IoRedis>,
     pub(super) lock: Name,
     pub(super) interval: Duration,
     pub(super) on_lost: Reaction,
@@ -33,13 +34,14 @@ impl<F: Fn() -> ScriptCall> Refresh<F> {
         let _ = stopped.cuts(self.until_lost()).await;
     }
 
-    async fn until_lost(mut self) {
+    async fn until_lost(self) {
         let mut next = self.host.mono() + self.interval;
         loop {
             self.host.sleep(next.saturating_since(self.host.mono())).await;
             // `setInterval` goes on meanwhile, and `_refreshing` skips its calls.
             let began = self.host.mono();
-            let answer = self.client.run(&(self.script)()).await;
+            let refresh = async |client: &mut IoRedis| client.run(&(self.script)()).await;
+            let Some(answer) = self.client.with(refresh).await else { return };
             next = began + self.interval;
             while next <= self.host.mono() {
                 next = next + self.interval;

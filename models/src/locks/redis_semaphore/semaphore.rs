@@ -10,6 +10,7 @@ use super::RedisSemaphoreSettings;
 use super::ioredis::IoRedis;
 use super::refresh::Refresh;
 use super::scripts::{ACQUIRE, REFRESH};
+use crate::locks::lent::Lent;
 use crate::locks::standing::Standing;
 use crate::locks::{Grant, Lock, Lost};
 use crate::note::{Name, ReleaseOutcome};
@@ -27,6 +28,7 @@ pub struct Semaphore {
     host: Host,
     settings: RedisSemaphoreSettings,
     client: IoRedis,
+    lent: Lent<IoRedis>,
     acquire: Script,
     refresh: Script,
     /// The name of the client's member. Each permit has a new one.
@@ -42,6 +44,7 @@ impl Semaphore {
     pub fn new(host: Host, address: impl Into<Address>, settings: RedisSemaphoreSettings) -> Self {
         Self {
             client: IoRedis::new(host.clone(), address.into(), settings.timeout),
+            lent: Lent::default(),
             host,
             settings,
             acquire: Script::new(ACQUIRE),
@@ -77,9 +80,10 @@ impl Semaphore {
             self.timer.grant();
             let (host, settings) = (self.host.clone(), self.settings.clone());
             let (refresh, identifier) = (self.refresh.clone(), self.identifier.clone());
+            let spare = self.client.sibling();
             let timer = Refresh {
                 host: host.clone(),
-                client: self.client.sibling(),
+                client: self.lent.lend(&mut self.client, spare),
                 lock: settings.key.clone(),
                 interval,
                 on_lost: settings.on_lost,
@@ -135,6 +139,7 @@ impl Lock for Semaphore {
 
     async fn release(&mut self, _grant: Grant) -> ReleaseOutcome {
         self.timer.lose();
+        self.lent.take_back(&mut self.client);
         // A client that knows of its loss sends nothing.
         if !self.permit.is_held() {
             return ReleaseOutcome::NotHeld;

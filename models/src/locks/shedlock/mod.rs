@@ -32,6 +32,7 @@ use self::redis::Redis;
 use super::keeper::Keeper;
 use super::{Grant, Lock};
 use crate::locks::lease_row::Clock;
+use crate::locks::lent::Lent;
 use crate::machine::NodeId;
 use crate::note::{Name, ReleaseOutcome};
 use crate::process::Host;
@@ -90,6 +91,7 @@ pub struct ShedLock {
     provider: Provider,
     held: Rc<Cell<Held>>,
     keeper: Option<Keeper>,
+    lent: Lent<Provider>,
 }
 
 /// Where the lock is.
@@ -123,7 +125,7 @@ impl ShedLock {
     }
 
     fn new(host: Host, settings: ShedLockSettings, provider: Provider) -> Self {
-        Self { host, settings, provider, held: Rc::default(), keeper: None }
+        Self { host, settings, provider, held: Rc::default(), keeper: None, lent: Lent::default() }
     }
 
     /// Asks for the lock once.
@@ -149,24 +151,26 @@ impl ShedLock {
     }
 
     /// Source: `KeepAliveLockProvider.KeepAliveLock`.
-    fn keep_alive(&self) -> Keeper {
+    fn keep_alive(&mut self) -> Keeper {
         let (host, held) = (self.host.clone(), Rc::clone(&self.held));
         let at_most = self.settings.lock_at_most_for;
         let (period, mut at_least) = (at_most / 2, self.settings.lock_at_least_for);
-        let mut provider = match &self.provider {
+        let spare = match &self.provider {
             Provider::Redis(redis) => Provider::Redis(redis.sibling()),
             Provider::Jdbc(jdbc) => Provider::Jdbc(jdbc.sibling()),
         };
+        let provider = self.lent.lend(&mut self.provider, spare);
         Keeper::start(&self.host, period, async move || {
             let now = host.wall();
             if held.get().at_most_until < now {
                 return false;
             }
             at_least = at_least.saturating_sub(period);
-            let is_extended = match &mut provider {
+            let extend = async |provider: &mut Provider| match provider {
                 Provider::Redis(redis) => redis.extend().await,
                 Provider::Jdbc(jdbc) => jdbc.extend().await,
             };
+            let is_extended = provider.with(extend).await == Some(true);
             if is_extended {
                 let (at_most_until, at_least_until) = (now + at_most, now + at_least);
                 held.set(Held { at_most_until, at_least_until, is_renewed: true });
@@ -199,6 +203,7 @@ impl Lock for ShedLock {
     async fn release(&mut self, _grant: Grant) -> ReleaseOutcome {
         if let Some(keeper) = self.keeper.take() {
             keeper.stop().await;
+            self.lent.take_back(&mut self.provider);
         }
         let held = self.held.get();
         match &mut self.provider {

@@ -29,6 +29,7 @@ end";
 
 pub(super) struct Redis {
     host: Host,
+    client: Client,
     /// The key with the value of the present hold.
     lock: Renewed,
     at_most: Duration,
@@ -42,22 +43,20 @@ impl Redis {
             discovery: Discovery::OnConnect,
             checks_role: false,
         };
+        let client = Client::new(host.clone(), address, client);
         let lock = Renewed {
-            client: Client::new(host.clone(), address, client),
             key: settings.key.as_bytes().clone(),
             value: Bytes::new(),
             ttl_ms: Bytes::new(),
         };
         let (at_most, is_safe) = (settings.lock_at_most_for, settings.safe_update);
-        Self { host: host.clone(), lock, at_most, is_safe }
+        Self { host: host.clone(), client, lock, at_most, is_safe }
     }
 
     /// The same lock on another connection of the pool.
     pub(super) fn sibling(&self) -> Self {
-        let Renewed { client, key, value, ttl_ms } = &self.lock;
-        let (key, value, ttl_ms) = (key.clone(), value.clone(), ttl_ms.clone());
-        let lock = Renewed { client: client.sibling(), key, value, ttl_ms };
-        Self { host: self.host.clone(), lock, ..*self }
+        let (client, lock) = (self.client.sibling(), self.lock.clone());
+        Self { host: self.host.clone(), client, lock, ..*self }
     }
 
     /// Source: `lock`, `createLock`.
@@ -66,7 +65,7 @@ impl Redis {
         self.lock.ttl_ms = millis(self.at_most);
         let words = [b"SET".as_slice(), b"", b"", b"PX", b"", b"NX"].map(Bytes::from_static);
         let [set, _, _, px, _, nx] = words;
-        let Renewed { client, key, value, ttl_ms } = &mut self.lock;
+        let (client, Renewed { key, value, ttl_ms }) = (&mut self.client, &self.lock);
         let command = [set, key.clone(), value.clone(), px, ttl_ms.clone(), nx];
         matches!(unless_refused(client.call(command.into()).await), Ok(reply) if reply != Reply::Nil)
     }
@@ -82,7 +81,7 @@ impl Redis {
         if keep_for.as_millis() > 0 {
             return ReleaseOutcome::from(self.expire_after(keep_for).await);
         }
-        let Renewed { client, key, value, .. } = &mut self.lock;
+        let (client, Renewed { key, value, .. }) = (&mut self.client, &self.lock);
         let deleted = if self.is_safe {
             client.run(&Script::new(DELETE_IF_OWN).call([key.clone()], [value.clone()])).await
         } else {
@@ -95,7 +94,7 @@ impl Redis {
     async fn expire_after(&mut self, time: Duration) -> Result<bool, CallError> {
         self.lock.ttl_ms = millis(time);
         let how = if self.is_safe { Renewal::Compares } else { Renewal::SetsAgain };
-        self.lock.renew(&self.host, how).await
+        self.lock.renew(&mut self.client, &self.host, how).await
     }
 }
 

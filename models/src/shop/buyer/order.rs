@@ -7,7 +7,7 @@ use crate::note::{Note, ReleaseOutcome};
 use crate::process::Host;
 use crate::shop::Database;
 use crate::shop::client::Client;
-use crate::shop::lock_use::Commit;
+use crate::shop::lock_use::{Commit, LockUse};
 use crate::shop::protocol::{Orders, ShopReply, ShopRequest};
 use crate::time::Mono;
 
@@ -43,6 +43,7 @@ pub struct Shop {
     pub host: Host,
     pub settings: BuyerSettings,
     commit: Commit,
+    hold: Option<(Duration, Duration)>,
     pub store: Client,
     pub orders: Client,
     /// How many orders there have been.
@@ -54,14 +55,20 @@ pub struct Shop {
 }
 
 impl Shop {
-    pub fn new(host: Host, address: ShopAddress, settings: BuyerSettings, commit: Commit) -> Self {
+    pub fn new(
+        host: Host,
+        address: ShopAddress,
+        settings: BuyerSettings,
+        lock_use: &LockUse,
+    ) -> Self {
         let client =
             |server| Client::new(host.clone(), server, settings.store_timeout, settings.retries);
         let (store, orders) = (client(address.store), client(address.orders));
         Self {
             host,
             settings,
-            commit,
+            commit: lock_use.commit,
+            hold: lock_use.hold,
             store,
             orders,
             count: 0,
@@ -113,6 +120,12 @@ impl Shop {
 
     pub async fn work(&self) {
         self.host.work(self.settings.work.0..=self.settings.work.1).await;
+    }
+
+    /// The work for which the buyer needs the lock.
+    pub async fn hold(&self) {
+        let (least, most) = self.hold.unwrap_or(self.settings.work);
+        self.host.work(least..=most).await;
     }
 
     /// The look at the clock, where a buyer takes one.

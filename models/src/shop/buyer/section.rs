@@ -143,7 +143,7 @@ async fn read_and_write<L: Lock>(
         _ => return Outcome::Unknown,
     };
     shop.host.note(Note::StockSeen { thread: shop.host.thread(), stock });
-    shop.work().await;
+    shop.hold().await;
     let Some(stock) = stock.checked_sub(1) else {
         return Outcome::SoldOut;
     };
@@ -168,7 +168,7 @@ async fn take(
     end: &impl Fn() -> Option<Mono>,
     is_held: &impl AsyncFn() -> Option<bool>,
 ) -> Outcome {
-    shop.work().await;
+    shop.hold().await;
     if let Some(stopped) = check(shop, order, end, is_held).await {
         return stopped;
     }

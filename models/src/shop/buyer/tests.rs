@@ -13,6 +13,7 @@ use crate::message::Message;
 use crate::note::{Name, Note, ReleaseOutcome};
 use crate::process::testing::Driven;
 use crate::shop::ids::OrderIds;
+use crate::shop::lock_use::Commit;
 use crate::shop::orders::OrderStore;
 use crate::shop::store::{Books, Store, StoreSettings};
 use crate::time::Mono;

@@ -34,7 +34,7 @@ pub async fn buy_with_two<L: Lock>(
         second: Guarded::new(host.clone(), second),
         second_first,
     };
-    let mut shop = Shop::new(host, shop, settings, lock_use.commit);
+    let mut shop = Shop::new(host, shop, settings, &lock_use);
     loop {
         let order = shop.next_order();
         let outcome = match locks.acquire(&shop, &lock_use).await {

@@ -295,7 +295,10 @@ impl Scenario {
                 Some(processes) => Buyers::Threads((self.shop.buyers - place).div_ceil(processes)),
                 None => Buyers::Main,
             },
-            opens_after: self.opens_after(),
+            opens_after: match u32::from(place) < self.lock.permits() {
+                true => self.opens_after(),
+                false => self.opens_after().saturating_add(self.shop.lock_use.rivals_after),
+            },
             buyer: self.shop.buyer.clone(),
             lock_use: self.shop.lock_use.clone(),
             shop,

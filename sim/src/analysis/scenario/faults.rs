@@ -3,7 +3,9 @@
 use std::time::Duration;
 
 use fencepost_faults::toml::quoted;
-use fencepost_faults::{Action, FaultKind, FaultTargets, Focus, Plan, RandomFaults, Stage};
+use fencepost_faults::{
+    Action, FaultKind, FaultLimits, FaultTargets, Focus, Plan, RandomFaults, Stage,
+};
 use fencepost_models::locks::redis::RedisLockSettings;
 use fencepost_models::message::names;
 use fencepost_models::random::Random;
@@ -52,6 +54,7 @@ impl Scenario {
             if self.random_pairs {
                 random.add_pairs(&mut drawn, &mut choices, &stage, self.random_on);
             }
+            self.random_limits.apply(&mut drawn, &stage);
             plan.extend(drawn);
         }
         plan
@@ -61,6 +64,7 @@ impl Scenario {
     pub(crate) fn draw_no_faults(&mut self) {
         (self.random_faults, self.random_on) = (None, None);
         (self.random_focused, self.random_pairs) = (false, false);
+        self.random_limits = FaultLimits::default();
     }
 
     /// Returns the kinds of faults that can affect the lock.

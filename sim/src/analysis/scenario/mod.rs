@@ -51,7 +51,7 @@ use fencepost_models::shop::{
     Commit, Conversion, LockUse, Orders, Schedule, Scheduler, SecondLock, WithoutLock,
 };
 
-pub use fencepost_faults::{FaultKind, FaultTargets, RandomFaults};
+pub use fencepost_faults::{FaultKind, FaultLimits, FaultTargets, RandomFaults};
 pub use fencepost_models::shop::Fencing;
 
 pub use self::build::{Failure, Outcome};
@@ -105,6 +105,8 @@ pub struct Scenario {
     pub random_focused: bool,
     /// Whether a random fault of a process can hit a second server, or the next holder, too.
     pub random_pairs: bool,
+    /// The largest sizes of the random faults.
+    pub random_limits: FaultLimits,
     /// The limits on events, simulated time and memory.
     pub limits: Limits,
     /// The judge calls a lock stuck if it stays free for longer than this while a client waits for
@@ -196,6 +198,7 @@ impl Default for Scenario {
             random_on: None,
             random_focused: false,
             random_pairs: false,
+            random_limits: FaultLimits::default(),
             limits: Limits::default(),
             stuck_after: None,
             max_wait: None,
@@ -383,7 +386,7 @@ impl Scenario {
         let (recipe, mut misplaced) = (self.lock.as_str(), Vec::new());
         if matches!(self.lock, Recipe::Own(_)) && self.shop.lock_use != LockUse::default() {
             let why = "your own code decides when it runs, how long it tries and when it commits";
-            return vec![format!("try_for, without_lock, commit, job: {why}")];
+            return vec![format!("try_for, without_lock, commit, job, hold, rivals_after: {why}")];
         }
         if !self.lock.waits() && try_for.is_some() {
             misplaced.push(format!("try_for: a buyer never waits for `{recipe}`"));

@@ -228,6 +228,11 @@ impl Backend {
         self.protocol().is_some()
     }
 
+    /// See [`System::granted_lease`].
+    pub(crate) fn granted_lease(&self, asked: Duration) -> Duration {
+        each!(self, S, it => S::granted_lease(it, asked))
+    }
+
     /// See [`System::grantors`].
     pub(crate) fn grantors(&self, key: Option<&Name>) -> Vec<String> {
         each!(self, S, it => S::grantors(it, key))

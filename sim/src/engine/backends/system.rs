@@ -60,6 +60,11 @@ pub trait System {
         servers
     }
 
+    /// Returns the lease that the servers grant to a client that asks for this one.
+    fn granted_lease(_: &Self::Settings, asked: Duration) -> Duration {
+        asked
+    }
+
     /// Returns how long a server can be silent before another server replaces it. `None` if no server
     /// does.
     fn replaces_after(_: &Self::Settings) -> Option<Duration> {

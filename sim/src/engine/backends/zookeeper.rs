@@ -99,6 +99,11 @@ impl System for Ensemble {
         &["elected", "epoch-established", "follows", "session-expired"];
     const PROTOCOL: Option<Protocol> = Some(Protocol::ZooKeeper);
 
+    /// Source: `ZooKeeperServer.java`, `setMinSessionTimeout`, `setMaxSessionTimeout`.
+    fn granted_lease(it: &ZooKeeper, asked: Duration) -> Duration {
+        asked.clamp(it.tick.saturating_mul(2), it.tick.saturating_mul(20))
+    }
+
     fn servers(it: &ZooKeeper) -> Vec<String> {
         numbered("zk", it.servers)
     }

@@ -129,6 +129,7 @@ where
 
 impl OwnRecipe {
     /// Describes the lock of a program outside the simulation. Clients with this recipe do nothing.
+    #[cfg(feature = "try")]
     pub(crate) fn outside(name: Name, lease: Option<Duration>, gives_tokens: bool) -> Self {
         let start = |_: Node, _: ShopAddress, _: BuyerSettings| -> Client { Box::pin(async {}) };
         Self { name, lease, gives_tokens, start: Arc::new(start) }

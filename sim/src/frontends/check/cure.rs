@@ -1,92 +1,200 @@
-//! The changes that can make a lock safer. Each one is a list of settings, so the user can try it
-//! with `--set` or write it into a scenario file.
+//! Finds the changes of the catalogue that are possible for a lock.
+//!
+//! A change is a list of settings. So the user can try it with `--set`, and gets the same answer.
 
+use std::collections::BTreeMap;
+use std::sync::LazyLock;
 use std::time::Duration;
 
 use fencepost_faults::show;
+use serde::Deserialize;
 
-use super::question::{Question, apply};
-use crate::scenario::Scenario;
-
-/// A change of the lock, of its servers or of the store.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Cure {
-    /// The change in a few words.
-    pub change: String,
-    /// The same as keys of a scenario file.
-    pub settings: Vec<String>,
-    pub scenario: Scenario,
-}
+use super::question::Question;
+use super::times;
 
 /// The lease for a lock that has none: what Redisson and many others take.
 const USUAL_LEASE: Duration = Duration::from_secs(30);
 
-const FENCED: &str = "shop.fencing=reads-and-writes";
+/// A change of the lock, of its servers or of the store.
+#[derive(Clone, Debug)]
+pub struct Cure {
+    pub change: String,
+    pub is_own: bool,
+    pub settings: Vec<String>,
+    pub catch: String,
+    pub code: String,
+    pub question: Question,
+}
 
-/// Returns the changes that are possible for a lock.
-pub fn cures(question: &Question) -> Vec<Cure> {
-    let scenario = &question.scenario;
-    let recipe = scenario.lock.as_str();
-    let servers = scenario.backend.as_ref();
-    let is_redis = servers.is_some_and(|servers| servers.redis().is_some());
-    let fails_over = servers.is_some_and(|servers| servers.replicas() > 0);
-    let lease = |lease| format!("lock.{}={}", scenario.lock.lease_key(), show(lease));
+/// A change as `catalogue/cures.toml` has it. That file explains the fields.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Entry {
+    change: String,
+    #[serde(default)]
+    is_own: bool,
+    settings: Vec<String>,
+    recipes: Option<Vec<String>>,
+    locks: Option<Vec<String>>,
+    on: Option<Vec<String>>,
+    needs: Option<Need>,
+    catch: String,
+    code: BTreeMap<String, String>,
+}
 
-    let mut changes: Vec<(String, Vec<String>)> = Vec::new();
-    let mut offer = |can: bool, change: &str, settings: &[&str]| {
-        if can {
-            let settings = settings.iter().map(|setting| (*setting).to_owned()).collect();
-            changes.push((change.to_owned(), settings));
-        }
-    };
-    let token = match question.has_token() {
-        true => "store checks the fencing token",
-        false => "store checks a fencing token (add a counter)",
-    };
-    offer(scenario.lock.gives_tokens(), token, &[FENCED]);
-    let fenced = ["lock.recipe=redisson-fenced", FENCED];
-    offer(
-        ["redisson", "redisson-spin", "redisson-fair"].contains(&recipe),
-        "RFencedLock, and store checks its token",
-        &fenced,
-    );
-    let generation = ["lock.token=generation", "lock.release=overwrites", FENCED];
-    offer(recipe == "s3-lock", "file stays, and store checks its generation", &generation);
-    let safe_time = scenario.lock.lease().unwrap_or_default() / 4 * 3;
-    let monitor = format!("lock.safe_time={}", show(safe_time));
-    offer(recipe == "dynamodb-lock", "a session monitor stops the holder", &[&monitor]);
-    let checks = "client checks its lease before it writes";
-    offer(true, checks, &["shop.lease_check=throughout"]);
-    match scenario.lock.lease() {
-        Some(known) => {
-            let longer = lease(known.saturating_mul(3));
-            offer(true, &format!("lease of {}", show(known.saturating_mul(3))), &[&longer]);
-        }
-        None => offer(true, &format!("lease of {}", show(USUAL_LEASE)), &[&lease(USUAL_LEASE)]),
+#[derive(Clone, Copy, Debug, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+enum Need {
+    Tokens,
+    Job,
+    Replicas,
+    Lease,
+    Watchdog,
+    OwnLease,
+}
+
+#[derive(Debug, Default, Deserialize)]
+struct File {
+    cure: Vec<Entry>,
+}
+
+// A test reads the same text.
+static FILE: LazyLock<File> =
+    LazyLock::new(|| toml::from_str(include_str!("catalogue/cures.toml")).unwrap_or_default());
+
+impl Entry {
+    fn applies_to(&self, question: &Question) -> bool {
+        let scenario = &question.scenario;
+        let allows = |names: &Option<Vec<String>>, name: Option<&str>| {
+            names.as_ref().is_none_or(|names| names.iter().any(|it| Some(it.as_str()) == name))
+        };
+        let has_watchdog =
+            scenario.lock.as_str().starts_with("redisson") && scenario.lock.is_renewed();
+        let has = |need| match need {
+            Need::Tokens => scenario.lock.gives_tokens(),
+            Need::Job => scenario.shop.lock_use.job.is_some(),
+            Need::Replicas => scenario.backend.as_ref().is_some_and(|it| it.replicas() > 0),
+            Need::Lease => scenario.lock.lease().is_some(),
+            Need::Watchdog => has_watchdog,
+            Need::OwnLease => !has_watchdog && scenario.lock.is_lock(),
+        };
+        allows(&self.recipes, Some(scenario.lock.as_str()))
+            && allows(&self.locks, question.lock.as_ref().map(|lock| lock.name.as_str()))
+            && allows(&self.on, scenario.backend.as_ref().map(|it| it.as_str()))
+            && self.needs.is_none_or(has)
     }
-    offer(fails_over, "a replica confirms each grant (WAIT)", &["lock.wait_replicas=1"]);
-    let synced = ["backend.persistence=aof-always"];
-    offer(is_redis && !fails_over, "Redis syncs each write to disk", &synced);
-    let zookeeper = ["backend={kind=\"zookeeper\"}", "lock={recipe=\"zookeeper\"}", FENCED];
-    offer(is_redis, "ZooKeeper's lock, and store checks its czxid", &zookeeper);
-    let on_postgresql = servers.is_some_and(|servers| servers.as_str() == "postgresql");
-    offer(on_postgresql, "data on the lock's own connection", &["lock.stock_in=database"]);
-    offer(on_postgresql, "pg_advisory_xact_lock", &["lock.scope=transaction"]);
-    let probes = ["backend.tcp_keepalives_idle=10s", "backend.tcp_keepalives_interval=1s"];
-    offer(on_postgresql, "keepalives after 10s, then each second", &probes);
-    let waits = ["backend.synchronous_standbys=1"];
-    offer(on_postgresql && fails_over, "commits wait for a standby", &waits);
-    let no_lock = ["lock={recipe=\"conditional-update\"}"];
-    offer(true, "no lock: store checks and writes in one step", &no_lock);
+}
 
-    let toml = scenario.to_toml();
-    let known = scenario.misplaced_settings();
-    let cures = changes.into_iter().filter_map(|(change, settings)| {
+/// Returns the changes that are possible for a lock, in the order of the catalogue.
+pub fn cures(question: &Question) -> Vec<Cure> {
+    let blanks = blanks(question);
+    let filled = |text: &String| {
+        blanks
+            .iter()
+            .fold(text.clone(), |text, (name, value)| text.replace(&format!("{{{name}}}"), value))
+    };
+    let language = question.lock.as_ref().map_or("any", |lock| &lock.language);
+    let known = question.scenario.misplaced_settings();
+    let cure = |entry: &Entry| {
+        let settings: Vec<String> = entry.settings.iter().map(filled).collect();
         // A lock that has no such key, or for which the key does nothing, cannot be cured by it.
-        let changed = apply("cure", &toml, &settings).ok()?;
+        let cured = question.with(&settings).ok()?;
+        let changed = &cured.scenario;
         let is_possible = changed.misplaced_settings().iter().all(|it| known.contains(it));
-        let is_change = changed != *scenario && is_possible;
-        is_change.then_some(Cure { change, settings, scenario: changed })
-    });
-    cures.collect()
+        let is_other_lease = changed.lock.lease() != question.scenario.lock.lease();
+        let is_granted = !is_other_lease || times::lease(changed) == changed.lock.lease();
+        (*changed != question.scenario && is_possible && is_granted).then(|| Cure {
+            change: filled(&entry.change),
+            is_own: entry.is_own,
+            settings,
+            catch: entry.catch.clone(),
+            code: entry
+                .code
+                .get(language)
+                .or_else(|| entry.code.get("any"))
+                .map(filled)
+                .unwrap_or_default(),
+            question: cured,
+        })
+    };
+    FILE.cure.iter().filter(|entry| entry.applies_to(question)).filter_map(cure).collect()
+}
+
+/// Returns the values for the blanks in the catalogue's texts.
+fn blanks(question: &Question) -> Vec<(String, String)> {
+    let scenario = &question.scenario;
+    let (lease, key) = (times::lease(scenario), scenario.lock.lease_key());
+    let holds = 2 * question.hold().unwrap_or_default();
+    let wanted = lease.map_or(USUAL_LEASE, |lease| 3 * lease).max(holds);
+    let longer = scenario.backend.as_ref().map_or(wanted, |servers| servers.granted_lease(wanted));
+    // The servers grant no more. So the lease stays as it is, which is no change.
+    let longer =
+        if Some(longer) == lease { scenario.lock.lease().unwrap_or(longer) } else { longer };
+    let lease = lease.unwrap_or_default();
+    let times = [
+        ("longer", longer),
+        ("safe", lease / 4 * 3),
+        ("third", lease / 3),
+        ("two_thirds", lease / 3 * 2),
+        ("half_tick", lease.min(times::every(scenario) / 2)),
+    ];
+    let mut blanks = vec![("lease_key".to_owned(), key.to_owned())];
+    for (name, time) in times {
+        let millis = times::millis(time);
+        blanks.push((name.to_owned(), show(Duration::from_millis(millis))));
+        blanks.push((format!("{name}_ms"), millis.to_string()));
+    }
+    let lock = question.lock.as_ref();
+    let option = lock.and_then(|lock| lock.options.iter().rfind(|(_, sets)| *sets == key));
+    let option = option.map_or(key, |(option, _)| option);
+    let value = match lock.and_then(|lock| lock.unit(option)) {
+        Some("s") => longer.as_secs().to_string(),
+        Some("ms") => longer.as_millis().to_string(),
+        _ => show(longer),
+    };
+    blanks.extend([
+        ("lease_option".to_owned(), option.to_owned()),
+        ("longer_value".to_owned(), value),
+    ]);
+    blanks
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::check::known_locks;
+    use crate::scenario::Backend;
+
+    #[test]
+    #[cfg_attr(not(long_tests), ignore = "second tier")]
+    fn every_cure_of_the_catalogue_is_offered_to_some_lock_with_code_and_a_catch() {
+        let file: File = toml::from_str(include_str!("catalogue/cures.toml")).unwrap();
+        let mut questions: Vec<Question> =
+            known_locks().iter().flat_map(crate::check::questions).collect();
+        for (name, on, setting) in [
+            ("shedlock", None, "job.every=1m"),
+            ("laravel-schedule", None, "job.every=1m"),
+            ("python-redis-lock", None, "expire=60"),
+            ("leaderlatch", None, "version=5.4.0"),
+            ("client-go", None, "lock.stops_after=9s"),
+            ("django-pglock", None, "backend.pooler=transaction"),
+            ("django-pglock", None, "backend.replicas=1"),
+            ("redis-py", Some("redis"), "backend.maxmemory_policy=allkeys-lru"),
+        ] {
+            let on = on.and_then(Backend::named);
+            questions.push(Question::about(name, on.as_ref(), &[setting.to_owned()]).unwrap());
+        }
+        let offered: Vec<Cure> = questions.iter().flat_map(cures).collect();
+        for entry in file.cure {
+            let start = entry.change.split('{').next().unwrap();
+            let is_it = |cure: &Cure| cure.change.starts_with(start) && cure.catch == entry.catch;
+            assert!(offered.iter().any(is_it), "{}", entry.change);
+        }
+        for cure in offered {
+            let has_blank = blanks(&cure.question)
+                .iter()
+                .any(|(name, _)| cure.code.contains(&format!("{{{name}}}")));
+            assert!(!cure.code.is_empty() && !has_blank && cure.catch.ends_with('.'), "{cure:?}");
+        }
+    }
 }

@@ -1,56 +1,78 @@
 //! Answers the question "is my lock safe?" for a lock that people know by the name of its library.
 //!
 //! ```
-//! use fencepost::check::{Check, Question, Trouble};
+//! use fencepost::check::{Check, Question};
+//! use fencepost::judge::Level;
 //!
-//! let question = Question::about("redis-py", None, &["timeout=10s".to_owned()])?;
-//! let report = Check::new(question).seeds(0..40).run()?;
-//! assert_eq!(report.safe, Some(false));
-//! let pauses = report.trouble(Trouble::Pause).expect("clients can pause");
-//! assert!(pauses.violating > 0);
-//! println!("{}", report.answer());
+//! let question = Question::about("redis-py", None, &["timeout=10".to_owned(), "work=2s".to_owned()])?;
+//! let limits = "pause=4s,cut=4s,clock=1s,late-write=2s,\
+//!               server-killed=never,server-power-loss=never,long-outage=never";
+//! let check = Check::new(question).assume(limits.parse()?).seeds(0..2).rates(false);
+//! let report = check.troubles(&mut |_| std::ops::ControlFlow::Continue(()))?;
+//! assert_eq!(report.level, Level::Holds, "{}", report.answer());
+//! // The lease less the work.
+//! assert_eq!(report.margins[0].two_holders_ms.map(|ms| ms / 100), Some(80));
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! A check runs the lock under each kind of trouble alone, then under all of them together. It then
-//! makes one change after the other and repeats the runs with all kinds of trouble.
+//! A check watches one holder to learn the worst moments. At these it finds a margin for each fault with a size, and
+//! runs a case for each fault without one. Random faults follow. Then it does the same for each cure.
 
+mod answer;
+mod assume;
+mod case;
 mod catalogue;
+mod cause;
 mod cure;
-mod measure;
-mod overview;
-mod page;
+mod findings;
+mod margin;
+mod probe;
 mod question;
+mod random;
+mod rates;
 mod report;
-mod text;
-mod trouble;
-mod worst;
+mod runner;
+mod show;
+mod times;
 
 use std::num::NonZeroUsize;
 use std::ops::{ControlFlow, Range};
+use std::time::Duration;
 
+use rayon::ThreadPool;
+use rayon::prelude::*;
+
+pub use self::assume::Assumed;
+pub use self::case::Case;
 pub use self::catalogue::{KnownLock, UnknownLock, known_locks};
 use self::cure::{Cure, cures};
-pub use self::measure::TroubleReport;
-use self::measure::{Runs, measure};
-pub use self::overview::{Overview, overview};
-pub use self::page::page;
+use self::findings::Findings;
+pub use self::margin::Margin;
 pub use self::question::{NoQuestion, Question};
+pub use self::random::{RandomRun, RandomRuns};
+use self::rates::Rates;
+pub use self::rates::{Trouble, TroubleReport, Worst};
 pub use self::report::{Base, CheckReport, Cost, CureReport, LockReport};
-pub use self::text::{TextOptions, cures_text, text};
-pub use self::trouble::Trouble;
-pub use self::worst::Worst;
-use crate::compare::costs;
+use self::runner::Watch;
+#[cfg(test)]
+use self::show::questions;
+pub use self::show::{Overview, TextOptions, cures_text, overview, page, text};
+use self::times::millis;
+use crate::compare::{crash_cost, load_cost};
 use crate::hunt::{HuntError, HuntReport, pool_of};
-use crate::scenario::{Backend, Scenario};
+use crate::judge::Level;
+use crate::scenario::{Backend, Failure, Scenario};
 
 /// A check of one lock.
 #[derive(Clone, Debug)]
 #[must_use = "a check runs nothing until you call `run`"]
 pub struct Check {
     question: Question,
-    seeds: Range<u64>,
+    assumed: Assumed,
+    /// The seeds that the user has asked for.
+    seeds: Option<Range<u64>>,
     jobs: Option<NonZeroUsize>,
+    has_rates: bool,
 }
 
 /// The reasons why a check has no answer.
@@ -70,13 +92,12 @@ pub type Progress<'p> = &'p mut dyn FnMut(&HuntReport) -> ControlFlow<()>;
 impl Check {
     /// Prepares a check with the usual number of seeds.
     pub fn new(question: Question) -> Self {
-        let seeds = 0..usual_seeds(&question.scenario);
-        Self { question, seeds, jobs: None }
+        Self { question, assumed: Assumed::default(), seeds: None, jobs: None, has_rates: true }
     }
 
-    /// Runs each kind of trouble under these seeds.
+    /// Draws the random faults under these seeds.
     pub const fn seeds(mut self, seeds: Range<u64>) -> Self {
-        self.seeds = seeds;
+        self.seeds = Some(seeds);
         self
     }
 
@@ -86,12 +107,33 @@ impl Check {
         self
     }
 
-    /// Returns the number of runs for the troubles, and for the cures after them.
+    /// Judges the lock within the user's own limits.
+    pub fn assume(mut self, assumed: Assumed) -> Self {
+        self.assumed = assumed;
+        self
+    }
+
+    /// Sets whether the check also counts rates under each kind of trouble. It does by default, and that takes
+    /// most of its time.
+    pub const fn rates(mut self, has_rates: bool) -> Self {
+        self.has_rates = has_rates;
+        self
+    }
+
+    /// Returns the number of runs that count rates: for the troubles, and for the cures after them.
     pub fn runs(&self) -> (u64, u64) {
-        let seeds = self.seeds.end.saturating_sub(self.seeds.start);
+        let seeds = self.rate_seeds();
+        let seeds = if self.has_rates { seeds.end.saturating_sub(seeds.start) } else { 0 };
         let scenario = &self.question.scenario;
         let troubles = Trouble::ALL.iter().filter(|trouble| trouble.apply(scenario).is_some());
-        (troubles.count() as u64 * seeds, cures(&self.question).len() as u64 * seeds)
+        let runs = |kinds: usize| seeds.saturating_mul(kinds as u64);
+        (runs(troubles.count()), runs(cures(&self.question).len()))
+    }
+
+    /// Returns each change that the check tries, with its code.
+    #[doc(hidden)]
+    pub fn cure_codes(&self) -> Vec<(String, String)> {
+        cures(&self.question).into_iter().map(|cure| (cure.change, cure.code)).collect()
     }
 
     /// Runs the whole check.
@@ -106,48 +148,54 @@ impl Check {
         Ok(report)
     }
 
-    /// Runs the lock under each kind of trouble. The report has no cures yet.
+    /// Finds the margins, runs the cases and counts the rates. The report has no cures yet.
     ///
     /// # Errors
     ///
     /// The same as those of [`Check::run`], or `progress` stopped the check.
     pub fn troubles(&self, progress: Progress<'_>) -> Result<CheckReport, CheckError> {
         let scenario = &self.question.scenario;
-        let mut tally = Tally { runs: 0, progress };
-        let mut troubles = Vec::new();
-        for trouble in Trouble::ALL {
-            let Some(scenario) = trouble.apply(scenario) else { continue };
-            troubles.push(self.measure(trouble, &scenario, &mut tally)?);
+        match scenario.clone().but(|s| s.duration = Duration::from_millis(1)).run(0) {
+            Ok(_) | Err(Failure::Run(_)) => {}
+            Err(unfit) => return Err(HuntError::from(unfit).into()),
         }
-        // The mix explains less than its parts.
-        let worst = troubles
-            .iter()
-            .filter_map(|it| Some((it.kind, it.worst_seed?, it)))
-            .min_by_key(|(kind, _, it)| {
-                (*kind == Trouble::Mixed, u64::MAX - it.harmful, u64::MAX - it.violating)
-            });
-        let worst =
-            match worst.and_then(|(kind, seed, _)| Some((kind, kind.apply(scenario)?, seed))) {
-                Some((kind, scenario, seed)) => {
-                    worst::describe(kind, &scenario, seed).map_err(HuntError::from)?
-                }
-                None => None,
-            };
+        let found = Watch::over(&self.pool()?, scenario, progress, |watch| {
+            self.findings(&self.question, watch)
+        })?;
+        let mut rates = Rates::new(self.rate_seeds(), self.jobs, progress);
+        let mut troubles = Vec::new();
+        for trouble in Trouble::ALL.into_iter().filter(|_| self.has_rates) {
+            troubles.extend(rates.of(trouble, &self.question)?);
+        }
+        let has_limits = self.assumed != Assumed::default();
+        let mut level = found.level();
+        // The runs that count rates know no limits. Without limits, none of their violations may pass.
+        if level <= Level::NotJudged && !has_limits {
+            level =
+                level.max(Level::of(troubles.iter().flat_map(|it| it.violations.keys().copied())));
+        }
         Ok(CheckReport {
-            lock: self.lock(),
+            lock: self.lock(&found),
             servers: scenario.backend.as_ref().map_or("none", Backend::as_str),
-            safe: CheckReport::verdict(&troubles),
+            safe: (level != Level::NotJudged).then_some(level == Level::Holds),
+            level,
+            margins: found.margins,
+            cases: found.cases,
+            random: found.random,
+            warnings: warnings(scenario),
+            has_limits,
+            failure: found.failure,
+            worst: rates::worst(&troubles, scenario)?,
             troubles,
-            worst,
             cures: Vec::new(),
             cost: None,
             base: Base::new(scenario),
-            seeds: self.seeds.clone(),
+            seeds: self.rate_seeds(),
             elapsed_ms: 0,
         })
     }
 
-    /// Adds the effect and the cost of each change to a report.
+    /// Adds the effect and the cost of each change to a report. The library's own fixes come first.
     ///
     /// # Errors
     ///
@@ -157,59 +205,78 @@ impl Check {
         report: &mut CheckReport,
         progress: Progress<'_>,
     ) -> Result<(), CheckError> {
-        let mut tally = Tally { runs: 0, progress };
-        report.cost = Some(self.cost(&self.question.scenario)?);
-        for Cure { change, settings, scenario } in cures(&self.question) {
-            let Some(mixed) = Trouble::Mixed.apply(&scenario) else { continue };
-            let measured = self.measure(Trouble::Mixed, &mixed, &mut tally)?;
-            report.cures.push(CureReport {
+        let (pool, scenario) = (self.pool()?, &self.question.scenario);
+        // A lock that holds needs no cure. The rates have one line for each change in any case.
+        let is_wanted = self.has_rates || report.level != Level::Holds;
+        let cures = if is_wanted { cures(&self.question) } else { Vec::new() };
+        let all = |watch: &Watch| {
+            cures.par_iter().map(|cure| self.findings(&cure.question, watch)).collect()
+        };
+        let all: Vec<Findings> = Watch::over(&pool, scenario, progress, all)?;
+        let mut rates = Rates::new(self.rate_seeds(), self.jobs, progress);
+        let mut ranked = Vec::new();
+        for (Cure { change, is_own, settings, catch, code, question }, found) in
+            cures.into_iter().zip(all)
+        {
+            let mixed = if self.has_rates { rates.of(Trouble::Mixed, &question)? } else { None };
+            let (violating, harmful, runs) =
+                mixed.map(|it| (it.violating, it.harmful, it.runs)).unwrap_or_default();
+            let (level, cost) = (found.level(), self.cost(&question.scenario, &pool));
+            let Findings { margins, cases, finishes_work, .. } = found;
+            let cure = CureReport {
                 change,
                 settings,
-                violating: measured.violating,
-                harmful: measured.harmful,
-                runs: measured.runs,
-                cost: self.cost(&scenario)?,
-            });
+                code,
+                catch,
+                level,
+                margins,
+                cases,
+                finishes_work,
+                violating,
+                harmful,
+                runs,
+                cost,
+            };
+            ranked.push((
+                (!finishes_work, !is_own, level == Level::NotJudged, level.max(Level::Overlaps)),
+                cure,
+            ));
         }
-        report.cures.sort_by_key(|cure| (cure.harmful, cure.violating));
+        ranked.sort_by_key(|(rank, _)| *rank);
+        report.cures.extend(ranked.into_iter().map(|(_, cure)| cure));
+        report.cost = Some(self.cost(scenario, &pool));
         Ok(())
     }
 
-    fn measure(
-        &self,
-        trouble: Trouble,
-        scenario: &Scenario,
-        tally: &mut Tally<'_>,
-    ) -> Result<TroubleReport, CheckError> {
-        let has_token = self.question.has_token();
-        let runs = Runs { seeds: self.seeds.clone(), jobs: self.jobs, has_token };
-        let before = tally.runs;
-        let mut progress = |so_far: &HuntReport| {
-            let mut all = so_far.clone();
-            all.seeds += before;
-            (tally.progress)(&all)
-        };
-        let measured = measure(trouble, scenario, &runs, &mut progress)?;
-        let measured = measured.ok_or(CheckError::Interrupted)?;
-        tally.runs += measured.runs;
-        Ok(measured)
+    fn findings(&self, question: &Question, watch: &Watch) -> Findings {
+        Findings::of(question, &self.assumed, self.seeds.clone(), watch)
     }
 
-    fn cost(&self, scenario: &Scenario) -> Result<Cost, CheckError> {
-        let pool = pool_of(self.jobs).map_err(HuntError::from)?;
-        let (load, crash) = costs(scenario, &pool).map_err(HuntError::from)?;
-        Ok(Cost {
-            latency_us: load.wait_p50_us,
-            messages_per_1000_grants: load.messages_per_1000_grants,
+    fn pool(&self) -> Result<ThreadPool, HuntError> {
+        Ok(pool_of(self.jobs)?)
+    }
+
+    fn rate_seeds(&self) -> Range<u64> {
+        self.seeds.clone().unwrap_or_else(|| 0..rates::usual_seeds(&self.question.scenario))
+    }
+
+    /// A cost stays unknown if its runs fail. The level says why they do.
+    fn cost(&self, scenario: &Scenario, pool: &ThreadPool) -> Cost {
+        let quick =
+            scenario.clone().but(|s| (s.shop.lock_use.hold, s.shop.lock_use.job) = (None, None));
+        let load = load_cost(&quick, pool).ok();
+        let crash = self.has_rates.then(|| crash_cost(scenario, pool).ok()).flatten().flatten();
+        Cost {
+            latency_us: load.as_ref().and_then(|load| load.wait_p50_us),
+            messages_per_1000_grants: load.and_then(|load| load.messages_per_1000_grants),
             blocked_ms: crash.as_ref().and_then(|crash| crash.free_p50_ms),
             crashes: crash.as_ref().map_or(0, |crash| crash.crashes),
             freed: crash.as_ref().map_or(0, |crash| crash.freed),
-        })
+        }
     }
 
-    fn lock(&self) -> LockReport {
+    fn lock(&self, found: &Findings) -> LockReport {
         let (known, scenario) = (self.question.lock.as_ref(), &self.question.scenario);
-        let lease = scenario.lock.lease().map(|lease| lease.as_millis());
         let usual = scenario.backend.as_ref().and_then(Backend::product);
         LockReport {
             name: self.question.name().to_owned(),
@@ -220,27 +287,22 @@ impl Check {
             server: scenario.version().map(|it| it.product()).or(usual),
             recipe: scenario.lock.as_str(),
             has_token: self.question.has_token(),
-            lease_ms: lease.map(|lease| u64::try_from(lease).unwrap_or(u64::MAX)),
+            lease_ms: scenario.lock.lease().map(millis),
+            granted_lease_ms: times::lease(scenario).map(millis),
+            is_renewed: found.is_renewed,
+            hold_ms: found.holds.first().copied().map_or(0, millis),
+            is_role: scenario.lock.is_role(),
             differs: known.map(|lock| lock.differs.clone()).unwrap_or_default(),
         }
     }
 }
 
-/// Counts the runs of all parts of a check.
-struct Tally<'p> {
-    runs: u64,
-    progress: Progress<'p>,
-}
-
-/// Returns the number of seeds for each kind of trouble. Two cores run them within ten seconds.
-fn usual_seeds(scenario: &Scenario) -> u64 {
-    /// With fewer runs, a rate of zero would say little.
-    const LEAST: u64 = 20;
-    // Several servers talk to each other all the time, so their runs take longer.
-    let servers = scenario.backend.as_ref().map_or(0, |backend| backend.server_names().len());
-    let seeds = if servers > 1 { 100 } else { 400 };
-    // A long lease needs long runs.
-    (seeds * 60 / scenario.duration.as_secs().max(60)).max(LEAST)
+/// Returns the settings that have no effect in a check.
+fn warnings(scenario: &Scenario) -> Vec<String> {
+    let mut warnings = scenario.misplaced_settings();
+    // The case `eviction` sets a limit for the memory itself.
+    warnings.retain(|warning| !warning.starts_with("maxmemory_policy:"));
+    warnings
 }
 
 #[cfg(test)]

@@ -1,13 +1,17 @@
 //! A question about a lock: the lock, its servers, and the settings that the user names.
 
+mod options;
+
 use std::time::Duration;
 
-use fencepost_faults::toml::{Row, near_miss, same_name};
+use fencepost_faults::toml::{Row, parse_duration};
 use toml_edit::DocumentMut;
 
+use self::options::{Change, Options};
 use super::catalogue::{KnownLock, UnknownLock, find};
+use super::times::{self, LONGEST_TIME};
 use crate::counterfactual::{Setting, SettingError};
-use crate::scenario::{Backend, InvalidScenario, Recipe, Scenario, Shop};
+use crate::scenario::{Backend, InvalidScenario, Located, Recipe, Scenario, Shop};
 use crate::writing::words::in_shell;
 
 /// The lock of a question, with a sale that keeps it busy.
@@ -20,6 +24,18 @@ pub struct Question {
     pub scenario: Scenario,
     /// The words of the question as the user typed them, for the commands that the answer proposes.
     pub asked: String,
+    origin: Origin,
+    /// Whether the user has set `shop.work`, even to the check's own value.
+    has_own_work: bool,
+}
+
+/// What a question was made from. A cure is the same with more settings.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Origin {
+    /// The scenario before the settings.
+    text: String,
+    recipe: Recipe,
+    settings: Vec<String>,
 }
 
 /// The reasons why a question cannot be asked.
@@ -46,6 +62,12 @@ pub enum NoQuestion {
         /// The options that can be set.
         known: String,
     },
+    /// No setting stands for the option, and the option is known to break the lock.
+    #[error("fencepost cannot set the option `{name}` of `{lock}`. {danger}")]
+    Danger { lock: String, name: String, danger: String },
+    /// The option does not take this value.
+    #[error("`{setting}`: {reason}")]
+    Value { setting: String, reason: String },
     #[error(transparent)]
     Setting(#[from] SettingError),
     #[error(transparent)]
@@ -58,10 +80,13 @@ const CLIENTS: u16 = 2;
 /// The pieces to sell. No run sells all of them, so the lock is busy to the end.
 const STOCK: u64 = 1_000_000;
 
-/// A run simulates at least this time.
+/// The time between two requests of a client in the runs that count rates, if the user sets no work.
+const USUAL_WORK: (Duration, Duration) = (Duration::from_millis(100), Duration::from_secs(1));
+
+/// A run that counts rates simulates at least this time.
 const LEAST_DURATION: Duration = Duration::from_secs(60);
 
-/// And at most this time: an hour of a busy shop takes seconds to simulate.
+/// A long lease makes it at most this long: an hour of a busy shop takes seconds to simulate.
 const LONGEST_DURATION: Duration = Duration::from_secs(600);
 
 /// The value of `[lock] version`, for recipes that model several releases of their library.
@@ -84,7 +109,7 @@ impl Question {
     ///
     /// `settings` have the form `NAME=VALUE`. The name is an option of the library, such as
     /// `timeout`, or one of `work` and `clients`, or a key of a scenario file, such as
-    /// `network.latency`.
+    /// `network.latency`. `work` is the whole time under the lock.
     ///
     /// ```
     /// use fencepost::check::Question;
@@ -108,17 +133,18 @@ impl Question {
         let (lock, recipe, backend) = find(name, on)?;
         let title = format!("{} {} on {}", lock.library, lock.lock, backend.as_str());
         let text = format!(
-            "title = {}\n\n{}\n[lock]\nrecipe = \"{}\"\n{}\n[shop]\n\
-             work = \"100ms..1s\"\nbuyers = {CLIENTS}\n",
+            "title = {}\n\n{}\n[lock]\nrecipe = \"{}\"\n{}\n[shop]\nbuyers = {CLIENTS}\n",
             toml_edit::Value::from(title),
             backend.new_section(),
             recipe.as_str(),
             lock.keys.trim_start(),
         );
-        let scenario = changed(&text, &lock, &recipe, settings)?;
+        let is_one = on.is_some_and(|on| on.as_str() != backend.as_str());
+        let own = is_one.then(|| "backend.servers=1".to_owned());
         let on = on.map(|on| format!(" --on {}", on.as_str())).unwrap_or_default();
         let asked = format!("{}{on}{}", lock.name, shown(settings));
-        Ok(Self { scenario: busy(scenario), asked, lock: Some(lock) })
+        let settings = own.into_iter().chain(settings.iter().cloned()).collect();
+        Self::new(Some(lock), Origin { text, recipe, settings }, asked)
     }
 
     /// Asks about the lock of a scenario file. The lock, the servers, the network and the clients
@@ -128,11 +154,47 @@ impl Question {
     ///
     /// The text is not a valid scenario, or a setting is not valid.
     pub fn of_file(name: &str, text: &str, settings: &[String]) -> Result<Self, NoQuestion> {
-        // Errors about the file itself come before errors about settings.
-        let as_is = Scenario::from_toml(name, text)?;
-        let scenario = apply(name, text, &named(None, &as_is.lock, settings)?)?;
-        let asked = format!("{}{}", in_shell(name), shown(settings));
-        Ok(Self { lock: None, scenario: busy(scenario), asked })
+        let as_is = without_faults(Scenario::from_toml(name, text)?);
+        let origin =
+            Origin { text: as_is.to_toml(), recipe: as_is.lock, settings: settings.to_vec() };
+        Self::new(None, origin, format!("{}{}", in_shell(name), shown(settings)))
+    }
+
+    fn new(lock: Option<KnownLock>, origin: Origin, asked: String) -> Result<Self, NoQuestion> {
+        let options = Options { lock: lock.as_ref(), recipe: &origin.recipe };
+        let mut changes = Vec::new();
+        for setting in &origin.settings {
+            changes.extend(options.changes(setting)?);
+        }
+        let scenario = with_derived(&origin, lock.as_ref(), changes)?;
+        within_limits(&scenario, &origin.settings)?;
+        let has_own_work = scenario.shop.buyer.work != Shop::default().buyer.work;
+        Ok(Self { lock, scenario: busy(scenario), asked, origin, has_own_work })
+    }
+
+    /// Returns the question that a user asks by adding these settings.
+    pub(super) fn with(&self, more: &[String]) -> Result<Self, NoQuestion> {
+        let again =
+            |origin| Self::new(self.lock.clone(), origin, self.asked.clone() + &shown(more));
+        let mut origin = self.origin.clone();
+        // A program may have changed the scenario since it was read.
+        if again(origin.clone())?.scenario != self.scenario {
+            origin = Origin {
+                text: self.scenario.to_toml(),
+                recipe: self.scenario.lock.clone(),
+                settings: Vec::new(),
+            };
+        }
+        origin.settings.extend_from_slice(more);
+        again(origin)
+    }
+
+    /// Returns the longest time under the lock that the user has set.
+    pub(super) fn hold(&self) -> Option<Duration> {
+        times::users_hold(
+            &self.scenario,
+            self.scenario.shop.buyer.work != USUAL_WORK || self.has_own_work,
+        )
     }
 
     /// Returns the name of the lock.
@@ -152,108 +214,148 @@ fn shown(settings: &[String]) -> String {
     settings.iter().map(|setting| format!(" --set {}", in_shell(setting))).collect()
 }
 
-/// Makes the sale last, and removes what the check itself decides.
+fn without_faults(scenario: Scenario) -> Scenario {
+    scenario.but(|s| {
+        s.faults.clear();
+        s.draw_no_faults();
+        s.expect = None;
+        s.tasks.clear();
+    })
+}
+
+/// Makes the sale last, and long enough for the runs that count rates.
 fn busy(scenario: Scenario) -> Scenario {
     scenario.but(|s| {
         s.shop.stock = STOCK;
+        s.shop.lock_use.rivals_after = Duration::ZERO;
         // With fewer clients, no lock can have a holder too many.
         let permits = u16::try_from(s.lock.permits()).unwrap_or(Shop::MAX_BUYERS);
         s.shop.buyers = s.shop.buyers.max(permits.saturating_add(1).min(Shop::MAX_BUYERS));
-        s.faults.clear();
-        s.random_faults = None;
-        s.expect = None;
-        // Long enough to see a lease end twice.
+        let hold = times::users_hold(s, true);
+        if hold.is_none() {
+            s.shop.buyer.work = USUAL_WORK;
+        }
+        // Long enough to see a lease end twice, and for three holds and ticks.
         let leases = s.lock.lease().unwrap_or_default().saturating_mul(3);
-        s.duration = s.opens_after() + leases.clamp(LEAST_DURATION, LONGEST_DURATION);
+        let holds = 3 * hold.unwrap_or_default().max(times::every(s));
+        s.duration = s.opens_after() + leases.clamp(LEAST_DURATION, LONGEST_DURATION).max(holds);
+        s.limits.simulated = s.limits.simulated.max(s.duration);
     })
 }
 
-/// Applies the user's settings to the scenario of a known lock.
-fn changed(
-    text: &str,
-    lock: &KnownLock,
-    recipe: &Recipe,
-    settings: &[String],
-) -> Result<Scenario, NoQuestion> {
-    let named = named(Some(lock), recipe, settings)?;
-    let scenario = apply(&lock.name, text, &named)?;
-    let is_set = |key: &str| named.iter().any(|it| it.starts_with(&format!("lock.{key}=")));
-    if lock.follows.is_empty() || !is_set(recipe.lease_key()) {
-        return Ok(scenario);
+/// Refuses what no check can run, or what it would change in silence.
+fn within_limits(scenario: &Scenario, settings: &[String]) -> Result<(), NoQuestion> {
+    let refused = |reason: String| {
+        let setting = if settings.is_empty() { scenario.title.clone() } else { settings.join(" ") };
+        Err(NoQuestion::Value { setting, reason })
+    };
+    let times = [
+        times::users_hold(scenario, true).unwrap_or_default(),
+        scenario.lock.free_again_after(),
+        scenario.opens_after(),
+        scenario.stuck_after.unwrap_or_default(),
+        scenario.shop.buyer.store_timeout,
+        scenario.backend.as_ref().map(Backend::recovers_after).unwrap_or_default(),
+        times::every(scenario),
+    ];
+    if times.into_iter().any(|time| time > LONGEST_TIME) {
+        return refused(format!(
+            "a check takes times of up to {} days",
+            LONGEST_TIME.as_secs() / (24 * 3600)
+        ));
     }
-    let lease = scenario.lock.lease().unwrap_or_default().as_millis();
-    let follows = lock.follows.iter().filter(|(key, _)| !is_set(key));
-    let follows = follows
-        .map(|(key, percent)| format!("lock.{key}={}ms", lease * u128::from(*percent) / 100));
-    apply(&lock.name, text, &follows.chain(named.iter().cloned()).collect::<Vec<_>>())
-}
-
-/// Replaces the names that users know by keys of a scenario file.
-fn named(
-    lock: Option<&KnownLock>,
-    recipe: &Recipe,
-    settings: &[String],
-) -> Result<Vec<String>, NoQuestion> {
-    let named = settings.iter().map(|setting| match setting.split_once('=') {
-        Some((name, value)) => Ok(format!("{}={value}", key(lock, recipe, name.trim())?)),
-        None => Err(SettingError::NoValue { text: setting.clone() }.into()),
-    });
-    named.collect()
-}
-
-/// The key of a scenario file that an option sets.
-fn key(lock: Option<&KnownLock>, recipe: &Recipe, name: &str) -> Result<String, NoQuestion> {
-    if name.contains('.') {
-        return Ok(name.to_owned());
-    }
-    let lease = format!("lock.{}", recipe.lease_key());
-    let shop = [("work", "shop.work"), ("clients", "shop.buyers")];
-    let shop = shop.map(|(name, key)| (name.to_owned(), key.to_owned()));
-    let own = lock.into_iter().flat_map(|lock| &lock.options);
-    let mut known: Vec<(String, String)> =
-        own.map(|(name, key)| (name.clone(), format!("lock.{key}"))).collect();
-    if recipe.lease().is_some() {
-        known.push(("lease".to_owned(), lease));
-    }
-    known.extend(shop);
-    if recipe.backends().iter().any(|backend| backend.current_version().is_some()) {
-        known.push(("version".to_owned(), "backend.version".to_owned()));
-    }
-    let names = || known.iter().map(|(name, _)| name.as_str());
-    if let Some(same) = same_name(name, names()) {
-        return Ok(known
-            .iter()
-            .find(|(name, _)| name == same)
-            .map_or_else(String::new, |it| it.1.clone()));
-    }
-    let all = names().collect::<Vec<_>>().join(", ");
-    if let Some(lock) = lock
-        && let Some(fixed) = same_name(name, lock.fixed.iter().map(String::as_str))
+    let sets_clients =
+        |it: &String| it.to_lowercase().contains("clients") || it.contains("shop.buyers");
+    if u32::from(scenario.shop.buyers) <= scenario.lock.permits()
+        && settings.iter().any(sets_clients)
     {
-        let (lock, name) = (lock.name.clone(), fixed.to_owned());
-        return Err(NoQuestion::Fixed { lock, name, known: all });
+        let least = scenario.lock.permits().saturating_add(1);
+        return refused(format!("the lock can fail only with {least} clients or more"));
     }
-    Err(NoQuestion::Option {
-        lock: lock.map_or(recipe.as_str(), |lock| &lock.name).to_owned(),
-        name: name.to_owned(),
-        known: all,
-        similar: near_miss(name, names()).map(str::to_owned),
+    Ok(())
+}
+
+/// Applies the changes, and sets the keys that the library derives from the lease.
+fn with_derived(
+    origin: &Origin,
+    lock: Option<&KnownLock>,
+    mut changes: Vec<Change>,
+) -> Result<Scenario, NoQuestion> {
+    let is_derived = |change: &Change| change.value.as_deref().is_some_and(|it| it.ends_with('%'));
+    // A later setting of a key, or of its whole section, takes the place of an earlier one.
+    for (place, later) in changes.clone().iter().enumerate().rev() {
+        let is_replaced =
+            |it: &Change| it.key == later.key || it.key.starts_with(&format!("{}.", later.key));
+        for earlier in changes[..place].iter_mut().filter(|it| is_replaced(it)) {
+            earlier.value = None;
+        }
+    }
+    let is_set = |key: &str| changes.iter().any(|it| it.key == key);
+    let is_own_lease = is_set(&format!("lock.{}", origin.recipe.lease_key())) && !is_set("lock");
+    let follows = lock.filter(|_| is_own_lease).into_iter().flat_map(|lock| &lock.follows);
+    let follows = follows.map(|(key, percent)| Change {
+        key: format!("lock.{key}"),
+        value: Some(format!("{percent}%")),
+        typed: origin.settings.join(" "),
+    });
+    let follows: Vec<Change> = follows.filter(|it| !is_set(&it.key)).collect();
+    let (derived, given): (Vec<Change>, Vec<Change>) =
+        follows.into_iter().chain(changes).partition(is_derived);
+    // The lease alone says what the derived keys are. Without them, the other keys may not fit together yet.
+    let lease_key = format!("lock.{}", origin.recipe.lease_key());
+    let lease = given.iter().rfind(|it| it.key == lease_key).and_then(|it| it.value.as_deref());
+    let lease = lease.and_then(|lease| parse_duration(lease.trim_matches(['"', '\''])).ok());
+    let lease = lease.or_else(|| apply(&origin.text, &given).ok()?.lock.lease());
+    let mut all = given;
+    for Change { key, value, typed } in derived {
+        let percent = value.and_then(|it| it.trim_end_matches('%').parse::<u16>().ok());
+        let Some((lease, percent)) = lease.zip(percent) else {
+            apply(&origin.text, &all)?;
+            return Err(NoQuestion::Value {
+                setting: typed,
+                reason: "this needs a lease: set one too".to_owned(),
+            });
+        };
+        let value = format!("{}ms", (lease.as_millis() * u128::from(percent) / 100).max(1));
+        all.push(Change { key, value: Some(value), typed });
+    }
+    apply(&origin.text, &all)
+}
+
+/// Reads a scenario after it has changed some of its keys. An error names the setting, since no user wrote this text.
+fn apply(text: &str, changes: &[Change]) -> Result<Scenario, NoQuestion> {
+    let mut document: DocumentMut = text.parse().map_err(|error: toml_edit::TomlError| {
+        SettingError::BadValue { text: text.to_owned(), reason: error.message().to_owned() }
+    })?;
+    for Change { key, value, .. } in changes {
+        let setting = match value {
+            Some(value) => format!("{key}={value}").parse(),
+            None => Setting::left_out(key),
+        };
+        match setting?.apply(&mut document) {
+            Ok(_) | Err(SettingError::NotThere { .. }) => {}
+            Err(error) => return Err(error.into()),
+        }
+    }
+    Scenario::from_toml("check", &document.to_string()).map_err(|invalid| {
+        let Some(Located { problem, .. }) = invalid.problems().first() else {
+            return invalid.into();
+        };
+        let blamed = changes.iter().rfind(|it| it.key == problem.key).or(changes.last());
+        let Some(blamed) = blamed else { return invalid.into() };
+        let advice = [Some(&problem.label), problem.help.as_ref()].into_iter().flatten();
+        let advice = advice.filter(|it| !it.is_empty()).map(|it| format!("; {it}"));
+        let reason = problem.message.clone() + &advice.collect::<String>();
+        NoQuestion::Value { setting: blamed.typed.clone(), reason }
     })
 }
 
-/// Reads a scenario after it has changed some of its keys.
-pub fn apply(name: &str, text: &str, settings: &[String]) -> Result<Scenario, NoQuestion> {
-    if settings.is_empty() {
-        return Ok(Scenario::from_toml(name, text)?);
-    }
-    let mut document: DocumentMut = text.parse().map_err(|error: toml_edit::TomlError| {
-        SettingError::BadValue { text: name.to_owned(), reason: error.message().to_owned() }
-    })?;
-    for setting in settings {
-        setting.parse::<Setting>()?.apply(&mut document)?;
-    }
-    let name = format!("{name} with {}", settings.join(" "));
-    Ok(Scenario::from_toml(&name, &document.to_string())?)
+/// Returns a scenario with other values of some keys.
+pub fn changed(scenario: &Scenario, settings: &[String]) -> Result<Scenario, NoQuestion> {
+    let options = Options { lock: None, recipe: &scenario.lock };
+    let changes: Result<Vec<Vec<Change>>, NoQuestion> =
+        settings.iter().map(|it| options.changes(it)).collect();
+    apply(&scenario.to_toml(), &changes?.concat())
 }
 
 #[cfg(test)]

@@ -1,13 +1,17 @@
 //! The answer of a check: plain data.
 
+use std::cmp::Reverse;
 use std::ops::Range;
 
+use fencepost_faults::toml::same_name;
 use serde::{Serialize, Serializer};
 
-use super::measure::TroubleReport;
-use super::trouble::{MOST_FAULTS, Trouble};
-use super::worst::Worst;
-use crate::judge::ViolationKind;
+use super::case::{Case, CaseName};
+use super::margin::Margin;
+use super::random::RandomRuns;
+use super::rates::{MOST_FAULTS, Trouble, TroubleReport, Worst};
+use crate::judge::Level;
+use crate::scenario::Scenario;
 use crate::seeds::show_range;
 
 /// The answer to the question whether a lock is safe.
@@ -17,9 +21,24 @@ pub struct CheckReport {
     pub lock: LockReport,
     /// The servers, as the name of a backend.
     pub servers: &'static str,
-    /// Whether no run shows a violation. `None` if a kind of trouble had no effect in any run, so
-    /// that the check says nothing about it.
+    /// Whether no run within the user's limits shows a violation. `None` if the lock was not judged.
     pub safe: Option<bool>,
+    /// The worst result within the user's limits.
+    pub level: Level,
+    /// The margins of each fault with a size, for each hold.
+    pub margins: Vec<Margin>,
+    /// The results of each fault without a size, for each hold.
+    pub cases: Vec<Case>,
+    pub random: RandomRuns,
+    /// The settings that have no effect or cannot work.
+    pub warnings: Vec<String>,
+    /// Whether the user has set limits or left cases out.
+    #[serde(skip)]
+    pub(super) has_limits: bool,
+    /// Why a run has no verdict.
+    #[serde(skip)]
+    pub(super) failure: Option<String>,
+    /// The rates under random faults. There are none after [`Check::rates(false)`](super::Check::rates).
     pub troubles: Vec<TroubleReport>,
     /// The run that shows best how the lock fails.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -28,7 +47,7 @@ pub struct CheckReport {
     /// The costs of the lock as it is.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cost: Option<Cost>,
-    /// The conditions of all runs.
+    /// The conditions of the runs that count rates.
     pub base: Base,
     #[serde(serialize_with = "as_text")]
     pub seeds: Range<u64>,
@@ -61,12 +80,21 @@ pub struct LockReport {
     pub has_token: bool,
     /// The lease in milliseconds. `None` if the lock has no lease.
     pub lease_ms: Option<u64>,
+    /// The lease that the servers grant for that.
+    pub granted_lease_ms: Option<u64>,
+    /// Whether the holder renews its lease.
+    pub is_renewed: bool,
+    /// The time under the lock: the user's, or the usual one for the library.
+    pub hold_ms: u64,
+    /// Whether a client holds the lock across its orders.
+    #[serde(skip)]
+    pub(super) is_role: bool,
     /// The differences between the library and the recipe.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub differs: Vec<String>,
 }
 
-/// The conditions of all runs of a check.
+/// The conditions of the runs that count rates.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct Base {
@@ -86,6 +114,16 @@ pub struct CureReport {
     pub change: String,
     /// The same change as keys of a scenario file.
     pub settings: Vec<String>,
+    /// A few lines that make the change, in the library's language or in SQL.
+    pub code: String,
+    /// What the change does not give, or what it takes.
+    pub catch: String,
+    /// The level, the margins and the cases of the same check after the change.
+    pub level: Level,
+    pub margins: Vec<Margin>,
+    pub cases: Vec<Case>,
+    /// Whether clients still finish their orders. If not, the change is no cure.
+    pub finishes_work: bool,
     /// The number of runs that show a violation, with faults of all kinds.
     pub violating: u64,
     /// The number of those runs in which the shop sold wrong or the lock was stuck.
@@ -118,101 +156,63 @@ impl CheckReport {
         self.troubles.iter().find(|trouble| trouble.kind == kind)
     }
 
-    /// Answers the question in one or two sentences.
-    pub fn answer(&self) -> String {
-        let causes = |is_one: &dyn Fn(&TroubleReport) -> bool| -> Vec<String> {
-            // The mix adds nothing to a sentence that names its parts.
-            let single = |it: &&TroubleReport| it.kind != Trouble::Mixed && is_one(it);
-            let alone = self.troubles.iter().filter(single);
-            alone.map(|it| self.cause(it.kind)).collect()
-        };
-        let twice = causes(&|it| it.count(ViolationKind::TwoHolders) > 0);
-        let wrong = causes(&|it| {
-            it.count(ViolationKind::TwoHolders) == 0
-                && it.count(ViolationKind::Oversell) + it.count(ViolationKind::StaleWrite) > 0
-        });
-        let stuck = causes(&|it| it.count(ViolationKind::StuckLock) > 0);
-        let mut parts = Vec::new();
-        if !twice.is_empty() {
-            parts.push(format!("{} gives two holders", one_of(&twice)));
-        }
-        let many = causes(&|it| it.count(ViolationKind::TooManyHolders) > 0);
-        if !many.is_empty() {
-            parts.push(format!("{} gives more holders than permits", one_of(&many)));
-        }
-        if !wrong.is_empty() {
-            parts.push(format!("{} makes the shop sell wrong", one_of(&wrong)));
-        }
-        let torn = causes(&|it| it.count(ViolationKind::TornRead) > 0);
-        if !torn.is_empty() {
-            parts.push(format!("{} shows readers half an order", one_of(&torn)));
-        }
-        let tokens = causes(&|it| it.count(ViolationKind::TokenRegression) > 0);
-        if !tokens.is_empty() {
-            parts.push(format!("{} makes fencing tokens go backwards", one_of(&tokens)));
-        }
-        if !stuck.is_empty() {
-            parts.push(format!("{} leaves a lock that no client can get", one_of(&stuck)));
-        }
-        match self.safe {
-            Some(false) if parts.is_empty() => "Not safe: some runs show violations.".to_owned(),
-            Some(false) => {
-                let more = parts.iter().skip(1).map(|part| format!(" {}.", capital(part)));
-                format!("Not safe: {}.{}", parts[0], more.collect::<String>())
-            }
-            Some(true) => {
-                let runs: u64 = self.troubles.iter().map(|it| it.runs).sum();
-                format!("No violation found in {runs} runs.")
-            }
-            None => {
-                let silent = self.troubles.iter().filter(|it| !it.is_judged());
-                let silent: Vec<&str> = silent.map(|it| it.kind.label()).collect();
-                format!(
-                    "Not judged: no fault of these kinds had an effect in any run: {}.",
-                    silent.join(", ")
-                )
-            }
-        }
+    /// Whether every margin and every case has a verdict. [`CheckReport::level`] hides those that have none behind a
+    /// failure.
+    pub fn is_all_judged(&self) -> bool {
+        let levels =
+            self.margins.iter().map(|it| it.level).chain(self.cases.iter().map(|it| it.level));
+        self.failure.is_none() && { levels }.all(|level| level != Level::NotJudged)
     }
 
-    fn cause(&self, kind: Trouble) -> String {
-        match (kind, self.lock.lease_ms) {
-            (Trouble::Pause, Some(_)) => format!("{} longer than the lease", kind.cause()),
-            _ => kind.cause().to_owned(),
-        }
+    /// Returns the run that shows a margin, a case or a find of the random faults: `pause`, `master-dies`,
+    /// `random:17`. The scenario has its seed.
+    pub fn run(&self, name: &str) -> Option<&Scenario> {
+        let runs = self.runs();
+        let name = same_name(name, runs.iter().map(|run| run.0.as_str()))?;
+        runs.iter().find(|run| run.0 == name).map(|run| run.2)
     }
 
-    /// Whether a check found a violation.
-    pub(super) fn verdict(troubles: &[TroubleReport]) -> Option<bool> {
-        if troubles.iter().any(|it| it.violating + it.failed > 0) {
-            Some(false)
-        } else {
-            troubles.iter().all(TroubleReport::is_judged).then_some(true)
+    /// Returns the names that [`CheckReport::run`] takes, the worst first.
+    pub fn run_names(&self) -> Vec<String> {
+        let mut names: Vec<String> = Vec::new();
+        for (name, ..) in self.runs() {
+            names.extend(Some(name).filter(|name| !names.contains(name)));
         }
+        names
+    }
+
+    /// Returns the name of the run that shows the worst result. `None` if nothing went wrong.
+    pub(super) fn worst_run(&self) -> Option<String> {
+        self.runs().into_iter().next().filter(|run| run.1 > Level::NotJudged).map(|run| run.0)
+    }
+
+    /// Returns all runs with their names, the worst first.
+    fn runs(&self) -> Vec<(String, Level, &Scenario)> {
+        let mut margins: Vec<&Margin> = self.margins.iter().collect();
+        margins.sort_by_key(|it| (it.fault != "pause", it.breaks_from().unwrap_or(u64::MAX)));
+        let margins = margins
+            .into_iter()
+            .filter_map(|it| Some((it.fault.to_owned(), it.level, it.run.as_deref()?)));
+        let cases = self
+            .cases
+            .iter()
+            .filter_map(|it| Some((it.name.to_owned(), it.level, it.run.as_deref()?)));
+        let random =
+            self.random.found.iter().map(|it| (format!("random:{}", it.seed), it.level, &*it.run));
+        let mut runs: Vec<_> = margins.chain(cases).chain(random).collect();
+        runs.sort_by_key(|(name, level, _)| (Reverse(*level), name != CaseName::NoFault.as_str()));
+        runs
     }
 }
 
 impl Base {
-    pub(super) fn new(scenario: &crate::scenario::Scenario) -> Self {
+    pub(super) fn new(scenario: &Scenario) -> Self {
         let open = scenario.duration.saturating_sub(scenario.opens_after());
         Self {
             duration_ms: u64::try_from(open.as_millis()).unwrap_or(u64::MAX),
             clients: scenario.shop.buyers,
             max_faults: MOST_FAULTS,
         }
-    }
-}
-
-fn capital(text: &str) -> String {
-    let mut letters = text.chars();
-    letters.next().map(|first| first.to_uppercase().chain(letters).collect()).unwrap_or_default()
-}
-
-/// `a`, `a or b`, `a, b or c`.
-fn one_of(items: &[String]) -> String {
-    match items {
-        [all @ .., last] if !all.is_empty() => format!("{} or {last}", all.join(", ")),
-        items => items.concat(),
     }
 }
 

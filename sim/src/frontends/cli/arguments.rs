@@ -46,9 +46,9 @@ pub struct Arguments {
 pub enum Command {
     /// Answers the question "is my lock safe?" for a lock library, and measures what would help.
     ///
-    /// It runs the lock under each kind of trouble: process pauses, crashes, network cuts, failovers, restarts, wrong clocks and slow
-    /// disks. The exit code is 0 if it finds no violation, and 1 if it finds one. It is 4 if a kind of fault never had an effect, so that the
-    /// result says nothing about it.
+    /// It finds the smallest pause, network cut, clock step and late write that break the lock, runs failures of its servers, and tries
+    /// cures. The exit code is 0 if the lock holds within the limits of --assume, or if --accept names its level. It is 1 if the lock
+    /// overlaps, gets stuck or loses data, and 4 if it was not judged.
     #[command(
         after_help = "Example: fencepost check redis-py --on sentinel --set timeout=10s --set work=2s"
     )]

@@ -8,10 +8,11 @@ use std::time::Duration;
 
 use clap::ValueEnum;
 use fencepost::check::{
-    self, Check, CheckError, CheckReport, KnownLock, NoQuestion, Question, TextOptions, Trouble,
-    UnknownLock, known_locks,
+    self, Assumed, Check, CheckError, CheckReport, KnownLock, NoQuestion, Question, TextOptions,
+    Trouble, UnknownLock, known_locks,
 };
 use fencepost::hunt::HuntReport;
+use fencepost::judge::Level;
 use fencepost::report::html::Besides;
 use fencepost::scenario::{Backend, Scenario};
 use fencepost_faults::toml::same_name;
@@ -27,31 +28,95 @@ pub struct Arguments {
     /// people use the lock.
     #[arg(long, value_name = "SERVERS", value_parser = new::read_backend, requires = "lock")]
     on: Option<Backend>,
-    /// Sets an option of the library (timeout=10s), how long a client works with the lock (work=2s), the number of clients
+    /// Sets an option of the library (timeout=10s), the whole time under the lock (work=2s), the number of clients
     /// (clients=5), or a key of a scenario file (network.latency=5ms).
     #[arg(long, value_name = "NAME=VALUE", requires = "lock")]
     set: Vec<String>,
-    /// The number of runs for each kind of trouble, or their seeds as A..B. The default takes some seconds.
+    /// Judges the lock within your own limits: pause=4s,cut=10s,clock=1s,late-write=2s. CASE=never leaves a case out.
+    #[arg(long, value_name = "FAULT=LIMIT,…", requires = "lock")]
+    assume: Vec<String>,
+    /// Makes the exit code 0 for this level too.
+    #[arg(
+        long,
+        value_name = "LEVEL",
+        value_enum,
+        ignore_case = true,
+        requires = "lock",
+        conflicts_with = "run"
+    )]
+    accept: Option<Accepted>,
+    /// Also shows how often random faults of each kind break the lock.
+    #[arg(long, requires = "lock", conflicts_with = "run")]
+    rates: bool,
+    /// The number of runs with random faults, or their seeds as A..B.
     #[arg(long, value_name = "N", value_parser = compare::read_seeds, allow_hyphen_values = true)]
     seeds: Option<Range<u64>>,
     /// The number of runs at the same time. The default is the number of cores.
     #[arg(long, value_name = "N", value_parser = hunt::read_jobs, allow_hyphen_values = true)]
     jobs: Option<NonZeroUsize>,
-    /// Shows one run of the check as a timeline, such as pause:17.
-    #[arg(long, value_name = "TROUBLE:SEED", value_parser = read_run, requires = "lock")]
-    run: Option<(Trouble, u64)>,
+    /// Shows the run behind a margin or a case, such as pause or master-dies. pause:17 is a run of --rates.
+    #[arg(long, value_name = "NAME", value_parser = read_run, requires = "lock")]
+    run: Option<Wanted>,
     /// Describes the lock's model: the library's defaults, their source, and the differences.
-    #[arg(long, requires = "lock", conflicts_with_all = ["run", "out", "seeds", "format"])]
+    #[arg(long, requires = "lock", conflicts_with_all = ["run", "out", "seeds", "format", "assume", "accept", "rates"])]
     about: bool,
-    /// Checks all known locks on all their servers, and writes a page with the results. That takes minutes.
+    /// Checks all known locks on all their servers, and writes a page with the results.
     #[arg(long, conflicts_with = "lock")]
     all: bool,
     /// The format of the answer.
     #[arg(long, value_enum, default_value_t = CheckFormat::Text)]
     format: CheckFormat,
-    /// Writes the scenario behind the answer to this file, for `run`, `hunt` and `shrink`. With --all, writes the page.
+    /// Writes the scenario behind the answer to this file, for `run`, `hunt` and `shrink`. A name that ends with the
+    /// --format (.html, .json) gets the result instead. With --all, writes the page.
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub enum Accepted {
+    /// Two holders, a stale write or an older token, and no data lost.
+    Overlaps,
+}
+
+/// The run that `--run` names.
+#[derive(Clone)]
+pub enum Wanted {
+    /// A margin, a case or a find of the random faults.
+    Named(String),
+    Rate(Trouble, u64),
+}
+
+impl Arguments {
+    /// The file for the result. Other files get the scenario.
+    fn result_file(&self) -> Option<&Path> {
+        let ending = match self.format {
+            CheckFormat::Text => return None,
+            CheckFormat::Json => "json",
+            CheckFormat::Html => "html",
+        };
+        self.out
+            .as_deref()
+            .filter(|path| path.extension().is_some_and(|it| it.eq_ignore_ascii_case(ending)))
+    }
+
+    fn write_scenario(&self, scenario: &Scenario) -> Result<(), Report> {
+        let path = self.out.as_deref().filter(|_| self.result_file().is_none());
+        path.map_or(Ok(()), |path| output::text(Some(path), &scenario.to_toml()))
+    }
+
+    /// The command that gives the same answer.
+    fn command(&self, question: &Question) -> String {
+        let limits: String = self.assume.join(",").split_whitespace().collect();
+        let assume = (!limits.is_empty()).then(|| format!(" --assume {limits}"));
+        let seeds =
+            self.seeds.as_ref().map(|seeds| format!(" --seeds {}..{}", seeds.start, seeds.end));
+        format!(
+            "fencepost check {}{}{}",
+            question.asked,
+            assume.unwrap_or_default(),
+            seeds.unwrap_or_default()
+        )
+    }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -78,52 +143,53 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
         output::to_stdout(|out| out.write_all(text.as_bytes()))?;
         return Ok(Ending::AsExpected);
     }
-    if let Some((trouble, seed)) = arguments.run {
-        return show_run(arguments, &question, trouble, seed);
+    let assumed: Assumed =
+        arguments.assume.join(",").parse().map_err(|why| miette!("--assume: {why}"))?;
+    let limits = assumed.limits();
+    let check = prepared(arguments, Check::new(question.clone())).assume(assumed);
+    if let Some(wanted) = &arguments.run {
+        return show_run(arguments, &question, check, wanted);
     }
-    if let Some(path) = &arguments.out {
-        let toml = scenario(&question, Trouble::Mixed)?.to_toml();
-        output::to_file(path, |out| out.write_all(toml.as_bytes()))?;
-    }
-    answer(arguments, question)
+    arguments
+        .write_scenario(&scenario(&question, Trouble::Mixed)?.but(|s| s.random_limits = limits))?;
+    // JSON has the keys of the rates in any case.
+    let check = check.rates(arguments.rates || arguments.format == CheckFormat::Json);
+    answer(arguments, &check, &arguments.command(&question))
 }
 
 /// Prints the verdict as soon as it is there, and the cures after it.
-fn answer(arguments: &Arguments, question: Question) -> Result<Ending, Failed> {
-    let command = format!("fencepost check {}", question.asked);
-    let check = prepared(arguments, Check::new(question));
+fn answer(arguments: &Arguments, check: &Check, command: &str) -> Result<Ending, Failed> {
     let (for_troubles, for_cures) = check.runs();
     let colour = output::wants_colour(&io::stdout());
-    let options = TextOptions { colour, command: Some(&command) };
-    let is_text = arguments.format == CheckFormat::Text;
-    let print = |text: String| output::to_stdout(|out| out.write_all(text.as_bytes()));
+    let options = TextOptions { colour, command: Some(command) };
+    let print = |text: String| output::text(arguments.result_file(), &text);
 
     let Some((mut report, elapsed)) = watched(for_troubles, |progress| check.troubles(progress))?
     else {
         return Ok(Ending::Interrupted);
     };
-    if is_text {
+    if arguments.format == CheckFormat::Text {
         print(check::text(&report, &options))?;
     }
     let cured = watched(for_cures, |progress| check.add_cures(&mut report, progress))?;
     let Some(((), more)) = cured else { return Ok(Ending::Interrupted) };
     report.elapsed_ms = u64::try_from((elapsed + more).as_millis()).unwrap_or(u64::MAX);
-    match arguments.format {
-        CheckFormat::Text => print(check::cures_text(&report, &options))?,
-        CheckFormat::Html => print(check::page(&report))?,
-        CheckFormat::Json => output::to_stdout(|out| {
-            serde_json::to_writer_pretty(&mut *out, &report)?;
-            out.write_all(b"\n")
-        })?,
-    }
-    Ok(ending(&report))
+    print(match arguments.format {
+        CheckFormat::Text => check::cures_text(&report, &options),
+        CheckFormat::Html => check::page(&report),
+        CheckFormat::Json => serde_json::to_string_pretty(&report).unwrap_or_default() + "\n",
+    })?;
+    Ok(ending(&report, arguments.accept))
 }
 
-const fn ending(report: &CheckReport) -> Ending {
-    match report.safe {
-        Some(true) => Ending::AsExpected,
-        Some(false) => Ending::NotAsExpected,
-        None => Ending::NotJudged,
+fn ending(report: &CheckReport, accepted: Option<Accepted>) -> Ending {
+    match report.level {
+        Level::Holds => Ending::AsExpected,
+        Level::NotJudged => Ending::NotJudged,
+        // What was not judged could be worse than what the user accepts.
+        Level::Overlaps if accepted.is_some() && !report.is_all_judged() => Ending::NotJudged,
+        Level::Overlaps if accepted.is_some() => Ending::AsExpected,
+        _ => Ending::NotAsExpected,
     }
 }
 
@@ -155,7 +221,10 @@ fn prepared(arguments: &Arguments, mut check: Check) -> Check {
 /// A lock of the catalogue, or that of a scenario file. A path or the ending `.toml` means a file.
 fn question(lock: &Path, arguments: &Arguments) -> Result<Question, Report> {
     let name = lock.to_string_lossy();
-    let is_file = lock.is_file() || name.ends_with(".toml") || name.contains(['/', '\\']);
+    let is_known =
+        || known_locks().iter().any(|lock| lock.names().any(|it| same_name(&name, [it]).is_some()));
+    let is_file =
+        lock.is_file() || name.ends_with(".toml") || (name.contains(['/', '\\']) && !is_known());
     let question = if is_file {
         if let Some(on) = &arguments.on {
             let help = format!("use `--set 'backend={{kind=\"{}\"}}'`", on.as_str());
@@ -206,16 +275,29 @@ fn scenario(question: &Question, trouble: Trouble) -> Result<Scenario, Report> {
 fn show_run(
     arguments: &Arguments,
     question: &Question,
-    trouble: Trouble,
-    seed: u64,
+    check: Check,
+    wanted: &Wanted,
 ) -> Result<Ending, Failed> {
-    let scenario = scenario(question, trouble)?.but(|s| s.seed = seed);
-    let outcome = scenario.run(seed).map_err(|failure| miette!("{failure}"))?;
-    if let Some(path) = &arguments.out {
-        output::to_file(path, |out| out.write_all(scenario.to_toml().as_bytes()))?;
-    }
-    let replay = format!("fencepost check {} --run {trouble}:{seed}", question.asked);
-    output::to_stdout(|out| match arguments.format {
+    let (scenario, name) = match wanted {
+        Wanted::Rate(trouble, seed) => {
+            (scenario(question, *trouble)?.but(|s| s.seed = *seed), format!("{trouble}:{seed}"))
+        }
+        Wanted::Named(name) => {
+            let check = check.rates(false);
+            let Some((report, _)) = watched(0, |progress| check.troubles(progress))? else {
+                return Ok(Ending::Interrupted);
+            };
+            let known = || report.run_names().join(", ");
+            let run = report
+                .run(name)
+                .ok_or_else(|| miette!("this check has no run `{name}` (it has: {})", known()))?;
+            (run.clone().but(|s| s.title = format!("{} ({name})", s.title)), name.clone())
+        }
+    };
+    let outcome = scenario.run(scenario.seed).map_err(|failure| miette!("{failure}"))?;
+    arguments.write_scenario(&scenario)?;
+    let replay = format!("{} --run {name}", arguments.command(question));
+    let write = |out: &mut output::Out<'_>| match arguments.format {
         CheckFormat::Text => {
             let colour = output::wants_colour(&io::stdout());
             output::page(out, &scenario, &outcome, colour, Some(&replay))
@@ -225,14 +307,18 @@ fn show_run(
             let besides = Besides::of(&scenario, &outcome);
             out.write_all(besides.page(&scenario, &outcome, Some(&replay)).as_bytes())
         }
-    })?;
+    };
+    match arguments.result_file() {
+        Some(path) => output::to_file(path, write)?,
+        None => output::to_stdout(write)?,
+    }
     let is_clean = outcome.verdict.violations.is_empty();
     Ok(if is_clean { Ending::AsExpected } else { Ending::NotAsExpected })
 }
 
 fn all(arguments: &Arguments) -> Result<Ending, Failed> {
-    let overview =
-        watched(0, |progress| check::overview(|check| prepared(arguments, check), progress))?;
+    let prepare = |check| prepared(arguments, check).rates(arguments.format == CheckFormat::Json);
+    let overview = watched(0, |progress| check::overview(prepare, progress))?;
     let Some((overview, _)) = overview else { return Ok(Ending::Interrupted) };
     let text = match arguments.format {
         CheckFormat::Json => serde_json::to_string_pretty(&overview).unwrap_or_default() + "\n",
@@ -282,18 +368,28 @@ fn about(question: &Question) -> String {
         add("Differences between the library and the model", &lock.differs);
         add("Not verified", &lock.unverified);
     }
+    for (change, code) in Check::new(question.clone()).cure_codes() {
+        add(&format!("Cure: {change}"), &code.lines().map(str::to_owned).collect::<Vec<_>>());
+    }
     let scenario = question.scenario.to_toml();
     add("The model as a scenario", &scenario.lines().map(str::to_owned).collect::<Vec<_>>());
     text
 }
 
 /// Reads `--run`.
-fn read_run(text: &str) -> Result<(Trouble, u64), String> {
+fn read_run(text: &str) -> Result<Wanted, String> {
+    let Some((name, seed)) = text.split_once(':').filter(|(name, _)| name.trim() != "random")
+    else {
+        return Ok(Wanted::Named(text.trim().to_owned()));
+    };
     let names = Trouble::ALL.map(Trouble::as_str);
-    let accepted =
-        || format!("write TROUBLE:SEED, such as pause:17. The troubles are: {}", names.join(", "));
-    let (name, seed) = text.split_once(':').ok_or_else(accepted)?;
     let name = same_name(name.trim(), names);
     let trouble = Trouble::ALL.into_iter().find(|trouble| Some(trouble.as_str()) == name);
-    trouble.zip(seed.trim().parse().ok()).ok_or_else(accepted)
+    trouble.zip(seed.trim().parse().ok()).map(|(trouble, seed)| Wanted::Rate(trouble, seed)).ok_or_else(|| {
+        format!(
+            "write the name of a margin or a case, such as pause, or TROUBLE:SEED, such as pause:17. \
+             The troubles are: {}",
+            names.join(", ")
+        )
+    })
 }

@@ -30,10 +30,11 @@ use super::Contender;
 use super::renewal::EXTEND_IF_OWN;
 use super::set_nx::SetNx;
 use crate::locks::keeper::Keeper;
+use crate::locks::lent::Lent;
 use crate::locks::{Grant, Lock, Origin};
 use crate::note::{Name, ReleaseOutcome};
 use crate::process::Host;
-use crate::redis::client::{Address, CallError, Script, ScriptCall};
+use crate::redis::client::{Address, CallError, Client, Script, ScriptCall};
 use crate::redis::resp::Reply;
 use crate::time::Mono;
 
@@ -51,6 +52,7 @@ pub struct RedisPyLock {
     settings: RedisPySettings,
     retry: Retry,
     keeper: Option<Keeper>,
+    lent: Lent<Client>,
     /// The end of the lease, as far as the client knows.
     until: Rc<Cell<Option<Mono>>>,
 }
@@ -61,7 +63,15 @@ impl RedisPyLock {
         let address = address.into();
         let retry = Retry::new(&settings, &address);
         let lock = SetNx::new(host.clone(), address, settings.on_one_key());
-        Self { host, lock, settings, retry, keeper: None, until: Rc::default() }
+        Self {
+            host,
+            lock,
+            settings,
+            retry,
+            keeper: None,
+            lent: Lent::default(),
+            until: Rc::default(),
+        }
     }
 
     async fn run(&mut self, script: &ScriptCall) -> Result<Reply, CallError> {
@@ -102,20 +112,23 @@ impl RedisPyLock {
     }
 
     /// Starts the thread of the application that calls `extend`, if it has one.
-    fn keep(&self) -> Option<Keeper> {
+    fn keep(&mut self) -> Option<Keeper> {
         let RedisPySettings { extend_every, extend_by, replace_ttl, .. } = self.settings;
         let (every, lease) = extend_every.zip(self.settings.lease())?;
         let (script, usual) =
             if replace_ttl { (EXTEND_IF_OWN, lease) } else { (ADD_IF_OWN, every) };
         let by = extend_by.unwrap_or(usual);
-        let Contender { client, key, value, .. } = &self.lock.contender;
+        let Contender { client, key, value, .. } = &mut self.lock.contender;
         let arguments = [value.clone(), Bytes::from(by.as_millis().to_string())];
         let script = Script::new(script).call([key.clone()], arguments);
-        let (mut client, key) = (client.sibling(), key.clone());
+        let (spare, key) = (client.sibling(), key.clone());
+        let client = self.lent.lend(client, spare);
         let (host, retry, until) = (self.host.clone(), self.retry, Rc::clone(&self.until));
         Some(Keeper::start(&self.host, every, async move || {
             let from = if replace_ttl { Some(host.mono()) } else { until.get() };
-            match retry.run(&host, &mut client, &key, &script).await {
+            let extend = async |client: &mut Client| retry.run(&host, client, &key, &script).await;
+            let Some(answer) = client.with(extend).await else { return false };
+            match answer {
                 Ok(Reply::Int(1)) => until.set(from.map(|from| from + by)),
                 Ok(_) => return false,
                 Err(_) => {}
@@ -127,6 +140,7 @@ impl RedisPyLock {
     async fn stop_extending(&mut self) {
         if let Some(keeper) = self.keeper.take() {
             keeper.stop().await;
+            self.lent.take_back(&mut self.lock.contender.client);
         }
     }
 }

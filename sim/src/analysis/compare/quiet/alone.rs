@@ -10,12 +10,16 @@ use crate::scenario::{Failure, Scenario};
 /// The crashes that the time until another client has the lock is measured with.
 const CRASHES: u64 = 5;
 
-/// Measures a lock without contention, and after the crash of a holder.
-///
-/// # Errors
-///
-/// A run failed.
-pub fn costs(scenario: &Scenario, pool: &ThreadPool) -> Result<(Load, Option<Crash>), Failure> {
-    let row = Row { name: "lock", title: "lock", scenario: scenario.clone() };
-    Ok((load(&row, Clients::One, &(0..1), pool)?, crash(&row, &(0..CRASHES), pool)?))
+fn row(scenario: &Scenario) -> Row {
+    Row { name: "lock", title: "lock", scenario: scenario.clone() }
+}
+
+/// Returns the costs of a lock for one client.
+pub fn load_cost(scenario: &Scenario, pool: &ThreadPool) -> Result<Load, Failure> {
+    load(&row(scenario), Clients::One, &(0..1), pool)
+}
+
+/// Returns for how long a crashed holder blocks the lock.
+pub fn crash_cost(scenario: &Scenario, pool: &ThreadPool) -> Result<Option<Crash>, Failure> {
+    crash(&row(scenario), &(0..CRASHES), pool)
 }

@@ -31,7 +31,7 @@ use rayon::ThreadPool;
 use rayon::prelude::*;
 use serde::Serialize;
 
-pub use self::alone::costs;
+pub use self::alone::{crash_cost, load_cost};
 use self::figures::{jain, nearest_rank, per_thousand, ratio};
 use self::watch::{Cost, aftermath, cost};
 use super::cell::CellName;

@@ -105,6 +105,7 @@ impl Scenario {
     }
 
     /// Reads a scenario whose faults and links can also name these nodes.
+    #[cfg(feature = "serve")]
     pub(crate) fn read_with_nodes(
         name: &str,
         text: &str,

@@ -1,8 +1,9 @@
 //! `[random_faults]`: the kinds of faults that each seed draws from.
 
-use fencepost_faults::toml::{AllOf, Keys, Maybe, OneOf, Row, Switch, Table, Value, written};
-use fencepost_faults::{FaultKind, FaultTargets, RandomFaults};
+use fencepost_faults::toml::{AllOf, Keys, Maybe, OneOf, Row, Switch, Table, Time, Value, written};
+use fencepost_faults::{FaultKind, FaultLimits, FaultTargets, RandomFaults};
 
+use crate::keys::ZERO;
 use crate::scenario::Scenario;
 
 /// More than hunts can use: a plan in which everything fails shows nothing.
@@ -22,10 +23,20 @@ struct Draw {
     on: Option<FaultTargets>,
     focused: bool,
     pairs: bool,
+    limits: FaultLimits,
 }
 
 /// An empty section. Three faults are enough for most failures, and few enough to tell which of them did it.
-const EMPTY: Draw = Draw { kinds: None, max: 3, on: None, focused: false, pairs: false };
+fn empty() -> Draw {
+    Draw {
+        kinds: None,
+        max: 3,
+        on: None,
+        focused: false,
+        pairs: false,
+        limits: FaultLimits::default(),
+    }
+}
 
 fn random_faults(keys: &mut Keys<'_, '_>, it: &mut Draw) {
     let accepted = FaultKind::list().iter().map(|kind| (kind.as_str(), *kind)).collect();
@@ -43,12 +54,22 @@ fn random_faults(keys: &mut Keys<'_, '_>, it: &mut Draw) {
     let pairs = "whether a fault can bring a second one: at another server, at the next holder of \
                  the lock, or on the client's other connections";
     keys.key("pairs", pairs, Switch, &mut it.pairs);
+    let (time, limits) = (|| Maybe(Time::from(ZERO)), &mut it.limits);
+    let pause =
+        "how long the pauses of a run last at most, in all; without this key, there is no limit";
+    keys.key("pause", pause, time(), &mut limits.pause);
+    let cut = "the same for the time in which the lock's servers cannot be reached";
+    keys.key("cut", cut, time(), &mut limits.cut);
+    keys.key("clock", "the same for the errors of the clocks", time(), &mut limits.clock);
+    let late =
+        "the same for the delay of requests to the store; with this key, the store does not crash";
+    keys.key("late_write", late, time(), &mut limits.late_write);
 }
 
 /// Reads the section into a scenario that has its backend and its shop. `is_known` says whether
 /// these could be read.
 pub(super) fn read_random_faults(mut table: Table<'_>, scenario: &mut Scenario, is_known: bool) {
-    let mut draw = EMPTY;
+    let mut draw = empty();
     let mut keys = Keys::reading(&mut table);
     random_faults(&mut keys, &mut draw);
     let is_read = !keys.has_refused_any();
@@ -63,7 +84,7 @@ pub(super) fn read_random_faults(mut table: Table<'_>, scenario: &mut Scenario, 
         let kinds = draw.kinds.unwrap_or_else(|| scenario.kinds_to_draw(draw.on));
         scenario.random_faults = Some(RandomFaults { kinds, max: draw.max });
         (scenario.random_on, scenario.random_focused) = (draw.on, draw.focused);
-        scenario.random_pairs = draw.pairs;
+        (scenario.random_pairs, scenario.random_limits) = (draw.pairs, draw.limits);
     }
 }
 
@@ -91,7 +112,7 @@ fn check_group(value: &Value<'_>, on: FaultTargets, scenario: &Scenario) {
 
 /// The keys of an empty section.
 pub(super) fn blank_rows() -> Vec<Row> {
-    rows(&EMPTY)
+    rows(&empty())
 }
 
 fn rows(it: &Draw) -> Vec<Row> {
@@ -101,6 +122,13 @@ fn rows(it: &Draw) -> Vec<Row> {
 /// Writes the kinds in full: a later release may have more, and a draw from more is another draw.
 pub(super) fn write_random_faults(it: &RandomFaults, scenario: &Scenario) -> String {
     let (on, focused, pairs) = (scenario.random_on, scenario.random_focused, scenario.random_pairs);
-    let draw = Draw { kinds: Some(it.kinds.clone()), max: it.max, on, focused, pairs };
+    let draw = Draw {
+        kinds: Some(it.kinds.clone()),
+        max: it.max,
+        on,
+        focused,
+        pairs,
+        limits: scenario.random_limits,
+    };
     format!("\n[random_faults]\n{}", written(&rows(&draw), &blank_rows()))
 }

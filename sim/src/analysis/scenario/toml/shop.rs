@@ -52,6 +52,10 @@ pub(super) fn shop(keys: &mut Keys<'_, '_>, it: &mut Shop) {
 
 /// `try_for` is a key of `[lock]`.
 fn lock_use(keys: &mut Keys<'_, '_>, it: &mut LockUse) {
+    let hold = "how long a buyer works between its read and its write; without this key, `work`";
+    keys.key("hold", hold, Maybe(Times), &mut it.hold);
+    let rivals = "how much later than the first buyer the others start; under a semaphore, one buyer for each permit is first";
+    keys.key("rivals_after", rivals, Time::from(ZERO), &mut it.rivals_after);
     let without = "what a buyer does that has waited for longer than `lock.try_for`";
     let reactions = OneOf("reaction", WithoutLock::ALL);
     keys.key("without_lock", without, reactions, &mut it.without_lock);

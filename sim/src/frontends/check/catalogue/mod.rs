@@ -1,6 +1,7 @@
 //! The locks that people use, by the names of their libraries, with the libraries' real defaults.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::LazyLock;
 
 use fencepost_faults::toml::{near_miss, same_name};
 use serde::Deserialize;
@@ -53,18 +54,67 @@ pub struct KnownLock {
     /// What a recipe for this lock would need, if there is none.
     #[serde(default)]
     pub missing: Option<String>,
+    #[serde(default)]
+    pub(super) used_for: UsedFor,
+    /// The unit of a bare number, for each option or for `all`.
+    #[serde(default)]
+    pub(super) units: BTreeMap<String, String>,
+    /// The keys that stand for an `option=value` with a meaning of its own.
+    #[serde(default)]
+    pub(super) values: BTreeMap<String, Vec<String>>,
+    /// What a fixed option is known to break.
+    #[serde(default)]
+    pub(super) dangers: BTreeMap<String, String>,
+}
+
+/// How people use a library. That decides the holds to try, if the user sets no `work`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum UsedFor {
+    #[default]
+    Request,
+    Job,
+    /// A process holds the lock for as long as it lives.
+    Role,
+}
+
+/// A lock that people ask about, and whose servers have no model.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Absent {
+    names: Vec<String>,
+    advice: String,
 }
 
 impl KnownLock {
+    /// Returns the unit in which the library takes a bare number for an option.
+    pub(super) fn unit(&self, option: &str) -> Option<&str> {
+        let unit = self.units.get(option).or_else(|| self.units.get("all"));
+        unit.map(String::as_str)
+            .filter(|unit| !unit.is_empty() && self.options.contains_key(option))
+    }
+
     /// Returns all names of the lock.
     pub fn names(&self) -> impl Iterator<Item = &str> {
         [&self.name].into_iter().chain(&self.also).map(String::as_str)
     }
 }
 
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 struct File {
     lock: Vec<KnownLock>,
+    absent: Vec<Absent>,
+}
+
+fn file() -> &'static File {
+    static FILE: LazyLock<File> = LazyLock::new(|| {
+        // A test reads the same text.
+        let mut file: File = toml::from_str(include_str!("locks.toml")).unwrap_or_default();
+        let languages: Vec<String> = file.lock.iter().map(|lock| lock.language.clone()).collect();
+        file.lock.sort_by_key(|lock| languages.iter().position(|it| *it == lock.language));
+        file
+    });
+    &FILE
 }
 
 /// Returns all locks that fencepost knows by name, ordered by language.
@@ -75,9 +125,7 @@ struct File {
 /// assert_eq!(redis_py.recipe.as_deref(), Some("redis-py"));
 /// ```
 pub fn known_locks() -> Vec<KnownLock> {
-    let file: Result<File, _> = toml::from_str(include_str!("locks.toml"));
-    // A test reads the same text.
-    file.map(|file| file.lock).unwrap_or_default()
+    file().lock.clone()
 }
 
 /// The reasons why a name does not lead to a lock.
@@ -113,7 +161,16 @@ pub type Found = (KnownLock, Recipe, Backend);
 ///
 /// The catalogue has no such lock, or the lock does not run on these servers.
 pub fn find(name: &str, on: Option<&Backend>) -> Result<Found, UnknownLock> {
-    let locks = known_locks();
+    // Before the usual comparison, which takes `GET_LOCK` for Redisson's `getLock`.
+    let is_absent =
+        |it: &&Absent| it.names.iter().any(|known| known.eq_ignore_ascii_case(name.trim()));
+    if let Some(absent) = file().absent.iter().find(is_absent) {
+        return Err(UnknownLock::NotModelled {
+            name: name.to_owned(),
+            missing: absent.advice.clone(),
+        });
+    }
+    let locks = &file().lock;
     // Two entries may have one name, for different servers.
     let names: BTreeSet<&str> = locks.iter().flat_map(KnownLock::names).collect();
     let same = same_name(name, names.iter().copied());
@@ -134,8 +191,13 @@ pub fn find(name: &str, on: Option<&Backend>) -> Result<Found, UnknownLock> {
         Some(backend) => backend.as_str(),
         None => first.on.first().map_or("", String::as_str),
     };
-    let lock = found.iter().find(|lock| lock.on.iter().any(|one| one == servers));
-    let backend = on.cloned().or_else(|| Backend::named(servers));
+    let runs_on =
+        |servers: &str| found.iter().find(|lock| lock.on.iter().any(|one| one == servers));
+    // RedLock also works with one server.
+    let is_one = servers == "redis" && runs_on(servers).is_none();
+    let servers = if is_one { "redis-independent" } else { servers };
+    let lock = runs_on(servers);
+    let backend = on.filter(|_| !is_one).cloned().or_else(|| Backend::named(servers));
     let recipe = lock.and_then(|lock| Recipe::named(lock.recipe.as_deref()?));
     let complete = lock.zip(recipe).zip(backend);
     complete.map(|((lock, recipe), backend)| ((*lock).clone(), recipe, backend)).ok_or_else(|| {
@@ -150,7 +212,8 @@ pub fn find(name: &str, on: Option<&Backend>) -> Result<Found, UnknownLock> {
 
 /// A recipe is a lock too, with fencepost's own defaults.
 fn recipe(name: &str, on: Option<&Backend>) -> Option<Result<Found, UnknownLock>> {
-    let recipe = Recipe::named(name)?;
+    let is_advisory = same_name(name, ["pg_advisory_lock", "pg_try_advisory_lock"]).is_some();
+    let recipe = Recipe::named(if is_advisory { "pg-advisory" } else { name })?;
     let known = recipe.backends();
     let backend = match on {
         None => known.first().cloned(),
@@ -174,6 +237,10 @@ fn recipe(name: &str, on: Option<&Backend>) -> Option<Result<Found, UnknownLock>
         differs: Vec::new(),
         unverified: Vec::new(),
         missing: None,
+        used_for: UsedFor::default(),
+        units: BTreeMap::new(),
+        values: BTreeMap::new(),
+        dangers: BTreeMap::new(),
     };
     let servers = on.map_or("", Backend::as_str);
     Some(match backend {

@@ -13,7 +13,7 @@ fn options_have_the_names_of_the_library() {
     let question = question.unwrap();
     let Recipe::RedisPy(lock) = &question.scenario.lock else { panic!("{question:?}") };
     assert_eq!((lock.ttl, lock.poll), (Duration::from_secs(10), Duration::from_millis(50)));
-    assert_eq!(question.scenario.shop.buyer.work, (Duration::from_secs(2), Duration::from_secs(2)));
+    assert_eq!(question.hold(), Some(Duration::from_secs(2)));
     assert_eq!(question.scenario.shop.buyers, 5);
     let said = "redis-py --set timeout=10s --set Sleep=50ms --set work=2s --set clients=5";
     assert_eq!(question.asked, said);
@@ -42,13 +42,14 @@ fn wrong_options_say_which_there_are() {
     assert!(
         matches!(&refused, NoQuestion::Option { similar: Some(name), .. } if name == "timeout")
     );
-    let known = "blocking_timeout, replace_ttl, retries, sleep, socket_timeout, timeout, lease, work, clients, version";
+    let known = "blocking_timeout, replace_ttl, retries, sleep, socket_timeout, timeout, lease, work, clients, version, blocking";
     let said =
         format!("`redis-py` has no option `timeot` that fencepost can set (it has: {known})");
     assert_eq!(refused.to_string(), said);
-    let refused = asked("redis-py", &["Blocking=yes"]).unwrap_err().to_string();
-    let said =
-        format!("fencepost cannot set the option `blocking` of `redis-py` (it can set: {known})");
+    let refused = asked("redis-py", &["Thread_local=yes"]).unwrap_err().to_string();
+    let said = format!(
+        "fencepost cannot set the option `thread_local` of `redis-py` (it can set: {known})"
+    );
     assert_eq!(refused, said);
     let refused = asked("redis-py", &["timeout=soon"]).unwrap_err().to_string();
     assert!(refused.contains("`lock.ttl`") && refused.contains("soon"), "{refused}");
@@ -67,4 +68,73 @@ fn a_file_gives_the_lock_and_not_the_faults() {
         (question.name(), question.asked.as_str()),
         ("Mine", "'a file.toml' --set lease=7s")
     );
+}
+
+#[test]
+fn values_are_read_as_the_library_takes_them() {
+    for (lock, typed, same) in [
+        ("redis-py", "timeout=10", "lock.ttl=10s"),
+        ("redis-py", "timeout=0.5", "lock.ttl=500ms"),
+        ("redis-py", "timeout=None", "lock.ttl=none"),
+        ("redis-py", "blocking_timeout=None", "lock.ttl=none"),
+        ("redis-py", "blocking_timeout=3", "lock.try_for=3s"),
+        ("laravel", "seconds=0", "lock.ttl=none"),
+        ("laravel-schedule", "withoutOverlapping=10", "lock.without_overlapping=10m"),
+        ("redisson", "leaseTime=-1", "lock.watchdog_timeout=30s"),
+        ("redisson", "lockWatchdogTimeout=10_000", "lock.watchdog_timeout=10s"),
+        ("leaderlatch", "sessionTimeoutMs=30000", "lock.session_timeout=30s"),
+        ("leaderlatch", "version=5.4.0", "lock.version=v5.4"),
+        ("shedlock", "lockAtMostFor=PT1M30S", "lock.lock_at_most_for=90s"),
+        ("shedlock", "lockAtMostFor=P1D", "lock.lock_at_most_for=24h"),
+        ("shedlock", "usingDbTime=true", "lock.clock=server"),
+        ("redlock-rb", "redis_timeout=0.02", "lock.timeout=20ms"),
+        ("symfony/lock", "ttl=30", "lock.ttl=30s"),
+        (
+            "python-redis-lock",
+            "auto_renewal=True expire=100",
+            "lock.ttl=100s lock.extend_every=67s lock.replace_ttl=true",
+        ),
+    ] {
+        let scenario = |settings: &str| {
+            let question = asked(lock, &settings.split(' ').collect::<Vec<_>>());
+            question.unwrap_or_else(|error| panic!("{lock} {settings}: {error}")).scenario
+        };
+        assert_eq!(scenario(typed), scenario(same), "{lock} {typed}");
+    }
+}
+
+#[test]
+fn a_setting_that_would_do_nothing_or_cannot_be_read_is_refused_by_its_own_words() {
+    for (lock, typed, reason) in [
+        ("redis-py", "shop.stock=5", "the check decides `shop.stock` itself"),
+        ("redis-py", "random_faults.max=10", "the check decides `random_faults` itself"),
+        ("redis-py", "duration=10m", "the check decides `duration` itself"),
+        ("redis-py", "clients=1", "only with 2 clients or more"),
+        ("redis-py", "work=9999h", "up to 400 days"),
+        ("redis-py", "work=2", "write work=2s or work=2ms"),
+        ("redis-py", "lock.tll=2s", "tll"),
+        ("redsync", "WithExpiry=8", "write WithExpiry=8s"),
+        ("python-redis-lock", "auto_renewal=true", "needs a lease"),
+        ("shedlock", "usingDbTime=maybe", "takes these values: false, true"),
+    ] {
+        let refused = asked(lock, &[typed]).unwrap_err().to_string();
+        assert!(
+            refused.starts_with(&format!("`{typed}`: ")) && refused.contains(reason),
+            "{refused}"
+        );
+    }
+    let refused = asked("dynamodb", &["shouldSkipBlockingWait=true"]).unwrap_err().to_string();
+    assert!(refused.contains("may never get the lock of a dead holder"), "{refused}");
+}
+
+#[test]
+fn locks_of_other_servers_are_not_taken_for_known_ones() {
+    for (name, nearest) in [("GET_LOCK", "pg_advisory_lock"), ("etcd", "zookeeper")] {
+        let refused = asked(name, &[]).unwrap_err().to_string();
+        assert!(refused.contains("is not modelled") && refused.contains(nearest), "{refused}");
+    }
+    assert_eq!(asked("getLock", &[]).unwrap().name(), "redisson");
+    assert_eq!(asked("pg_advisory_lock", &[]).unwrap().name(), "pg-advisory");
+    let on_one = Question::about("redlock-rb", Backend::named("redis").as_ref(), &[]).unwrap();
+    assert_eq!(on_one.scenario.backend.unwrap().server_names().len(), 1);
 }

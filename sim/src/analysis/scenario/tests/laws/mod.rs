@@ -275,7 +275,7 @@ prop_compose! {
         let mut scenario = Scenario {
             deployment: Scenario::default().deployment,
             title, explain, seed, duration, backend, lock, shop, load, network,
-            faults: Vec::new(), random_faults, random_on: None, random_focused: false, random_pairs: false, limits, stuck_after, max_wait,
+            faults: Vec::new(), random_faults, random_on: None, random_focused: false, random_pairs: false, random_limits: Default::default(), limits, stuck_after, max_wait,
             invariants: Vec::new(), expect, tasks: Vec::new(),
         };
         if !scenario.has_readers() && let Some(kinds) = &mut scenario.expect {
@@ -288,6 +288,9 @@ prop_compose! {
             }
             _ => None,
         };
+        if scenario.random_faults.is_some() && on == 0 {
+            (scenario.random_limits.pause, scenario.random_limits.late_write) = (max_wait, stuck_after);
+        }
         scenario.random_pairs = on == 2 && scenario.random_faults.is_some();
         scenario.random_focused = on == 1 && scenario.random_faults.is_some();
         let some = RandomFaults { kinds: FaultKind::list().to_vec(), max: count };

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::num::NonZeroUsize;
 use std::ops::{ControlFlow, Range};
 use std::sync::{Mutex, PoisonError};
-use std::time::Duration;
 
 use serde::Serialize;
 
 use super::trouble::Trouble;
+use crate::check::times::millis;
 use crate::hunt::{Hunt, HuntError, HuntReport, HuntWaits, Most};
 use crate::judge::ViolationKind;
 use crate::scenario::{Outcome, Scenario};
@@ -81,11 +81,13 @@ struct Rank {
 }
 
 /// The violations that harm the user, the worst first.
-pub(super) const HARM: [ViolationKind; 4] = [
+pub(super) const HARM: [ViolationKind; 6] = [
     ViolationKind::Oversell,
-    ViolationKind::StaleWrite,
+    ViolationKind::JobRanTwice,
     ViolationKind::TornRead,
     ViolationKind::StuckLock,
+    ViolationKind::Deadlock,
+    ViolationKind::JobMissed,
 ];
 
 /// Runs a scenario under all seeds.
@@ -135,10 +137,6 @@ pub fn measure(
         idle_ms: most(|waits| waits.idle),
         failed: report.failed_seeds,
     }))
-}
-
-fn millis(duration: Duration) -> u64 {
-    u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
 }
 
 /// The counts that the report of a hunt does not have.

@@ -44,8 +44,6 @@ struct Row {
     name: &'static str,
     /// The name in a table.
     label: &'static str,
-    /// The cause in a sentence: `a process pause … gives two holders`.
-    cause: &'static str,
     kinds: &'static [FaultKind],
     /// The processes that the faults hit. `None` for all.
     on: Option<FaultTargets>,
@@ -68,31 +66,22 @@ impl Trouble {
     const fn row(self) -> Row {
         use FaultKind as Kind;
         match self {
-            Self::None => Row {
-                name: "none",
-                label: "no fault",
-                cause: "ordinary operation",
-                kinds: &[],
-                on: None,
-            },
+            Self::None => Row { name: "none", label: "no fault", kinds: &[], on: None },
             Self::Pause => Row {
                 name: "pause",
                 label: "process pause",
-                cause: "a process pause",
                 kinds: &[Kind::Pause],
                 on: Some(FaultTargets::Clients),
             },
             Self::Crash => Row {
                 name: "crash",
                 label: "client crash",
-                cause: "a client crash",
                 kinds: &[Kind::Crash, Kind::PowerLoss],
                 on: Some(FaultTargets::Clients),
             },
             Self::Network => Row {
                 name: "network-cut",
                 label: "network cut or delay",
-                cause: "a network cut",
                 kinds: &[
                     Kind::Partition,
                     Kind::OneWayPartition,
@@ -104,39 +93,31 @@ impl Trouble {
             },
             Self::Failover => Row {
                 name: "failover",
-                label: "failover",
-                cause: "a failover",
+                label: "planned failover",
                 kinds: &[Kind::Failover],
                 on: Some(FaultTargets::Servers),
             },
             Self::Restart => Row {
                 name: "restart",
-                label: "server restart",
-                cause: "a server restart",
+                label: "server dies or restarts",
                 kinds: &[Kind::Crash, Kind::PowerLoss],
                 on: Some(FaultTargets::Servers),
             },
             Self::Clock => Row {
                 name: "clock",
                 label: "wrong clock",
-                cause: "a wrong clock",
                 kinds: &[Kind::ClockJump, Kind::ClockDrift],
                 on: None,
             },
             Self::Disk => Row {
                 name: "slow-disk",
                 label: "slow disk",
-                cause: "a slow disk",
                 kinds: &[Kind::SlowDisk],
                 on: Some(FaultTargets::Servers),
             },
-            Self::Mixed => Row {
-                name: "mixed",
-                label: "all together",
-                cause: "a mix of faults",
-                kinds: FaultKind::list(),
-                on: None,
-            },
+            Self::Mixed => {
+                Row { name: "mixed", label: "all together", kinds: FaultKind::list(), on: None }
+            }
         }
     }
 
@@ -148,10 +129,6 @@ impl Trouble {
     /// Returns the name for tables.
     pub const fn label(self) -> &'static str {
         self.row().label
-    }
-
-    pub(super) const fn cause(self) -> &'static str {
-        self.row().cause
     }
 
     /// Returns a scenario under this trouble. `None` if such faults cannot affect it.

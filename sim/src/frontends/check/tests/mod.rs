@@ -1,3 +1,7 @@
+mod formulas;
+mod known_failures;
+mod limits;
+
 use super::*;
 use crate::judge::ViolationKind::{self, Oversell, StuckLock, TokenRegression, TwoHolders};
 
@@ -5,6 +9,30 @@ fn checked(name: &str, settings: &[&str], seeds: u64) -> CheckReport {
     let settings: Vec<String> = settings.iter().map(|setting| (*setting).to_owned()).collect();
     let question = Question::about(name, None, &settings).unwrap();
     Check::new(question).seeds(0..seeds).run().unwrap()
+}
+
+/// The answer without rates and cures. `settings` are separated by spaces.
+fn answered(name: &str, on: &str, settings: &str, assumed: &str) -> CheckReport {
+    check_of(name, on, settings, assumed).troubles(&mut |_| ControlFlow::Continue(())).unwrap()
+}
+
+fn question(name: &str, on: &str, settings: &str) -> Result<Question, NoQuestion> {
+    let settings: Vec<String> = settings.split_whitespace().map(str::to_owned).collect();
+    Question::about(name, Backend::named(on).filter(|_| !on.is_empty()).as_ref(), &settings)
+}
+
+fn check_of(name: &str, on: &str, settings: &str, assumed: &str) -> Check {
+    Check::new(question(name, on, settings).unwrap()).rates(false).assume(assumed.parse().unwrap())
+}
+
+/// The worst level of a case under all holds.
+fn level(cases: &[Case], name: &str) -> Level {
+    cases.iter().filter(|it| it.name == name).map(|it| it.level).max().expect(name)
+}
+
+/// The smallest size of a fault that breaks the lock under any hold.
+fn breaks(report: &CheckReport, fault: &str) -> Option<u64> {
+    report.margins.iter().filter(|it| it.fault == fault).filter_map(Margin::breaks_from).min()
 }
 
 fn count(report: &CheckReport, trouble: Trouble, kind: ViolationKind) -> u64 {
@@ -19,7 +47,7 @@ fn a_lease_is_broken_by_pauses_and_cured_by_a_token() {
     assert!(count(&report, Trouble::Pause, TwoHolders) > 0);
     assert_eq!(report.trouble(Trouble::None).unwrap().violating, 0);
     assert!(report.troubles.iter().all(|it| it.count(TokenRegression) == 0), "it has no tokens");
-    assert!(report.answer().starts_with("Not safe: a process pause longer than the lease"));
+    assert!(report.answer().starts_with("Not safe: a process pause of 5 s"));
     let mixed = report.trouble(Trouble::Mixed).unwrap().harmful;
     let no_lock = report.cures.iter().find(|cure| cure.change.starts_with("no lock")).unwrap();
     assert!(mixed > 0 && no_lock.harmful == 0, "{mixed} {no_lock:?}");
@@ -34,7 +62,7 @@ fn a_lock_without_an_expiry_outlives_its_crashed_holder() {
     assert!(count(&report, Trouble::Crash, StuckLock) > 0);
     assert_eq!(count(&report, Trouble::Pause, TwoHolders), 0, "no lease can end");
     let answer = report.answer();
-    let crash = answer.split(". ").find(|sentence| sentence.contains("client crash"));
+    let crash = answer.split(". ").find(|sentence| sentence.contains("a killed holder"));
     assert!(crash.is_some_and(|it| it.contains("a lock that no client can get")), "{answer}");
 }
 
@@ -51,6 +79,7 @@ fn so_it_does_where_a_failover_takes_minutes_and_where_clients_are_patient() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn work_that_outlasts_the_lease_needs_no_fault() {
     let report = checked("redis-py", &["timeout=1s", "work=3s"], 5);
     assert_eq!(report.trouble(Trouble::None).unwrap().violating, 5);
@@ -82,7 +111,7 @@ fn the_answer_does_not_depend_on_the_threads() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_text_fits_a_terminal_and_the_page_escapes_names() {
-    let report = checked("redis-py", &["timeout=10s"], 20);
+    let report = check_of("redis-py", "", "timeout=10s work=2s", "").run().unwrap();
     let options = TextOptions { colour: false, command: Some("fencepost check redis-py") };
     let shown = text(&report, &options) + &cures_text(&report, &options);
     assert!(shown.lines().count() <= 50, "{} lines\n{shown}", shown.lines().count());
@@ -106,6 +135,6 @@ fn the_answer_names_the_release_of_the_library_that_was_checked() {
         ("redlock-5", "redlock-4", "(redlock-4)"),
     ] {
         let question = Question::about(name, None, &[format!("lock.version={release}")]).unwrap();
-        assert_eq!(Check::new(question).lock().version.as_deref(), Some(shown));
+        assert_eq!(Check::new(question).lock(&Findings::default()).version.as_deref(), Some(shown));
     }
 }

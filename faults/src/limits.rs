@@ -1,0 +1,95 @@
+//! The largest faults that a user expects.
+
+use std::time::Duration;
+
+use crate::plan::{Action, Fault, Plan};
+use crate::stage::Stage;
+
+/// Upper limits for the faults of one run. `None` is no limit. All faults of one kind share its limit: two pauses
+/// in a row are one longer pause.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct FaultLimits {
+    /// How long processes stop.
+    pub pause: Option<Duration>,
+    /// How long the lock's servers cannot be reached.
+    pub cut: Option<Duration>,
+    /// By how much clocks are wrong.
+    pub clock: Option<Duration>,
+    /// How late a request to the store is.
+    pub late_write: Option<Duration>,
+}
+
+/// TCP doubles its wait after each lost packet, so a cut delays a message by up to twice its length.
+const BACKOFF: u32 = 2;
+
+/// A delay hits the request and the answer of a read and of a write.
+const MESSAGES_PER_ORDER: u32 = 4;
+
+impl FaultLimits {
+    /// Shortens the faults of a plan to the limits. Removes those for which nothing is left.
+    pub fn apply(mut self, plan: &mut Plan, stage: &Stage) {
+        plan.retain_mut(|fault| self.shorten(fault, stage));
+    }
+
+    /// Takes a fault's size from what is left. Returns whether anything of the fault remains.
+    fn shorten(&mut self, fault: &mut Fault, stage: &Stage) -> bool {
+        let is_store = |node: &str| node == stage.store || stage.orders.as_deref() == Some(node);
+        let (one, other) = fault.action.sides();
+        let is_against_all = fault.kind().is_of_links() && other.is_empty();
+        let hits_store = is_against_all || fault.action.nodes().into_iter().any(is_store);
+        let only_store =
+            [one, other].iter().any(|side| !side.is_empty() && side.iter().all(|it| is_store(it)));
+        let length = &mut fault.length;
+        match &mut fault.action {
+            Action::Pause { .. } | Action::Suspend { .. } | Action::HoldMessage { .. }
+                if hits_store =>
+            {
+                take_length(&mut self.late_write, length, 1)
+            }
+            Action::Pause { .. } | Action::Suspend { .. } => {
+                take_length(&mut self.pause, length, 1)
+            }
+            Action::HoldMessage { .. } => take_length(&mut self.cut, length, 1),
+            Action::Partition(_) | Action::OneWayPartition(_) => {
+                (only_store || take_length(&mut self.cut, length, 1))
+                    && (!hits_store || take_length(&mut self.late_write, length, BACKOFF))
+            }
+            Action::Delay { by, .. } | Action::SlowDisk { by, .. } => {
+                (only_store || take(&mut self.cut, by, MESSAGES_PER_ORDER))
+                    && (!hits_store || take(&mut self.late_write, by, MESSAGES_PER_ORDER))
+            }
+            Action::ClockJump { by_nanos, .. } => {
+                let mut step = Duration::from_nanos(by_nanos.unsigned_abs());
+                let remains = take(&mut self.clock, &mut step, 1);
+                *by_nanos = by_nanos.signum() * i64::try_from(step.as_nanos()).unwrap_or(i64::MAX);
+                remains
+            }
+            Action::ClockDrift { ppm, .. } if self.clock.is_some() => {
+                let (ppm, million) = (ppm.unsigned_abs().max(1), 1_000_000);
+                let mut error = length.unwrap_or(stage.duration).saturating_mul(ppm) / million;
+                let remains = take(&mut self.clock, &mut error, 1);
+                *length = Some(error.saturating_mul(million) / ppm);
+                remains
+            }
+            // A buyer waits for a store that is down until its own timeout ends.
+            Action::Crash { .. } | Action::PowerLoss { .. } | Action::EmptyDisk { .. } => {
+                !hits_store || self.late_write.is_none()
+            }
+            Action::ClockDrift { .. } | Action::DropConnection(_) | Action::Failover { .. } => true,
+        }
+    }
+}
+
+/// Shortens a size, which counts `times`, to what is left of a limit. Returns whether anything of it remains.
+fn take(left: &mut Option<Duration>, size: &mut Duration, times: u32) -> bool {
+    let Some(left) = left else { return true };
+    *size = (*size).min(*left / times);
+    *left -= *size * times;
+    !size.is_zero()
+}
+
+/// The same for the length of a fault. A fault without a length lasts for ever.
+fn take_length(left: &mut Option<Duration>, length: &mut Option<Duration>, times: u32) -> bool {
+    left.is_none() || take(left, length.get_or_insert(Duration::MAX), times)
+}

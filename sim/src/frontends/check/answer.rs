@@ -1,0 +1,111 @@
+//! Answers the question in two sentences.
+
+use super::case::CaseName;
+use super::margin::Margin;
+use super::report::CheckReport;
+use super::times::about;
+use crate::judge::Level;
+
+/// A sentence names this many causes, and counts the others.
+const MOST_CAUSES: usize = 3;
+
+impl CheckReport {
+    /// Answers the question in one or two sentences.
+    pub fn answer(&self) -> String {
+        let calm = self.cases.iter().filter(|it| it.name == CaseName::NoFault.as_str());
+        if let Some(calm) = calm.max_by_key(|it| it.level).filter(|it| it.level > Level::NotJudged)
+        {
+            let cause = calm.cause.as_deref().unwrap_or_default();
+            return format!("Not safe without any fault: {cause}. That {}.", calm.sentence.1);
+        }
+        let within = if self.has_limits { " within your limits" } else { "" };
+        let first = match self.level {
+            Level::Holds => format!("The lock holds{within}: no run shows a violation."),
+            Level::NotJudged => return format!("Not judged: {}.", self.why_not_judged()),
+            Level::Overlaps => {
+                format!("No data is lost{within}, but {}.", self.causes(Level::Overlaps))
+            }
+            level => format!("Not safe{within}: {}.", self.causes(level)),
+        };
+        [first]
+            .into_iter()
+            .chain(self.room().or_else(|| self.lesser()))
+            .collect::<Vec<_>>()
+            .join(" ")
+    }
+
+    /// Returns what leads to a level, as the two halves of sentences.
+    fn sentences(&self, level: Level) -> Vec<(String, &'static str)> {
+        let mut margins: Vec<&Margin> =
+            self.margins.iter().filter(|it| it.level == level).collect();
+        // Of two holds, the one that breaks sooner.
+        margins.retain(|it| {
+            let same =
+                self.margins.iter().filter(|other| other.fault == it.fault && other.level == level);
+            same.min_by_key(|it| it.breaks_from()).is_some_and(|least| least.hold_ms == it.hold_ms)
+        });
+        let margins = margins.into_iter().filter_map(|it| it.sentence.clone());
+        let cases = self.cases.iter().filter(|it| it.level == level);
+        let mut all: Vec<_> =
+            margins.chain(cases.map(|it| (it.sentence.0.to_owned(), it.sentence.1))).collect();
+        let random = self.random.found.iter().find(|it| it.level == level);
+        all.extend(random.map(|it| ("a run with random faults".to_owned(), it.result)));
+        all.dedup();
+        all
+    }
+
+    /// Returns a clause such as `a process pause of 20 s or a killed server loses data`.
+    fn causes(&self, level: Level) -> String {
+        let all = self.sentences(level);
+        let Some(&(_, result)) = all.first() else {
+            return "some random faults break the lock".to_owned();
+        };
+        let mut causes: Vec<String> =
+            all.into_iter().filter(|it| it.1 == result).map(|it| it.0).collect();
+        if causes.len() > MOST_CAUSES + 1 {
+            let more = causes.split_off(MOST_CAUSES).len();
+            causes.push(format!("one of {more} other faults"));
+        }
+        match causes.as_slice() {
+            [all @ .., last] if !all.is_empty() => format!("{} or {last} {result}", all.join(", ")),
+            causes => format!("{} {result}", causes.concat()),
+        }
+    }
+
+    /// Names the user's limit that is nearest to its margin.
+    fn room(&self) -> Option<String> {
+        let held = self.margins.iter().filter(|it| it.level == Level::Holds);
+        let held = held.filter_map(|it| Some((it.fault, it.assumed_ms?, it.breaks_from()?)));
+        let is_held =
+            |fault| self.margins.iter().all(|it| it.fault != fault || it.level == Level::Holds);
+        let (fault, assumed, breaks) = held
+            .filter(|it| is_held(it.0) && it.1 > 0)
+            .min_by_key(|(_, assumed, breaks)| breaks.saturating_sub(*assumed))?;
+        let fault =
+            if fault == "clock" { "clock step".to_owned() } else { fault.replace('-', " ") };
+        Some(format!(
+            "A {fault} breaks it from {}, and your limit is {}.",
+            about(breaks),
+            about(assumed)
+        ))
+    }
+
+    /// Names the next lower level that any fault leads to.
+    fn lesser(&self) -> Option<String> {
+        let is_lesser = |level: &Level| *level < self.level && !self.sentences(*level).is_empty();
+        let level = [Level::GetsStuck, Level::Overlaps].into_iter().find(is_lesser)?;
+        Some(format!("Also, {}.", self.causes(level)))
+    }
+
+    fn why_not_judged(&self) -> String {
+        let case = self
+            .cases
+            .iter()
+            .find(|it| it.level == Level::NotJudged)
+            .and_then(|it| it.cause.clone());
+        self.failure.clone().or(case).unwrap_or_else(|| {
+            "the lease is longer than the faults that were tried; set your limits with --assume"
+                .to_owned()
+        })
+    }
+}

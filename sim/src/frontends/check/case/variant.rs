@@ -1,0 +1,234 @@
+//! The faults of each case: at which moments they begin, and how long they last.
+
+use std::time::Duration;
+
+use fencepost_faults::{Action, Fault, Groups, Start, Trigger};
+
+use super::CaseName;
+use crate::check::probe::{Probe, fault};
+use crate::check::times::{self, about, millis};
+use crate::scenario::Backend;
+
+const SECOND: Duration = Duration::from_secs(1);
+
+/// A supervisor starts a server again at once. A machine needs longer.
+const RESTARTS: [Duration; 2] = [Duration::from_millis(100), Duration::from_secs(5)];
+
+/// By how much a replica is behind: within and beyond the second for which clients wait for it.
+const LAGS: [Duration; 2] = [Duration::from_millis(50), Duration::from_secs(2)];
+
+/// An operator replaces a dead master after this time, where no server does. It is Patroni's `ttl`.
+const OPERATOR_ACTS_AFTER: Duration = Duration::from_secs(30);
+
+/// The replicas have the release after this time, and the holder has not asked again.
+const AFTER_RELEASE: Duration = Duration::from_millis(3);
+
+/// The outage of a lock without a lease that runs could outlast.
+const USUAL_OUTAGE: Duration = Duration::from_secs(60);
+
+/// One way in which a case happens.
+#[derive(Clone, Debug)]
+pub struct Variant {
+    pub faults: Vec<Fault>,
+    /// When the case begins.
+    pub at: Duration,
+    /// When a server may grant the lock again.
+    back: Duration,
+    /// When the case is over.
+    pub over: Duration,
+    /// Whether the rivals come only when a server is back, so that their wait says nothing.
+    pub is_late: bool,
+    /// When the rivals begin to ask.
+    pub rivals: Duration,
+    /// Whether the clients keep coming back. Two masters and old sessions harm later holders too.
+    pub is_busy: bool,
+    /// The least time for which a client waits before its next order, if not as long as usual.
+    pub idle: Option<Duration>,
+    /// What tells this variant from the others of its case. It may be empty.
+    pub detail: String,
+}
+
+/// Returns the variants of a case. There are none if the servers cannot have it.
+pub fn variants(case: CaseName, probe: &Probe) -> Vec<Variant> {
+    let after_grant = probe.granted + probe.lead().min(probe.hold / 2);
+    let worst = probe.latest_renewal().map_or(after_grant, |moment| moment.at);
+    let moments = match case {
+        // The most of the lease is left.
+        CaseName::HolderKilled | CaseName::HolderHostLost | CaseName::ReplicaBehind => {
+            vec![after_grant]
+        }
+        // A release that is lost can leave the lock taken.
+        CaseName::MasterDies | CaseName::ServerKilled | CaseName::ServerPowerLoss => {
+            vec![worst, probe.write.at]
+        }
+        // Two masters do most harm if the lock is free when they part.
+        CaseName::PlannedFailover | CaseName::MasterCutOff if !probe.scenario.lock.is_role() => {
+            vec![worst, probe.released + AFTER_RELEASE]
+        }
+        _ => vec![worst],
+    };
+    let servers = probe.scenario.backend.as_ref().zip(probe.master.as_ref());
+    let at_moment = |at| match (case, servers) {
+        (CaseName::HolderKilled | CaseName::HolderHostLost, _) => {
+            let dies = death(case == CaseName::HolderKilled, &probe.holder);
+            vec![variant(probe, at, Duration::ZERO, vec![fault(at, None, dies)])]
+        }
+        (_, Some((backend, master))) => Servers { probe, backend, master, at }.variants(case),
+        (_, None) => Vec::new(),
+    };
+    let mut all: Vec<Variant> = moments.into_iter().flat_map(at_moment).collect();
+    // A rival that has met the dead server may wait for a time-out. One that comes later gets through at once.
+    let is_held = |it: &&Variant| it.over > it.at && (it.is_busy || it.back < probe.write.at);
+    let late = all.iter().filter(|_| !probe.rival_waits()).filter(is_held);
+    let late: Vec<Variant> =
+        late.map(|it| Variant { rivals: it.back, is_late: true, ..it.clone() }).collect();
+    all.extend(late);
+    all
+}
+
+fn variant(probe: &Probe, at: Duration, length: Duration, faults: Vec<Fault>) -> Variant {
+    let rivals = if probe.rival_waits() { probe.granted } else { at };
+    let rivals = rivals + Duration::from_millis(1);
+    let (over, back) = (at + length, at + length + Duration::from_millis(5));
+    Variant {
+        faults,
+        at,
+        back,
+        over,
+        rivals,
+        is_late: false,
+        is_busy: false,
+        idle: None,
+        detail: String::new(),
+    }
+}
+
+fn death(is_process: bool, node: &str) -> Action {
+    let node = node.to_owned();
+    if is_process { Action::Crash { node } } else { Action::PowerLoss { node } }
+}
+
+/// The servers of a lock at one moment.
+struct Servers<'p> {
+    probe: &'p Probe,
+    backend: &'p Backend,
+    master: &'p String,
+    at: Duration,
+}
+
+impl Servers<'_> {
+    fn variants(&self, case: CaseName) -> Vec<Variant> {
+        let has_replicas = self.backend.replicas() > 0;
+        let has_leader = matches!(self.backend, Backend::ZooKeeper(_)) && self.others().len() > 1;
+        match case {
+            CaseName::PlannedFailover => self.planned_failover(),
+            CaseName::MasterDies if has_replicas || has_leader => {
+                vec![self.replaced(vec![fault(self.at, None, death(false, self.master))])]
+            }
+            CaseName::ReplicaBehind if has_replicas => LAGS.map(|lag| self.behind(lag)).to_vec(),
+            CaseName::MasterCutOff if has_replicas || has_leader => self.cut_off(),
+            CaseName::ServerKilled | CaseName::ServerPowerLoss => {
+                let mut groups = vec![vec![self.master.clone()], self.probe.quorum()];
+                groups.extend(self.backend.is_majority().then(|| self.backend.server_names()));
+                groups.dedup();
+                let is_process = case == CaseName::ServerKilled;
+                let down =
+                    |group: &Vec<String>| RESTARTS.map(|time| self.down(group, is_process, time));
+                groups.iter().flat_map(down).collect()
+            }
+            CaseName::LongOutage => {
+                let lease = times::lease_in_reach(&self.probe.scenario).unwrap_or(USUAL_OUTAGE);
+                let group =
+                    if has_replicas { self.backend.server_names() } else { self.probe.quorum() };
+                let is_busy = self.probe.rival_waits();
+                let down = |length| Variant { is_busy, ..self.down(&group, true, length) };
+                [lease + lease / 2, 2 * lease + 10 * SECOND].map(down).to_vec()
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    /// Returns the servers and Sentinels besides the master.
+    fn others(&self) -> Vec<String> {
+        let all = self.backend.server_names().into_iter().chain(self.backend.watcher_names());
+        all.filter(|server| server != self.master).collect()
+    }
+
+    /// Returns the operator's command that replaces the master.
+    fn failover(&self, at: Duration) -> Option<Fault> {
+        let place = self.backend.server_names().iter().position(|it| it == self.master)?;
+        let node = self.backend.failover_targets().into_iter().cycle().nth(place)?;
+        Some(fault(at, None, Action::Failover { node }))
+    }
+
+    fn planned_failover(&self) -> Vec<Variant> {
+        let Some(failover) = self.failover(self.at) else { return Vec::new() };
+        // Sentinel's old master grants locks for 10 s more. A client that starts then finds the new one.
+        let early =
+            Variant { is_busy: true, ..variant(self.probe, self.at, 12 * SECOND, vec![failover]) };
+        if self.at < self.probe.released {
+            return vec![Variant { back: self.at + 2 * SECOND, ..early }];
+        }
+        // The lock is free while the replica takes over. Then the holder comes back to the old master, and a
+        // rival starts when the Sentinels name the new one.
+        let (idle, back) = (Some(Duration::from_millis(400)), self.at + 8 * SECOND);
+        vec![Variant { idle, back, ..early }]
+    }
+
+    /// Returns a variant in which the master is gone until another server replaces it.
+    fn replaced(&self, mut faults: Vec<Fault>) -> Variant {
+        let by_itself = self.backend.replaces_after();
+        if by_itself.is_none() {
+            faults.extend(self.failover(self.at + OPERATOR_ACTS_AFTER));
+        }
+        let after = by_itself.unwrap_or(OPERATOR_ACTS_AFTER);
+        // The election takes a few seconds more.
+        let back = self.at + after + after / 10 + 3 * SECOND;
+        Variant { back, ..variant(self.probe, self.at, after + after / 2 + 3 * SECOND, faults) }
+    }
+
+    fn behind(&self, lag: Duration) -> Variant {
+        let replicas = self.backend.server_names().split_off(self.backend.masters());
+        let groups = Groups { one: vec![self.master.clone()], other: replicas };
+        let delay = Action::Delay { groups, by: lag };
+        let begins = self.probe.due.saturating_sub(SECOND / 2);
+        // A client that waits for a replica gets its grant later than the probe did.
+        let granted =
+            Trigger { node: None, event: "acquired".to_owned(), nth: 1, after: Duration::ZERO };
+        let dies =
+            Fault { start: Start::When(granted), length: None, action: death(false, self.master) };
+        let faults = vec![fault(begins, Some(3 * lag + SECOND), delay), dies];
+        let detail = format!("a lag of {}", about(millis(lag)));
+        Variant { detail, ..self.replaced(faults) }
+    }
+
+    fn cut_off(&self) -> Vec<Variant> {
+        let replaced = self.replaced(Vec::new());
+        let length = replaced.over - self.at + 10 * SECOND;
+        let (master, holder) = (self.master.clone(), self.probe.holder.clone());
+        let rest = [self.others(), self.probe.rivals()].concat();
+        let with_holder = Groups { one: vec![master.clone(), holder.clone()], other: rest.clone() };
+        let alone = Groups { one: vec![master], other: [rest, vec![holder]].concat() };
+        let cut = |(groups, detail, is_busy): (Groups, &str, bool)| {
+            let mut faults = replaced.faults.clone();
+            faults.insert(0, fault(self.at, Some(length), Action::Partition(groups)));
+            let (detail, back) = (detail.to_owned(), replaced.back);
+            Variant { is_busy, detail, back, ..variant(self.probe, self.at, length, faults) }
+        };
+        let alone = Some((alone, "", false)).filter(|_| self.at < self.probe.released);
+        [(with_holder, "the holder stays with the master", true)]
+            .into_iter()
+            .chain(alone)
+            .map(cut)
+            .collect()
+    }
+
+    fn down(&self, group: &[String], is_process: bool, length: Duration) -> Variant {
+        let dies = |server: &String| fault(self.at, Some(length), death(is_process, server));
+        let all = self.backend.server_names().len();
+        let servers =
+            if group.len() > 1 { format!("{} of {all} ", group.len()) } else { String::new() };
+        let detail = format!("{servers}down for {}", about(millis(length)));
+        Variant { detail, ..variant(self.probe, self.at, length, group.iter().map(dies).collect()) }
+    }
+}

@@ -1,0 +1,81 @@
+//! Says in a few words what went wrong in a run, and why.
+
+use fencepost_faults::show;
+use fencepost_models::note::Note;
+
+use super::times::{self, about, millis};
+use crate::judge::{Level, ViolationKind as Kind};
+use crate::scenario::{Outcome, Scenario};
+use crate::story::{Ending, Mechanism};
+
+pub const fn is_two_holders(kind: Kind) -> bool {
+    matches!(kind, Kind::TwoHolders | Kind::TooManyHolders)
+}
+
+/// Returns the kind that a sentence names: the worst one, and two holders before their consequences.
+fn worst(kinds: impl IntoIterator<Item = Kind>) -> Option<Kind> {
+    kinds.into_iter().max_by_key(|kind| (Level::of([*kind]), is_two_holders(*kind)))
+}
+
+/// Returns what a fault does, as the rest of a sentence.
+pub fn result(kinds: &[Kind]) -> &'static str {
+    match worst(kinds.iter().copied()) {
+        None => "does no harm",
+        Some(Kind::TwoHolders) => "gives two holders",
+        Some(Kind::TooManyHolders) => "gives more holders than permits",
+        Some(Kind::StaleWrite) => "lets a client write without the lock",
+        Some(Kind::TokenRegression) => "makes fencing tokens go backwards",
+        Some(Kind::ForeignRelease) => "lets a client release another one's lock",
+        Some(Kind::StuckLock | Kind::Deadlock) => "leaves a lock that no client can get",
+        Some(Kind::LongWait) => "makes a client wait for too long",
+        Some(Kind::JobMissed) => "makes all nodes skip the job",
+        Some(Kind::JobRanTwice) => "makes the job run twice",
+        Some(Kind::TornRead) => "shows readers half an order",
+        Some(Kind::Oversell | Kind::Own(_)) => "loses data",
+    }
+}
+
+/// Returns why a run shows these kinds of violations. `None` if there are none.
+pub fn cause(scenario: &Scenario, outcome: &Outcome, kinds: &[Kind]) -> Option<String> {
+    let worst = worst(kinds.iter().copied())?;
+    let twice = kinds.iter().copied().find(|kind| is_two_holders(*kind));
+    let words = match (worst, twice) {
+        (Kind::JobRanTwice, _) => "the lock is free again when another node starts the same tick",
+        (Kind::JobMissed, _) => "the lock stays taken, so all nodes skip the job",
+        (Kind::Deadlock, _) => "the clients wait for each other",
+        (Kind::StuckLock, _) => {
+            let why = match times::lease(scenario) {
+                _ if !scenario.misplaced_settings().is_empty() => "; see the warning",
+                None => ", and it has no lease",
+                Some(_) => "",
+            };
+            let waited = about(millis(times::stuck_after(scenario)));
+            return Some(format!("no client gets the lock within {waited}{why}"));
+        }
+        (_, Some(twice)) => return Some(two_holders(scenario, outcome, twice)),
+        (Kind::TokenRegression, None) => "a later holder gets a token that is not higher",
+        (Kind::StaleWrite, None) => "a write arrives after its client has lost the lock",
+        (Kind::ForeignRelease, None) => "a client releases the lock of another one",
+        (Kind::Oversell, None) => "two clients change the same stock",
+        (other, None) => return outcome.verdict.first(other).map(|it| it.detail.clone()),
+    };
+    Some(words.to_owned())
+}
+
+fn two_holders(scenario: &Scenario, outcome: &Outcome, kind: Kind) -> String {
+    let history = &outcome.run.history;
+    let is_shared = |note: &Note| matches!(note, Note::PostgreSql { event: "session-shared", .. });
+    if history.notes().any(|(.., note)| is_shared(note)) {
+        return "the pooler gives the session that has the lock to a second client".to_owned();
+    }
+    let hold = scenario.shop.lock_use.hold.map(|(_, most)| most).unwrap_or_default();
+    let outlasted =
+        times::lease(scenario).filter(|lease| *lease <= hold && outcome.plan.is_empty());
+    match (Mechanism::of(scenario, outcome, kind).and_then(|it| it.ending), outlasted) {
+        (Some(Ending::Expired), Some(lease)) => {
+            format!("the work of {} outlasts the lease of {}", show(hold), show(lease))
+        }
+        (Some(ending), _) => ending.in_words().to_owned(),
+        (None, _) => "two clients hold the lock".to_owned(),
+    }
+}

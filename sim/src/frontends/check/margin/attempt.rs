@@ -1,0 +1,219 @@
+//! The ways in which a fault with a size can meet a holder: when it begins, and when a rival comes.
+
+use std::time::Duration;
+
+use fencepost_faults::{Action, Fault, Groups};
+
+use super::SizedFault;
+use crate::check::probe::{Moment, Probe, TRIP, fault};
+use crate::check::times;
+use crate::scenario::Scenario;
+
+/// The first size lies this far above the expected margin.
+const ABOVE: Duration = Duration::from_millis(15);
+
+const SECOND: Duration = Duration::from_secs(1);
+
+/// What the fault hits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Target {
+    PausedHolder,
+    /// The other node is late for the tick of a job.
+    PausedRival,
+    CutHolder,
+    /// The grant itself comes late, with a part of its lease used.
+    CutGrant,
+    ServerAhead,
+    RivalAhead,
+    RivalBehind,
+    /// The clock is corrected while the other node sleeps until its tick. So that node wakes at a wrong time.
+    RivalWasAhead,
+    RivalWasBehind,
+    HolderBehind,
+    Write,
+}
+
+impl Target {
+    /// Returns the fault as the subject of a sentence. The size follows it.
+    pub const fn in_words(self) -> &'static str {
+        match self {
+            Self::PausedHolder | Self::PausedRival => "a process pause of",
+            Self::CutHolder | Self::CutGrant => "a network cut of",
+            Self::ServerAhead => "a server's clock step of",
+            Self::RivalAhead => "a client's clock that is ahead by",
+            Self::RivalBehind | Self::HolderBehind => "a client's clock that is behind by",
+            Self::RivalWasAhead | Self::RivalWasBehind => "a client's clock that is corrected by",
+            Self::Write => "a write that is late by",
+        }
+    }
+}
+
+/// When the rival asks for the lock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Rival {
+    /// At the same tick as the holder.
+    Together,
+    /// As soon as the holder has the lock.
+    Early,
+    /// When the lease ends.
+    AtExpiry,
+    /// Just before the fault ends, or just after the step of a clock.
+    AtEnd,
+}
+
+/// One way to try a fault.
+#[derive(Clone, Copy, Debug)]
+pub struct Attempt<'p> {
+    probe: &'p Probe,
+    moment: Moment,
+    pub target: Target,
+    rival: Rival,
+}
+
+/// Returns the attempts of a fault at one moment.
+pub fn attempts(kind: SizedFault, probe: &Probe, moment: Moment) -> Vec<Attempt<'_>> {
+    use Rival::{AtEnd, AtExpiry, Early, Together};
+    let scenario = &probe.scenario;
+    let (is_write, is_job) = (moment == probe.write, scenario.shop.lock_use.job.is_some());
+    let has_servers = !probe.quorum().is_empty();
+    let first = match times::lease_in_reach(scenario) {
+        Some(_) if !probe.rival_waits() => AtExpiry,
+        _ => Early,
+    };
+    let mut all = Vec::new();
+    let mut add = |when: bool, target, rival, moment| {
+        all.extend(when.then_some(Attempt { probe, moment, target, rival }));
+    };
+    match kind {
+        SizedFault::Pause | SizedFault::LateWrite => {
+            let is_pause = kind == SizedFault::Pause;
+            let target = if is_pause { Target::PausedHolder } else { Target::Write };
+            let applies = is_pause || is_write;
+            add(applies && (first == AtExpiry || probe.rival_waits()), target, first, moment);
+            add(applies && !is_job, target, AtEnd, moment);
+            add(is_pause && is_job && is_write, Target::PausedRival, Together, moment);
+        }
+        SizedFault::Cut => {
+            add(has_servers, Target::CutHolder, first, moment);
+            if let Some(reply) = probe.reply.filter(|_| is_write && has_servers) {
+                add(times::lease_in_reach(scenario).is_some(), Target::CutGrant, first, reply);
+            }
+        }
+        SizedFault::Clock => {
+            for target in [Target::ServerAhead, Target::RivalAhead, Target::HolderBehind] {
+                let applies = has_servers || target != Target::ServerAhead;
+                add(applies && !is_job, target, AtEnd, moment);
+                add(applies && probe.rival_waits(), target, Early, moment);
+            }
+            for target in [
+                Target::RivalAhead,
+                Target::RivalBehind,
+                Target::RivalWasAhead,
+                Target::RivalWasBehind,
+            ] {
+                add(is_job && is_write, target, Together, moment);
+            }
+        }
+    }
+    all
+}
+
+impl Attempt<'_> {
+    /// Returns the sizes to try, in ascending order. A lock that survives a large fault may still fail at a smaller
+    /// one, since its client gives up after a time-out.
+    pub fn sizes(&self, limit: Duration) -> Vec<Duration> {
+        let (scenario, hold) = (&self.probe.scenario, self.probe.hold);
+        let mut sizes = Vec::new();
+        if self.rival == Rival::Together {
+            let every = times::every(scenario);
+            sizes.extend([hold + ABOVE, every / 2, every.saturating_sub(SECOND)]);
+        } else if let Some(lease) = times::lease_in_reach(scenario) {
+            let used = if self.target == Target::CutGrant { hold } else { self.moment.used() };
+            let late = if self.rival == Rival::AtEnd { self.probe.lead() } else { Duration::ZERO };
+            sizes.push(lease.saturating_sub(used) + ABOVE + late);
+            if self.probe.rival_waits() {
+                sizes.push(lease + lease / 4 + times::round(scenario) + times::every(scenario));
+            }
+        }
+        if self.target == Target::Write {
+            sizes.push(scenario.shop.buyer.store_timeout + ABOVE + self.probe.lead());
+        }
+        // The rival that comes at the fault's end covers the long faults.
+        let is_covered = self.rival == Rival::AtExpiry && self.target != Target::CutHolder;
+        if !is_covered && self.target != Target::CutGrant {
+            sizes.push(limit);
+        }
+        sizes.retain(|size| !size.is_zero() && *size <= limit);
+        sizes.sort_unstable();
+        sizes
+    }
+
+    /// Returns the run with a fault of this size. It lasts until holder and rival have written.
+    pub fn scenario(&self, size: Duration) -> Scenario {
+        let (probe, at) = (self.probe, self.moment.at);
+        let scenario = &probe.scenario;
+        let lease = times::lease_in_reach(scenario).unwrap_or_default();
+        let is_clock = self.step().is_some();
+        let stepped = at.saturating_sub(probe.lead()).max(probe.granted);
+        let rivals = match self.rival {
+            // The rival's clock has stepped when it works out its first tick.
+            Rival::Together => scenario.opens_after() + TRIP,
+            Rival::Early => probe.granted + TRIP,
+            Rival::AtExpiry => probe.at_expiry(self.moment, lease).max(probe.granted),
+            Rival::AtEnd if is_clock => stepped,
+            Rival::AtEnd => (at + size).saturating_sub(probe.lead()).max(probe.granted),
+        };
+        let is_role = scenario.lock.is_role();
+        let written = match self.target {
+            // The store stays within reach, so the holder's write is not late.
+            Target::CutHolder if !is_role && !scenario.lock.has_stock() => probe.write.at,
+            // TCP may wait as long again before it sends the grant.
+            Target::CutGrant => at + 2 * size + probe.hold,
+            _ if is_clock => probe.write.at.max(at),
+            _ => probe.write.at.max(at + size),
+        };
+        probe.with(self.faults(size, stepped), rivals, written + probe.tail())
+    }
+
+    /// Returns the nodes whose clock steps, and the direction.
+    fn step(&self) -> Option<(Vec<String>, i64)> {
+        match self.target {
+            Target::ServerAhead => Some((self.probe.clock_servers(), 1)),
+            Target::RivalAhead | Target::RivalWasAhead => Some((self.probe.rivals(), 1)),
+            Target::RivalBehind | Target::RivalWasBehind => Some((self.probe.rivals(), -1)),
+            Target::HolderBehind => Some((vec![self.probe.holder.clone()], -1)),
+            _ => None,
+        }
+    }
+
+    fn faults(&self, size: Duration, stepped: Duration) -> Vec<Fault> {
+        let (probe, holder) = (self.probe, self.probe.holder.clone());
+        if let Some((nodes, sign)) = self.step() {
+            let by_nanos = sign * i64::try_from(size.as_nanos()).unwrap_or(i64::MAX);
+            // A client writes its own time into the lock, so its clock is wrong from the start.
+            let at = if self.target == Target::ServerAhead { stepped } else { Duration::ZERO };
+            let is_corrected =
+                matches!(self.target, Target::RivalWasAhead | Target::RivalWasBehind);
+            let length = is_corrected.then(|| probe.scenario.opens_after() + ABOVE);
+            let step = |node| fault(at, length, Action::ClockJump { node, by_nanos });
+            return nodes.into_iter().map(step).collect();
+        }
+        let during = |action| vec![fault(self.moment.at, Some(size), action)];
+        match self.target {
+            Target::PausedRival => {
+                let at = probe.due.saturating_sub(TRIP);
+                let pause = |node| fault(at, Some(size), Action::Pause { node });
+                probe.rivals().into_iter().map(pause).collect()
+            }
+            Target::CutHolder | Target::CutGrant => {
+                let stage = probe.scenario.stage();
+                let other = [stage.servers, stage.watchers].concat();
+                during(Action::Partition(Groups { one: vec![holder], other }))
+            }
+            Target::Write => {
+                during(Action::HoldMessage { from: holder, to: probe.store.clone(), message: None })
+            }
+            _ => during(Action::Pause { node: holder }),
+        }
+    }
+}

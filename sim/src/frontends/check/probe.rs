@@ -1,0 +1,311 @@
+//! Watches one holder without faults and rivals, to learn the worst moments for a fault.
+//!
+//! A run with the same seed is the same until the first fault. So the times of this run hold in the others.
+
+use std::time::Duration;
+
+use fencepost_faults::{Action, Fault, Start};
+use fencepost_models::note::Note;
+
+use super::runner::Runner;
+use super::times::{self, TEN_MINUTES};
+use crate::judge::holds;
+use crate::scenario::{Backend, Scenario, Shop};
+use crate::world::history::History;
+use crate::world::{Role, SimTime};
+
+/// Requests that follow each other within this time belong to one renewal.
+const BURST: Duration = Duration::from_millis(20);
+
+/// The time in which a request reaches a server, and a little more.
+pub const TRIP: Duration = Duration::from_millis(2);
+
+/// A fault begins this long before a renewal.
+const BEFORE_RENEWAL: Duration = Duration::from_millis(2);
+
+/// And this long before a write: after the holder's last look at its lock.
+const BEFORE_WRITE: Duration = Duration::from_micros(100);
+
+/// A client that is to buy only once waits this long before its next order.
+const NEVER: Duration = Duration::from_secs(10_000 * 24 * 3600);
+
+/// A time at which a fault can begin.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Moment {
+    pub at: Duration,
+    /// When the holder last took or renewed its lease before that.
+    pub renewed: Duration,
+}
+
+impl Moment {
+    /// Returns how much of the lease has passed.
+    pub const fn used(self) -> Duration {
+        self.at.saturating_sub(self.renewed)
+    }
+}
+
+/// What one holder does without faults.
+#[derive(Clone, Debug)]
+pub struct Probe {
+    /// Each client buys once, and the rivals never come.
+    pub scenario: Scenario,
+    pub hold: Duration,
+    pub holder: String,
+    /// The node that takes the holder's write.
+    pub store: String,
+    /// The server that grants the lock, or the leader of the servers.
+    pub master: Option<String>,
+    /// When the holder's job is due. Without a job, when it gets the lock.
+    pub due: Duration,
+    /// When the holder learns that it has the lock.
+    pub granted: Duration,
+    /// When it has given the lock back.
+    pub released: Duration,
+    /// Just before a server sends the grant.
+    pub reply: Option<Moment>,
+    /// Just before each renewal.
+    pub renewals: Vec<Moment>,
+    /// Just before the write that has the least of the lease left.
+    pub write: Moment,
+    /// Whether the store took an order.
+    pub sells: bool,
+}
+
+/// A message: when it was sent, and the name and role of the other side.
+type Sent<'h> = (Duration, &'h str, Option<Role>);
+
+impl Probe {
+    /// `None` if the holder never comes to its write.
+    pub fn new(
+        base: &Scenario,
+        hold: Duration,
+        seed: u64,
+        runner: &mut Runner<'_>,
+    ) -> Option<Self> {
+        let scenario = alone(base, hold, seed);
+        let outcome = runner.run(&scenario)?;
+        let history = &outcome.run.history;
+        let first = holds(history).into_iter().next();
+        let is_client = |node| history.role(node) == Some(Role::Client);
+        let sender = || history.messages().iter().map(|it| it.from).find(|it| is_client(*it));
+        let holder = first.as_ref().map(|hold| hold.node).or_else(sender)?;
+        let granted = first.as_ref().map_or(scenario.opens_after(), |hold| time(hold.from));
+        let until = first.as_ref().map_or(scenario.duration, |hold| time(hold.until));
+
+        let sent = history.messages().iter().filter(|it| it.from == holder);
+        let sent =
+            sent.map(|it| (time(history.sent_at(it)), history.name(it.to), history.role(it.to)));
+        let is_store = |it: &Sent<'_>| it.2 == Some(Role::Store) || scenario.lock.has_stock();
+        let (to_store, to_servers): (Vec<Sent<'_>>, Vec<Sent<'_>>) = sent.partition(is_store);
+        let asked = to_servers.iter().map(|it| it.0).rfind(|at| *at <= granted).unwrap_or(granted);
+        let renewals = renewals(&to_servers, asked, granted..until);
+        let before = |at: Duration| {
+            let renewed = renewals.iter().map(|it| it.at + BEFORE_RENEWAL).rfind(|it| *it < at);
+            Moment { at: at.saturating_sub(BEFORE_WRITE), renewed: renewed.unwrap_or(asked) }
+        };
+        let writes = writes(&to_store, granted, hold).filter(|it| it.0 <= until);
+        let write = writes.min_by_key(|it| Duration::MAX - before(it.0).used());
+        let write = write.or_else(|| to_store.first().filter(|_| first.is_none()))?;
+
+        let replies = history.messages().iter().filter(|it| it.to == holder);
+        let reply =
+            replies.map(|it| time(history.sent_at(it))).rfind(|at| (asked..granted).contains(at));
+        let first_note = |is_it: fn(&Note) -> bool| {
+            let found =
+                history.notes().find(|(_, record, note)| record.node == holder && is_it(note));
+            found.map(|(_, record, _)| time(record.at))
+        };
+        Some(Self {
+            hold,
+            holder: history.name(holder).to_owned(),
+            store: write.1.to_owned(),
+            master: master(&scenario, history),
+            due: first_note(|note| matches!(note, Note::JobDue { .. })).unwrap_or(granted),
+            granted,
+            released: first_note(|note| matches!(note, Note::Released { .. })).unwrap_or(until),
+            reply: reply.map(|at| Moment { at: at - Duration::from_nanos(1), renewed: asked }),
+            write: before(write.0),
+            renewals,
+            sells: outcome.verdict.books.sold > 0,
+            scenario,
+        })
+    }
+
+    pub const fn renews(&self) -> bool {
+        !self.renewals.is_empty()
+    }
+
+    /// Returns the moment before the renewal that has the least of the lease left.
+    pub fn latest_renewal(&self) -> Option<Moment> {
+        // Timers differ by less than this. The earliest of such renewals gives the shortest run.
+        let most = self.renewals.iter().map(|it| it.used()).max()?.saturating_sub(BURST);
+        self.renewals.iter().copied().find(|it| it.used() >= most)
+    }
+
+    /// Returns the time that a rival needs to connect and to get a free lock.
+    pub fn lead(&self) -> Duration {
+        // The rivals for a semaphore in ZooKeeper get their permits one after the other.
+        let turns = if self.rival_waits() && self.scenario.lock.permits() > 1 { 10 } else { 1 };
+        let link = self.write.at.saturating_sub(self.granted + self.hold).min(self.hold);
+        turns * Duration::from_millis(20).max(4 * link)
+    }
+
+    /// Returns how long the holder took to connect, if the network is so slow that this matters.
+    pub fn connects_in(&self) -> Duration {
+        let asked = self.reply.filter(|_| !self.rival_waits()).map(|reply| reply.renewed);
+        let time = asked.unwrap_or_default().saturating_sub(self.scenario.opens_after());
+        if time > BURST { time } else { Duration::ZERO }
+    }
+
+    /// Returns when a rival has to start, so that its request reaches the servers just after a lease has ended.
+    pub fn at_expiry(&self, moment: Moment, lease: Duration) -> Duration {
+        (moment.renewed + lease + TRIP).saturating_sub(self.connects_in())
+    }
+
+    /// Returns how long a run goes on after the holder's write, so that a rival writes too.
+    pub fn tail(&self) -> Duration {
+        let lease = times::lease_in_reach(&self.scenario).unwrap_or_default();
+        let leading = if self.scenario.lock.is_role() { lease + self.hold } else { Duration::ZERO };
+        self.hold
+            + leading
+            + 2 * times::every(&self.scenario)
+            + 3 * self.lead()
+            + Duration::from_secs(1)
+    }
+
+    /// Returns the probe of a holder that writes just before a renewal. A holder that stops when it learns of its
+    /// loss does harm only if it writes at once.
+    pub fn ending_before(
+        &self,
+        base: &Scenario,
+        renewal: Moment,
+        runner: &mut Runner<'_>,
+    ) -> Option<Self> {
+        let spare = self.write.at.saturating_sub(self.granted + self.hold) + BURST / 4;
+        let hold = renewal.at.saturating_sub(self.granted + spare);
+        let is_shorter = hold < self.hold && !base.lock.is_role();
+        is_shorter.then(|| Self::new(base, hold, self.scenario.seed, runner)).flatten()
+    }
+
+    /// Returns the servers whose clocks decide when a lease ends.
+    pub fn clock_servers(&self) -> Vec<String> {
+        let independent = self.scenario.backend.as_ref().filter(|it| it.is_majority());
+        independent.map_or_else(|| self.quorum(), Backend::server_names)
+    }
+
+    /// Returns a run with faults, in which the rivals ask for the lock from `rivals` on.
+    pub fn with(&self, faults: Vec<Fault>, rivals: Duration, end: Duration) -> Scenario {
+        self.scenario.clone().but(|s| {
+            s.faults = faults;
+            s.shop.lock_use.rivals_after = rivals.saturating_sub(s.opens_after());
+            last_until(s, end);
+        })
+    }
+
+    /// Returns the clients that come after the holder.
+    pub fn rivals(&self) -> Vec<String> {
+        let first = usize::try_from(self.scenario.lock.permits()).unwrap_or(usize::MAX);
+        self.scenario.stage().buyers.into_iter().skip(first).collect()
+    }
+
+    /// Whether a rival has to wait from the start. Redis alone decides when a key expires. With other servers, a
+    /// rival may have to watch the holder for a whole lease, or to stand in a queue.
+    pub fn rival_waits(&self) -> bool {
+        let is_redis = self.scenario.backend.as_ref().is_some_and(|it| it.redis().is_some());
+        !is_redis || self.scenario.shop.lock_use.job.is_some()
+    }
+
+    /// Returns the fewest servers without which no client gets the lock.
+    pub fn quorum(&self) -> Vec<String> {
+        let Some(backend) = &self.scenario.backend else { return Vec::new() };
+        let mut servers = backend.server_names();
+        if backend.replicas() > 0 {
+            return self.master.iter().cloned().collect();
+        }
+        servers.sort_by_key(|server| Some(server) != self.master.as_ref());
+        servers.truncate(servers.len() / 2 + 1);
+        servers
+    }
+}
+
+pub const fn fault(at: Duration, length: Option<Duration>, action: Action) -> Fault {
+    Fault { start: Start::At(at), length, action }
+}
+
+/// Sets the length of a run, and the limit for it.
+pub fn last_until(scenario: &mut Scenario, end: Duration) {
+    scenario.duration = Duration::from_millis(times::millis(end).saturating_add(1));
+    scenario.limits.simulated = scenario.limits.simulated.max(scenario.duration);
+}
+
+pub fn time(at: SimTime) -> Duration {
+    at.saturating_since(SimTime::default())
+}
+
+/// Returns a scenario whose clients hold the lock for this time.
+pub fn holding(base: &Scenario, hold: Duration) -> Scenario {
+    base.clone().but(|s| {
+        s.shop.buyer.work = Shop::default().buyer.work;
+        s.shop.lock_use.hold = Some((hold, hold));
+        s.stuck_after = Some(times::stuck_after(base));
+    })
+}
+
+fn alone(base: &Scenario, hold: Duration, seed: u64) -> Scenario {
+    holding(base, hold).but(|s| {
+        s.seed = seed;
+        // Servers expire sessions at ticks of their own. Each seed meets these at another phase.
+        let phase = Duration::from_millis(seed * 737 % 2_000);
+        s.shop.opens = Some(s.opens_after() + phase).filter(|_| seed > 0).or(s.shop.opens);
+        s.shop.readers = s.lock.is_read_write().then_some(0);
+        // A semaphore needs one rival for each permit: the other holders may have left.
+        let buyers = u16::try_from(2 * s.lock.permits()).unwrap_or(Shop::MAX_BUYERS);
+        if s.backend.as_ref().and_then(Backend::processes).is_none() {
+            s.shop.buyers = buyers.min(Shop::MAX_BUYERS);
+        }
+        if s.lock.waits() && s.shop.lock_use.try_for.is_none() && !s.lock.is_role() {
+            s.shop.buyer.browse = (NEVER, NEVER);
+        }
+        let leading = if s.lock.is_role() { times::lease(s) } else { None };
+        let leading = (2 * leading.unwrap_or_default()).min(TEN_MINUTES);
+        let begins = s.opens_after() + times::every(s) + Duration::from_secs(5);
+        let waits = if s.lock.is_lock() && s.backend.as_ref().is_none_or(|it| it.redis().is_none())
+        {
+            times::round(s)
+        } else {
+            Duration::ZERO
+        };
+        last_until(s, begins + waits + hold + leading);
+        s.shop.lock_use.rivals_after = s.duration;
+    })
+}
+
+fn renewals(sent: &[Sent<'_>], asked: Duration, hold: std::ops::Range<Duration>) -> Vec<Moment> {
+    let (mut moments, mut renewed, mut last) = (Vec::new(), asked, hold.start);
+    let to_servers = sent.iter().filter(|it| it.2 != Some(Role::Sentinel));
+    for at in to_servers.map(|it| it.0).filter(|at| hold.contains(at)) {
+        if at > last + BURST {
+            moments.push(Moment { at: at - BEFORE_RENEWAL, renewed });
+            renewed = at;
+        }
+        last = at;
+    }
+    moments
+}
+
+/// A write is the first request to the store after the work.
+fn writes<'s, 'h>(
+    sent: &'s [Sent<'h>],
+    granted: Duration,
+    hold: Duration,
+) -> impl Iterator<Item = &'s Sent<'h>> {
+    let earlier = [granted].into_iter().chain(sent.iter().map(move |it| it.0.max(granted)));
+    sent.iter().zip(earlier).filter(move |(it, earlier)| it.0 >= *earlier + hold).map(|(it, _)| it)
+}
+
+fn master(scenario: &Scenario, history: &History) -> Option<String> {
+    let leads = |note: &Note| matches!(note, Note::ZooKeeper { event: "epoch-established", .. });
+    let leader = history.notes().find(|(.., note)| leads(note));
+    let leader = leader.map(|(_, record, _)| history.name(record.node).to_owned());
+    leader.or_else(|| scenario.backend.as_ref()?.grantors(scenario.lock.key()).into_iter().next())
+}

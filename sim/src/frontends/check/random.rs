@@ -1,0 +1,144 @@
+//! The safety net: random faults that look for what the margins and cases have not shown.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+use std::time::Duration;
+
+use fencepost_faults::{Action, Fault, Stage};
+use serde::Serialize;
+
+use super::assume::Assumed;
+use super::case::CaseName;
+use super::cause::{cause, result};
+use super::probe::{holding, last_until};
+use super::rates::Trouble;
+use super::runner::Runner;
+use super::times::{self, TEN_MINUTES};
+use crate::judge::{Level, ViolationKind};
+use crate::scenario::Scenario;
+
+/// The runs end when they have taken so many events. A lock that has passed so far gets more of them.
+const EVENTS_AFTER_FAILURE: u64 = 40_000;
+const EVENTS_AFTER_PASS: u64 = 400_000;
+const LEAST_SEEDS: u64 = 4;
+const MOST_SEEDS: u64 = 400;
+
+/// Clients that poll all the time make long holds dear. The margins and cases have the whole hold.
+const LONGEST_HOLD: Duration = Duration::from_secs(5);
+
+/// The results of the random faults.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct RandomRuns {
+    pub runs: u64,
+    /// The first run for each kind of violation that no margin and no case has shown.
+    pub found: Vec<RandomRun>,
+}
+
+/// A run with random faults that shows something new.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct RandomRun {
+    pub seed: u64,
+    pub level: Level,
+    /// The faults, their result and its cause, as one sentence.
+    pub cause: String,
+    #[serde(skip)]
+    pub(super) result: &'static str,
+    #[serde(skip)]
+    pub(super) run: Box<Scenario>,
+}
+
+/// What the check knows before the random faults.
+pub struct Known<'k> {
+    pub level: Level,
+    /// The kinds of violations within the user's limits.
+    pub kinds: BTreeSet<ViolationKind>,
+    pub assumed: &'k Assumed,
+    /// The seeds that the user has asked for.
+    pub seeds: Option<Range<u64>>,
+}
+
+pub fn random_runs(
+    base: &Scenario,
+    hold: Duration,
+    mut known: Known<'_>,
+    runner: &mut Runner<'_>,
+) -> RandomRuns {
+    let mut all = RandomRuns::default();
+    // The clients of a schedule do not poll.
+    let short = if times::every(base).is_zero() { hold.min(LONGEST_HOLD) } else { hold };
+    let work = if short < hold {
+        format!(" (with work of {})", fencepost_faults::show(short))
+    } else {
+        String::new()
+    };
+    let calm = holding(base, short).but(|s| {
+        let leases =
+            (3 * times::lease(s).unwrap_or_default()).clamp(Duration::from_secs(60), TEN_MINUTES);
+        last_until(s, s.opens_after() + leases + 3 * times::every(s) + 2 * short);
+    });
+    let Some(mut mixed) = Trouble::Mixed.apply(&calm) else { return all };
+    mixed.random_limits = known.assumed.limits;
+    let budget =
+        if known.level > Level::Overlaps { EVENTS_AFTER_FAILURE } else { EVENTS_AFTER_PASS };
+    let (budget, seeds) =
+        known.seeds.clone().map_or((budget, 0..MOST_SEEDS), |seeds| (u64::MAX, seeds));
+    let stage = mixed.stage();
+    for seed in seeds {
+        let mut faults = mixed.plan(seed);
+        faults.retain(|fault| {
+            cases_of(fault, &stage).iter().all(|it| !known.assumed.never.contains(it))
+        });
+        let scenario = calm.clone().but(|s| (s.seed, s.faults) = (seed, faults));
+        let Some(outcome) = runner.run(&scenario) else { break };
+        all.runs += 1;
+        let new: Vec<ViolationKind> =
+            outcome.verdict.kinds().difference(&known.kinds).copied().collect();
+        if !new.is_empty() {
+            let fired = outcome.run.faults.iter().filter(|it| it.fired);
+            let faults: Vec<String> = fired.map(|it| format!("`{}`", it.fault.action)).collect();
+            let faults = if faults.is_empty() {
+                "ordinary operation".to_owned()
+            } else {
+                faults.join(" with ")
+            };
+            let (result, why) =
+                (result(&new), cause(&scenario, &outcome, &new).unwrap_or_default());
+            let (level, cause) =
+                (Level::of(new.iter().copied()), format!("{faults} {result}{work}: {why}"));
+            all.found.push(RandomRun { seed, level, cause, result, run: Box::new(scenario) });
+            known.kinds.extend(new);
+        }
+        if runner.events > budget && all.runs >= LEAST_SEEDS {
+            break;
+        }
+    }
+    all
+}
+
+/// Returns the cases that a fault may amount to. The fault is left out if the user rules out one of them.
+fn cases_of(fault: &Fault, stage: &Stage) -> Vec<CaseName> {
+    let is_server = |node: &str| stage.servers.iter().chain(&stage.watchers).any(|it| it == node);
+    let hits_server = fault.action.nodes().into_iter().any(is_server);
+    let is_long = fault.length.is_none_or(|length| length >= stage.ttl);
+    let mut cases = match &fault.action {
+        Action::Failover { .. } => return vec![CaseName::PlannedFailover],
+        Action::Crash { .. } | Action::EmptyDisk { .. } if hits_server => {
+            vec![CaseName::ServerKilled]
+        }
+        Action::PowerLoss { .. } if hits_server => vec![CaseName::ServerPowerLoss],
+        Action::Crash { .. } => return vec![CaseName::HolderKilled],
+        Action::PowerLoss { .. } => return vec![CaseName::HolderHostLost],
+        Action::Partition(_) | Action::OneWayPartition(_)
+            if hits_server && stage.servers.len() > 1 =>
+        {
+            return vec![CaseName::MasterCutOff];
+        }
+        _ => return Vec::new(),
+    };
+    if is_long {
+        cases.extend([CaseName::LongOutage, CaseName::MasterDies, CaseName::ReplicaBehind]);
+    }
+    cases
+}

@@ -1,0 +1,97 @@
+//! Runs the scenarios of a check, and counts what they cost.
+
+use std::collections::BTreeSet;
+use std::ops::ControlFlow;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::time::Duration;
+
+use rayon::ThreadPool;
+
+use super::{CheckError, Progress};
+use crate::hunt::HuntReport;
+use crate::judge::ViolationKind;
+use crate::scenario::{Outcome, Scenario};
+
+/// The time between two calls of the progress function.
+const REPORT_EVERY: Duration = Duration::from_millis(100);
+
+/// What the threads of a check share with the progress function.
+#[derive(Debug, Default)]
+pub struct Watch {
+    is_stopped: AtomicBool,
+    runs: AtomicU64,
+}
+
+impl Watch {
+    /// Does `work` in the pool, and calls `progress` on this thread meanwhile.
+    pub fn over<T: Send>(
+        pool: &ThreadPool,
+        scenario: &Scenario,
+        progress: Progress<'_>,
+        work: impl FnOnce(&Self) -> T + Send,
+    ) -> Result<T, CheckError> {
+        let (watch, (done, result)) = (&Self::default(), mpsc::channel());
+        let mut so_far = HuntReport::new(scenario, 0..0);
+        let result = pool.in_place_scope(|scope| {
+            scope.spawn(move |_| drop(done.send(work(watch))));
+            loop {
+                so_far.seeds = watch.runs.load(Ordering::Relaxed);
+                if progress(&so_far) == ControlFlow::Break(()) {
+                    watch.is_stopped.store(true, Ordering::Relaxed);
+                    return None;
+                }
+                match result.recv_timeout(REPORT_EVERY) {
+                    Err(RecvTimeoutError::Timeout) => {}
+                    result => return result.ok(),
+                }
+            }
+        });
+        result.ok_or(CheckError::Interrupted)
+    }
+}
+
+/// Runs the scenarios of one margin or case.
+#[derive(Debug)]
+pub struct Runner<'w> {
+    watch: &'w Watch,
+    /// Without tokens from the library, the recipe's own tokens mean nothing to the user.
+    counts_tokens: bool,
+    /// The events of all runs so far. Budgets count these, so that no answer depends on the machine.
+    pub events: u64,
+    /// The kinds of violations that any run has shown.
+    pub kinds: BTreeSet<ViolationKind>,
+    /// Why a run has no verdict. No further run starts after it, since each would take as long.
+    pub failure: Option<String>,
+}
+
+impl<'w> Runner<'w> {
+    pub const fn new(watch: &'w Watch, counts_tokens: bool) -> Self {
+        Self { watch, counts_tokens, events: 0, kinds: BTreeSet::new(), failure: None }
+    }
+
+    /// Returns a runner that has run nothing yet.
+    pub const fn fresh(&self) -> Self {
+        Self::new(self.watch, self.counts_tokens)
+    }
+
+    pub fn is_over(&self) -> bool {
+        self.failure.is_some() || self.watch.is_stopped.load(Ordering::Relaxed)
+    }
+
+    /// Runs a scenario under its own seed. `None` if the run failed or the check was stopped.
+    pub fn run(&mut self, scenario: &Scenario) -> Option<Outcome> {
+        if self.is_over() {
+            return None;
+        }
+        self.watch.runs.fetch_add(1, Ordering::Relaxed);
+        let outcome = scenario.run(scenario.seed);
+        let mut outcome = outcome.map_err(|why| self.failure = Some(why.to_string())).ok()?;
+        if !self.counts_tokens {
+            outcome.verdict.violations.retain(|one| one.kind != ViolationKind::TokenRegression);
+        }
+        self.events += outcome.run.events;
+        self.kinds.extend(outcome.verdict.kinds());
+        Some(outcome)
+    }
+}

@@ -1,0 +1,12 @@
+//! Shows a check: in a terminal, in a browser, and as a row of the lock report.
+
+mod overview;
+mod page;
+mod rows;
+mod text;
+
+#[cfg(test)]
+pub(super) use self::overview::questions;
+pub use self::overview::{Overview, overview};
+pub use self::page::page;
+pub use self::text::{TextOptions, cures_text, text};

@@ -1,0 +1,137 @@
+//! The lock report: all known locks with their margins and cases, as a page of the manual.
+
+use std::fmt::Write as _;
+use std::ops::ControlFlow;
+
+use serde::Serialize;
+
+use super::rows;
+use crate::check::margin::SizedFault;
+use crate::check::times::about;
+use crate::check::{
+    Case, Check, CheckError, CheckReport, KnownLock, Margin, Progress, Question, known_locks,
+};
+use crate::hunt::HuntReport;
+use crate::judge::Level;
+use crate::scenario::Backend;
+
+/// The checks of all known locks.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Overview {
+    /// The release of fencepost.
+    pub version: &'static str,
+    pub checks: Vec<CheckReport>,
+    /// The locks that no recipe matches, with the reason.
+    pub missing: Vec<(String, String)>,
+}
+
+/// Checks all known locks on all their servers, without cures.
+///
+/// # Errors
+///
+/// A lock cannot be run, or `progress` stopped the checks.
+pub fn overview(
+    prepare: impl Fn(Check) -> Check,
+    progress: Progress<'_>,
+) -> Result<Overview, CheckError> {
+    let mut overview =
+        Overview { version: env!("CARGO_PKG_VERSION"), checks: Vec::new(), missing: Vec::new() };
+    let mut runs = 0;
+    for lock in known_locks() {
+        if let Some(missing) = lock.missing {
+            overview.missing.push((lock.name, missing));
+            continue;
+        }
+        for question in questions(&lock) {
+            let mut last = runs;
+            let mut all = |so_far: &HuntReport| -> ControlFlow<()> {
+                let mut all = so_far.clone();
+                all.seeds += runs;
+                last = last.max(all.seeds);
+                progress(&all)
+            };
+            let report = prepare(Check::new(question)).troubles(&mut all)?;
+            runs = last;
+            overview.checks.push(report);
+        }
+    }
+    Ok(overview)
+}
+
+/// The lock on each of its servers. A test asks all of them.
+pub fn questions(lock: &KnownLock) -> impl Iterator<Item = Question> {
+    lock.on
+        .iter()
+        .filter_map(|on| Question::about(&lock.name, Backend::named(on).as_ref(), &[]).ok())
+}
+
+impl Overview {
+    /// Returns the report as a page in Markdown.
+    pub fn to_markdown(&self) -> String {
+        let mut page = format!(
+            "<!-- Written by `fencepost check --all`. -->\n# The lock report\n\n\
+             All locks have their library's defaults. `fencepost check NAME` shows the details of a lock, and what \
+             would help. [Is my lock safe?](check.md) explains the margins, the cases and the levels.\n\n\
+             * A margin is the smallest fault that gives two holders or loses data. `none` holds up to 10 min or two \
+             leases, whichever is longer.\n\
+             * Each cell has the worse result of a short and a long hold. A case that no cell names holds.\n\
+             * `?` means not judged.\n\
+             * fencepost {} wrote this page.\n",
+            self.version,
+        );
+        // Writing into a string cannot fail.
+        for checks in self.checks.chunk_by(|one, next| one.lock.language == next.lock.language) {
+            let language = checks[0].lock.language.as_deref().unwrap_or_default();
+            let faults = SizedFault::ALL.map(SizedFault::as_str).join(" | ");
+            let _ = write!(
+                page,
+                "\n## {language}\n\n| lock | servers | lease | {faults} | cases that fail |\n|---|---|---|--:|--:|--:|--:|---|\n"
+            );
+            for check in checks {
+                let version = check.lock.version.as_deref().unwrap_or_default();
+                let margins = SizedFault::ALL.map(|fault| margin(check, fault)).join(" | ");
+                let (name, servers, lease) = (&check.lock.name, check.servers, rows::lease(check));
+                let (servers, lease) =
+                    (servers.trim_start_matches("redis-"), lease.trim_start_matches("lease "));
+                let _ = writeln!(
+                    page,
+                    "| `{name}` {version} | {servers} | {lease} | {margins} | {} |",
+                    cases(check)
+                );
+            }
+        }
+        if !self.missing.is_empty() {
+            page += "\n## Not modelled yet\n\n";
+            for (name, missing) in &self.missing {
+                let _ = writeln!(page, "* `{name}`: {missing}");
+            }
+        }
+        page
+    }
+}
+
+/// Returns the smaller margin of both holds.
+fn margin(check: &CheckReport, fault: SizedFault) -> String {
+    let margins = || check.margins.iter().filter(|it| it.fault == fault.as_str());
+    match margins().filter_map(Margin::breaks_from).min() {
+        Some(0) => "0".to_owned(),
+        Some(size) => about(size),
+        None if margins().any(|it| it.level == Level::NotJudged) => "?".to_owned(),
+        None => "none".to_owned(),
+    }
+}
+
+/// Names the cases that do not hold, by their worst level.
+fn cases(check: &CheckReport) -> String {
+    let worst = check.cases.chunk_by(|one, next| one.name == next.name);
+    let worst: Vec<&Case> =
+        worst.filter_map(|group| group.iter().max_by_key(|it| it.level)).collect();
+    let of_level = |level: Level| {
+        let names: Vec<&str> =
+            worst.iter().filter(|it| it.level == level).map(|it| it.name).collect();
+        (!names.is_empty()).then(|| format!("**{level}:** {}", names.join(", ")))
+    };
+    let levels = [Level::LosesData, Level::GetsStuck, Level::Overlaps, Level::NotJudged];
+    levels.into_iter().filter_map(of_level).collect::<Vec<_>>().join("; ")
+}

@@ -1,0 +1,166 @@
+//! Failures from public bug reports and from real servers: the check names each, and its cure.
+
+use super::*;
+
+fn cure<'r>(report: &'r CheckReport, start: &str) -> &'r CureReport {
+    let changes: Vec<&str> = report.cures.iter().map(|it| it.change.as_str()).collect();
+    report
+        .cures
+        .iter()
+        .find(|it| it.change.starts_with(start))
+        .unwrap_or_else(|| panic!("{start}: {changes:?}"))
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn each_failure_has_its_case_and_a_cure_that_repairs_it() {
+    let stops = "sessionTimeoutMs=10s lock.on_suspended=stops lock.on_lost=stops work=10s";
+    let evicts = "backend.maxmemory_policy=allkeys-lru backend.maxmemory=1MiB";
+    let long_job = "lockAtMostFor=2h lockAtLeastFor=5m job.every=5m work=3h";
+    for (lock, on, settings, case, change) in [
+        ("redis-py", "cluster", "", "master-dies-replica-behind", "no lock"),
+        ("redisson", "sentinel", "", "master-dies", "lockWatchdogTimeout"),
+        (
+            "redisson",
+            "cluster",
+            "waitTime=10s work=5m clients=3",
+            "master-dies",
+            "lockWatchdogTimeout",
+        ),
+        ("curator", "", stops, "long-outage", "no lock"),
+        ("leaderlatch", "", "version=5.4.0 sessionTimeoutMs=30000", "long-outage", "Curator 5.8"),
+        ("redlock.net", "redis", evicts, "eviction", "a Redis for locks alone"),
+        ("shedlock", "", long_job, "no-fault", "KeepAliveLockProvider"),
+        (
+            "with-advisory-lock",
+            "",
+            "backend.pooler=transaction",
+            "no-fault",
+            "a connection without the pooler",
+        ),
+        ("django-pglock", "", "backend.idle_session_timeout=10m work=30m", "no-fault", "no lock"),
+        ("python-redis-lock", "", "expire=60 work=5m", "no-fault", "auto_renewal"),
+        ("rq", "", "", "server-killed", "Redis syncs"),
+        ("pottery", "", "", "server-killed", "Redis syncs"),
+    ] {
+        let report = check_of(lock, on, settings, "").run().unwrap();
+        assert_eq!(level(&report.cases, case), Level::LosesData, "{lock}: {case}");
+        let run = report.run(case).unwrap();
+        let again = Scenario::from_toml("run", &run.to_toml()).unwrap();
+        assert_eq!(
+            Level::of(again.run(again.seed).unwrap().verdict.kinds()),
+            Level::LosesData,
+            "{lock}"
+        );
+        let mut cured = cure(&report, change).cases.iter().filter(|it| it.name == case);
+        assert!(cured.all(|it| it.level == Level::Holds), "{lock}: {change}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn margins_agree_with_real_libraries() {
+    // The npm package broke from a pause of 2 s, and from a cut of 1.5 to 1.85 s.
+    let mutex = answered("redis-semaphore-mutex", "", "", "");
+    assert!((2_000..2_050).contains(&breaks(&mutex, "pause").unwrap()));
+    assert!((1_300..1_850).contains(&breaks(&mutex, "cut").unwrap()));
+    let shedlock = answered("shedlock", "", "work=1s", "");
+    assert!((29_000..29_300).contains(&breaks(&shedlock, "clock").unwrap()));
+    assert!(shedlock.margins[2].sentence.as_ref().unwrap().0.starts_with("a client's clock"));
+}
+
+#[test]
+fn work_is_the_whole_time_under_the_lock() {
+    let report = answered("redis-py", "", "timeout=1 work=1100ms", "");
+    let said =
+        "Not safe without any fault: the work of 1100ms outlasts the lease of 1s. That loses data.";
+    assert_eq!((report.answer().as_str(), report.lock.hold_ms), (said, 1_100));
+    let report = check_of("redis-py", "", "timeout=1 work=600ms", "").seeds(0..1);
+    let report = report.troubles(&mut |_| ControlFlow::Continue(())).unwrap();
+    assert_eq!(level(&report.cases, "no-fault"), Level::Holds);
+    assert!(
+        (395..=420).contains(&breaks(&report, "pause").unwrap()),
+        "{:?}",
+        breaks(&report, "pause")
+    );
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_cure_has_the_answer_that_the_user_gets_after_applying_it() {
+    let settings = "lockAtMostFor=1m lockAtLeastFor=45s job.every=45s work=5m clients=3";
+    for (lock, settings) in
+        [("shedlock", settings), ("redisson", ""), ("redis-semaphore-mutex", "work=3s")]
+    {
+        let report = check_of(lock, "", settings, "pause=4s").run().unwrap();
+        assert!(report.cures.len() >= 4);
+        for cure in &report.cures {
+            let applied =
+                answered(lock, "", &format!("{settings} {}", cure.settings.join(" ")), "pause=4s");
+            assert!(
+                applied.level == cure.level && applied.margins == cure.margins,
+                "{lock}: {}",
+                cure.change
+            );
+            assert!(applied.cases == cure.cases, "{lock}: {}", cure.change);
+        }
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_change_that_finishes_no_work_is_no_cure_and_a_token_is_one() {
+    let report = check_of("redis-py", "", "timeout=10s work=15s", "").run().unwrap();
+    let idle = report.cures.last().unwrap();
+    assert!(
+        idle.change.starts_with("client checks")
+            && !idle.finishes_work
+            && idle.level != Level::Holds
+    );
+    assert!(
+        cures_text(&report, &TextOptions::default())
+            .contains("No cure, since no order is finished: client")
+    );
+    assert_eq!(level(&cure(&report, "store checks").cases, "no-fault"), Level::Overlaps);
+    assert_eq!(cure(&report, "ZooKeeper's lock").level, Level::Overlaps);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_job_that_runs_twice_is_named_however_seldom_it_is_due() {
+    for every in ["1m", "1h"] {
+        let report = check_of("shedlock", "", &format!("job.every={every} work=1ms"), "pause=4s")
+            .run()
+            .unwrap();
+        let answer = report.answer();
+        assert!(
+            answer.contains("a process pause of") && answer.contains("makes the job run twice"),
+            "{answer}"
+        );
+        assert_eq!(cure(&report, "lockAtLeastFor").margins[0].level, Level::Holds);
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn zookeeper_grants_a_shorter_session_and_no_cure_asks_for_more() {
+    let report = check_of("curator", "", "sessionTimeoutMs=180s", "").run().unwrap();
+    assert!(text(&report, &TextOptions::default()).contains("lease 40s (asked for 180s)"));
+    assert!(report.cures.iter().all(|cure| !cure.change.starts_with("lease of")));
+    assert_eq!(report.cures[0].change, "holder stops at SUSPENDED");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn failures_that_need_an_exact_moment_are_found() {
+    let failover = answered("redis-py", "sentinel", "timeout=30 work=2s", "");
+    assert_eq!(level(&failover.cases, "planned-failover"), Level::LosesData);
+    let slow = answered("redis-py", "", "timeout=10 work=9s network.latency=200ms", "");
+    assert!(slow.answer().starts_with("Not safe without any fault"), "{}", slow.answer());
+    let hourly = answered("shedlock", "", "job.every=1h lockAtMostFor=10m work=2s", "");
+    assert!(
+        (1_990..2_100).contains(&breaks(&hourly, "clock").unwrap()),
+        "{:?}",
+        breaks(&hourly, "clock")
+    );
+}

@@ -1,0 +1,91 @@
+//! The user's own limits, and what is not judged.
+
+use super::*;
+
+const DURABLE: &str = "timeout=10 work=2s backend.persistence=aof-always";
+const LIMITS: &str = "pause=4s,cut=4s,clock=1s,late-write=2s";
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_lock_holds_within_limits_until_a_change_uses_up_the_room() {
+    let report = answered("redis-py", "", DURABLE, LIMITS);
+    assert_eq!((report.level, report.safe), (Level::Holds, Some(true)), "{}", report.answer());
+    assert!(
+        report.answer().ends_with("A pause breaks it from 8 s, and your limit is 4 s."),
+        "{}",
+        report.answer()
+    );
+    assert!(report.random.runs > 50, "{}", report.random.runs);
+    let shorter = answered("redis-py", "", &format!("{DURABLE} timeout=5.9"), LIMITS);
+    assert_eq!((shorter.level, shorter.margins[0].level), (Level::LosesData, Level::LosesData));
+    let without_one = answered("redis-py", "", DURABLE, "pause=4s,cut=4s,clock=1s");
+    assert_eq!(without_one.level, Level::LosesData, "a write may be late by any time");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_case_that_never_happens_is_left_out() {
+    assert_eq!(answered("redis-py", "", "timeout=10 work=2s", LIMITS).level, Level::LosesData);
+    let never = format!("{LIMITS},server-killed=never,server-power-loss=never");
+    let report = answered("redis-py", "", "timeout=10 work=2s", &never);
+    assert!(report.cases.iter().all(|case| !case.name.starts_with("server-")));
+    assert_eq!(report.level, Level::Holds, "{}", report.answer());
+}
+
+#[test]
+fn a_lock_that_sells_nothing_or_whose_runs_fail_is_not_judged() {
+    let report = answered("redlock", "", "shop.fencing=writes work=200ms", "");
+    assert_eq!(
+        (report.answer().as_str(), report.safe),
+        ("Not judged: no order was finished.", None)
+    );
+    assert!(report.warnings[0].starts_with("fencing: "));
+    assert!(!text(&report, &TextOptions::default()).contains("none up to"));
+    let report = answered("redis-py", "", "limits.events=10", "");
+    assert!(
+        report.answer().starts_with("Not judged: the run reached limits.events"),
+        "{}",
+        report.answer()
+    );
+}
+
+#[test]
+fn wrong_limits_say_what_is_accepted() {
+    for (text, reason) in [
+        ("pause=4", "write a time with its unit"),
+        ("pause", "has no value"),
+        ("master-dies=3s", "write master-dies=never"),
+        ("no-fault=never", "These take a time, as in pause=4s: pause, cut, clock, late-write"),
+        ("cut=1s,cut=2s", "has two limits"),
+    ] {
+        let refused = text.parse::<Assumed>().unwrap_err();
+        assert!(refused.contains(reason), "{refused}");
+    }
+    assert_eq!("Late_Write = 2s, ".parse::<Assumed>(), "late-write=2000ms".parse());
+}
+
+#[test]
+fn the_limits_of_a_file_shorten_the_faults_of_a_hunt() {
+    let file = "title = 'Limits'\nbackend.kind = 'redis'\nlock.recipe = 'set-nx'\n[random_faults]\nkinds = ['pause']\nmax = 3\non = 'clients'\n";
+    let paused = |text: &str| -> Duration {
+        let scenario = Scenario::from_toml("limits", text).unwrap();
+        let lengths = |seed| {
+            scenario
+                .plan(seed)
+                .iter()
+                .map(|fault| fault.length.unwrap_or(Duration::MAX))
+                .fold(Duration::ZERO, Duration::saturating_add)
+        };
+        (0..50).map(lengths).max().unwrap()
+    };
+    assert!(paused(file) > Duration::from_secs(30));
+    assert_eq!(paused(&format!("{file}pause = '4s'")), Duration::from_secs(4));
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn limits_that_add_up_to_more_than_the_lease_do_not_pass() {
+    let report = answered("redis-py", "", DURABLE, "pause=4s,cut=4s,clock=3s,late-write=2s");
+    assert!(report.margins.iter().all(|margin| margin.level == Level::Holds));
+    assert_eq!(level(&report.cases, "all-limits"), Level::LosesData);
+}

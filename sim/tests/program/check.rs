@@ -1,0 +1,76 @@
+//! `fencepost check`.
+
+use super::*;
+
+const BROKEN: [&str; 6] = ["check", "redis-py", "--set", "timeout=1", "--set", "work=2s"];
+
+#[test]
+fn the_run_behind_a_case_is_a_file_that_fails_in_the_same_way() {
+    let file = folder("check-run").join("run.toml");
+    let shown = fencepost(&[&BROKEN[..], &["--run", "no-fault", "--out", path(&file)]].concat());
+    let verdict = |output: &Output| {
+        stdout(output).lines().find(|it| it.starts_with("verdict")).map(str::to_owned)
+    };
+    assert!(verdict(&shown).is_some_and(|it| it.contains("oversell")), "{:?}", said(&shown));
+    assert_eq!(verdict(&shown), verdict(&fencepost(&["run", path(&file)])));
+    let refused = fencepost(&[&BROKEN[..], &["--run", "master-dies"]].concat());
+    assert_eq!(refused.status.code(), Some(2));
+    assert!(stderr(&refused).contains("it has: no-fault, pause"), "{}", stderr(&refused));
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn the_exit_code_follows_the_level_that_the_user_accepts() {
+    let code = |more: &[&str]| {
+        fencepost(&[&["check", "curator", "--set", "work=1s"], more].concat()).status.code()
+    };
+    let fenced = "--set=shop.fencing=reads-and-writes";
+    assert_eq!(code(&["--accept", "overlaps"]), Some(1));
+    assert_eq!(code(&[fenced]), Some(1));
+    assert_eq!(code(&[fenced, "--accept", "overlaps"]), Some(0));
+    assert_eq!(code(&["--set", "limits.events=10"]), Some(4));
+    assert_eq!(code(&["--assume", "pause=4"]), Some(2));
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn json_has_the_new_keys_beside_the_released_ones_and_the_page_has_bars() {
+    let ask = ["check", "symfony/lock", "--set", "ttl=10", "--set", "work=2s", "--seeds", "3"];
+    let report = json(&fencepost(&[&ask[..], &["--format", "json"]].concat()));
+    assert_eq!(
+        (report["level"].as_str(), report["safe"].as_bool()),
+        (Some("loses-data"), Some(false))
+    );
+    assert_eq!(
+        (report["lock"]["hold_ms"].as_u64(), report["troubles"][0]["runs"].as_u64()),
+        (Some(2_000), Some(3))
+    );
+    let (pause, killed) = (&report["margins"][0], &report["cases"][1]);
+    let seconds = |value: &Value| value.as_u64().map(|ms| (ms + 500) / 1_000);
+    assert_eq!(
+        ["two_holders_ms", "lost_data_ms", "tried_up_to_ms"].map(|key| seconds(&pause[key])),
+        [8, 8, 600].map(Some)
+    );
+    assert_eq!(
+        (killed["name"].as_str(), seconds(&killed["blocked_ms"])),
+        (Some("holder-killed"), Some(10))
+    );
+    assert!(
+        report["cures"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .all(|it| it["code"].is_string() && it["level"].is_string())
+    );
+
+    let file = folder("check-page").join("page.html");
+    fencepost(
+        &[&ask[..], &["--assume", "pause=4s", "--format", "html", "--out", path(&file)]].concat(),
+    );
+    let page = fs::read_to_string(file).unwrap();
+    // The bars go to five fourths of the lease.
+    assert!(
+        page.contains(r#"class="lease" x1="80%""#) && page.contains(r#"class="limit" x1="32%""#),
+        "{page}"
+    );
+}
