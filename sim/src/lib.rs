@@ -94,6 +94,11 @@
 //!
 //! [`Scenario`]: scenario::Scenario
 
+#![cfg_attr(
+    not(all(feature = "lab", feature = "serve", feature = "try")),
+    allow(dead_code, unused_imports, reason = "some helpers serve only the parts that are off")
+)]
+
 pub use fencepost_faults as faults;
 pub use fencepost_models as models;
 pub use fencepost_world as world;
