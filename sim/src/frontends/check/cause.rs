@@ -41,16 +41,20 @@ pub fn cause(scenario: &Scenario, outcome: &Outcome, kinds: &[Kind]) -> Option<S
     let twice = kinds.iter().copied().find(|kind| is_two_holders(*kind));
     let words = match (worst, twice) {
         (Kind::JobRanTwice, _) => "the lock is free again when another node starts the same tick",
-        (Kind::JobMissed, _) => "the lock stays taken, so all nodes skip the job",
+        (Kind::JobMissed, _) => "no node gets the lock at a tick",
         (Kind::Deadlock, _) => "the clients wait for each other",
+        (Kind::LongWait, _) => {
+            let most = about(millis(scenario.max_wait.unwrap_or_default()));
+            return Some(format!("a client waits for more than {most}"));
+        }
         (Kind::StuckLock, _) => {
             let why = match times::lease(scenario) {
                 _ if !scenario.misplaced_settings().is_empty() => "; see the warning",
-                None => ", and it has no lease",
+                None => " (no lease)",
                 Some(_) => "",
             };
             let waited = about(millis(times::stuck_after(scenario)));
-            return Some(format!("no client gets the lock within {waited}{why}"));
+            return Some(format!("no grant within {waited}{why}"));
         }
         (_, Some(twice)) => return Some(two_holders(scenario, outcome, twice)),
         (Kind::TokenRegression, None) => "a later holder gets a token that is not higher",

@@ -174,6 +174,9 @@ impl Check {
             level =
                 level.max(Level::of(troubles.iter().flat_map(|it| it.violations.keys().copied())));
         }
+        let unused = self.question.has_faults.then(|| {
+            "faults: the check tries its own, and not those of the file; --assume sets their limits".to_owned()
+        });
         Ok(CheckReport {
             lock: self.lock(&found),
             servers: scenario.backend.as_ref().map_or("none", Backend::as_str),
@@ -182,7 +185,7 @@ impl Check {
             margins: found.margins,
             cases: found.cases,
             random: found.random,
-            warnings: warnings(scenario),
+            warnings: [warnings(scenario), unused.into_iter().collect()].concat(),
             has_limits,
             failure: found.failure,
             worst: rates::worst(&troubles, scenario)?,

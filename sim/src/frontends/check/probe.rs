@@ -4,13 +4,13 @@
 
 use std::time::Duration;
 
-use fencepost_faults::{Action, Fault, Start};
+use fencepost_faults::{Action, Fault, Groups, Start};
 use fencepost_models::note::Note;
 
 use super::runner::Runner;
 use super::times::{self, TEN_MINUTES};
 use crate::judge::holds;
-use crate::scenario::{Backend, Scenario, Shop};
+use crate::scenario::{Backend, Outcome, Scenario, Shop};
 use crate::world::history::History;
 use crate::world::{Role, SimTime};
 
@@ -28,6 +28,12 @@ const BEFORE_WRITE: Duration = Duration::from_micros(100);
 
 /// A client that is to buy only once waits this long before its next order.
 const NEVER: Duration = Duration::from_secs(10_000 * 24 * 3600);
+
+/// A client that does not wait for the lock asks about this often in a long run.
+const MOST_TRIES: u32 = 400;
+
+/// A shorter hold costs less than a second run would.
+const DEAR_HOLD: Duration = Duration::from_secs(2);
 
 /// A time at which a fault can begin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -187,6 +193,45 @@ impl Probe {
         is_shorter.then(|| Self::new(base, hold, self.scenario.seed, runner)).flatten()
     }
 
+    /// Returns the probe of a holder that works for a shorter time, if each renewal is like the one before it.
+    pub fn shortened(
+        &self,
+        base: &Scenario,
+        hold: Duration,
+        runner: &mut Runner<'_>,
+    ) -> Option<Self> {
+        let is_alike = self.renews() && self.is_plain() && hold < self.hold;
+        is_alike.then(|| Self::new(base, hold, self.scenario.seed, runner)).flatten()
+    }
+
+    /// Whether clients take a lock on Redis for one order each.
+    fn is_plain(&self) -> bool {
+        let lock = &self.scenario.lock;
+        !self.rival_waits() && lock.is_lock() && !lock.is_role()
+    }
+
+    /// Whether [`Probe::run`] may end a run before the last rival has written.
+    pub fn ends_early(&self) -> bool {
+        self.is_plain() && self.hold > DEAR_HOLD
+    }
+
+    /// Runs a scenario whose faults are over one hold before its end. A rival's work can do harm only after a
+    /// violation. So the run lasts through that work only then.
+    pub fn run(&self, whole: Scenario, runner: &mut Runner<'_>) -> Option<(Scenario, Outcome)> {
+        if !self.ends_early() {
+            return runner.run(&whole).map(|outcome| (whole, outcome));
+        }
+        let short = whole.clone().but(|s| s.duration = s.duration.saturating_sub(self.hold));
+        let outcome = runner.run(&short)?;
+        let last = holds(&outcome.run.history).iter().map(|hold| time(hold.from)).max();
+        let end = (last.unwrap_or_default() + self.tail()).min(whole.duration);
+        if outcome.verdict.violations.is_empty() || end <= short.duration {
+            return Some((short, outcome));
+        }
+        let long = whole.but(|s| last_until(s, end));
+        runner.run(&long).map(|outcome| (long, outcome))
+    }
+
     /// Returns the servers whose clocks decide when a lease ends.
     pub fn clock_servers(&self) -> Vec<String> {
         let independent = self.scenario.backend.as_ref().filter(|it| it.is_majority());
@@ -199,6 +244,7 @@ impl Probe {
             s.faults = faults;
             s.shop.lock_use.rivals_after = rivals.saturating_sub(s.opens_after());
             last_until(s, end);
+            pace(s);
         })
     }
 
@@ -211,8 +257,19 @@ impl Probe {
     /// Whether a rival has to wait from the start. Redis alone decides when a key expires. With other servers, a
     /// rival may have to watch the holder for a whole lease, or to stand in a queue.
     pub fn rival_waits(&self) -> bool {
-        let is_redis = self.scenario.backend.as_ref().is_some_and(|it| it.redis().is_some());
-        !is_redis || self.scenario.shop.lock_use.job.is_some()
+        !is_on_redis(&self.scenario) || self.scenario.shop.lock_use.job.is_some()
+    }
+
+    /// Returns the fault that cuts the holder off from the servers.
+    pub fn cut(&self) -> Action {
+        let stage = self.scenario.stage();
+        let other = [stage.servers, stage.watchers].concat();
+        Action::Partition(Groups { one: vec![self.holder.clone()], other })
+    }
+
+    /// Returns the fault that delays the holder's write.
+    pub fn late_write(&self) -> Action {
+        Action::HoldMessage { from: self.holder.clone(), to: self.store.clone(), message: None }
     }
 
     /// Returns the fewest servers without which no client gets the lock.
@@ -236,6 +293,18 @@ pub const fn fault(at: Duration, length: Option<Duration>, action: Action) -> Fa
 pub fn last_until(scenario: &mut Scenario, end: Duration) {
     scenario.duration = Duration::from_millis(times::millis(end).saturating_add(1));
     scenario.limits.simulated = scenario.limits.simulated.max(scenario.duration);
+}
+
+/// Spreads the tries of clients that do not wait for the lock over a long run.
+pub fn pace(scenario: &mut Scenario) {
+    let least = scenario.duration / MOST_TRIES;
+    if !scenario.lock.waits() && scenario.shop.buyer.browse.1 < least {
+        scenario.shop.buyer.browse = (least / 2, least);
+    }
+}
+
+fn is_on_redis(scenario: &Scenario) -> bool {
+    scenario.backend.as_ref().is_some_and(|it| it.redis().is_some())
 }
 
 pub fn time(at: SimTime) -> Duration {
@@ -269,12 +338,8 @@ fn alone(base: &Scenario, hold: Duration, seed: u64) -> Scenario {
         let leading = if s.lock.is_role() { times::lease(s) } else { None };
         let leading = (2 * leading.unwrap_or_default()).min(TEN_MINUTES);
         let begins = s.opens_after() + times::every(s) + Duration::from_secs(5);
-        let waits = if s.lock.is_lock() && s.backend.as_ref().is_none_or(|it| it.redis().is_none())
-        {
-            times::round(s)
-        } else {
-            Duration::ZERO
-        };
+        let waits =
+            if s.lock.is_lock() && !is_on_redis(s) { times::round(s) } else { Duration::ZERO };
         last_until(s, begins + waits + hold + leading);
         s.shop.lock_use.rivals_after = s.duration;
     })

@@ -27,6 +27,8 @@ pub struct Question {
     origin: Origin,
     /// Whether the user has set `shop.work`, even to the check's own value.
     has_own_work: bool,
+    /// Whether the user's file has faults, which a check does not use.
+    pub(super) has_faults: bool,
 }
 
 /// What a question was made from. A cure is the same with more settings.
@@ -154,10 +156,13 @@ impl Question {
     ///
     /// The text is not a valid scenario, or a setting is not valid.
     pub fn of_file(name: &str, text: &str, settings: &[String]) -> Result<Self, NoQuestion> {
-        let as_is = without_faults(Scenario::from_toml(name, text)?);
+        let file = Scenario::from_toml(name, text)?;
+        let has_faults = !file.faults.is_empty();
+        let as_is = without_faults(file);
         let origin =
             Origin { text: as_is.to_toml(), recipe: as_is.lock, settings: settings.to_vec() };
-        Self::new(None, origin, format!("{}{}", in_shell(name), shown(settings)))
+        let asked = format!("{}{}", in_shell(name), shown(settings));
+        Ok(Self { has_faults, ..Self::new(None, origin, asked)? })
     }
 
     fn new(lock: Option<KnownLock>, origin: Origin, asked: String) -> Result<Self, NoQuestion> {
@@ -169,7 +174,7 @@ impl Question {
         let scenario = with_derived(&origin, lock.as_ref(), changes)?;
         within_limits(&scenario, &origin.settings)?;
         let has_own_work = scenario.shop.buyer.work != Shop::default().buyer.work;
-        Ok(Self { lock, scenario: busy(scenario), asked, origin, has_own_work })
+        Ok(Self { lock, scenario: busy(scenario), asked, origin, has_own_work, has_faults: false })
     }
 
     /// Returns the question that a user asks by adding these settings.

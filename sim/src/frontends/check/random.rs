@@ -10,7 +10,7 @@ use serde::Serialize;
 use super::assume::Assumed;
 use super::case::CaseName;
 use super::cause::{cause, result};
-use super::probe::{holding, last_until};
+use super::probe::{holding, last_until, pace};
 use super::rates::Trouble;
 use super::runner::Runner;
 use super::times::{self, TEN_MINUTES};
@@ -77,6 +77,7 @@ pub fn random_runs(
         let leases =
             (3 * times::lease(s).unwrap_or_default()).clamp(Duration::from_secs(60), TEN_MINUTES);
         last_until(s, s.opens_after() + leases + 3 * times::every(s) + 2 * short);
+        pace(s);
     });
     let Some(mut mixed) = Trouble::Mixed.apply(&calm) else { return all };
     mixed.random_limits = known.assumed.limits;

@@ -250,7 +250,10 @@ fn explain(error: NoQuestion) -> Report {
             meant(similar)
         ),
         NoQuestion::Option { similar, .. } => {
-            format!("{}keys of a scenario file work too, such as lock.poll=50ms", meant(similar))
+            format!(
+                "{}keys of a scenario file work too, such as network.latency=5ms",
+                meant(similar)
+            )
         }
         NoQuestion::Invalid(_) => {
             let NoQuestion::Invalid(invalid) = error else { unreachable!("it is one") };

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use fencepost_faults::{Action, Fault, FaultLimits, Groups};
+use fencepost_faults::{Action, Fault, FaultLimits};
 
 use super::{Blocked, Case, CaseName};
 use crate::check::probe::{Moment, Probe, fault};
@@ -47,19 +47,13 @@ fn scenarios(
     moment: Moment,
     [pause, cut, clock, late]: [Duration; 4],
 ) -> Vec<Scenario> {
-    let (stage, holder) = (probe.scenario.stage(), probe.holder.clone());
+    let holder = probe.holder.clone();
     let resumes = (moment.at + pause).saturating_sub(OVERLAP);
-    let servers =
-        Groups { one: vec![holder.clone()], other: [stage.servers, stage.watchers].concat() };
-    let has_servers = !servers.other.is_empty();
+    let has_servers = !probe.quorum().is_empty();
     let delays = [
         (moment.at, pause, Action::Pause { node: holder.clone() }),
-        (resumes, if has_servers { cut } else { Duration::ZERO }, Action::Partition(servers)),
-        (
-            resumes,
-            late,
-            Action::HoldMessage { from: holder.clone(), to: probe.store.clone(), message: None },
-        ),
+        (resumes, if has_servers { cut } else { Duration::ZERO }, probe.cut()),
+        (resumes, late, probe.late_write()),
     ];
     let delays = delays.into_iter().filter(|(_, length, _)| !length.is_zero());
     let delays: Vec<Fault> =

@@ -12,7 +12,7 @@ pub use self::all_limits::all_limits;
 pub use self::name::CaseName;
 use self::variant::{Variant, variants};
 use super::cause::{cause, result};
-use super::probe::{Probe, holding, last_until, time};
+use super::probe::{Probe, holding, last_until, pace, time};
 use super::question::changed;
 use super::runner::Runner;
 use super::times::{self, millis};
@@ -170,10 +170,16 @@ pub fn case(
     if name == CaseName::Eviction {
         return eviction(base, probe.hold, runner);
     }
+    let lease = times::lease_in_reach(base).unwrap_or(probe.hold);
+    let shorter = probe.shortened(base, times::TEN_MINUTES.max(3 * lease), runner);
+    let (hold, probe) = (probe.hold, shorter.as_ref().unwrap_or(probe));
     let variants = variants(name, probe);
-    let mut case = variants.first().map(|_| Case::new(name, probe.hold))?;
+    let mut case = variants.first().map(|_| Case::new(name, hold))?;
     for variant in &variants {
-        let Some((scenario, outcome, blocked)) = until_settled(base, probe, variant, runner) else {
+        let is_stuck = case.level == Level::GetsStuck;
+        let Some((scenario, outcome, blocked)) =
+            until_settled(base, probe, variant, is_stuck, runner)
+        else {
             break;
         };
         case.add(
@@ -190,11 +196,13 @@ pub fn case(
     Some(case.not_judged(runner.failure.clone().or(is_open)))
 }
 
-/// Runs a variant for longer and longer, until the next holder has written or the lock is stuck.
+/// Runs a variant for longer and longer, until the next holder has written or the lock is stuck. `is_stuck` says
+/// that another variant has shown the latter.
 fn until_settled(
     base: &Scenario,
     probe: &Probe,
     variant: &Variant,
+    is_stuck: bool,
     runner: &mut Runner<'_>,
 ) -> Option<(Scenario, Outcome, Blocked)> {
     let lease = times::lease_in_reach(base).unwrap_or_default();
@@ -205,7 +213,8 @@ fn until_settled(
     let stuck = times::stuck_after(base)
         + base.backend.as_ref().map(Backend::recovers_after).unwrap_or_default();
     let work = probe.hold + 2 * times::every(base) + 3 * SECOND;
-    let mut waits = vec![least, freed.max(least), stuck.max(least)];
+    let mut waits = vec![least, freed.max(least)];
+    waits.extend((!is_stuck).then_some(stuck.max(least)));
     waits.dedup();
     let mut last = None;
     for wait in waits {
@@ -219,21 +228,30 @@ fn until_settled(
             // A client with a session repairs a failed release when it comes back.
             scenario.shop.buyer.browse = scenario.shop.buyer.browse.min((COMES_BACK, COMES_BACK));
         }
-        let outcome = runner.run(&scenario)?;
-        let blocked = blocked(&scenario, &outcome, variant.at, probe.hold);
+        pace(&mut scenario);
+        // The judge calls no lock stuck while a server stays dead. But a client may wait for all this time.
+        if wait >= stuck {
+            scenario.max_wait = scenario.max_wait.or(scenario.stuck_after);
+        }
+        let (mut scenario, mut outcome) = if variant.is_busy {
+            runner.run(&scenario).map(|outcome| (scenario, outcome))?
+        } else {
+            probe.run(scenario, runner)?
+        };
+        let rest = if probe.ends_early() && !variant.is_busy { Duration::ZERO } else { probe.hold };
+        let blocked = blocked(&scenario, &outcome, variant.at, rest);
+        let others =
+            outcome.verdict.kinds().into_iter().filter(|it| *it != ViolationKind::LongWait);
+        if base.max_wait.is_none() && (!blocked.stays || Level::of(others) >= Level::GetsStuck) {
+            scenario.max_wait = None;
+            outcome.verdict.violations.retain(|it| it.kind != ViolationKind::LongWait);
+        }
         last = Some((scenario, outcome, blocked));
         if blocked.is_settled {
-            return last;
+            break;
         }
     }
-    // The judge calls no lock stuck while a server stays dead. But a client has waited for all this time.
-    let (scenario, outcome, blocked) = last?;
-    if Level::of(outcome.verdict.kinds()) >= Level::GetsStuck || !blocked.stays {
-        return Some((scenario, outcome, blocked));
-    }
-    let scenario = scenario.but(|s| s.max_wait = s.stuck_after);
-    let outcome = runner.run(&scenario)?;
-    Some((scenario, outcome, blocked))
+    last
 }
 
 fn blocked(scenario: &Scenario, outcome: &Outcome, at: Duration, hold: Duration) -> Blocked {

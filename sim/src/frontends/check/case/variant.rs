@@ -83,6 +83,12 @@ pub fn variants(case: CaseName, probe: &Probe) -> Vec<Variant> {
     let late: Vec<Variant> =
         late.map(|it| Variant { rivals: it.back, is_late: true, ..it.clone() }).collect();
     all.extend(late);
+    // Between two ticks of a job, all nodes may keep a connection to a server that has forgotten it.
+    let restarts = matches!(case, CaseName::ServerKilled | CaseName::ServerPowerLoss);
+    if restarts && !times::every(&probe.scenario).is_zero() {
+        let between = at_moment(probe.released + SECOND / 10);
+        all.extend(between.into_iter().map(|it| Variant { rivals: Duration::ZERO, ..it }));
+    }
     all
 }
 

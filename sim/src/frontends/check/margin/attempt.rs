@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use fencepost_faults::{Action, Fault, Groups};
+use fencepost_faults::{Action, Fault};
 
 use super::SizedFault;
 use crate::check::probe::{Moment, Probe, TRIP, fault};
@@ -64,7 +64,7 @@ enum Rival {
 /// One way to try a fault.
 #[derive(Clone, Copy, Debug)]
 pub struct Attempt<'p> {
-    probe: &'p Probe,
+    pub probe: &'p Probe,
     moment: Moment,
     pub target: Target,
     rival: Rival,
@@ -205,14 +205,8 @@ impl Attempt<'_> {
                 let pause = |node| fault(at, Some(size), Action::Pause { node });
                 probe.rivals().into_iter().map(pause).collect()
             }
-            Target::CutHolder | Target::CutGrant => {
-                let stage = probe.scenario.stage();
-                let other = [stage.servers, stage.watchers].concat();
-                during(Action::Partition(Groups { one: vec![holder], other }))
-            }
-            Target::Write => {
-                during(Action::HoldMessage { from: holder, to: probe.store.clone(), message: None })
-            }
+            Target::CutHolder | Target::CutGrant => during(probe.cut()),
+            Target::Write => during(probe.late_write()),
             _ => during(Action::Pause { node: holder }),
         }
     }

@@ -22,6 +22,9 @@ const EVENTS_ON_REDIS: u64 = 5_000;
 const EVENTS_ELSEWHERE: u64 = 60_000;
 const MOST_SEEDS: u64 = 40;
 
+/// A rival has read the stock this long after its grant.
+const AFTER_RIVAL: Duration = Duration::from_secs(1);
+
 /// The faults that have a size.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SizedFault {
@@ -178,8 +181,14 @@ impl Search<'_, '_> {
             }
         };
         let shorter = renewal.and_then(|renewal| probe.ending_before(base, renewal, self.runner));
+        let medium;
         if let Some(moment) = renewal {
-            at(self, probe, moment);
+            // The worst holder writes just after a rival has taken the lease that this renewal would have saved.
+            let lease = times::lease_in_reach(base).unwrap_or(probe.hold);
+            let hold = moment.renewed.saturating_sub(probe.granted) + lease;
+            let hold = hold + times::round(base) + 3 * probe.lead() + AFTER_RIVAL;
+            medium = probe.shortened(base, hold, self.runner);
+            at(self, medium.as_ref().unwrap_or(probe), moment);
         }
         if let Some(shorter) = &shorter {
             at(self, shorter, shorter.write);
@@ -234,7 +243,10 @@ impl Search<'_, '_> {
         }
         let place = *seen.entry(millis(size)).or_insert_with(|| {
             let scenario = attempt.scenario(size);
-            let outcome = self.runner.run(&scenario);
+            let (scenario, outcome) = match attempt.probe.run(scenario.clone(), self.runner) {
+                Some((scenario, outcome)) => (scenario, Some(outcome)),
+                None => (scenario, None),
+            };
             let kinds = outcome.into_iter().flat_map(|it| it.verdict.kinds());
             // Every long fault makes clients wait. The cases say for how long.
             let kinds = kinds.filter(|kind| Level::of([*kind]) != Level::GetsStuck).collect();

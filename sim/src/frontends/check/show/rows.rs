@@ -16,6 +16,12 @@ const ALIKE_WITHIN: u64 = 50;
 /// A cure moves a margin if it makes it this many times as large.
 const MOVED_BY: u64 = 2;
 
+/// A longer list of repairs is shown as "all", with its exceptions.
+const MOST_REPAIRS: usize = 3;
+
+/// A shorter wait is the ordinary time of a grant.
+const NOTICED_MS: u64 = 100;
+
 pub const MARGIN_COLUMNS: [&str; 4] = ["margin", "two holders", "lost data", "your limit"];
 pub const CASE_COLUMNS: [&str; 4] = ["case", "level", "blocked", "cause"];
 pub const CURE_COLUMNS: [&str; 5] = ["what would help", "level", "latency", "messages", "blocked"];
@@ -24,6 +30,7 @@ pub const CURE_COLUMNS: [&str; 5] = ["what would help", "level", "latency", "mes
 pub fn title(report: &CheckReport) -> String {
     let lock = &report.lock;
     let library = match (&lock.library, &lock.version, &lock.class) {
+        (Some(library), ..) if library == "fencepost" => format!("The recipe {}", lock.recipe),
         (Some(library), Some(version), Some(class)) => format!("{library} {version}, {class}"),
         _ => lock.name.clone(),
     };
@@ -118,7 +125,7 @@ pub fn margin_cells(name: &str, margin: &Margin) -> Vec<String> {
 
 fn blocked(case: &Case) -> String {
     match (case.blocked_ms, case.stays_blocked) {
-        (0..100, _) => "–".to_owned(),
+        (0..NOTICED_MS, _) => "–".to_owned(),
         (time, true) => format!("over {}", about(time)),
         (time, false) => about(time),
     }
@@ -131,6 +138,16 @@ pub fn case_cells(name: &str, case: &Case) -> Vec<String> {
         blocked(case),
         case.cause.clone().unwrap_or_default(),
     ]
+}
+
+/// Returns one sentence for the cases that hold.
+pub fn held(cases: &[(String, &Case)]) -> Option<String> {
+    let one = |(name, case): &(String, &Case)| {
+        let name = name.replace(", ", " with ");
+        if case.blocked_ms < NOTICED_MS { name } else { format!("{name} ({})", blocked(case)) }
+    };
+    let all: Vec<String> = cases.iter().map(one).collect();
+    (!all.is_empty()).then(|| format!("These cases hold (blocked for): {}.", all.join(", ")))
 }
 
 /// Returns a line for each find of the random faults, or one that says that there is none.
@@ -214,11 +231,20 @@ impl Effect<'_> {
 
     /// Says what the change repairs, what remains at its level, and its catch.
     pub fn sentences(&self) -> String {
-        let remains = match self.cure.level {
-            Level::Holds => "Nothing remains".to_owned(),
-            level => format!("Remains as {level}: {}", self.remains.join(", ")),
-        };
-        format!("Repairs: {}. {remains}. {}", self.repairs.join(", "), self.cure.catch)
+        let (level, catch) = (self.cure.level, &self.cure.catch);
+        let (repairs, remains) = (self.repairs.join(", "), self.remains.join(", "));
+        match level {
+            Level::Holds => format!("Repairs all. {catch}"),
+            // No result lies between this level and `holds`, so the list of the rest is complete.
+            Level::Overlaps if self.repairs.len() > MOST_REPAIRS && self.is_all_judged() => {
+                format!("Repairs all, but {remains} can give overlaps. {catch}")
+            }
+            _ => format!("Repairs: {repairs}. Remains as {level}: {remains}. {catch}"),
+        }
+    }
+
+    fn is_all_judged(&self) -> bool {
+        results(&self.cure.margins, &self.cure.cases).iter().all(|it| it.1 != Level::NotJudged)
     }
 }
 

@@ -6,9 +6,9 @@ use anstyle::{AnsiColor, Style};
 use unicode_width::UnicodeWidthStr;
 
 use super::rows::{self, CASE_COLUMNS, CURE_COLUMNS, Effect, MARGIN_COLUMNS};
-use crate::check::Margin;
 use crate::check::rates::table;
 use crate::check::report::CheckReport;
+use crate::check::{Case, Margin};
 use crate::judge::Level;
 use crate::writing::paint::{PAGE_WIDTH, Painter};
 use crate::writing::words::in_shell;
@@ -117,10 +117,24 @@ fn results(screen: &mut Screen<'_>, report: &CheckReport) -> fmt::Result {
         row(rows::margin_cells(name, it)[..columns].to_vec(), it.level)
     };
     table(screen, &MARGIN_COLUMNS[..columns], rows::margins(report).iter().map(margin).collect())?;
-    let cases = rows::cases(report)
-        .into_iter()
-        .map(|(name, it)| row(rows::case_cells(&name, it), it.level));
-    table(screen, &CASE_COLUMNS, cases.collect())?;
+    let (held, others): (Vec<_>, Vec<_>) =
+        rows::cases(report).into_iter().partition(|(_, it)| it.level == Level::Holds);
+    let case = |(name, it): &(String, &Case)| {
+        let mut cells = rows::case_cells(it.name, it);
+        // The hold stands with the cause, which leaves more room for each cause.
+        if let Some((_, hold)) = name.split_once(", ") {
+            cells[3] = format!("{hold}: {}", cells[3]);
+        }
+        row(cells, it.level)
+    };
+    if others.is_empty() {
+        screen.end_line()?;
+    } else {
+        table(screen, &CASE_COLUMNS, others.iter().map(case).collect())?;
+    }
+    if let Some(line) = rows::held(&held) {
+        screen.paragraph("", style(Level::Holds), &line)?;
+    }
     rows::random(report).iter().try_for_each(|line| screen.paragraph("", DIM, line))
 }
 

@@ -13,6 +13,23 @@ fn cure<'r>(report: &'r CheckReport, start: &str) -> &'r CureReport {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_cut_loses_data_as_soon_as_a_holder_that_works_on_has_lost_its_lease() {
+    let report = answered("resque-scheduler", "redis", "", "");
+    let cut = report.margins.iter().find(|it| it.fault == "cut").unwrap();
+    // The lease is 180 s, and a rival asks every 5 s.
+    assert!(cut.lost_data_ms.is_some_and(|it| (170_000..190_000).contains(&it)), "{cut:?}");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_power_loss_between_two_ticks_makes_all_nodes_skip_the_job() {
+    let settings = "job.every=10s work=2s lockAtLeastFor=8s lockAtMostFor=9s";
+    let report = answered("shedlock-jdbc", "", settings, "pause=1s,cut=1s,clock=1s,late-write=1s");
+    assert_eq!(level(&report.cases, "server-power-loss"), Level::GetsStuck);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn each_failure_has_its_case_and_a_cure_that_repairs_it() {
     let stops = "sessionTimeoutMs=10s lock.on_suspended=stops lock.on_lost=stops work=10s";
     let evicts = "backend.maxmemory_policy=allkeys-lru backend.maxmemory=1MiB";

@@ -50,6 +50,14 @@ fn a_lock_that_sells_nothing_or_whose_runs_fail_is_not_judged() {
 }
 
 #[test]
+fn the_answer_says_that_it_leaves_out_the_faults_of_a_file() {
+    let file = crate::corpus::find("paused-holder").unwrap().toml;
+    let question = Question::of_file("sale.toml", file, &["work=20s".to_owned()]).unwrap();
+    let report = Check::new(question).rates(false).troubles(&mut |_| ControlFlow::Continue(()));
+    assert!(report.unwrap().warnings[0].starts_with("faults: the check tries its own"));
+}
+
+#[test]
 fn wrong_limits_say_what_is_accepted() {
     for (text, reason) in [
         ("pause=4", "write a time with its unit"),
