@@ -30,5 +30,5 @@ pub use crate::describe::{show, show_signed};
 pub use crate::draw::{Focus, RandomFaults, draw_fault};
 pub use crate::kind::FaultKind;
 pub use crate::limits::FaultLimits;
-pub use crate::plan::{Action, Fault, Groups, HOLDER, Plan, REQUESTER, Start, Trigger};
+pub use crate::plan::{Action, Fault, Groups, HOLDER, MASTER, Plan, REQUESTER, Start, Trigger};
 pub use crate::stage::{FaultTargets, Stage};

@@ -14,6 +14,11 @@ pub const HOLDER: &str = "holder";
 /// that wrote the note, or the client whose request a server handled when it wrote the note.
 pub const REQUESTER: &str = "requester";
 
+/// In the place of a node's name: the server that has the lock when the fault begins. It is the server
+/// that granted the lock last, or the one that has replaced it since. In a ZooKeeper ensemble, it is the
+/// leader.
+pub const MASTER: &str = "master";
+
 /// The faults of one run, in the order of the scenario file.
 pub type Plan = Vec<Fault>;
 
@@ -59,8 +64,8 @@ pub struct Groups {
 
 /// The kind of a fault, with its target and its values.
 ///
-/// [`HOLDER`] and [`REQUESTER`] can stand for the name of a client. The world finds the client when the
-/// fault begins. If there is none at that time, the fault does not begin.
+/// [`HOLDER`] and [`REQUESTER`] can stand for the name of a client, and [`MASTER`] for that of a server.
+/// The world finds the node when the fault begins. If there is none at that time, the fault does not begin.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Action {
     /// The process is not scheduled, as in a stop-the-world collection or under `SIGSTOP`. Its

@@ -3,7 +3,7 @@
 use std::sync::LazyLock;
 
 use fencepost::compare::{self, Compare, rows};
-use fencepost::judge::ViolationKind;
+use fencepost::judge::{Level, ViolationKind};
 use serde_json::{Value, json};
 
 use super::driver::{Browser, Window};
@@ -23,7 +23,7 @@ static PAGE: LazyLock<String> = LazyLock::new(|| {
     let mut report = Compare::new(rows.collect(), 0..1).run().expect("it runs");
     for cell in report.rows.iter_mut().flat_map(|row| &mut row.cells) {
         cell.violations_by_kind = ViolationKind::BUILT_IN.iter().map(|kind| (*kind, 1)).collect();
-        cell.violating_seeds = 1;
+        (cell.violating_seeds, cell.level) = (1, Level::LosesData);
     }
     write_page("compare", &compare::html(&report))
 });

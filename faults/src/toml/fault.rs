@@ -15,7 +15,7 @@ use super::value::Value;
 use super::write::string;
 use crate::describe::show_signed;
 use crate::kind::{Aim, Detail, Details, FaultKind, NOTHING};
-use crate::plan::{Fault, Groups, HOLDER, Plan, REQUESTER, Start, Trigger};
+use crate::plan::{Fault, Groups, HOLDER, MASTER, Plan, REQUESTER, Start, Trigger};
 
 /// The state of a server's disk after a crash. The key decides between two kinds of faults.
 const DISKS: [(&str, FaultKind); 2] = [("kept", FaultKind::Crash), ("empty", FaultKind::EmptyDisk)];
@@ -99,14 +99,20 @@ impl Draft {
     }
 
     fn whom_keys(&mut self, keys: &mut Keys<'_, '_>, servers: Nodes<'_>) {
-        let nodes = servers.or(&[HOLDER, REQUESTER]);
+        let nodes = servers.or(&[HOLDER, REQUESTER, MASTER]);
         let Groups { one, other } = &mut self.whom;
         match self.kind.row().aim {
             Aim::Process(meaning) | Aim::Clock(meaning) => {
                 one_node(keys, ("node", meaning), Node(nodes), one, "node = \"buyer-1\"");
             }
             Aim::Server(meaning) | Aim::Disk(meaning) => {
-                one_node(keys, ("node", meaning), Node(servers), one, "node = \"redis\"");
+                one_node(
+                    keys,
+                    ("node", meaning),
+                    Node(servers.or(&[MASTER])),
+                    one,
+                    "node = \"redis\"",
+                );
             }
             Aim::FailoverTarget(meaning) => {
                 let accepts = FailoverTarget(servers);

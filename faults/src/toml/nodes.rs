@@ -14,7 +14,7 @@ use super::write::{string, strings};
 pub struct Nodes<'n> {
     known: Option<&'n [String]>,
     failover_targets: &'n [String],
-    /// The words that can stand for a client.
+    /// The words that can stand for a node.
     words: &'static [&'static str],
     any_message: bool,
 }
@@ -36,7 +36,7 @@ impl<'n> Nodes<'n> {
         Self { any_message: true, ..self }
     }
 
-    /// Accepts these words too, for a place where a client may be named.
+    /// Accepts these words too, for a place where a node may be named by what it does.
     pub(super) const fn or(self, words: &'static [&'static str]) -> Self {
         Self { words, ..self }
     }
@@ -70,7 +70,11 @@ impl<'n> Nodes<'n> {
                 None => "no such node".to_owned(),
             };
             let message = format!("`{}`: there is no node {}", value.key(), quoted(name));
-            value.problem(message, label, Some(format!("there are: {}", listing(names()))));
+            let or = match self.words {
+                [] => String::new(),
+                _ => format!("; or name a node by what it does: {}", listing(words())),
+            };
+            value.problem(message, label, Some(format!("there are: {}{or}", listing(names()))));
         }
         meant.map(str::to_owned)
     }

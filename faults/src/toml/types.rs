@@ -68,10 +68,10 @@ impl Display for Accepts {
             Self::Number { least, most } => write!(f, "a whole number from {least} to {most}"),
             Self::Time { least, most, unit } => {
                 let unit = unit.map(|unit| format!(", whole {unit}")).unwrap_or_default();
-                let least = if least.as_nanos() > 1 {
-                    format!(", {} or more", show(*least))
-                } else {
-                    String::new()
+                let least = match least.as_nanos() {
+                    0 => String::new(),
+                    1 => ", more than 0s".to_owned(),
+                    _ => format!(", {} or more", show(*least)),
                 };
                 let most = if *most < MAX_DURATION {
                     format!(", at most {}", show(*most))

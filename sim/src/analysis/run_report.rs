@@ -4,7 +4,8 @@ use std::io;
 
 use serde::Serialize;
 
-use crate::judge::{Unjudged, ViolationKind, Waits, whole_micros};
+use crate::hunt::Untested;
+use crate::judge::{Level, Unjudged, ViolationKind, Waits, whole_micros};
 use crate::scenario::{Backend, Outcome, Scenario};
 use crate::world::history::History;
 use crate::world::{Digest, SimTime};
@@ -58,6 +59,13 @@ pub struct RunReport<'a> {
     pub expected: Option<Vec<ViolationKind>>,
     /// Whether the run went as expected. Without an expectation, whether it had no violations.
     pub as_expected: bool,
+    /// How bad the run is.
+    pub level: Level,
+    /// Why the run could not have shown a failure, if its level is `not-judged`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub untested: Option<Untested>,
+    /// The settings of the scenario that have no effect or cannot work.
+    pub warnings: Vec<String>,
 }
 
 /// How long clients waited for a lock. Times are in microseconds.
@@ -169,6 +177,9 @@ impl<'a> RunReport<'a> {
             faults: run.faults.iter().map(fault).collect(),
             expected: scenario.expect.as_ref().map(|kinds| kinds.iter().copied().collect()),
             as_expected: scenario.is_met_by(verdict),
+            level: scenario.level_of(outcome),
+            untested: scenario.untested_by(outcome),
+            warnings: scenario.misplaced_settings(),
         }
     }
 }

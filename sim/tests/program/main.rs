@@ -7,12 +7,15 @@ mod counterfactual;
 mod exhaust;
 mod hunt;
 mod lab;
+mod levels;
 mod likelihood;
 mod manual;
+mod master;
 mod memory;
 mod merge;
 mod names;
 mod released;
+mod settings;
 mod shrink;
 mod try_program;
 mod waits;
@@ -38,6 +41,21 @@ fn fencepost(arguments: &[&str]) -> Output {
 /// A scenario of the corpus.
 fn seed(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("seeds").join(name)
+}
+
+/// The path of a scenario that only these tests use.
+fn input(name: &str) -> String {
+    format!("{}/tests/program/scenarios/{name}.toml", env!("CARGO_MANIFEST_DIR"))
+}
+
+/// Runs a command line that needs no quotes, but for the path in `file`. It stands in for `FILE`.
+fn with_file(line: &str, file: &str) -> Output {
+    let words = line.split_whitespace().map(|word| if word == "FILE" { file } else { word });
+    fencepost(&words.collect::<Vec<_>>())
+}
+
+fn line(line: &str) -> Output {
+    with_file(line, "")
 }
 
 /// An empty folder of the test's own, under the target directory.

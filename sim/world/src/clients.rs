@@ -1,4 +1,4 @@
-//! Finds the client that a fault names by what the client does: [`HOLDER`] or [`REQUESTER`].
+//! Finds the node that a fault names by what the node does: [`HOLDER`], [`REQUESTER`] or `master`.
 
 use fencepost_faults::{HOLDER, REQUESTER};
 use fencepost_models::machine::NodeId;
@@ -6,14 +6,15 @@ use fencepost_models::note::{Name, Note};
 
 use super::history::{Event, FaultId, History, RecordId};
 use super::injector::links;
+use super::master::master;
 use super::role::Role;
 use super::running::Running;
 
 impl Running {
-    /// Puts the clients into a fault that names them by what they do. Returns false if there is no such
-    /// client now.
-    pub(super) fn find_clients(&mut self, id: FaultId) -> bool {
-        let history = &self.kernel.history;
+    /// Puts the nodes into a fault that names them by what they do. Returns false if there is no such
+    /// node now.
+    pub(super) fn find_nodes(&mut self, id: FaultId) -> bool {
+        let (history, first_master) = (&self.kernel.history, self.injector.first_master);
         let armed = &mut self.injector.faults[id.0 as usize];
         if !armed.is_open {
             return true;
@@ -22,7 +23,9 @@ impl Running {
             HOLDER => holder(history),
             REQUESTER => requester(history, armed.pulled_by?),
             name => {
-                history.nodes.iter().position(|known| known == name).map(|at| NodeId(at as u16))
+                // The only other word is `master`.
+                let named = history.nodes.iter().position(|known| known == name);
+                named.map(|at| NodeId(at as u16)).or_else(|| Some(master(history, first_master?)))
             }
         };
         let found: Option<Vec<NodeId>> = armed.fault.action.nodes().into_iter().map(find).collect();

@@ -15,7 +15,7 @@ impl Running {
     /// Records that a fault begins, and plans its end. Returns `None` if the fault was called off.
     pub(super) fn announce_begin(&mut self, id: FaultId) -> Option<RecordId> {
         let now = self.kernel.now;
-        if self.injector.faults[id.0 as usize].called_off || !self.find_clients(id) {
+        if self.injector.faults[id.0 as usize].called_off || !self.find_nodes(id) {
             return None;
         }
         let armed = &mut self.injector.faults[id.0 as usize];

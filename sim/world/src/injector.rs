@@ -24,7 +24,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use fencepost_faults::{Action, Fault, HOLDER, Plan, REQUESTER, Start};
+use fencepost_faults::{Action, Fault, HOLDER, MASTER, Plan, REQUESTER, Start};
 use fencepost_models::machine::NodeId;
 
 use super::clients::holder;
@@ -72,7 +72,7 @@ pub struct Armed {
     pub called_off: bool,
     /// The fault has ended, by itself or because it was healed.
     pub has_ended: bool,
-    /// The fault names a client by what the client does, and the world has not found it yet.
+    /// The fault names a node by what the node does, and the world has not found it yet.
     pub is_open: bool,
     /// The note that pulled the trigger: its node, and its cause.
     pub pulled_by: Option<(NodeId, Option<RecordId>)>,
@@ -87,6 +87,8 @@ pub struct Armed {
 #[derive(Default)]
 pub struct Injector {
     pub faults: Vec<Armed>,
+    /// The server that has the lock when the run begins, if a single server has it.
+    pub first_master: Option<NodeId>,
     /// How many triggers are still to be pulled.
     waiting: usize,
 }
@@ -96,7 +98,7 @@ impl Injector {
         let faults: Result<Vec<_>, _> = plan.iter().map(|fault| arm(fault, names)).collect();
         let faults = faults?;
         let waiting = faults.iter().filter(|fault| fault.waiting_for.is_some()).count();
-        Ok(Self { faults, waiting })
+        Ok(Self { faults, first_master: None, waiting })
     }
 
     /// Returns the faults that begin at a fixed time.
@@ -243,7 +245,7 @@ fn arm(fault: &Fault, names: &[String]) -> Result<Armed, UnknownNode> {
         })
     };
     // A node can be called like one of the words. Then the word means that node.
-    let is_open = |name: &&str| [HOLDER, REQUESTER].contains(name) && find(name).is_err();
+    let is_open = |name: &&str| [HOLDER, REQUESTER, MASTER].contains(name) && find(name).is_err();
     let (open, named): (Vec<&str>, Vec<&str>) = fault.action.nodes().into_iter().partition(is_open);
     let nodes: Result<Vec<_>, _> = named.into_iter().map(find).collect();
     let (is_open, mut nodes, mut links) = (!open.is_empty(), nodes?, Vec::new());

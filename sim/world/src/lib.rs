@@ -53,6 +53,7 @@ mod injector;
 mod kernel;
 mod limits;
 pub mod live;
+mod master;
 mod network;
 mod node;
 mod queue;
@@ -122,6 +123,7 @@ pub struct World {
     keepalives: Vec<(NodeId, Keepalive)>,
     names: Vec<String>,
     roles: Vec<Role>,
+    first_master: Option<NodeId>,
     nodes: Vec<Node>,
     plan: Plan,
     limits: Limits,
@@ -142,6 +144,7 @@ impl World {
             keepalives: Vec::new(),
             names: Vec::new(),
             roles: Vec::new(),
+            first_master: None,
             nodes: Vec::new(),
             plan: Plan::new(),
             limits: Limits::default(),
@@ -155,6 +158,13 @@ impl World {
     #[doc(hidden)]
     pub fn set_roles(&mut self, roles: Vec<Role>) {
         self.roles = roles;
+    }
+
+    /// Names the server that has the lock when the run begins. Without one, a fault on `master` never
+    /// begins.
+    #[doc(hidden)]
+    pub const fn set_first_master(&mut self, server: Option<NodeId>) {
+        self.first_master = server;
     }
 
     /// Returns the id of the node that is added next.
@@ -327,7 +337,8 @@ impl World {
         if let Some(missing) = self.missing {
             return Err(missing);
         }
-        let injector = Injector::new(&self.plan, &self.names)?;
+        let mut injector = Injector::new(&self.plan, &self.names)?;
+        injector.first_master = self.first_master;
         let ahead = self.fork.map(|fork| Ahead::new(fork, &self.names)).transpose()?;
         let mut network = Network::new(self.nodes.len(), self.seed, self.latency);
         for (link, latency) in self.link_latencies {

@@ -118,13 +118,13 @@ impl Lock for SpinLock {
 
     /// Calls `tryLock(time, unit)` again whenever it throws, as long as there is time left.
     async fn try_acquire(&mut self, host: &Host, limit: Duration) -> Option<Grant> {
-        let end = host.mono() + limit;
+        let (end, mut left) = (host.mono() + limit, limit);
         loop {
-            let left = Some(end.saturating_since(host.mono())).filter(|left| !left.is_zero())?;
             match self.try_lock(left).await {
                 Ok(tried) => return tried,
                 Err(_) => host.sleep(self.settings.lock.retry).await,
             }
+            left = Some(end.saturating_since(host.mono())).filter(|left| !left.is_zero())?;
         }
     }
 

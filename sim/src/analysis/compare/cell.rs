@@ -8,8 +8,8 @@ use serde::Serialize;
 
 use super::column::Column;
 use super::rows::Row;
-use crate::hunt::{FailedSeed, HuntReport};
-use crate::judge::ViolationKind;
+use crate::hunt::{FailedSeed, HuntReport, Untested};
+use crate::judge::{Level, ViolationKind};
 use crate::scenario::Scenario;
 
 /// The name of a cell, for example `set-nx-sentinel:failover`.
@@ -126,6 +126,8 @@ impl Serialize for CellName {
 pub struct Cell {
     /// The name of the cell.
     pub cell: CellName,
+    /// The level of the worst run.
+    pub level: Level,
     /// The number of seeds.
     pub seeds: u64,
     /// The number of seeds that show a violation.
@@ -152,7 +154,11 @@ impl Cell {
         let fired = hunt.faults.iter().map(|(kind, runs)| (kind.as_str(), runs.fired));
         let first_failure = hunt.failures.first();
         let seed = hunt.first.values().copied().chain(first_failure.map(|one| one.seed)).min();
+        // The column `calm` is about runs without faults.
+        let is_calm =
+            cell.column == Column::Calm && hunt.untested() == Some(Untested::NoFaultTried);
         Self {
+            level: if is_calm { Level::Holds } else { hunt.level() },
             seeds: hunt.seeds,
             violating_seeds: hunt.violating_seeds,
             violations_by_kind: hunt.violations_by_kind.clone(),

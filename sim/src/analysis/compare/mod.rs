@@ -48,7 +48,7 @@ pub use self::report::{CompareReport, Gap, RowReport};
 pub use self::rows::{Row, rows};
 pub use self::text::{TextOptions, details, text};
 use crate::hunt::{Hunt, HuntError, HuntReport, NoThreads, pool_of};
-use crate::judge::ViolationKind;
+use crate::judge::{Level, ViolationKind};
 use crate::scenario::{Failure, Scenario};
 
 /// The default number of seeds for each cell. The whole comparison then takes less than two minutes
@@ -152,6 +152,10 @@ impl Compare {
             if measured.first.is_some() {
                 tally.runs(first::runs(most))?;
             }
+            measured.level =
+                measured.cells.iter().map(|cell| cell.level).max().unwrap_or(Level::NotJudged);
+            let warnings = row.scenario.misplaced_settings().into_iter();
+            report.warnings.extend(warnings.map(|warning| format!("{}: {warning}", row.name)));
             report.rows.push(measured);
         }
         report.advice = advice::advise(&report);

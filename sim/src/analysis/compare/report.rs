@@ -11,7 +11,7 @@ use super::column::Column;
 use super::first::SeedsToFirst;
 use super::quiet::Quiet;
 use super::rows::{BUYERS, LEASE, Row};
-use crate::judge::ViolationKind;
+use crate::judge::{Level, ViolationKind};
 use crate::scenario::Backend;
 use crate::seeds::show_range;
 
@@ -42,6 +42,8 @@ pub struct CompareReport {
     pub rows: Vec<RowReport>,
     /// The selection guide.
     pub advice: Vec<Sentence>,
+    /// The settings that have no effect or cannot work, each behind the name of its row.
+    pub warnings: Vec<String>,
 }
 
 /// The results of a row.
@@ -59,6 +61,8 @@ pub struct RowReport {
     /// The length of the lease or the session, in milliseconds. `None` if nothing ends a grant but
     /// its holder.
     pub lease_ms: Option<u64>,
+    /// The level of the worst cell.
+    pub level: Level,
     /// Whether the recipe locks at all.
     pub is_lock: bool,
     /// Whether grants carry increasing tokens.
@@ -94,6 +98,7 @@ impl CompareReport {
             buyers: BUYERS,
             rows: Vec::new(),
             advice: Vec::new(),
+            warnings: Vec::new(),
         }
     }
 
@@ -117,7 +122,8 @@ impl RowReport {
             title: row.title,
             recipe: scenario.lock.as_str(),
             backend: scenario.backend.as_ref().map(Backend::as_str),
-            lease_ms: scenario.lock.lease().map(milliseconds),
+            lease_ms: scenario.granted_lease().map(milliseconds),
+            level: Level::NotJudged,
             is_lock: scenario.lock.is_lock(),
             gives_tokens: scenario.lock.gives_tokens(),
             unjudged: Vec::new(),

@@ -6,7 +6,7 @@ use std::io;
 use serde::Serialize;
 
 use super::{Change, Compared, Parting};
-use crate::judge::ViolationKind;
+use crate::judge::{Level, ViolationKind};
 use crate::run_report::RunReport;
 
 /// What `fencepost counterfactual --format json` prints.
@@ -15,6 +15,9 @@ struct Object<'a> {
     scenario: &'a str,
     seed: u64,
     settings: &'a [Change],
+    /// Of the changed run. `as_is` and `changed` have the level of each.
+    level: Level,
+    warnings: Vec<String>,
     gone: BTreeSet<ViolationKind>,
     new: BTreeSet<ViolationKind>,
     nodes_differ: bool,
@@ -37,6 +40,8 @@ pub fn json(compared: &Compared, out: &mut (impl io::Write + ?Sized)) -> io::Res
         scenario: &scenario.title,
         seed: as_is.run.seed,
         settings: &compared.changes,
+        level: other.level_of(changed),
+        warnings: compared.warnings(),
         gone: compared.gone(),
         new: compared.brought(),
         nodes_differ: compared.nodes_differ(),

@@ -23,6 +23,7 @@
 //! Both runs have the same faults. The random faults are drawn once, in the original scenario. If
 //! the change concerns the faults themselves, the changed scenario uses its own.
 
+mod doing;
 mod json;
 mod parting;
 mod setting;
@@ -137,9 +138,7 @@ impl Counterfactual {
         seed: Option<u64>,
     ) -> Result<Self, Unsettable> {
         let as_is = Scenario::from_toml(name, text)?;
-        let mut document: DocumentMut = text.parse().map_err(|error: toml_edit::TomlError| {
-            SettingError::BadValue { text: name.to_owned(), reason: error.message().to_owned() }
-        })?;
+        let mut document = document(name, text)?;
         let draw = |document: &DocumentMut| document.get("random_faults").map(Item::to_string);
         let draw_before = draw(&document);
         let changes: Result<Vec<Change>, SettingError> =
@@ -183,7 +182,47 @@ impl Counterfactual {
     }
 }
 
+fn document(name: &str, text: &str) -> Result<DocumentMut, SettingError> {
+    text.parse().map_err(|error: toml_edit::TomlError| SettingError::BadValue {
+        text: name.to_owned(),
+        reason: error.message().to_owned(),
+    })
+}
+
+/// Reads a scenario as if its file had these settings. For the command `fencepost` alone: no promise.
+///
+/// # Errors
+///
+/// The same as those of [`Counterfactual::of_toml`].
+#[doc(hidden)]
+pub fn read_with(name: &str, text: &str, settings: &[Setting]) -> Result<Scenario, Unsettable> {
+    // The reader of scenarios says best what is wrong with a text that is no TOML.
+    let (Ok(mut document), [_, ..]) = (document(name, text), settings) else {
+        let scenario = Scenario::from_toml(name, text)?;
+        return if settings.is_empty() {
+            Ok(scenario)
+        } else {
+            read_with(name, &scenario.to_toml(), settings)
+        };
+    };
+    for setting in settings {
+        setting.apply(&mut document)?;
+    }
+    Ok(Scenario::from_toml(&format!("{name} (changed)"), &document.to_string())?)
+}
+
 impl Compared {
+    /// Returns the warnings about the settings of both scenarios. Each says if it is of only one.
+    fn warnings(&self) -> Vec<String> {
+        let [as_is, changed] = [&self.as_is.0, &self.changed.0].map(Scenario::misplaced_settings);
+        let before = as_is.iter().map(|warning| match changed.contains(warning) {
+            true => warning.clone(),
+            false => format!("{warning} (as it is)"),
+        });
+        let new = changed.iter().filter(|warning| !as_is.contains(warning));
+        before.chain(new.map(|warning| format!("{warning} (changed)"))).collect()
+    }
+
     /// Returns the kinds of violations that only the original run shows.
     pub fn gone(&self) -> BTreeSet<ViolationKind> {
         &self.as_is.1.verdict.kinds() - &self.changed.1.verdict.kinds()

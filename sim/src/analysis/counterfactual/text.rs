@@ -7,7 +7,8 @@ use std::time::Duration;
 use anstyle::{AnsiColor, Style};
 
 use super::{Compared, Moment, Parting};
-use crate::judge::ViolationKind;
+use crate::hunt::{Untested, good_news};
+use crate::judge::{Level, ViolationKind};
 use crate::scenario::Outcome;
 use crate::writing::paint::{PAGE_WIDTH, Painter, label};
 use crate::writing::words::{self, count};
@@ -50,6 +51,7 @@ fn write(compared: &Compared, options: &TextOptions<'_>, page: &mut String) -> f
     details(&mut painter, compared)?;
     painter.end_line()?;
     verdict(&mut painter, compared)?;
+    painter.warnings(&compared.warnings())?;
     match options.replay {
         Some(command) => painter.plain(&format!("{}{command} --seed {seed}\n", label("replay"))),
         None => Ok(()),
@@ -95,10 +97,15 @@ fn table<W: Write>(painter: &mut Painter<'_, W>, compared: &Compared) -> fmt::Re
     painter.end_line()?;
     let head = ["as it is", "changed"].map(ToOwned::to_owned);
     row(painter, Style::new().dimmed(), "outcome", &head)?;
+    let [before, after] = [&compared.as_is, &compared.changed].map(|(it, run)| it.level_of(run));
+    painter.plain(&format!("{:<NAME_WIDTH$}", "level"))?;
+    painter.styled(before.style(), &format!("{before:<COLUMN_WIDTH$}"))?;
+    painter.styled(after.style(), after.as_str())?;
+    painter.end_line()?;
     let kinds = |outcome: &Outcome| outcome.verdict.kinds();
     for kind in &kinds(outcomes[0]) | &kinds(outcomes[1]) {
         let told = outcomes.map(|outcome| times(outcome, kind));
-        row(painter, AnsiColor::Red.on_default(), kind.as_str(), &told)?;
+        row(painter, Level::of([kind]).style(), kind.as_str(), &told)?;
     }
     type Figure = fn(&Outcome) -> String;
     let figures: [(&str, Figure); 10] = [
@@ -172,25 +179,32 @@ fn details<W: Write>(painter: &mut Painter<'_, W>, compared: &Compared) -> fmt::
 
 fn verdict<W: Write>(painter: &mut Painter<'_, W>, compared: &Compared) -> fmt::Result {
     let (gone, new) = (compared.gone(), compared.brought());
-    let (good, bad) = (AnsiColor::Green.on_default().bold(), AnsiColor::Red.on_default().bold());
-    let (style, said) = match (gone.is_empty(), new.is_empty()) {
-        (true, true) if compared.as_is.1.verdict.violations.is_empty() => {
-            (Style::new().bold(), "nothing was wrong in either run".to_owned())
+    let (scenario, changed) = &compared.changed;
+    let (level, books) = (scenario.level_of(changed), &changed.verdict.books);
+    let mut said = match (gone.is_empty(), new.is_empty()) {
+        (true, true) if changed.verdict.violations.is_empty() => {
+            "nothing was wrong in either run".to_owned()
         }
-        (true, true) => (
-            bad,
-            format!(
-                "no difference: both runs show {}",
-                words::kinds(&compared.as_is.1.verdict.kinds())
-            ),
-        ),
-        (false, true) => (good, format!("gone: {}", words::kinds(&gone))),
-        (true, false) => (bad, format!("new: {}", words::kinds(&new))),
-        (false, false) => {
-            (bad, format!("gone: {}; new: {}", words::kinds(&gone), words::kinds(&new)))
+        (true, true) => {
+            format!("no difference: both runs show {}", words::kinds(&changed.verdict.kinds()))
         }
+        (false, true) => format!("gone: {}", words::kinds(&gone)),
+        (true, false) => format!("new: {}", words::kinds(&new)),
+        (false, false) => format!("gone: {}; new: {}", words::kinds(&gone), words::kinds(&new)),
     };
-    painter.paragraph(&label("verdict"), style, &said)?;
+    let left = &changed.verdict.kinds() - &new;
+    if !gone.is_empty() && !left.is_empty() {
+        write!(said, "; still there: {}", words::kinds(&left))?;
+    }
+    if level == Level::Overlaps && books.sold > 0 {
+        said = format!("with the change, {}; {said}", good_news(books.fenced_off));
+    }
+    painter.paragraph(&label("verdict"), level.style().bold(), &said)?;
+    let unsold = (books.sold == 0).then_some(Untested::NothingSold);
+    if let Some(untested) = scenario.untested_by(changed).or(unsold) {
+        let remark = format!("the changed run proves no cure: {}", untested.in_words());
+        painter.paragraph(&label(""), AnsiColor::Yellow.on_default(), &remark)?;
+    }
     if !gone.is_empty() && compared.idle_faults() > 0 {
         let faults = count(compared.idle_faults() as u64, "fault", "faults");
         let remark = format!(

@@ -40,8 +40,10 @@ use serde::Serialize;
 
 use self::placement::places;
 pub use self::text::text;
+#[doc(hidden)]
+pub use self::text::text_for_terminal;
 use crate::hunt::{AnotherHunt, Hunt, HuntError, HuntReport, Shard};
-use crate::judge::ViolationKind;
+use crate::judge::{Level, ViolationKind};
 use crate::scenario::{Failure, Scenario};
 use crate::world::SimTime;
 use crate::world::history::{Event, Record};
@@ -82,6 +84,10 @@ pub struct ExhaustReport {
     pub counts: HuntReport,
     /// The first placement that shows each kind of violation.
     pub first: BTreeMap<ViolationKind, FirstPlacement>,
+    /// The level of the worst run.
+    pub level: Level,
+    /// The settings of the scenario that have no effect or cannot work.
+    pub warnings: Vec<String>,
 }
 
 /// A placement that shows a violation.
@@ -246,6 +252,8 @@ impl Exhaust {
             moments: self.moments.len(),
             placements: self.placements(),
             first: first.collect(),
+            level: counts.level(),
+            warnings: counts.warnings.clone(),
             counts,
         })
     }

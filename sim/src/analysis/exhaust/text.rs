@@ -2,21 +2,29 @@
 
 use std::fmt::Write as _;
 
+use anstyle::Style;
+
 use super::ExhaustReport;
-use crate::writing::paint::wrap;
+use crate::writing::paint::{PAGE_WIDTH, Painter, label, verdict_style, wrap};
 use crate::writing::words::count;
 
 /// Returns the coverage and the findings of a search as text.
 pub fn text(report: &ExhaustReport) -> String {
+    text_for_terminal(report, false)
+}
+
+/// Returns the same text, with or without colours. For the command `fencepost` alone: no promise.
+pub fn text_for_terminal(report: &ExhaustReport, colour: bool) -> String {
     let mut page = String::new();
     // Writing into a string cannot fail.
-    let _ = write(report, &mut page);
+    let _ = write(report, colour, &mut page);
     page
 }
 
-fn write(report: &ExhaustReport, page: &mut String) -> std::fmt::Result {
-    let ExhaustReport { seed, max_faults, faults, kinds, moments, placements, counts, first } =
-        report;
+fn write(report: &ExhaustReport, colour: bool, page: &mut String) -> std::fmt::Result {
+    let ExhaustReport {
+        seed, max_faults, faults, kinds, moments, placements, counts, first, ..
+    } = report;
     writeln!(page, "{}", counts.scenario)?;
     writeln!(
         page,
@@ -43,26 +51,31 @@ fn write(report: &ExhaustReport, page: &mut String) -> std::fmt::Result {
     }
     let most = count(u64::from(*max_faults), "fault", "faults");
     let found = match (counts.seeds < *placements, counts.has_findings()) {
-        (_, true) => format!(
+        (_, true) => counts.with_news(&format!(
             "{} with a violation, {} failed",
             count(counts.violating_seeds, "placement", "placements"),
             counts.failed_seeds
-        ),
+        )),
         (true, false) => "nothing was wrong so far".to_owned(),
         (false, false) => {
             format!("no placement of up to {most} leads to a violation under this seed")
         }
     };
+    let found = counts.untested().map_or(found, |untested| untested.in_words().to_owned());
     let expectation = match counts.is_as_expected() {
         true if counts.expected.is_some() => ", as expected",
         true => "",
         false => ", not as expected",
     };
-    writeln!(page, "verdict   {found}{expectation}")?;
+    let mut painter = Painter { out: page, colour, width: PAGE_WIDTH };
+    let style = verdict_style(report.level, counts.is_as_expected());
+    painter.paragraph(&label("verdict"), style, &format!("{found}{expectation}"))?;
     if counts.interrupted {
-        writeln!(page, "          interrupted: the other placements did not run")?;
+        let rest = "interrupted: the other placements did not run";
+        painter.paragraph(&label(""), Style::new(), rest)?;
     }
-    Ok(())
+    painter.level(report.level)?;
+    painter.warnings(&report.warnings)
 }
 
 /// The first placement that shows a kind.

@@ -9,7 +9,7 @@ use super::report::{HuntReport, Pace};
 use super::stories::{Stories, Story, StoryCount};
 use super::untested::Untested;
 use super::wilson::{Interval, wilson};
-use crate::judge::ViolationKind;
+use crate::judge::{Level, ViolationKind};
 
 /// What `fencepost hunt --format json` prints.
 #[derive(Serialize)]
@@ -17,6 +17,7 @@ struct Object<'a> {
     #[serde(flatten)]
     report: &'a HuntReport,
     as_expected: bool,
+    level: Level,
     /// Why a hunt without findings says little; not there where it says something.
     #[serde(skip_serializing_if = "Option::is_none")]
     untested: Option<Untested>,
@@ -77,6 +78,7 @@ pub fn json(
     let object = Object {
         report,
         as_expected: report.is_as_expected(),
+        level: report.level(),
         untested: report.untested(),
         rates: counts.map(|(kind, count)| (kind, rate(count, report.seeds))).collect(),
         stories: report.stories.as_ref().map(stories),

@@ -6,10 +6,11 @@ use std::time::Duration;
 use fencepost_faults::FaultKind;
 
 use super::digest::of_run;
+use super::evidence::Evidence;
 use super::report::{FailedSeed, HuntReport};
 use super::waits::HuntWaits;
 use crate::judge::ViolationKind;
-use crate::scenario::{Failure, Outcome};
+use crate::scenario::{Failure, Outcome, Scenario};
 use crate::world::Digest;
 
 /// The result of one run, kept until it is counted.
@@ -25,6 +26,7 @@ pub struct Seen {
     pub messages: u64,
     pub events: u64,
     pub waits: HuntWaits,
+    pub evidence: Evidence,
     /// The run's share of the hunt's digest. Zero if the run failed.
     pub digest: Digest,
 }
@@ -36,12 +38,13 @@ impl Seen {
     ///
     /// The scenario cannot be run under any seed.
     pub fn new(
+        scenario: &Scenario,
         seed: u64,
         result: Result<Outcome, Failure>,
         panicked_at: Option<String>,
     ) -> Result<Self, Failure> {
         match result {
-            Ok(outcome) => Ok(Self::of(seed, &outcome)),
+            Ok(outcome) => Ok(Self::of(scenario, seed, &outcome)),
             Err(failure) => {
                 let failure = FailedSeed::new(seed, failure, panicked_at)?;
                 Ok(Self { failure: Some(failure), ..Self::default() })
@@ -49,7 +52,7 @@ impl Seen {
         }
     }
 
-    fn of(seed: u64, outcome: &Outcome) -> Self {
+    fn of(scenario: &Scenario, seed: u64, outcome: &Outcome) -> Self {
         let mut faults = BTreeMap::new();
         for fault in &outcome.run.faults {
             *faults.entry(fault.fault.kind()).or_default() |= fault.fired;
@@ -62,6 +65,7 @@ impl Seen {
             messages: outcome.run.history.delivered(),
             events: outcome.run.events,
             waits: HuntWaits::of(seed, &outcome.verdict.waits),
+            evidence: Evidence::of(scenario, outcome),
             digest: of_run(seed, outcome.run.history.digest()),
         }
     }
@@ -148,7 +152,6 @@ impl Ledger {
 mod tests {
     use super::*;
     use crate::judge::ViolationKind::{Oversell, TwoHolders};
-    use crate::scenario::Scenario;
 
     fn ledger(stop_at_first: bool) -> Ledger {
         let report = HuntReport::new(&Scenario::default(), 3..10);

@@ -8,6 +8,7 @@ use std::fmt;
 use std::ops::Range;
 use std::time::Duration;
 
+use super::evidence::Evidence;
 use super::identity::{Difference, join};
 use super::report::{HuntReport, MAX_FAILURES};
 use super::stories::Stories;
@@ -241,6 +242,7 @@ fn emptied(report: HuntReport) -> HuntReport {
         events: 0,
         waits: Some(HuntWaits::default()),
         digest: Some(Digest(0)),
+        evidence: Some(Evidence::default()),
         ..report
     }
 }
@@ -280,6 +282,7 @@ impl HuntReport {
         self.events = self.events.saturating_add(next.events);
         self.add_waits(next.waits.as_ref());
         self.add_digest(next.digest);
+        self.evidence = self.evidence.zip(next.evidence).map(|(one, more)| one.plus(more));
     }
 }
 

@@ -24,6 +24,7 @@
 //! result equals that of one undivided hunt.
 
 mod digest;
+mod evidence;
 mod identity;
 mod json;
 mod ledger;
@@ -48,6 +49,7 @@ use std::time::Duration;
 
 use rayon::{ThreadPool, ThreadPoolBuilder};
 
+pub(crate) use self::evidence::good_news;
 pub use self::identity::Difference;
 use self::identity::join;
 pub use self::json::json;
@@ -155,7 +157,8 @@ impl Hunt {
         if !differences.is_empty() {
             return Err(AnotherHunt { differences });
         }
-        self.earlier = Some(earlier);
+        // The reports of older releases have no warnings.
+        self.earlier = Some(HuntReport { warnings: self.scenario.misplaced_settings(), ..earlier });
         Ok(self)
     }
 
@@ -249,7 +252,7 @@ impl Hunt {
             for _ in 0..pool.current_num_threads() {
                 let (working, ledger, run) = (working.clone(), &ledger, &run);
                 scope.spawn(move |_| {
-                    work(ledger, run);
+                    work(&self.scenario, ledger, run);
                     drop(working);
                 });
             }
@@ -303,11 +306,15 @@ pub(crate) fn pool_of(jobs: Option<NonZeroUsize>) -> Result<ThreadPool, NoThread
 }
 
 /// Runs seed after seed until no more are handed out.
-fn work(ledger: &Mutex<Ledger>, run: &impl Fn(u64) -> Result<Outcome, Failure>) {
+fn work(
+    scenario: &Scenario,
+    ledger: &Mutex<Ledger>,
+    run: &impl Fn(u64) -> Result<Outcome, Failure>,
+) {
     let mut next = lock(ledger).next();
     while let Some(seed) = next {
         let (result, panicked_at) = quiet::quietly(|| run(seed));
-        let seen = Seen::new(seed, result, panicked_at);
+        let seen = Seen::new(scenario, seed, result, panicked_at);
         let mut ledger = lock(ledger);
         ledger.note(seed, seen);
         next = ledger.next();

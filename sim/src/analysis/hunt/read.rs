@@ -8,6 +8,7 @@ use std::time::Duration;
 use fencepost_faults::FaultKind;
 use serde::Deserialize;
 
+use super::evidence::Evidence;
 use super::report::{FailedSeed, FaultRuns, HuntReport, MAX_FAILURES, NANOS_PER_MILLI};
 use super::shard::{Part, Shard};
 use super::shrunk::ShrunkRun;
@@ -56,6 +57,9 @@ struct Stored {
     waits: Option<HuntWaits>,
     digest: Option<String>,
     expected: Option<Vec<String>>,
+    #[serde(default)]
+    warnings: Vec<String>,
+    evidence: Option<Evidence>,
 }
 
 #[derive(Deserialize)]
@@ -191,6 +195,8 @@ impl TryFrom<Stored> for HuntReport {
             waits: stored.waits,
             digest: stored.digest.map(|text| digest(&text, "digest")).transpose()?,
             expected: expected.transpose()?,
+            warnings: stored.warnings,
+            evidence: stored.evidence,
         })
     }
 }

@@ -7,13 +7,14 @@ use std::time::Duration;
 use fencepost_faults::FaultKind;
 use serde::{Deserialize, Serialize, Serializer};
 
+use super::evidence::Evidence;
 use super::identity::scenario_digest;
 use super::ledger::Seen;
 use super::shard::Part;
 use super::shrunk::ShrunkRun;
 use super::stories::Stories;
 use super::waits::HuntWaits;
-use crate::judge::ViolationKind;
+use crate::judge::{Level, ViolationKind};
 use crate::scenario::{Failure, Scenario};
 use crate::seeds::show_range;
 use crate::world::{Digest, LimitReached, RunError};
@@ -111,6 +112,12 @@ pub struct HuntReport {
     pub digest: Option<Digest>,
     /// The kinds of violations that the scenario expects. `None` if it sets no expectation.
     pub expected: Option<BTreeSet<ViolationKind>>,
+    /// The settings of the scenario that have no effect or cannot work: see
+    /// [`Scenario::misplaced_settings`].
+    pub warnings: Vec<String>,
+    /// `None` if an older fencepost, which did not count sales, counted some of the runs.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) evidence: Option<Evidence>,
 }
 
 /// A seed whose run did not reach its end.
@@ -201,6 +208,8 @@ impl HuntReport {
             waits: Some(HuntWaits::default()),
             digest: Some(Digest(0)),
             expected: scenario.expect.clone(),
+            warnings: scenario.misplaced_settings(),
+            evidence: Some(Evidence::before(scenario)),
         }
     }
 
@@ -231,6 +240,32 @@ impl HuntReport {
         self.events += seen.events;
         self.add_waits(Some(&seen.waits));
         self.add_digest(Some(seen.digest));
+        self.evidence = self.evidence.map(|evidence| evidence.plus(seen.evidence));
+    }
+
+    /// Returns the level of the worst run. Without violations, it is [`Level::NotJudged`] if a run has
+    /// failed or if no run could have shown a failure ([`HuntReport::untested`]).
+    pub fn level(&self) -> Level {
+        let found = Level::of(self.violations_by_kind.keys().copied());
+        let is_judged = self.seeds > 0 && self.failed_seeds == 0 && self.untested().is_none();
+        if is_judged { found } else { found.max(Level::NotJudged) }
+    }
+
+    /// Whether the runs show that nothing worse than an overlap happens. For the command `fencepost`
+    /// alone: no promise.
+    #[doc(hidden)]
+    pub fn overlaps_at_most(&self) -> bool {
+        let is_tested = self.evidence.is_some_and(|evidence| evidence.untested(None).is_none());
+        matches!(self.level(), Level::Holds | Level::Overlaps)
+            && is_tested
+            && self.failed_seeds == 0
+    }
+
+    /// Takes what older releases did not count from a report of the same runs. For the command
+    /// `fencepost` alone: no promise.
+    #[doc(hidden)]
+    pub fn complete_from(&mut self, again: Self) {
+        (self.digest, self.waits, self.evidence) = (again.digest, again.waits, again.evidence);
     }
 
     /// Whether the hunt ran all its seeds, or all up to the finding that had to end it.

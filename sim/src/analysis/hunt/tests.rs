@@ -57,7 +57,7 @@ fn one_after_the_other(
 ) -> HuntReport {
     let mut report = HuntReport::new(scenario, seeds.clone());
     for seed in seeds {
-        report.count(Seen::new(seed, run(seed), None).unwrap());
+        report.count(Seen::new(scenario, seed, run(seed), None).unwrap());
     }
     report
 }
@@ -288,6 +288,7 @@ fn rich() -> (HuntReport, Pace) {
                 Seen { failure: fail("no lock", at), ..Seen::default() }
             }
             _ => Seen {
+                evidence: super::evidence::Evidence::default(),
                 violations: match seed {
                     42 => [TwoHolders, Oversell].into(),
                     _ if seed % 3 == 0 => [TwoHolders].into(),

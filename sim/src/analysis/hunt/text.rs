@@ -5,14 +5,16 @@ use std::fmt::{self, Write};
 
 use anstyle::{AnsiColor, Style};
 
+use super::evidence::good_news;
 use super::report::{HuntReport, Pace};
 use super::shard::Part;
 use super::stories::StoryCount;
+use super::untested::Untested;
 use super::waits::HuntWaits;
 use super::wilson::wilson;
-use crate::judge::ViolationKind;
+use crate::judge::{Level, ViolationKind};
 use crate::seeds::show_range;
-use crate::writing::paint::{PAGE_WIDTH, Painter, label};
+use crate::writing::paint::{PAGE_WIDTH, Painter, label, verdict_style};
 use crate::writing::words::{self, count};
 
 /// So many failures are shown one by one.
@@ -54,6 +56,8 @@ fn write(report: &HuntReport, options: &TextOptions<'_>, page: &mut String) -> f
     failures(&mut painter, report)?;
     painter.end_line()?;
     verdict(&mut painter, report)?;
+    painter.level(report.level())?;
+    painter.warnings(&report.warnings)?;
     waits(&mut painter, report)?;
     totals(&mut painter, report, options.pace)?;
     options.replay.map_or(Ok(()), |command| replay(&mut painter, report, command))
@@ -79,21 +83,27 @@ fn violations<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fm
     );
     painter.styled(Style::new().dimmed(), &head)?;
     for (kind, seeds) in &report.violations_by_kind {
-        line(painter, report, kind.as_str(), *seeds, report.first.get(kind))?;
+        line(painter, report, (kind.as_str(), Level::of([*kind])), *seeds, report.first.get(kind))?;
     }
-    line(painter, report, "any", report.violating_seeds, report.first.values().min())
+    line(
+        painter,
+        report,
+        ("any", report.level()),
+        report.violating_seeds,
+        report.first.values().min(),
+    )
 }
 
 fn line<W: Write>(
     painter: &mut Painter<'_, W>,
     report: &HuntReport,
-    name: &str,
+    (name, level): (&str, Level),
     seeds: u64,
     first: Option<&u64>,
 ) -> fmt::Result {
     let [rate, low, high] = wilson(seeds, report.seeds).percents();
     let first = first.map_or_else(|| "-".to_owned(), u64::to_string);
-    let style = if seeds > 0 { AnsiColor::Red.on_default() } else { Style::new() };
+    let style = if seeds > 0 { level.style() } else { Style::new() };
     painter.styled(style, &format!("{name:<18}"))?;
     let interval = format!("{low} to {high}");
     painter.plain(&format!("{seeds:>10}  {rate:>10}  {interval:^23}  {first}\n"))
@@ -140,7 +150,7 @@ fn stories<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::
             let [share, low, high] = wilson(*seeds, told).percents();
             let interval = format!("{low} to {high}");
             painter.plain(&format!("{seeds:>28}  {share:>10}  {interval:^23}  {first}\n"))?;
-            painter.paragraph("  ", AnsiColor::Red.on_default(), &story.in_words())?;
+            painter.paragraph("  ", Level::of([*kind]).style(), &story.in_words())?;
         }
         if !others.is_empty() {
             let seeds: u64 = others.iter().map(|other| other.seeds).sum();
@@ -195,7 +205,7 @@ fn verdict<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::
     }
     let mut found = match words::kinds(report.violations_by_kind.keys()) {
         none if none.is_empty() => "nothing was wrong".to_owned(),
-        kinds => format!("found: {kinds}"),
+        kinds => report.with_news(&format!("found: {kinds}")),
     };
     if report.failed_seeds > 0 {
         write!(found, ", and {} failed", count(report.failed_seeds, "seed", "seeds"))?;
@@ -207,9 +217,23 @@ fn verdict<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::
         Some(kinds) if kinds.is_empty() => ", but nothing wrong was expected".to_owned(),
         Some(kinds) => format!(", but expected: {}", words::kinds(kinds)),
     };
-    let colour = if is_expected { AnsiColor::Green } else { AnsiColor::Red };
-    let style = colour.on_default().bold();
+    let style = verdict_style(report.level(), is_expected);
     painter.paragraph(&label("verdict"), style, &format!("{found}{expectation}"))
+}
+
+impl HuntReport {
+    /// Returns the findings with what they meant for the data, if they are only overlaps.
+    pub(crate) fn with_news(&self, found: &str) -> String {
+        match self.evidence.filter(|_| self.level() == Level::Overlaps) {
+            Some(evidence) if evidence.seeds_with_sales == 0 => {
+                format!("{}; {found}", Untested::NothingSold.in_words())
+            }
+            Some(evidence) if self.failed_seeds == 0 => {
+                format!("{}; {found}", good_news(evidence.fenced_off))
+            }
+            _ => found.to_owned(),
+        }
+    }
 }
 
 fn waits<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::Result {

@@ -1,4 +1,4 @@
-//! The verdict of a hunt that found nothing, but in which no fault disturbed the lock.
+//! The verdict of a hunt that found nothing, and could not have found a failure.
 
 use std::fmt::{self, Write};
 
@@ -30,6 +30,14 @@ pub enum Untested {
     NoFaultTried,
     /// The scenario has faults, but none of them had an effect in any run.
     NoFaultFired,
+    /// No run sold anything, so no run could have lost data.
+    NothingSold,
+    /// No run had an effect from each of the scenario's own faults.
+    FaultNeverFired,
+    /// The lease is at least as long as the time that the buyers have, so no pause or cut outlasts it.
+    NoLeaseCouldEnd,
+    /// An older fencepost wrote the report. It did not count whether the runs sold anything.
+    SalesNotCounted,
 }
 
 /// The lines that a scenario file without faults lacks.
@@ -37,20 +45,36 @@ const DRAW: [&str; 2] = ["[random_faults]", "max = 3  # each seed draws up to 3 
 
 impl HuntReport {
     /// Returns the reason why this hunt says little about the lock. Returns `None` if the hunt found
-    /// something, if a fault had an effect in at least one run, or if no seed has run.
+    /// something, if its runs could have shown a failure, or if no seed has run.
     pub fn untested(&self) -> Option<Untested> {
-        let has_fired = self.faults.values().any(|runs| runs.fired > 0);
-        if self.seeds == 0 || self.has_findings() || has_fired {
+        if self.seeds == 0 || self.has_findings() {
             return None;
         }
-        Some(match self.faults.is_empty() {
-            true => Untested::NoFaultTried,
-            false => Untested::NoFaultFired,
-        })
+        let idle = match self.faults.is_empty() {
+            true => Some(Untested::NoFaultTried),
+            false => {
+                self.faults.values().all(|runs| runs.fired == 0).then_some(Untested::NoFaultFired)
+            }
+        };
+        match self.evidence {
+            Some(evidence) => evidence.untested(idle),
+            None => idle.or(Some(Untested::SalesNotCounted)),
+        }
     }
 }
 
 impl Untested {
+    pub(crate) const fn in_words(self) -> &'static str {
+        match self {
+            Self::NoFaultTried => "no fault was tried",
+            Self::NoFaultFired => "no fault had an effect",
+            Self::NothingSold => "nothing was sold",
+            Self::FaultNeverFired => "a fault of the scenario never fired",
+            Self::NoLeaseCouldEnd => "no lease could end within the time of a run",
+            Self::SalesNotCounted => "the report does not say whether anything was sold",
+        }
+    }
+
     /// Writes the verdict, and what the user can change in the scenario file.
     pub(super) fn write<W: Write>(
         self,
@@ -58,11 +82,11 @@ impl Untested {
         report: &HuntReport,
     ) -> fmt::Result {
         let found = match self {
-            Self::NoFaultTried => "no fault was tried".to_owned(),
             Self::NoFaultFired => {
                 let kinds: Vec<&str> = report.faults.keys().map(|kind| kind.as_str()).collect();
-                format!("no fault had an effect: {}", kinds.join(", "))
+                format!("{}: {}", self.in_words(), kinds.join(", "))
             }
+            _ => self.in_words().to_owned(),
         };
         let expected = report.expected.iter().filter(|kinds| !kinds.is_empty());
         let expected = expected.map(|kinds| format!(", but expected: {}", words::kinds(kinds)));
@@ -74,6 +98,10 @@ impl Untested {
             Self::NoFaultFired => {
                 "Without `kinds`, [random_faults] draws all kinds that can do something in this scenario."
             }
+            Self::NothingSold => "`fencepost run` shows why the buyers place no order.",
+            Self::FaultNeverFired => "`fencepost run` shows which fault it is.",
+            Self::NoLeaseCouldEnd => "Set `duration` to several leases.",
+            Self::SalesNotCounted => "An older fencepost wrote it. Run the hunt again.",
         };
         painter.paragraph(&label(""), Style::new(), advice)?;
         let lines: &[&str] = if self == Self::NoFaultTried { &DRAW } else { &[] };

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use anstyle::{AnsiColor, Style};
 use serde::{Serialize, Serializer};
 
 use super::ViolationKind;
@@ -54,6 +55,18 @@ impl Level {
             Self::GetsStuck => "gets-stuck",
             Self::LosesData => "loses-data",
         }
+    }
+}
+
+impl Level {
+    /// Returns the colour of the level in a terminal.
+    pub(crate) const fn style(self) -> Style {
+        match self {
+            Self::Holds => AnsiColor::Green,
+            Self::NotJudged | Self::Overlaps => AnsiColor::Yellow,
+            Self::GetsStuck | Self::LosesData => AnsiColor::Red,
+        }
+        .on_default()
     }
 }
 

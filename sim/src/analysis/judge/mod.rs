@@ -231,7 +231,9 @@ impl<'h> Trial<'h> {
     /// The run is over.
     fn verdict(self, settings: &JudgeSettings) -> Verdict {
         let mut violations = self.violations;
-        violations.extend(token_regression::check(self.history, &self.beliefs.holds));
+        if settings.judges_tokens {
+            violations.extend(token_regression::check(self.history, &self.beliefs.holds));
+        }
         let left = self.oversell.left_behind(self.history);
         violations.extend(torn_read::check(self.history, &self.reads, &left));
         let (never_whole, books) = self.oversell.close(self.history, &left);

@@ -230,12 +230,21 @@ pub struct JudgeSettings {
     pub locks: LockHome,
     /// The user's own laws.
     pub invariants: Vec<Invariant>,
+    /// Whether a token that does not grow is a violation.
+    pub(crate) judges_tokens: bool,
 }
 
 impl JudgeSettings {
     /// Creates settings without invariants and without a bound for waits.
     pub const fn new(stuck_after: Duration, locks: LockHome) -> Self {
-        Self { stuck_after, max_wait: None, job_every: None, locks, invariants: Vec::new() }
+        Self {
+            stuck_after,
+            max_wait: None,
+            job_every: None,
+            locks,
+            invariants: Vec::new(),
+            judges_tokens: true,
+        }
     }
 }
 

@@ -23,6 +23,7 @@ struct Object<'a> {
     points: Vec<PointObject>,
     lost: Option<TurnObject<'a>>,
     sealed: Option<TurnObject<'a>>,
+    warnings: &'a [String],
 }
 
 #[derive(Serialize)]
@@ -69,7 +70,7 @@ impl<'a> TurnObject<'a> {
 ///
 /// The errors of the writer.
 pub fn json(curve: &Curve, out: &mut (impl io::Write + ?Sized)) -> io::Result<()> {
-    let Curve { scenario, seed, violation, futures, points, lost, sealed } = curve;
+    let Curve { scenario, seed, violation, futures, points, lost, sealed, warnings } = curve;
     let point = |point: &Point| {
         let Point { event, at: at_ns, violating, failed, first_violating, first_harmless } = *point;
         let rate = rate(u64::from(violating), u64::from(*futures));
@@ -88,6 +89,7 @@ pub fn json(curve: &Curve, out: &mut (impl io::Write + ?Sized)) -> io::Result<()
         points: points.iter().map(point).collect(),
         lost: lost.as_ref().map(TurnObject::of),
         sealed: sealed.as_ref().map(TurnObject::of),
+        warnings,
     };
     serde_json::to_writer_pretty(&mut *out, &object)?;
     out.write_all(b"\n")

@@ -98,6 +98,8 @@ pub struct Curve {
     pub lost: Option<Turn>,
     /// The moment from which all continuations show the violation.
     pub sealed: Option<Turn>,
+    /// The settings of the scenario that have no effect or cannot work.
+    pub warnings: Vec<String>,
 }
 
 /// A point of a run and the results of its continuations.
@@ -203,7 +205,8 @@ impl Likelihood {
         let turn = |least| turn(&points, least, &cuts, history);
         let (lost, sealed) = (turn(self.futures.div_ceil(2)), turn(self.futures));
         let (scenario, seed, futures) = (self.scenario.title.clone(), self.seed, self.futures);
-        Ok(Some(Curve { scenario, seed, violation, futures, points, lost, sealed }))
+        let warnings = self.scenario.misplaced_settings();
+        Ok(Some(Curve { scenario, seed, violation, futures, points, lost, sealed, warnings }))
     }
 
     /// What comes of the futures from there.

@@ -33,9 +33,10 @@ pub fn text(curve: &Curve, options: &TextOptions<'_>) -> String {
 
 fn write(curve: &Curve, options: &TextOptions<'_>, page: &mut String) -> fmt::Result {
     let mut painter = Painter { out: page, colour: options.colour, width: PAGE_WIDTH };
-    let Curve { scenario, seed, violation, futures, points, lost, sealed } = curve;
+    let Curve { scenario, seed, violation, futures, points, lost, sealed, warnings } = curve;
     painter.paragraph("", Style::new().bold(), scenario)?;
     painter.paragraph(&label("seed"), Style::new(), &seed.to_string())?;
+    painter.warnings(warnings)?;
     let found = format!("✖ {} at event {}, {}: ", violation.kind, violation.record.0, violation.at);
     painter.paragraph(
         &label("violation"),

@@ -277,6 +277,11 @@ impl Scenario {
         for link in &self.network.links {
             world.set_latency(self.link(link)?, link.latency);
         }
+        if self.names_master() {
+            let first = self.first_master();
+            let place = self.node_names().iter().position(|name| Some(name) == first.as_ref());
+            world.set_first_master(place.map(|place| NodeId(place as u16)));
+        }
         let plan = self.plan(seed);
         world.inject(plan.clone());
         world.set_limits(self.limits);

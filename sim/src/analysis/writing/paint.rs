@@ -3,8 +3,10 @@
 use std::borrow::Cow;
 use std::fmt::{self, Write};
 
-use anstyle::Style;
+use anstyle::{AnsiColor, Style};
 use unicode_width::UnicodeWidthStr;
+
+use crate::judge::Level;
 
 /// The default width of a page in terminal columns. Lines with commands can be longer.
 pub const PAGE_WIDTH: usize = 100;
@@ -12,6 +14,13 @@ pub const PAGE_WIDTH: usize = 100;
 /// Pads the label of a paragraph to ten columns.
 pub fn label(text: &str) -> String {
     format!("{text:<10}")
+}
+
+/// Returns the style of a verdict. It has the colour of its level, but is not green or amber for a
+/// result without violations that the scenario does not expect.
+pub fn verdict_style(level: Level, is_expected: bool) -> Style {
+    let is_amiss = !is_expected && level < Level::Overlaps;
+    if is_amiss { AnsiColor::Red.on_default() } else { level.style() }.bold()
 }
 
 /// Writes styled text.
@@ -37,6 +46,16 @@ impl<W: Write> Painter<'_, W> {
 
     pub fn end_line(&mut self) -> fmt::Result {
         self.out.write_char('\n')
+    }
+
+    pub fn level(&mut self, level: Level) -> fmt::Result {
+        self.paragraph(&label("level"), level.style(), level.as_str())
+    }
+
+    /// Writes the warnings about settings.
+    pub fn warnings(&mut self, warnings: &[String]) -> fmt::Result {
+        let style = AnsiColor::Yellow.on_default();
+        warnings.iter().try_for_each(|warning| self.paragraph(&label("warning"), style, warning))
     }
 
     /// Writes a paragraph. The first line follows `first`, the other lines are indented by its

@@ -119,8 +119,8 @@ impl Backend {
     /// Returns the backend with that name, with its default settings, or `None` if the name is
     /// unknown.
     ///
-    /// `redis-` can be left out: `sentinel` means `redis-sentinel`. Upper and lower case are the
-    /// same.
+    /// `redis-` can be left out: `sentinel` means `redis-sentinel`. `postgres`, `pg` and `zk` work
+    /// too. Upper and lower case are the same.
     ///
     /// ```
     /// use fencepost::scenario::Backend;
@@ -131,7 +131,11 @@ impl Backend {
     pub fn named(name: &str) -> Option<Self> {
         let all = Self::list();
         let names = || all.iter().map(Self::as_str);
-        let long = format!("redis-{name}");
+        let long = match same_name(name, ["postgres", "pg", "zk"]) {
+            Some("zk") => "zookeeper".to_owned(),
+            Some(_) => "postgresql".to_owned(),
+            None => format!("redis-{name}"),
+        };
         let meant = same_name(name, names()).or_else(|| same_name(&long, names()))?;
         all.iter().find(|backend| backend.as_str() == meant).cloned()
     }

@@ -30,6 +30,8 @@ impl Method for Curator {
 
     const NAME: &'static str = "curator";
     const ON: &'static [&'static str] = &["zookeeper"];
+    const ADDS_TOKENS: bool = true;
+    const CAN_ASK_ONCE: bool = true;
     const CAN_BE_TWO: bool = true;
     /// A session's end is known to the servers alone.
     const KNOWS_ITS_END: bool = false;

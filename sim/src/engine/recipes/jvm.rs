@@ -29,6 +29,7 @@ impl Method for Jvm {
 
     const NAME: &'static str = "jvm";
     const ON: &'static [&'static str] = &["memory"];
+    const ADDS_TOKENS: bool = true;
     const CAN_BE_TWO: bool = true;
     const IS_REENTRANT: bool = true;
 

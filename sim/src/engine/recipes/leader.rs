@@ -43,6 +43,7 @@ impl Method for Latch {
 
     const NAME: &'static str = "leader-latch";
     const ON: &'static [&'static str] = Curator::ON;
+    const ADDS_TOKENS: bool = true;
     const IS_ROLE: bool = true;
     const KNOWS_ITS_END: bool = Curator::KNOWS_ITS_END;
     const LEASE_KEY: &'static str = Curator::LEASE_KEY;
@@ -104,6 +105,7 @@ impl Method for Selector {
 
     const NAME: &'static str = "leader-selector";
     const ON: &'static [&'static str] = Curator::ON;
+    const ADDS_TOKENS: bool = true;
     const IS_ROLE: bool = true;
     const KNOWS_ITS_END: bool = Curator::KNOWS_ITS_END;
     const LEASE_KEY: &'static str = Curator::LEASE_KEY;

@@ -28,6 +28,10 @@ pub trait Method {
     const IS_ROLE: bool = false;
     /// Whether the lock gives fencing tokens that grow with every grant.
     const GIVES_TOKENS: bool = true;
+    /// Whether the real library hands out no token. The model then adds the one that a user's code could make.
+    const ADDS_TOKENS: bool = false;
+    /// Whether a time limit of zero means one try. Otherwise the client would give up before any answer.
+    const CAN_ASK_ONCE: bool = false;
     /// Whether the client knows when its lease ends.
     const KNOWS_ITS_END: bool = true;
     /// Whether the buyers can take a second lock of this recipe, under another name.

@@ -449,6 +449,16 @@ impl Recipe {
         each!(self, M, _it => M::CAN_BE_TWO)
     }
 
+    /// See [`Method::ADDS_TOKENS`].
+    pub(crate) const fn adds_tokens(&self) -> bool {
+        each!(self, M, _it => M::ADDS_TOKENS)
+    }
+
+    /// See [`Method::CAN_ASK_ONCE`].
+    pub(crate) const fn can_ask_once(&self) -> bool {
+        !self.waits() || each!(self, M, _it => M::CAN_ASK_ONCE)
+    }
+
     /// See [`Method::IS_ROLE`].
     pub(crate) const fn is_role(&self) -> bool {
         each!(self, M, _it => M::IS_ROLE)

@@ -72,6 +72,9 @@ impl Recipe {
             Self::Redlock(it) if lock_use.set_nx_on_extend && !it.extend => {
                 Some("set_nx_on_extend: has no effect without `extend`".to_owned())
             }
+            Self::RedissonMulti(it) if it.lock.lease.is_none() => (lock_use.redisson.lease_unit
+                != LockUse::default().redisson.lease_unit)
+                .then(|| "lease_unit: has no effect without `lease`".to_owned()),
             Self::RedissonMulti(it) => {
                 let unit = lock_use.redisson.lease_unit;
                 let lease = show(it.lock.lease.filter(|lease| !unit.can_express(*lease))?);

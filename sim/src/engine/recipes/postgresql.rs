@@ -43,6 +43,8 @@ impl<const IS_ROW: bool> Method for Locks<IS_ROW> {
 
     const NAME: &'static str = if IS_ROW { "pg-row" } else { "pg-advisory" };
     const ON: &'static [&'static str] = &["postgresql"];
+    const ADDS_TOKENS: bool = true;
+    const CAN_ASK_ONCE: bool = true;
     const IS_REENTRANT: bool = true;
 
     fn round(it: &PgLockSettings) -> Duration {

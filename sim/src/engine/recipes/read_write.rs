@@ -44,6 +44,7 @@ impl Method for RedissonReadWrite {
 
     const NAME: &'static str = "redisson-read-write";
     const ON: &'static [&'static str] = Redisson::ON;
+    const CAN_ASK_ONCE: bool = true;
     const GIVES_TOKENS: bool = false;
     const IS_REENTRANT: bool = true;
     const IS_READ_WRITE: bool = true;
@@ -94,6 +95,8 @@ impl Method for CuratorReadWrite {
 
     const NAME: &'static str = "curator-read-write";
     const ON: &'static [&'static str] = Curator::ON;
+    const ADDS_TOKENS: bool = true;
+    const CAN_ASK_ONCE: bool = true;
     const KNOWS_ITS_END: bool = Curator::KNOWS_ITS_END;
     const IS_REENTRANT: bool = true;
     const IS_READ_WRITE: bool = true;

@@ -201,6 +201,9 @@ pub fn misplaced(it: &RedisLockSettings, backend: Option<&Backend>) -> Vec<Strin
             "wait_replicas: the number of replicas is only {replicas}, so no client gets the lock"
         ));
     }
+    if it.wait_replicas == 0 && it.wait_timeout != defaults.wait_timeout {
+        misplaced.push("wait_timeout: has no effect without `wait_replicas`".to_owned());
+    }
     if no_sentinels && it.discovery != defaults.discovery {
         misplaced.push("discovery: has no effect without Sentinels".to_owned());
     }

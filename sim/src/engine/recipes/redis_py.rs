@@ -38,6 +38,8 @@ impl Method for RedisPy {
 
     const NAME: &'static str = "redis-py";
     const ON: &'static [&'static str] = ON_ONE_KEY;
+    const ADDS_TOKENS: bool = true;
+    const CAN_ASK_ONCE: bool = true;
     const CAN_BE_TWO: bool = true;
 
     fn round(it: &RedisPySettings) -> Duration {

@@ -68,6 +68,7 @@ impl Method for Redisson {
 
     const NAME: &'static str = "redisson";
     const ON: &'static [&'static str] = ON_ONE_KEY;
+    const CAN_ASK_ONCE: bool = true;
     const CAN_BE_TWO: bool = true;
     const GIVES_TOKENS: bool = false;
     const IS_REENTRANT: bool = true;
@@ -118,6 +119,7 @@ impl Method for Fenced {
 
     const NAME: &'static str = "redisson-fenced";
     const ON: &'static [&'static str] = ON_ONE_KEY;
+    const CAN_ASK_ONCE: bool = true;
     const CAN_BE_TWO: bool = true;
     const IS_REENTRANT: bool = true;
     const LEASE_KEY: &'static str = Redisson::LEASE_KEY;

@@ -16,7 +16,7 @@ use super::client::Client;
 use super::compared::{ALWAYS, Compared, LEASE, masters};
 use super::method::Method;
 use super::redis::MILLISECONDS_OF_PX;
-use crate::backends::Servers;
+use crate::backends::{Backend, Servers};
 use crate::keys::{INSTANT, KEY, MAX_RETRIES, ZERO};
 
 /// node-redlock refuses a lease that is extended sooner than that after it was granted. Source:
@@ -122,6 +122,11 @@ impl Method for Redlock {
 
     fn sends_tokens(it: &RedlockSettings) -> bool {
         it.token != Tokens::None
+    }
+
+    fn misplaced(it: &RedlockSettings, _: Option<&Backend>) -> Vec<String> {
+        let is_idle = !it.extend && it.extend_before != RedlockSettings::default().extend_before;
+        Vec::from_iter(is_idle.then(|| "extend_before: has no effect without `extend`".to_owned()))
     }
 
     fn start(it: &RedlockSettings, boot: Boot, client: &Client, servers: &Servers) -> Process {

@@ -118,6 +118,7 @@ impl Method for CuratorSemaphore {
 
     const NAME: &'static str = "curator-semaphore";
     const ON: &'static [&'static str] = Curator::ON;
+    const CAN_ASK_ONCE: bool = true;
     const GIVES_TOKENS: bool = false;
     const KNOWS_ITS_END: bool = Curator::KNOWS_ITS_END;
     const EVENTS: &'static [&'static str] = RedisSemaphore::EVENTS;

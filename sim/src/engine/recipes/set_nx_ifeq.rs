@@ -67,6 +67,8 @@ impl Method for SetNxIfeq {
 
     fn misplaced(it: &IfeqLockSettings, backend: Option<&Backend>) -> Vec<String> {
         let mut misplaced = misplaced(&it.lock, backend);
+        // `WAITAOF` has that timeout too.
+        misplaced.retain(|said| it.wait_aof == WaitAof::Off || !said.starts_with("wait_timeout:"));
         if it.renew_every.is_some_and(|every| every >= it.lock.ttl) {
             let lease = show(it.lock.ttl);
             misplaced

@@ -34,6 +34,7 @@ impl Method for ZooKeeper {
 
     const NAME: &'static str = "zookeeper";
     const ON: &'static [&'static str] = &["zookeeper"];
+    const ADDS_TOKENS: bool = true;
     const CAN_BE_TWO: bool = true;
     /// A session's end is known to the servers alone.
     const KNOWS_ITS_END: bool = false;

@@ -161,7 +161,7 @@ impl Sweep {
     pub fn must_find(self, kind: impl Into<ViolationKind>) -> Found {
         let kind = kind.into();
         self.require(kind);
-        let Self { scenario, seeds } = self;
+        let (scenario, seeds) = (self.scenario.judged_for(Some(kind)), self.seeds);
         let fired = Fired::of(&scenario);
         let shows = |outcome: &Outcome| outcome.verdict.first(kind).map(|_| ());
         let Some((outcome, ())) = first(&scenario, &seeds, &fired, shows) else {
@@ -289,7 +289,7 @@ impl Sweep {
         about: Option<ViolationKind>,
         breaks: impl Fn(&Outcome) -> Option<String> + Sync,
     ) {
-        let Self { scenario, seeds } = self;
+        let (scenario, seeds) = (self.scenario.judged_for(about), self.seeds);
         let fired = Fired::of(&scenario);
         if let Some((outcome, wrong)) = first(&scenario, &seeds, &fired, breaks) {
             let seed = outcome.run.seed;

@@ -15,8 +15,8 @@ use fencepost::serve::Listen;
 use fencepost_faults::FaultKind;
 
 use super::{
-    check, compare, counterfactual, exhaust, hunt, lab, likelihood, new, scenarios, schema, serve,
-    shell, shrink, try_program,
+    check, compare, counterfactual, exhaust, hunt, lab, likelihood, new, output, scenarios, schema,
+    serve, shell, shrink, source, try_program,
 };
 
 /// Tests distributed locks: runs them in a simulation under pauses, crashes, network cuts and wrong clocks, and shows when
@@ -27,14 +27,15 @@ use super::{
     max_term_width = 100,
     after_help = "\
 First steps:
-  fencepost check redis-py         is this lock safe, and what would help?
-  fencepost demo paused-holder     see a lock fail, and two cures
-  fencepost lab paused-holder      solve its task in the browser
-  fencepost new my-lock.toml       describe your own lock
-  fencepost hunt my-lock.toml      look for failures
+  fencepost demo paused-holder         see a lock fail, and its cure
+  fencepost lab paused-holder          solve its task in the browser
+  fencepost check redis-py             is this lock safe, and what would help?
+  fencepost try -- python3 worker.py   judge your own program
+  fencepost new my-lock.toml           describe your own lock
+  fencepost hunt my-lock.toml          look for failures
 
 Exit codes: 0 the result is as expected, 1 it is not, 2 wrong input or a failure of fencepost itself,
-3 two runs of one seed differed, 4 a kind of fault had no effect, 130 interrupted.
+3 two runs of one seed differed, 4 check or try could not judge, 130 interrupted.
 RUST_LOG=fencepost=debug (or =trace) logs every event to standard error."
 )]
 pub struct Arguments {
@@ -197,15 +198,18 @@ pub struct RunArguments {
     /// The seed, instead of the one in the file.
     #[arg(long, allow_negative_numbers = true)]
     pub seed: Option<u64>,
+    /// Sets a key of the scenario, as if its file had it: shop.fencing=writes, lock.ttl=5s, faults.1.for=20s. Use it as often as you like.
+    #[arg(long, value_name = "KEY=VALUE", value_parser = source::read_set)]
+    pub set: Vec<source::Set>,
     /// Continues the run in another way from this event on.
     #[arg(long, value_name = "EVENT", requires = "continuation")]
     pub from: Option<u32>,
     /// The number of that continuation, as `fencepost likelihood` prints it.
     #[arg(long, value_name = "N", requires = "from", alias = "future")]
     pub continuation: Option<NonZeroU64>,
-    /// The format of the result.
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    pub format: Format,
+    /// The format of the result. The default is text, or html if the name in --out ends with .html.
+    #[arg(long, value_enum)]
+    pub format: Option<Format>,
     /// Writes the result to this file instead of standard output.
     #[arg(long, value_name = "FILE")]
     pub out: Option<PathBuf>,
@@ -219,15 +223,27 @@ pub struct HuntArguments {
     /// The scenario: a file, or a name that `fencepost scenarios` lists.
     #[arg(value_name = "SCENARIO")]
     pub scenario: PathBuf,
-    /// The seeds, from A to B - 1.
+    /// The number of seeds, or the seeds from A to B - 1 as A..B.
     #[arg(
         long,
-        value_name = "A..B",
+        value_name = "N",
         default_value = "0..1000",
-        value_parser = hunt::read_seeds,
+        value_parser = compare::read_seeds,
         allow_hyphen_values = true
     )]
     pub seeds: Range<u64>,
+    /// Sets a key of the scenario, as if its file had it: shop.fencing=writes, lock.ttl=5s, faults.1.for=20s. Use it as often as you like.
+    #[arg(long, value_name = "KEY=VALUE", value_parser = source::read_set)]
+    pub set: Vec<source::Set>,
+    /// Makes the exit code 0 if no run is worse than this level, whatever the scenario expects.
+    #[arg(
+        long,
+        value_name = "LEVEL",
+        value_enum,
+        ignore_case = true,
+        conflicts_with = "stop_at_first"
+    )]
+    pub accept: Option<check::Accepted>,
     /// Runs part I of N of the seeds. `fencepost merge` adds the parts up.
     #[arg(long, value_name = "I/N", value_parser = hunt::read_shard, allow_hyphen_values = true)]
     pub shard: Option<Shard>,
@@ -265,6 +281,9 @@ pub struct MergeArguments {
     /// The reports: JSON files, or folders that `hunt --out` has written.
     #[arg(value_name = "REPORT.json", required = true)]
     pub reports: Vec<PathBuf>,
+    /// Makes the exit code 0 if no run is worse than this level, whatever the scenario expects.
+    #[arg(long, value_name = "LEVEL", value_enum, ignore_case = true)]
+    pub accept: Option<check::Accepted>,
     /// The format of the report.
     #[arg(long, value_enum, default_value_t = HuntFormat::Text)]
     pub format: HuntFormat,
@@ -318,9 +337,9 @@ pub struct CompareArguments {
     /// Adds all numbers, and the evidence for the advice. JSON and HTML always have them.
     #[arg(long, conflicts_with = "cell")]
     pub details: bool,
-    /// The format of the tables.
-    #[arg(long, value_enum, default_value_t = CompareFormat::Text)]
-    pub format: CompareFormat,
+    /// The format of the tables. The default is text, or html if the name in --out ends with .html.
+    #[arg(long, value_enum)]
+    pub format: Option<CompareFormat>,
     /// Writes the result to this file instead of standard output.
     #[arg(long, value_name = "FILE")]
     pub out: Option<PathBuf>,
@@ -348,7 +367,7 @@ pub struct ShrinkArguments {
     #[arg(long, value_parser = shrink::read_kind)]
     pub kind: Option<ViolationKind>,
     /// Writes the scenario to this file instead of standard output.
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, value_name = "FILE", value_parser = output::scenario_file())]
     pub out: Option<PathBuf>,
 }
 
@@ -376,7 +395,7 @@ pub struct CounterfactualArguments {
     #[arg(long, value_enum, default_value_t = HuntFormat::Text)]
     pub format: HuntFormat,
     /// Writes the changed scenario to this file, with the faults of the seed.
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, value_name = "FILE", value_parser = output::scenario_file())]
     pub out: Option<PathBuf>,
 }
 

@@ -101,6 +101,9 @@ impl Arguments {
 
     fn write_scenario(&self, scenario: &Scenario) -> Result<(), Report> {
         let path = self.out.as_deref().filter(|_| self.result_file().is_none());
+        path.map_or(Ok(()), output::refuse_page).map_err(|why| {
+            miette!(help = "`--format html` writes the answer as a page", "--out: {why}")
+        })?;
         path.map_or(Ok(()), |path| output::text(Some(path), &scenario.to_toml()))
     }
 
@@ -333,7 +336,9 @@ fn all(arguments: &Arguments) -> Result<Ending, Failed> {
 
 /// Lists the known locks by language.
 fn list(out: &mut output::Out<'_>) -> io::Result<()> {
-    let locks = known_locks();
+    let mut locks = known_locks();
+    let languages: Vec<String> = locks.iter().map(|lock| lock.language.clone()).collect();
+    locks.sort_by_key(|lock| languages.iter().position(|language| *language == lock.language));
     let width = locks.iter().map(|lock| lock.name.len()).max().unwrap_or_default();
     let mut language = "";
     for lock in &locks {

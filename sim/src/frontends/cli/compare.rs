@@ -50,6 +50,11 @@ fn rows(arguments: &CompareArguments) -> Result<Vec<Row>, Report> {
 /// The scenario of one cell, as a file.
 fn write_cell(arguments: &CompareArguments, cell: &str) -> Result<Ending, Failed> {
     let scenario = scenario_of(&compare::rows(), cell).map_err(|error| miette!("{error}"))?;
+    arguments
+        .out
+        .as_deref()
+        .map_or(Ok(()), output::refuse_page)
+        .map_err(|why| miette!("--out: {why}"))?;
     let toml = scenario.to_toml();
     let write = |out: &mut output::Out<'_>| out.write_all(toml.as_bytes());
     match &arguments.out {
@@ -60,7 +65,9 @@ fn write_cell(arguments: &CompareArguments, cell: &str) -> Result<Ending, Failed
 }
 
 fn print(arguments: &CompareArguments, report: &CompareReport) -> Result<(), Report> {
-    let write = |out: &mut output::Out<'_>, colour: bool| match arguments.format {
+    let is_page = arguments.out.as_deref().is_some_and(output::is_page);
+    let usual = if is_page { CompareFormat::Html } else { CompareFormat::Text };
+    let write = |out: &mut output::Out<'_>, colour: bool| match arguments.format.unwrap_or(usual) {
         CompareFormat::Json => {
             serde_json::to_writer_pretty(&mut *out, report)?;
             out.write_all(b"\n")

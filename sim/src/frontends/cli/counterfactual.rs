@@ -2,7 +2,7 @@
 
 use std::io::{self, Write as _};
 
-use fencepost::counterfactual::{self, Counterfactual, NotRun, Setting, TextOptions, Unsettable};
+use fencepost::counterfactual::{self, Counterfactual, NotRun, Setting, TextOptions};
 use miette::{Report, miette};
 
 use super::{CounterfactualArguments, Ending, Failed, HuntFormat, output, source};
@@ -11,13 +11,8 @@ pub fn main(arguments: &CounterfactualArguments) -> Result<Ending, Failed> {
     let path = &arguments.scenario;
     let (name, text) = source::text(path)?;
     let settings: Vec<Setting> = arguments.set.iter().chain(&arguments.unset).cloned().collect();
-    let what_if =
-        Counterfactual::of_toml(&name, &text, &settings, arguments.seed).map_err(|unsettable| {
-            match unsettable {
-                Unsettable::Invalid(invalid) => Report::new(invalid),
-                unset => miette!("{unset}"),
-            }
-        })?;
+    let what_if = Counterfactual::of_toml(&name, &text, &settings, arguments.seed)
+        .map_err(source::explain)?;
     let seed = what_if.seed();
     let compared = what_if.carry_out().map_err(|not_run| explain(&name, seed, &not_run))?;
     if let Some(out) = &arguments.out {

@@ -1,6 +1,6 @@
 //! `fencepost exhaust`.
 
-use std::io::Write as _;
+use std::io::{self, Write as _};
 
 use fencepost::exhaust::{self, Exhaust};
 use fencepost::scenario::{Failure, Scenario};
@@ -44,7 +44,10 @@ pub fn main(arguments: &ExhaustArguments) -> Result<Ending, Failed> {
             serde_json::to_writer_pretty(&mut *out, &report)?;
             out.write_all(b"\n")
         }
-        HuntFormat::Text => out.write_all(exhaust::text(&report).as_bytes()),
+        HuntFormat::Text => {
+            let colour = output::wants_colour(&io::stdout());
+            out.write_all(exhaust::text_for_terminal(&report, colour).as_bytes())
+        }
     })?;
     Ok(match (report.counts.interrupted, report.counts.is_as_expected()) {
         (true, _) => Ending::Interrupted,

@@ -3,15 +3,16 @@
 use std::fs::File;
 use std::io;
 use std::num::NonZeroUsize;
-use std::ops::{ControlFlow, Range};
+use std::ops::ControlFlow;
 use std::sync::atomic::Ordering;
 
 use fencepost::hunt::{self, Hunt, HuntReport, Pace, Shard, Stories, TextOptions};
+use fencepost::judge::Level;
 use fencepost::scenario::Scenario;
-use fencepost::seeds;
 use miette::{IntoDiagnostic, Report, WrapErr};
 use xxhash_rust::xxh3::Xxh3;
 
+use super::check::Accepted;
 use super::folder::{self, Folder};
 use super::resume::resume;
 use super::{Ending, Failed, HuntArguments, HuntFormat, output, progress, source};
@@ -20,7 +21,7 @@ use super::{Ending, Failed, HuntArguments, HuntFormat, output, progress, source}
 const MAX_JOBS: usize = 1024;
 
 pub fn main(arguments: &HuntArguments) -> Result<Ending, Failed> {
-    let scenario = source::scenario(&arguments.scenario)?;
+    let scenario = source::scenario_with(&arguments.scenario, &arguments.set)?;
     let mut hunt = set_up(arguments, scenario.clone())?;
     let mut folder = arguments.out.as_deref().map(Folder::open).transpose()?;
     let earlier = folder.as_ref().map(Folder::earlier).transpose()?.flatten();
@@ -51,11 +52,39 @@ pub fn main(arguments: &HuntArguments) -> Result<Ending, Failed> {
         simulated_before: before.simulated,
     };
     print(arguments, &report, pace)?;
-    Ok(match (report.interrupted || !are_told, report.is_as_expected()) {
+    Ok(match (report.interrupted || !are_told, passes(&report, arguments.accept)) {
         (true, _) => Ending::Interrupted,
         (false, true) => Ending::AsExpected,
         (false, false) => Ending::NotAsExpected,
     })
+}
+
+/// Whether `--accept` lets a hunt pass. One that stops at its first overlap has not looked for worse.
+fn is_accepted(report: &HuntReport, accept: Option<Accepted>) -> bool {
+    accept == Some(Accepted::Overlaps) && report.overlaps_at_most() && report.range == report.asked
+}
+
+/// Whether the exit code of a complete hunt is 0.
+pub fn passes(report: &HuntReport, accept: Option<Accepted>) -> bool {
+    report.is_as_expected() || is_accepted(report, accept)
+}
+
+/// Returns the report as text, with what `--accept` has made of it.
+pub fn text(report: &HuntReport, options: &TextOptions<'_>, accept: Option<Accepted>) -> String {
+    if accept.is_none() || report.is_as_expected() || !report.is_complete() {
+        return hunt::text(report, options);
+    }
+    if !is_accepted(report, accept) {
+        let why = match report.level() {
+            Level::GetsStuck | Level::LosesData => "a run is worse than `overlaps`",
+            _ => "these runs do not show that an overlap is the worst that happens",
+        };
+        return format!("{}accepted  no: {why}\n", hunt::text(report, options));
+    }
+    // The expectation of the scenario no longer decides.
+    let mut report = report.clone();
+    report.expected = None;
+    format!("{}accepted  yes: no run is worse than `overlaps`\n", hunt::text(&report, options))
 }
 
 /// Shrinks what stories are to be told of, unless the hunt was broken off; whether all are told.
@@ -95,13 +124,13 @@ fn set_up(arguments: &HuntArguments, scenario: Scenario) -> Result<Hunt, Report>
 }
 
 fn print(arguments: &HuntArguments, report: &HuntReport, pace: Pace) -> Result<(), Report> {
-    let replay = output::replay(&arguments.scenario);
+    let replay = source::replay(&arguments.scenario, &arguments.set);
     output::to_stdout(|out| match arguments.format {
         HuntFormat::Json => hunt::json(report, Some(pace), out),
         HuntFormat::Text => {
             let colour = output::wants_colour(&io::stdout());
             let options = TextOptions { colour, replay: Some(&replay), pace: Some(pace) };
-            io::Write::write_all(out, hunt::text(report, &options).as_bytes())
+            io::Write::write_all(out, text(report, &options, arguments.accept).as_bytes())
         }
     })
 }
@@ -131,12 +160,6 @@ impl io::Write for Hashing<'_> {
     fn flush(&mut self) -> io::Result<()> {
         Ok(())
     }
-}
-
-/// Reads `--seeds`.
-pub fn read_seeds(text: &str) -> Result<Range<u64>, String> {
-    let accepted = "write A..B with A below B: 0..1000 has the seeds from 0 to 999";
-    seeds::parse_range(text).ok_or_else(|| accepted.to_owned())
 }
 
 /// Reads `--shard`.

@@ -12,7 +12,7 @@ pub fn main(arguments: &LikelihoodArguments) -> Result<Ending, Failed> {
     let seed = arguments.seed.unwrap_or(scenario.seed);
     let file = arguments.scenario.display();
     let (points, futures) = (arguments.points, arguments.continuations);
-    let mut asked = Likelihood::new(scenario, seed).points(points).futures(futures);
+    let mut asked = Likelihood::new(scenario.clone(), seed).points(points).futures(futures);
     if let Some(kind) = arguments.kind {
         asked = asked.kind(kind);
     }
@@ -26,6 +26,7 @@ pub fn main(arguments: &LikelihoodArguments) -> Result<Ending, Failed> {
     let Some(curve) = curve else {
         let kind =
             arguments.kind.map_or_else(|| "no violation".to_owned(), |kind| format!("no {kind}"));
+        output::warn(&scenario);
         eprintln!("seed {seed} of {file} shows {kind}: there is no likelihood to measure");
         return Ok(Ending::NotAsExpected);
     };

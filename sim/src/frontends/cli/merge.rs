@@ -6,6 +6,7 @@ use fencepost::hunt::{self, MergeError, TextOptions};
 use miette::{Report, miette};
 
 use super::folder::read_report;
+use super::hunt::{passes, text};
 use super::{Ending, Failed, HuntFormat, MergeArguments, output};
 
 pub fn main(arguments: &MergeArguments) -> Result<Ending, Failed> {
@@ -21,14 +22,14 @@ pub fn main(arguments: &MergeArguments) -> Result<Ending, Failed> {
         HuntFormat::Json => hunt::json(&merged, None, out),
         HuntFormat::Text => {
             let options = TextOptions { colour, ..TextOptions::default() };
-            out.write_all(hunt::text(&merged, &options).as_bytes())
+            out.write_all(text(&merged, &options, arguments.accept).as_bytes())
         }
     };
     match &arguments.out {
         Some(path) => output::to_file(path, |out| write(out, false))?,
         None => output::to_stdout(|out| write(out, output::wants_colour(&io::stdout())))?,
     }
-    Ok(match (merged.is_complete(), merged.is_as_expected()) {
+    Ok(match (merged.is_complete(), passes(&merged, arguments.accept)) {
         (false, _) => Ending::Interrupted,
         (true, true) => Ending::AsExpected,
         (true, false) => Ending::NotAsExpected,

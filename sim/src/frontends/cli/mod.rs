@@ -1,5 +1,13 @@
 //! The command line: one file for each command, and what the exit codes say.
 
+/// Takes the place of the standard macro in all commands. That one panics if standard error is closed,
+/// and the exit code is then lost.
+macro_rules! eprintln {
+    ($($text:tt)*) => {{
+        let _ = std::io::Write::write_fmt(&mut std::io::stderr(), format_args!("{}\n", format_args!($($text)*)));
+    }};
+}
+
 mod arguments;
 mod check;
 mod compare;
@@ -7,6 +15,7 @@ mod counterfactual;
 mod demo;
 mod exhaust;
 mod folder;
+mod help;
 mod hunt;
 mod lab;
 mod likelihood;
@@ -27,7 +36,7 @@ mod try_program;
 use std::ffi::OsStr;
 use std::process::ExitCode;
 
-use clap::Parser as _;
+use clap::{CommandFactory as _, FromArgMatches as _};
 use fencepost::determinism::Divergence;
 use fencepost::processes::{keeper, starter};
 use fencepost::scenario::render;
@@ -82,7 +91,8 @@ pub fn main() -> ExitCode {
         Some(starter::ARGUMENT) => return starter::start(std::env::args_os().skip(2)),
         _ => {}
     }
-    let arguments = Arguments::parse();
+    let matches = help::in_groups(Arguments::command()).get_matches();
+    let arguments = Arguments::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
     log_if_asked();
     let result = match arguments.command {
         Command::Demo(arguments) => demo::main(&arguments),
@@ -119,6 +129,7 @@ fn log_if_asked() {
     let lines = tracing_subscriber::fmt::layer()
         .with_writer(std::io::stderr)
         .with_ansi(output::wants_colour(&std::io::stderr()))
+        .log_internal_errors(false)
         .without_time();
     tracing_subscriber::registry().with(wanted).with(lines).init();
 }
@@ -154,7 +165,6 @@ mod tests {
 
     #[test]
     fn the_arguments_are_consistent() {
-        use clap::CommandFactory as _;
         Arguments::command().debug_assert();
     }
 

@@ -12,6 +12,7 @@ use super::{Ending, Failed, output, schema};
 #[derive(clap::Args)]
 pub struct Arguments {
     /// The new file.
+    #[arg(value_parser = output::scenario_file())]
     file: PathBuf,
     /// The lock: the name of a recipe, such as set-nx, redisson, redlock, zookeeper or lease-row.
     #[arg(long, value_name = "RECIPE", default_value = "set-nx", value_parser = read_recipe)]
@@ -36,10 +37,20 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
     let schema = write_schema(file)
         .into_diagnostic()
         .wrap_err_with(|| format!("cannot write {SCHEMA} beside {}", file.display()))?;
-    println!("{} is written. To look for failures, run: fencepost hunt {0}", output::quoted(file));
-    if schema {
-        println!("{SCHEMA} is written beside it. Editors use it to complete and check the keys.");
-    }
+    output::to_stdout(|out| {
+        writeln!(
+            out,
+            "{} is written. To look for failures, run: fencepost hunt {0}",
+            output::quoted(file)
+        )?;
+        if schema {
+            writeln!(
+                out,
+                "{SCHEMA} is written beside it. Editors use it to complete and check the keys."
+            )?;
+        }
+        Ok(())
+    })?;
     Ok(Ending::AsExpected)
 }
 

@@ -5,6 +5,7 @@ use std::fs::{self, File, OpenOptions, Permissions};
 use std::io::{self, BufWriter, IsTerminal, Write};
 use std::path::{Path, PathBuf};
 
+use clap::builder::{PathBufValueParser, TypedValueParser};
 use fencepost::report::{self, TextOptions};
 use fencepost::scenario::{Outcome, Scenario};
 use miette::{IntoDiagnostic, Report, WrapErr};
@@ -56,6 +57,37 @@ pub fn quoted(path: &Path) -> String {
     let path = if path.starts_with('-') { format!("./{path}") } else { path.into_owned() };
     // What no shell can be given is shown as it is.
     shlex::try_quote(&path).map_or_else(|_| path.clone(), Cow::into_owned)
+}
+
+/// Whether the name of a file says that it is a page for a browser.
+pub fn is_page(path: &Path) -> bool {
+    let ending = path.extension().unwrap_or_default();
+    ["html", "htm"].iter().any(|page| ending.eq_ignore_ascii_case(page))
+}
+
+/// Refuses the name of a page for a file that gets a scenario.
+pub fn refuse_page(path: &Path) -> Result<(), String> {
+    if !is_page(path) {
+        return Ok(());
+    }
+    let toml = quoted(&path.with_extension("toml"));
+    Err(format!(
+        "this file gets a scenario, not a page: name it {toml}. `fencepost run {toml} --out {}` then writes \
+         the page",
+        quoted(path)
+    ))
+}
+
+/// Reads the name of a file that gets a scenario.
+pub fn scenario_file() -> impl TypedValueParser<Value = PathBuf> {
+    PathBufValueParser::new().try_map(|path| refuse_page(&path).map(|()| path))
+}
+
+/// Prints the warnings about settings on standard error, for a result that has no place for them.
+pub fn warn(scenario: &Scenario) {
+    for warning in scenario.misplaced_settings() {
+        eprintln!("warning: {warning}");
+    }
 }
 
 /// Writes a text to a file, or to standard output where none is named.

@@ -112,8 +112,8 @@ pub fn resume<S: Search>(
                 "{cannot}, and this build gives other runs for its {done} {runs}: {difference}"
             ));
         }
-        // The reports of the first release have no digest and no waits.
-        (earlier.build, earlier.digest, earlier.waits) = (blank.build, again.digest, again.waits);
+        earlier.build = blank.build;
+        earlier.complete_from(again);
     }
     let search = search.resume(earlier).map_err(|another| {
         let help = "choose another folder, or repeat the arguments of the hunt in this folder";

@@ -13,18 +13,24 @@ use miette::{Report, miette};
 use super::{Ending, Failed, Format, RunArguments, output, source};
 
 pub fn main(arguments: &RunArguments) -> Result<Ending, Failed> {
-    let scenario = source::scenario(&arguments.scenario)?;
+    let scenario = source::scenario_with(&arguments.scenario, &arguments.set)?;
+    let is_page = arguments.out.as_deref().is_some_and(output::is_page);
+    let format = arguments.format.unwrap_or(if is_page { Format::Html } else { Format::Text });
+    if !matches!(format, Format::Text | Format::Json | Format::Jsonl) {
+        output::warn(&scenario);
+    }
     let seed = arguments.seed.unwrap_or(scenario.seed);
     let outcome = if arguments.check_determinism {
         run_twice(arguments, &scenario, seed)?
     } else {
         run(arguments, &scenario, seed).map_err(|failure| explain(arguments, seed, &failure))?
     };
-    let mut replay = format!("{} --seed {seed}", output::replay(&arguments.scenario));
+    let mut replay =
+        format!("{} --seed {seed}", source::replay(&arguments.scenario, &arguments.set));
     if let (Some(from), Some(future)) = (arguments.from, arguments.continuation) {
         replay.push_str(&format!(" --from {from} --continuation {future}"));
     }
-    let write = |out: &mut output::Out<'_>, colour: bool| match arguments.format {
+    let write = |out: &mut output::Out<'_>, colour: bool| match format {
         Format::Text => output::page(out, &scenario, &outcome, colour, Some(&replay)),
         Format::Json => report::json(&scenario, &outcome, out),
         Format::Jsonl => report::jsonl(&scenario, &outcome, out),

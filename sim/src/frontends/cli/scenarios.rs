@@ -14,7 +14,7 @@ pub struct Arguments {
     /// The scenario to print. Without it, the command lists all names.
     name: Option<PathBuf>,
     /// Writes the scenario to this file, for you to change.
-    #[arg(long, value_name = "FILE", requires = "name")]
+    #[arg(long, value_name = "FILE", requires = "name", value_parser = output::scenario_file())]
     out: Option<PathBuf>,
 }
 

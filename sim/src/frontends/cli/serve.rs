@@ -8,7 +8,7 @@ use fencepost::serve::{self, Serving, Settings};
 use miette::{IntoDiagnostic as _, Report, WrapErr as _, miette};
 use signal_hook::consts::{SIGINT, SIGTERM};
 
-use super::{Ending, Failed, ServeArguments, source};
+use super::{Ending, Failed, ServeArguments, output, source};
 
 /// Reads the name of a backend that can be served.
 pub fn read_backend(name: &str) -> Result<Backend, String> {
@@ -45,7 +45,7 @@ pub fn main(arguments: &ServeArguments) -> Result<Ending, Failed> {
         let fencepost = std::env::current_exe().into_diagnostic()?;
         serving.use_real(program.clone(), fencepost).into_diagnostic()?;
     }
-    print(&serving).into_diagnostic()?;
+    output::to_stdout(|out| print(out, &serving))?;
     let console = listen_on_standard_input().into_diagnostic()?;
     serving.add_console(console).into_diagnostic()?;
     serving
@@ -66,6 +66,7 @@ fn settings(arguments: &ServeArguments) -> Result<(Settings, Deployment), Report
     };
     let (name, text) = source::text(path)?;
     let scenario = serve::read_scenario(&name, &text).map_err(Report::from)?;
+    output::warn(&scenario);
     let seed = arguments.seed.unwrap_or(scenario.seed);
     let asked = arguments.backend.as_str();
     let has = scenario.backend.as_ref().map(Backend::as_str);
@@ -80,15 +81,14 @@ fn settings(arguments: &ServeArguments) -> Result<(Settings, Deployment), Report
     Ok((settings, scenario.deployment))
 }
 
-fn print(serving: &Serving) -> io::Result<()> {
-    let mut out = io::stdout().lock();
+fn print(out: &mut output::Out<'_>, serving: &Serving) -> io::Result<()> {
     for (name, address) in serving.places() {
         writeln!(out, "{name} {address}")?;
     }
     if let Some(address) = serving.control_address() {
         writeln!(out, "control {address}")?;
     }
-    out.flush()
+    Ok(())
 }
 
 /// What says something when the process is told to end.

@@ -12,6 +12,7 @@ use super::{Ending, Failed, ShrinkArguments, output, source};
 
 pub fn main(arguments: &ShrinkArguments) -> Result<Ending, Failed> {
     let scenario = source::scenario(&arguments.scenario)?;
+    output::warn(&scenario);
     let seed = arguments.seed.unwrap_or(scenario.seed);
     let file = arguments.scenario.display();
     let mut shrink = Shrink::new(scenario, seed);

@@ -1,11 +1,59 @@
 //! The scenario that an argument names: a file, or one that comes with fencepost.
 
+use std::borrow::Cow;
 use std::path::{Path, PathBuf};
 
 use fencepost::corpus::{self, Known};
+use fencepost::counterfactual::{self, Setting, SettingError, Unsettable};
 use fencepost::scenario::{Scenario, ScenarioError};
 use fencepost_faults::toml::near_miss;
 use miette::{Report, miette};
+
+use super::output;
+
+/// A value of `--set`.
+#[derive(Clone)]
+pub struct Set {
+    setting: Setting,
+    /// As a shell takes it.
+    quoted: String,
+}
+
+/// Reads `--set`.
+pub fn read_set(text: &str) -> Result<Set, String> {
+    let setting = text.parse().map_err(|error| match error {
+        SettingError::Seed => {
+            "`run` takes its seed from --seed, and `hunt` from --seeds".to_owned()
+        }
+        other => other.to_string(),
+    })?;
+    let quote = |word| shlex::try_quote(word).unwrap_or(Cow::Borrowed(word));
+    let (key, value) = text.split_once('=').unwrap_or_default();
+    Ok(Set { setting, quoted: format!("{}={}", quote(key), quote(value)) })
+}
+
+/// Reads it with the settings of `--set`.
+///
+/// # Errors
+///
+/// Those of [`scenario`], or a setting does not fit.
+pub fn scenario_with(named: &Path, set: &[Set]) -> Result<Scenario, Report> {
+    let (name, text) = text(named)?;
+    let settings: Vec<Setting> = set.iter().map(|one| one.setting.clone()).collect();
+    counterfactual::read_with(&name, &text, &settings).map_err(explain)
+}
+
+pub fn explain(unsettable: Unsettable) -> Report {
+    match unsettable {
+        Unsettable::Invalid(invalid) => Report::new(invalid),
+        unset => miette!("{unset}"),
+    }
+}
+
+/// The command that runs it with these settings, but for its ` --seed N`.
+pub fn replay(named: &Path, set: &[Set]) -> String {
+    set.iter().fold(output::replay(named), |command, one| format!("{command} --set {}", one.quoted))
+}
 
 /// Reads it.
 ///

@@ -69,8 +69,7 @@ fn lock(scenario: &Scenario) -> String {
     let backend = scenario.backend.as_ref().map(|one| format!(" on {}", one.as_str()));
     let backend = backend.unwrap_or_default();
     let version = scenario.version().map(|it| format!(" ({})", it.product())).unwrap_or_default();
-    let lease = recipe.lease().map(|asked| {
-        let granted = scenario.backend.as_ref().map_or(asked, |it| it.granted_lease(asked));
+    let lease = recipe.lease().zip(scenario.granted_lease()).map(|(asked, granted)| {
         let asked =
             (asked != granted).then(|| format!(" (asked for {})", fencepost_faults::show(asked)));
         format!(", lease {}{}", fencepost_faults::show(granted), asked.unwrap_or_default())

@@ -15,7 +15,7 @@ use std::fmt::Write as _;
 use fencepost_faults::toml::{
     Document, Nodes, Problem, listing, near_miss, quoted, read_plan, string,
 };
-use fencepost_faults::{Action, Fault, HOLDER, Plan, REQUESTER, Start};
+use fencepost_faults::{Action, Fault, HOLDER, MASTER, Plan, REQUESTER, Start};
 use fencepost_models::message::names;
 use fencepost_models::note::SHOP_KINDS;
 
@@ -112,7 +112,7 @@ pub fn refusal(fault: &Fault, protocol: Protocol) -> Option<String> {
             ));
         }
     }
-    if let Some(word) = named.into_iter().find(|name| [HOLDER, REQUESTER].contains(name)) {
+    if let Some(word) = named.into_iter().find(|name| [HOLDER, REQUESTER, MASTER].contains(name)) {
         return Some(format!(
             "`{word}` is unknown here: programs outside do not say when they have a lock"
         ));

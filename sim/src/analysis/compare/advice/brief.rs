@@ -2,7 +2,7 @@
 //!
 //! Each sentence holds if a rule of the whole guide holds, and rests on the same cells.
 
-use super::{Rule, Sentence, costs, faults, listed};
+use super::{Rule, Sentence, costs, faults, is_rarer, listed};
 use crate::compare::cell::Cell;
 use crate::compare::column::Column;
 use crate::compare::report::CompareReport;
@@ -63,11 +63,6 @@ impl<'r> Found<'r> {
         few(self.cells.iter().filter(|cell| cell.count(kind) > 0))
     }
 
-    /// The rows without it.
-    fn unbroken(&self, kind: ViolationKind) -> String {
-        few(self.cells.iter().filter(|cell| cell.count(kind) == 0))
-    }
-
     /// The runs with a kind of violation, in the row of the first cell and in that of the second.
     /// The rules that compare two rows take their cells in turn.
     fn pair(&self, kind: ViolationKind) -> [u64; 2] {
@@ -94,21 +89,22 @@ fn few<'c>(cells: impl Iterator<Item = &'c &'c Cell>) -> String {
     listed(&rows)
 }
 
-/// The locks with the fewest runs with two holders, and those with the most.
+/// The locks that had two holders clearly less often than the lock with the most such runs.
 fn fewest(report: &CompareReport) -> Option<Sentence> {
     let mut cells = report.told(Column::Mixed, TwoHolders);
     cells.retain(|cell| report.row(&cell.cell.row).is_some_and(|row| row.is_on_servers()));
-    let two_holders = |cell: &&Cell| cell.count(TwoHolders);
-    let least = cells.iter().map(two_holders).min()?;
-    let most = cells.iter().map(two_holders).max().filter(|most| *most > least)?;
-    let with = |runs| few(cells.iter().filter(move |cell| cell.count(TwoHolders) == runs));
+    cells.sort_by_key(|cell| cell.count(TwoHolders));
+    let worst = cells.pop()?;
+    cells.retain(|cell| is_rarer(cell, worst, TwoHolders));
     let text = format!(
-        "Under mixed faults, two holders were rarest with {} ({least} of {}), and most frequent with {} ({most}).",
-        with(least),
-        count(cells.first()?.seeds, "seed", "seeds"),
-        with(most),
+        "Under mixed faults, two holders were rarer with {} (at most {} of {}) than with {} ({}).",
+        few(cells.iter()),
+        cells.last()?.count(TwoHolders),
+        count(worst.seeds, "seed", "seeds"),
+        worst.cell.row,
+        worst.count(TwoHolders),
     );
-    Some(Sentence::new(text, super::names(cells)))
+    Some(Sentence::new(text, super::names(cells.into_iter().chain([worst]))))
 }
 
 fn no_lock(found: &Found<'_>) -> String {
@@ -121,8 +117,8 @@ fn no_lock(found: &Found<'_>) -> String {
 
 fn fencing(found: &Found<'_>) -> String {
     format!(
-        "Let the store check a fencing token on reads and writes: under mixed faults, this prevented every \
-         oversell with {}.",
+        "Let the store check a fencing token on reads and writes: under mixed faults, no run then \
+         oversold with {}.",
         found.broken(Oversell),
     )
 }
@@ -142,18 +138,14 @@ fn pauses(found: &Found<'_>) -> String {
 }
 
 fn failovers(found: &Found<'_>) -> String {
-    but_not(found, "Expect a failover to lose locks: it led to two holders")
+    format!(
+        "Expect a failover to lose locks: it led to two holders with {}.",
+        found.broken(TwoHolders)
+    )
 }
 
 fn clocks(found: &Found<'_>) -> String {
-    but_not(found, "Keep clocks from jumping: jumps led to two holders")
-}
-
-/// Where there were two holders, and where there were none.
-fn but_not(found: &Found<'_>, begin: &str) -> String {
-    let (broken, unbroken) = (found.broken(TwoHolders), found.unbroken(TwoHolders));
-    let but = if unbroken.is_empty() { String::new() } else { format!(", not with {unbroken}") };
-    format!("{begin} with {broken}{but}.")
+    format!("Keep clocks from jumping: jumps led to two holders with {}.", found.broken(TwoHolders))
 }
 
 fn waiting_for_replicas(found: &Found<'_>) -> String {
@@ -211,6 +203,7 @@ mod tests {
     fn many_rows_are_counted() {
         let cell = |row: &str| Cell {
             cell: CellName { row: row.to_owned(), column: Column::Mixed },
+            level: crate::judge::Level::Holds,
             seeds: 1,
             violating_seeds: 0,
             violations_by_kind: [].into(),

@@ -18,6 +18,12 @@ fn loads(report: &CompareReport, clients: Clients) -> Vec<&Load> {
     rows.filter_map(|row| row.quiet.load(clients)).collect()
 }
 
+/// Whether two figures are more than a quarter apart. They come from few runs, so a smaller difference may
+/// depend on the seeds.
+const fn differ(least: u64, most: u64) -> bool {
+    most > least.saturating_add(least / 4)
+}
+
 /// The load with the least of a figure, and the one with the most.
 fn extremes(loads: Vec<&Load>, figure: fn(&Load) -> Option<u64>) -> Option<[(&Load, u64); 2]> {
     let figures = loads.into_iter().filter_map(|load| Some((load, figure(load)?)));
@@ -25,7 +31,7 @@ fn extremes(loads: Vec<&Load>, figure: fn(&Load) -> Option<u64>) -> Option<[(&Lo
     // Of several the first one.
     let least = *figures.iter().min_by_key(|(_, figure)| *figure)?;
     let most = *figures.iter().rev().max_by_key(|(_, figure)| *figure)?;
-    (least.1 < most.1).then_some([least, most])
+    differ(least.1, most.1).then_some([least, most])
 }
 
 fn of_both(text: String, [least, most]: [(&Load, u64); 2]) -> Sentence {
@@ -52,7 +58,7 @@ pub fn busy_waiting(report: &CompareReport) -> Option<Sentence> {
     let asks: Vec<(&Crash, u64)> = asks.collect();
     let (calm, least) = *asks.iter().min_by_key(|(_, asks)| *asks)?;
     let (busy, most) = *asks.iter().rev().max_by_key(|(_, asks)| *asks)?;
-    if least == most {
+    if !differ(least, most) {
         return None;
     }
     let text = format!(
@@ -164,7 +170,7 @@ fn crashes(report: &CompareReport) -> Option<Sentence> {
     let always = crashes.iter().filter_map(|crash| Some((crash, freed(crash)?)));
     let (quick, least) = always.clone().min_by_key(|(_, ms)| *ms)?;
     let (slow, most) = always.rev().max_by_key(|(_, ms)| *ms)?;
-    if least == most {
+    if !differ(least, most) {
         return None;
     }
     let text = format!(

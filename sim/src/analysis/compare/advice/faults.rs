@@ -2,7 +2,7 @@
 
 use fencepost_faults::FaultKind;
 
-use super::{Rule, Sentence, by_kind, counted, listed, names, rows_of};
+use super::{Rule, Sentence, by_kind, counted, is_clearly_less, is_rarer, listed, names, rows_of};
 use crate::compare::cell::Cell;
 use crate::compare::column::Column;
 use crate::compare::first::SeedsToFirst;
@@ -17,7 +17,7 @@ pub const RULES: &[Rule] = &[
     not_shared,
     pooled_sessions,
     pauses,
-    unbroken_pauses,
+    rarer_under_pauses,
     clocks,
     fencing,
     tokens_that_go_back,
@@ -41,6 +41,9 @@ pub fn no_lock(report: &CompareReport) -> Option<Sentence> {
         return None;
     }
     let seeds: u64 = row.cells.iter().map(|cell| cell.seeds).sum();
+    if !is_clearly_less((0, seeds), (race.count(Oversell), race.seeds)) {
+        return None;
+    }
     let text = format!(
         "If the store can check and write in one statement, use a conditional update instead of a lock: the \
          shop oversold in none of {}. Without either, it oversold in {} of {}.",
@@ -90,24 +93,23 @@ pub fn pauses(report: &CompareReport) -> Option<Sentence> {
     Some(Sentence::new(text, names(broken)))
 }
 
-fn unbroken_pauses(report: &CompareReport) -> Option<Sentence> {
-    let (broken, unbroken) = by_kind(report.told(kind(FaultKind::Pause), TwoHolders), TwoHolders);
-    let first = *unbroken.first().filter(|_| !broken.is_empty())?;
+fn rarer_under_pauses(report: &CompareReport) -> Option<Sentence> {
+    let (broken, mut unbroken) =
+        by_kind(report.told(kind(FaultKind::Pause), TwoHolders), TwoHolders);
+    let worst = broken.into_iter().rev().max_by_key(|cell| cell.count(TwoHolders))?;
+    unbroken.retain(|cell| is_rarer(cell, worst, TwoHolders));
     let text = format!(
-        "The same pauses led to no second holder in {} with {}.",
-        count(first.seeds, "seed", "seeds"),
+        "The same pauses led to two holders less often with {} (in none of {}) than with {}.",
         rows_of(&unbroken),
+        count(unbroken.first()?.seeds, "seed", "seeds"),
+        counted(&[worst], TwoHolders),
     );
-    Some(Sentence::new(text, names(unbroken)))
+    Some(Sentence::new(text, names(unbroken.into_iter().chain([worst]))))
 }
 
 /// Whose leases are measured on a clock that can be set.
 pub fn clocks(report: &CompareReport) -> Option<Sentence> {
-    two_holders(
-        report,
-        FaultKind::ClockJump,
-        "If a clock can jump, avoid locks that measure their lease with it: jumps led to two holders",
-    )
+    two_holders(report, FaultKind::ClockJump, "Keep clocks from jumping: jumps led to two holders")
 }
 
 /// The pairs of cells `mixed` and `fenced` where the first sold too much.
@@ -121,7 +123,10 @@ fn fenced(report: &CompareReport) -> Vec<(&Cell, &Cell)> {
 }
 
 pub fn fencing(report: &CompareReport) -> Option<Sentence> {
-    let pairs = fenced(report).into_iter().filter(|(_, fenced)| fenced.count(Oversell) == 0);
+    let is_cured = |(mixed, fenced): &(&Cell, &Cell)| {
+        fenced.count(Oversell) == 0 && is_rarer(fenced, mixed, Oversell)
+    };
+    let pairs = fenced(report).into_iter().filter(is_cured);
     let (mixed, fenced): (Vec<&Cell>, Vec<&Cell>) = pairs.unzip();
     let seeds = count(mixed.first()?.seeds, "seed", "seeds");
     let text = format!(
@@ -175,19 +180,17 @@ pub fn failovers(report: &CompareReport) -> Option<Sentence> {
     )
 }
 
-/// Which locks have two holders under a kind of fault, and which have not.
+/// Which locks have two holders under a kind of fault. The others may need more seeds or another jump, so
+/// the sentence does not name them.
 fn two_holders(report: &CompareReport, fault: FaultKind, begin: &str) -> Option<Sentence> {
-    let (broken, unbroken) = by_kind(report.told(kind(fault), TwoHolders), TwoHolders);
+    let (broken, _) = by_kind(report.told(kind(fault), TwoHolders), TwoHolders);
     let first = *broken.first()?;
-    let mut text = format!(
+    let text = format!(
         "{begin} with {} of {}.",
         counted(&broken, TwoHolders),
         count(first.seeds, "seed", "seeds"),
     );
-    if !unbroken.is_empty() {
-        text += &format!(" There was no second holder with {}.", rows_of(&unbroken));
-    }
-    Some(Sentence::new(text, names(broken.into_iter().chain(unbroken))))
+    Some(Sentence::new(text, names(broken)))
 }
 
 pub fn waiting_for_replicas(report: &CompareReport) -> Option<Sentence> {
@@ -275,7 +278,8 @@ fn soonest(report: &CompareReport) -> Option<Sentence> {
     let latest =
         *firsts.iter().find(|first| Some(rank(first)) == firsts.last().map(|last| rank(last)))?;
     let least = soonest.median?;
-    if latest.median == Some(least) {
+    let mixed = |first: &SeedsToFirst| report.cell(&first.cell.row, Column::Mixed);
+    if latest.median == Some(least) || !is_rarer(mixed(latest)?, mixed(soonest)?, TwoHolders) {
         return None;
     }
     let same = firsts.iter().filter(|first| first.median == Some(least));
@@ -296,9 +300,6 @@ fn soonest(report: &CompareReport) -> Option<Sentence> {
 
 /// In how many runs of these columns the first row shows a kind, and in how many the second, if those are fewer
 /// by more than chance has it; with the cells of both. Cells that say nothing make the comparison none.
-///
-/// Of as many runs each, counts that are rare and independent differ by twice the root of their sum in one of
-/// twenty comparisons of what is alike; the square of it needs no root.
 fn fewer<'r>(
     report: &'r CompareReport,
     [one, other]: [&str; 2],
@@ -315,8 +316,8 @@ fn fewer<'r>(
     }
     let sum = |place: usize| pairs.iter().map(|pair| pair[place].count(kind)).sum::<u64>();
     let (without, with) = (sum(0), sum(1));
-    let difference = without.checked_sub(with).filter(|difference| *difference > 0)?;
-    let is_clear = difference * difference >= 4 * (without + with);
+    let seeds = |place: usize| pairs.iter().map(|pair| pair[place].seeds).sum::<u64>();
+    let is_clear = is_clearly_less((with, seeds(1)), (without, seeds(0)));
     is_clear.then(|| (without, with, pairs.into_iter().flatten().collect()))
 }
 

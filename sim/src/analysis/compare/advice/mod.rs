@@ -3,6 +3,9 @@
 //! Each sentence has a condition on the measured figures. If the condition is not met, or if a row
 //! is missing, the sentence is left out. Each sentence names its cells, so that the reader can
 //! check them. If a sentence says that a violation was not found, it gives the number of seeds.
+//!
+//! One run proves that a violation can happen. A sentence that compares two counts needs more: their
+//! 95 % intervals must not overlap.
 
 mod brief;
 mod costs;
@@ -14,6 +17,7 @@ pub use self::brief::guide;
 use super::cell::{Cell, CellName};
 use super::column::Column;
 use super::report::{CompareReport, RowReport};
+use crate::hunt::wilson;
 use crate::judge::ViolationKind;
 
 /// One sentence of advice, or two related ones.
@@ -22,6 +26,21 @@ pub struct Sentence {
     pub text: String,
     /// The cells that support the advice.
     pub cells: Vec<CellName>,
+}
+
+/// What a reader of the advice has to know.
+pub const CAUTION: &str = "The advice leaves out differences that chance could explain. A lock that it does \
+                           not name may fail too: `fencepost check NAME` looks for the smallest fault that \
+                           breaks a lock.";
+
+/// Whether `few` of `runs` runs are fewer than `many` of `other_runs` by more than chance explains.
+fn is_clearly_less((few, runs): (u64, u64), (many, other_runs): (u64, u64)) -> bool {
+    wilson(few, runs).high < wilson(many, other_runs).low
+}
+
+/// Whether a kind is rarer in one cell than in another, by more than chance explains.
+fn is_rarer(one: &Cell, other: &Cell, kind: ViolationKind) -> bool {
+    is_clearly_less((one.count(kind), one.seeds), (other.count(kind), other.seeds))
 }
 
 /// A rule: what there is to say, if there is anything.

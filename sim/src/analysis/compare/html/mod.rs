@@ -11,8 +11,7 @@ use maud::{Markup, html};
 use super::advice;
 use super::cell::letter;
 use super::report::CompareReport;
-use super::text::{about_costs, about_faults};
-use crate::judge::ViolationKind;
+use super::text::{about_costs, about_faults, kinds_by_level};
 use crate::writing::web;
 
 const STYLE: &str = include_str!("page.css");
@@ -26,11 +25,13 @@ pub fn html(report: &CompareReport) -> String {
         @if !guide.is_empty() {
             h2 { "Which lock to choose" }
             ul { @for sentence in guide { li { (sentence) } } }
+            p class="dim" { (advice::CAUTION) }
         }
         h2 { "Which fault breaks which lock" }
         p { (with_code(&about_faults(report))) }
         (legend())
         (tables::faults(report))
+        @for warning in &report.warnings { p { "Warning: " (with_code(warning)) } }
         h2 { "Cost of each lock" }
         p {
             (about_costs())
@@ -60,11 +61,16 @@ fn with_code(text: &str) -> Markup {
 fn legend() -> Markup {
     html! {
         ul class="legend" {
-            @for &kind in ViolationKind::BUILT_IN { li { b { (letter(kind)) } " " (kind.as_str()) } }
+            @for (level, kinds) in kinds_by_level() {
+                li {
+                    span class=(level.as_str()) { (level.as_str()) } ":"
+                    @for kind in kinds { " " b { (letter(kind)) } " " (kind.as_str()) }
+                }
+            }
             li { "capital letter: in 10 % of the seeds or more" }
             li { "small letter: in fewer" }
-            li { b { "·" } " no violation in these seeds, though more seeds may show one" }
-            li { b { "?" } " no fault fired, so the cell says nothing" }
+            li { b { "·" } " holds in these seeds, though more seeds may show a violation" }
+            li { b { "?" } " not-judged: no fault fired, so the cell says nothing" }
             li { b { "–" } " the column does not apply to the row" }
             li { b { "!" } " some seeds failed and have no verdict" }
         }

@@ -25,7 +25,7 @@ pub fn details(row: &RowReport) -> Markup {
                 @for cell in row.cells.iter().filter(found) {
                     dt id=(cell.cell.to_string()) { (cell.cell.column.as_str()) }
                     dd {
-                        (numbers(cell)) ", of " (cell.seeds) " seeds"
+                        "of " (cell.seeds) " seeds, " (numbers(cell))
                         @if let Some(replay) = &cell.replay { pre { (replay) } }
                     }
                 }

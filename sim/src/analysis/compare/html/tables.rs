@@ -79,17 +79,8 @@ fn fault(row: &RowReport, column: Column) -> Shown {
         Some(_) => "no fault fired".to_owned(),
         None => row.why_empty(column).unwrap_or_default().to_owned(),
     };
-    Shown { class: class(row, column), sign: shown(row, column), words: Some(words) }
-}
-
-/// The colour of a cell: whether many or few seeds show a violation.
-fn class(row: &RowReport, column: Column) -> &'static str {
-    let Some(cell) = row.cell(column) else { return "" };
-    match cell.violating_seeds {
-        0 => "",
-        seeds if seeds.saturating_mul(10) >= cell.seeds => "often",
-        _ => "rarely",
-    }
+    let class = row.cell(column).map_or("", |cell| cell.level.as_str());
+    Shown { class, sign: shown(row, column), words: Some(words) }
 }
 
 /// The table of the locks' costs.

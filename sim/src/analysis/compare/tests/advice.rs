@@ -56,16 +56,37 @@ fn the_short_guide_has_a_dozen_sentences_of_which_each_rests_on_cells() {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
-fn the_guide_names_the_locks_with_the_fewest_and_the_most_runs_with_two_holders() {
+fn the_guide_calls_two_holders_rarer_only_beyond_chance() {
+    let compared = |of: u64, counts: [u64; 3]| {
+        let mut report = REPORT.clone();
+        for (row, seeds) in ["set-nx", "redlock", "zookeeper"].into_iter().zip(counts) {
+            let mixed = cells_of(&mut report, Column::Mixed).find(|cell| cell.cell.row == row);
+            let mixed = mixed.expect("a cell");
+            (mixed.seeds, mixed.violations_by_kind) = (of, [(TwoHolders, seeds)].into());
+        }
+        guide(&report).into_iter().find(|said| said.starts_with("Under mixed faults"))
+    };
+    let text = "Under mixed faults, two holders were rarer with redlock (at most 2 of 100 seeds) than with \
+                set-nx (30).";
+    assert_eq!(compared(100, [30, 2, 20]).as_deref(), Some(text));
+    assert_eq!(compared(5, [3, 0, 1]), None);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_lock_that_no_seed_has_broken_is_not_named_as_the_way_out() {
     let mut report = REPORT.clone();
-    for (row, seeds) in [("set-nx", 3), ("redlock", 0), ("zookeeper", 1)] {
-        let row = report.rows.iter_mut().find(|found| found.name == row).expect("a row");
-        let mixed = row.cells.iter_mut().find(|cell| cell.cell.column == Column::Mixed);
-        mixed.expect("a cell").violations_by_kind = [(TwoHolders, seeds)].into();
+    for cell in cells_of(&mut report, Column::Kind(fencepost_faults::FaultKind::ClockJump)) {
+        let seeds = u64::from(cell.cell.row == "set-nx");
+        cell.violations_by_kind = [(TwoHolders, seeds)].into();
     }
-    let text = "Under mixed faults, two holders were rarest with redlock (0 of 3 seeds), and most frequent \
-                with set-nx (3).";
-    assert!(guide(&report).iter().any(|said| said == text), "{:?}", guide(&report));
+    let all = advise(&report).into_iter().map(|sentence| sentence.text).chain(guide(&report));
+    let clocks: Vec<String> = all.filter(|text| text.contains("jumps")).collect();
+    assert_eq!(clocks.len(), 2);
+    assert!(
+        clocks.iter().all(|text| text.contains("set-nx") && !text.contains("redlock")),
+        "{clocks:?}"
+    );
 }
 
 #[test]
@@ -122,14 +143,16 @@ fn fencing_is_advised_where_it_left_nothing_and_not_where_it_did() {
         let of = |column| if column == Column::Mixed { mixed } else { fenced };
         for column in [Column::Mixed, Column::Fenced] {
             cells_of(report, column).for_each(|cell| {
+                cell.seeds = 100;
                 cell.violations_by_kind = [(Oversell, of(column))].into();
                 cell.violations_by_kind.retain(|_, seeds| *seeds > 0);
             });
         }
     };
     let fence = "Have the store check a fencing token";
-    assert!(has(&said(|report| counts(report, 2, 0)), fence));
-    assert!(!has(&said(|report| counts(report, 2, 1)), fence));
+    assert!(has(&said(|report| counts(report, 20, 0)), fence));
+    assert!(!has(&said(|report| counts(report, 20, 1)), fence));
+    assert!(!has(&said(|report| counts(report, 2, 0)), fence), "that may be chance");
     assert!(!has(&said(|report| counts(report, 0, 0)), fence), "there was nothing to cure");
 }
 
@@ -155,8 +178,8 @@ fn differences_that_chance_would_make_are_none() {
         })
     };
     let start = "Release with compare-and-delete";
-    assert!(has(&deletes(4, 0), start) && has(&deletes(30, 10), start));
-    assert!(!has(&deletes(3, 0), start) && !has(&deletes(12, 8), start));
+    assert!(has(&deletes(9, 0), start) && has(&deletes(30, 10), start));
+    assert!(!has(&deletes(4, 0), start) && !has(&deletes(12, 8), start));
     assert!(!has(&deletes(0, 9), start));
 }
 

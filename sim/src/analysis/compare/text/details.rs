@@ -104,7 +104,7 @@ pub fn numbers(cell: &Cell) -> String {
         let failed = count(cell.failed_seeds, "seed", "seeds");
         parts.push(format!("{failed} failed (first seed {}: {})", failure.seed, failure.message));
     }
-    parts.join(", ")
+    format!("{}: {}", parts.join(", "), cell.level)
 }
 
 fn list<W: Write>(

@@ -2,13 +2,13 @@
 
 use std::fmt::{self, Write};
 
-use anstyle::{AnsiColor, Style};
+use anstyle::Style;
 
 use crate::compare::cell::letter;
 use crate::compare::column::Column;
 use crate::compare::report::{CompareReport, RowReport};
 use crate::hunt::wilson;
-use crate::judge::ViolationKind;
+use crate::judge::{Level, ViolationKind};
 use crate::seeds::show_range;
 use crate::writing::paint::{PAGE_WIDTH, Painter};
 use crate::writing::words::count;
@@ -94,8 +94,9 @@ fn table<W: Write>(
             is_cut |= shown != all;
             let is_last = place + 1 == columns.len();
             let width = if is_last { 0 } else { *width };
-            let is_bad = shown.contains(|letter: char| letter.is_alphabetic());
-            let style = if is_bad { AnsiColor::Red.on_default() } else { Style::new() };
+            let level =
+                row.cell(*column).map(|cell| cell.level).filter(|it| *it > Level::NotJudged);
+            let style = level.map_or(Style::new(), Level::style);
             painter.plain(" ")?;
             painter.styled(style, &format!("{shown:width$}"))?;
         }
@@ -128,14 +129,24 @@ pub fn shown(row: &RowReport, column: Column) -> String {
     }
 }
 
+/// Returns the kinds of violations of each level, the worst level first.
+pub fn kinds_by_level() -> [(Level, Vec<ViolationKind>); 3] {
+    [Level::LosesData, Level::GetsStuck, Level::Overlaps].map(|level| {
+        let kinds = ViolationKind::BUILT_IN.iter().copied();
+        (level, kinds.filter(|kind| Level::of([*kind]) == level).collect())
+    })
+}
+
 fn legend<W: Write>(painter: &mut Painter<'_, W>, is_cut: bool) -> fmt::Result {
-    let kinds = ViolationKind::BUILT_IN.iter().map(|kind| format!("{} {kind}", letter(*kind)));
-    let kinds: Vec<String> = kinds.collect();
-    painter.paragraph("", Style::new(), &format!("{}.", kinds.join(", ")))?;
+    for (level, kinds) in kinds_by_level() {
+        let kinds: Vec<String> =
+            kinds.iter().map(|kind| format!("{} {kind}", letter(*kind))).collect();
+        painter.paragraph("", level.style(), &format!("{level}: {}.", kinds.join(", ")))?;
+    }
     let small = "A small letter: in fewer than 10 % of the seeds.";
     painter.paragraph("", Style::new(), small)?;
     let more = if is_cut { ", + more kinds" } else { "" };
-    let signs = "· none found, ? no fault fired, – does not apply, ! some seeds failed";
+    let signs = "· holds in these seeds, ? not-judged: no fault fired, – does not apply, ! some seeds failed";
     painter.paragraph("", Style::new(), &format!("{signs}{more}."))?;
     // The others begin like their names.
     let short = Column::of_faults().filter(|column| !column.as_str().starts_with(column.short()));

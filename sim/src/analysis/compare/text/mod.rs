@@ -11,9 +11,9 @@ use std::fmt::{self, Write};
 use anstyle::Style;
 
 pub(super) use self::details::numbers;
-pub(super) use self::letters::{about as about_faults, shown};
+pub(super) use self::letters::{about as about_faults, kinds_by_level, shown};
 pub(super) use self::quiet::about as about_costs;
-use crate::compare::advice::guide;
+use crate::compare::advice::{CAUTION, guide};
 use crate::compare::report::CompareReport;
 use crate::writing::paint::{PAGE_WIDTH, Painter};
 
@@ -52,9 +52,11 @@ fn write<W: Write>(painter: &mut Painter<'_, W>, report: &CompareReport) -> fmt:
         for sentence in guide {
             painter.paragraph("- ", Style::new(), &sentence)?;
         }
+        painter.paragraph("", Style::new().dimmed(), CAUTION)?;
         painter.end_line()?;
     }
     letters::write(painter, report)?;
+    painter.warnings(&report.warnings)?;
     painter.end_line()?;
     costs::write(painter, report)?;
     painter.end_line()?;

@@ -4,7 +4,7 @@ use fencepost_faults::toml::{Keys, Maybe, Row, Table, Time, Value, string, writt
 use fencepost_models::locks::redisson::Subscriptions;
 use fencepost_models::shop::LockUse;
 
-use crate::keys::INSTANT;
+use crate::keys::ZERO;
 use crate::scenario::{Backend, Recipe};
 
 /// More connections, and more subscriptions, than any client has.
@@ -19,9 +19,9 @@ fn keys(keys: &mut Keys<'_, '_>, recipe: &mut Recipe, lock_use: &mut LockUse) {
     if recipe.redisson().is_some() {
         subscriptions(keys, &mut lock_use.subscriptions);
     }
-    let limit =
-        "how long a buyer waits for the lock before it gives up; without this key, for ever";
-    keys.key("try_for", limit, Maybe(Time::from(INSTANT)), &mut lock_use.try_for);
+    let limit = "how long a buyer waits for the lock before it gives up; without this key, for ever; \
+         `0s` asks once, if the library can";
+    keys.key("try_for", limit, Maybe(Time::from(ZERO)), &mut lock_use.try_for);
 }
 
 fn subscriptions(keys: &mut Keys<'_, '_>, it: &mut Subscriptions) {
@@ -51,9 +51,20 @@ pub(super) fn read_lock<'a>(
     let mut recipe = value.one_of("recipe", &recipes)?;
     keys(&mut Keys::reading(&mut table), &mut recipe, lock_use);
     recipe.check(&mut table);
+    check_try_for(&recipe, lock_use, &mut table);
     recipe.set_ignored_lease_aside(lock_use);
     table.finish();
     Some((value, recipe))
+}
+
+fn check_try_for(recipe: &Recipe, lock_use: &LockUse, table: &mut Table<'_>) {
+    let is_in_vain = lock_use.try_for == Some(ZERO) && !recipe.can_ask_once();
+    if let Some(value) = table.get("try_for").filter(|_| is_in_vain) {
+        let name = recipe.as_str();
+        let message =
+            format!("`try_for` is 0s: a client of `{name}` would give up before any answer");
+        value.problem(message, "expected the time for one try, such as \"20ms\"", None);
+    }
 }
 
 pub(super) fn check_fit(recipe: &(Value<'_>, Recipe), backend: Option<&(Value<'_>, Backend)>) {

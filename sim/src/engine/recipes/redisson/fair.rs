@@ -35,6 +35,7 @@ impl Method for Fair {
 
     const NAME: &'static str = "redisson-fair";
     const ON: &'static [&'static str] = ON_ONE_KEY;
+    const CAN_ASK_ONCE: bool = true;
     const GIVES_TOKENS: bool = false;
     const IS_REENTRANT: bool = true;
     const LEASE_KEY: &'static str = Redisson::LEASE_KEY;

@@ -37,6 +37,7 @@ impl Method for Spin {
 
     const NAME: &'static str = "redisson-spin";
     const ON: &'static [&'static str] = ON_ONE_KEY;
+    const CAN_ASK_ONCE: bool = true;
     const GIVES_TOKENS: bool = false;
     const IS_REENTRANT: bool = true;
     const LEASE_KEY: &'static str = Redisson::LEASE_KEY;

@@ -28,6 +28,7 @@ impl Method for DynamoDb {
 
     const NAME: &'static str = "dynamodb-lock";
     const ON: &'static [&'static str] = ON_ROWS;
+    const CAN_ASK_ONCE: bool = true;
     const GIVES_TOKENS: bool = false;
     const LEASE_KEY: &'static str = "lease_duration";
 

@@ -29,6 +29,7 @@ impl Method for Kubernetes {
 
     const NAME: &'static str = "kubernetes-lease";
     const ON: &'static [&'static str] = ON_ROWS;
+    const ADDS_TOKENS: bool = true;
     const IS_ROLE: bool = true;
     const KNOWS_ITS_END: bool = false;
     const LEASE_KEY: &'static str = "lease_duration";

@@ -30,6 +30,7 @@ impl Method for SolidQueue {
 
     const NAME: &'static str = "solid-queue";
     const ON: &'static [&'static str] = ON_ROWS;
+    const CAN_ASK_ONCE: bool = true;
     const GIVES_TOKENS: bool = false;
     const KNOWS_ITS_END: bool = false;
     const LEASE_KEY: &'static str = "alive_threshold";

@@ -4,16 +4,17 @@ use std::collections::BTreeSet;
 use std::fmt::{self, Write};
 use std::time::Duration;
 
-use anstyle::{AnsiColor, Style};
+use anstyle::Style;
 use fencepost_faults::{Action, FaultKind};
 use fencepost_models::note::Note;
 use unicode_width::UnicodeWidthStr;
 
-use crate::judge::Violation;
+use crate::hunt::{Untested, good_news};
+use crate::judge::{Books, Level, Violation};
 use crate::report::telling::Glyph;
 use crate::scenario::{Outcome, Recipe, Scenario};
 use crate::world::FaultOutcome;
-use crate::writing::paint::{Painter, label, printable};
+use crate::writing::paint::{Painter, label, printable, verdict_style};
 use crate::writing::words;
 
 /// Writes the legend of the signs in this timeline.
@@ -68,13 +69,16 @@ pub fn verdict<W: Write>(
     scenario: &Scenario,
     outcome: &Outcome,
 ) -> fmt::Result {
-    let good = AnsiColor::Green.on_default().bold();
-    let bad = AnsiColor::Red.on_default().bold();
     let violations = &outcome.verdict.violations;
-    let is_expected = scenario.is_met_by(&outcome.verdict);
-    let found = match outcome.verdict.kinds() {
-        kinds if kinds.is_empty() => "nothing was wrong".to_owned(),
-        kinds => format!("violated: {}", words::kinds(&kinds)),
+    let (is_expected, level) = (scenario.is_met_by(&outcome.verdict), scenario.level_of(outcome));
+    let Books { sold, fenced_off, .. } = outcome.verdict.books;
+    let found = match words::kinds(&outcome.verdict.kinds()) {
+        none if none.is_empty() => "nothing was wrong".to_owned(),
+        // Books without an order balance in any case.
+        kinds if level == Level::Overlaps && sold > 0 => {
+            format!("{}; violated: {kinds}", good_news(fenced_off))
+        }
+        kinds => format!("violated: {kinds}"),
     };
     let expectation = match &scenario.expect {
         None => String::new(),
@@ -83,13 +87,11 @@ pub fn verdict<W: Write>(
         Some(kinds) => format!(", but expected: {}", words::kinds(kinds)),
     };
     let idle = if is_expected { idle_faults(scenario, outcome) } else { None };
-    let idle = idle.or_else(|| no_faults(scenario, outcome));
-    let style = match (is_expected, &idle) {
-        (true, None) => good,
-        (true, Some(_)) => AnsiColor::Yellow.on_default().bold(),
-        (false, _) => bad,
+    let remark = match scenario.untested_by(outcome) {
+        None | Some(Untested::NoFaultFired | Untested::FaultNeverFired) if idle.is_some() => idle,
+        untested => untested.map(|untested| why_untested(scenario, untested)),
     };
-    let remark = idle.unwrap_or_default();
+    let (remark, style) = (remark.unwrap_or_default(), verdict_style(level, is_expected));
     painter.paragraph(&label("verdict"), style, &format!("{found}{expectation}{remark}"))?;
     for kind in outcome.verdict.kinds() {
         let of_kind: Vec<&Violation> = violations.iter().filter(|one| one.kind == kind).collect();
@@ -98,16 +100,19 @@ pub fn verdict<W: Write>(
             1 => format!("once, at {}", first.at),
             number => format!("{number} times, first at {}", first.at),
         };
-        painter.paragraph(&label(""), bad, &format!("✖ {kind}: {times}"))?;
+        painter.paragraph(
+            &label(""),
+            Level::of([kind]).style().bold(),
+            &format!("✖ {kind}: {times}"),
+        )?;
         painter.paragraph(&format!("{}  ", label("")), Style::new(), &first.detail)?;
     }
+    painter.level(level)?;
     for unjudged in &outcome.verdict.unjudged {
         let text = format!("{}: {}", unjudged.kind, unjudged.reason);
         painter.paragraph(&label("unjudged"), Style::new().dimmed(), &text)?;
     }
-    for setting in scenario.misplaced_settings() {
-        painter.paragraph(&label("warning"), Style::new().dimmed(), &setting)?;
-    }
+    painter.warnings(&scenario.misplaced_settings())?;
     books(painter, outcome)?;
     faults(painter, outcome)
 }
@@ -121,13 +126,14 @@ fn idle_faults(scenario: &Scenario, outcome: &Outcome) -> Option<String> {
     (idle > 0).then(|| format!(", but {idle} of {all} never fired"))
 }
 
-/// Says that a run without violations had no faults either. A scenario that sets an expectation may
-/// be about such a run. A lock of the user's own has no scenario file.
-fn no_faults(scenario: &Scenario, outcome: &Outcome) -> Option<String> {
-    let is_calm = outcome.run.faults.is_empty() && outcome.verdict.violations.is_empty();
-    let advice =
-        if matches!(scenario.lock, Recipe::Own(_)) { "" } else { ": [random_faults] draws some" };
-    (is_calm && scenario.expect.is_none()).then(|| format!(", but the run had no faults{advice}"))
+/// Says why a run without violations says nothing. A lock of the user's own has no scenario file.
+fn why_untested(scenario: &Scenario, untested: Untested) -> String {
+    let why = match (untested, &scenario.lock) {
+        (Untested::NoFaultTried, Recipe::Own(_)) => "the run had no faults",
+        (Untested::NoFaultTried, _) => "the run had no faults: [random_faults] draws some",
+        _ => untested.in_words(),
+    };
+    format!(", but {why}")
 }
 
 fn books<W: Write>(painter: &mut Painter<'_, W>, outcome: &Outcome) -> fmt::Result {

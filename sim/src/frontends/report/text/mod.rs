@@ -15,7 +15,7 @@ mod unsaid;
 use std::collections::BTreeSet;
 use std::fmt::{self, Write};
 
-use anstyle::{AnsiColor, Style};
+use anstyle::Style;
 
 pub(in crate::frontends::report) use self::closing::{books_line, holders_line, waits_lines};
 use self::lanes::{Columns, Lanes};
@@ -24,6 +24,7 @@ use super::cast::Cast;
 use super::setting::setting;
 use super::telling::select::{self, SILENCE};
 use super::telling::{Glyph, Sentence, State, Weight, walk};
+use crate::judge::Level;
 use crate::scenario::{Outcome, Scenario};
 use crate::world::SimTime;
 use crate::world::history::{Event, Record};
@@ -118,7 +119,8 @@ fn timeline<W: Write>(
     columns.heading(painter)?;
     let lanes = columns.now(&State::new(&outcome.run, cast));
     let last = (SimTime::ZERO, lanes.clone());
-    let mut rows = Rows { painter, columns, used: BTreeSet::new(), last, lanes };
+    let violation = Level::of(outcome.verdict.kinds()).style().bold();
+    let mut rows = Rows { painter, columns, used: BTreeSet::new(), last, lanes, violation };
     let mut unsaid = Unsaid::default();
     let mut line = 0;
     walk(outcome, cast, |state, _, record, sentences| {
@@ -153,6 +155,8 @@ struct Rows<'p, 'a, W> {
     last: (SimTime, Lanes),
     /// The lanes as they stand after what has been gone through.
     lanes: Lanes,
+    /// The style of a violation: the colour of the run's level.
+    violation: Style,
 }
 
 impl<W: Write> Rows<'_, '_, W> {
@@ -168,7 +172,7 @@ impl<W: Write> Rows<'_, '_, W> {
         self.follow(state, record);
         let lanes = self.columns.at(state, record, &self.lanes);
         let style = match said.mark {
-            Some(Glyph::Violation) => AnsiColor::Red.on_default().bold(),
+            Some(Glyph::Violation) => self.violation,
             Some(
                 Glyph::Fault | Glyph::Refused | Glyph::Expired | Glyph::Lapsed | Glyph::Evicted,
             ) => Style::new().bold(),
@@ -207,7 +211,10 @@ impl<W: Write> Rows<'_, '_, W> {
             let mark = mark.filter(|_| number == 0);
             self.used.extend(mark);
             self.painter.plain("  ")?;
-            let style_of_mark = mark.map_or(Style::new(), Glyph::style);
+            let style_of_mark = match mark {
+                Some(Glyph::Violation) => self.violation,
+                _ => mark.map_or(Style::new(), Glyph::style),
+            };
             self.painter.styled(style_of_mark, mark.map_or(" ", Glyph::symbol))?;
             self.painter.plain(" ")?;
             self.painter.styled(style, line)?;

@@ -1,0 +1,103 @@
+//! What runs have put to the test. Without it, a result without violations says nothing.
+
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+use super::untested::Untested;
+use crate::judge::Level;
+use crate::scenario::{Outcome, Recipe, Scenario};
+use crate::writing::words::count;
+
+/// Sums over the runs of one scenario, and what holds for all of them.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Evidence {
+    /// The number of runs in which the clients did their work.
+    pub seeds_with_sales: u64,
+    /// The number of runs in which each of the scenario's own faults had an effect.
+    pub seeds_with_all_faults: u64,
+    /// The number of requests that the store refused because of their token.
+    pub fenced_off: u64,
+    /// Whether the lease is at least as long as the time that the buyers have.
+    pub lease_outlasts_run: bool,
+}
+
+impl Evidence {
+    /// Returns the evidence of no run.
+    pub fn before(scenario: &Scenario) -> Self {
+        let open: Duration = scenario.duration.saturating_sub(scenario.opens_after());
+        let lease_outlasts_run = scenario.granted_lease().is_some_and(|lease| lease >= open);
+        Self { lease_outlasts_run, ..Self::default() }
+    }
+
+    pub fn of(scenario: &Scenario, outcome: &Outcome) -> Self {
+        let (books, holders) = (&outcome.verdict.books, outcome.verdict.max_holders);
+        // The user's own code may keep its data outside of the shop.
+        let works_elsewhere =
+            matches!(scenario.lock, Recipe::Own(_)) && holders > 0 && books.fenced_off == 0;
+        // The plan begins with the scenario's own faults. Those that were drawn may well come to nothing.
+        let mut declared = outcome.run.faults.iter().take(scenario.faults.len());
+        Self {
+            seeds_with_sales: u64::from(books.sold > 0 || works_elsewhere),
+            seeds_with_all_faults: u64::from(declared.all(|fault| fault.fired)),
+            fenced_off: books.fenced_off,
+            ..Self::before(scenario)
+        }
+    }
+
+    #[must_use]
+    pub const fn plus(self, more: Self) -> Self {
+        Self {
+            seeds_with_sales: self.seeds_with_sales.saturating_add(more.seeds_with_sales),
+            seeds_with_all_faults: self
+                .seeds_with_all_faults
+                .saturating_add(more.seeds_with_all_faults),
+            fenced_off: self.fenced_off.saturating_add(more.fenced_off),
+            lease_outlasts_run: self.lease_outlasts_run || more.lease_outlasts_run,
+        }
+    }
+
+    /// Returns why the runs could not have shown a failure. `idle` is the reason, if no fault had an
+    /// effect.
+    pub fn untested(self, idle: Option<Untested>) -> Option<Untested> {
+        let when = |is_so: bool, reason| is_so.then_some(reason);
+        when(self.seeds_with_sales == 0, Untested::NothingSold)
+            .or(idle)
+            .or(when(self.seeds_with_all_faults == 0, Untested::FaultNeverFired))
+            .or(when(self.lease_outlasts_run, Untested::NoLeaseCouldEnd))
+    }
+}
+
+/// The words with which the verdict on an overlap begins.
+pub(crate) fn good_news(fenced_off: u64) -> String {
+    match fenced_off {
+        0 => "no data was lost".to_owned(),
+        some => {
+            format!(
+                "no data was lost, and the store fenced off {}",
+                count(some, "request", "requests")
+            )
+        }
+    }
+}
+
+impl Scenario {
+    /// Returns the level of a run of this scenario.
+    pub(crate) fn level_of(&self, outcome: &Outcome) -> Level {
+        let untested = self.untested_by(outcome).map(|_| Level::NotJudged);
+        untested.unwrap_or_else(|| Level::of(outcome.verdict.kinds()))
+    }
+
+    /// Returns why a run without violations could not have shown one. A scenario that sets an
+    /// expectation may be about a run without faults.
+    pub(crate) fn untested_by(&self, outcome: &Outcome) -> Option<Untested> {
+        if !outcome.verdict.violations.is_empty() {
+            return None;
+        }
+        let idle = match outcome.run.faults.as_slice() {
+            [] => self.expect.is_none().then_some(Untested::NoFaultTried),
+            faults => faults.iter().all(|it| !it.fired).then_some(Untested::NoFaultFired),
+        };
+        Evidence::of(self, outcome).untested(idle)
+    }
+}

@@ -1,0 +1,63 @@
+//! The list of commands in `fencepost --help`. clap has no groups for commands.
+
+use std::fmt::Write as _;
+
+use clap::Command;
+
+use super::output;
+
+/// The groups, and their commands in the order in which users need them.
+const GROUPS: [(&str, &[&str]); 4] = [
+    ("Learn", &["demo", "lab", "scenarios"]),
+    ("Judge a lock", &["check", "try", "compare"]),
+    (
+        "Investigate",
+        &["new", "run", "hunt", "shrink", "counterfactual", "likelihood", "exhaust", "merge"],
+    ),
+    ("Other", &["serve", "schema", "completions", "man", "help"]),
+];
+
+/// Returns the program's command line with a help that lists its commands in groups.
+pub fn in_groups(program: Command) -> Command {
+    let (heading, literal) =
+        (*program.get_styles().get_header(), *program.get_styles().get_literal());
+    let names = GROUPS.iter().flat_map(|(_, names)| *names);
+    let width = names.map(|name| name.len()).max().unwrap_or_default();
+    let between = format!("\n{:1$}", "", width + 4);
+    let room = output::width().saturating_sub(width + 4).max(20);
+    let mut list = String::new();
+    // Writing into a string cannot fail.
+    for (group, names) in GROUPS {
+        let _ = writeln!(list, "{heading}{group}:{heading:#}");
+        for name in names {
+            // clap adds `help` later.
+            let about = program.find_subcommand(name).and_then(Command::get_about);
+            let about = about
+                .map_or_else(|| "Prints the help of a command".to_owned(), ToString::to_string);
+            let about = textwrap::wrap(&about, room).join(&between);
+            let _ = writeln!(list, "  {literal}{name:width$}{literal:#}  {about}");
+        }
+        list.push('\n');
+    }
+    program.help_template(format!(
+        "{{about-with-newline}}\n{{usage-heading}} {{usage}}\n\n{list}{heading}Options:{heading:#}\n{{options}}{{after-help}}"
+    ))
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::CommandFactory as _;
+
+    use super::*;
+
+    #[test]
+    fn every_command_is_in_one_group() {
+        let mut program = super::super::Arguments::command();
+        program.build();
+        let mut commands: Vec<&str> = program.get_subcommands().map(Command::get_name).collect();
+        let mut listed: Vec<&str> = GROUPS.iter().flat_map(|(_, names)| *names).copied().collect();
+        commands.sort_unstable();
+        listed.sort_unstable();
+        assert_eq!(listed, commands);
+    }
+}

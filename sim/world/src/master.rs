@@ -1,0 +1,50 @@
+//! Finds the server that a fault names as [`MASTER`](fencepost_faults::MASTER).
+
+use fencepost_models::machine::NodeId;
+use fencepost_models::note::{Name, Note};
+use fencepost_models::postgresql::event::STANDBY_PROMOTED;
+
+use super::history::{History, Record};
+use super::role::Role;
+
+/// Returns the server that granted a lock last, or the one that has replaced it since. `first` has the
+/// lock when the run begins.
+pub fn master(history: &History, first: NodeId) -> NodeId {
+    let place = |node: NodeId| usize::from(node.0);
+    // A cluster has several masters. Only a replica of the lock's master can replace it.
+    let mut shards: Vec<usize> = (0..history.nodes.len()).collect();
+    let (mut master, mut locks) = (first, Vec::<&Name>::new());
+    for (_, record, note) in history.notes() {
+        let node = record.node;
+        let has_lock = match note {
+            Note::Acquiring { lock, .. } if !locks.contains(&lock) => {
+                locks.push(lock);
+                false
+            }
+            Note::ReplicaOf { master } | Note::Synced { master, .. } => {
+                if let Some(shard) = shards.get(place(*master)) {
+                    shards[place(node)] = *shard;
+                }
+                false
+            }
+            Note::Promoted => shards[place(node)] == shards[place(master)],
+            // A replica notes the keys that it copies, and a server those that it loads.
+            Note::KeySet { key, .. } | Note::MemberSet { key, .. } => {
+                locks.contains(&key) && is_asked_by_client(history, record)
+            }
+            Note::Granted { .. } => true,
+            Note::PostgreSql { event, .. } => *event == STANDBY_PROMOTED,
+            Note::ZooKeeper { event, .. } => *event == "epoch-established",
+            _ => false,
+        };
+        if has_lock {
+            master = node;
+        }
+    }
+    master
+}
+
+fn is_asked_by_client(history: &History, record: &Record) -> bool {
+    let sender = history.brought_by(record).map(|message| history.message(message).from);
+    sender.and_then(|sender| history.role(sender)) == Some(Role::Client)
+}
