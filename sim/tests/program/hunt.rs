@@ -144,9 +144,9 @@ fn bad_input_exits_with_2_and_says_what_is_accepted() {
     let race = seed("race.toml");
     let cases = [
         (["--seeds", "9..5"], "A below B"),
-        (["--seeds", "7"], "0..1000"),
-        (["--seeds", "a..b"], "0..1000"),
-        (["--seeds", "-3..5"], "0..1000"),
+        (["--seeds", "0"], "first N seeds"),
+        (["--seeds", "a..b"], "A below B"),
+        (["--seeds", "-3..5"], "A below B"),
         (["--jobs", "0"], "from 1 to 1024"),
         (["--jobs", "-1"], "from 1 to 1024"),
         (["--jobs", "9999999"], "from 1 to 1024"),

@@ -65,10 +65,15 @@ fn lost_data_is_red_even_if_it_is_expected_and_an_overlap_is_amber() {
 #[test]
 fn what_could_not_have_shown_a_failure_is_not_judged_and_keeps_its_exit_code() {
     let clean = "paused-holder --set expect.violations=[] --set";
+    let delay = r#"faults=[{kind="delay",between=["store"],by="1ms",at="0s"}]"#;
     let unfired = r#"faults=[{kind="delay",between=["redis"],by="1ms",at="0s"},{kind="crash",node="holder",at="50s"}]"#;
     let cases = [
         ("FILE".to_owned(), "nothing-sold", "nothing was sold"),
-        (format!("{clean} lock.ttl=2m"), "no-lease-could-end", "no lease could end"),
+        (
+            format!("FILE --set shop.fencing=off --set lock.ttl=2m --set {delay}"),
+            "no-lease-could-end",
+            "no lease could end",
+        ),
         (format!("{clean} faults.1.when.nth=99"), "no-fault-fired", "fault"),
         (format!("{clean} {unfired}"), "fault-never-fired", "never fired"),
     ];
@@ -136,7 +141,7 @@ fn merged_shards_have_the_level_and_the_warnings_of_the_whole_hunt() {
 fn a_released_report_has_the_level_of_its_violations_and_without_any_is_not_judged() {
     let released = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/finished");
     let mut report = json(&with_file("merge FILE --format json", released));
-    assert_eq!(report["level"], "loses-data");
+    assert_eq!(report["level"], "overlaps");
     let none = serde_json::json!({});
     (report["violations_by_kind"], report["first"], report["violating_seeds"]) =
         (none.clone(), none, 0.into());

@@ -108,7 +108,7 @@ fn the_replay_line_of_a_hunt_has_its_settings_and_gives_its_run() {
         "hunt",
         "paused-holder",
         "--seeds",
-        "1",
+        "2..3",
         "--set",
         "shop.fencing=writes",
         "--set",

@@ -89,7 +89,7 @@ impl Scenario {
     }
 
     /// Returns why a run without violations could not have shown one. A scenario that sets an
-    /// expectation may be about a run without faults.
+    /// expectation may be about a run without faults, or about one that is shorter than a lease.
     pub(crate) fn untested_by(&self, outcome: &Outcome) -> Option<Untested> {
         if !outcome.verdict.violations.is_empty() {
             return None;
@@ -98,6 +98,8 @@ impl Scenario {
             [] => self.expect.is_none().then_some(Untested::NoFaultTried),
             faults => faults.iter().all(|it| !it.fired).then_some(Untested::NoFaultFired),
         };
-        Evidence::of(self, outcome).untested(idle)
+        let mut evidence = Evidence::of(self, outcome);
+        evidence.lease_outlasts_run &= self.expect.is_none();
+        evidence.untested(idle)
     }
 }

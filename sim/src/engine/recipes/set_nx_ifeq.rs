@@ -67,8 +67,10 @@ impl Method for SetNxIfeq {
 
     fn misplaced(it: &IfeqLockSettings, backend: Option<&Backend>) -> Vec<String> {
         let mut misplaced = misplaced(&it.lock, backend);
-        // `WAITAOF` has that timeout too.
-        misplaced.retain(|said| it.wait_aof == WaitAof::Off || !said.starts_with("wait_timeout:"));
+        // `WAITAOF` has that timeout too, and this recipe has a default of its own.
+        let is_idle = it.wait_aof == WaitAof::Off
+            && it.lock.wait_timeout != IfeqLockSettings::default().lock.wait_timeout;
+        misplaced.retain(|said| is_idle || !said.starts_with("wait_timeout:"));
         if it.renew_every.is_some_and(|every| every >= it.lock.ttl) {
             let lease = show(it.lock.ttl);
             misplaced

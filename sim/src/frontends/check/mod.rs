@@ -302,6 +302,8 @@ fn warnings(scenario: &Scenario) -> Vec<String> {
     let mut warnings = scenario.misplaced_settings();
     // The case `eviction` sets a limit for the memory itself.
     warnings.retain(|warning| !warning.starts_with("maxmemory_policy:"));
+    // The catalogue sets the unit for a lease that the user may add.
+    warnings.retain(|warning| warning != "lease_unit: has no effect without `lease`");
     warnings
 }
 
