@@ -146,7 +146,7 @@ fn legend<W: Write>(painter: &mut Painter<'_, W>, is_cut: bool) -> fmt::Result {
     let small = "A small letter: in fewer than 10 % of the seeds.";
     painter.paragraph("", Style::new(), small)?;
     let more = if is_cut { ", + more kinds" } else { "" };
-    let signs = "· holds in these seeds, ? not-judged: no fault fired, – does not apply, ! some seeds failed";
+    let signs = "· holds here, ? not-judged: no fault fired, – does not apply, ! some seeds failed";
     painter.paragraph("", Style::new(), &format!("{signs}{more}."))?;
     // The others begin like their names.
     let short = Column::of_faults().filter(|column| !column.as_str().starts_with(column.short()));
