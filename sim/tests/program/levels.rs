@@ -12,7 +12,10 @@ const FENCED: &str = "paused-holder --set shop.fencing=reads-and-writes";
 
 /// The level and the exit code.
 fn result(output: &Output) -> (String, i32) {
-    (json(output)["level"].as_str().unwrap().to_owned(), output.status.code().unwrap())
+    (
+        json(output)["level"].as_str().expect("a level").to_owned(),
+        output.status.code().expect("an exit code"),
+    )
 }
 
 #[test]

@@ -11,7 +11,7 @@ fn hit(backend: &str, recipe: &str, faults: &[&str]) -> Vec<String> {
          shop = {{ stock = 1000, buyers = 1, work = '1s' }}\nfaults = [{{ {} }}]",
         faults.join(" }, { ")
     );
-    let run = Scenario::from_toml("x.toml", &text).unwrap().run(0).unwrap().run;
+    let run = Scenario::from_toml("x.toml", &text).expect("a scenario").run(0).expect("runs").run;
     let began = run.faults.iter().filter(|one| one.began_at.is_some());
     began.map(|one| one.fault.action.nodes().join(" ")).collect()
 }
