@@ -44,6 +44,7 @@ fn a_paused_holder_oversells_unless_its_token_is_checked() {
     assert!(kinds(&report).is_superset(&["two-holders", "oversell"].into()), "{report:#}");
     assert!(report["oversold"].as_u64() > Some(0));
     assert_eq!(report["faults"][0]["kind"], "pause");
+    assert_eq!(report["level"], "loses-data");
     assert_eq!(report["repeats"]["failed"], 1);
     assert!(report["simulated"].as_str().is_some_and(|toml| toml.contains("set-nx")));
     // The keys of a simulated run are all there.
@@ -52,10 +53,12 @@ fn a_paused_holder_oversells_unless_its_token_is_checked() {
         assert!(report.get(key).is_some(), "{key}");
     }
 
-    let output = worker(&["--format", "json", "--accept", "two-holders"], &["token"]);
+    let output = worker(&["--format", "json", "--accept", "overlaps"], &["token"]);
     assert_eq!(output.status.code(), Some(0));
     let report = json(&output);
     assert_eq!(report["as_expected"], true);
+    assert_eq!(report["level"], "overlaps");
+    assert_eq!(report["warnings"], Value::Array(Vec::new()));
     assert_eq!(kinds(&report), ["two-holders"].into(), "{report:#}");
     assert_eq!(report["oversold"], 0);
     assert!(report["fenced_off"].as_u64() >= Some(1));

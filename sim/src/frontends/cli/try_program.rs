@@ -8,11 +8,11 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::ValueEnum;
-use fencepost::judge::ViolationKind;
+use fencepost::judge::{Level, ViolationKind};
 use fencepost::scenario::Backend;
 use fencepost::trial::{self, End, Repeats, Settings, Trial, Trials, Trouble};
 use fencepost_faults::show;
-use fencepost_faults::toml::parse_duration;
+use fencepost_faults::toml::{parse_duration, same_name};
 use miette::{IntoDiagnostic as _, Report, WrapErr as _, miette};
 
 use super::{Ending, Failed, output, serve, shrink};
@@ -47,9 +47,9 @@ pub struct Arguments {
     /// A copy that waits longer for the lock is a violation. The lease is added for each fault.
     #[arg(long, value_name = "TIME", default_value_t = usual_wait(), value_parser = read_time)]
     max_wait: Time,
-    /// Violations of these kinds are no failure, separated by commas: two-holders, if the shop checks tokens.
-    #[arg(long, value_name = "KINDS", value_delimiter = ',', value_parser = shrink::read_kind)]
-    accept: Vec<ViolationKind>,
+    /// Violations of these kinds are no failure, separated by commas. `overlaps` names all kinds of that level.
+    #[arg(long, value_name = "KINDS", value_delimiter = ',', value_parser = read_accepted)]
+    accept: Vec<Accepted>,
     /// A plan that fails runs this many times in all.
     #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=1_000))]
     repeat: u32,
@@ -105,6 +105,24 @@ impl fmt::Display for Time {
     }
 }
 
+/// A value of `--accept`.
+#[derive(Clone)]
+struct Accepted {
+    name: &'static str,
+    kinds: Vec<ViolationKind>,
+}
+
+fn read_accepted(text: &str) -> Result<Accepted, String> {
+    let (text, overlaps) = (text.trim(), Level::Overlaps.as_str());
+    if same_name(text, [overlaps]).is_some() {
+        let all = ViolationKind::BUILT_IN.iter().copied();
+        let kinds = all.filter(|kind| Level::of([*kind]) == Level::Overlaps).collect();
+        return Ok(Accepted { name: overlaps, kinds });
+    }
+    let kind = shrink::read_kind(text).map_err(|kinds| format!("{kinds}, or {overlaps}"))?;
+    Ok(Accepted { name: kind.as_str(), kinds: vec![kind] })
+}
+
 fn read_copies() -> clap::builder::RangedI64ValueParser<u16> {
     clap::value_parser!(u16).range(1..=i64::from(Settings::MOST_COPIES))
 }
@@ -126,13 +144,7 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
     let stop =
         serve::listen_for_the_end().into_diagnostic().wrap_err("cannot listen for Ctrl-C")?;
     let trials = Trials::open(settings(arguments)?, &fencepost).into_diagnostic()?;
-    let mut first = trials.run(&stop).into_diagnostic()?;
-    if !arguments.accept.is_empty() {
-        // The report then calls them expected.
-        let found = first.outcome.verdict.kinds();
-        let accepted = arguments.accept.iter().copied().collect();
-        first.scenario.expect = Some(if found.is_subset(&accepted) { found } else { accepted });
-    }
+    let first = trials.run(&stop).into_diagnostic()?;
     for line in &first.misspelt {
         eprintln!("{line}");
     }
@@ -200,6 +212,7 @@ fn settings(arguments: &Arguments) -> Result<Settings, Report> {
     (settings.stock, settings.seed) = (arguments.stock, arguments.seed);
     (settings.limit, settings.max_wait) = (arguments.limit.0, Some(arguments.max_wait.0));
     settings.with = arguments.with.clone();
+    settings.accept = arguments.accept.iter().flat_map(|one| one.kinds.clone()).collect();
     Ok(settings)
 }
 
@@ -210,16 +223,14 @@ fn repeat(
     first: &Trial,
     stop: &UnixStream,
 ) -> Result<Repeats, Report> {
-    let is_accepted = |kind: &ViolationKind| arguments.accept.contains(kind);
-    let fails = |trial: &Trial| !trial.outcome.verdict.kinds().iter().all(is_accepted);
-    let mut repeats = Repeats { runs: 1, failed: u32::from(fails(first)) };
-    while fails(first) && first.end != End::Interrupted && repeats.runs < arguments.repeat {
+    let mut repeats = Repeats { runs: 1, failed: u32::from(first.has_failed()) };
+    while first.has_failed() && first.end != End::Interrupted && repeats.runs < arguments.repeat {
         let again = trials.run(stop).into_diagnostic()?;
         if again.end == End::Interrupted {
             break;
         }
         repeats.runs += 1;
-        repeats.failed += u32::from(fails(&again));
+        repeats.failed += u32::from(again.has_failed());
     }
     Ok(repeats)
 }
@@ -257,7 +268,7 @@ fn replay(arguments: &Arguments) -> String {
     let (limit, max_wait) = (arguments.limit, arguments.max_wait);
     let limit = (limit != Time(usual().limit)).then(|| ("--limit", limit.to_string()));
     let max_wait = (max_wait != usual_wait()).then(|| ("--max-wait", max_wait.to_string()));
-    let accept: Vec<String> = arguments.accept.iter().map(ToString::to_string).collect();
+    let accept: Vec<&str> = arguments.accept.iter().map(|one| one.name).collect();
     let accept = (!accept.is_empty()).then(|| ("--accept", accept.join(",")));
     let with = arguments.with.as_ref();
     let with = with.map(|with| ("--with", with.to_string_lossy().into_owned()));

@@ -81,7 +81,7 @@ use self::stage::{Progress, Stage};
 use self::till::Till;
 pub use self::trouble::{Trouble, UnknownTrouble};
 use self::wiring::Wiring;
-use crate::judge::judge;
+use crate::judge::{Level, judge};
 use crate::own::OwnRecipe;
 use crate::processes::keeper::Keeper;
 use crate::scenario::{Backend, Outcome, Scenario};
@@ -126,6 +126,8 @@ pub struct Trial {
     pub end: End,
     /// A description of each line that looks like the protocol, and is none.
     pub misspelt: Vec<String>,
+    /// What the user should know besides the verdict.
+    pub warnings: Vec<String>,
     /// The form of the command that brought a copy the lock.
     form: Option<Form>,
 }
@@ -137,6 +139,19 @@ impl Trial {
         let all_failed = self.copies.iter().all(|copy| copy.failed);
         let are_tried = self.never_began.is_empty() && self.inconclusive.is_empty();
         are_tried && !all_failed && !matches!(self.end, End::Full | End::Interrupted | End::Failed)
+    }
+
+    /// Returns whether the run has a violation that [`Settings::accept`] does not name.
+    pub fn has_failed(&self) -> bool {
+        !self.scenario.is_met_by(&self.outcome.verdict)
+    }
+
+    /// Returns how bad the result is. A run that has not failed and is not conclusive is not judged.
+    pub fn level(&self) -> Level {
+        match self.has_failed() || self.is_conclusive() {
+            true => Level::of(self.outcome.verdict.kinds()),
+            false => Level::NotJudged,
+        }
     }
 }
 
@@ -266,7 +281,15 @@ impl Trials {
         if let Some(error) = progress.error {
             return Err(error);
         }
-        Ok(conclude(scenario, run, bounds, &wiring.beliefs.borrow(), copies, &director, progress))
+        let beliefs = wiring.beliefs.borrow();
+        let mut trial = conclude(scenario, run, bounds, &beliefs, copies, &director, progress);
+        if !settings.accept.is_empty() {
+            // The reports then call these violations expected.
+            let found = trial.outcome.verdict.kinds();
+            let accepted = settings.accept.iter().copied().collect();
+            trial.scenario.expect = Some(if found.is_subset(&accepted) { found } else { accepted });
+        }
+        Ok(trial)
     }
 }
 
@@ -297,6 +320,7 @@ fn conclude(
     let verdict = judge(&run.history, &scenario.judge_settings());
     let plan = run.faults.iter().map(|outcome| outcome.fault.clone()).collect();
     Trial {
+        warnings: [scenario.misplaced_settings(), progress.misspelt.clone()].concat(),
         scenario,
         outcome: Outcome { plan, run, verdict },
         copies: copies.into_iter().map(Copy::report).collect(),

@@ -8,7 +8,7 @@ use maud::{Markup, html};
 use serde::Serialize;
 
 use super::{CopyReport, End, Inconclusive, OutputLine, Trial, Trouble};
-use crate::judge::{self, Hold, HoldEnd};
+use crate::judge::{self, Hold, HoldEnd, Level};
 use crate::report::RunReport;
 use crate::report::html::{self, Shown};
 use crate::scenario::Scenario;
@@ -36,6 +36,10 @@ pub struct Repeats {
 pub struct TrialReport<'a> {
     #[serde(flatten)]
     pub run: RunReport<'a>,
+    /// How bad the result is.
+    pub level: Level,
+    /// What the user should know besides the verdict.
+    pub warnings: &'a [String],
     pub repeats: Repeats,
     /// The names of the faults for which no moment came.
     pub never_began: Vec<&'static str>,
@@ -61,6 +65,8 @@ pub fn json(
 ) -> io::Result<()> {
     let report = TrialReport {
         run: RunReport::new(&trial.scenario, &trial.outcome),
+        level: trial.level(),
+        warnings: &trial.warnings,
         repeats,
         never_began: trial.never_began.iter().map(|trouble| trouble.as_str()).collect(),
         inconclusive: &trial.inconclusive,
@@ -68,7 +74,8 @@ pub fn json(
         copies: &trial.copies,
         simulated: simulated.map(Scenario::to_toml),
     };
-    serde_json::to_writer_pretty(&mut *out, &report)?;
+    // A value has each key once: the trial's own keys take the place of those of its run.
+    serde_json::to_writer_pretty(&mut *out, &serde_json::to_value(report)?)?;
     out.write_all(b"\n")
 }
 
@@ -76,6 +83,7 @@ pub fn json(
 pub fn closing(trial: &Trial) -> String {
     let mut text = String::new();
     let mut add = |name: &str, line: &str| text += &format!("{}{line}\n", label(name));
+    add("level", trial.level().as_str());
     let ended: Vec<String> = trial.copies.iter().map(ending).collect();
     add("copies", &ended.join("; "));
     let missing: Vec<&str> = trial.never_began.iter().copied().map(Trouble::as_str).collect();

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use super::copies::readable;
 use super::trouble::Trouble;
+use crate::judge::ViolationKind;
 use crate::scenario::{Backend, Deployment, Scenario};
 
 /// The settings of a trial.
@@ -31,6 +32,8 @@ pub struct Settings {
     pub max_wait: Option<Duration>,
     /// A Redis or Valkey server that takes the place of the simulated Redis.
     pub with: Option<OsString>,
+    /// Violations of these kinds are no failure.
+    pub accept: Vec<ViolationKind>,
 }
 
 impl Settings {
@@ -50,6 +53,7 @@ impl Settings {
             limit: Duration::from_secs(60),
             max_wait: Some(Duration::from_secs(30)),
             with: None,
+            accept: Vec::new(),
         }
     }
 
