@@ -78,7 +78,7 @@ const LISTED: Groups<Flags> = &[
         "zremrangebyrank", "zremrangebyscore",
     ]),
     (Flags::WRITE, &["delex", "delifeq"]),
-    (Flags::WRITE.and(Flags::NOSCRIPT), &["function|flush"]),
+    (Flags::WRITE.and(Flags::NOSCRIPT), &["blpop", "function|flush"]),
     (Flags::WRITE.and(Flags::DENYOOM), &[
         "append", "copy", "decr", "decrby", "getset", "hincrby", "hincrbyfloat", "hmset", "hset",
         "hsetnx", "incr", "incrby", "incrbyfloat", "linsert", "lmove", "lpush", "lpushx", "lset",

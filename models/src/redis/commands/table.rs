@@ -12,7 +12,7 @@ use crate::redis::engine::Engine;
 use crate::redis::resp::Reply;
 use crate::redis::session::{
     self, SessionHandler, client, cluster, config, debug, following, greeting, info, migrate,
-    pubsub, replicas, saving, transaction,
+    popping, pubsub, replicas, saving, transaction,
 };
 
 const fn row_of(
@@ -72,6 +72,7 @@ pub(crate) static COMMANDS: &[Command] = &[
     session("asking", "asking", 1, cluster::asking),
     session("auth", "auth", -2, greeting::auth),
     session("bgsave", "bgsave", -1, saving::bgsave),
+    session("blpop", "blpop", -3, popping::blpop),
     container("client", client::SUBCOMMANDS),
     session("cluster", "cluster", -2, cluster::cluster),
     row_of(

@@ -1,4 +1,4 @@
-//! Clients that wait for the end of a pause or for replicas, and how they continue.
+//! Clients that wait for the end of a pause, for replicas or for an element, and how they continue.
 //!
 //! This module has no timers. Like Redis, it looks for waits that are over in each turn of the
 //! event loop: after any input, and at the latest with the next `serverCron`. The deadlines are on
@@ -31,6 +31,8 @@ pub(super) enum Blocked {
         /// What they have to have: an offset of the stream.
         offset: i64,
     },
+    /// It has sent `BLPOP`.
+    ForElement { until_ms: Option<i64>, keys: Vec<Bytes> },
 }
 
 /// Who has to have the writes of a client.
@@ -51,7 +53,14 @@ impl Blocked {
 
     /// True when it has to be looked at before long.
     pub(super) fn has_deadline(&self) -> bool {
-        matches!(self, Self::ForReplicas { until_ms: Some(_), .. })
+        self.until_ms().is_some()
+    }
+
+    const fn until_ms(&self) -> Option<i64> {
+        match self {
+            Self::Postponed(_) => None,
+            Self::ForReplicas { until_ms, .. } | Self::ForElement { until_ms, .. } => *until_ms,
+        }
     }
 }
 
@@ -226,8 +235,10 @@ impl Sessions {
     /// A client waits from now on.
     pub(super) fn block(&mut self, at: usize, why: Blocked) {
         let session = &mut self.list[at];
-        if matches!(why, Blocked::Postponed(_)) {
-            self.postponed.push(session.connection);
+        match why {
+            Blocked::Postponed(_) => self.postponed.push(session.connection),
+            Blocked::ForElement { .. } => self.popping.push(session.connection),
+            Blocked::ForReplicas { .. } => {}
         }
         session.blocked = Some(why);
         self.blocked += 1;
@@ -243,27 +254,43 @@ impl Sessions {
                 self.postponed.retain(|other| *other != session.connection);
             }
             Some(Blocked::ForReplicas { .. }) => session.end_command(),
+            Some(Blocked::ForElement { .. }) => {
+                session.end_command();
+                self.popping.retain(|other| *other != session.connection);
+            }
             None => return,
         }
         self.blocked -= 1;
         self.unblocked.push_back(session.connection);
     }
 
-    /// Who waits for replicas and whose time is over is told how many there are: the earliest first.
+    /// Returns the reply to a client whose time is over. `None` if it does not wait in a command.
+    fn timeout_reply(&self, at: usize) -> Option<Reply> {
+        match self.list[at].blocked.as_ref()? {
+            Blocked::Postponed(_) => None,
+            Blocked::ForReplicas { wanted, offset, .. } => Some(self.progress(*wanted, *offset).1),
+            Blocked::ForElement { .. } => {
+                Some(self.list[at].protocol.answer("blpop", &[], Reply::NilArray))
+            }
+        }
+    }
+
+    /// Answers the clients whose time is over, the earliest first.
     fn end_waits(&mut self) {
         let now_ms = millis(self.clock.wall);
         let mut over = Vec::new();
         for (at, session) in self.list.iter().enumerate() {
-            if let Some(Blocked::ForReplicas { until_ms: Some(until_ms), offset, wanted }) =
-                session.blocked
+            if let Some(until_ms) = session.blocked.as_ref().and_then(Blocked::until_ms)
                 && until_ms < now_ms
             {
-                over.push((until_ms, session.id, wanted, offset, at));
+                over.push((until_ms, session.id, at));
             }
         }
         over.sort_unstable();
-        for (_, _, wanted, offset, at) in over {
-            self.say(at, self.progress(wanted, offset).1);
+        for (_, _, at) in over {
+            if let Some(reply) = self.timeout_reply(at) {
+                self.say(at, reply);
+            }
             self.unblock(at);
         }
     }
@@ -287,9 +314,12 @@ impl Sessions {
         }
     }
 
-    /// Whether a connection waits for replicas.
-    pub(super) fn waits_for_replicas(&self, at: usize) -> bool {
-        matches!(self.list[at].blocked, Some(Blocked::ForReplicas { .. }))
+    /// Whether a connection waits for replicas or for an element.
+    pub(super) fn waits_in_command(&self, at: usize) -> bool {
+        matches!(
+            self.list[at].blocked,
+            Some(Blocked::ForReplicas { .. } | Blocked::ForElement { .. })
+        )
     }
 
     /// Begins, changes or ends the pause. Source: `networking.c`, `updateClientPauseTypeAndEndTime`.
@@ -335,7 +365,7 @@ pub(super) fn unpause(call: &mut Call<'_>, _: &[Bytes]) -> Option<Reply> {
     Some(Reply::OK)
 }
 
-/// `CLIENT UNBLOCK id [TIMEOUT | ERROR]`: only a client that has sent `WAIT` can be told to go on. A
+/// `CLIENT UNBLOCK id [TIMEOUT | ERROR]`: only a client that has sent `WAIT` or `BLPOP` can be told to go on. A
 /// real server crashes when the client is paused.
 ///
 /// Source: `networking.c`, `clientCommand`; `blocked.c`, `replyToBlockedClientTimedOut`.
@@ -354,15 +384,13 @@ pub(super) fn unblock(call: &mut Call<'_>, arguments: &[Bytes]) -> Option<Reply>
     let sessions = &mut *call.sessions;
     let is_meant = |session: &Session| session.id == id && session.end == End::Open;
     let at = sessions.list.iter().position(is_meant);
-    let Some((at, Some(Blocked::ForReplicas { wanted, offset, .. }))) =
-        at.map(|at| (at, sessions.list[at].blocked.as_ref()))
-    else {
+    let Some((at, timed_out)) = at.and_then(|at| Some((at, sessions.timeout_reply(at)?))) else {
         return Some(Reply::Int(0));
     };
     let reply = if as_error {
         Reply::error("UNBLOCKED client unblocked via CLIENT UNBLOCK")
     } else {
-        sessions.progress(*wanted, *offset).1
+        timed_out
     };
     sessions.say(at, reply);
     sessions.unblock(at);

@@ -123,6 +123,9 @@ impl Sessions {
         if session.replies != Replies::On && session.blocked.is_none() {
             session.end_command();
         }
+        if !self.popping.is_empty() {
+            self.serve_elements(engine);
+        }
     }
 
     /// True when the command is carried out.

@@ -425,7 +425,7 @@ impl Sessions {
              replica?)",
         );
         for at in 0..self.list.len() {
-            if self.waits_for_replicas(at) {
+            if self.waits_in_command(at) {
                 self.say(at, UNBLOCKED);
                 self.unblock(at);
                 self.end(at, super::connection::End::AfterReply, engine);

@@ -11,6 +11,7 @@
 //! transaction    MULTI EXEC DISCARD WATCH UNWATCH
 //! pubsub         SUBSCRIBE PUBLISH PUBSUB and similar commands
 //! blocking       clients that wait: WAIT, WAITAOF, CLIENT PAUSE
+//! popping        BLPOP
 //! invalidation   tells clients with a cache of changed keys
 //! saving         SAVE BGSAVE LASTSAVE, and save points
 //! client/        CLIENT
@@ -30,6 +31,8 @@
 //!
 //! * There are no users and no passwords.
 //! * Scripts cannot call `WAIT`, `WAITAOF` or `LASTSAVE`.
+//! * A client in `BLPOP` gets the first of its keys that has an element. Redis takes the key that was
+//!   filled first. The client goes on waiting when its slot moves to another node; Redis redirects it.
 //! * Output buffers have no limit.
 //! * There is no `redis.setresp`.
 //! * A client may listen for events of keys and change keys in one transaction. It then gets each
@@ -52,6 +55,7 @@ pub(super) mod info;
 mod invalidation;
 pub(super) mod migrate;
 mod output;
+pub(super) mod popping;
 pub(super) mod pubsub;
 pub(super) mod replicas;
 pub(super) mod resp3;
@@ -132,6 +136,8 @@ pub(super) struct Sessions {
     blocked: usize,
     /// Those whose command the pause holds back, in the order in which they sent it.
     postponed: Vec<ConnectionId>,
+    /// Those that wait in `BLPOP`, in the order in which they sent it.
+    popping: Vec<ConnectionId>,
     /// Those that wait no longer and have not gone on yet.
     unblocked: VecDeque<ConnectionId>,
     config: Config,
@@ -180,6 +186,7 @@ impl Sessions {
             pause: Pause::default(),
             blocked: 0,
             postponed: Vec::new(),
+            popping: Vec::new(),
             unblocked: VecDeque::new(),
             config: Config::new(settings),
             identity: Identity::new(boot),
@@ -401,6 +408,7 @@ impl Sessions {
         if session.blocked.take().is_some() {
             self.blocked -= 1;
             self.postponed.retain(|other| *other != connection);
+            self.popping.retain(|other| *other != connection);
         }
         if is_replica {
             self.forget_replica(connection, engine);

@@ -119,6 +119,7 @@ const LISTED: Groups<KeySpec> = &[
         range(1, -1, 1),
         &["del", "exists", "mget", "ssubscribe", "sunsubscribe", "touch", "unlink", "watch"],
     ),
+    (range(1, -2, 1), &["blpop"]),
     (range(1, -1, 2), &["mset", "msetnx"]),
     (range(1, 2, 1), &["copy", "lcs", "lmove", "rename", "renamenx", "rpoplpush"]),
     (
