@@ -1,6 +1,6 @@
 //! A small process that kills the processes of fencepost if fencepost itself is killed.
 //!
-//! It reads from a pipe which process groups there are. Only fencepost has the other end of the pipe.
+//! It reads from a pipe the first process of each program. Only fencepost has the other end of the pipe.
 //! So the pipe ends when fencepost is gone, however that came about. The keeper also removes the
 //! temporary folders of these processes.
 
@@ -10,7 +10,9 @@ use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
-use rustix::process::{Pid, Signal, kill_process_group};
+use rustix::process::Pid;
+
+use super::family;
 
 /// The first argument with which the program `fencepost` is this process.
 pub const ARGUMENT: &str = "keep-no-process";
@@ -41,12 +43,12 @@ impl Keeper {
         &self.fencepost
     }
 
-    /// Has a process group killed when fencepost is gone.
+    /// Has a process and its descendants killed when fencepost is gone.
     pub(super) fn add(&mut self, group: Pid) -> io::Result<()> {
         self.tell('+', group)
     }
 
-    /// Leaves a process group alone from now on, because all its processes have been killed.
+    /// Leaves a process alone from now on, because it has been killed with its descendants.
     pub(super) fn forget(&mut self, group: Pid) -> io::Result<()> {
         self.tell('-', group)
     }
@@ -90,7 +92,7 @@ pub fn keep() {
     }
     // 1 would stand for every process, and 0 is no group.
     for group in groups.into_iter().filter(|group| *group > 1).filter_map(Pid::from_raw) {
-        let _ = kill_process_group(group, Signal::KILL);
+        family::kill(group);
     }
     for folder in folders {
         let _ = std::fs::remove_dir_all(folder);

@@ -1,10 +1,11 @@
-//! Real processes, each in a process group of its own: a copy of a user's program, or a real server.
+//! Real processes, each in a session of its own: a copy of a user's program, or a real server.
 //!
 //! ```text
 //! terminal   pseudo-terminals for the output     keeper    kills the processes when fencepost is killed
-//! starter    starts a program when the keeper knows its process
+//! starter    the parent of each program          family    signals for all descendants
 //! ```
 
+mod family;
 pub mod keeper;
 pub mod starter;
 mod terminal;
@@ -12,11 +13,13 @@ mod terminal;
 use std::cell::RefCell;
 use std::fs::File;
 use std::io::{self, ErrorKind, Read as _, Write as _};
-use std::os::unix::process::{CommandExt as _, ExitStatusExt as _};
+use std::os::fd::OwnedFd;
+use std::os::unix::net::UnixStream;
+use std::os::unix::process::ExitStatusExt as _;
 use std::process::{Child, Command, ExitStatus};
 use std::rc::Rc;
 
-use rustix::process::{Pid, Signal, WaitId, WaitIdOptions, kill_process_group, waitid};
+use rustix::process::{Pid, WaitId, WaitIdOptions, waitid};
 
 use self::keeper::Keeper;
 
@@ -29,8 +32,10 @@ const MOST_READS: usize = 16;
 /// A process with everything that it has started.
 pub struct Process {
     child: Child,
-    /// The number of the process, and of its group.
+    /// The number of the starter, and of its group.
     id: Pid,
+    /// The starter's standard input.
+    starter: UnixStream,
     /// How it has ended, once its number can stand for another process.
     status: Option<ExitStatus>,
     keeper: Rc<RefCell<Keeper>>,
@@ -44,15 +49,24 @@ impl Process {
     pub fn start(command: &Command, keeper: &Rc<RefCell<Keeper>>) -> io::Result<Self> {
         let (terminal, theirs) = terminal::open()?;
         let mut wrapped = starter::wrapped(command, keeper.borrow().fencepost())?;
-        wrapped.stdout(theirs.try_clone()?).stderr(theirs).process_group(0);
-        let mut child = wrapped.spawn()?;
+        let (starter, input) = UnixStream::pair()?;
+        starter.set_nonblocking(true)?;
+        wrapped.stdin(OwnedFd::from(input)).stdout(theirs.try_clone()?).stderr(theirs);
+        let child = wrapped.spawn()?;
         // It would keep the program's end of the terminal open.
         drop(wrapped);
-        let (id, told) = (Pid::from_child(&child), child.stdin.take());
-        let process =
-            Self { child, id, status: None, keeper: keeper.clone(), terminal, begun: Vec::new() };
+        let id = Pid::from_child(&child);
+        let mut process = Self {
+            child,
+            id,
+            starter,
+            status: None,
+            keeper: keeper.clone(),
+            terminal,
+            begun: Vec::new(),
+        };
         keeper.borrow_mut().add(id)?;
-        told.map_or(Ok(()), |mut told| told.write_all(b"!"))?;
+        process.starter.write_all(b"!")?;
         Ok(process)
     }
 
@@ -63,17 +77,14 @@ impl Process {
 
     /// Stops all its processes until [`Process::resume`].
     pub fn pause(&self) {
-        self.signal(Signal::STOP);
+        if self.status.is_none() {
+            family::stop(self.id);
+        }
     }
 
     pub fn resume(&self) {
-        self.signal(Signal::CONT);
-    }
-
-    fn signal(&self, signal: Signal) {
         if self.status.is_none() {
-            // A group without living processes takes no signal.
-            let _ = kill_process_group(self.id, signal);
+            family::resume(self.id);
         }
     }
 
@@ -92,9 +103,12 @@ impl Process {
             return;
         }
         // The group keeps its number until its first process is waited for.
-        self.signal(Signal::KILL);
+        family::kill(self.id);
         let _ = self.keeper.borrow_mut().forget(self.id);
-        self.status = self.child.wait().ok().or_else(|| Some(ExitStatus::from_raw(0)));
+        let of_starter = self.child.wait().unwrap_or_default();
+        let mut told = [0; 4];
+        let told = self.starter.read_exact(&mut told).map(|()| i32::from_ne_bytes(told));
+        self.status = Some(told.map_or(of_starter, ExitStatus::from_raw));
     }
 
     /// Returns the lines that have come since the last look. The last line may have no end if the

@@ -1,13 +1,18 @@
-//! Starts a program only when the keeper knows its process.
+//! The parent of a program: it starts the program when the keeper knows about it, and adopts what the
+//! program leaves behind.
 //!
 //! A new process first runs this code, and waits. fencepost tells the keeper about it, and then lets it
-//! become the program. If fencepost is killed in between, the process ends.
+//! start the program. If fencepost is killed in between, the process ends.
 
 use std::ffi::{OsStr, OsString};
 use std::io::{self, ErrorKind, Read as _};
-use std::os::unix::process::CommandExt as _;
 use std::path::Path;
 use std::process::{Command, ExitCode, Stdio};
+
+use rustix::io::Errno;
+use rustix::process::{Pid, WaitOptions, getpid, set_child_subreaper, setsid, wait};
+
+use super::family;
 
 /// The first argument with which the program `fencepost` is this process. The program follows.
 pub const ARGUMENT: &str = "start-when-told";
@@ -15,14 +20,40 @@ pub const ARGUMENT: &str = "start-when-told";
 /// The exit status of a program that cannot be started, as shells have it.
 const NOT_STARTED: u8 = 127;
 
-/// Waits for a byte on standard input, and becomes the program. It returns only if that fails.
+/// Waits for a byte on standard input, and runs the program. Standard input is a socket, to which it
+/// writes the program's wait status at the end.
 pub fn start(mut arguments: impl Iterator<Item = OsString>) -> ExitCode {
+    // When fencepost dies, the kernel sends SIGHUP to the stopped process groups of its session. That
+    // would end this process before the keeper has found its descendants.
+    let _ = setsid();
+    let _ = set_child_subreaper(Some(getpid()));
     let is_told = io::stdin().read(&mut [0]).is_ok_and(|count| count == 1);
-    if let Some(program) = arguments.next().filter(|_| is_told) {
-        let error = Command::new(&program).args(arguments).stdin(Stdio::null()).exec();
-        eprintln!("cannot start `{}`: {error}", program.to_string_lossy());
+    let Some(program) = arguments.next().filter(|_| is_told) else {
+        return ExitCode::from(NOT_STARTED);
+    };
+    let status = match Command::new(&program).args(arguments).stdin(Stdio::null()).spawn() {
+        Ok(child) => wait_for(Pid::from_child(&child)),
+        Err(error) => {
+            eprintln!("cannot start `{}`: {error}", program.to_string_lossy());
+            None
+        }
+    };
+    family::kill_descendants(getpid());
+    let Some(status) = status else { return ExitCode::from(NOT_STARTED) };
+    // fencepost may be gone.
+    let _ = rustix::io::write(io::stdin(), &status.to_ne_bytes());
+    ExitCode::SUCCESS
+}
+
+/// Returns the wait status of the program. It also waits for the adopted processes that end before.
+fn wait_for(program: Pid) -> Option<i32> {
+    loop {
+        match wait(WaitOptions::empty()) {
+            Ok(Some((child, status))) if child == program => return Some(status.as_raw()),
+            Ok(_) | Err(Errno::INTR) => {}
+            Err(_) => return None,
+        }
     }
-    ExitCode::from(NOT_STARTED)
 }
 
 /// Returns the command that starts another command in this way.
@@ -32,7 +63,7 @@ pub fn wrapped(command: &Command, fencepost: &Path) -> io::Result<Command> {
         return Err(io::Error::new(ErrorKind::NotFound, "there is no such program"));
     }
     let mut wrapped = Command::new(fencepost);
-    wrapped.arg(ARGUMENT).arg(program).args(command.get_args()).stdin(Stdio::piped());
+    wrapped.arg(ARGUMENT).arg(program).args(command.get_args());
     for (name, value) in command.get_envs() {
         match value {
             Some(value) => wrapped.env(name, value),
