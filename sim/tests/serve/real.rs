@@ -23,7 +23,7 @@ fn a_real_redis_has_the_commands_that_job_queues_need() {
     let mut client = served.client("redis");
     for (command, answer) in [
         (&["LPUSH", "list", "a"][..], "1"),
-        (&["BLPOP", "list", "1"], "list a"),
+        (&["BRPOP", "list", "1"], "list a"),
         (&["SADD", "set", "a"], "1"),
         (&["ZADD", "zset", "1", "a"], "1"),
         (&["EVAL", "return cjson.encode({1, 2})", "0"], "[1,2]"),

@@ -138,7 +138,7 @@ pub enum Command {
     /// Judges a real program in any language: runs copies of it against simulated servers and a shop, under faults.
     ///
     /// The program prints `fencepost: acquired` when it has the lock, and `fencepost: released` when it no longer has it. The exit code is 0
-    /// if the run shows no violation, and 1 if it shows one. It is 4 if no moment came for a fault, so that the run says nothing about it.
+    /// if the run shows no violation, and 1 if it shows one. It is 4 if the run could not have shown a failure; the result then has the cause and the next step.
     #[command(
         after_help = "Example: fencepost try --copies 3 --on sentinel --faults pause,failover -- python3 my_worker.py"
     )]

@@ -1,11 +1,11 @@
 //! `fencepost try`.
 
 use std::ffi::OsString;
-use std::fmt;
 use std::io::{self, Write as _};
 use std::os::unix::net::UnixStream;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
+use std::{fmt, fs};
 
 use clap::ValueEnum;
 use fencepost::judge::{Level, ViolationKind};
@@ -13,9 +13,13 @@ use fencepost::scenario::Backend;
 use fencepost::trial::{self, End, Repeats, Settings, Trial, Trials, Trouble};
 use fencepost_faults::show;
 use fencepost_faults::toml::{parse_duration, same_name};
+use indicatif::{ProgressBar, ProgressStyle};
 use miette::{IntoDiagnostic as _, Report, WrapErr as _, miette};
 
 use super::{Ending, Failed, output, serve, shrink};
+
+/// How often a plan that fails runs, unless the user says otherwise.
+const REPEATS: u32 = 3;
 
 #[derive(clap::Args)]
 pub struct Arguments {
@@ -31,8 +35,8 @@ pub struct Arguments {
     /// The release that the simulated servers run, such as redis-8.4, valkey-9 or zookeeper-3.9.
     #[arg(long, value_name = "VERSION", conflicts_with = "with")]
     release: Option<String>,
-    /// The faults, separated by commas: pause, crash, partition, delay, drop-connection, restart, failover, or none. Each begins while a
-    /// copy has the lock.
+    /// The faults, separated by commas: pause, late-write, crash, partition, delay, drop-connection, restart, failover, master-dies,
+    /// master-dies-replica-behind, or none. Each begins while a copy has the lock.
     #[arg(long, value_name = "FAULTS", default_value_t = Troubles(usual().troubles), value_parser = read_troubles)]
     faults: Troubles,
     /// The number of pieces in the shop.
@@ -41,17 +45,23 @@ pub struct Arguments {
     /// Decides which grant the first fault hits.
     #[arg(long, default_value_t = usual().seed)]
     seed: u64,
-    /// A run ends after this time at the latest.
-    #[arg(long, value_name = "TIME", default_value_t = Time(usual().limit), value_parser = read_time)]
-    limit: Time,
-    /// A copy that waits longer for the lock is a violation. The lease is added for each fault.
+    /// A run ends after this time at the latest. Without it, the limit follows the program's start and its lease.
+    #[arg(long, value_name = "TIME", value_parser = read_limit)]
+    limit: Option<Time>,
+    /// A copy that waits longer for the lock is a violation. Each fault adds its length, and at least the lease.
     #[arg(long, value_name = "TIME", default_value_t = usual_wait(), value_parser = read_time)]
     max_wait: Time,
     /// Violations of these kinds are no failure, separated by commas. `overlaps` names all kinds of that level.
     #[arg(long, value_name = "KINDS", value_delimiter = ',', value_parser = read_accepted)]
     accept: Vec<Accepted>,
+    /// A shell command that prepares your own database before each run.
+    #[arg(long, value_name = "COMMAND", value_parser = read_command)]
+    setup: Option<OsString>,
+    /// A shell command that checks your own database after each run. If it fails, the program has lost data.
+    #[arg(long, value_name = "COMMAND", value_parser = read_command)]
+    verify: Option<OsString>,
     /// A plan that fails runs this many times in all.
-    #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=1_000))]
+    #[arg(long, value_name = "N", default_value_t = REPEATS, value_parser = clap::value_parser!(u32).range(1..=1_000))]
     repeat: u32,
     /// Runs your own Redis or Valkey server in place of the simulated one, for commands that the model does not have: redis-server.
     #[arg(long, value_name = "SERVER")]
@@ -128,11 +138,22 @@ fn read_copies() -> clap::builder::RangedI64ValueParser<u16> {
 }
 
 fn read_troubles(text: &str) -> Result<Troubles, String> {
-    if text.trim() == "none" {
+    if same_name(text.trim(), ["none"]).is_some() {
         return Ok(Troubles(Vec::new()));
     }
     let troubles: Result<_, _> = text.split(',').map(str::parse).collect();
-    troubles.map(Troubles).map_err(|error| format!("{error}"))
+    troubles.map(Troubles).map_err(|error| format!("{error}; `none` alone means no fault"))
+}
+
+fn read_limit(text: &str) -> Result<Time, String> {
+    let limit = read_time(text)?;
+    let is_enough = limit.0 >= Duration::from_secs(1);
+    is_enough.then_some(limit).ok_or_else(|| "a run needs 1s or more".to_owned())
+}
+
+/// An empty command always succeeds. It is mostly a variable of the shell that is not set.
+fn read_command(text: &str) -> Result<OsString, &'static str> {
+    if text.trim().is_empty() { Err("expected a shell command") } else { Ok(text.into()) }
 }
 
 fn read_time(text: &str) -> Result<Time, String> {
@@ -140,21 +161,21 @@ fn read_time(text: &str) -> Result<Time, String> {
 }
 
 pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
+    arguments.out.as_deref().map_or(Ok(()), check_writable)?;
     let fencepost = std::env::current_exe().into_diagnostic().wrap_err("cannot find fencepost")?;
     let stop =
         serve::listen_for_the_end().into_diagnostic().wrap_err("cannot listen for Ctrl-C")?;
     let trials = Trials::open(settings(arguments)?, &fencepost).into_diagnostic()?;
-    let first = trials.run(&stop).into_diagnostic()?;
-    for line in &first.misspelt {
-        eprintln!("{line}");
-    }
-    if let Some(complaint) = complaint(&first) {
-        return Err(complaint.into());
+    let first = run(&trials, &stop, "run 1")?;
+    if let Some((message, help)) = trial::complaint(&first) {
+        first.misspelt.iter().for_each(|line| eprintln!("{line}"));
+        return Err(miette!(help = help, "{message}").into());
     }
     let is_text = arguments.format == TrialFormat::Text && arguments.out.is_none();
     let replay = replay(arguments);
     if is_text {
-        output::to_stdout(|out| write_text(out, &first, &replay))?;
+        let colour = output::wants_colour(&io::stdout());
+        output::to_stdout(|out| write_text(out, &first, &replay, colour))?;
     }
     let repeats = repeat(arguments, &trials, &first, &stop)?;
     let has_failed = repeats.failed > 0;
@@ -179,7 +200,7 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
     let write = |out: &mut output::Out<'_>| match arguments.format {
         TrialFormat::Text => {
             if !is_text {
-                write_text(out, &first, &replay)?;
+                write_text(out, &first, &replay, false)?;
             }
             closing(out)
         }
@@ -210,7 +231,10 @@ fn settings(arguments: &Arguments) -> Result<Settings, Report> {
     }
     settings.troubles = arguments.faults.0.clone();
     (settings.stock, settings.seed) = (arguments.stock, arguments.seed);
-    (settings.limit, settings.max_wait) = (arguments.limit.0, Some(arguments.max_wait.0));
+    settings.limit = arguments.limit.map_or(settings.limit, |limit| limit.0);
+    settings.limit_follows_lease = arguments.limit.is_none();
+    settings.max_wait = Some(arguments.max_wait.0);
+    (settings.setup, settings.verify) = (arguments.setup.clone(), arguments.verify.clone());
     settings.with = arguments.with.clone();
     settings.accept = arguments.accept.iter().flat_map(|one| one.kinds.clone()).collect();
     Ok(settings)
@@ -225,7 +249,8 @@ fn repeat(
 ) -> Result<Repeats, Report> {
     let mut repeats = Repeats { runs: 1, failed: u32::from(first.has_failed()) };
     while first.has_failed() && first.end != End::Interrupted && repeats.runs < arguments.repeat {
-        let again = trials.run(stop).into_diagnostic()?;
+        let again =
+            run(trials, stop, &format!("run {} of {}", repeats.runs + 1, arguments.repeat))?;
         if again.end == End::Interrupted {
             break;
         }
@@ -235,54 +260,75 @@ fn repeat(
     Ok(repeats)
 }
 
-fn write_text(out: &mut output::Out<'_>, trial: &Trial, replay: &str) -> io::Result<()> {
-    let colour = output::wants_colour(&io::stdout());
-    output::page(out, &trial.scenario, &trial.outcome, colour, Some(replay))?;
-    out.write_all(trial::closing(trial).as_bytes())
+fn write_text(
+    out: &mut output::Out<'_>,
+    trial: &Trial,
+    replay: &str,
+    colour: bool,
+) -> io::Result<()> {
+    out.write_all(trial::text(trial, replay, colour, output::width()).as_bytes())
 }
 
-/// Explains why a run says nothing about the lock: no copy has ever had it.
-fn complaint(trial: &Trial) -> Option<Report> {
-    if trial.outcome.verdict.waits.grants > 0 || trial.end == End::Interrupted {
-        return None;
-    }
-    let failed = trial.copies.iter().find(|copy| copy.failed);
-    let copy = failed.or_else(|| trial.copies.first())?;
-    let message = match (&copy.ended, failed) {
-        (Some(status), Some(copy)) => {
-            format!("{} ended with {status} before a copy had the lock", copy.name)
+/// Runs the program once. A terminal shows meanwhile what the run waits for.
+fn run(trials: &Trials, stop: &UnixStream, name: &str) -> Result<Trial, Report> {
+    let line = ProgressBar::new_spinner().with_prefix(name.to_owned());
+    line.set_style(
+        ProgressStyle::with_template("{spinner} {prefix}, {elapsed}: {wide_msg}")
+            .into_diagnostic()?,
+    );
+    let trial = trials.run_and_tell(stop, &mut |status| line.set_message(status.to_owned()));
+    line.finish_and_clear();
+    trial.into_diagnostic()
+}
+
+/// Fails if the result could not be written to this file. A trial takes too long to learn that afterwards.
+fn check_writable(path: &Path) -> Result<(), Report> {
+    let target = fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
+    let checked = match fs::metadata(&target) {
+        Ok(metadata) if metadata.is_dir() => Err(io::ErrorKind::IsADirectory.into()),
+        // To open a pipe would end it for its reader.
+        Ok(metadata) if !metadata.is_file() => Ok(()),
+        _ => {
+            let mut beside = target.into_os_string();
+            beside.push(format!(".{}{}", std::process::id(), output::PART));
+            fs::File::create(&beside).and_then(|_| fs::remove_file(&beside))
         }
-        _ => "no copy printed `fencepost: acquired`, so there is nothing to judge".to_owned(),
     };
-    let lines = copy.last_lines();
-    let help = match lines.is_empty() {
-        true => format!("{} printed nothing", copy.name),
-        false => format!("{} printed:\n{}", copy.name, lines.join("\n")),
-    };
-    Some(miette!(help = help, "{message}"))
+    checked.into_diagnostic().wrap_err_with(|| format!("cannot write {}", path.display()))
 }
 
 /// The command that runs the same plan again.
 fn replay(arguments: &Arguments) -> String {
-    let mut words = vec!["fencepost".to_owned(), "try".to_owned()];
-    let (limit, max_wait) = (arguments.limit, arguments.max_wait);
-    let limit = (limit != Time(usual().limit)).then(|| ("--limit", limit.to_string()));
-    let max_wait = (max_wait != usual_wait()).then(|| ("--max-wait", max_wait.to_string()));
+    let text = |value: &OsString| value.to_string_lossy().into_owned();
     let accept: Vec<&str> = arguments.accept.iter().map(|one| one.name).collect();
-    let accept = (!accept.is_empty()).then(|| ("--accept", accept.join(",")));
-    let with = arguments.with.as_ref();
-    let with = with.map(|with| ("--with", with.to_string_lossy().into_owned()));
+    let format =
+        arguments.format.to_possible_value().filter(|_| arguments.format != TrialFormat::Text);
     let options = [
-        ("--copies", arguments.copies.to_string()),
-        ("--on", arguments.on.as_str().to_owned()),
-        ("--faults", arguments.faults.to_string()),
-        ("--stock", arguments.stock.to_string()),
-        ("--seed", arguments.seed.to_string()),
+        ("--copies", Some(arguments.copies.to_string())),
+        ("--on", Some(arguments.on.as_str().to_owned())),
+        ("--release", arguments.release.clone()),
+        ("--faults", Some(arguments.faults.to_string())),
+        ("--stock", Some(arguments.stock.to_string())),
+        ("--seed", Some(arguments.seed.to_string())),
+        ("--limit", arguments.limit.map(|limit| limit.to_string())),
+        (
+            "--max-wait",
+            (arguments.max_wait != usual_wait()).then(|| arguments.max_wait.to_string()),
+        ),
+        ("--accept", (!accept.is_empty()).then(|| accept.join(","))),
+        ("--setup", arguments.setup.as_ref().map(text)),
+        ("--verify", arguments.verify.as_ref().map(text)),
+        ("--repeat", (arguments.repeat != REPEATS).then(|| arguments.repeat.to_string())),
+        ("--with", arguments.with.as_ref().map(text)),
+        ("--format", format.map(|format| format.get_name().to_owned())),
+        ("--out", arguments.out.as_ref().map(|path| path.to_string_lossy().into_owned())),
     ];
-    let options = options.into_iter().chain(limit).chain(max_wait).chain(accept).chain(with);
-    words.extend(options.flat_map(|(name, value)| [name.to_owned(), value]));
+    let mut words = vec!["fencepost".to_owned(), "try".to_owned()];
+    words.extend(
+        options.into_iter().filter_map(|(name, value)| Some([name.to_owned(), value?])).flatten(),
+    );
     words.push("--".to_owned());
-    words.extend(arguments.command.iter().map(|word| word.to_string_lossy().into_owned()));
+    words.extend(arguments.command.iter().map(text));
     let line = shlex::try_join(words.iter().map(String::as_str));
     line.unwrap_or_else(|_| words.join(" "))
 }

@@ -47,6 +47,8 @@ pub use self::jsonl::jsonl;
 pub use self::operations::operations;
 pub use self::perfetto::perfetto;
 pub use self::shiviz::{SHIVIZ_REGEX, shiviz};
+#[cfg(feature = "try")]
+pub(crate) use self::text::parts;
 pub use self::text::{TextOptions, text, write_text};
 pub use self::trace::trace;
 pub use crate::run_report::{FaultReport, RunReport, ViolationReport, WaitsReport, json};

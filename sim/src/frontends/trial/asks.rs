@@ -64,6 +64,22 @@ fn of_redis(words: &[Bytes]) -> Option<Ask> {
     Some(Ask { lock: key.clone().into(), form: Form::Script(words.len()), lease: None })
 }
 
+/// Returns whether a command names this lock, as a holder's check or renewal does.
+pub fn names(message: &Message, lock: &Name) -> bool {
+    match message {
+        Message::Redis(words) => words.iter().skip(1).any(|word| word == lock.as_bytes()),
+        Message::ZooKeeper(packet) => match &**packet {
+            Packet::Request {
+                op:
+                    Op::Exists { path, .. } | Op::GetData { path, .. } | Op::GetChildren { path, .. },
+                ..
+            } => path.as_bytes().starts_with(lock.as_bytes()),
+            _ => false,
+        },
+        _ => false,
+    }
+}
+
 /// Returns whether a command of a client gives back a place in this queue of znodes.
 pub fn leaves_queue(message: &Message, lock: &Name) -> bool {
     let Message::ZooKeeper(packet) = message else { return false };

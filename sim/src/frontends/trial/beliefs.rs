@@ -1,15 +1,16 @@
 //! What each copy believes about the lock. The copies' lines and commands become the notes that a
 //! simulated client writes.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use fencepost_models::machine::{Context, InputId, NodeId};
 use fencepost_models::message::Message;
 use fencepost_models::note::{Freed, Name, Note};
+use fencepost_models::redis::resp::Reply;
 use fencepost_models::zookeeper::protocol::Packet;
 
-use super::asks::{Ask, Form, leaves_queue};
+use super::asks::{Ask, Form, leaves_queue, names};
 use super::bounds::Expiry;
 use super::protocol::Belief;
 use crate::owners::Deed;
@@ -22,35 +23,62 @@ const NEWS: Duration = Duration::from_millis(100);
 /// The name of the lock if the copies ask no server for one.
 const UNNAMED: Name = Name::from_static("lock");
 
+/// Of the keys that a copy has asked for since its last hold, this many can be its lock.
+const MOST_ASKS: usize = 8;
+
+/// What a server has done to the lock.
+pub enum Change {
+    /// The holder's own command has taken the lock from this copy. It has begun to release the lock, and
+    /// may say so only when the next copy has it.
+    Released(usize),
+    Expired,
+}
+
 /// What the copies believe, and what the servers say about the lock.
 #[derive(Default)]
 pub struct Beliefs {
     /// The time of the current turn.
     pub now: SimTime,
     copies: Vec<Client>,
-    /// The lock that all copies use. Until one of them has it, it is the last that one asked for.
+    /// The first lock that a copy has had. All copies should use it.
     lock: Option<Name>,
+    /// All locks that copies have had.
+    keys: BTreeSet<Name>,
     /// The forms of the commands that have brought a copy the lock.
     forms: BTreeSet<Form>,
-    /// The longest lease that a server has granted. Locks of ZooKeeper end with their session.
-    pub lease: Option<Duration>,
-    /// The server that has last granted the lock.
-    pub home: Option<NodeId>,
+    /// What is known of each key that a copy has asked for. A job queue has locks of its own.
+    asked: BTreeMap<Name, Key>,
+    /// The longest session of ZooKeeper, with which its locks end.
+    session: Option<Duration>,
+    /// The leader of ZooKeeper.
+    leader: Option<NodeId>,
+    /// The copies that have sent a message since the stage last took them.
+    pub senders: BTreeSet<usize>,
     /// The last copy that has sent a command while it had the lock.
     last: Option<usize>,
     /// Whether a copy has said a token.
     pub has_tokens: bool,
 }
 
+#[derive(Default)]
+struct Key {
+    /// The longest lease.
+    lease: Option<Duration>,
+    /// The server that has last granted it.
+    home: Option<NodeId>,
+}
+
 struct Client {
     node: NodeId,
-    /// The number of the hold, if it believes that it has the lock.
-    hold: Option<u32>,
+    /// The lock that it believes it has, and the number of the hold.
+    hold: Option<(Name, u32)>,
     holds: u32,
-    token: Option<u64>,
     /// The lock that it waits for, and since when.
     waits: Option<(Name, SimTime)>,
-    asked: Option<Ask>,
+    /// Its requests since its last hold, the latest last.
+    asks: Vec<Ask>,
+    /// It has sent a command that names the lock it has, and has no answer yet.
+    is_looking: bool,
     /// The last message that it got.
     answer: Option<(RecordId, SimTime)>,
 }
@@ -62,9 +90,9 @@ impl Beliefs {
             node,
             hold: None,
             holds: 0,
-            token: None,
             waits: None,
-            asked: None,
+            asks: Vec::new(),
+            is_looking: false,
             answer: None,
         };
         Self { copies: nodes.map(client).collect(), ..Self::default() }
@@ -79,9 +107,33 @@ impl Beliefs {
         self.copies.get(copy).is_some_and(|copy| copy.hold.is_some())
     }
 
-    /// Returns the token that a copy has said for its current hold.
-    pub fn token(&self, copy: usize) -> Option<u64> {
-        self.copies.get(copy)?.token
+    pub fn is_held(&self) -> bool {
+        self.copies.iter().any(|copy| copy.hold.is_some())
+    }
+
+    /// Returns the copies that wait for a lock.
+    pub fn waiting(&self) -> Vec<usize> {
+        (0..self.copies.len()).filter(|copy| self.copies[*copy].waits.is_some()).collect()
+    }
+
+    /// Returns whether a copy has asked for a lock, or has said that it has one.
+    pub fn uses_lock(&self) -> bool {
+        !self.asked.is_empty() || self.copies.iter().any(|copy| copy.holds > 0)
+    }
+
+    pub fn keys(&self) -> impl Iterator<Item = &Name> {
+        self.keys.iter()
+    }
+
+    /// Returns the longest lease of the lock.
+    pub fn lease(&self) -> Option<Duration> {
+        let leases = self.keys.iter().filter_map(|key| self.asked.get(key)?.lease);
+        leases.max().max(self.session)
+    }
+
+    /// Returns the server that has last granted the lock.
+    pub fn home(&self) -> Option<NodeId> {
+        self.leader.or_else(|| self.asked.get(self.lock.as_ref()?)?.home)
     }
 
     pub fn lock(&self) -> Name {
@@ -101,44 +153,40 @@ impl Beliefs {
 
     /// Returns when the lock is free again if its holder stops.
     pub fn expiry(&self) -> Expiry {
-        match (self.lease, self.form()) {
+        match (self.lease(), self.form()) {
             (Some(lease), _) => Expiry::After(lease),
-            (None, Some(Form::SetNew | Form::Script(_))) if self.home.is_some() => Expiry::Never,
+            (None, Some(Form::SetNew | Form::Script(_))) if self.home().is_some() => Expiry::Never,
             (None, _) => Expiry::Unknown,
         }
     }
 
     /// A copy sends a message to a server.
     pub fn hear(&mut self, node: NodeId, message: &Message, context: &mut Context<'_>) {
-        let now = self.now;
         let Some(number) = self.copy(node) else { return };
-        let lock = self.lock.clone();
+        self.senders.insert(number);
         let copy = &mut self.copies[number];
-        if copy.hold.is_some() {
+        if let Some((lock, _)) = &copy.hold {
             self.last = Some(number);
-        }
-        if let (Some(_), Some(lock)) = (copy.hold, &lock) {
+            copy.is_looking |= names(message, lock);
             if leaves_queue(message, lock) {
                 self.release(number, context);
             }
             return;
         }
         let Some(ask) = Ask::of(message) else { return };
-        if self.forms.is_empty() {
-            self.lock = Some(ask.lock.clone());
-        } else if lock.as_ref() != Some(&ask.lock) || !self.forms.contains(&ask.form) {
-            // Another key, or a script that gives back what the copy has lost.
-            return;
-        }
-        self.lease = self.lease.max(ask.lease);
-        if copy.waits.as_ref().is_none_or(|(waits, _)| *waits != ask.lock) {
-            if let Some((lock, _)) = copy.waits.take() {
-                context.note(Note::GaveUp { lock, thread: 0 });
-            }
-            copy.waits = Some((ask.lock.clone(), now));
+        let key = self.asked.entry(ask.lock.clone()).or_default();
+        key.lease = key.lease.max(ask.lease);
+        // Otherwise it is another key, or a script that gives back what the copy has lost.
+        let is_for_lock =
+            self.lock.is_none() || self.keys.contains(&ask.lock) && self.forms.contains(&ask.form);
+        if is_for_lock && copy.waits.as_ref().is_none_or(|(waits, _)| *waits != ask.lock) {
+            copy.give_up(context);
+            copy.waits = Some((ask.lock.clone(), self.now));
             context.note(Note::Acquiring { lock: ask.lock.clone(), thread: 0 });
         }
-        copy.asked = Some(ask);
+        copy.asks.retain(|earlier| earlier.lock != ask.lock);
+        copy.asks.push(ask);
+        copy.asks.drain(..copy.asks.len().saturating_sub(MOST_ASKS));
     }
 
     /// A copy says what it believes.
@@ -147,8 +195,7 @@ impl Beliefs {
             Belief::Acquired { token } => self.acquire(copy, token, context),
             Belief::Released => self.release(copy, context),
             Belief::Lost => {
-                let lock = self.lock();
-                if let Some(hold) = self.copies[copy].hold.take() {
+                if let Some((lock, hold)) = self.copies[copy].hold.take() {
                     let reason = "it says so";
                     context.note(Note::LockLost { lock, hold: Some(hold), reason });
                 }
@@ -156,26 +203,39 @@ impl Beliefs {
         }
     }
 
+    /// Returns the request that has brought a copy its lock: the last one. A script for a key without a
+    /// lease is the last choice, because it may only count the tokens.
+    fn granted(&self, copy: usize) -> Option<Ask> {
+        let asks = &self.copies[copy].asks;
+        let has_lease =
+            |ask: &Ask| self.asked.get(&ask.lock).is_some_and(|key| key.lease.is_some());
+        let likely =
+            asks.iter().rfind(|ask| !matches!(ask.form, Form::Script(_)) || has_lease(ask));
+        likely.or(asks.last()).cloned()
+    }
+
     fn acquire(&mut self, copy: usize, token: Option<u64>, context: &mut Context<'_>) {
         // Whoever says it twice has released the lock in between.
         self.release(copy, context);
         self.has_tokens |= token.is_some();
-        if let Some(asked) = &self.copies[copy].asked {
-            if self.forms.is_empty() {
-                self.lock = Some(asked.lock.clone());
-            }
-            self.forms.insert(asked.form);
+        let granted = self.granted(copy);
+        if let Some(ask) = &granted {
+            self.lock.get_or_insert_with(|| ask.lock.clone());
+            self.keys.insert(ask.lock.clone());
+            self.forms.insert(ask.form);
         }
-        let lock = self.lock();
+        let lock = granted.map_or_else(|| self.lock(), |ask| ask.lock);
         let client = &mut self.copies[copy];
-        if client.waits.take().is_none_or(|(waits, _)| waits != lock) {
+        if client.waits.take_if(|(waits, _)| *waits == lock).is_none() {
+            client.give_up(context);
             context.note(Note::Acquiring { lock: lock.clone(), thread: 0 });
         }
         let news = client.answer.filter(|(_, at)| self.now.saturating_since(*at) <= NEWS);
         let granted_by = news.map(|(record, _)| InputId(record.0));
         context.because(granted_by);
         client.holds += 1;
-        (client.hold, client.token) = (Some(client.holds), token);
+        client.asks.clear();
+        (client.hold, client.is_looking) = (Some((lock.clone(), client.holds)), false);
         context.note(Note::Acquired {
             lock,
             hold: client.holds,
@@ -186,79 +246,111 @@ impl Beliefs {
         });
     }
 
+    /// Ends the wait of a copy for a key that has turned out to be no lock of the program.
+    pub fn end_stray_wait(&mut self, copy: usize, context: &mut Context<'_>) {
+        let client = &mut self.copies[copy];
+        if self.lock.is_some()
+            && client.waits.as_ref().is_some_and(|(key, _)| !self.keys.contains(key))
+        {
+            client.give_up(context);
+        }
+    }
+
     /// A copy gives the lock back, if it believes that it has it.
     pub fn release(&mut self, copy: usize, context: &mut Context<'_>) {
-        let lock = self.lock();
-        if let Some(hold) = self.copies[copy].hold.take() {
+        if let Some((lock, hold)) = self.copies[copy].hold.take() {
             context.note(Note::Releasing { lock, hold });
         }
     }
 
     /// The process of a copy has ended by itself.
     pub fn end(&mut self, copy: usize, context: &mut Context<'_>) {
-        let lock = self.lock();
         let client = &mut self.copies[copy];
-        if let Some(hold) = client.hold.take() {
+        if let Some((lock, hold)) = client.hold.take() {
             context.note(Note::Abandoned { lock, hold });
         }
-        if let Some((lock, _)) = client.waits.take() {
-            context.note(Note::GaveUp { lock, thread: 0 });
-        }
+        client.give_up(context);
     }
 
     /// A fault has killed the process of a copy.
     pub fn die(&mut self, copy: usize) {
         let client = &mut self.copies[copy];
-        (client.hold, client.token, client.waits) = (None, None, None);
+        (client.hold, client.waits) = (None, None);
+        client.asks.clear();
     }
 
-    /// A copy has got a message.
-    pub fn answer(&mut self, copy: usize, record: RecordId, at: SimTime, message: &Message) {
-        self.copies[copy].answer = Some((record, at));
+    /// A copy has got a message. Returns whether it answers a holder's look at its lock.
+    pub fn answer(
+        &mut self,
+        copy: usize,
+        record: RecordId,
+        at: SimTime,
+        message: &Message,
+    ) -> bool {
         if let Message::ZooKeeper(packet) = message
             && let Packet::Connected(session) = &**packet
             && session.timeout_ms > 0
         {
             let timeout = Duration::from_millis(session.timeout_ms.into());
-            self.lease = self.lease.max(Some(timeout));
+            self.session = self.session.max(Some(timeout));
         }
+        // After an error such as `NOSCRIPT`, the copy asks again.
+        let is_error = match message {
+            Message::RedisReply(reply) => matches!(reply, Reply::Error(_)),
+            Message::Bytes(bytes) => bytes.starts_with(b"-"),
+            _ => false,
+        };
+        let client = &mut self.copies[copy];
+        client.answer = Some((record, at));
+        std::mem::take(&mut client.is_looking) && client.hold.is_some() && !is_error
     }
 
-    /// A server has noted something. Returns the copy whose own command has taken the lock from it.
-    /// It has begun to release the lock, and may say so only when the next copy has it.
+    /// A server has noted something. Returns what that means for the lock.
     pub fn follow(
         &mut self,
         history: &History,
         record: &Record,
         note: &Note,
         unix_time: Duration,
-    ) -> Option<usize> {
+    ) -> Option<Change> {
         if let Note::ZnodeCreated { .. } = note {
             // Leaders write that.
-            self.home = Some(record.node);
+            self.leader = Some(record.node);
         }
         let (name, deed) = Deed::of(note)?;
-        if self.lock.as_ref().is_none_or(|lock| name != lock.as_bytes()) {
-            return None;
-        }
+        let name = Name::from(bytes::Bytes::copy_from_slice(name));
         let asker = history.brought_by(record).map(|message| history.message(message).from);
+        // A real server does not say which client has deleted the key.
+        let by = asker.map_or(self.last, |asker| self.copy(asker));
         match deed {
             Deed::Granted { until_ms, .. } => {
+                let key = self.asked.get_mut(&name)?;
                 // Replicas note it too, because of a message from their master.
-                if asker.is_some_and(|asker| self.copy(asker).is_some()) {
-                    self.home = Some(record.node);
+                if asker.and(by).is_some() {
+                    key.home = Some(record.node);
                 }
                 let left =
                     until_ms.map(|until| Duration::from_millis(until).saturating_sub(unix_time));
-                self.lease = self.lease.max(left);
+                key.lease = key.lease.max(left);
                 None
             }
             Deed::Freed { cause: Freed::Released, .. } => {
-                // A real server does not say which client has deleted the key.
-                let by = asker.map_or(self.last, |asker| self.copy(asker));
-                by.filter(|copy| self.holds(*copy))
+                let client = &mut self.copies[by?];
+                if !self.keys.contains(&name) && asker.is_some() {
+                    client.asks.retain(|ask| ask.lock != name);
+                }
+                client.hold.as_ref().filter(|(lock, _)| *lock == name).and(by).map(Change::Released)
             }
-            Deed::Freed { .. } | Deed::Shared => None,
+            Deed::Freed { .. } => self.keys.contains(&name).then_some(Change::Expired),
+            Deed::Shared => None,
+        }
+    }
+}
+
+impl Client {
+    fn give_up(&mut self, context: &mut Context<'_>) {
+        if let Some((lock, _)) = self.waits.take() {
+            context.note(Note::GaveUp { lock, thread: 0 });
         }
     }
 }

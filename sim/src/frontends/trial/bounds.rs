@@ -6,6 +6,7 @@ use std::time::Duration;
 use rustix::net::{RecvFlags, recv};
 
 use super::settings::Settings;
+use crate::world::SimTime;
 
 /// A lock that is free for this long after the end of its lease is stuck, if a copy waits for it.
 const STUCK_AFTER_LEASE: Duration = Duration::from_secs(10);
@@ -26,6 +27,18 @@ const NO_LEASE: Duration = Duration::from_secs(3);
 /// A fault waits for this long if only the servers know how long a lock lasts.
 const UNKNOWN_LEASE: Duration = Duration::from_secs(45);
 
+/// A fault waits for this much longer if no other copy has asked for the lock: they may still start.
+pub const SLOW_RIVAL: Duration = Duration::from_secs(60);
+
+/// A program may take this long until its first request, unless the user has set a limit.
+const SLOW_START: Duration = Duration::from_secs(300);
+
+/// A lease that has not ended this long after its time was renewed.
+const RENEWED: Duration = Duration::from_secs(3);
+
+/// No fault waits for a longer lease, unless the user has set a limit.
+const LONGEST_LEASE: Duration = Duration::from_secs(600);
+
 /// When a lock is free again if its holder stops.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Expiry {
@@ -45,13 +58,33 @@ impl Expiry {
             Self::Unknown => UNKNOWN_LEASE,
         }
     }
+
+    /// Returns the time within which another copy has the lock. A copy may sleep for a whole lease
+    /// between two tries, as python-redis-lock does.
+    pub const fn until_taken(self) -> Duration {
+        match self {
+            Self::After(lease) => lease.saturating_mul(2).saturating_add(ROUND),
+            Self::Never | Self::Unknown => self.enough(),
+        }
+    }
+
+    /// Returns the time after which a holder that still has the lock must have renewed it.
+    pub const fn until_renewed(self) -> Duration {
+        match self {
+            Self::After(lease) => lease.saturating_add(RENEWED),
+            Self::Never | Self::Unknown => self.enough(),
+        }
+    }
 }
 
 /// The bounds of one trial.
 #[derive(Clone, Copy, Debug)]
 pub struct Bounds {
-    /// A run lasts no longer than this.
-    pub limit: Duration,
+    limit: Duration,
+    follows_lease: bool,
+    faults: u32,
+    /// How long the servers need to replace a master, if one dies in this trial.
+    replacement: Duration,
     /// How long the servers may need after the faults of this trial.
     recovery: Duration,
     max_wait: Option<Duration>,
@@ -64,16 +97,56 @@ impl Bounds {
             // Nothing but the lease can keep the lock from other copies.
             false => Duration::ZERO,
         };
-        Self { limit: settings.limit, recovery, max_wait: settings.max_wait }
+        let has_death = settings.troubles.iter().any(|trouble| trouble.kills_master());
+        let noticed = settings.backend.replaces_after().filter(|_| has_death).unwrap_or_default();
+        Self {
+            limit: settings.limit,
+            follows_lease: settings.limit_follows_lease,
+            faults: u32::try_from(settings.troubles.len()).unwrap_or(u32::MAX),
+            // The election follows, and then the clients have to find the new master.
+            replacement: noticed.saturating_mul(2),
+            recovery,
+            max_wait: settings.max_wait,
+        }
     }
 
-    /// Returns how long a fault waits for another copy to get the lock.
-    pub fn patience(&self, expiry: Expiry) -> Duration {
-        let enough = match expiry {
-            Expiry::After(lease) => lease.saturating_add(ROUND),
-            Expiry::Never | Expiry::Unknown => expiry.enough(),
-        };
-        enough.min(self.limit.saturating_sub(AFTERMATH).max(self.limit / 2))
+    /// Returns the time at which a run ends at the latest. It has begun at `began`, and the two other
+    /// times are those of the first request and of the first grant.
+    pub fn deadline(
+        &self,
+        began: SimTime,
+        request: Option<SimTime>,
+        grant: Option<SimTime>,
+        expiry: Expiry,
+    ) -> SimTime {
+        match (request, grant) {
+            _ if !self.follows_lease => began + self.limit,
+            (None, None) => began + SLOW_START,
+            (Some(request), None) => request + self.limit,
+            (_, Some(grant)) => {
+                let each = self.until_replaced(expiry).min(self.longest_fault(expiry));
+                let calm = self.stuck_after(Some(expiry.enough().min(LONGEST_LEASE)));
+                grant
+                    + self
+                        .limit
+                        .saturating_add(each.saturating_mul(self.faults))
+                        .saturating_add(calm)
+            }
+        }
+    }
+
+    /// Returns the time within which a copy has the lock again after its master has died.
+    pub const fn until_replaced(&self, expiry: Expiry) -> Duration {
+        self.replacement.saturating_add(expiry.until_taken())
+    }
+
+    /// Returns the time after which a fault ends, whatever it waits for.
+    pub fn longest_fault(&self, expiry: Expiry) -> Duration {
+        match self.follows_lease {
+            true if expiry.enough() > LONGEST_LEASE => self.replacement + NO_LEASE,
+            true => Duration::MAX,
+            false => self.limit.saturating_sub(AFTERMATH).max(self.limit / 2),
+        }
     }
 
     /// Returns how long a lock can be free while a copy waits for it. A lock that is free for longer
@@ -121,12 +194,21 @@ mod tests {
     }
 
     #[test]
-    fn a_fault_outlasts_the_lease_if_the_limit_allows_it() {
+    fn the_limit_follows_the_lease_and_the_start_unless_the_user_has_set_it() {
+        let at = |seconds| SimTime::after(Duration::from_secs(seconds));
         let lease = Expiry::After(Duration::from_secs(60));
-        let mut bounds = bounds("redis", &[Trouble::Pause]);
-        assert!(bounds.patience(lease) < lease.enough());
-        bounds.limit = Duration::from_secs(300);
-        assert!(bounds.patience(lease) > lease.enough());
+        let mut bounds = bounds("redis", &[Trouble::Pause, Trouble::LateWrite]);
+        assert!(bounds.longest_fault(lease) < lease.enough());
+        assert_eq!(bounds.deadline(at(0), Some(at(20)), Some(at(20)), lease), at(60));
+        bounds.follows_lease = true;
+        assert!(bounds.longest_fault(lease) > lease.until_taken());
+        assert_eq!(bounds.deadline(at(0), None, None, Expiry::Unknown), at(300));
+        assert_eq!(bounds.deadline(at(0), Some(at(200)), None, lease), at(260));
+        assert_eq!(
+            bounds.deadline(at(0), Some(at(200)), Some(at(200)), lease),
+            at(200 + 60 + 2 * 130 + 70)
+        );
+        assert_eq!(bounds.longest_fault(Expiry::After(Duration::from_secs(3_600))), NO_LEASE);
     }
 
     #[test]

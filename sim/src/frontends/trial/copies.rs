@@ -168,12 +168,26 @@ impl Copy {
     }
 }
 
-/// Returns a line without control characters, and not too long.
+/// Returns a line without colours and control characters, and not too long.
 pub fn readable(line: &str) -> String {
-    line.replace('\t', "    ").chars().filter(|c| !c.is_control()).take(MOST_CHARACTERS).collect()
+    // These change the direction of the text that follows them.
+    let is_direction = |c: &char| matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    let plain = without_colours(line).replace('\t', "    ");
+    plain.chars().filter(|c| !c.is_control() && !is_direction(c)).take(MOST_CHARACTERS).collect()
 }
 
-fn describe(status: ExitStatus) -> String {
+/// Removes each `ESC [` up to its final character. Source: ECMA-48, 5.4, control sequences.
+pub fn without_colours(line: &str) -> String {
+    let mut parts = line.split("\u{1b}[");
+    let first = parts.next();
+    let rest = parts.map(|part| {
+        let end = part.trim_start_matches(|c| matches!(c, ' '..='?'));
+        end.strip_prefix(|c| matches!(c, '@'..='~')).unwrap_or(end)
+    });
+    first.into_iter().chain(rest).collect()
+}
+
+pub fn describe(status: ExitStatus) -> String {
     match (status.code(), status.signal()) {
         (Some(code), _) => format!("exit status {code}"),
         (_, Some(signal)) => format!("signal {signal}"),

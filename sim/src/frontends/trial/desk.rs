@@ -101,9 +101,11 @@ impl Desk {
 const fn note(request: ShopRequest, reply: ShopReply) -> Option<Note> {
     match (request, reply) {
         (_, ShopReply::Stock { stock }) => Some(Note::StockSeen { thread: 0, stock }),
-        (ShopRequest::Write { order, .. }, ShopReply::Taken | ShopReply::TakenBefore) => {
-            Some(Note::OrderPlaced { thread: 0, order })
-        }
+        (_, ShopReply::SoldOut) => Some(Note::SoldOut { thread: 0 }),
+        (
+            ShopRequest::Write { order, .. } | ShopRequest::Take { order },
+            ShopReply::Taken | ShopReply::TakenBefore,
+        ) => Some(Note::OrderPlaced { thread: 0, order }),
         (ShopRequest::Write { order, .. }, ShopReply::Fenced { mark }) => {
             Some(Note::OrderRefused { thread: 0, order, mark })
         }

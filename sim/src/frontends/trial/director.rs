@@ -1,44 +1,37 @@
-//! Decides when each fault begins and ends. It follows events: a fault begins while a copy has the
+//! Carries out the faults, one after the other. It follows events: a fault begins while a copy has the
 //! lock, and ends when another copy has worked with the lock.
 
 use std::collections::VecDeque;
 use std::time::Duration;
 
 use fencepost_faults::{Action, Fault, Groups, Start};
-use serde::Serialize;
 
 use super::End;
+use super::bounds::Expiry;
+use super::moments::{Aim, Moments, Seen};
+use super::strike::{
+    COPY_RESTARTS_AFTER, Inconclusive, SERVER_RESTARTS_AFTER, SHOWS_WITHIN, Situation, Strike,
+};
 use super::trouble::Trouble;
-use crate::world::Run;
-use crate::world::SimTime;
 use crate::world::history::FaultId;
 use crate::world::live::Live;
-
-/// A copy that has the lock for this long and asks the shop for nothing does not use the shop.
-const NO_VISIT: Duration = Duration::from_millis(300);
-
-/// How long a copy stays down after a crash.
-const COPY_RESTARTS_AFTER: Duration = Duration::from_secs(1);
-
-/// How long a server stays down.
-const SERVER_RESTARTS_AFTER: Duration = Duration::from_millis(500);
+use crate::world::{Run, SimTime};
 
 /// How much longer each message takes.
 const DELAY: Duration = Duration::from_secs(1);
 
-/// The next copy has worked with the lock after this time, whatever it does with it.
-const LONG_ENOUGH: Duration = Duration::from_secs(1);
+/// By how much the replicas are behind. It is the longer of the two lags that `check` tries.
+const LAG: Duration = Duration::from_secs(2);
 
-/// Something that a copy has done.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Seen {
-    Acquired(usize),
-    /// It is about to get the number of pieces that are left.
-    Reads(usize),
-    Ordered(usize),
-    /// It no longer has the lock.
-    Left(usize),
-}
+/// The lag ends if it keeps the lock from all copies for this long: they may wait for a replica.
+const LONGEST_LAG: Duration = Duration::from_secs(7);
+
+/// A run repeats at most this many faults that came at the wrong moment.
+const MOST_RETRIES: usize = 5;
+
+/// The message that a late write names. No message of the world has this name, so the network holds
+/// nothing: it could not let a message go on an event. The till holds the order.
+const ORDER: &str = "order";
 
 /// The nodes that faults can hit.
 pub struct Targets {
@@ -46,46 +39,32 @@ pub struct Targets {
     pub copies: Vec<String>,
     /// The servers, with the Sentinels.
     pub servers: Vec<String>,
+    /// The servers without the Sentinels.
+    pub with_data: Vec<String>,
     pub failover_targets: Vec<String>,
 }
 
-/// A fault that began and says little about the lock.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
-pub struct Inconclusive {
-    /// The name of the fault.
-    pub fault: &'static str,
-    /// The reason, as the end of a sentence: `it had no effect`.
-    pub reason: &'static str,
+/// The delay between a master and its replicas before the master dies.
+struct Lag {
+    fault: FaultId,
+    /// When the lock was last held, or not wanted.
+    served: SimTime,
+    is_over: bool,
 }
 
 /// The plan of one run.
 pub struct Director {
     targets: Targets,
     left: VecDeque<Trouble>,
-    /// The number of grants that pass before the first fault.
-    skips: u64,
-    /// The hold that the next fault hits, and when it began.
-    held: Option<(usize, SimTime)>,
-    /// Whether copies use the lock without asking the shop.
-    no_visits: bool,
-    current: Option<Current>,
-    /// The faults that are over, and when the director ended each.
-    past: Vec<(Current, SimTime)>,
+    pub moments: Moments,
+    current: Option<Strike>,
+    /// The faults that are over, and whether each was repeated at a better moment.
+    past: Vec<(Strike, bool)>,
+    lag: Option<Lag>,
+    /// The faults that had no length, and when the director ended each.
+    ends: Vec<(FaultId, SimTime)>,
     /// Since when no fault is active.
     calm_since: SimTime,
-}
-
-/// The active fault.
-struct Current {
-    fault: FaultId,
-    trouble: Trouble,
-    copy: usize,
-    began: SimTime,
-    /// When another copy got the lock.
-    succeeded: Option<SimTime>,
-    /// Another copy has worked with the lock.
-    is_used: bool,
 }
 
 impl Director {
@@ -93,11 +72,11 @@ impl Director {
         Self {
             targets,
             left: troubles.iter().copied().collect(),
-            skips: seed % 4,
-            held: None,
-            no_visits: false,
+            moments: Moments::new(seed),
             current: None,
             past: Vec::new(),
+            lag: None,
+            ends: Vec::new(),
             calm_since: SimTime::ZERO,
         }
     }
@@ -112,60 +91,107 @@ impl Director {
         self.left.iter().copied()
     }
 
-    /// Begins or ends a fault, if it is time. `server` is the server that has the lock, and `others`
-    /// the number of other copies that run. A fault ends after `patience`, even if no other copy gets the lock.
-    /// Returns whether something has changed.
-    pub fn turn(
-        &mut self,
-        seen: &[Seen],
-        server: Option<&str>,
-        others: impl Fn(usize) -> usize,
-        patience: Duration,
-        world: &mut Live<'_>,
-    ) -> bool {
-        let now = world.now();
+    pub const fn current(&self) -> Option<&Strike> {
+        self.current.as_ref()
+    }
+
+    /// Returns the faults that have begun.
+    pub fn strikes(&self) -> impl Iterator<Item = &Strike> {
+        self.past.iter().map(|(one, _)| one).chain(&self.current)
+    }
+
+    /// Returns the fault that waits for its moment.
+    fn due(&self) -> Option<Trouble> {
+        let next = self.left.front().copied().filter(|_| self.current.is_none())?;
+        (next != Trouble::MasterDiesReplicaBehind || self.lag.is_some()).then_some(next)
+    }
+
+    /// Returns when a fault begins if no event comes before.
+    pub fn next_time(&self) -> Option<SimTime> {
+        Some(self.moments.next_time(self.due()?)?.0)
+    }
+
+    /// Begins or ends a fault, if it is time. Returns whether something has changed.
+    pub fn turn(&mut self, seen: &[Seen], situation: &Situation<'_>, world: &mut Live<'_>) -> bool {
+        let (due, now) = (self.due(), situation.now);
+        let moment = self.moments.see(seen, due, now);
         if let Some(current) = &mut self.current {
-            seen.iter().for_each(|seen| current.see(*seen, now));
-            if !current.is_over(now, others(current.copy), patience) {
-                return false;
+            current.see(seen, situation);
+            let is_over = current.is_over(situation, self.moments.usual_length());
+            if is_over {
+                self.end_current(world);
             }
-            world.end_fault(current.fault);
-            self.past.extend(self.current.take().map(|current| (current, now)));
-            self.calm_since = now;
-            return true;
+            return is_over;
         }
-        let Some(trouble) = self.left.front().copied() else { return false };
-        let Some(copy) = self.moment(seen, now) else { return false };
-        let Ok(fault) = world.add_fault(&self.fault(trouble, copy, server)) else { return false };
+        let Some((trouble, (copy, aim))) = due.zip(moment) else {
+            return self.follow_lag(seen, situation, world);
+        };
+        let Ok(fault) = world.add_fault(&self.fault(trouble, copy, aim, situation.server)) else {
+            return false;
+        };
         self.left.pop_front();
-        self.held = None;
-        self.current =
-            Some(Current { fault, trouble, copy, began: now, succeeded: None, is_used: false });
+        self.moments.hit(copy);
+        self.current = Some(Strike::new(fault, trouble, copy, aim, now));
         true
     }
 
-    /// Returns the copy that a fault should hit now, if this is the moment for one: the copy has
-    /// the lock, and knows how many pieces are left.
-    fn moment(&mut self, seen: &[Seen], now: SimTime) -> Option<usize> {
-        for seen in seen {
-            match *seen {
-                Seen::Acquired(_) if self.skips > 0 => self.skips -= 1,
-                Seen::Acquired(copy) => self.held = self.held.or(Some((copy, now))),
-                Seen::Reads(copy) if self.held.is_some_and(|(held, _)| held == copy) => {
-                    return Some(copy);
-                }
-                Seen::Left(copy) if self.held.is_some_and(|(held, _)| held == copy) => {
-                    (self.held, self.no_visits) = (None, true);
-                }
-                _ => {}
-            }
+    fn end_current(&mut self, world: &mut Live<'_>) {
+        let Some(mut strike) = self.current.take() else { return };
+        let now = world.now();
+        if !strike.trouble.kills_master() {
+            world.end_fault(strike.fault);
+            self.ends.extend(strike.trouble.ends_by_event().then_some((strike.fault, now)));
         }
-        let (copy, since) = self.held?;
-        (self.no_visits || now.saturating_since(since) >= NO_VISIT).then_some(copy)
+        self.end_lag(world);
+        self.lag = None;
+        // A copy that uses the shop may not have read the stock when the time came.
+        let is_wrong = strike.is_missed || strike.aim == Aim::Time && self.moments.uses_shop;
+        let retries = self.past.iter().filter(|(_, is_repeated)| *is_repeated).count();
+        let is_repeated = is_wrong && retries < MOST_RETRIES && !strike.trouble.kills_master();
+        if is_repeated || strike.aim == Aim::Look && self.moments.has_earlier_look() {
+            self.left.push_front(strike.trouble);
+        }
+        (strike.ended, self.calm_since) = (Some(now), now);
+        self.past.push((strike, is_repeated));
     }
 
-    fn fault(&self, trouble: Trouble, copy: usize, server: Option<&str>) -> Fault {
-        let Targets { copies, servers, failover_targets } = &self.targets;
+    /// Lets the replicas fall behind at one grant, which shows the master, so that they lack the next.
+    fn follow_lag(
+        &mut self,
+        seen: &[Seen],
+        situation: &Situation<'_>,
+        world: &mut Live<'_>,
+    ) -> bool {
+        if let Some(lag) = &mut self.lag {
+            if situation.is_held || situation.waiting.is_empty() {
+                lag.served = situation.now;
+            }
+            return situation.now.saturating_since(lag.served) >= LONGEST_LAG
+                && self.end_lag(world);
+        }
+        let is_granted = seen.iter().any(|seen| matches!(seen, Seen::Acquired(_)));
+        let is_next = self.left.front() == Some(&Trouble::MasterDiesReplicaBehind);
+        let Some(master) = situation.server.filter(|_| is_granted && is_next) else { return false };
+        let other = self.targets.with_data.iter().filter(|name| *name != master).cloned().collect();
+        let action =
+            Action::Delay { groups: Groups { one: vec![master.to_owned()], other }, by: LAG };
+        let fault =
+            world.add_fault(&Fault { start: Start::At(Duration::ZERO), length: None, action });
+        self.lag = fault.ok().map(|fault| Lag { fault, served: situation.now, is_over: false });
+        self.lag.is_some()
+    }
+
+    /// Returns whether there was a lag.
+    fn end_lag(&mut self, world: &mut Live<'_>) -> bool {
+        let Some(lag) = self.lag.as_mut().filter(|lag| !lag.is_over) else { return false };
+        lag.is_over = true;
+        world.end_fault(lag.fault);
+        self.ends.push((lag.fault, world.now()));
+        true
+    }
+
+    fn fault(&self, trouble: Trouble, copy: usize, aim: Aim, server: Option<&str>) -> Fault {
+        let Targets { copies, servers, failover_targets, .. } = &self.targets;
         let node = copies[copy].clone();
         let groups = || Groups { one: vec![node.clone()], other: servers.clone() };
         let home = servers.iter().position(|name| Some(name.as_str()) == server).unwrap_or(0);
@@ -173,97 +199,72 @@ impl Director {
         // The replicas of a cluster are dealt out to the masters in turn.
         let target = failover_targets.get(home % failover_targets.len().max(1)).cloned();
         let (action, length) = match trouble {
-            Trouble::Pause => (Action::Pause { node }, None),
+            Trouble::LateWrite if aim == Aim::Order => {
+                let (to, message) = ("store".to_owned(), Some(ORDER.to_owned()));
+                (Action::HoldMessage { from: node, to, message }, None)
+            }
+            Trouble::Pause | Trouble::LateWrite => (Action::Pause { node }, None),
             Trouble::Crash => (Action::Crash { node }, Some(COPY_RESTARTS_AFTER)),
             Trouble::Partition => (Action::Partition(groups()), None),
             Trouble::Delay => (Action::Delay { groups: groups(), by: DELAY }, None),
             Trouble::DropConnection => (Action::DropConnection(groups()), None),
             Trouble::Restart => (Action::Crash { node: server }, Some(SERVER_RESTARTS_AFTER)),
             Trouble::Failover => (Action::Failover { node: target.unwrap_or(server) }, None),
+            Trouble::MasterDies | Trouble::MasterDiesReplicaBehind => {
+                (Action::PowerLoss { node: server }, None)
+            }
         };
         Fault { start: Start::At(Duration::ZERO), length, action }
     }
 
     /// Completes the outcomes of the faults: the world does not know how long the director let them
-    /// last, nor that a real process has stopped.
+    /// last, nor that a real process has stopped or that the till has held an order.
     pub fn complete(&self, run: &mut Run) {
-        for (outcome, place) in run.faults.iter_mut().zip(0..) {
-            if let Some(began) = outcome.began_at {
-                outcome.fault.start = Start::At(Duration::from_millis(began.as_millis()));
-            }
-            let mut past = self.past.iter().filter(|(one, _)| one.trouble.ends_by_event());
-            let known = past.find(|(one, _)| one.fault.0 == place);
-            if let (Some(began), Some((_, ended))) = (outcome.began_at, known) {
+        for (outcome, id) in run.faults.iter_mut().zip((0..).map(FaultId)) {
+            let Some(began) = outcome.began_at else { continue };
+            outcome.fault.start = Start::At(Duration::from_millis(began.as_millis()));
+            if let Some((_, ended)) = self.ends.iter().find(|(fault, _)| *fault == id) {
                 let millis = ended.saturating_since(began).as_millis();
                 let millis = u64::try_from(millis).unwrap_or(u64::MAX).max(1);
                 outcome.fault.length = Some(Duration::from_millis(millis));
             }
-            outcome.fired |= outcome.began_at.is_some() && outcome.fault.kind().is_of_processes();
+            if matches!(outcome.fault.action, Action::HoldMessage { .. }) {
+                (outcome.fired, outcome.hits) = (true, 1);
+            }
+            outcome.fired |= outcome.fault.kind().is_of_processes();
         }
     }
 
     /// Returns for how long the faults can have kept the lock from a copy that waits: each while it
     /// lasted, and at least for a lease, because its holder may not give the lock back.
     pub fn kept(&self, lease: Option<Duration>, now: SimTime) -> Duration {
-        let past = self.past.iter().map(|(one, ended)| (one, *ended));
-        let all = past.chain(self.current.iter().map(|one| (one, now)));
-        let each = all
-            .map(|(one, ended)| ended.saturating_since(one.began).max(lease.unwrap_or_default()));
-        each.fold(Duration::ZERO, Duration::saturating_add)
-    }
-
-    /// Returns the faults that began and say little. `run` is complete, and `enough` is the time after
-    /// which the lock passes to another copy if its holder stops.
-    pub fn inconclusive(&self, run: &Run, end: End, enough: Duration) -> Vec<Inconclusive> {
-        let now = run.history.end();
-        let past = self.past.iter().map(|(one, ended)| (one, *ended));
-        let all = past.chain(self.current.iter().map(|one| (one, now)));
-        let reason = |one: &Current, ended: SimTime| {
-            let has_fired = run.faults.get(one.fault.0 as usize).is_some_and(|fault| fault.fired);
-            let is_short = ended.saturating_since(one.began) < enough;
-            if end != End::AllEnded && now.saturating_since(ended) < LONG_ENOUGH {
-                Some("the run ended before it could do harm")
-            } else if !has_fired {
-                Some("it had no effect")
-            } else if one.trouble.ends_by_event() && one.succeeded.is_none() && is_short {
-                Some("it ended before another copy could get the lock")
-            } else {
-                None
-            }
+        let each = self.strikes().map(|one| one.length(now).max(lease.unwrap_or_default()));
+        let lag = if self.strikes().any(|one| one.trouble == Trouble::MasterDiesReplicaBehind) {
+            LONGEST_LAG
+        } else {
+            Duration::ZERO
         };
-        let weak = all.filter_map(|(one, ended)| {
-            Some(Inconclusive { fault: one.trouble.as_str(), reason: reason(one, ended)? })
-        });
-        weak.collect()
-    }
-}
-
-impl Current {
-    fn see(&mut self, seen: Seen, now: SimTime) {
-        match seen {
-            Seen::Acquired(copy) if copy != self.copy => {
-                self.succeeded.get_or_insert(now);
-            }
-            Seen::Ordered(copy) | Seen::Left(copy) if copy != self.copy => {
-                self.is_used |= self.succeeded.is_some();
-            }
-            _ => {}
-        }
+        each.fold(lag, Duration::saturating_add)
     }
 
-    fn is_over(&self, now: SimTime, others: usize, patience: Duration) -> bool {
-        let lasted = now.saturating_since(self.began);
-        match self.trouble {
-            Trouble::Crash => lasted >= COPY_RESTARTS_AFTER,
-            Trouble::Restart => lasted >= SERVER_RESTARTS_AFTER,
-            Trouble::DropConnection | Trouble::Failover => true,
-            Trouble::Pause | Trouble::Partition | Trouble::Delay => {
-                let for_long = |at| now.saturating_since(at) >= LONG_ENOUGH;
-                self.is_used
-                    || self.succeeded.is_some_and(for_long)
-                    || lasted >= patience
-                    || others == 0 && lasted >= LONG_ENOUGH
-            }
-        }
+    /// Returns the faults that began and say little. `run` is complete.
+    pub fn inconclusive(&self, run: &Run, end: End, expiry: Expiry) -> Vec<Inconclusive> {
+        let now = run.history.end();
+        let past = self.past.iter().filter(|(_, is_repeated)| !is_repeated).map(|(one, _)| one);
+        let doubt = |one: &Strike| {
+            let has_fired = run.faults.get(one.fault.0 as usize).is_some_and(|fault| fault.fired);
+            let calm = now.saturating_since(one.ended.unwrap_or(now));
+            one.doubt(end != End::AllEnded && calm < SHOWS_WITHIN, has_fired, expiry, now)
+        };
+        past.chain(&self.current).filter_map(doubt).collect()
+    }
+
+    /// Returns a line for each fault that has begun.
+    pub fn describe(&self, run: &Run) -> Vec<String> {
+        let line = |one: &Strike| {
+            let nodes = run.faults.get(one.fault.0 as usize)?.fault.action.nodes();
+            Some(one.describe(nodes.first()?, run.history.end()))
+        };
+        self.strikes().filter_map(line).collect()
     }
 }

@@ -18,11 +18,16 @@ pub enum TrialError {
     #[error("`{0}` has no servers that other programs can reach")]
     NoServers(&'static str),
     /// The servers cannot have this fault.
-    #[error("`{backend}` has no {trouble}")]
+    #[error(
+        "`{backend}` has no {trouble}: it needs servers with replicas, such as `--on sentinel`"
+    )]
     Unfit { trouble: Trouble, backend: &'static str },
     /// The program cannot be started.
     #[error("cannot start `{program}`: {error}")]
     Start { program: String, error: io::Error },
+    /// The command of `--setup` has failed, or that of `--verify` gave no answer.
+    #[error("the command of `--{option}` {problem}")]
+    Command { option: &'static str, problem: String },
     /// A real server cannot take the place of the simulated ones.
     #[error(transparent)]
     Serve(#[from] ServeError),

@@ -23,29 +23,39 @@
 //!
 //! ```text
 //! stage      one run: what comes from outside goes into the world, and back
-//! director   when faults begin and end      trouble    the faults
-//! beliefs    what copies believe            protocol   the lines in which they say it
+//! director   carries out the faults         trouble    their names
+//! moments    when a fault begins            strike     when it ends
+//! beliefs    what copies believe            protocol   the words in which they say it
 //! bounds     how long runs, faults and waits may last
 //! asks       commands that ask for a lock   doors      each copy's own addresses of the servers
 //! shop       the shop over HTTP             desk, till the shop in the simulation
-//! copies     the copies and their output    simulated  the same failure in a simulated run
-//! report     the formats of the result
+//! copies     the copies and their output    hooks      the user's commands before and after a run
+//! conclusion the verdict                    simulated  the same failure in a simulated run
+//! conduct    what weakens a verdict         doubts     when a run is not judged
+//! text       the result for a terminal      report     the page and the JSON
 //! ```
 
 mod asks;
 mod beliefs;
 mod bounds;
+mod conclusion;
+mod conduct;
 mod copies;
 mod desk;
 mod director;
 mod doors;
+mod doubts;
 mod error;
+mod hooks;
+mod moments;
 mod protocol;
 mod report;
 mod settings;
 mod shop;
 mod simulated;
 mod stage;
+mod strike;
+mod text;
 mod till;
 mod trouble;
 mod wiring;
@@ -59,7 +69,6 @@ use std::time::Duration;
 
 use fencepost_models::machine::NodeId;
 use fencepost_models::redis::address::AddressBook;
-use fencepost_models::shop::Fencing;
 use fencepost_models::shop::ids::OrderIds;
 use fencepost_models::shop::store::Books;
 use serde::Serialize;
@@ -68,28 +77,35 @@ use self::asks::Form;
 use self::beliefs::Beliefs;
 use self::bounds::Bounds;
 pub use self::bounds::is_stopped;
+use self::conclusion::conclude;
+use self::conduct::Conduct;
 use self::copies::Copy;
 pub use self::copies::{CopyReport, OutputLine};
-pub use self::director::Inconclusive;
 use self::director::{Director, Targets};
 use self::doors::Doors;
+pub use self::doubts::Doubt;
 pub use self::error::TrialError;
-pub use self::report::{Repeats, TrialReport, closing, json, page};
+use self::hooks::Hooks;
+pub use self::hooks::Verification;
+pub use self::report::{Repeats, TrialReport, json, page};
 pub use self::settings::Settings;
 use self::shop::Shop;
-use self::stage::{Progress, Stage};
-use self::till::Till;
+use self::stage::{Progress, Remains, Stage};
+pub use self::strike::Inconclusive;
+pub use self::text::closing;
+#[doc(hidden)]
+pub use self::text::{complaint, text};
+use self::till::{Cashier, Till};
 pub use self::trouble::{Trouble, UnknownTrouble};
 use self::wiring::Wiring;
-use crate::judge::{Level, judge};
-use crate::own::OwnRecipe;
+use crate::judge::Level;
 use crate::processes::keeper::Keeper;
 use crate::scenario::{Backend, Outcome, Scenario};
 use crate::serve::clock::Clock;
 use crate::serve::places::{Kind, Place};
 use crate::serve::sockets::Sockets;
 use crate::serve::{self, ServeError};
-use crate::world::{Latency, LinkId, World};
+use crate::world::{Latency, LinkId, Run, World};
 
 /// The reason why a run ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -126,19 +142,29 @@ pub struct Trial {
     pub end: End,
     /// A description of each line that looks like the protocol, and is none.
     pub misspelt: Vec<String>,
+    /// The reasons why the run could not have shown every failure.
+    pub doubts: Vec<Doubt>,
+    /// The result of [`Settings::verify`].
+    pub verification: Option<Verification>,
     /// What the user should know besides the verdict.
     pub warnings: Vec<String>,
     /// The form of the command that brought a copy the lock.
     form: Option<Form>,
+    /// A line about each fault that has begun.
+    strikes: Vec<String>,
+    /// The real time that the run took.
+    length: Duration,
+    /// The error with which the model has refused a command that it does not have.
+    refusal: Option<String>,
+    has_grants: bool,
+    has_visits: bool,
 }
 
 impl Trial {
     /// Returns whether the program went through all that the trial was about. If not, a run without
     /// violations says little.
     pub fn is_conclusive(&self) -> bool {
-        let all_failed = self.copies.iter().all(|copy| copy.failed);
-        let are_tried = self.never_began.is_empty() && self.inconclusive.is_empty();
-        are_tried && !all_failed && !matches!(self.end, End::Full | End::Interrupted | End::Failed)
+        self.doubts.is_empty()
     }
 
     /// Returns whether the run has a violation that [`Settings::accept`] does not name.
@@ -195,13 +221,46 @@ impl Trials {
     ///
     /// # Errors
     ///
-    /// The program does not start, or the operating system refuses something.
+    /// The program does not start, [`Settings::setup`] fails, or the operating system refuses something.
     pub fn run(&self, stop: &UnixStream) -> Result<Trial, TrialError> {
+        self.run_and_tell(stop, &mut |_| {})
+    }
+
+    /// Runs the program as [`Trials::run`] does, and tells several times a second what the run waits for.
+    #[doc(hidden)]
+    pub fn run_and_tell(
+        &self,
+        stop: &UnixStream,
+        tell: &mut dyn FnMut(&str),
+    ) -> Result<Trial, TrialError> {
+        let hooks = Hooks { keeper: &self.keeper, stop };
+        if let Some(command) = &self.settings.setup {
+            tell("the command of `--setup` runs");
+            hooks.setup(command)?;
+        }
+        let (run, beliefs, mut remains) = self.play(stop, tell)?;
+        let mut verification = None;
+        if let Some(command) = &self.settings.verify {
+            tell("the command of `--verify` runs");
+            verification = hooks.verify(command)?;
+            remains.end = remains.end.filter(|_| verification.is_some());
+        }
+        Ok(conclude(&self.settings, run, &beliefs, remains, verification))
+    }
+
+    /// Builds the world, and runs the copies in it.
+    fn play(
+        &self,
+        stop: &UnixStream,
+        tell: &mut dyn FnMut(&str),
+    ) -> Result<(Run, Beliefs, Remains), TrialError> {
         let settings = &self.settings;
         let scenario = settings.scenario();
         let mut world = World::new(settings.seed, scenario.network.latency);
         let books = Books::opened_with(settings.stock, OrderIds::new(false));
-        let store = world.add_server("store", move |_| Till::new(&books));
+        let till = Rc::new(RefCell::new(Till::new(&books)));
+        let shared = till.clone();
+        let store = world.add_server("store", move |_| Cashier(shared.clone()));
         let real = match &settings.with {
             Some(program) => Some(serve::add_real(&mut world, program, &self.keeper)?),
             None => {
@@ -249,6 +308,7 @@ impl Trials {
         let targets = Targets {
             copies: names[usize::from(nodes[0].0)..].to_vec(),
             servers: names[1..=places.len()].to_vec(),
+            with_data: settings.backend.server_names(),
             failover_targets: settings.backend.failover_targets(),
         };
         let copies = targets.copies.iter().enumerate().map(|(number, name)| {
@@ -258,9 +318,9 @@ impl Trials {
             Copy::new(name.clone(), settings.command.clone(), variables)
         });
         let copies = copies.collect();
-        let bounds = Bounds::of(settings);
         let mut stage = Stage {
-            bounds,
+            bounds: Bounds::of(settings),
+            lets_holder_finish: settings.verify.is_some(),
             clock,
             sockets,
             gateway: wiring.gateway,
@@ -271,71 +331,18 @@ impl Trials {
             beliefs: wiring.beliefs.clone(),
             desks: wiring.desks,
             shop: &shop,
+            till: (store, till),
             keeper: self.keeper.clone(),
             director: Director::new(targets, &settings.troubles, settings.seed),
             real,
+            conduct: Conduct::default(),
             progress: Progress::default(),
+            tell,
         };
         let run = world.run_recorded(nodes[0], &mut stage)?;
-        let (copies, director, progress) = stage.close(run.history.end());
-        if let Some(error) = progress.error {
-            return Err(error);
-        }
-        let beliefs = wiring.beliefs.borrow();
-        let mut trial = conclude(scenario, run, bounds, &beliefs, copies, &director, progress);
-        if !settings.accept.is_empty() {
-            // The reports then call these violations expected.
-            let found = trial.outcome.verdict.kinds();
-            let accepted = settings.accept.iter().copied().collect();
-            trial.scenario.expect = Some(if found.is_subset(&accepted) { found } else { accepted });
-        }
-        Ok(trial)
+        let remains = stage.close(run.history.end())?;
+        Ok((run, wiring.beliefs.take(), remains))
     }
-}
-
-/// Judges a run.
-fn conclude(
-    scenario: Scenario,
-    mut run: crate::world::Run,
-    bounds: Bounds,
-    beliefs: &Beliefs,
-    copies: Vec<Copy>,
-    director: &Director,
-    progress: Progress,
-) -> Trial {
-    director.complete(&mut run);
-    let lease = beliefs.lease.map(in_tenths);
-    let max_wait = bounds.max_wait(director.kept(lease, run.history.end()));
-    let scenario = scenario.but(|s| {
-        s.lock = OwnRecipe::outside(beliefs.lock(), lease, beliefs.has_tokens).into();
-        s.stuck_after = Some(bounds.stuck_after(lease));
-        // A shorter run could not show such a wait, which goes without saying.
-        s.max_wait = max_wait.filter(|most| run.history.end().elapsed() > *most);
-        if beliefs.has_tokens {
-            s.shop.fencing = Fencing::Writes;
-        }
-    });
-    let end = progress.end.unwrap_or(End::Interrupted);
-    let inconclusive = director.inconclusive(&run, end, beliefs.expiry().enough());
-    let verdict = judge(&run.history, &scenario.judge_settings());
-    let plan = run.faults.iter().map(|outcome| outcome.fault.clone()).collect();
-    Trial {
-        warnings: [scenario.misplaced_settings(), progress.misspelt.clone()].concat(),
-        scenario,
-        outcome: Outcome { plan, run, verdict },
-        copies: copies.into_iter().map(Copy::report).collect(),
-        never_began: director.never_began().collect(),
-        inconclusive,
-        end,
-        misspelt: progress.misspelt,
-        form: beliefs.form(),
-    }
-}
-
-/// A lease was a little longer when the client asked for it.
-fn in_tenths(lease: Duration) -> Duration {
-    let tenths = lease.as_millis().div_ceil(100);
-    Duration::from_millis(u64::try_from(tenths).unwrap_or(u64::MAX).saturating_mul(100))
 }
 
 /// The variables in which a copy finds its servers.

@@ -1,9 +1,12 @@
-//! The lines by which a program says what it believes about the lock.
+//! The words by which a program says what it believes about the lock. They count anywhere in a line and
+//! in any letter case, because loggers add prefixes, colours and JSON.
 
-use super::copies::readable;
+use super::copies::{readable, without_colours};
 
-/// The begin of each such line.
-const PREFIX: &str = "fencepost:";
+const NAME: &str = "fencepost";
+
+/// What can stand between the words: blanks, and the quotes of JSON, escaped or not.
+const FILLERS: [char; 5] = [' ', '\t', '"', '\'', '\\'];
 
 /// What a program believes from now on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -19,31 +22,59 @@ pub enum Belief {
     Lost,
 }
 
-/// Reads a line. Returns `None` for ordinary output.
+/// Returns the beliefs in a line, in their order. Ordinary output has none.
 ///
 /// # Errors
 ///
-/// The line begins like one of the protocol, but is none. The error names the accepted lines.
-pub fn read(line: &str) -> Option<Result<Belief, String>> {
-    let said = line.trim().strip_prefix(PREFIX)?.trim();
-    let wrong = || {
-        format!(
+/// The line has `fencepost:` and no belief. The error names the accepted words.
+pub fn read(line: &str) -> Result<Vec<Belief>, String> {
+    // JSON writes the begin of a colour in this way.
+    let text = without_colours(&line.to_ascii_lowercase().replace("\\u001b", "\u{1b}"));
+    let said = text.match_indices(NAME).filter(|(at, _)| !is_source_code(&text[..*at]));
+    let said: Vec<&str> =
+        said.filter_map(|(at, _)| after_colon(&text[at + NAME.len()..])).collect();
+    let beliefs: Vec<Belief> = said.iter().filter_map(|rest| belief(rest)).collect();
+    if beliefs.is_empty() && !said.is_empty() {
+        return Err(format!(
             "`{}` is no line of the protocol (expected `fencepost: acquired`, `fencepost: acquired \
              token=12`, `fencepost: released` or `fencepost: lost`)",
             readable(line)
-        )
-    };
-    Some(match said {
-        "acquired" => Ok(Belief::Acquired { token: None }),
-        "released" => Ok(Belief::Released),
-        "lost" => Ok(Belief::Lost),
-        _ => {
-            let token = said.strip_prefix("acquired").and_then(|rest| {
-                rest.strip_prefix(char::is_whitespace)?.trim().strip_prefix("token=")?.parse().ok()
-            });
-            token.map(|token| Belief::Acquired { token: Some(token) }).ok_or_else(wrong)
-        }
-    })
+        ));
+    }
+    Ok(beliefs)
+}
+
+/// Whether the words follow this text in a traceback, which shows the call that prints them.
+fn is_source_code(before: &str) -> bool {
+    let is_argument = ["(\"", "('", "(`", "(f\"", "(f'"].iter().any(|end| before.ends_with(end));
+    is_argument && before.starts_with([' ', '\t', '│', '>'])
+}
+
+fn after_colon(text: &str) -> Option<&str> {
+    Some(text.trim_start_matches(FILLERS).strip_prefix(':')?.trim_start_matches(FILLERS))
+}
+
+fn belief(text: &str) -> Option<Belief> {
+    // A print without a newline runs into the next one.
+    let text = text.split(NAME).next()?;
+    match first_word(text) {
+        ("released", _) => Some(Belief::Released),
+        ("lost", _) => Some(Belief::Lost),
+        ("acquired", rest) => match first_word(
+            rest.trim_start_matches(|c| FILLERS.contains(&c) || ",;([".contains(c)),
+        ) {
+            ("token", rest) => {
+                let value = rest.trim_start_matches(|c| FILLERS.contains(&c) || "=:".contains(c));
+                Some(Belief::Acquired { token: Some(first_word(value).0.parse().ok()?) })
+            }
+            _ => Some(Belief::Acquired { token: None }),
+        },
+        _ => None,
+    }
+}
+
+fn first_word(text: &str) -> (&str, &str) {
+    text.split_at(text.find(|c: char| !c.is_alphanumeric() && c != '_').unwrap_or(text.len()))
 }
 
 #[cfg(test)]
@@ -51,18 +82,47 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_four_lines_are_read() {
-        let acquired = |token| Some(Ok(Belief::Acquired { token }));
-        assert_eq!(read("fencepost: acquired"), acquired(None));
-        assert_eq!(read("  fencepost: acquired token=12\r"), acquired(Some(12)));
-        assert_eq!(read("fencepost: released"), Some(Ok(Belief::Released)));
-        assert_eq!(read("fencepost: lost"), Some(Ok(Belief::Lost)));
+    fn the_words_count_anywhere_in_a_line() {
+        let acquired = |token| Belief::Acquired { token };
+        for (line, belief) in [
+            ("fencepost: acquired", acquired(None)),
+            ("  fencepost: acquired token=12\r", acquired(Some(12))),
+            ("fencepost: released", Belief::Released),
+            ("fencepost: lost", Belief::Lost),
+            ("....fencepost: acquired", acquired(None)),
+            (
+                "[12:00:01: WARNING/ForkPoolWorker-1] Fencepost: ACQUIRED Token=7 (job 3)",
+                acquired(Some(7)),
+            ),
+            ("INFO:fencepost:fencepost: released", Belief::Released),
+            (r#"{"msg": "fencepost: acquired token=12", "pid": 3}"#, acquired(Some(12))),
+            (r#"{"event": "fencepost: acquired", "token": 12}"#, acquired(Some(12))),
+            (r#"{"fencepost":"released"}"#, Belief::Released),
+            (r#"{"msg":"\u001b[32mfencepost:\u001b[0m lost\n"}"#, Belief::Lost),
+            (
+                "\u{1b}[1;32mfencepost:\u{1b}[0m acquired \u{1b}[36mtoken\u{1b}[0m=\u{1b}[35m3\u{1b}[0m",
+                acquired(Some(3)),
+            ),
+            ("größe İ fencepost:acquired.", acquired(None)),
+        ] {
+            assert_eq!(read(line), Ok(vec![belief]), "{line}");
+        }
+        assert_eq!(
+            read("fencepost: releasedfencepost: acquired"),
+            Ok(vec![Belief::Released, acquired(None)])
+        );
     }
 
     #[test]
-    fn other_output_is_no_line_of_the_protocol() {
-        for line in ["", "acquired", "the fencepost: acquired", "fencepost acquired"] {
-            assert_eq!(read(line), None, "{line}");
+    fn other_output_has_no_belief() {
+        for line in [
+            "",
+            "acquired",
+            "fencepost acquired",
+            "/opt/fencepost/a.py",
+            r#"    print("fencepost: acquired")"#,
+        ] {
+            assert_eq!(read(line), Ok(Vec::new()), "{line}");
         }
     }
 
@@ -71,14 +131,17 @@ mod tests {
         for line in
             ["fencepost: aquired", "fencepost: acquired token=x", "fencepost: acquiredtoken=1"]
         {
-            let error = read(line).unwrap().unwrap_err();
+            let error = read(line).unwrap_err();
             assert!(
                 error.contains(line) && error.contains("fencepost: acquired token=12"),
                 "{error}"
             );
         }
         let error =
-            read(&format!("fencepost: \u{1b}[2J{}", "x".repeat(9_999))).unwrap().unwrap_err();
-        assert!(!error.contains('\u{1b}') && error.len() < 1_000, "{error}");
+            read(&format!("fencepost: \u{1b}[2J\u{202e}{}", "x".repeat(9_999))).unwrap_err();
+        assert!(
+            !error.contains(['\u{1b}', '\u{202e}']) && !error.contains("2J") && error.len() < 1_000,
+            "{error}"
+        );
     }
 }

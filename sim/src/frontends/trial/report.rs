@@ -1,25 +1,21 @@
-//! Writes a trial for people, browsers and programs. The timeline is that of a simulated run; this file
+//! Writes a trial for browsers and programs. The timeline is that of a simulated run; this file
 //! adds what only a real program has.
 
 use std::io;
-use std::time::Duration;
 
 use maud::{Markup, html};
 use serde::Serialize;
 
-use super::{CopyReport, End, Inconclusive, OutputLine, Trial, Trouble};
-use crate::judge::{self, Hold, HoldEnd, Level};
+use super::text::{closing, ending, headline};
+use super::{CopyReport, Doubt, End, Inconclusive, OutputLine, Trial, Verification};
+use crate::judge::Level;
 use crate::report::RunReport;
 use crate::report::html::{self, Shown};
 use crate::scenario::Scenario;
-use crate::writing::paint::label;
 use crate::writing::words;
 
 /// A page shows an output of so many lines at once.
 const FEW_LINES: u64 = 40;
-
-/// A copy that has the lock for this long at the end of a run will not give it back.
-const LONG_HOLD: Duration = Duration::from_secs(5);
 
 /// How often the same plan has failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -40,6 +36,10 @@ pub struct TrialReport<'a> {
     pub level: Level,
     /// What the user should know besides the verdict.
     pub warnings: &'a [String],
+    /// The reasons why the run could not have shown every failure.
+    pub doubts: &'a [Doubt],
+    /// The result of `--verify`. `null` without that option.
+    pub verification: Option<&'a Verification>,
     pub repeats: Repeats,
     /// The names of the faults for which no moment came.
     pub never_began: Vec<&'static str>,
@@ -67,6 +67,8 @@ pub fn json(
         run: RunReport::new(&trial.scenario, &trial.outcome),
         level: trial.level(),
         warnings: &trial.warnings,
+        doubts: &trial.doubts,
+        verification: trial.verification.as_ref(),
         repeats,
         never_began: trial.never_began.iter().map(|trouble| trouble.as_str()).collect(),
         inconclusive: &trial.inconclusive,
@@ -79,62 +81,6 @@ pub fn json(
     out.write_all(b"\n")
 }
 
-/// Returns the lines below the timeline: the ends of the copies and the output of those that failed.
-pub fn closing(trial: &Trial) -> String {
-    let mut text = String::new();
-    let mut add = |name: &str, line: &str| text += &format!("{}{line}\n", label(name));
-    add("level", trial.level().as_str());
-    let ended: Vec<String> = trial.copies.iter().map(ending).collect();
-    add("copies", &ended.join("; "));
-    let missing: Vec<&str> = trial.never_began.iter().copied().map(Trouble::as_str).collect();
-    if !missing.is_empty() {
-        add("missing", &format!("no moment came for: {}", missing.join(", ")));
-    }
-    for Inconclusive { fault, reason } in &trial.inconclusive {
-        add("untested", &format!("{fault}: {reason}"));
-    }
-    for hold in never_released(trial) {
-        let name = trial.outcome.run.history.name(hold.node);
-        add("kept", &format!("{name} got {} at {} and never gave it back", hold.lock, hold.from));
-    }
-    if let Some(reason) = reason(trial.end) {
-        add("end", reason);
-    }
-    for copy in trial.copies.iter().filter(|copy| copy.failed) {
-        add("output", &format!("of {}:", copy.name));
-        copy.last_lines().iter().for_each(|line| add("", line));
-    }
-    text
-}
-
-/// Returns the holds that lasted to the end while another copy waited.
-fn never_released(trial: &Trial) -> Vec<Hold> {
-    let waits = &trial.outcome.verdict.waits;
-    let has_waited = waits.longest.is_some_and(|wait| !wait.is_granted && wait.length >= LONG_HOLD);
-    let end = trial.outcome.run.history.end();
-    let mut holds = judge::holds(&trial.outcome.run.history);
-    holds.retain(|hold| {
-        let is_long = end.saturating_since(hold.from) >= LONG_HOLD;
-        has_waited && is_long && hold.ended_by == HoldEnd::Open
-    });
-    holds
-}
-
-fn ending(copy: &CopyReport) -> String {
-    match &copy.ended {
-        Some(status) => format!("{} ended with {status}", copy.name),
-        None => format!("{} ran to the end", copy.name),
-    }
-}
-
-const fn reason(end: End) -> Option<&'static str> {
-    match end {
-        End::Limit => Some("the time was up (`--limit`)"),
-        End::Full => Some("the history was full, so the run is not complete"),
-        _ => None,
-    }
-}
-
 /// Returns a page for a browser: the page of a run, with the output of the program.
 pub fn page(
     trial: &Trial,
@@ -143,9 +89,14 @@ pub fn page(
     replay: Option<&str>,
 ) -> String {
     let shown = Shown { replay, ..Shown::new(&trial.scenario, &trial.outcome) };
-    let claim = html::claim(&trial.outcome);
+    let claim = match &trial.verification {
+        _ if trial.level() == Level::NotJudged => "Not judged".to_owned(),
+        Some(verification) if !verification.passed => headline(trial).to_owned(),
+        _ => html::claim(&trial.outcome),
+    };
     let body = html! {
         h1 { (claim) }
+        pre { (closing(trial)) }
         @if repeats.runs > 1 {
             p { "The same plan failed in " (repeats.failed) " of " (repeats.runs) " runs." }
         }

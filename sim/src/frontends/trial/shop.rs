@@ -173,14 +173,18 @@ fn read(request: &Request<Body>) -> Result<ShopRequest, Refusal> {
         value.parse().map(Some).map_err(|_| wrong())
     };
     match (request.method(), request.uri().path()) {
-        (&Method::GET, "/stock") => Ok(ShopRequest::Read { token: None }),
+        (&Method::GET, "/stock") => Ok(ShopRequest::Read { token: number("token")? }),
+        (&Method::POST, "/take") if query.is_empty() => Ok(ShopRequest::Take { order: 0 }),
+        (&Method::POST, "/take") => {
+            Err((StatusCode::BAD_REQUEST, "POST /take has no parameters".to_owned()))
+        }
         (&Method::POST, "/order") => {
             let missing = || (StatusCode::BAD_REQUEST, "`left=NUMBER` is missing".to_owned());
             let stock = number("left")?.ok_or_else(missing)?;
             Ok(ShopRequest::Write { order: 0, stock, token: number("token")? })
         }
         (method, path) => {
-            let accepted = "GET /stock and POST /order?left=0&token=12";
+            let accepted = "GET /stock?token=12, POST /order?left=0&token=12 and POST /take";
             let problem =
                 format!("{method} {path} is no request to the shop (accepted are {accepted})");
             Err((StatusCode::NOT_FOUND, problem))
@@ -193,9 +197,12 @@ fn read(request: &Request<Body>) -> Result<ShopRequest, Refusal> {
 fn answer(request: ShopRequest, reply: Option<ShopReply>) -> (StatusCode, String) {
     match (reply, request) {
         (Some(ShopReply::Stock { stock }), _) => (StatusCode::OK, stock.to_string()),
-        (Some(ShopReply::Fenced { mark }), ShopRequest::Write { token: Some(token), .. }) => {
-            (StatusCode::CONFLICT, format!("token {token} is behind {mark}\n"))
-        }
+        (
+            Some(ShopReply::Fenced { mark }),
+            ShopRequest::Read { token: Some(token) }
+            | ShopRequest::Write { token: Some(token), .. },
+        ) => (StatusCode::CONFLICT, format!("token {token} is behind {mark}\n")),
+        (Some(ShopReply::SoldOut), _) => (StatusCode::CONFLICT, "sold out\n".to_owned()),
         (Some(ShopReply::Taken | ShopReply::TakenBefore), _) => {
             (StatusCode::OK, "ordered\n".to_owned())
         }

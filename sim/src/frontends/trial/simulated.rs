@@ -4,14 +4,15 @@ use std::collections::BTreeSet;
 use std::os::unix::net::UnixStream;
 use std::time::Duration;
 
-use fencepost_faults::{Start, Trigger};
+use fencepost_faults::{Action, Fault, Start, Trigger};
 use fencepost_models::locks::redis::RedisLockSettings;
 use fencepost_models::locks::redlock::RedlockSettings;
 
 use super::Trial;
 use super::asks::Form;
 use super::bounds::is_stopped;
-use crate::judge::ViolationKind;
+use super::conclusion::VERIFY;
+use crate::judge::{Level, ViolationKind};
 use crate::scenario::{Backend, FaultKind, Recipe, Scenario};
 
 /// The number of seeds to try.
@@ -34,29 +35,34 @@ impl Trial {
             s.max_wait = None;
             s.duration = Duration::from_secs(120);
         });
-        let recipe = self.recipe().filter(|_| !kinds.is_empty())?;
-        let scenario = scenario.but(|s| (s.lock, s.faults) = (recipe.clone(), Vec::new()));
-        let faults = self.outcome.plan.iter().zip(1..).map(|(fault, nth)| {
-            let mut fault = fault.clone();
-            let node = fault.action.nodes().first().map(|node| (*node).to_owned());
-            let node = node.filter(|node| node.starts_with("buyer-"));
-            let event = "stock-seen".to_owned();
-            fault.start = Start::When(Trigger { node, event, nth, after: Duration::ZERO });
-            // The recipe may have a longer lease than the program, or a lease that has just begun.
-            let lease = recipe.lease().unwrap_or_default() + MARGIN;
-            if matches!(fault.kind(), FaultKind::Pause | FaultKind::Partition) {
-                fault.length = fault.length.map(|length| length.max(lease));
-            }
-            fault
-        });
-        let scenario = scenario.clone().but(|s| s.faults = faults.collect());
-        let shows = |seed: &u64| {
-            let outcome = scenario.run_for_verdict(*seed);
-            outcome.is_ok_and(|outcome| outcome.verdict.kinds().is_superset(&kinds))
-        };
-        let seed = (0..SEEDS).take_while(|_| !is_stopped(stop)).find(shows)?;
-        let expect = scenario.run(seed).ok()?.verdict.kinds();
-        Some(scenario.but(|s| (s.seed, s.expect) = (seed, Some(expect))))
+        // The simulator has no database of the user, and its buyers are done before a master is replaced.
+        let has_death = self.outcome.plan.iter().any(|fault| fault.kind() == FaultKind::PowerLoss);
+        let recipe = self
+            .recipe()
+            .filter(|_| !kinds.is_empty() && !kinds.contains(&VERIFY) && !has_death)?;
+        let lease = recipe.lease().unwrap_or_default();
+        let scenario = scenario.but(|s| s.lock = recipe);
+        let mut plans = vec![self.last_fault().as_slice().to_vec(), self.outcome.plan.clone()];
+        plans.dedup();
+        plans.into_iter().find_map(|plan| {
+            let faults = plan.into_iter().zip(1..).map(|(fault, nth)| at_read(fault, nth, lease));
+            let scenario = scenario.clone().but(|s| s.faults = faults.collect());
+            let shows = |seed: &u64| {
+                let outcome = scenario.run_for_verdict(*seed);
+                outcome.is_ok_and(|outcome| outcome.verdict.kinds().is_superset(&kinds))
+            };
+            let seed = (0..SEEDS).take_while(|_| !is_stopped(stop)).find(shows)?;
+            let expect = scenario.run(seed).ok()?.verdict.kinds();
+            Some(scenario.but(|s| (s.seed, s.expect) = (seed, Some(expect))))
+        })
+    }
+
+    /// Returns the last fault before the first of the worst violations.
+    fn last_fault(&self) -> Option<Fault> {
+        let violations = self.outcome.verdict.violations.iter();
+        let worst = violations.rev().max_by_key(|violation| Level::of([violation.kind]))?;
+        let mut faults = self.outcome.run.faults.iter();
+        Some(faults.rfind(|one| one.began_at.is_some_and(|at| at < worst.at))?.fault.clone())
     }
 
     /// Returns a recipe that asks for the lock like the program.
@@ -75,4 +81,20 @@ impl Trial {
         };
         Some(recipe).filter(|recipe| recipe.fits(backend))
     }
+}
+
+/// Lets a fault of a trial begin at the `nth` read of a simulated buyer.
+fn at_read(mut fault: Fault, nth: u32, lease: Duration) -> Fault {
+    let node = fault.action.nodes().first().map(|node| (*node).to_owned());
+    let node = node.filter(|node| node.starts_with("buyer-"));
+    let event = "stock-seen".to_owned();
+    fault.start = Start::When(Trigger { node, event, nth, after: Duration::ZERO });
+    if let Action::HoldMessage { message, .. } = &mut fault.action {
+        *message = Some("write".to_owned());
+    }
+    // The recipe may have a longer lease than the program, or a lease that has just begun.
+    if matches!(fault.kind(), FaultKind::Pause | FaultKind::Partition | FaultKind::HoldMessage) {
+        fault.length = fault.length.map(|length| length.max(lease + MARGIN));
+    }
+    fault
 }

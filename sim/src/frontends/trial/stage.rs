@@ -1,6 +1,8 @@
 //! One run of a trial: it connects the real copies of the program with the simulated servers and the
 //! shop, and lets the director carry out its faults.
 
+mod ending;
+
 use std::cell::RefCell;
 use std::rc::Rc;
 use std::time::Duration;
@@ -9,14 +11,19 @@ use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
 use fencepost_models::shop::ShopRequest;
 
-use super::beliefs::Beliefs;
+use self::ending::Closing;
+use super::beliefs::{Beliefs, Change};
 use super::bounds::Bounds;
+use super::conduct::Conduct;
 use super::copies::{Copy, readable};
 use super::desk::Desk;
-use super::director::{Director, Seen};
+use super::director::Director;
 use super::doors::Doors;
+use super::moments::{Aim, Seen};
 use super::protocol::{self, Belief};
 use super::shop::{Shop, Visit};
+use super::strike::Situation;
+use super::till::Till;
 use super::{End, TrialError};
 use crate::processes::keeper::Keeper;
 use crate::serve::clock::{Clock, unix_time};
@@ -31,18 +38,11 @@ use crate::world::live::{Health, Live, Outside};
 /// How often the processes are looked at, if nothing else happens.
 const LOOK: Duration = Duration::from_millis(50);
 
-/// The history of a run takes no more memory than this.
-const MOST_MEMORY: u64 = 64 * 1024 * 1024;
-
-/// A copy that has waited for less time than this may get the lock at any moment.
-const SHORT_WAIT: Duration = Duration::from_secs(5);
-
-/// This many different mistakes in the lines of the protocol are reported.
-const MOST_MISSPELT: usize = 5;
-
 /// The connections between the program and the simulation.
 pub struct Stage<'t> {
     pub bounds: Bounds,
+    /// Whether the last holder may finish its work at the end of the run.
+    pub lets_holder_finish: bool,
     pub clock: Clock,
     pub sockets: Sockets,
     pub gateway: Rc<RefCell<Gateway>>,
@@ -53,11 +53,24 @@ pub struct Stage<'t> {
     pub beliefs: Rc<RefCell<Beliefs>>,
     pub desks: Rc<RefCell<Vec<Desk>>>,
     pub shop: &'t Shop,
+    /// The store's node and its state.
+    pub till: (NodeId, Rc<RefCell<Till>>),
     pub keeper: Rc<RefCell<Keeper>>,
     pub director: Director,
     /// The real server, if there is one.
     pub real: Option<Real>,
+    pub conduct: Conduct,
     pub progress: Progress,
+    /// Gets what the run waits for.
+    pub tell: &'t mut dyn FnMut(&str),
+}
+
+/// What is left of a stage when its run is over.
+pub struct Remains {
+    pub copies: Vec<Copy>,
+    pub director: Director,
+    pub conduct: Conduct,
+    pub end: Option<End>,
 }
 
 /// What has happened so far.
@@ -71,10 +84,14 @@ pub struct Progress {
     /// The copies that start again.
     restarts: Vec<usize>,
     orders: u64,
-    pub end: Option<End>,
-    pub error: Option<TrialError>,
-    /// Lines that look like the protocol, and are none.
-    pub misspelt: Vec<String>,
+    grants: u64,
+    /// What this turn reads had not arrived at this time, which is that of the turn before.
+    looked: SimTime,
+    /// When the status was last told.
+    told: SimTime,
+    closing: Option<Closing>,
+    end: Option<End>,
+    error: Option<TrialError>,
 }
 
 impl Stage<'_> {
@@ -116,28 +133,33 @@ impl Stage<'_> {
 
     fn hear_line(&mut self, copy: usize, line: &str, world: &mut Live<'_>) {
         let node = self.nodes[copy];
-        let belief = match protocol::read(line) {
-            Some(Ok(belief)) => belief,
-            other => {
-                let known = &mut self.progress.misspelt;
-                let misspelt = other.and_then(Result::err);
-                let news =
-                    misspelt.filter(|one| known.len() < MOST_MISSPELT && !known.contains(one));
-                known.extend(news);
-                if !self.copies[copy].is_full() {
-                    let detail = readable(line);
-                    world.speak_as(node, |context| {
-                        context.note(Note::Event { event: "prints", detail });
-                    });
-                }
-                return;
+        self.conduct.act(copy, self.progress.looked);
+        let beliefs =
+            protocol::read(line).map_err(|it| self.conduct.misspell(it)).unwrap_or_default();
+        if beliefs.is_empty() && !self.copies[copy].is_full() {
+            let detail = readable(line);
+            world.speak_as(node, |context| context.note(Note::Event { event: "prints", detail }));
+        }
+        for belief in beliefs {
+            self.conduct.say(copy, belief);
+            world.speak_as(node, |context| self.beliefs.borrow_mut().say(copy, belief, context));
+            match belief {
+                Belief::Acquired { .. } => self.count_grant(copy, world),
+                Belief::Released | Belief::Lost => self.progress.seen.push(Seen::Left(copy)),
             }
-        };
-        self.progress.seen.push(match belief {
-            Belief::Acquired { .. } => Seen::Acquired(copy),
-            Belief::Released | Belief::Lost => Seen::Left(copy),
-        });
-        world.speak_as(node, |context| self.beliefs.borrow_mut().say(copy, belief, context));
+        }
+    }
+
+    fn count_grant(&mut self, copy: usize, world: &mut Live<'_>) {
+        self.progress.seen.push(Seen::Acquired(copy));
+        self.progress.grants += 1;
+        self.conduct.first_grant.get_or_insert(world.now());
+        self.conduct.holders.insert(copy);
+        self.conduct.rivals.insert(copy);
+        for (copy, node) in self.nodes.iter().enumerate() {
+            world
+                .speak_as(*node, |context| self.beliefs.borrow_mut().end_stray_wait(copy, context));
+        }
     }
 
     /// Copies whose command has freed the lock have begun to release it.
@@ -160,17 +182,34 @@ impl Stage<'_> {
             if !self.copies[copy].runs() {
                 continue;
             }
-            match &mut visit.request {
-                // The copy has said the token, so it need not send it to read.
-                ShopRequest::Read { token } => {
-                    let beliefs = self.beliefs.borrow();
-                    *token = beliefs.token(copy).filter(|_| beliefs.holds(copy));
+            self.conduct.has_visits = true;
+            self.conduct.act(copy, self.progress.looked);
+            match visit.request {
+                ShopRequest::Read { token } => self.conduct.has_token_on_read |= token.is_some(),
+                ShopRequest::Write { token, .. } => {
+                    self.conduct.has_token_on_order |= token.is_some()
                 }
-                ShopRequest::Write { order, .. } => {
-                    self.progress.orders += 1;
-                    *order = self.progress.orders;
+                // Such an order needs no lock. Without one, the order alone is the copy's work.
+                _ if !self.beliefs.borrow().uses_lock() => {
+                    self.count_grant(copy, world);
+                    self.progress.seen.push(Seen::Left(copy));
                 }
                 _ => {}
+            }
+            if let ShopRequest::Write { order, .. } | ShopRequest::Take { order } =
+                &mut visit.request
+            {
+                self.progress.orders += 1;
+                *order = self.progress.orders;
+                self.progress.seen.push(Seen::Orders(copy));
+                // The copy was stopped before it learned the stock, so this order was not under way.
+                if self
+                    .director
+                    .current()
+                    .is_some_and(|it| it.is_pause() && it.copy == copy && it.aim == Aim::Read)
+                {
+                    self.conduct.escaped.get_or_insert(copy);
+                }
             }
             world.speak_as(self.nodes[copy], |context| {
                 self.desks.borrow_mut()[copy].take(visit, context);
@@ -181,13 +220,50 @@ impl Stage<'_> {
 
     fn direct(&mut self, world: &mut Live<'_>) -> bool {
         let seen = std::mem::take(&mut self.progress.seen);
-        let home = self.beliefs.borrow().home.map(|node| world.history().name(node).to_owned());
-        let running: Vec<bool> = self.copies.iter().map(Copy::runs).collect();
-        let others = |copy: usize| {
-            running.iter().enumerate().filter(|(other, runs)| **runs && *other != copy).count()
+        let beliefs = self.beliefs.borrow();
+        let home = beliefs.home().map(|node| world.history().name(node).to_owned());
+        let situation = Situation {
+            now: world.now(),
+            server: home.as_deref(),
+            running: (0..self.copies.len()).filter(|copy| self.copies[*copy].runs()).collect(),
+            waiting: beliefs.waiting(),
+            is_held: beliefs.is_held(),
+            expiry: beliefs.expiry(),
+            bounds: self.bounds,
         };
-        let patience = self.bounds.patience(self.beliefs.borrow().expiry());
-        self.director.turn(&seen, home.as_deref(), others, patience, world)
+        if beliefs.uses_lock() || self.conduct.has_visits {
+            self.conduct.first_request.get_or_insert(situation.now);
+        }
+        if self.conduct.first_grant.is_some() {
+            self.conduct.rivals.extend(&situation.waiting);
+        }
+        // A run that closes begins no more faults.
+        let is_directed = self.progress.closing.is_none() || self.director.current().is_some();
+        let has_changed = is_directed && self.director.turn(&seen, &situation, world);
+        if has_changed {
+            let late =
+                self.director.current().filter(|it| it.holds_order()).map(|it| self.nodes[it.copy]);
+            let (store, till) = &self.till;
+            world.speak_as(*store, |context| till.borrow_mut().hold_back(late, context));
+        }
+        has_changed
+    }
+
+    /// Passes the copies' commands on to the servers.
+    fn take_commands(&mut self, world: &mut Live<'_>) -> bool {
+        let mut speakers = self.gateway.borrow_mut().take_speakers();
+        if self.progress.closing.is_some() {
+            let beliefs = self.beliefs.borrow();
+            speakers
+                .retain(|(home, _)| beliefs.copy(*home).is_some_and(|copy| beliefs.holds(copy)));
+        }
+        for (home, ids) in &speakers {
+            world.speak_as(*home, |context| self.gateway.borrow_mut().speak(ids, context));
+        }
+        for copy in std::mem::take(&mut self.beliefs.borrow_mut().senders) {
+            self.conduct.act(copy, self.progress.looked);
+        }
+        !speakers.is_empty()
     }
 
     /// A server that is down refuses connections.
@@ -201,36 +277,11 @@ impl Stage<'_> {
         }
     }
 
-    /// Returns why the run is over, if it is.
-    fn end(&self, world: &mut Live<'_>) -> Option<End> {
-        let (now, began) = (world.now(), self.progress.began?);
-        // A copy that a fault has killed starts again.
-        let mut copies = self.copies.iter().zip(&self.nodes);
-        if copies.all(|(copy, node)| !copy.runs() && world.has_process(*node)) {
-            return Some(End::AllEnded);
-        }
-        if now.saturating_since(began) >= self.bounds.limit {
-            return Some(End::Limit);
-        }
-        if world.history().memory() > MOST_MEMORY {
-            return Some(End::Full);
-        }
-        let beliefs = self.beliefs.borrow();
-        let calm = now.saturating_since(self.director.calm_since()?.max(began));
-        let enough = self.bounds.stuck_after(beliefs.lease).saturating_add(Duration::from_secs(1));
-        let most = self.bounds.max_wait(self.director.kept(beliefs.lease, now));
-        let wait = beliefs.longest_wait();
-        let is_waiting = wait > SHORT_WAIT && most.is_none_or(|most| wait <= most);
-        // If no copy has the lock, the others have waited long enough for a verdict.
-        let is_held = (0..self.copies.len()).any(|copy| beliefs.holds(copy));
-        (calm > enough && !(is_waiting && is_held)).then_some(End::Calm)
-    }
-
-    /// Ends all processes. Returns the copies.
-    pub fn close(self, now: SimTime) -> (Vec<Copy>, Director, Progress) {
-        let Self { mut copies, director, progress, .. } = self;
+    /// Ends all processes.
+    pub fn close(self, now: SimTime) -> Result<Remains, TrialError> {
+        let Self { mut copies, director, conduct, progress, .. } = self;
         copies.iter_mut().for_each(|copy| copy.kill(now));
-        (copies, director, progress)
+        progress.error.map_or(Ok(Remains { copies, director, conduct, end: progress.end }), Err)
     }
 }
 
@@ -244,6 +295,14 @@ impl Outside for Stage<'_> {
         }
         // Every fault that the answers could bring about has begun by now.
         self.desks.borrow_mut().iter_mut().for_each(Desk::answer);
+        self.progress.looked = self.beliefs.borrow().now;
+        if self.progress.looked.saturating_since(self.progress.told) >= LOOK {
+            self.progress.told = self.progress.looked;
+            let status = self.status();
+            (self.tell)(&status);
+        }
+        let fault = self.director.next_time().filter(|_| self.progress.closing.is_none());
+        let next = next.into_iter().chain(fault).min();
         let next = next.map_or(LOOK, |next| next.saturating_since(self.clock.now()));
         let mut gateway = self.gateway.borrow_mut();
         let Some(news) = self.sockets.wait(Some(next.min(LOOK)), &mut gateway) else {
@@ -253,6 +312,7 @@ impl Outside for Stage<'_> {
         for news in news {
             if let News::Came(id, address, door) = news {
                 let (copy, server) = self.doors.of(door);
+                self.conduct.act(copy, self.progress.looked);
                 let place = self.places[server];
                 let wire = self.doors.translated(copy, place.wire());
                 gateway.come(id, address, [self.nodes[copy], place.node], wire);
@@ -270,18 +330,33 @@ impl Outside for Stage<'_> {
         let first = history.records().len() - news.len();
         for (id, record) in (first as u32..).map(RecordId).zip(news) {
             let Some(copy) = beliefs.copy(record.node) else {
-                if let Some(note) = history.note_of(record) {
-                    let freed = beliefs.follow(history, record, note, unix_time());
-                    self.progress.freed.extend(freed);
+                match history
+                    .note_of(record)
+                    .and_then(|note| beliefs.follow(history, record, note, unix_time()))
+                {
+                    Some(Change::Released(copy)) => self.progress.freed.push(copy),
+                    Some(Change::Expired) => self.progress.seen.push(Seen::Expired),
+                    None => {}
                 }
                 continue;
             };
             match record.event {
                 Event::Delivered(message) => {
-                    beliefs.answer(copy, id, record.at, &history.message(message).message);
+                    let message = &history.message(message).message;
+                    self.conduct.answer(message);
+                    let is_look = beliefs.answer(copy, id, record.at, message);
+                    if is_look && !self.progress.freed.contains(&copy) {
+                        self.progress.seen.push(Seen::Looks(copy));
+                    }
                 }
-                Event::Paused => self.copies[copy].pause(),
-                Event::Resumed => self.copies[copy].resume(),
+                Event::Paused => {
+                    self.copies[copy].pause();
+                    self.conduct.pause(copy, self.clock.now());
+                }
+                Event::Resumed => {
+                    self.conduct.resume(copy);
+                    self.copies[copy].resume();
+                }
                 Event::Crashed => {
                     self.copies[copy].kill(record.at);
                     self.gateway.borrow_mut().leave(record.node);
@@ -291,7 +366,7 @@ impl Outside for Stage<'_> {
                 }
                 Event::Started { incarnation: 1.. } => self.progress.restarts.push(copy),
                 Event::Noted(note) => match history.note(note) {
-                    Note::StockSeen { .. } if beliefs.holds(copy) => {
+                    Note::StockSeen { stock: 1.., .. } if beliefs.holds(copy) => {
                         self.progress.seen.push(Seen::Reads(copy));
                     }
                     Note::OrderPlaced { .. } => self.progress.seen.push(Seen::Ordered(copy)),
@@ -320,18 +395,15 @@ impl Outside for Stage<'_> {
         acted |= self.take_visits(visits, world);
         acted |= self.direct(world);
         self.set_doors(world);
-        let speakers = self.gateway.borrow_mut().take_speakers();
-        for (home, ids) in &speakers {
-            world.speak_as(*home, |context| self.gateway.borrow_mut().speak(ids, context));
-        }
-        acted |= !speakers.is_empty();
+        acted |= self.take_commands(world);
         match self.real.as_mut().map(|real| real.turn(&mut self.sockets, world)) {
             Some(Ok(served)) => acted |= served,
             Some(Err(failure)) => self.fail(TrialError::Ended(failure)),
             None => {}
         }
         if !acted {
-            self.progress.end = self.progress.end.or_else(|| self.end(world));
+            let end = self.progress.end;
+            self.progress.end = end.or_else(|| self.end(world));
         }
         acted
     }

@@ -1,14 +1,15 @@
-//! The store of the shop. It checks the fencing token of a request that has one.
+//! The store of the shop. It checks the fencing token of a request that has one, and can hold the
+//! requests of a copy back.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use fencepost_models::machine::{ConnectionId, Context, Input, Machine, NodeId};
+use fencepost_models::machine::{ConnectionId, Context, Input, InputId, Machine, NodeId};
 use fencepost_models::message::Message;
 use fencepost_models::note::Note;
 use fencepost_models::shop::store::{Books, Store, StoreSettings};
-use fencepost_models::shop::{Fencing, ShopReply, ShopRequest};
+use fencepost_models::shop::{Fencing, ShopRequest};
 
 /// Two stores with the same books: one checks tokens, and one does not.
 pub struct Till {
@@ -16,6 +17,16 @@ pub struct Till {
     checks: Store,
     trusts: Store,
     peers: BTreeMap<ConnectionId, NodeId>,
+    /// The copy whose requests are late.
+    late: Option<NodeId>,
+    held: Vec<Request>,
+}
+
+struct Request {
+    from: NodeId,
+    connection: ConnectionId,
+    input: Option<InputId>,
+    request: ShopRequest,
 }
 
 impl Till {
@@ -29,41 +40,54 @@ impl Till {
             checks: store(Fencing::ReadsAndWrites),
             trusts: store(Fencing::Off),
             peers: BTreeMap::new(),
+            late: None,
+            held: Vec::new(),
         }
     }
 
-    fn serve(&mut self, from: NodeId, request: ShopRequest) -> Option<(ShopReply, Option<Note>)> {
-        let (ShopRequest::Read { token } | ShopRequest::Write { token, .. }) = request else {
-            return None;
-        };
-        if token.is_none() {
-            return self.trusts.serve(from, request);
+    /// Serves the requests that were held back. From now on it holds back those of `late`.
+    pub fn hold_back(&mut self, late: Option<NodeId>, context: &mut Context<'_>) {
+        self.late = late;
+        for request in std::mem::take(&mut self.held) {
+            context.because(request.input);
+            self.serve(&request, context);
         }
-        match self.checks.serve(from, request)? {
-            // Every client may read. The token of a read only keeps older ones from writing later.
-            (ShopReply::Fenced { .. }, _) if matches!(request, ShopRequest::Read { .. }) => {
-                self.trusts.serve(from, request)
+    }
+
+    fn serve(&mut self, asked: &Request, context: &mut Context<'_>) {
+        let store = match asked.request {
+            ShopRequest::Read { token: Some(_) } | ShopRequest::Write { token: Some(_), .. } => {
+                &mut self.checks
             }
-            served => Some(served),
+            _ => &mut self.trusts,
+        };
+        if let Some((reply, note)) = store.serve(asked.from, asked.request) {
+            note.into_iter().for_each(|note| context.note(note));
+            context.send(asked.connection, Message::ShopReply(reply));
         }
     }
 }
 
-impl Machine for Till {
+/// The process of the store. It shares the till with the stage.
+pub struct Cashier(pub Rc<RefCell<Till>>);
+
+impl Machine for Cashier {
     fn handle(&mut self, input: Input<'_>, context: &mut Context<'_>) {
+        let mut till = self.0.borrow_mut();
         match input {
-            Input::Started => context.note(Note::StockInitial { stock: self.stock }),
+            Input::Started => context.note(Note::StockInitial { stock: till.stock }),
             Input::Accepted { connection, peer } => {
-                self.peers.insert(connection, peer);
+                till.peers.insert(connection, peer);
             }
             Input::Closed { connection, .. } => {
-                self.peers.remove(&connection);
+                till.peers.remove(&connection);
             }
             Input::Message { connection, message: Message::Shop(request) } => {
-                let Some(from) = self.peers.get(&connection).copied() else { return };
-                if let Some((reply, note)) = self.serve(from, *request) {
-                    note.into_iter().for_each(|note| context.note(note));
-                    context.send(connection, Message::ShopReply(reply));
+                let Some(from) = till.peers.get(&connection).copied() else { return };
+                let request = Request { from, connection, input: context.input, request: *request };
+                match till.late == Some(from) {
+                    true => till.held.push(request),
+                    false => till.serve(&request, context),
                 }
             }
             _ => {}

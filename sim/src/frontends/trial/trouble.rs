@@ -25,10 +25,17 @@ pub enum Trouble {
     Restart,
     /// A replica takes the place of the master that has the lock.
     Failover,
+    /// The copy's order reaches the shop when another copy has worked with the lock.
+    LateWrite,
+    /// The master that has the lock, or ZooKeeper's leader, goes silent for good.
+    MasterDies,
+    /// The same just after a grant, while the replicas are behind.
+    MasterDiesReplicaBehind,
 }
 
 impl Trouble {
-    /// All troubles.
+    /// The seven troubles of the first release. The array never grows, because its length is part of its type.
+    #[deprecated(note = "lacks every newer trouble: use `Trouble::list`")]
     pub const ALL: [Self; 7] = [
         Self::Pause,
         Self::Crash,
@@ -38,6 +45,22 @@ impl Trouble {
         Self::Restart,
         Self::Failover,
     ];
+
+    /// Returns all troubles.
+    pub const fn list() -> &'static [Self] {
+        &[
+            Self::Pause,
+            Self::Crash,
+            Self::Partition,
+            Self::Delay,
+            Self::DropConnection,
+            Self::Restart,
+            Self::Failover,
+            Self::LateWrite,
+            Self::MasterDies,
+            Self::MasterDiesReplicaBehind,
+        ]
+    }
 
     /// Returns the name, which is that of the kind of fault if it has one.
     pub const fn as_str(self) -> &'static str {
@@ -49,22 +72,37 @@ impl Trouble {
             Self::DropConnection => "drop-connection",
             Self::Restart => "restart",
             Self::Failover => "failover",
+            Self::LateWrite => "late-write",
+            Self::MasterDies => "master-dies",
+            Self::MasterDiesReplicaBehind => "master-dies-replica-behind",
         }
     }
 
     /// Returns whether these servers can have this trouble.
     pub fn fits(self, backend: &Backend) -> bool {
-        self != Self::Failover || !backend.failover_targets().is_empty()
+        let has_leader =
+            matches!(backend, Backend::ZooKeeper(_)) && backend.server_names().len() > 2;
+        match self {
+            Self::Failover => !backend.failover_targets().is_empty(),
+            Self::MasterDies => backend.replicas() > 0 || has_leader,
+            Self::MasterDiesReplicaBehind => backend.replicas() > 0,
+            _ => true,
+        }
     }
 
     /// Whether the trouble hits the servers, and not a copy.
     pub(super) const fn is_of_servers(self) -> bool {
-        matches!(self, Self::Restart | Self::Failover)
+        matches!(self, Self::Restart | Self::Failover) || self.kills_master()
+    }
+
+    pub(super) const fn kills_master(self) -> bool {
+        matches!(self, Self::MasterDies | Self::MasterDiesReplicaBehind)
     }
 
     /// Whether the trouble ends when another copy has had the lock.
     pub(super) const fn ends_by_event(self) -> bool {
-        matches!(self, Self::Pause | Self::Partition | Self::Delay)
+        matches!(self, Self::Pause | Self::Partition | Self::Delay | Self::LateWrite)
+            || self.kills_master()
     }
 }
 
@@ -80,7 +118,7 @@ impl fmt::Display for Trouble {
 pub struct UnknownTrouble(String);
 
 fn names() -> String {
-    Trouble::ALL.map(Trouble::as_str).join(", ")
+    Trouble::list().iter().map(|trouble| trouble.as_str()).collect::<Vec<_>>().join(", ")
 }
 
 impl FromStr for Trouble {
@@ -89,8 +127,8 @@ impl FromStr for Trouble {
     /// Reads a name. `cut` and `network-cut` mean `partition`.
     fn from_str(text: &str) -> Result<Self, UnknownTrouble> {
         let aliases = [("cut", Self::Partition), ("network-cut", Self::Partition)];
-        let named = Self::ALL.map(|trouble| (trouble.as_str(), trouble));
-        let all = named.into_iter().chain(aliases);
+        let named = Self::list().iter().map(|trouble| (trouble.as_str(), *trouble));
+        let all = named.chain(aliases);
         let name = same_name(text.trim(), all.clone().map(|(name, _)| name));
         let meant = all.into_iter().find(|(known, _)| Some(*known) == name);
         meant.map(|(_, trouble)| trouble).ok_or_else(|| UnknownTrouble(text.to_owned()))
@@ -103,7 +141,7 @@ mod tests {
 
     #[test]
     fn names_are_read_as_people_type_them() {
-        for trouble in Trouble::ALL {
+        for trouble in Trouble::list().iter().copied() {
             assert_eq!(trouble.as_str().parse(), Ok(trouble));
         }
         assert_eq!("Network_Cut".parse(), Ok(Trouble::Partition));

@@ -8,6 +8,8 @@
 
 mod closing;
 mod lanes;
+#[cfg(feature = "try")]
+pub mod parts;
 #[cfg(test)]
 mod tests;
 mod unsaid;

@@ -1,0 +1,222 @@
+//! Decides whether a run could have shown a failure, and what else the user should know about it.
+
+use std::time::Duration;
+
+use fencepost_faults::show;
+use serde::Serialize;
+
+use super::beliefs::Beliefs;
+use super::conduct::Conduct;
+use super::copies::readable;
+use super::director::Director;
+use super::moments::Aim;
+use super::{End, Settings, Trial};
+use crate::judge::{Level, ViolationKind};
+
+/// A pause that follows the clock cannot be aimed at the middle of a shorter hold.
+const SHORTEST_HOLD: Duration = Duration::from_millis(50);
+
+/// The next step after a command that the model does not have.
+pub const USE_REAL_REDIS: &str = "`--with redis-server` runs a real Redis in place of the model.";
+
+/// A reason why a run could not have shown a failure.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Doubt {
+    /// What happened, as a sentence.
+    pub cause: String,
+    /// What the user can do, as a sentence.
+    pub next_step: String,
+}
+
+fn doubt(cause: impl Into<String>, next_step: impl Into<String>) -> Doubt {
+    Doubt { cause: cause.into(), next_step: next_step.into() }
+}
+
+/// All that is known about a run that is over.
+pub struct Evidence<'e> {
+    pub settings: &'e Settings,
+    pub trial: &'e Trial,
+    pub conduct: &'e Conduct,
+    pub beliefs: &'e Beliefs,
+    pub director: &'e Director,
+}
+
+impl Evidence<'_> {
+    /// Returns the doubts. Those about the program come first, since they cause those about the faults.
+    pub fn doubts(&self) -> Vec<Doubt> {
+        let of_program =
+            [self.keys(), self.rivals(), self.escape(), self.release(), self.data(), self.end()];
+        of_program.into_iter().flatten().chain(self.faults()).collect()
+    }
+
+    fn name(&self, copy: usize) -> &str {
+        &self.trial.copies[copy].name
+    }
+
+    /// Returns a sentence about each copy that has ended with an error.
+    fn deaths(&self) -> impl Iterator<Item = String> {
+        let failed = self.trial.copies.iter().filter(|copy| copy.failed);
+        failed
+            .filter_map(|copy| Some(format!("{} ended with {}.", copy.name, copy.ended.as_ref()?)))
+    }
+
+    fn keys(&self) -> Option<Doubt> {
+        let mut keys = self.beliefs.keys().map(|key| readable(&key.to_string()));
+        let cause = format!(
+            "The copies use different keys, such as `{}` and `{}`.",
+            keys.next()?,
+            keys.next()?
+        );
+        Some(doubt(
+            cause,
+            "Let all copies take the same lock, and print `fencepost: acquired` for no other.",
+        ))
+    }
+
+    fn rivals(&self) -> Option<Doubt> {
+        const READ_OUTPUT: &str = "Read its output, and let the program survive that error.";
+        let death = self.deaths().next().filter(|_| self.conduct.holders.len() < 2);
+        match (&self.conduct.refusal, death) {
+            (Some(error), _) if self.conduct.holders.len() < 2 => Some(doubt(
+                format!("The model refused a command ({error}), and no second copy got the lock."),
+                USE_REAL_REDIS,
+            )),
+            (_, Some(death)) => {
+                Some(doubt(format!("{death} No second copy got the lock."), READ_OUTPUT))
+            }
+            _ if self.conduct.rivals.len() < 2 => Some(doubt(
+                "No second copy asked for the lock.",
+                "Run at least two copies (`--copies`), and let each ask for the lock.",
+            )),
+            _ if self.trial.copies.iter().all(|copy| copy.failed) => {
+                Some(doubt("Every copy ended with an error.", READ_OUTPUT))
+            }
+            _ => None,
+        }
+    }
+
+    fn escape(&self) -> Option<Doubt> {
+        let cause = format!(
+            "{} acted during its pause, so the pause did not reach the program.",
+            self.name(self.conduct.escaped?)
+        );
+        Some(doubt(
+            cause,
+            "Run the program as a child of the command, not through a daemon such as Docker's.",
+        ))
+    }
+
+    fn release(&self) -> Option<Doubt> {
+        let name = self.name(self.conduct.released_alone?);
+        let cause = format!(
+            "{name} printed `fencepost: released` without `fencepost: acquired`, so a hold may be missing."
+        );
+        Some(doubt(
+            cause,
+            "Print `fencepost: acquired` after every grant, and `fencepost: released` once for each.",
+        ))
+    }
+
+    fn data(&self) -> Option<Doubt> {
+        let is_overlap = |kind: &ViolationKind| Level::of([*kind]) == Level::Overlaps;
+        if !self.settings.accept.iter().any(is_overlap) || self.trial.outcome.verdict.books.sold > 0
+        {
+            return None;
+        }
+        if self.settings.verify.is_none() {
+            let shop = if self.conduct.has_visits { "took no order" } else { "was never used" };
+            let cause =
+                format!("Overlaps are accepted, but nothing judged the data: the shop {shop}.");
+            return Some(doubt(
+                cause,
+                "Check your own database with `--setup` and `--verify`, or sell the stock at `SHOP_URL`.",
+            ));
+        }
+        let is_short =
+            self.director.moments.length_at_fault.is_some_and(|hold| hold < SHORTEST_HOLD);
+        let cause = format!(
+            "A copy keeps the lock for less than {}, so a pause may have missed the time between its read and its write.",
+            show(SHORTEST_HOLD),
+        );
+        let next_step = "Let it sleep for 0.1 s between the two under test, or look at the lock there, as with `lock.owned()`.";
+        (is_short && !self.has_aim(Aim::Look)).then(|| doubt(cause, next_step))
+    }
+
+    fn has_aim(&self, aim: Aim) -> bool {
+        self.director.strikes().any(|one| one.aim == aim && !one.is_missed)
+    }
+
+    fn end(&self) -> Option<Doubt> {
+        match self.trial.end {
+            End::Full => Some(doubt(
+                "The history was full.",
+                "Let the program send fewer commands, or try fewer faults.",
+            )),
+            End::Interrupted | End::Failed => {
+                Some(doubt("The run was broken off.", "Run it again."))
+            }
+            _ => None,
+        }
+    }
+
+    fn faults(&self) -> impl Iterator<Item = Doubt> {
+        let missing: Vec<&str> = self.trial.never_began.iter().map(|one| one.as_str()).collect();
+        let next_step = match self.trial.end {
+            End::Limit => "Raise `--limit`.",
+            _ if self.conduct.has_visits => {
+                "Raise `--stock`, and let each copy order until nothing is left."
+            }
+            _ => "Give the copies more work, so that each takes the lock several times.",
+        };
+        let missing = (!missing.is_empty())
+            .then(|| doubt(format!("No moment came for: {}.", missing.join(", ")), next_step));
+        let weak = self.trial.inconclusive.iter();
+        weak.map(|one| {
+            doubt(format!("The fault {} says little: {}.", one.fault, one.reason), one.next_step)
+        })
+        .chain(missing)
+    }
+
+    pub fn warnings(&self) -> Vec<String> {
+        let Self { settings, conduct, trial, .. } = *self;
+        let mut warnings = [trial.scenario.misplaced_settings(), conduct.misspelt.clone()].concat();
+        // With one holder, these two are doubts.
+        if conduct.holders.len() > 1 {
+            warnings.extend(self.deaths());
+            warnings.extend(
+                conduct.refusal.iter().map(|error| {
+                    format!("The model refused a command ({error}). {USE_REAL_REDIS}")
+                }),
+            );
+        }
+        let stock_is_set = settings.stock != Settings::new(Vec::new()).stock;
+        let others = [
+            (
+                conduct.has_token_on_order && !conduct.has_token_on_read,
+                "The orders have a token and the reads have none. A late order can then arrive between the next holder's read and its \
+                 order. Send the token with the read too: `GET /stock?token=12`.",
+            ),
+            (
+                stock_is_set && !conduct.has_visits,
+                "`--stock` had no effect, because no copy used the shop.",
+            ),
+            (
+                settings.verify.is_some() && settings.setup.is_none(),
+                "Without `--setup`, each run begins with the data that the last one has left.",
+            ),
+            (
+                settings.verify.is_some()
+                    && self.has_aim(Aim::Time)
+                    && !self.has_aim(Aim::Look)
+                    && !conduct.has_visits,
+                "fencepost does not see your database, so the faults followed the clock. They can miss a short time between a check and \
+                 the write.",
+            ),
+        ];
+        warnings.extend(
+            others.into_iter().filter(|(is_so, _)| *is_so).map(|(_, text)| text.to_owned()),
+        );
+        warnings
+    }
+}

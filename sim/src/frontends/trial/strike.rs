@@ -1,0 +1,247 @@
+//! One fault that has begun: when it is over, and whether it has shown something.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use serde::Serialize;
+
+use super::bounds::{Bounds, Expiry, SLOW_RIVAL};
+use super::moments::{Aim, Seen};
+use super::trouble::Trouble;
+use crate::world::SimTime;
+use crate::world::history::FaultId;
+use crate::writing::words;
+
+/// How long a copy stays down after a crash.
+pub const COPY_RESTARTS_AFTER: Duration = Duration::from_secs(1);
+
+/// How long a server stays down.
+pub const SERVER_RESTARTS_AFTER: Duration = Duration::from_millis(500);
+
+/// The harm of a fault shows within this time after its end.
+pub const SHOWS_WITHIN: Duration = Duration::from_secs(1);
+
+/// A fault waits at least for this long for the work of the next holder.
+const WORK: Duration = Duration::from_secs(5);
+
+/// A fault that began and says little about the lock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Inconclusive {
+    /// The name of the fault.
+    pub fault: &'static str,
+    /// The reason, as the end of a sentence: `it had no effect`.
+    pub reason: &'static str,
+    #[serde(skip)]
+    pub(super) next_step: &'static str,
+}
+
+/// The state of the copies and of the lock.
+pub struct Situation<'s> {
+    pub now: SimTime,
+    /// The server that has last granted the lock.
+    pub server: Option<&'s str>,
+    /// The copies that have a process.
+    pub running: Vec<usize>,
+    /// The copies that wait for the lock.
+    pub waiting: Vec<usize>,
+    pub is_held: bool,
+    pub expiry: Expiry,
+    pub bounds: Bounds,
+}
+
+/// A fault that has begun.
+pub struct Strike {
+    pub fault: FaultId,
+    pub trouble: Trouble,
+    pub copy: usize,
+    pub aim: Aim,
+    pub began: SimTime,
+    pub ended: Option<SimTime>,
+    /// The copy gave the lock back before the pause reached it.
+    pub is_missed: bool,
+    /// When another copy first waited for the lock.
+    wanted: Option<SimTime>,
+    has_rival: bool,
+    has_expired: bool,
+    /// The copies that have got the lock since, and when the first did.
+    successors: BTreeSet<usize>,
+    succeeded: Option<SimTime>,
+    has_read: bool,
+    /// One of them has worked with the lock.
+    is_used: bool,
+}
+
+impl Strike {
+    pub const fn new(
+        fault: FaultId,
+        trouble: Trouble,
+        copy: usize,
+        aim: Aim,
+        now: SimTime,
+    ) -> Self {
+        Self {
+            fault,
+            trouble,
+            copy,
+            aim,
+            began: now,
+            ended: None,
+            is_missed: false,
+            wanted: None,
+            has_rival: false,
+            has_expired: false,
+            successors: BTreeSet::new(),
+            succeeded: None,
+            has_read: false,
+            is_used: false,
+        }
+    }
+
+    /// Whether the shop holds the copy's order back.
+    pub fn holds_order(&self) -> bool {
+        self.trouble == Trouble::LateWrite && self.aim == Aim::Order
+    }
+
+    /// Whether the copy's processes are stopped. That is also how a write becomes late outside the shop.
+    pub fn is_pause(&self) -> bool {
+        matches!(self.trouble, Trouble::Pause | Trouble::LateWrite) && !self.holds_order()
+    }
+
+    /// After the master's death, the last holder has to get the lock anew like every other copy.
+    fn is_rival(&self, copy: usize) -> bool {
+        copy != self.copy || self.trouble.kills_master()
+    }
+
+    /// Whether the lease runs out, because the holder cannot renew it or has not done so.
+    fn lease_ends(&self) -> bool {
+        self.is_pause() || self.trouble == Trouble::Partition || self.has_expired
+    }
+
+    pub fn length(&self, now: SimTime) -> Duration {
+        self.ended.unwrap_or(now).saturating_since(self.began)
+    }
+
+    pub fn see(&mut self, seen: &[Seen], situation: &Situation<'_>) {
+        self.has_rival = situation.waiting.iter().any(|copy| self.is_rival(*copy));
+        self.wanted = self.wanted.or(self.has_rival.then_some(situation.now));
+        for seen in seen {
+            match *seen {
+                Seen::Acquired(copy) if self.is_rival(copy) => {
+                    self.successors.insert(copy);
+                    self.succeeded.get_or_insert(situation.now);
+                }
+                Seen::Left(copy) if copy == self.copy && self.is_pause() => {
+                    self.is_missed |= self.succeeded.is_none() && self.aim != Aim::Order;
+                }
+                Seen::Reads(copy) => self.has_read |= self.successors.contains(&copy),
+                // The late order then arrives between the read and the write of the next holder. Only a
+                // shop that has seen the token of that read can refuse it.
+                Seen::Orders(copy) if self.holds_order() => {
+                    self.is_used |= self.successors.contains(&copy)
+                }
+                Seen::Ordered(copy) | Seen::Left(copy) => {
+                    self.is_used |= self.successors.contains(&copy)
+                }
+                Seen::Expired => self.has_expired = true,
+                _ => {}
+            }
+        }
+    }
+
+    /// `hold` is the usual length of a hold.
+    pub fn is_over(&self, situation: &Situation<'_>, hold: Option<Duration>) -> bool {
+        let Situation { now, bounds, expiry, .. } = *situation;
+        let lasted = self.length(now);
+        let patience = match self.trouble {
+            Trouble::Crash => return lasted >= COPY_RESTARTS_AFTER,
+            Trouble::Restart => return lasted >= SERVER_RESTARTS_AFTER,
+            Trouble::DropConnection | Trouble::Failover => return true,
+            Trouble::MasterDies | Trouble::MasterDiesReplicaBehind => bounds.until_replaced(expiry),
+            _ if self.lease_ends() => expiry.until_taken(),
+            _ => expiry.until_renewed(),
+        };
+        let is_alone = !situation.running.iter().any(|copy| self.is_rival(*copy));
+        let has_waited = match (self.succeeded, self.wanted) {
+            (Some(at), _) => now.saturating_since(at) >= WORK.max(3 * hold.unwrap_or_default()),
+            (None, Some(at)) => now.saturating_since(at) >= patience,
+            (None, None) => lasted >= patience.saturating_add(SLOW_RIVAL),
+        };
+        self.is_used
+            || self.is_missed
+            || has_waited
+            || lasted >= bounds.longest_fault(expiry)
+            || is_alone && lasted >= SHOWS_WITHIN
+    }
+
+    /// Returns why the fault says little, if it does. `is_cut_short` says that the run ended right after it.
+    pub fn doubt(
+        &self,
+        is_cut_short: bool,
+        has_fired: bool,
+        expiry: Expiry,
+        now: SimTime,
+    ) -> Option<Inconclusive> {
+        let is_alone = self.trouble.ends_by_event() && self.succeeded.is_none();
+        let is_at_shop = self.trouble.ends_by_event() && matches!(self.aim, Aim::Read | Aim::Order);
+        let must_pass_on = self.lease_ends() && matches!(expiry, Expiry::After(_));
+        let (reason, next_step) = if is_cut_short {
+            ("the run ended before it could do harm", "Raise `--limit`.")
+        } else if !has_fired {
+            (
+                "it had no effect",
+                "Leave it out of `--faults`, or let a copy talk to the servers while it has the lock.",
+            )
+        } else if self.is_missed {
+            (
+                "the copy gave the lock back before the pause reached it",
+                "Let a copy work for longer under the lock, and run it as a child of the command.",
+            )
+        } else if is_alone && !self.has_rival {
+            (
+                "no other copy waited for the lock",
+                "Let each copy ask for the lock again and again, or raise `--copies`.",
+            )
+        } else if is_alone && self.length(now) < expiry.enough() {
+            (
+                "it ended before another copy could get the lock",
+                "Give the program a shorter lease, or set a `--limit` of several leases.",
+            )
+        } else if is_alone && (must_pass_on || self.trouble.kills_master()) {
+            (
+                "no copy got the lock afterwards",
+                "Let a copy that waits ask again, with a timeout for each command.",
+            )
+        } else if is_at_shop && !is_alone && !self.is_used && !self.has_read {
+            (
+                "the next holder did not use the shop in time",
+                "Let a copy read the stock soon after the grant.",
+            )
+        } else {
+            return None;
+        };
+        Some(Inconclusive { fault: self.trouble.as_str(), reason, next_step })
+    }
+
+    /// Returns a line such as `pause at 1.414s: buyer-1 stopped for 2.024s`. `node` is the one that it hit.
+    pub fn describe(&self, node: &str, now: SimTime) -> String {
+        let length = words::seconds(self.length(now));
+        let effect = match self.trouble {
+            _ if self.is_missed => format!("{node} had already given the lock back"),
+            _ if self.holds_order() => format!("the order of {node} was held back for {length}"),
+            Trouble::LateWrite if self.aim == Aim::Look => {
+                format!("{node} stopped for {length} after a look at its lock")
+            }
+            Trouble::Pause | Trouble::LateWrite => format!("{node} stopped for {length}"),
+            Trouble::Partition => format!("{node} was cut off from the servers for {length}"),
+            Trouble::Delay => format!("the messages of {node} were slow for {length}"),
+            Trouble::Crash | Trouble::Restart => format!("{node} was killed"),
+            Trouble::DropConnection => format!("the connections of {node} were reset"),
+            Trouble::Failover => format!("an operator gave {node} the command for a failover"),
+            Trouble::MasterDies | Trouble::MasterDiesReplicaBehind => {
+                format!("{node} went silent for good")
+            }
+        };
+        format!("{} at {}: {effect}", self.trouble, self.began)
+    }
+}
