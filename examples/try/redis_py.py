@@ -1,10 +1,10 @@
 """Sells the stock of a shop under redis-py's lock, until nothing is left.
 
     fencepost try -- python3 redis_py.py
-    fencepost try -- python3 redis_py.py --token
+    fencepost try --accept overlaps -- python3 redis_py.py --token
     fencepost try --on sentinel --faults pause,failover -- python3 redis_py.py
 
-With --token, each order has a fencing token, and the shop refuses an order whose token is too old.
+With --token, each request has a fencing token, and the shop refuses a request whose token is too old.
 """
 
 import os
@@ -48,7 +48,7 @@ while left != 0:
     lock.acquire()
     token = f"token={client.incr('token')}" if sends_token else ""
     print("fencepost: acquired", token)
-    left = int(shop("/stock"))
+    left = int(shop(f"/stock?{token}") or -1)
     if left > 0:
         shop(f"/order?left={left - 1}&{token}", "POST")
     print("fencepost: released")

@@ -2,10 +2,10 @@
 //
 //     npm install ioredis@6 redlock@4
 //     fencepost try -- node redlock.js
-//     fencepost try -- node redlock.js --token
+//     fencepost try --accept overlaps -- node redlock.js --token
 //     fencepost try --on independent -- node redlock.js
 //
-// With --token, each order has a fencing token, and the shop refuses an order whose token is too old.
+// With --token, each request has a fencing token, and the shop refuses a request whose token is too old.
 "use strict";
 
 const Redis = require("ioredis");
@@ -29,7 +29,7 @@ async function main() {
     const lock = await redlock.lock("lock:stock", LEASE_MS);
     const token = sendsToken ? `token=${await clients[0].incr("token")}` : "";
     console.log("fencepost: acquired", token);
-    left = Number(await shop("/stock"));
+    left = Number(await shop(`/stock?${token}`));
     if (left > 0) console.log(await shop(`/order?left=${left - 1}&${token}`, "POST"));
     console.log("fencepost: released");
     await lock.unlock().catch((error) => console.log(error.message));

@@ -1,109 +1,133 @@
-"""The programs in examples/try under `fencepost try`.
+"""Broken and cured programs under `fencepost try`, and the commands of docs/ci.md. `.ci/tries` installs what they need.
 
-    cargo build -p fencepost
-    python3 tests/real/tries.py                 all that can run here; it says what is missing for the others
+    python3 tests/real/tries.py --times 10      each program ten times, several at once
     python3 tests/real/tries.py --only curator  those with that in their name alone
-    python3 tests/real/tries.py --require-all   a program that cannot run here counts as a failure
 
-redis-py is needed by this Python. Node.js finds ioredis and redlock over NODE_PATH, or in tests/real/node. Java needs
-ZooKeeper's jars and Curator's (Debian: zookeeper, libcurator-recipes-java). Everything is on 127.0.0.1, and each run
-ends after a minute at the latest. Exit codes: 0 every program that ran gave the expected result; 1 one gave another, or
-none ran.
+Everything is on 127.0.0.1. The exit code is 0 if every run gave the expected level.
 """
 
 import argparse
+import contextlib
 import glob
-import importlib.util
-import itertools
 import json
 import os
+import re
+import shlex
 import shutil
+import socket
 import subprocess
 import sys
 import tempfile
+from concurrent.futures import ThreadPoolExecutor
 
 from clients.drivers import CURATOR, jars
-from fixtures import REPOSITORY, ensemble
+from fixtures import REPOSITORY
 
-EXAMPLES = os.path.join(REPOSITORY, "examples", "try")
-MODULES = os.environ.get("NODE_PATH", os.path.join(REPOSITORY, "tests", "real", "node", "node_modules"))
-HARM = {"two-holders", "oversell"}
-PYTHON = [sys.executable, f"{EXAMPLES}/redis_py.py"]
-NODE = ["node", f"{EXAMPLES}/redlock.js"]
+EXAMPLES = f"{REPOSITORY}/examples/try"
+SELLER = f"python3 {REPOSITORY}/tests/real/gate/seller.py"
+ACCEPT = "--accept overlaps"
+OWN = f"{ACCEPT} --setup 'python3 database.py setup' --verify 'python3 database.py verify'"
+CELERY = f"--with redis-server --copies 2 {OWN} -- python3 celery_task.py"
+LOST, CURED, OPEN = (1, "loses-data"), (0, "overlaps"), (4, "not-judged")
 
-# The name, the options of `try`, the program, the violations that there must be, and those that there must not be.
+# The name, the arguments of `try`, and the exit code with the level. The longest come first.
 CASES = [
-    ("redis-py", [], PYTHON, HARM, set()),
-    ("redis-py with a token", [], [*PYTHON, "--token"], {"two-holders"}, {"oversell"}),
-    ("redis-py without a fault", ["--faults", "none"], PYTHON, set(), HARM),
-    ("redis-py on Sentinel", ["--on", "sentinel", "--faults", "pause,failover"], PYTHON, HARM, set()),
-    ("redis-py with a real Redis", ["--with", "redis-server"], PYTHON, HARM, set()),
-    ("redlock on one Redis", [], NODE, HARM, set()),
-    ("redlock with a token", [], [*NODE, "--token"], {"two-holders"}, {"oversell"}),
-    ("redlock on five", ["--on", "independent"], NODE, HARM, set()),
-    ("curator", ["--on", "zookeeper"], ["java", "-Xmx128m", "CuratorWorker"], {"two-holders"}, set()),
-    ("redis-cli", [], ["sh", f"{EXAMPLES}/redis_cli.sh"], HARM, set()),
+    ("master dies", f"{ACCEPT} --on sentinel --faults master-dies -- python3 redis_py.py --token", (0, "holds", "overlaps")),
+    ("celery: broken", f"{CELERY} looks", LOST),
+    ("celery: cured", f"{CELERY} token", CURED),
+    ("curator", f"{ACCEPT} --on zookeeper --copies 2 --faults pause -- java -Xmx128m -XX:TieredStopAtLevel=1 CuratorWorker", LOST),
+    ("gate: plain", f"{ACCEPT} -- {SELLER}", LOST),
+    ("gate: looks before it writes", f"{ACCEPT} -- {SELLER} looks", LOST),
+    ("gate: token on writes alone", f"{ACCEPT} -- {SELLER} token-on-writes", LOST),
+    ("gate: behind timeout", f"{ACCEPT} --faults pause -- sh -c 'timeout 100 {SELLER} json; true'", LOST),
+    ("gate: python-redis-lock", f"{ACCEPT} -- {SELLER} blpop", LOST),
+    ("gate: SQLite, plain", f"{OWN} -- python3 database.py plain", LOST),
+    ("gate: SQLite, looks", f"{OWN} -- python3 database.py looks", LOST),
+    ("gate: token", f"{ACCEPT} -- {SELLER} token", CURED),
+    ("gate: conditional order", f"{ACCEPT} -- {SELLER} take", CURED),
+    ("gate: conditional order, no lock", f"--stock 100 -- {SELLER} no-lock", (0, "holds")),
+    ("gate: token, behind setsid", f"{ACCEPT} -- setsid {SELLER} token json", CURED),
+    ("gate: token, python-redis-lock", f"{ACCEPT} -- {SELLER} blpop token", CURED),
+    ("gate: SQLite, token", f"{OWN} -- python3 database.py token", CURED),
+    ("gate: nothing judges the data", f"{ACCEPT} --setup 'python3 database.py setup' -- python3 database.py plain", OPEN),
+    ("gate: different keys", f"--faults none -- {SELLER} own-key take", OPEN),
+    ("postgresql: broken", f"{OWN} -- python3 database.py looks", LOST),
+    ("postgresql: cured", f"{OWN} -- python3 database.py token", CURED),
+    ("redis-py on Sentinel", "--on sentinel --faults pause,failover -- python3 redis_py.py", LOST),
+    ("redlock with a token", f"{ACCEPT} -- node redlock.js --token", CURED),
+    ("redlock on five", "--on independent -- node redlock.js", LOST),
+    ("redis-cli", "-- sh redis_cli.sh", LOST),
+    ("docs/ci.md", "", None),
 ]
 
 
-def missing(options, program):
-    """What a program needs and this machine does not have."""
-    needed = {"java": ["java", "javac"], "node": ["node"], "sh": ["redis-cli", "curl"]}.get(program[0], [])
-    needed = [*needed, *(["redis-server"] if "--with" in options else [])]
-    yield from (name for name in needed if not shutil.which(name))
-    if program[0] == sys.executable and not importlib.util.find_spec("redis"):
-        yield "redis-py (pip install redis)"
-    if program[0] == "node":
-        found = [name for name in ("ioredis", "redlock") if os.path.isdir(f"{MODULES}/{name}")]
-        yield from (f"{name} (npm install)" for name in {"ioredis", "redlock"}.difference(found))
-    if program[0] == "java" and not glob.glob(f"{ensemble.JARS}/curator-recipes*.jar"):
-        yield f"Curator's jars in {ensemble.JARS}"
-
-
-def java(program, folder):
-    """Compiles the worker once: its copies would all do so."""
-    path = jars(*CURATOR)
-    subprocess.run(["javac", "-cp", path, "-d", folder, f"{EXAMPLES}/CuratorWorker.java"], check=True)
-    return [*program[:-1], "-cp", f"{folder}:{path}", program[-1]]
-
-
-def carry_out(fencepost, options, program, must, must_not):
-    """Tries a program. Returns what is wrong with the result, or nothing."""
+@contextlib.contextmanager
+def postgresql():
+    """Runs a server, and yields its address."""
+    programs = os.path.dirname(max(glob.glob("/usr/lib/postgresql/*/bin/initdb")))
+    user = "postgres" if os.geteuid() == 0 else None
     with tempfile.TemporaryDirectory() as folder:
-        program = java(program, folder) if program[0] == "java" else program
-        command = [fencepost, "try", "--repeat", "1", "--format", "json", *options, "--", *program]
-        environment = {**os.environ, "NODE_PATH": MODULES}
-        done = subprocess.run(command, capture_output=True, text=True, timeout=180, env=environment)
-    if done.returncode != bool(must):
-        return f"exit code {done.returncode}: {done.stderr}{done.stdout[-2000:]}"
-    kinds = {violation["kind"] for violation in json.loads(done.stdout)["violations"]}
-    return "" if must <= kinds and not must_not & kinds else f"violations: {sorted(kinds)}"
+        with socket.create_server(("127.0.0.1", 0)) as free:
+            port = free.getsockname()[1]
+        if user:
+            shutil.chown(folder, user)
+
+        def run(program, *words):
+            subprocess.run([f"{programs}/{program}", "-D", "data", *words], cwd=folder, user=user, check=True, stdout=subprocess.DEVNULL)
+
+        run("initdb", "--no-sync", "--auth=trust", "--username=shop")
+        run("pg_ctl", "start", "-l", "log", "-o", f"-h 127.0.0.1 -p {port} -k {folder} -F")
+        try:
+            yield f"postgresql://shop@127.0.0.1:{port}/postgres"
+        finally:
+            run("pg_ctl", "stop", "-m", "immediate")
+
+
+def carry_out(fencepost, name, arguments, expected):
+    """Returns what is wrong with the result, or nothing."""
+    with tempfile.TemporaryDirectory() as folder, contextlib.ExitStack() as servers:
+        shutil.copytree(EXAMPLES, folder, dirs_exist_ok=True)
+        path = os.pathsep.join([os.path.dirname(fencepost), os.path.dirname(sys.executable), os.environ["PATH"]])
+        environment = {**os.environ, "PATH": path}
+        environment.pop("DATABASE_URL", None)
+
+        def run(*words):
+            return subprocess.run(words, cwd=folder, env=environment, capture_output=True, text=True, timeout=600)
+
+        if expected is None:
+            with open(f"{REPOSITORY}/{name}") as page:
+                commands = re.findall(r"^ +- run: (fencepost .*)$", page.read(), re.MULTILINE)
+            failed = [done for done in (run("sh", "-c", command) for command in commands) if done.returncode]
+            return f"{len(commands)} commands; failed: {failed}" if failed or not commands else ""
+        if name.startswith("postgresql"):
+            environment["DATABASE_URL"] = servers.enter_context(postgresql())
+        if name == "curator":
+            environment["CLASSPATH"] = f".:{jars(*CURATOR)}"
+            run("javac", "CuratorWorker.java").check_returncode()
+        done = run(fencepost, "try", "--repeat", "1", "--format", "json", *shlex.split(arguments))
+    report = json.loads(done.stdout or "{}")
+    if done.returncode == expected[0] and report.get("level") in expected[1:]:
+        return ""
+    return f"exit code {done.returncode}: {done.stderr}{[report.get(key) for key in ('level', 'doubts', 'warnings', 'faults')]}"
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--fencepost", default=os.path.join(REPOSITORY, "target", "debug", "fencepost"), metavar="FILE")
+    parser.add_argument("--fencepost", default=f"{REPOSITORY}/target/debug/fencepost", metavar="FILE")
     parser.add_argument("--only", default="", metavar="NAME")
-    parser.add_argument("--require-all", action="store_true")
+    parser.add_argument("--times", type=int, default=1, metavar="N")
+    parser.add_argument("--at-once", type=int, default=4, metavar="N")
     options = parser.parse_args()
-    passed = failed = 0
-    skipped = []
-    for name, settings, program, must, must_not in CASES:
-        if options.only not in name:
-            continue
-        lacks = list(missing(settings, program))
-        if lacks:
-            skipped.append(name)
-            print(f"{name}: SKIPPED, because this is missing: {', '.join(lacks)}", flush=True)
-            continue
-        # Real processes are not deterministic, so a program has a second try.
-        tries = (carry_out(options.fencepost, settings, program, must, must_not) for _ in range(2))
-        problems = list(itertools.takewhile(bool, tries))
-        problem = problems[-1] if len(problems) == 2 else ""
-        (passed, failed) = (passed + (not problem), failed + bool(problem))
-        print(f"{name}: {problem or 'as expected'}", flush=True)
-    print(f"{passed} passed, {failed} failed, {len(skipped)} skipped{': ' if skipped else ''}{', '.join(skipped)}")
-    return 1 if failed or not passed or skipped and options.require_all else 0
+
+    def passes(case):
+        problem = carry_out(os.path.abspath(options.fencepost), *case)
+        print(f"{case[0]}: {problem or 'as expected'}", flush=True)
+        return not problem
+
+    with ThreadPoolExecutor(options.at_once) as pool:
+        results = list(pool.map(passes, [case for case in CASES if options.only in case[0]] * options.times))
+    print(f"{results.count(True)} passed, {results.count(False)} failed")
+    return 0 if results and all(results) else 1
 
 
 if __name__ == "__main__":

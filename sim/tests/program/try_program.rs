@@ -70,11 +70,11 @@ fn a_wait_for_a_paused_holder_is_no_violation() {
     if !has_python() {
         return;
     }
-    let options = ["--max-wait", "4s", "--accept", "two-holders"];
+    let options = ["--max-wait", "4s", "--accept", "two-holders", "--faults", "pause"];
     let output = worker(&options, &["token", "lease=6000"]);
     assert_eq!(output.status.code(), Some(0), "{}", stdout(&output));
     let words: Vec<&str> = stdout(&output).split_whitespace().collect();
-    let replay = "--max-wait 4s --accept two-holders -- python3";
+    let replay = "--max-wait 4s --accept two-holders --repeat 1 -- python3";
     assert!(words.join(" ").contains(replay), "{}", stdout(&output));
 }
 
@@ -92,7 +92,7 @@ fn a_fault_that_shows_nothing_is_named() {
         let report = json(&output);
         assert_eq!(output.status.code(), Some(4), "{report:#}");
         assert_eq!(report["inconclusive"][0]["reason"], reason);
-        assert_eq!(report["end"], "all-ended");
+        assert_eq!(report["level"], "not-judged");
     }
 }
 
@@ -156,6 +156,10 @@ fn what_cannot_be_tried_is_refused_with_a_reason() {
             &["--on", "sentinel", "--with", "redis-server", "--", "true"],
             "take the place of `redis`",
         ),
+        (&["--limit", "0s", "--", "true"], "1s or more"),
+        (&["--out", "/no/such/folder/x.json", "--", "sleep", "1000"], "cannot write"),
+        (&["--setup", "echo no database; false", "--", "true"], "no database"),
+        (&["--faults", "master-dies", "--", "true"], "`redis` has no master-dies"),
         (&["--copies", "0", "--", "true"], "1..=20"),
         (&["--", "/no/such/program"], "cannot start `/no/such/program`"),
         (&["--", "true"], "no copy printed `fencepost: acquired`"),
@@ -189,7 +193,7 @@ fn runs(process: &str) -> bool {
 fn no_process_is_left_when_fencepost_is_killed() {
     let file = folder("killed").join("processes");
     // Each copy has a child of its own, which must go too.
-    let program = format!("sleep 1000 & echo $$ $! >> '{}'; wait", path(&file));
+    let program = format!("setsid sleep 1000 & echo $$ $! >> '{}'; wait", path(&file));
     let mut command = Command::new(FENCEPOST);
     command.args(["try", "--copies", "2", "--", "sh", "-c", &program]);
     let mut fencepost = command.stdout(Stdio::null()).spawn().expect("starts");

@@ -52,7 +52,8 @@ while left != 0:
     print("fencepost: acquired" + (f" token={token}" if "token" in sys.argv else ""))
     if keeps:
         time.sleep(1000)
-    left = int(shop("/stock"))
+    answer = shop("/stock" + (f"?token={token}" if "token" in sys.argv else ""))
+    left = int(answer) if answer.isdigit() else -1
     if left > 0:
         print(shop(f"/order?left={left - 1}" + (f"&token={token}" if "token" in sys.argv else ""), "POST"))
     command("EVAL", RELEASE, 1, "lock", os.getpid())

@@ -38,7 +38,7 @@ OF_PERMIT = Lease(OF_KEY.key | {"permits": 1}, OF_KEY.take, 250)
 OF_SESSION = Lease({"session_timeout": f"{SESSION_MS}ms"}, f"take {WAIT_MS}", TICK_MS // 2)
 
 
-# `fencepost serve` has no BLPOP.
+# The recorded results of python-redis-lock are those of a real Redis.
 on_real_redis = on(lambda _binary: RealRedis(["redis"]), lambda: RealRedis(["redis"]))
 
 
