@@ -1,6 +1,6 @@
 """A Celery task that sells the stock of database.py. Each copy is a worker, and the broker needs a real Redis.
 
-    pip install celery redis
+    pip install celery packaging redis
     fencepost try --with redis-server --copies 2 --accept overlaps \\
         --setup 'python3 database.py setup' --verify 'python3 database.py verify' -- python3 celery_task.py token
 """

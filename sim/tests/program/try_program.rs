@@ -119,6 +119,60 @@ fn a_program_that_never_releases_is_named() {
     assert!(stdout(&output).contains("and never gave it back"), "{}", stdout(&output));
 }
 
+/// Tries a shell command without faults. `$0` is the worker.
+fn script(options: &[&str], script: &str) -> Output {
+    let worker = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/program/worker.py");
+    let usual = ["try", "--faults", "None", "--repeat", "1"];
+    fencepost(&[&usual[..], options, &["--", "sh", "-c", script, path(&worker)]].concat())
+}
+
+#[test]
+fn a_run_that_could_not_have_failed_is_not_judged() {
+    if !has_python() {
+        return;
+    }
+    let sells = "python3 \"$0\" lease=30000";
+    for (options, program, cause) in [
+        (&["--copies", "1"][..], sells, "No second copy asked"),
+        (
+            &["--copies", "2"],
+            &format!("echo fencepost: released; {sells}"),
+            "without `fencepost: acquired`",
+        ),
+        (
+            &["--copies", "2", "--stock", "0", "--accept", "overlaps"],
+            sells,
+            "the shop took no order",
+        ),
+    ] {
+        let output = script(&[options, &["--format", "json"]].concat(), program);
+        let report = json(&output);
+        assert_eq!((output.status.code(), report["level"].as_str()), (Some(4), Some("not-judged")));
+        assert!(
+            report["doubts"][0]["cause"].as_str().is_some_and(|it| it.contains(cause)),
+            "{report:#}"
+        );
+    }
+}
+
+#[test]
+fn a_failed_verification_is_lost_data_and_the_replay_has_all_flags() {
+    let file = folder("verified").join("data");
+    let (setup, verify) =
+        (format!("echo ready > {}", path(&file)), format!("cat {}; false", path(&file)));
+    let options =
+        ["--copies", "1", "--release", "valkey-9", "--setup", &setup, "--verify", &verify];
+    let output = script(&options, "echo fencepost: acquired; echo fencepost: released");
+    let text = stdout(&output);
+    assert_eq!(output.status.code(), Some(1), "{text}");
+    assert!(text.contains("level     loses-data") && text.contains("  ready\n"), "{text}");
+    assert!(!text.contains("\nbooks"), "the shop was never used: {text}");
+    let replay = text.lines().find(|line| line.starts_with("replay")).expect("a line");
+    for flag in ["--release valkey-9", "--setup 'echo ready", "--verify 'cat ", "--repeat 1"] {
+        assert!(replay.contains(flag), "{flag}: {replay}");
+    }
+}
+
 #[test]
 fn a_program_that_crashes_at_its_start_is_shown_with_its_output() {
     let output = fencepost(&["try", "--", "sh", "-c", "echo no configuration >&2; exit 3"]);
