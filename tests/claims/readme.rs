@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use fencepost::check::{self, Check, Question};
 use fencepost::report;
 use fencepost::scenario::Scenario;
 
@@ -39,6 +40,19 @@ fn the_readmes_timelines_are_excerpts_of_the_real_ones() {
             assert!(rest.any(|real| real == line), "not printed, or not in this order: {line}");
         }
     }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn the_readmes_answer_is_an_excerpt_of_the_real_one() {
+    let readme = readme();
+    let mut shown = blocks(&readme, "console")[0].lines();
+    assert_eq!(shown.next(), Some("$ fencepost check redis-py --set timeout=10 --set work=2s"));
+    let settings = ["timeout=10".to_owned(), "work=2s".to_owned()];
+    let question = Question::about("redis-py", None, &settings).unwrap();
+    let report = Check::new(question).rates(false).run().unwrap();
+    let answer = check::text(&report, &check::TextOptions::default());
+    assert!(answer.contains(&shown.collect::<Vec<_>>().join("\n")), "{answer}");
 }
 
 #[test]

@@ -242,7 +242,10 @@ impl Exhaust {
     ) -> Result<ExhaustReport, HuntError> {
         let seed = self.scenario.seed;
         let run = |number| self.scenario(number).run(seed);
-        let counts = self.hunt.carry_out(run, progress)?;
+        let mut counts = self.hunt.carry_out(run, progress)?;
+        if self.menu.iter().any(|fault| crate::hunt::delays_beyond(fault, self.scenario.duration)) {
+            counts.evidence.iter_mut().for_each(|evidence| evidence.seeds_long_enough = 0);
+        }
         let first = counts.first.iter().map(|(kind, number)| (*kind, self.placed(*number)));
         Ok(ExhaustReport {
             seed,

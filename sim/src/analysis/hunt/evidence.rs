@@ -2,11 +2,14 @@
 
 use std::time::Duration;
 
+use fencepost_faults::{Action, Fault};
+use fencepost_models::shop::SecondLock;
 use serde::{Deserialize, Serialize};
 
 use super::untested::Untested;
-use crate::judge::Level;
+use crate::judge::{Level, ViolationKind};
 use crate::scenario::{Outcome, Recipe, Scenario};
+use crate::world::SimTime;
 use crate::writing::words::count;
 
 /// Sums over the runs of one scenario, and what holds for all of them.
@@ -16,6 +19,10 @@ pub(crate) struct Evidence {
     pub seeds_with_sales: u64,
     /// The number of runs in which each of the scenario's own faults had an effect.
     pub seeds_with_all_faults: u64,
+    /// The number of runs that lasted until a deadlock, or the write after a pause, could show.
+    pub seeds_long_enough: u64,
+    /// Whether too few buyers start within the run to break the lock.
+    pub lacks_rival: bool,
     /// The number of requests that the store refused because of their token.
     pub fenced_off: u64,
     /// Whether the lease is at least as long as the time that the buyers have.
@@ -27,7 +34,11 @@ impl Evidence {
     pub fn before(scenario: &Scenario) -> Self {
         let open: Duration = scenario.duration.saturating_sub(scenario.opens_after());
         let lease_outlasts_run = scenario.granted_lease().is_some_and(|lease| lease >= open);
-        Self { lease_outlasts_run, ..Self::default() }
+        let is_alone = u32::from(scenario.shop.buyers) <= scenario.lock.permits()
+            || scenario.shop.lock_use.rivals_after >= open;
+        // The user's own code may start several holders in one buyer.
+        let lacks_rival = is_alone && !matches!(scenario.lock, Recipe::Own(_));
+        Self { lease_outlasts_run, lacks_rival, ..Self::default() }
     }
 
     pub fn of(scenario: &Scenario, outcome: &Outcome) -> Self {
@@ -37,7 +48,17 @@ impl Evidence {
             matches!(scenario.lock, Recipe::Own(_)) && holders > 0 && books.fenced_off == 0;
         // The plan begins with the scenario's own faults. Those that were drawn may well come to nothing.
         let mut declared = outcome.run.faults.iter().take(scenario.faults.len());
+        let hides_write = declared.clone().any(|it| {
+            let began = it.began_at.map(|at| at.saturating_since(SimTime::default()));
+            began.is_some_and(|began| {
+                delays_beyond(&it.fault, scenario.duration.saturating_sub(began))
+            })
+        });
+        // The judge needs a long time without faults to call a wait a deadlock.
+        let hides_deadlock = scenario.shop.lock_use.second_lock == SecondLock::OppositeOrder
+            && outcome.verdict.why_unjudged(ViolationKind::Deadlock).is_some();
         Self {
+            seeds_long_enough: u64::from(!hides_write && !hides_deadlock),
             seeds_with_sales: u64::from(books.sold > 0 || works_elsewhere),
             seeds_with_all_faults: u64::from(declared.all(|fault| fault.fired)),
             fenced_off: books.fenced_off,
@@ -52,6 +73,8 @@ impl Evidence {
             seeds_with_all_faults: self
                 .seeds_with_all_faults
                 .saturating_add(more.seeds_with_all_faults),
+            seeds_long_enough: self.seeds_long_enough.saturating_add(more.seeds_long_enough),
+            lacks_rival: self.lacks_rival || more.lacks_rival,
             fenced_off: self.fenced_off.saturating_add(more.fenced_off),
             lease_outlasts_run: self.lease_outlasts_run || more.lease_outlasts_run,
         }
@@ -65,7 +88,15 @@ impl Evidence {
             .or(idle)
             .or(when(self.seeds_with_all_faults == 0, Untested::FaultNeverFired))
             .or(when(self.lease_outlasts_run, Untested::NoLeaseCouldEnd))
+            .or(when(self.lacks_rival, Untested::NoRival))
+            .or(when(self.seeds_long_enough == 0, Untested::TooShort))
     }
+}
+
+/// Whether a fault ends, and holds a client's write back for at least this time.
+pub(crate) fn delays_beyond(fault: &Fault, time: Duration) -> bool {
+    matches!(fault.action, Action::Pause { .. } | Action::HoldMessage { .. })
+        && fault.length.is_some_and(|length| length >= time)
 }
 
 /// The words with which the verdict on an overlap begins.
@@ -89,7 +120,7 @@ impl Scenario {
     }
 
     /// Returns why a run without violations could not have shown one. A scenario that sets an
-    /// expectation may be about a run without faults, or about one that is shorter than a lease.
+    /// expectation may be about a run without faults, or about one that is short or has one buyer.
     pub(crate) fn untested_by(&self, outcome: &Outcome) -> Option<Untested> {
         if !outcome.verdict.violations.is_empty() {
             return None;
@@ -99,7 +130,10 @@ impl Scenario {
             faults => faults.iter().all(|it| !it.fired).then_some(Untested::NoFaultFired),
         };
         let mut evidence = Evidence::of(self, outcome);
-        evidence.lease_outlasts_run &= self.expect.is_none();
+        if self.expect.is_some() {
+            (evidence.lease_outlasts_run, evidence.lacks_rival) = (false, false);
+            evidence.seeds_long_enough = 1;
+        }
         evidence.untested(idle)
     }
 }

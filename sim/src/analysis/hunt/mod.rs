@@ -49,7 +49,7 @@ use std::time::Duration;
 
 use rayon::{ThreadPool, ThreadPoolBuilder};
 
-pub(crate) use self::evidence::good_news;
+pub(crate) use self::evidence::{delays_beyond, good_news};
 pub use self::identity::Difference;
 use self::identity::join;
 pub use self::json::json;

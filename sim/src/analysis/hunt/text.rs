@@ -224,11 +224,12 @@ fn verdict<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::
 impl HuntReport {
     /// Returns the findings with what they meant for the data, if they are only overlaps.
     pub(crate) fn with_news(&self, found: &str) -> String {
-        match self.evidence.filter(|_| self.level() == Level::Overlaps) {
-            Some(evidence) if evidence.seeds_with_sales == 0 => {
-                format!("{}; {found}", Untested::NothingSold.in_words())
+        let evidence = self.evidence.filter(|_| self.level() == Level::Overlaps);
+        match evidence.map(|evidence| (evidence, evidence.untested(None))) {
+            Some((_, Some(why @ (Untested::NothingSold | Untested::TooShort)))) => {
+                format!("{}; {found}", why.in_words())
             }
-            Some(evidence) if self.failed_seeds == 0 => {
+            Some((evidence, _)) if self.failed_seeds == 0 => {
                 format!("{}; {found}", good_news(evidence.fenced_off))
             }
             _ => found.to_owned(),

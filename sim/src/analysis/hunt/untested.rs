@@ -36,6 +36,10 @@ pub enum Untested {
     FaultNeverFired,
     /// The lease is at least as long as the time that the buyers have, so no pause or cut outlasts it.
     NoLeaseCouldEnd,
+    /// Too few buyers start within the run to break the lock.
+    NoRival,
+    /// Each run ends before a delayed write arrives, or before the judge can call a wait a deadlock.
+    TooShort,
     /// An older fencepost wrote the report. It did not count whether the runs sold anything.
     SalesNotCounted,
 }
@@ -71,6 +75,8 @@ impl Untested {
             Self::NothingSold => "nothing was sold",
             Self::FaultNeverFired => "a fault of the scenario never fired",
             Self::NoLeaseCouldEnd => "no lease could end within the time of a run",
+            Self::NoRival => "no rival asked for the lock",
+            Self::TooShort => "the time ended before a late write or a deadlock could show",
             Self::SalesNotCounted => "the report does not say whether anything was sold",
         }
     }
@@ -101,6 +107,8 @@ impl Untested {
             Self::NothingSold => "`fencepost run` shows why the buyers place no order.",
             Self::FaultNeverFired => "`fencepost run` shows which fault it is.",
             Self::NoLeaseCouldEnd => "Set `duration` to several leases.",
+            Self::NoRival => "Raise `shop.buyers`, or lower `shop.rivals_after`.",
+            Self::TooShort => "Raise `duration`.",
             Self::SalesNotCounted => "An older fencepost wrote it. Run the hunt again.",
         };
         painter.paragraph(&label(""), Style::new(), advice)?;
@@ -149,6 +157,25 @@ mod tests {
             "{page}"
         );
         assert_eq!(object["untested"], "no-fault-fired");
+    }
+
+    #[test]
+    fn runs_without_a_rival_or_an_end_of_their_pause_are_not_accepted() {
+        let toml = crate::corpus::find("paused-holder").unwrap().toml;
+        let sale = Scenario::from_toml("sale", toml).unwrap().but(|s| s.expect = None);
+        let (_, _, object) = hunted(sale.clone().but(|s| s.shop.buyers = 1));
+        assert_eq!(object["untested"], "no-rival");
+        let (report, page, _) = hunted(sale.but(|s| s.faults[0].length = Some(s.duration)));
+        assert!(page.contains("verdict   the time ended before a late write"), "{page}");
+        assert!(!report.overlaps_at_most());
+    }
+
+    #[test]
+    fn runs_that_end_before_a_deadlock_counts_are_not_judged() {
+        let toml = "title = 'Two'\nduration = '20s'\nbackend.kind = 'redis'\nlock.recipe = 'redisson'\n\
+                    shop.second_lock = 'opposite-order'\nshop.stock = 1000\nlock.watchdog_timeout = '10s'";
+        let two = Scenario::from_toml("two", toml).unwrap().under(&[FaultKind::Delay], 1);
+        assert_eq!(hunted(two).0.level(), crate::judge::Level::NotJudged);
     }
 
     #[test]

@@ -60,7 +60,7 @@ pub fn cause(scenario: &Scenario, outcome: &Outcome, kinds: &[Kind]) -> Option<S
         (Kind::TokenRegression, None) => "a later holder gets a token that is not higher",
         (Kind::StaleWrite, None) => "a write arrives after its client has lost the lock",
         (Kind::ForeignRelease, None) => "a client releases the lock of another one",
-        (Kind::Oversell, None) => "two clients change the same stock",
+        (Kind::Oversell, None) => "the stock and the orders do not add up",
         (other, None) => return outcome.verdict.first(other).map(|it| it.detail.clone()),
     };
     Some(words.to_owned())

@@ -32,6 +32,9 @@ const NEVER: Duration = Duration::from_secs(10_000 * 24 * 3600);
 /// A client that does not wait for the lock asks about this often in a long run.
 const MOST_TRIES: u32 = 400;
 
+/// On a slow network, the requests of one order may take this long.
+const SLOW_ORDER: Duration = Duration::from_secs(60);
+
 /// A shorter hold costs less than a second run would.
 const DEAR_HOLD: Duration = Duration::from_secs(2);
 
@@ -88,8 +91,12 @@ impl Probe {
         seed: u64,
         runner: &mut Runner<'_>,
     ) -> Option<Self> {
-        let scenario = alone(base, hold, seed);
-        let outcome = runner.run(&scenario)?;
+        let mut scenario = alone(base, hold, seed, Duration::ZERO);
+        let mut outcome = runner.run(&scenario)?;
+        if outcome.verdict.books.sold == 0 {
+            scenario = alone(base, hold, seed, SLOW_ORDER);
+            outcome = runner.run(&scenario)?;
+        }
         let history = &outcome.run.history;
         let first = holds(history).into_iter().next();
         let is_client = |node| history.role(node) == Some(Role::Client);
@@ -320,7 +327,7 @@ pub fn holding(base: &Scenario, hold: Duration) -> Scenario {
     })
 }
 
-fn alone(base: &Scenario, hold: Duration, seed: u64) -> Scenario {
+fn alone(base: &Scenario, hold: Duration, seed: u64, spare: Duration) -> Scenario {
     holding(base, hold).but(|s| {
         s.seed = seed;
         // Servers expire sessions at ticks of their own. Each seed meets these at another phase.
@@ -340,7 +347,7 @@ fn alone(base: &Scenario, hold: Duration, seed: u64) -> Scenario {
         let begins = s.opens_after() + times::every(s) + Duration::from_secs(5);
         let waits =
             if s.lock.is_lock() && !is_on_redis(s) { times::round(s) } else { Duration::ZERO };
-        last_until(s, begins + waits + hold + leading);
+        last_until(s, begins + waits + hold + leading + spare);
         s.shop.lock_use.rivals_after = s.duration;
     })
 }

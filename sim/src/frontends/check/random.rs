@@ -21,6 +21,8 @@ use crate::scenario::Scenario;
 const EVENTS_AFTER_FAILURE: u64 = 40_000;
 const EVENTS_AFTER_PASS: u64 = 400_000;
 const LEAST_SEEDS: u64 = 4;
+/// A lock that would be called safe gets this many runs, whatever they cost.
+const LEAST_SEEDS_IF_IT_HOLDS: u64 = 200;
 const MOST_SEEDS: u64 = 400;
 
 /// Clients that poll all the time make long holds dear. The margins and cases have the whole hold.
@@ -111,7 +113,9 @@ pub fn random_runs(
             all.found.push(RandomRun { seed, level, cause, result, run: Box::new(scenario) });
             known.kinds.extend(new);
         }
-        if runner.events > budget && all.runs >= LEAST_SEEDS {
+        let holds = known.level == Level::Holds && all.found.is_empty();
+        let least = if holds { LEAST_SEEDS_IF_IT_HOLDS } else { LEAST_SEEDS };
+        if runner.events > budget && all.runs >= least {
             break;
         }
     }

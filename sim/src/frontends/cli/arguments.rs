@@ -272,7 +272,7 @@ pub struct HuntArguments {
     #[arg(long, value_enum, default_value_t = HuntFormat::Text)]
     pub format: HuntFormat,
     /// Saves the report as DIR/report.json, once a second. The same command resumes the hunt in DIR.
-    #[arg(long, value_name = "DIR")]
+    #[arg(long, value_name = "DIR", value_parser = output::report_folder())]
     pub out: Option<PathBuf>,
 }
 
@@ -316,7 +316,7 @@ pub struct ExhaustArguments {
     #[arg(long, value_enum, default_value_t = HuntFormat::Text)]
     pub format: HuntFormat,
     /// Saves the report in this folder, once a second. The same command resumes the search in DIR.
-    #[arg(long, value_name = "DIR")]
+    #[arg(long, value_name = "DIR", value_parser = output::report_folder())]
     pub out: Option<PathBuf>,
 }
 

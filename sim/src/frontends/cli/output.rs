@@ -83,6 +83,14 @@ pub fn scenario_file() -> impl TypedValueParser<Value = PathBuf> {
     PathBufValueParser::new().try_map(|path| refuse_page(&path).map(|()| path))
 }
 
+/// Reads the name of a folder that gets a report. A folder that exists may have any name.
+pub fn report_folder() -> impl TypedValueParser<Value = PathBuf> {
+    PathBufValueParser::new().try_map(|path| match is_page(&path) && !path.is_dir() {
+        true => Err("this is a folder for report.json, not a page: leave out the ending"),
+        false => Ok(path),
+    })
+}
+
 /// Prints the warnings about settings on standard error, for a result that has no place for them.
 pub fn warn(scenario: &Scenario) {
     for warning in scenario.misplaced_settings() {

@@ -6,6 +6,7 @@ mod variant;
 
 use std::time::Duration;
 
+use fencepost_models::shop::SecondLock;
 use serde::Serialize;
 
 pub use self::all_limits::all_limits;
@@ -124,7 +125,9 @@ pub fn no_fault(
     // Without a probe, the holder never wrote. Only a run of the whole length can show why.
     let is_whole = probe.is_none() || !every.is_zero();
     let busy = if is_whole { hold } else { hold.min(LONGEST_BUSY_HOLD) };
-    let stuck = if probe.is_none() { times::stuck_after(base) } else { Duration::ZERO };
+    // Clients that wait for each other are a deadlock only after this time too.
+    let may_stick = probe.is_none() || base.shop.lock_use.second_lock == SecondLock::OppositeOrder;
+    let stuck = if may_stick { times::stuck_after(base) + recovery(base) } else { Duration::ZERO };
     scenarios.extend((0..if probe.is_none() { 1 } else { CALM_SEEDS }).map(|seed| {
         holding(base, busy).but(|s| {
             s.seed = seed;
@@ -210,8 +213,7 @@ fn until_settled(
     let is_late = base.lock.is_role() || (variant.is_busy && probe.rival_waits());
     let least = if is_late { lease + lease / 2 } else { Duration::ZERO };
     let freed = lease + times::round(base) + 10 * SECOND;
-    let stuck = times::stuck_after(base)
-        + base.backend.as_ref().map(Backend::recovers_after).unwrap_or_default();
+    let stuck = times::stuck_after(base) + recovery(base);
     let work = probe.hold + 2 * times::every(base) + 3 * SECOND;
     let mut waits = vec![least, freed.max(least)];
     waits.extend((!is_stuck).then_some(stuck.max(least)));
@@ -252,6 +254,11 @@ fn until_settled(
         }
     }
     last
+}
+
+/// Returns the time that the judge gives the servers to recover.
+fn recovery(base: &Scenario) -> Duration {
+    base.backend.as_ref().map(Backend::recovers_after).unwrap_or_default()
 }
 
 fn blocked(scenario: &Scenario, outcome: &Outcome, at: Duration, hold: Duration) -> Blocked {

@@ -7,7 +7,7 @@ use fencepost_faults::{Action, Fault, Groups, Start, Trigger};
 use super::CaseName;
 use crate::check::probe::{Probe, fault};
 use crate::check::times::{self, about, millis};
-use crate::scenario::Backend;
+use crate::scenario::{Backend, Shop};
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -22,6 +22,9 @@ const OPERATOR_ACTS_AFTER: Duration = Duration::from_secs(30);
 
 /// The replicas have the release after this time, and the holder has not asked again.
 const AFTER_RELEASE: Duration = Duration::from_millis(3);
+
+/// The holder has sent its write after this time, and has no answer yet.
+const AFTER_WRITE: Duration = Duration::from_micros(150);
 
 /// The outage of a lock without a lease that runs could outlast.
 const USUAL_OUTAGE: Duration = Duration::from_secs(60);
@@ -52,7 +55,12 @@ pub struct Variant {
 pub fn variants(case: CaseName, probe: &Probe) -> Vec<Variant> {
     let after_grant = probe.granted + probe.lead().min(probe.hold / 2);
     let worst = probe.latest_renewal().map_or(after_grant, |moment| moment.at);
+    let has_two_writes = probe.scenario.shop.buyer.orders != Shop::default().buyer.orders;
     let moments = match case {
+        // An order with two writes is half done.
+        CaseName::HolderKilled | CaseName::HolderHostLost if has_two_writes => {
+            vec![after_grant, probe.write.at + AFTER_WRITE]
+        }
         // The most of the lease is left.
         CaseName::HolderKilled | CaseName::HolderHostLost | CaseName::ReplicaBehind => {
             vec![after_grant]

@@ -58,6 +58,20 @@ fn the_answer_says_that_it_leaves_out_the_faults_of_a_file() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn limits_hide_no_deadlock_no_half_order_and_no_permit_that_ends_early() {
+    let durable = "work=2s backend.persistence=aof-always";
+    let with = |lock, more| answered(lock, "", &format!("{durable} {more}"), LIMITS);
+    let two_locks = with("redisson", "shop.second_lock=opposite-order");
+    assert_eq!(level(&two_locks.cases, "no-fault"), Level::GetsStuck);
+    let two_writes = with("redis-py", "timeout=10 shop.orders=after-stock");
+    assert_eq!(level(&two_writes.cases, "holder-killed"), Level::LosesData);
+    assert_eq!(with("redis-semaphore", "").level, Level::Overlaps);
+    let slow = with("redis-py", "timeout=10 network.latency=600ms");
+    assert_eq!(level(&slow.cases, "no-fault"), Level::Holds, "{}", slow.answer());
+}
+
+#[test]
 fn wrong_limits_say_what_is_accepted() {
     for (text, reason) in [
         ("pause=4", "write a time with its unit"),
