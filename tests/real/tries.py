@@ -33,6 +33,7 @@ LOST, CURED, OPEN = (1, "loses-data"), (0, "overlaps"), (4, "not-judged")
 # The name, the arguments of `try`, and the exit code with the level. The longest come first.
 CASES = [
     ("master dies", f"{ACCEPT} --on sentinel --faults master-dies -- python3 redis_py.py --token", (0, "holds", "overlaps")),
+    ("master dies, replica behind", "--on sentinel --faults master-dies-replica-behind -- python3 redis_py.py --token", (1, "overlaps")),
     ("celery: broken", f"{CELERY} looks", LOST),
     ("celery: cured", f"{CELERY} token", CURED),
     ("curator", f"{ACCEPT} --on zookeeper --copies 2 --faults pause -- java -Xmx128m -XX:TieredStopAtLevel=1 CuratorWorker", LOST),

@@ -1,10 +1,13 @@
 //! The addresses of the servers. Each copy has its own port for each server, so that fencepost knows
 //! which copy a connection belongs to.
 
+use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddr};
+use std::os::fd::OwnedFd;
 use std::rc::Rc;
 
 use fencepost_models::message::Message;
+use rustix::net::{self, AddressFamily, SocketFlags, SocketType};
 
 use crate::serve::wire::{Next, Unspeakable, Wire};
 
@@ -15,12 +18,30 @@ pub const ANY: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(Ipv4Addr::LOCAL
 pub struct Doors {
     addresses: Vec<SocketAddr>,
     servers: usize,
+    /// The sockets that keep the ports of dead servers, by the numbers of their listeners.
+    reserved: BTreeMap<usize, Option<OwnedFd>>,
 }
 
 impl Doors {
     /// Takes the addresses of all listeners, first those of the first copy.
     pub const fn new(addresses: Vec<SocketAddr>, servers: usize) -> Self {
-        Self { addresses, servers }
+        Self { addresses, servers, reserved: BTreeMap::new() }
+    }
+
+    /// Keeps the port of a listener that is closed for good, so that no other program gets it.
+    pub fn reserve(&mut self, door: usize) {
+        let address = self.addresses[door];
+        self.reserved.entry(door).or_insert_with(|| {
+            let socket = net::socket_with(
+                AddressFamily::INET,
+                SocketType::STREAM,
+                SocketFlags::CLOEXEC,
+                None,
+            )
+            .ok()?;
+            net::sockopt::set_socket_reuseaddr(&socket, true).ok()?;
+            net::bind(&socket, &address).ok().map(|()| socket)
+        });
     }
 
     /// Returns the copy and the server that a listener is for.

@@ -266,13 +266,17 @@ impl Stage<'_> {
         !speakers.is_empty()
     }
 
-    /// A server that is down refuses connections.
+    /// A server that is down refuses connections. So does a host without power: a client whose
+    /// connection is accepted takes the host for alive, and looks for no new master.
     fn set_doors(&mut self, world: &mut Live<'_>) {
         for copy in 0..self.copies.len() {
             for (server, place) in self.places.iter().enumerate() {
-                let is_open = world.health(place.node) != Health::Down;
+                let (health, door) = (world.health(place.node), copy * self.places.len() + server);
                 // It tries again at the next turn.
-                let _ = self.sockets.set_door(copy * self.places.len() + server, is_open);
+                let _ = self.sockets.set_door(door, !matches!(health, Health::Down | Health::Dark));
+                if health == Health::Dark {
+                    self.doors.reserve(door);
+                }
             }
         }
     }
