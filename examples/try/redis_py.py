@@ -9,6 +9,7 @@ With --token, each request has a fencing token, and the shop refuses a request w
 
 import os
 import sys
+import time
 import urllib.error
 import urllib.request
 
@@ -33,7 +34,7 @@ def shop(path, method="GET"):
 
 def connect():
     """Connects to the Redis, or to the master that the Sentinels name."""
-    patient = {"retry": Retry(ConstantBackoff(0.2), 50), "retry_on_error": [redis.exceptions.ConnectionError]}
+    patient = {"retry": Retry(ConstantBackoff(0.2), 3), "retry_on_error": [redis.exceptions.ConnectionError]}
     if "SENTINELS" not in os.environ:
         return redis.Redis.from_url(os.environ["REDIS_URL"], **patient)
     places = [place.rsplit(":", 1) for place in os.environ["SENTINELS"].split(",")]
@@ -45,8 +46,14 @@ sends_token = "--token" in sys.argv
 left = None
 while left != 0:
     lock = client.lock("lock:stock", timeout=LEASE_SECONDS)
-    lock.acquire()
-    token = f"token={client.incr('token')}" if sends_token else ""
+    try:
+        lock.acquire()
+        token = f"token={client.incr('token')}" if sends_token else ""
+    except redis.exceptions.RedisError as error:
+        # The Sentinels need half a minute to replace a dead master.
+        print(error)
+        time.sleep(0.5)
+        continue
     print("fencepost: acquired", token)
     left = int(shop(f"/stock?{token}") or -1)
     if left > 0:
@@ -54,5 +61,5 @@ while left != 0:
     print("fencepost: released")
     try:
         lock.release()
-    except redis.exceptions.LockError as error:
+    except redis.exceptions.RedisError as error:
         print(error)

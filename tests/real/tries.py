@@ -117,7 +117,7 @@ def main():
     parser.add_argument("--fencepost", default=f"{REPOSITORY}/target/debug/fencepost", metavar="FILE")
     parser.add_argument("--only", default="", metavar="NAME")
     parser.add_argument("--times", type=int, default=1, metavar="N")
-    parser.add_argument("--at-once", type=int, default=4, metavar="N")
+    parser.add_argument("--at-once", type=int, default=6, metavar="N")
     options = parser.parse_args()
 
     def passes(case):
