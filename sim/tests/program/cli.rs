@@ -264,7 +264,7 @@ fn the_lessons_are_written_as_a_site_whose_links_and_commands_lead_somewhere() {
             .map(str::to_owned)
             .collect()
     };
-    assert_eq!(links(&index).len(), fencepost::lessons::all().count());
+    assert_eq!(links(&index).len(), fencepost::lessons::all().count() + 3, "and \"Start here\"");
     for lesson in fencepost::lessons::all() {
         let page = fs::read_to_string(folder.join(format!("{}.html", lesson.name))).unwrap();
         for link in links(&page) {
@@ -275,6 +275,20 @@ fn the_lessons_are_written_as_a_site_whose_links_and_commands_lead_somewhere() {
             assert_eq!(fs::read_to_string(file).unwrap(), step.toml);
         }
     }
+}
+
+#[test]
+fn the_first_lesson_fits_80_lines_and_full_prints_the_rest() {
+    let [short, full] = [&["demo", "paused-holder"][..], &["demo", "paused-holder", "--full"]]
+        .map(|arguments| stdout(&fencepost(arguments)).to_string());
+    assert!(short.lines().count() <= 80, "{short}");
+    assert_eq!(short.find("token"), short.find("token is a number"));
+    for said in ["VIOLATION two-holders", "store refuses a write", "AND token <= :token;"] {
+        assert!(short.contains(said) && full.contains(said), "{said}");
+    }
+    assert_eq!(short.matches("buyer-1 reads that 1 is left").count(), 1, "{short}");
+    assert_eq!(full.matches("buyer-1 reads that 1 is left").count(), 3);
+    assert!(full.contains("Kleppmann") && short.contains("fencepost demo paused-holder --full"));
 }
 
 #[test]

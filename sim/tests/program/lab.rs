@@ -1,7 +1,7 @@
 //! `fencepost lab` as scripts see it.
 
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
-use std::net::TcpStream;
+use std::net::{Shutdown, TcpStream};
 use std::process::{Child, Stdio};
 
 use rustix::process::{Pid, Signal, kill_process};
@@ -82,6 +82,55 @@ fn a_tab_that_closes_too_early_leaves_nothing_on_the_terminal() {
     // The answer to a later request comes after theirs.
     assert!(read(lab.ask("POST /seeds", seeds)).contains("oversell"));
     assert_eq!(lab.stop(), (Some(0), String::new()));
+}
+
+#[test]
+fn a_closed_tab_gets_no_run() {
+    let lab = Running::start("race");
+    let slow = r#"{"from":"race","changes":["shop.stock=600"]}"#;
+    let first = lab.ask("POST /run", slow);
+    // These close only their own half, so that the test can read what became of them.
+    let closed = [(); 4].map(|()| {
+        let stream = lab.ask("POST /run", slow);
+        stream.shutdown(Shutdown::Write).expect("it is open");
+        stream
+    });
+    assert!(read(first).contains(" 200 OK\r\n"));
+    let skipped = closed.map(read).iter().filter(|it| it.ends_with("before the run began")).count();
+    // One of them can overtake the first request.
+    assert!(skipped >= 3, "{skipped}");
+    assert_eq!(lab.stop(), (Some(0), String::new()));
+}
+
+#[test]
+fn idle_connections_and_large_cookies_keep_no_request_out() {
+    let lab = Running::start("race");
+    let connect = || TcpStream::connect(&lab.address).expect("it listens");
+    let idle: Vec<TcpStream> = (0..300).map(|_| connect()).collect();
+    let with_cookie = |bytes: usize| {
+        let (mut stream, cookie) = (connect(), "c".repeat(bytes));
+        let head = format!("GET / HTTP/1.1\r\nHost: {}\r\nCookie: a={cookie}\r\n\r\n", lab.address);
+        stream.write_all(head.as_bytes()).expect("it reads");
+        read(stream)
+    };
+    assert!(with_cookie(200_000).contains(" 200 OK\r\n"));
+    assert!(with_cookie(1_100_000).ends_with("its head has more than 1048576 bytes\n"));
+    drop(idle);
+    assert_eq!(lab.stop(), (Some(0), String::new()));
+}
+
+#[test]
+fn a_body_can_come_in_chunks_and_has_a_limit() {
+    let lab = Running::start("race");
+    let send = |rest: &str| {
+        let mut stream = TcpStream::connect(&lab.address).expect("it listens");
+        write!(stream, "POST /run HTTP/1.1\r\nHost: {}\r\n{rest}", lab.address).expect("it reads");
+        read(stream)
+    };
+    let chunks = "8\r\n{\"from\":\r\n7\r\n\"race\"}\r\n0\r\n\r\n";
+    let answer = send(&format!("Transfer-Encoding: chunked\r\n\r\n{chunks}"));
+    assert!(answer.contains("\"level\":\"loses-data\""), "{answer}");
+    assert!(send("Content-Length: 999999999\r\n\r\n").contains("it is larger than "));
 }
 
 #[test]

@@ -187,6 +187,9 @@ pub struct DemoArguments {
     /// Writes the lesson as a page for a browser into this folder; without a name, all lessons and a list.
     #[arg(long, value_name = "DIR")]
     pub out: Option<PathBuf>,
+    /// Prints the whole timeline and the verdict of each run, and the sources.
+    #[arg(long, requires = "name", conflicts_with = "out")]
+    pub full: bool,
 }
 
 #[derive(clap::Args)]

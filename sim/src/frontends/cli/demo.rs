@@ -5,7 +5,8 @@ use std::io::{self, Write as _};
 use std::path::Path;
 
 use fencepost::gallery::{self, GalleryError, Told};
-use fencepost::lessons::{self, CHAPTERS, Lesson};
+use fencepost::lessons::{self, CHAPTERS, Lesson, class};
+use fencepost::report;
 use miette::{IntoDiagnostic, Report, WrapErr, miette};
 
 use super::output::{self, Out, width};
@@ -17,17 +18,17 @@ pub fn main(arguments: &DemoArguments) -> Result<Ending, Failed> {
     match (named.transpose()?, &arguments.out) {
         (None, None) => output::to_stdout(list)?,
         (None, Some(folder)) => write_site(folder)?,
-        (Some(lesson), None) => return tell_one(lesson),
+        (Some(lesson), None) => return tell_one(lesson, arguments.full),
         (Some(lesson), Some(folder)) => write_lessons(folder, &[lesson], false)?,
     }
     Ok(Ending::AsExpected)
 }
 
-fn tell_one(lesson: &Lesson) -> Result<Ending, Failed> {
+fn tell_one(lesson: &Lesson, is_full: bool) -> Result<Ending, Failed> {
     let told: Result<Vec<Told>, GalleryError> = lesson.steps.iter().map(Told::of).collect();
     let told = told.map_err(explain)?;
     let colour = output::wants_colour(&io::stdout());
-    output::to_stdout(|out| tell(out, lesson, &told, colour))?;
+    output::to_stdout(|out| tell(out, lesson, &told, colour, is_full))?;
     let all_met = told.iter().all(|one| one.scenario.is_met_by(&one.outcome.verdict));
     Ok(if all_met { Ending::AsExpected } else { Ending::NotAsExpected })
 }
@@ -73,7 +74,9 @@ fn unknown(name: &str) -> Report {
 }
 
 fn list(out: &mut Out<'_>) -> io::Result<()> {
-    writeln!(out, "`fencepost demo NAME` shows one of these lessons, with its timelines.\n")?;
+    writeln!(out, "`fencepost demo NAME` shows one of these lessons, with its timelines.")?;
+    let first: Vec<&str> = class::lessons().map(|lesson| lesson.name).collect();
+    writeln!(out, "Start here: {}.\n", first.join(", then "))?;
     for chapter in CHAPTERS {
         writeln!(out, "{}", chapter.title)?;
         for lesson in chapter.lessons {
@@ -90,24 +93,52 @@ fn list(out: &mut Out<'_>) -> io::Result<()> {
 }
 
 /// The question, each run with what to notice in it, and what to take home.
-fn tell(out: &mut Out<'_>, lesson: &Lesson, told: &[Told], colour: bool) -> io::Result<()> {
+fn tell(
+    out: &mut Out<'_>,
+    lesson: &Lesson,
+    told: &[Told],
+    colour: bool,
+    is_full: bool,
+) -> io::Result<()> {
     say(out, "", lesson.question)?;
-    for (number, Told { step, scenario, outcome, .. }) in told.iter().enumerate() {
-        let (rule, width) = (format!("── {} of {} ", number + 1, told.len()), width());
-        writeln!(out, "\n{rule:─<width$}\n")?;
-        let replay = output::replay(Path::new(step.file.trim_end_matches(".toml")));
-        output::page(out, scenario, outcome, colour, Some(&replay))?;
+    if let Some(token) = class::token(lesson) {
         writeln!(out)?;
+        say(out, "", token)?;
+    }
+    let mut before = None;
+    for (number, Told { step, scenario, outcome, .. }) in told.iter().enumerate() {
+        let title = if is_full { String::new() } else { format!("· {} ", scenario.title) };
+        let (rule, width) = (format!("── {} of {} {title}", number + 1, told.len()), width());
+        writeln!(out, "\n{rule:─<width$}\n")?;
+        if is_full {
+            let replay = output::replay(Path::new(step.file.trim_end_matches(".toml")));
+            output::page(out, scenario, outcome, colour, Some(&replay))?;
+            writeln!(out)?;
+        } else {
+            write!(out, "{}", report::excerpt(outcome, before, colour, width))?;
+        }
         say(out, "notice    ", step.notice)?;
+        before = Some(outcome);
     }
-    writeln!(out, "\n{:─<1$}\n", "", width())?;
+    writeln!(out, "\n{:─<1$}", "", width())?;
     say(out, "", lesson.conclusion)?;
-    writeln!(out)?;
-    for source in lesson.sources {
-        say(out, "see       ", source.what)?;
-        writeln!(out, "          {}", source.address)?;
+    for check in class::checks(lesson) {
+        writeln!(out)?;
+        say(out, "", check.what)?;
+        write!(out, "{}", textwrap::indent(&format!("{}\n", check.sql), "    "))?;
     }
-    Ok(())
+    writeln!(out)?;
+    if is_full {
+        for source in lesson.sources {
+            say(out, "see       ", source.what)?;
+            writeln!(out, "          {}", source.address)?;
+        }
+    } else {
+        writeln!(out, "more      fencepost demo {} --full", lesson.name)?;
+    }
+    writeln!(out, "task      fencepost lab {}", lesson.name)?;
+    class::next(lesson)
+        .map_or(Ok(()), |next| writeln!(out, "next      fencepost demo {}", next.name))
 }
 
 /// A paragraph, its first line behind a label.

@@ -12,9 +12,10 @@
 
 use maud::{Markup, html};
 
+use crate::corpus;
 use crate::counterfactual::Parting;
-use crate::lessons::{self, CHAPTERS, Lesson, Source, Step};
-use crate::report::html::{Beside, Shown, document, plain, sections};
+use crate::lessons::{self, CHAPTERS, Lesson, Source, Step, class};
+use crate::report::html::{Beside, Shown, document, headline, picture, prose, sections};
 use crate::scenario::{Failure, InvalidScenario, Outcome, Scenario};
 
 /// The reason why a lesson's page could not be made.
@@ -71,19 +72,31 @@ pub fn index() -> String {
              dies, the network fails or a clock is wrong. Each page asks a question and answers it with simulated runs. \
              You can replay each run, event by event."
         }
+        h2 { "Start here" }
+        p { "These three lessons take 20 minutes." }
+        ol { @for lesson in class::lessons() { (entry(lesson)) } }
+        @if let Some(Told { scenario, outcome, .. }) = first_look() {
+            p { b { (headline(&outcome)) } }
+            (picture(&scenario.title, &outcome))
+        }
         nav class="lessons" {
             @for chapter in CHAPTERS {
                 h2 { (chapter.title) }
-                ul {
-                    @for lesson in chapter.lessons {
-                        li { a href=(file_name(lesson)) { b { (lesson.name) } } ": " (lesson.question) }
-                    }
-                }
+                ul { @for lesson in chapter.lessons { (entry(lesson)) } }
             }
         }
         p class="dim" { "In a terminal: " code { "fencepost demo" } }
     };
-    plain("What can go wrong with a lock · fencepost", &body)
+    document("What can go wrong with a lock · fencepost", &body)
+}
+
+fn entry(lesson: &Lesson) -> Markup {
+    html! { li { a href=(file_name(lesson)) { b { (lesson.name) } } ": " (prose(lesson.question)) } }
+}
+
+/// The run that the list shows as its picture.
+fn first_look() -> Option<Told> {
+    Told::of(lessons::find("paused-holder")?.steps.first()?).ok()
 }
 
 /// Returns the page of a lesson. With `of_site`, the page has links to the other lessons.
@@ -108,18 +121,37 @@ pub fn lesson(lesson: &Lesson, of_site: bool) -> Result<String, GalleryError> {
         .collect();
     let body = html! {
         @if of_site { (around(lesson)) }
-        h1 { (lesson.question) }
+        h1 { (prose(lesson.question)) }
         p class="dim" {
             "In a terminal: " code { "fencepost demo " (lesson.name) } ". To solve its task in the browser: "
             code { "fencepost lab " (lesson.name) }
         }
+        @if let Some(token) = class::token(lesson) { p { (token) } }
         (sections(&shown))
         h2 { "Conclusion" }
-        p class="notice" { (lesson.conclusion) }
+        p class="notice" { (prose(lesson.conclusion)) }
+        @for check in class::checks(lesson) { p { (check.what) } pre { (check.sql) } }
+        (tasks(lesson))
         (sources(lesson.sources))
         @if of_site { (around(lesson)) }
     };
     Ok(document(&format!("{} · fencepost", lesson.question), &body))
+}
+
+/// The tasks of the lab, for readers who have only this page.
+fn tasks(lesson: &Lesson) -> Markup {
+    let file = corpus::task(lesson.name);
+    let scenario = file.and_then(|file| Scenario::from_toml(file.name, file.toml).ok());
+    html! {
+        @if let Some(scenario) = scenario {
+            h2 { "Try it" }
+            p { "Think it through, or solve it in " code { "fencepost lab " (lesson.name) } "." }
+            @for task in &scenario.tasks {
+                p { b { (prose(&task.text)) } }
+                details { summary { "Hint" } p { (prose(&task.hint)) } }
+            }
+        }
+    }
 }
 
 /// Each step that is no cure, with its cure beside it where the next step is one.
@@ -153,11 +185,14 @@ fn around(lesson: &Lesson) -> Markup {
     let all: Vec<&Lesson> = lessons::all().collect();
     let place = all.iter().position(|one| one.name == lesson.name).unwrap_or_default();
     let before = place.checked_sub(1).map(|before| all[before]);
+    let next = all.get(place + 1);
+    let in_class = class::next(lesson).filter(|one| next.is_none_or(|next| next.name != one.name));
     html! {
         nav class="around" {
             @if let Some(before) = before { a rel="prev" href=(file_name(before)) { "← " (before.name) } }
             a href="index.html" { "all lessons" }
-            @if let Some(next) = all.get(place + 1) { a rel="next" href=(file_name(next)) { (next.name) " →" } }
+            @if let Some(next) = next { a rel="next" href=(file_name(next)) { (next.name) " →" } }
+            @if let Some(next) = in_class { a href=(file_name(next)) { b { "next of the first three lessons: " (next.name) " →" } } }
         }
     }
 }

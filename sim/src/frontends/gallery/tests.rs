@@ -41,6 +41,24 @@ fn a_page_leads_to_its_neighbours() {
 }
 
 #[test]
+fn start_here_leads_through_three_lessons_that_define_a_token_first() {
+    let index = index();
+    let start = index.split("Start here").nth(1).unwrap().split("</ol>").next().unwrap();
+    let links = start.split("href=\"").skip(1).filter_map(|rest| rest.split('"').next());
+    assert_eq!(links.collect::<Vec<_>>(), ["race.html", "paused-holder.html", "writes-alone.html"]);
+    assert!(index.contains("class=\"run picture\""));
+    for found in class::lessons().skip(1) {
+        let page = lesson(found, true).unwrap();
+        let body = page.split("<main>").nth(1).unwrap();
+        let defined = body.find("token is a number");
+        assert!(defined.is_some() && body.find("token") == defined, "{}", found.name);
+        assert!(body.contains("AND token &lt;= :token;") && body.contains("<h2>Try it</h2>"));
+    }
+    let race = lesson(lessons::find("race").unwrap(), true).unwrap();
+    assert!(race.contains("href=\"paused-holder.html\""));
+}
+
+#[test]
 fn a_lesson_alone_leads_nowhere() {
     assert!(!lesson(lessons::find("jvm").unwrap(), false).unwrap().contains("href=\"index.html\""));
 }

@@ -3,6 +3,7 @@
 use toml_edit::{ArrayOfTables, DocumentMut, InlineTable, Item, Table, TableLike, Value, value};
 
 use super::fit::fit;
+use super::tie::tie;
 use crate::counterfactual::{Setting, SettingError};
 use crate::scenario::Scenario;
 
@@ -13,7 +14,8 @@ const FAR_REACHING: [&str; 2] = ["lock.recipe", "backend."];
 ///
 /// | change | effect |
 /// |---|---|
-/// | `lock.ttl=20s` | sets a key. `faults.1.at` puts a time in place of the event that starts the fault. |
+/// | `lock.ttl=20s` | sets a key. `faults.1.at` and `faults.1.when` take each other's place. |
+/// | `lock=zookeeper`, `servers=redis-cluster` | sets `lock.recipe` or `backend.kind`, and keeps each fault with its event |
 /// | `remove=faults.2` | removes a key, a section or a fault |
 /// | `add=pause node=buyer-1 at=2s for=15s` | adds a fault |
 pub fn apply(document: &mut DocumentMut, change: &str) -> Result<Vec<String>, String> {
@@ -40,11 +42,15 @@ pub fn apply(document: &mut DocumentMut, change: &str) -> Result<Vec<String>, St
             Ok(Vec::new())
         }
         Some(("add", fault)) => add(document, fault).map(|()| Vec::new()).map_err(said),
+        // Addresses with the keys themselves leave the faults where they are, and so keep their runs.
+        Some(("lock", name)) => exchange(document, &format!("lock.recipe={name}")),
+        Some(("servers", name)) => exchange(document, &format!("backend.kind={name}")),
         Some((key, _)) => {
             let is_far_reaching =
                 FAR_REACHING.iter().any(|far| key.starts_with(far)) || key == "shop.buyers";
             let before = is_far_reaching.then(|| Scenario::from_toml("", &document.to_string()));
             let mut notes = start_by_time(document, key).into_iter().collect::<Vec<_>>();
+            start_by_event(document, key);
             change.parse::<Setting>().and_then(|it| it.apply(document)).map_err(said)?;
             if let Some(Ok(before)) = before {
                 notes.extend(fit(document, &before));
@@ -53,6 +59,13 @@ pub fn apply(document: &mut DocumentMut, change: &str) -> Result<Vec<String>, St
         }
         None => Err(said(SettingError::NoValue { text: change.to_owned() })),
     }
+}
+
+fn exchange(document: &mut DocumentMut, change: &str) -> Result<Vec<String>, String> {
+    let before = Scenario::from_toml("", &document.to_string());
+    let mut notes = apply(document, change)?;
+    notes.extend(before.ok().and_then(|before| tie(document, &before)));
+    Ok(notes)
 }
 
 /// Returns whether a change names faults. After other changes, [`fit`] can adapt them too.
@@ -66,6 +79,14 @@ fn start_by_time(document: &mut DocumentMut, key: &str) -> Option<String> {
     let event = Setting::left_out(&format!("{fault}.when")).ok()?;
     event.apply(document).ok()?;
     Some("The fault now begins at a fixed time. Before, an event started it.".to_owned())
+}
+
+fn start_by_event(document: &mut DocumentMut, key: &str) {
+    let fault = key.strip_suffix(".when").filter(|fault| fault.starts_with("faults."));
+    if let Some(Ok(time)) = fault.map(|fault| Setting::left_out(&format!("{fault}.at"))) {
+        // The fault may have waited for another event.
+        let _ = time.apply(document);
+    }
 }
 
 /// Adds a fault such as `pause node=buyer-1 at=2s for=15s`.

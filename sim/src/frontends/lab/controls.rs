@@ -18,11 +18,16 @@ const SHOWN: [&str; 5] = ["backend", "lock", "shop", "load", "judge"];
 pub struct Control {
     /// The key as in a change, such as `lock.ttl`.
     pub key: String,
+    /// The key with which the page changes it.
+    change: String,
     label: String,
     meaning: String,
     /// The value without quotes.
     value: String,
     accepts: Accepted,
+    /// The group of each name that it accepts, if its menu has groups.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    groups: Vec<&'static str>,
     /// Whether the task forbids to change it.
     is_kept: bool,
 }
@@ -57,10 +62,8 @@ pub fn controls(scenario: &Scenario, document: &DocumentMut, keeps: &[String]) -
     let mut wanted: Vec<(&str, &str, &str)> = vec![("lock", "recipe", "Lock")];
     if backend.is_some() {
         wanted.push(("backend", "kind", "Servers"));
-        wanted.extend(
-            ["version", "servers", "masters", "replicas", "processes"]
-                .map(|key| ("backend", key, "")),
-        );
+        wanted.extend([("backend", "version", ""), ("backend", "servers", "Number of servers")]);
+        wanted.extend(["masters", "replicas", "processes"].map(|key| ("backend", key, "")));
     }
     wanted.extend([
         ("lock", scenario.lock.lease_key(), "Lease"),
@@ -117,9 +120,29 @@ pub fn controls(scenario: &Scenario, document: &DocumentMut, keeps: &[String]) -
         let is_kept = is_kept(keeps, &dotted);
         let label = if label.is_empty() { sentence(key) } else { label.to_owned() };
         let value = written.or(default).unwrap_or_default();
-        Some(Control { key: dotted, label, meaning, value, accepts, is_kept })
+        let (change, groups) = match dotted.as_str() {
+            "lock.recipe" => ("lock", Recipe::list().iter().map(family).collect()),
+            "backend.kind" => ("servers", Vec::new()),
+            key => (key, Vec::new()),
+        };
+        let change = change.to_owned();
+        Some(Control { key: dotted, change, label, meaning, value, accepts, groups, is_kept })
     };
     wanted.into_iter().filter_map(control).collect()
+}
+
+/// The group of a lock in the menu.
+fn family(recipe: &Recipe) -> &'static str {
+    let servers = recipe.backends().first().map(|servers| servers.as_str());
+    match servers.filter(|_| recipe.is_lock()) {
+        None => "No lock",
+        Some("memory") => "In one process",
+        Some("redis") if recipe.redisson().is_some() => "Redisson",
+        Some("redis") => "Redis",
+        Some("redis-independent") => "Several Redis servers",
+        Some("zookeeper") => "ZooKeeper",
+        Some(_) => "Databases and other stores",
+    }
 }
 
 /// Servers run their oldest release unless the file or the lock asks for another.

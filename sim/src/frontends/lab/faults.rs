@@ -6,6 +6,7 @@ use fencepost_faults::toml::plan_to_toml;
 use fencepost_faults::{Fault, Start, show};
 use serde::Serialize;
 
+use super::moments;
 use crate::report::html::drawing::clause;
 use crate::scenario::{Outcome, Scenario};
 
@@ -34,6 +35,8 @@ pub struct Offer {
     text: String,
     /// The fault as in a change, without its time.
     fault: String,
+    /// Its kind, by which the menu is grouped.
+    group: &'static str,
 }
 
 /// Returns all faults of the run.
@@ -41,7 +44,7 @@ pub fn shown(scenario: &Scenario, outcome: &Outcome) -> Vec<Shown> {
     let one = |(place, it): (usize, &crate::world::FaultOutcome)| {
         let (at, when) = match &it.fault.start {
             Start::At(at) => (Some(show(*at)), None),
-            Start::When(trigger) => (None, Some(trigger.to_string())),
+            Start::When(trigger) => (None, Some(moments::in_words(trigger))),
         };
         Shown {
             number: place + 1,
@@ -73,7 +76,11 @@ pub fn offers(scenario: &Scenario) -> Vec<Offer> {
     let buyers = scenario.stage().buyers;
     let is_buyer = |node: &str| buyers.iter().any(|buyer| buyer == node);
     menu.sort_by_key(|fault| (fault.kind(), !fault.action.nodes().into_iter().all(is_buyer)));
-    let offer = |fault: Fault| Offer { text: clause(&fault), fault: as_change(fault) };
+    let offer = |fault: Fault| Offer {
+        text: clause(&fault),
+        group: fault.kind().as_str(),
+        fault: as_change(fault),
+    };
     menu.into_iter().map(offer).collect()
 }
 

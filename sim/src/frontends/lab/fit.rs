@@ -9,7 +9,7 @@ use crate::scenario::{Backend, Recipe, Scenario, sections};
 use crate::world::Role;
 
 /// The keys of a fault that name nodes.
-const NODES: [&str; 5] = ["node", "from", "to", "between", "and"];
+pub const NODES: [&str; 5] = ["node", "from", "to", "between", "and"];
 
 /// Adapts a document that had been this scenario. Returns the consequences that a reader should know, in sentences.
 pub fn fit(document: &mut DocumentMut, before: &Scenario) -> Vec<String> {
@@ -151,7 +151,7 @@ fn part_sides(fault: &mut dyn TableLike) -> bool {
 }
 
 /// Renames the nodes of a value. Returns `false` if none is left.
-fn rename(value: &mut Value, successor: &impl Fn(&str) -> Option<String>) -> bool {
+pub fn rename(value: &mut Value, successor: &impl Fn(&str) -> Option<String>) -> bool {
     let old = names(value);
     let mut renamed: Vec<String> = Vec::new();
     for name in old.iter().filter_map(|name| successor(name)) {

@@ -18,13 +18,18 @@
 //! change     makes one change               faults    the faults of a run, and those to add
 //! fit        adapts what a change breaks    said      says what a change did
 //! seeds      runs other seeds               task      checks the goals of a task
+//! moments    the steps of a buyer's turn    cure      tells a cure from luck
+//! tie        keeps a fault with its event   http      reads requests, writes answers
 //! page       the page                       page/     its style and its script
 //! ```
 
 mod change;
 mod controls;
+mod cure;
 mod faults;
 mod fit;
+mod http;
+mod moments;
 mod page;
 mod run;
 mod said;
@@ -34,6 +39,7 @@ mod state;
 mod task;
 #[cfg(test)]
 mod tests;
+mod tie;
 
 use std::io;
 use std::net::{SocketAddr, TcpListener};
@@ -69,10 +75,9 @@ impl Lab {
     pub fn open(address: SocketAddr, start: Start) -> Result<Self, LabError> {
         check_address(address)?;
         let refused = |source| LabError::Listen { address, source };
-        // The HTTP library does not say which port it got.
-        let free = TcpListener::bind(address).and_then(|probe| probe.local_addr());
-        let address = free.map_err(refused)?;
-        server::spawn(address, &start).map_err(refused)?;
+        let listener = TcpListener::bind(address).map_err(refused)?;
+        let address = listener.local_addr().map_err(refused)?;
+        server::spawn(listener, &start).map_err(refused)?;
         Ok(Self { address })
     }
 

@@ -1,18 +1,22 @@
 //! The page of the lab. Its script fills it.
 
+use std::collections::BTreeMap;
+
 use maud::{Markup, PreEscaped, html};
+use toml_edit::DocumentMut;
 
 use super::state::Start;
 use crate::corpus;
-use crate::lessons::{self, CHAPTERS};
+use crate::lessons::{self, CHAPTERS, class};
 use crate::report::html::drawing;
 use crate::writing::web;
 
 const STYLE: &str = include_str!("page/lab.css");
 
 /// The script's files, in the order in which they need each other. Those that draw come first, from the page of a run.
-const SCRIPT: [&str; 8] = [
+const SCRIPT: [&str; 9] = [
     include_str!("page/state.js"),
+    include_str!("page/parts.js"),
     include_str!("page/settings.js"),
     include_str!("page/faults.js"),
     include_str!("page/task.js"),
@@ -34,6 +38,7 @@ pub fn page(start: &Start) -> String {
         header {
             h1 id="headline" { "fencepost lab" }
             p id="said" role="status" { "Change a setting, or drag a fault on the chart." }
+            div id="warnings" {}
             pre id="refusal" role="alert" hidden {}
             noscript { p { "The lab needs JavaScript." } }
         }
@@ -41,6 +46,8 @@ pub fn page(start: &Start) -> String {
             div id="goals" {}
             p id="solved" role="status" {}
             button type="button" id="next" hidden { "Next task" }
+            button type="button" id="next-lesson" hidden {}
+            div id="primer" hidden {}
         }
         div class="bench" {
             section class="run" id="run1" aria-label="the run" aria-busy="true" {
@@ -48,7 +55,8 @@ pub fn page(start: &Start) -> String {
                 div id="cells" aria-hidden="true" {}
                 form id="adding" {
                     label { "Add a fault: " select id="offers" name="offers" {} }
-                    label { " at " input id="offer-at" name="at" value="1s" size="5" autocomplete="off"; }
+                    select id="offer-when" name="when" aria-label="when the fault begins" {}
+                    input id="offer-at" name="at" value="1s" size="5" autocomplete="off" aria-label="the time at which the fault begins" hidden;
                     button disabled { "Add" }
                 }
                 (drawing::key())
@@ -100,24 +108,40 @@ pub fn page(start: &Start) -> String {
 
 /// The lessons and the scenarios that come with fencepost.
 fn openable() -> Markup {
+    let option = |lesson: &lessons::Lesson| {
+        html! { option value=(lesson.name) { (lesson.name) ": " (lesson.question.replace('`', "")) } }
+    };
     html! {
         label {
-            "Open a lesson or a scenario "
-            select id="open" {
+            "Open a lesson "
+            select id="open" class="open" {
                 option value="" { "…" }
+                optgroup label="Start here" { @for lesson in class::lessons() { (option(lesson)) } }
                 @for chapter in CHAPTERS {
-                    optgroup label=(chapter.title) {
-                        @for lesson in chapter.lessons {
-                            option value=(lesson.name) { (lesson.name) ": " (lesson.question) }
-                        }
-                    }
+                    optgroup label=(chapter.title) { @for lesson in chapter.lessons { (option(lesson)) } }
                 }
-                optgroup label="Scenarios" {
-                    @for known in corpus::scenarios().iter().chain(corpus::hunts()).filter(|known| lessons::find(known.name).is_none()) {
-                        option value=(known.name) { (known.name) }
-                    }
+            }
+        }
+        label {
+            "Open a scenario "
+            select id="open-scenario" class="open" {
+                option value="" { "…" }
+                @for (lock, names) in scenarios() {
+                    optgroup label={ "lock " (lock) } { @for name in names { option value=(name) { (name) } } }
                 }
             }
         }
     }
+}
+
+/// The names of the scenarios, by their lock. The name of a lesson opens the lesson.
+fn scenarios() -> BTreeMap<String, Vec<&'static str>> {
+    let mut groups: BTreeMap<String, Vec<&str>> = BTreeMap::new();
+    let all = corpus::scenarios().iter().chain(corpus::hunts());
+    for known in all.filter(|known| lessons::find(known.name).is_none()) {
+        let file = known.toml.parse::<DocumentMut>().unwrap_or_default();
+        let lock = file.get("lock").and_then(|lock| lock.get("recipe")?.as_str());
+        groups.entry(lock.unwrap_or_default().to_owned()).or_default().push(known.name);
+    }
+    groups
 }

@@ -7,6 +7,7 @@ use std::time::Duration;
 use fencepost_faults::{Action, Fault, Start};
 use serde::{Deserialize, Serialize};
 
+use super::moments;
 use super::state::Edited;
 use crate::judge::ViolationKind;
 use crate::report::html::drawing::{capitalised, clause, effects, list, spaced};
@@ -38,6 +39,9 @@ impl Summary {
 /// Returns the sentence for a change, given the run before it.
 pub fn said(change: &str, edited: &Edited, outcome: &Outcome, before: &Summary) -> String {
     let now = Summary::of(outcome);
+    if now.sold == 0 && outcome.verdict.books.fenced_off > 0 {
+        return capitalised(&format!("{}, the store refuses every order.", cause(change, edited)));
+    }
     let mut clauses: Vec<String> = waits(outcome, before, &now).into_iter().collect();
     let effects = effects(&outcome.verdict);
     let has_gone = |kind: ViolationKind| {
@@ -92,15 +96,14 @@ fn cause(change: &str, edited: &Edited) -> String {
     let path = if key == "remove" { value } else { key };
     let number = path.strip_prefix("faults.").and_then(|rest| rest.split_once('.')?.0.parse().ok());
     match key {
-        "task" => "now".to_owned(),
         "add" => fault(Some(scenario.faults.len())).unwrap_or_else(|| "with this fault".to_owned()),
         "text" => "with this text".to_owned(),
         "remove" if number.is_some() => fault(number).unwrap_or_else(|| "now".to_owned()),
         "remove" if value.starts_with("faults") => "without this fault".to_owned(),
         "remove" => format!("without `{value}`"),
         "seed" => format!("with seed {value}"),
-        "lock.recipe" => format!("with the lock `{value}`"),
-        "backend.kind" => format!("on `{value}`"),
+        "lock" | "lock.recipe" => format!("with the lock `{value}`"),
+        "servers" | "backend.kind" => format!("on `{value}`"),
         "shop.buyers" => format!("with {value} {}", if value == "1" { "buyer" } else { "buyers" }),
         "shop.stock" => format!("with {value} {}", if value == "1" { "piece" } else { "pieces" }),
         "shop.work" => format!("if the work of a buyer takes {}", with_space(value)),
@@ -119,8 +122,8 @@ fn cause(change: &str, edited: &Edited) -> String {
 
 /// Describes a fault and its times: `buyer-1 stops at 2 s for 15 s`.
 fn with_times(fault: &Fault) -> String {
-    let begin = match fault.start {
-        Start::At(at) => format!(" at {}", spaced(at)),
+    let begin = match &fault.start {
+        Start::At(at) => format!(" at {}", spaced(*at)),
         Start::When(_) => String::new(),
     };
     let is_down = matches!(
@@ -134,7 +137,11 @@ fn with_times(fault: &Fault) -> String {
         None if fault.is_instant() => String::new(),
         None => " until the end".to_owned(),
     };
-    clause(&Fault { length: None, ..fault.clone() }) + &begin + &end
+    let event = match &fault.start {
+        Start::When(trigger) => format!(" {}", moments::in_words(trigger)),
+        Start::At(_) => String::new(),
+    };
+    clause(&Fault { length: None, ..fault.clone() }) + &begin + &end + &event
 }
 
 /// A duration as the user typed it, with a space before the unit.

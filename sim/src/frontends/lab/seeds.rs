@@ -5,6 +5,8 @@ use std::time::{Duration, Instant};
 
 use serde::Serialize;
 
+use crate::judge::Level;
+use crate::report::html::drawing::level;
 use crate::scenario::{Outcome, Scenario};
 
 /// A request answers after this time. The page then asks for the next seeds.
@@ -21,8 +23,12 @@ pub struct Seen {
 #[derive(Debug, Serialize)]
 struct Seed {
     seed: u64,
-    /// The violations, in one line. Empty if nothing went wrong.
+    level: Level,
+    /// The violations, in one line. Empty if the run shows none.
     wrong: String,
+    /// Why the seed could not be run to its end.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    failure: Option<String>,
     /// The longest time that a buyer waited for the lock.
     waited_ms: u64,
 }
@@ -38,7 +44,13 @@ pub fn run(scenario: &Scenario, seeds: Range<u64>, is_wanted: impl Fn() -> bool)
     for seed in seeds {
         seen.seeds.push(match scenario.run_for_verdict(seed) {
             Ok(outcome) => of(seed, &outcome),
-            Err(failure) => Seed { seed, wrong: failure.to_string(), waited_ms: 0 },
+            Err(failure) => Seed {
+                seed,
+                level: Level::NotJudged,
+                wrong: String::new(),
+                failure: Some(failure.to_string()),
+                waited_ms: 0,
+            },
         });
         seen.next = seed + 1;
         if began.elapsed() > PATIENCE || !is_wanted() {
@@ -53,5 +65,5 @@ fn of(seed: u64, outcome: &Outcome) -> Seed {
     let names: Vec<&str> = kinds.iter().map(|kind| kind.as_str()).collect();
     let longest = outcome.verdict.waits.longest.map(|longest| longest.length).unwrap_or_default();
     let waited_ms = u64::try_from(longest.as_millis()).unwrap_or(u64::MAX);
-    Seed { seed, wrong: names.join(", "), waited_ms }
+    Seed { seed, level: level(&outcome.verdict), wrong: names.join(", "), failure: None, waited_ms }
 }

@@ -3,27 +3,21 @@
 //! A page of another website could make a browser send requests here, also under a name that it lets point to this
 //! machine. So a request has to name the lab's own address as its host, and as its origin if it has one.
 
-use std::io::{self, Read};
-use std::net::{IpAddr, SocketAddr};
+use std::io;
+use std::net::{IpAddr, SocketAddr, TcpListener};
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use oxhttp::Server;
-use oxhttp::model::{
-    Body, HeaderMap, HeaderValue, Method, Request, Response, StatusCode, Version, header,
-};
 use rayon::{ThreadPool, ThreadPoolBuilder};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
+use super::http::{self, Request, Response};
 use super::state::{Edited, Start, State};
 use super::{page, run, seeds};
 use crate::scenario::MAX_FILE_BYTES;
 
 /// A scenario file takes up to twice its size in JSON, and the changes need some room.
 const MOST_BYTES: u64 = 2 * MAX_FILE_BYTES + (1 << 16);
-
-/// More than all browsers of one user open.
-const MOST_CONNECTIONS: usize = 256;
 
 /// The page fetches nothing from elsewhere, and no other page may show it.
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'unsafe-inline'; connect-src 'self'; img-src data:; \
@@ -38,6 +32,15 @@ struct SeedsRequest {
     seeds: [u64; 2],
 }
 
+/// A request for the moments to which a fault snaps.
+#[derive(Debug, Deserialize)]
+struct MomentsRequest {
+    #[serde(flatten)]
+    state: State,
+    /// The number of the fault, counted from 1.
+    fault: usize,
+}
+
 /// What all requests share.
 struct Shared {
     address: SocketAddr,
@@ -46,81 +49,86 @@ struct Shared {
     runner: ThreadPool,
     /// The number of these runs. Other seeds make way for a new one.
     runs: AtomicU64,
+    /// The thread for all other runs. With one at a time, the memory does not grow with the number of tabs.
+    background: ThreadPool,
 }
 
 /// Answers requests on threads of its own, until the process ends.
-pub fn spawn(address: SocketAddr, start: &Start) -> io::Result<()> {
-    let runner = ThreadPoolBuilder::new().num_threads(1).build().map_err(io::Error::other)?;
-    let shared = Shared { address, page: page::page(start), runner, runs: AtomicU64::new(0) };
-    let answer = move |request: &mut Request<Body>| {
-        let response = shared.answer(request);
-        // Each connection has one request. If oxhttp waits for another one, and the tab is closed meanwhile, it prints an
-        // error on the terminal.
-        request.headers_mut().insert(header::CONNECTION, HeaderValue::from_static("close"));
-        response
+pub fn spawn(listener: TcpListener, start: &Start) -> io::Result<()> {
+    let thread = || ThreadPoolBuilder::new().num_threads(1).build().map_err(io::Error::other);
+    let shared = Shared {
+        address: listener.local_addr()?,
+        page: page::page(start),
+        runner: thread()?,
+        runs: AtomicU64::new(0),
+        background: thread()?,
     };
-    let server = Server::new(answer).bind(address);
-    server.with_max_concurrent_connections(MOST_CONNECTIONS).spawn().map(drop)
+    http::spawn(listener, MOST_BYTES, move |request| shared.answer(request))
 }
 
 impl Shared {
-    fn answer(&self, request: &mut Request<Body>) -> Response<Body> {
-        if let Err(refusal) = check_origin(self.address, request.headers()) {
-            return respond(StatusCode::FORBIDDEN, "text/plain", refusal);
+    fn answer(&self, request: &Request<'_>) -> Response {
+        let (host, origin) = (request.host.as_deref(), request.origin.as_deref());
+        if let Err(refusal) = check_origin(self.address, host.unwrap_or_default(), origin) {
+            return respond("403 Forbidden", "text/plain", refusal);
         }
-        let path = request.uri().path().to_owned();
         let json = "application/json";
-        let (kind, result) = match (request.method(), path.as_str()) {
-            (&Method::GET, "/") => ("text/html", Ok(self.page.clone())),
-            (&Method::GET, "/lab.js") => ("text/javascript", Ok(page::script())),
-            (&Method::POST, "/run") => (json, read(request).and_then(|it| self.run(&it))),
-            (&Method::POST, "/page") => ("text/html", read(request).and_then(|it| run::page(&it))),
-            (&Method::POST, "/seeds") => (json, read(request).and_then(|it| self.other_seeds(&it))),
-            _ => {
-                let refusal = format!("there is no {path}\n");
-                return respond(StatusCode::NOT_FOUND, "text/plain", refusal);
+        let (kind, result) = match (request.method.as_str(), request.path.as_str()) {
+            ("GET", "/") => ("text/html", Ok(self.page.clone())),
+            ("GET", "/lab.js") => ("text/javascript", Ok(page::script())),
+            ("POST", "/run") => {
+                self.runs.fetch_add(1, Ordering::Relaxed);
+                (json, in_turn(&self.runner, request, run::run))
+            }
+            ("POST", "/moments") => {
+                let snaps = |it: &MomentsRequest| run::snaps(&it.state, it.fault);
+                (json, in_turn(&self.runner, request, snaps))
+            }
+            ("POST", "/page") => ("text/html", in_turn(&self.background, request, run::page)),
+            ("POST", "/seeds") => (json, self.other_seeds(request)),
+            (_, path) => {
+                return respond("404 Not Found", "text/plain", format!("there is no {path}\n"));
             }
         };
         match result {
-            Ok(text) => respond(StatusCode::OK, kind, text),
-            Err(refusal) => respond(StatusCode::UNPROCESSABLE_ENTITY, "text/plain", refusal),
+            Ok(text) => respond("200 OK", kind, text),
+            Err(refusal) => respond("422 Unprocessable Entity", "text/plain", refusal),
         }
     }
 
-    fn run(&self, request: &run::Request) -> Result<String, String> {
-        self.runs.fetch_add(1, Ordering::Relaxed);
-        self.runner.install(|| run::run(request))
-    }
-
-    fn other_seeds(&self, request: &SeedsRequest) -> Result<String, String> {
-        let edited = Edited::new(&request.state)?;
-        let [from, to] = request.seeds;
+    fn other_seeds(&self, request: &Request<'_>) -> Result<String, String> {
         let runs = || self.runs.load(Ordering::Relaxed);
         let before = runs();
-        let seen = seeds::run(&run::limited(&edited.scenario), from..to, || runs() == before);
-        serde_json::to_string(&seen).map_err(|error| error.to_string())
+        in_turn(&self.background, request, |asked: &SeedsRequest| {
+            let scenario = run::limited(&Edited::new(&asked.state)?.scenario);
+            let [from, to] = asked.seeds;
+            let is_wanted = || runs() == before && !request.is_abandoned();
+            let seen = seeds::run(&scenario, from..to, is_wanted);
+            serde_json::to_string(&seen).map_err(|error| error.to_string())
+        })
     }
 }
 
-/// Reads the JSON of a request.
-fn read<T: DeserializeOwned>(request: &mut Request<Body>) -> Result<T, String> {
-    let mut text = Vec::new();
-    let body = request.body_mut().take(MOST_BYTES + 1);
-    let length = { body }.read_to_end(&mut text).map_err(|error| error.to_string())?;
-    if length as u64 > MOST_BYTES {
-        return Err(format!("the request is larger than {MOST_BYTES} bytes"));
-    }
-    serde_json::from_slice(&text).map_err(|error| format!("the request is not valid: {error}"))
+/// Reads the JSON of a request, and works on it when the thread is free. The tab may be closed by then.
+fn in_turn<T: DeserializeOwned + Sync>(
+    thread: &ThreadPool,
+    request: &Request<'_>,
+    work: impl FnOnce(&T) -> Result<String, String> + Send,
+) -> Result<String, String> {
+    let asked: T = serde_json::from_slice(&request.body)
+        .map_err(|error| format!("the request is not valid: {error}"))?;
+    thread.install(|| match request.is_abandoned() {
+        true => Err("the connection was closed before the run began".to_owned()),
+        false => work(&asked),
+    })
 }
 
 /// Refuses requests that another website has caused.
-fn check_origin(address: SocketAddr, headers: &HeaderMap) -> Result<(), String> {
-    let text = |name| headers.get(name).map(|value| value.to_str().unwrap_or_default());
-    let host = text(header::HOST).unwrap_or_default();
+fn check_origin(address: SocketAddr, host: &str, origin: Option<&str>) -> Result<(), String> {
     if !is_own(address, host) {
         return Err(format!("the lab answers at http://{address}/ only, not at `{host}`\n"));
     }
-    match text(header::ORIGIN) {
+    match origin {
         Some(origin)
             if !origin.strip_prefix("http://").is_some_and(|host| is_own(address, host)) =>
         {
@@ -140,23 +148,15 @@ fn is_own(address: SocketAddr, host: &str) -> bool {
     is(&address.to_string()) || is_localhost && is(&format!("localhost:{}", address.port()))
 }
 
-fn respond(status: StatusCode, kind: &str, text: String) -> Response<Body> {
-    let mut response = Response::new(Body::from(text));
-    *response.status_mut() = status;
-    // With this version, a browser knows that the connection ends with the answer.
-    *response.version_mut() = Version::HTTP_10;
+fn respond(status: &'static str, kind: &str, text: String) -> Response {
+    let mut response = Response::new(status, kind, text);
     let headers = [
-        (header::CONTENT_TYPE, format!("{kind}; charset=utf-8")),
-        (header::CONTENT_SECURITY_POLICY, POLICY.to_owned()),
-        (header::CACHE_CONTROL, "no-store".to_owned()),
-        (header::X_CONTENT_TYPE_OPTIONS, "nosniff".to_owned()),
-        (header::REFERRER_POLICY, "no-referrer".to_owned()),
+        ("content-security-policy", POLICY),
+        ("cache-control", "no-store"),
+        ("x-content-type-options", "nosniff"),
+        ("referrer-policy", "no-referrer"),
     ];
-    for (name, value) in headers {
-        if let Ok(value) = value.parse() {
-            response.headers_mut().insert(name, value);
-        }
-    }
+    response.headers.extend(headers.map(|(name, value)| (name, value.to_owned())));
     response
 }
 
@@ -167,14 +167,7 @@ mod tests {
     #[test]
     fn only_the_labs_own_page_is_answered() {
         let address = SocketAddr::from(([127, 0, 0, 1], 8080));
-        let check = |host: &str, origin: Option<&str>| {
-            let mut headers = HeaderMap::new();
-            headers.insert(header::HOST, host.parse().unwrap());
-            if let Some(origin) = origin {
-                headers.insert(header::ORIGIN, origin.parse().unwrap());
-            }
-            check_origin(address, &headers).is_ok()
-        };
+        let check = |host, origin| check_origin(address, host, origin).is_ok();
         assert!(check("127.0.0.1:8080", None));
         assert!(check("localhost:8080", Some("http://localhost:8080")));
         assert!(!check("127.0.0.1:8081", None));
@@ -182,7 +175,7 @@ mod tests {
         assert!(!check("127.0.0.1:8080", Some("http://example.org")));
         assert!(!check("127.0.0.1:8080", Some("https://127.0.0.1:8080")));
         assert!(!check("127.0.0.1:8080", Some("null")));
-        assert!(check_origin(address, &HeaderMap::new()).is_err());
+        assert!(!check("", None));
     }
 
     #[test]

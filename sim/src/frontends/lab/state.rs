@@ -6,7 +6,7 @@ use toml_edit::DocumentMut;
 use super::change;
 use super::task::written;
 use crate::corpus;
-use crate::lessons;
+use crate::lessons::{self, Lesson};
 use crate::scenario::{Scenario, render};
 
 /// The width of refusals in letters.
@@ -67,6 +67,13 @@ pub struct State {
     pub changes: Vec<String>,
 }
 
+impl State {
+    /// Returns the lesson with which the page began.
+    pub fn lesson(&self) -> Option<&'static Lesson> {
+        lessons::find(self.start.from.as_deref()?)
+    }
+}
+
 /// The scenario of a state.
 #[derive(Debug)]
 pub struct Edited {
@@ -112,7 +119,8 @@ impl Edited {
                 Some(("text", text)) => {
                     let old = std::mem::replace(&mut document, parse(&file, text)?);
                     let differs = |key| written(&old, key) != written(&document, key);
-                    if differs("tasks") {
+                    // A text from an older release has other hints and goals for the same tasks.
+                    if differs("tasks") && task_texts(&old) != task_texts(&document) {
                         (task, began, are_faults_edited) = (1, document.clone(), false);
                     } else {
                         are_faults_edited |= differs("faults");
@@ -130,6 +138,11 @@ impl Edited {
         let began = if scenario.tasks.is_empty() { None } else { read(&began).ok() };
         Ok(Self { file, scenario, document, task, began, are_faults_edited, notes })
     }
+}
+
+fn task_texts(document: &DocumentMut) -> Option<Vec<String>> {
+    let scenario = Scenario::from_toml("", &document.to_string()).ok()?;
+    Some(scenario.tasks.into_iter().map(|task| task.text).collect())
 }
 
 /// Reads TOML. An error is the message for a scenario file.

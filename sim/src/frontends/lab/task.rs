@@ -3,9 +3,11 @@
 use serde::Serialize;
 use toml_edit::{DocumentMut, Item};
 
+use super::cure;
 use super::state::Edited;
+use crate::judge::ViolationKind;
 use crate::report::html::drawing::{capitalised, in_words};
-use crate::scenario::{Outcome, Scenario, Task};
+use crate::scenario::{Outcome, Recipe, Scenario, Task};
 use crate::writing::words;
 
 /// The current task for the page.
@@ -29,14 +31,15 @@ struct Goal {
 /// Returns the current task, if the scenario has tasks.
 pub fn shown<'s>(edited: &'s Edited, outcome: &Outcome) -> Option<Shown<'s>> {
     let task = current(edited)?;
-    let kinds = outcome.verdict.kinds();
+    let verdict = &outcome.verdict;
+    let kinds = verdict.kinds();
     let shows = task
         .shows
         .iter()
         .map(|kind| Goal { text: capitalised(&in_words(*kind)), is_met: kinds.contains(kind) });
-    let avoids = task.avoids.iter().map(|kind| Goal {
-        text: format!("It does not happen that {}", in_words(*kind)),
-        is_met: !kinds.contains(kind),
+    let avoids = task.avoids.iter().map(|kind| match verdict.why_unjudged(*kind) {
+        Some(why) => Goal { text: format!("{} (not judged: {why})", never(*kind)), is_met: false },
+        None => Goal { text: never(*kind), is_met: !kinds.contains(kind) },
     });
     let number = edited.scenario.faults.len() as u64;
     let most = task.most_faults.map(|most| Goal {
@@ -46,14 +49,53 @@ pub fn shown<'s>(edited: &'s Edited, outcome: &Outcome) -> Option<Shown<'s>> {
         },
         is_met: number <= u64::from(most),
     });
-    let keeps = (!task.keeps.is_empty()).then(|| Goal {
-        text: format!("Unchanged: {}", task.keeps.join(", ")),
-        is_met: edited.began.as_ref().is_some_and(|began| is_as_before(edited, began, &task.keeps)),
-    });
-    let goals: Vec<Goal> = shows.chain(avoids).chain(most).chain(keeps).collect();
+    // The page locks what the task keeps, so this is news only if it fails.
+    let changed = changed(edited, &task.keeps);
+    let keeps = (!changed.is_empty())
+        .then(|| Goal { text: format!("Unchanged: {}", changed.join(", ")), is_met: false });
+    let mut goals: Vec<Goal> = shows.chain(avoids).chain(most).chain(keeps).collect();
+    if goals.iter().all(|goal| goal.is_met) {
+        goals.extend(is_cure(edited, task, outcome));
+    }
     let is_solved = goals.iter().all(|goal| goal.is_met);
     let of = edited.scenario.tasks.len();
     Some(Shown { number: edited.task, of, text: &task.text, hint: &task.hint, goals, is_solved })
+}
+
+/// The last goal of a task that has to prevent something.
+fn is_cure(edited: &Edited, task: &Task, outcome: &Outcome) -> Option<Goal> {
+    // A task that has to show a violation asks for one run with these properties.
+    if task.avoids.is_empty() || !task.shows.is_empty() {
+        return None;
+    }
+    let (scenario, began) = (&edited.scenario, edited.began.as_ref());
+    Some(match cure::check(began.unwrap_or(scenario), scenario, outcome, &task.avoids) {
+        Ok(runs) => {
+            let how = if scenario.faults.is_empty() { "seeds" } else { "moments and seeds" };
+            Goal { text: format!("Also with {runs} other {how}"), is_met: true }
+        }
+        Err(why) => Goal { text: format!("No cure yet. {why}."), is_met: false },
+    })
+}
+
+/// Says that a violation does not happen.
+fn never(kind: ViolationKind) -> String {
+    let said = match kind {
+        ViolationKind::TwoHolders => "One holder at a time",
+        ViolationKind::Oversell => "Nothing is sold twice",
+        ViolationKind::StaleWrite => "The store takes no write of an earlier holder",
+        ViolationKind::TokenRegression => "Each new holder gets a higher token",
+        ViolationKind::ForeignRelease => "Each buyer removes only its own lock",
+        ViolationKind::StuckLock => "The lock does not stay stuck",
+        ViolationKind::LongWait => "No buyer waits too long",
+        ViolationKind::Deadlock => "No buyers wait for each other for ever",
+        ViolationKind::TornRead => "No buyer sees half an order",
+        ViolationKind::JobRanTwice => "No job runs twice",
+        ViolationKind::JobMissed => "No job is missed",
+        ViolationKind::TooManyHolders => "No more holders than permits",
+        ViolationKind::Own(name) => return format!("`{name}` holds"),
+    };
+    said.to_owned()
 }
 
 /// Returns the task that the student works on.
@@ -76,19 +118,24 @@ fn lease_key(scenario: &Scenario) -> String {
     format!("lock.{}", scenario.lock.lease_key())
 }
 
-/// Returns whether these keys and sections mean the same as at the beginning of the task.
-fn is_as_before(edited: &Edited, began: &Scenario, keys: &[String]) -> bool {
+/// Returns those of the keys and sections that do not mean the same as at the beginning of the task.
+pub fn changed<'k>(edited: &Edited, keys: &'k [String]) -> Vec<&'k str> {
+    let keys = keys.iter().map(String::as_str);
+    let Some(began) = &edited.began else { return keys.collect() };
     let now = &edited.scenario;
     // This text has one form for each meaning: it leaves out the defaults, for example.
     let plain = |scenario: &Scenario| scenario.to_toml().parse::<DocumentMut>().unwrap_or_default();
     let (old_text, new_text) = (plain(began), plain(now));
-    keys.iter().all(|key| match key.as_str() {
-        // Other locks have other names for it.
-        key if key == lease_key(began) => began.lock.lease() == now.lock.lease(),
+    let is_same = |key: &str| match key {
+        // Other locks have other names for it, and a conditional update needs none.
+        key if key == lease_key(began) => {
+            began.lock.lease() == now.lock.lease() || now.lock == Recipe::ConditionalUpdate
+        }
         // Other servers have other names too, so that the lab has adapted the faults.
         "faults" if !edited.are_faults_edited => began.faults.len() == now.faults.len(),
         key => written(&old_text, key) == written(&new_text, key),
-    })
+    };
+    keys.filter(|key| !is_same(key)).collect()
 }
 
 /// What a document says about a key or a section, without the comments around it.

@@ -1,3 +1,4 @@
+mod solutions;
 mod tasks;
 
 use std::time::Duration;
@@ -53,6 +54,82 @@ fn a_fault_that_waits_for_an_event_gets_a_time_when_it_is_moved() {
 }
 
 #[test]
+fn a_fault_that_is_dragged_to_an_event_loses_its_time() {
+    let changes = ["add=pause node=buyer-1 at=1s for=15s"];
+    let state = serde_json::from_value(json!({"from": "paused-holder", "changes": changes}));
+    let state: State = state.unwrap();
+    let snaps: Value = serde_json::from_str(&run::snaps(&state, 1).unwrap()).unwrap();
+    let read = &snaps[2];
+    assert_eq!(read["text"], "buyer-1 reads 1");
+    assert!(read["at"].as_u64().unwrap() < 2_000_000_000, "as without the pause: {read}");
+    let snap = format!("faults.1.when={}", read["when"].as_str().unwrap());
+    let moved = edited(json!({"from": "paused-holder"}), &[changes[0], &snap]).unwrap();
+    let fault = moved.scenario.faults[0].to_string();
+    assert_eq!(fault, "pause buyer-1 at buyer-1's stock-seen for 15s");
+    assert!(run::snaps(&state, 2).is_err() && run::snaps(&state, 0).is_err());
+}
+
+#[test]
+fn a_fault_stays_with_its_event_when_the_lock_or_the_servers_change() {
+    let fault = |lesson: &str, changes: &[&str]| {
+        edited(json!({"from": lesson}), changes).unwrap().scenario.faults[0].to_string()
+    };
+    let pause = "add=pause node=buyer-1 at=1900ms for=15s";
+    let tied = fault("paused-holder", &[pause, "lock=zookeeper"]);
+    assert!(tied.starts_with("pause holder 3") && tied.contains("anybody's stock-seen"), "{tied}");
+    assert_eq!(fault("paused-holder", &[pause, "servers=redis-sentinel"]), tied);
+    assert_eq!(fault("paused-holder", &[pause, "lock=zookeeper", "lock=set-nx"]), tied);
+    assert!(fault("late-write", &["lock=zookeeper"]).contains(" at 3s "), "with the buyers");
+    assert!(fault("expiry", &["lock=set-nx"]).contains("key-set"), "Redis still notes it");
+    assert!(fault("expiry", &["lock=zookeeper"]).contains("buyer-1's acquiring"));
+}
+
+/// An address that names `lock.recipe` or `backend.kind` leaves its faults at their times.
+#[test]
+fn released_addresses_show_the_same_runs() {
+    let pause = "add=pause for=15s node=buyer-1 at=1900ms";
+    let addresses: [(&str, &[&str], &str); 3] = [
+        (
+            "paused-holder",
+            &[pause, "task=2", "lock.recipe=zookeeper"],
+            "8c3214d6ffd19b83b4a4c5102a695d62",
+        ),
+        (
+            "paused-holder",
+            &[pause, "backend.kind=redis-sentinel", "duration=20s"],
+            "b7db1b21535fcd145f5c37c6de38bd30",
+        ),
+        ("clocks", &["lock.recipe=redlock", "faults.1.at=1s"], "e27aeafbf1caf898efc33ab226df1a99"),
+    ];
+    for (lesson, changes, digest) in addresses {
+        let scenario = edited(json!({"from": lesson}), changes).unwrap().scenario;
+        let run = scenario.record(scenario.seed).unwrap();
+        assert_eq!(run.history.digest().to_string(), digest, "{changes:?}");
+    }
+}
+
+#[test]
+fn an_answer_has_the_warnings_and_no_two_controls_with_one_label() {
+    let changes = ["lock=redlock", "shop.fencing=writes", "duration=1s"];
+    let found = answer(json!({"from": "race", "changes": changes})).unwrap();
+    assert!(found["warnings"][0].as_str().unwrap().starts_with("fencing: `redlock` gives no"));
+    assert_eq!(found["level"], "not-judged");
+    let controls = found["controls"].as_array().unwrap();
+    let labels: std::collections::BTreeSet<_> =
+        controls.iter().map(|control| control["label"].as_str()).collect();
+    assert_eq!(labels.len(), controls.len());
+    assert_eq!(answer(json!({"from": "race"})).unwrap()["warnings"], json!([]));
+}
+
+#[test]
+fn a_seed_that_hits_a_limit_is_not_judged() {
+    let scenario = edited(json!({"from": "race"}), &["limits.events=10"]).unwrap().scenario;
+    let seed = &json!(seeds::run(&scenario, 0..1, || true))["seeds"][0];
+    assert_eq!((&seed["level"], &seed["wrong"]), (&json!("not-judged"), &json!("")));
+    assert!(seed["failure"].as_str().unwrap().contains("limits.events"));
+}
+
+#[test]
 fn another_lock_brings_its_servers_and_keeps_the_lease_and_the_faults() {
     let change = |changes: &[&str]| edited(text("crash-aof-everysec"), changes).unwrap();
     let zookeeper = change(&["lock.recipe=zookeeper"]);
@@ -80,8 +157,9 @@ fn every_choice_on_the_page_gives_a_scenario() {
         ["sentinel-minority", "zookeeper-minority-stops", "jvm-two-processes", "evicted-lock"]
     {
         for recipe in Recipe::list() {
-            let change = format!("lock.recipe={}", recipe.as_str());
-            if let Err(refusal) = edited(text(name), &[&change]) {
+            // A short run is enough to find the events of the faults.
+            let change = format!("lock={}", recipe.as_str());
+            if let Err(refusal) = edited(text(name), &["duration=6s", &change]) {
                 panic!("{name}: {change}: {refusal}");
             }
         }
@@ -115,7 +193,8 @@ fn a_sentence_says_what_a_change_did() {
     let add = "add=pause node=buyer-1 at=2s for=1s";
     assert!(said(add).starts_with("If buyer-1 stops at 2 s for 1 s, "), "{}", said(add));
     assert!(said("faults.1.at=20s").starts_with("If buyer-1 stops at 20 s for 15 s, "));
-    assert!(said("remove=faults.1.for").starts_with("If buyer-1 stops until the end, "));
+    let for_ever = "If buyer-1 stops until the end right after buyer-1 reads the stock, ";
+    assert!(said("remove=faults.1.for").starts_with(for_ever));
     assert!(said("remove=faults.1").starts_with("Without this fault, "));
     let text = format!("text={}", start["text"].as_str().unwrap());
     assert!(said(&text).starts_with("With this text, the result is the same: "), "{}", said(&text));
@@ -223,6 +302,7 @@ fn other_seeds_run_in_order_and_say_where_they_stopped() {
     assert_eq!(seen["seeds"][0]["seed"], 3);
     assert_eq!(seen["next"].as_u64(), Some(3 + count));
     assert_eq!(seen["seeds"][0]["wrong"], "oversell");
+    assert_eq!(seen["seeds"][0]["level"], "loses-data");
 }
 
 #[test]
@@ -251,7 +331,5 @@ fn the_example_of_the_manual_is_a_scenario_with_two_tasks() {
 fn the_saved_page_is_that_of_the_changed_run() {
     let request = json!({"from": "race", "changes": ["seed=3"]});
     let page = run::page(&serde_json::from_value(request).unwrap()).unwrap();
-    assert!(
-        page.contains("fencepost run race.toml --seed 3") && page.contains("<h1>The shop sells")
-    );
+    assert!(page.contains("fencepost run race.toml --seed 3") && page.contains(">The shop sells"));
 }

@@ -5,7 +5,7 @@ use super::{Lesson, Source, Step};
 pub const LESSONS: &[Lesson] = &[
     Lesson {
         name: "writes-alone",
-        question: "Is it enough for the store to check the token on writes?",
+        question: "Is it enough for the store to refuse late writes?",
         steps: &[
             step!(
                 "writes-alone.toml",

@@ -37,6 +37,8 @@ macro_rules! cure {
 }
 
 mod choosing;
+#[doc(hidden)]
+pub mod class;
 mod consensus;
 mod database;
 mod fencing;

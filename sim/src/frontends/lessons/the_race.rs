@@ -10,7 +10,8 @@ pub const LESSONS: &[Lesson] = &[
             step!("race.toml", "Two buyers read the same stock before either of them writes."),
             cure!(
                 "conditional-update.toml",
-                "The store checks and writes in one step, so the pause does no harm."
+                "The store checks and writes in one step, so even a pause does no harm: `UPDATE stock \
+                 SET pieces = pieces - 1 WHERE item = :item AND pieces > 0`."
             ),
         ],
         conclusion: "If the store can check and write in one step, let it. A lock is for stores \

@@ -31,6 +31,7 @@
 //! ```
 
 mod cast;
+mod excerpt;
 pub mod html;
 mod jsonl;
 mod operations;
@@ -43,6 +44,8 @@ pub(crate) mod testing;
 mod text;
 mod trace;
 
+#[doc(hidden)]
+pub use self::excerpt::excerpt;
 pub use self::jsonl::jsonl;
 pub use self::operations::operations;
 pub use self::perfetto::perfetto;

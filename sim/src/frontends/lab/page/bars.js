@@ -18,10 +18,16 @@ function rounded(time, pixel) {
 // The width of a bar in pixels, so that a finger can take it. Only longer ones have room for a button too.
 const [SHORTEST, ROOM_FOR_OFF] = [30, 90];
 
+// A bar snaps to an event that is at most so many pixels away.
+const REACH = 12;
+
 class Bars {
-  constructor(section, change) {
-    Object.assign(this, { change, faults: new Map(), bars: new Map(), dragged: null });
+  // `moments` asks for the events to which the fault with a number snaps.
+  constructor(section, change, moments) {
+    Object.assign(this, { change, moments, faults: new Map(), bars: new Map(), dragged: null });
     this.layer = html("div", { class: "bars" });
+    this.guides = html("div", { class: "guides", "aria-hidden": "true" });
+    this.layer.append(this.guides);
     section.querySelector(".player").append(this.layer);
   }
 
@@ -106,6 +112,24 @@ class Bars {
     return `faults.${bar.number}.for=${written(Math.max(rounded(time - bar.fault.from, pixel), 1e6))}`;
   }
 
+  // The moments with their places on the chart.
+  placed(moments) {
+    return moments.map((moment) => ({ ...moment, x: this.player.diagrams[0].x(moment.at) }));
+  }
+
+  // Of moments that are equally near, the later one is the step that the reader sees.
+  nearest(moments, x) {
+    const near = this.placed(moments).filter((moment) => Math.abs(moment.x - x) <= REACH);
+    return near.reduce((best, moment) => (best && Math.abs(best.x - x) < Math.abs(moment.x - x) ? best : moment), null);
+  }
+
+  // A line for each event in view, and the name of the one that the bar is at.
+  guide(moments, snapped) {
+    const [{ gutter, width, bottom }] = this.player.diagrams;
+    const line = ({ x, when, text }) => html("i", { style: `left: ${x}px; height: ${bottom}px` }, when === snapped?.when ? html("b", {}, text) : "");
+    this.guides.replaceChildren(...this.placed(moments).filter(({ x }) => x >= gutter && x <= width).map(line));
+  }
+
   grab(bar, event) {
     if (event.button > 0) return;
     event.preventDefault();
@@ -114,24 +138,30 @@ class Bars {
     grip.setPointerCapture(event.pointerId);
     const isEnd = event.target === bar.end;
     const [begin, { x, width }, place] = [event.clientX, bar, this.ends(bar)[isEnd ? 1 : 0]];
-    let last = null;
+    let [last, by, moments] = [null, 0, []];
+    const loading = isEnd ? null : this.moments(bar.number).then((found) => { moments = found; });
+    const changeAt = (snapped) => (snapped ? `faults.${bar.number}.when=${snapped.when}` : this.moved(bar, place + by, isEnd));
     const move = ({ clientX }) => {
-      const by = clientX - begin;
+      by = clientX - begin;
       if (last === null && Math.abs(by) < 3) return;
       this.dragged = bar;
+      const snapped = this.nearest(moments, place + by);
+      this.guide(moments, snapped);
       if (isEnd) bar.root.style.width = `${Math.max(width + by, 4)}px`;
-      else bar.root.style.left = `${x + by}px`;
-      const change = this.moved(bar, place + by, isEnd);
+      else bar.root.style.left = `${x + (snapped ? snapped.x - place : by)}px`;
+      const change = changeAt(snapped);
       if (change !== last) this.change(change, true);
       last = change;
     };
     const ends = ["pointerup", "pointercancel", "lostpointercapture"];
-    const over = () => {
+    const over = async () => {
       grip.removeEventListener("pointermove", move);
       for (const end of ends) grip.removeEventListener(end, over);
+      if (last !== null) await loading;
       this.dragged = null;
+      this.guide([], null);
       if (last === null) this.player.select(0, bar.fault.record, true);
-      else this.change(last);
+      else this.change(changeAt(this.nearest(moments, place + by)));
     };
     grip.addEventListener("pointermove", move);
     for (const end of ends) grip.addEventListener(end, over);
@@ -142,9 +172,16 @@ class Bars {
     const [from, to] = this.ends(bar);
     if (event.key === "Delete" || event.key === "Backspace") this.change(`remove=faults.${bar.number}`);
     else if (by && event.shiftKey && bar.known.can_last) this.change(this.moved(bar, to + by, true));
-    else if (by) this.change(this.moved(bar, from + by, false));
+    else if (by) this.step(bar, from, by);
     else return;
     event.preventDefault();
     event.stopPropagation();
+  }
+
+  // Moves a bar by some pixels, or to the first event on the way.
+  async step(bar, from, by) {
+    const onTheWay = this.placed(await this.moments(bar.number)).filter(({ x }) => (x - from) / by > 0.05 && (x - from) / by <= 1);
+    const first = onTheWay.at(by > 0 ? 0 : -1);
+    this.change(first ? `faults.${bar.number}.when=${first.when}` : this.moved(bar, from + by, false));
   }
 }

@@ -3,26 +3,37 @@
 class FaultList {
   constructor(section, form, change) {
     Object.assign(this, { list: section.querySelector("ul"), form, change, items: [], shape: "" });
-    const { offers, at } = form.elements;
-    this.offers = offers;
+    const { offers, when, at } = form.elements;
+    Object.assign(this, { offers, when, at });
+    when.addEventListener("change", () => { at.hidden = when.value !== ""; });
     form.addEventListener("submit", (event) => {
       event.preventDefault();
-      change(`add=${offers.value} at=${at.value || "0s"}`);
+      change(`add=${offers.value} ${when.value ? `when=${when.value}` : `at=${at.value || "0s"}`}`);
     });
   }
 
   // New values into the old fields, so that a text that is being typed stays. `areKept`: the task needs the faults as they are.
-  show(faults, offers, areKept) {
+  show(faults, offers, moments, areKept) {
     const shape = JSON.stringify(faults.map(({ number, text, can_last, is_random }) => [number, text, can_last, is_random]));
     if (shape !== this.shape) this.build(faults);
     this.shape = shape;
     faults.forEach((fault, place) => this.items[place].set(fault, areKept));
     for (const control of this.form.elements) control.disabled = areKept;
-    this.form.title = areKept ? "This task needs the faults as they are." : "";
+    this.form.hidden = areKept;
+    this.showMoments(moments);
     const texts = JSON.stringify(offers);
     if (texts === this.texts) return;
     this.texts = texts;
-    this.offers.replaceChildren(...offers.map(({ text, fault }) => html("option", { value: fault }, text)));
+    this.offers.replaceChildren(...grouped(offers.map(({ text, fault, group }) => ({ text, group, value: fault }))));
+  }
+
+  // The choice stays if the new run has its moment too.
+  showMoments(moments) {
+    const chosen = this.when.options.length > 0 ? this.when.value : null;
+    const events = moments.map(({ at, text, when }) => ({ group: "at an event", text: `after ${text} (${seconds(at, 1)})`, value: when }));
+    this.when.replaceChildren(...grouped([...events, { group: "by the clock", text: "at this time:", value: "" }]));
+    if (chosen === "" || events.some(({ value }) => value === chosen)) this.when.value = chosen;
+    this.at.hidden = this.when.value !== "";
   }
 
   build(faults) {

@@ -13,21 +13,31 @@ class Lab {
     this.list = new FaultList(byId("faults"), byId("adding"), change);
     this.others = new Others(change);
     this.range = new Range(change);
-    this.task = new Task(change);
+    this.task = new Task(change, (from) => this.open({ from, changes: [] }));
     this.listen();
-    this.go(fromAddress(location.hash) ?? { ...start, changes: [] }, { isOld: true });
+    this.follow({ ...start, changes: [] });
+  }
+
+  // Shows the state of the address, or else `usual`.
+  follow(usual = null) {
+    try {
+      const state = fromAddress(location.hash) ?? usual;
+      if (state && (!this.state || !byId("refusal").hidden || toAddress(state) !== toAddress(this.state))) this.open(state, true);
+    } catch (error) {
+      this.refuse(error);
+      if (!this.isRunning) this.section.setAttribute("aria-busy", "false");
+    }
   }
 
   listen() {
-    window.addEventListener("hashchange", () => {
-      const state = fromAddress(location.hash);
-      if (state && (!this.state || toAddress(state) !== toAddress(this.state))) this.open(state, true);
-    });
-    byId("open").addEventListener("change", ({ target }) => {
-      this.keepDraft(null);
-      if (target.value) this.open({ from: target.value, changes: [] });
-      target.value = "";
-    });
+    window.addEventListener("hashchange", () => this.follow());
+    for (const menu of document.querySelectorAll("select.open")) {
+      menu.addEventListener("change", () => {
+        this.keepDraft(null);
+        if (menu.value) this.open({ from: menu.value, changes: [] });
+        menu.value = "";
+      });
+    }
     byId("text").addEventListener("change", ({ target }) => {
       const state = this.state ? rewritten(this.wanted, this.answer, target.value) : { text: target.value, changes: [] };
       this.go(state, { isText: true });
@@ -113,9 +123,10 @@ class Lab {
     Object.assign(this, { state, answer });
     if (isText) this.keepDraft(null);
     byId("refusal").hidden = true;
-    byId("headline").textContent = answer.headline;
-    byId("headline").className = answer.is_wrong ? "bad" : "good";
-    byId("said").textContent = answer.said ?? answer.title;
+    byId("headline").replaceChildren(...prose(answer.headline));
+    byId("headline").dataset.level = answer.level;
+    byId("said").replaceChildren(...(answer.said ? prose(answer.said) : [answer.title]));
+    byId("warnings").replaceChildren(...answer.warnings.map((warning) => html("p", { class: "warning" }, "Warning: ", ...prose(warning))));
     // Without bars, the faults stand on the chart as on the page of a run.
     const bars = answer.keeps_faults ? [] : answer.faults;
     this.bars?.show(bars);
@@ -126,7 +137,9 @@ class Lab {
       this.player = new Player(this.section, answer.data, {
         namesMoment: false, drawn: (player) => this.bars?.place(player), faultHeight: 26, ask: () => this.go(this.wanted, { isSame: this.wanted === this.state }),
       });
-      this.bars = new Bars(this.section, (text, isStill) => this.change(text, isStill));
+      // Without them, a bar is moved freely.
+      const moments = (fault) => ask("moments", { ...this.state, fault }).then((found) => found.json()).catch(() => []);
+      this.bars = new Bars(this.section, (text, isStill) => this.change(text, isStill), moments);
       this.bars.show(bars);
       this.bars.place(this.player);
     }
@@ -135,13 +148,13 @@ class Lab {
   // The controls and the address follow a frame after the run: they take the browser as long as the chart does.
   showRest(state, answer, { isStill = false, isOld = false }) {
     document.title = `${answer.title} · fencepost lab`;
-    this.list.show(answer.faults, answer.offers, answer.keeps_faults);
+    this.list.show(answer.faults, answer.offers, answer.moments, answer.keeps_faults);
     this.settings.show(answer.controls);
     this.range.showValue(answer.sliders, answer.controls, isStill);
     if (isStill) return;
     this.settled = state;
     this.before = answer.summary;
-    this.task.show(answer.task);
+    this.task.show(answer.task, answer.lesson);
     byId("command").textContent = answer.command;
     for (const id of ["save-file", "save-page"]) byId(id).disabled = false;
     if (!this.isDraft && document.activeElement !== byId("text")) byId("text").value = answer.text;

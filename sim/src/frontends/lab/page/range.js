@@ -1,13 +1,23 @@
-// A slider over one setting. Above it are two lines: how many runs go wrong, and how long buyers wait.
+// A slider over one setting. Above it are two lines: how many runs lose data, and how long buyers wait.
 
 const SEEDS_FOR_A_POINT = 60;
 
 // Each line has its own scale, and shares the axis with the slider.
 const LINES = [
-  { name: "wrong", title: "Runs that go wrong", share: ({ wrong }) => wrong, said: ({ count, of }) => `${count} of ${of}` },
+  { name: "wrong", title: "Runs that lose data", share: (point) => shareOf(point, "loses-data"), said: ({ counts, of }) => `${counts[0].count} of ${of}` },
   { name: "waited", title: "Longest wait for the lock", share: ({ waited }, longest) => waited / longest, said: ({ waited }) => inShort(waited) },
 ];
 const [TITLE, LINE] = [18, 46];
+// These levels have a thin line beside that of lost data.
+const MILDER = ["overlaps", "gets-stuck"];
+
+const shareOf = ({ counts, of }, level) => (counts.find((one) => one.level === level)?.count ?? 0) / of;
+
+// The levels of a point's runs, but for those that hold.
+function inLevels({ counts: [lost, ...others], of }) {
+  const rest = others.filter(({ level }) => level !== "holds").map(({ count, does }) => `, ${count} ${does}`);
+  return `${lost.count} of ${of} runs ${lost.does}${rest.join("")}`;
+}
 
 // A wait in milliseconds, as exactly as people tell it.
 function inShort(wait) {
@@ -101,9 +111,8 @@ class Range {
 
   add(value, text, runs) {
     if (runs.length === 0 || !Number.isFinite(value)) return;
-    const count = runs.filter((one) => one.wrong).length;
     const waited = Math.max(...runs.map((one) => one.waited_ms));
-    this.points.set(value, { value, text, count, of: runs.length, wrong: count / runs.length, waited });
+    this.points.set(value, { value, text, counts: tally(runs), of: runs.length, waited });
     this.draw();
   }
 
@@ -115,7 +124,7 @@ class Range {
     const [width, height, edge] = [this.width, 2 * (TITLE + LINE + 6) + 12, 8];
     const x = ({ value }) => edge + ((Math.min(Math.max(value, least), most) - least) / (most - least)) * (width - 2 * edge);
     const longest = Math.max(...points.map((point) => point.waited), 1);
-    const spoken = points.map((point) => `${point.text}: ${point.count} of ${point.of} go wrong, longest wait ${inShort(point.waited)}`);
+    const spoken = points.map((point) => `${point.text}: ${inLevels(point)}, longest wait ${inShort(point.waited)}`);
     const root = svg("svg", { viewBox: `0 0 ${width} ${height}`, role: "img", "aria-label": `${label}: ${spoken.join("; ")}` });
     if (here) root.append(svg("line", { class: "here", x1: x(here), x2: x(here), y1: TITLE, y2: height - 12 }));
     LINES.forEach((line, place) => {
@@ -126,6 +135,10 @@ class Range {
       const group = svg("g", { class: line.name }, svg("line", { class: "rule", x1: edge, x2: width - edge, y1: bottom, y2: bottom }));
       if (points.length > 0) group.append(svg("polygon", { points: [`${x(points[0])},${bottom}`, ...way, `${x(points[points.length - 1])},${bottom}`].join(" ") }));
       group.append(svg("polyline", { points: way.join(" ") }));
+      for (const level of MILDER.filter((level) => line.name === "wrong" && points.some((point) => shareOf(point, level) > 0))) {
+        const thin = points.map((point) => `${x(point)},${bottom - shareOf(point, level) * (LINE - 6)}`);
+        group.append(svg("polyline", { "data-level": level, points: thin.join(" ") }, svg("title", {}, level)));
+      }
       if (here) group.append(svg("circle", { cx: x(here), cy: y(here), r: 5 }));
       group.append(svg("text", { x: edge, y: top - 6 }, `${line.title}${here ? ": " : ""}`, svg("tspan", {}, here ? line.said(here) : "")));
       root.append(group);
@@ -133,6 +146,6 @@ class Range {
     const end = (value, at, anchor) => svg("text", { class: "end", x: at, y: height - 1, "text-anchor": anchor }, `${value}${unit && ` ${unit}`}`);
     root.append(end(least, edge, "start"), end(most, width - edge, "end"));
     this.place.replaceChildren(root);
-    this.output.textContent = here ? `${said.replace("#", here.text)}, ${here.count} of ${here.of} runs ${here.count === 1 ? "goes" : "go"} wrong, and ${here.waited === 0 ? "no buyer waits" : `a buyer waits up to ${inShort(here.waited)}`}.` : "";
+    this.output.textContent = here ? `${said.replace("#", here.text)}, ${inLevels(here)}, and ${here.waited === 0 ? "no buyer waits" : `a buyer waits up to ${inShort(here.waited)}`}.` : "";
   }
 }

@@ -1,7 +1,7 @@
 // The same settings under other seeds, as a strip of cells.
 
 const OTHERS = 200;
-// So many seeds that go wrong have a button.
+// So many seeds of the worst level have a button.
 const EXAMPLES = 5;
 // A slow scenario gets a part of the seeds: those that run in this time, in milliseconds.
 const PATIENCE = 8000;
@@ -43,12 +43,16 @@ class Others {
     const others = (all) => all.filter(({ seed }) => String(seed) !== own).slice(0, OTHERS);
     const draw = (all) => {
       const seen = others(all);
-      const wrong = seen.filter((one) => one.wrong !== "");
-      this.count.replaceChildren(html("strong", {}, `${wrong.length} of ${seen.length}`), " other seeds go wrong with these settings.");
-      this.cells.replaceChildren(...seen.map(({ seed, wrong }) => html("i", { class: wrong ? "wrong" : "", "data-seed": seed, title: `seed ${seed}: ${wrong || "nothing goes wrong"}` })));
-      this.examples.hidden = isKept || wrong.length === 0;
+      const counts = tally(seen);
+      const said = counts.map(({ level, count, does }) => html("span", { class: count > 0 ? "" : "none", "data-level": level }, html("strong", {}, String(count)), ` ${does}`));
+      this.count.replaceChildren(`Of ${seen.length} other ${seen.length === 1 ? "seed" : "seeds"}: `, ...said.flatMap((one, place) => (place > 0 ? [", ", one] : one)), ".");
+      this.cells.replaceChildren(...seen.map(({ seed, level, wrong, failure }) => html("i", { "data-level": level, "data-seed": seed, title: [`seed ${seed}`, level, wrong || failure].filter(Boolean).join(": ") })));
+      const worst = counts.find(({ count, level }) => count > 0 && level !== "holds")?.level;
+      if (worst !== this.worst) this.examples.replaceChildren();
+      this.worst = worst;
+      this.examples.hidden = isKept || !worst;
       // Only new ones are added, so that the button in focus stays.
-      for (const { seed } of isKept ? [] : wrong.slice(this.examples.children.length, EXAMPLES)) {
+      for (const { seed } of isKept ? [] : seen.filter(({ level }) => level === worst).slice(this.examples.children.length, EXAMPLES)) {
         this.examples.append(html("button", { type: "button", class: "link", "data-seed": seed, "aria-label": `show seed ${seed}` }, String(seed)));
       }
     };

@@ -26,14 +26,14 @@ class Settings {
     }
   }
 
-  control({ key, label, meaning, accepts }) {
+  control({ key, change, label, meaning, accepts, groups }) {
     const input = html(accepts.names ? "select" : "input", { name: key, autocomplete: "off", "data-meaning": meaning });
-    for (const name of accepts.names ?? []) input.append(html("option", {}, name));
+    input.append(...grouped((accepts.names ?? []).map((name, place) => ({ text: name, value: name, group: groups?.[place] }))));
     if (accepts.number) Object.assign(input, { type: "number", min: accepts.number.least, max: accepts.number.most, step: 1 });
     let pause = 0;
     const tell = (isStill) => {
       clearTimeout(pause);
-      if (input.value !== "") this.change(`${key}=${input.value}`, isStill);
+      if (input.value !== "") this.change(`${change}=${input.value}`, isStill);
     };
     // A text is complete when the reader leaves it or presses Enter. A number shows its effect while it is typed.
     input.addEventListener("change", () => tell(false));

@@ -2,7 +2,7 @@
 
 const NO_VALUE = ["add", "remove", "task"];
 // What these changes do decides what other keys mean.
-const FAR_REACHING = /^(add|remove|task|text|lock\.recipe|backend\.[^=]*|shop\.buyers)=/;
+const FAR_REACHING = /^(add|remove|task|text|lock|servers|lock\.recipe|backend\.[^=]*|shop\.buyers)=/;
 
 const pack = (text) => encodeURIComponent(text).replaceAll("%20", "+").replace(/%3D|%2C|%3A|%5B|%5D/g, decodeURIComponent);
 const unpack = (text) => decodeURIComponent(text.replaceAll("+", " "));
@@ -12,16 +12,19 @@ function toAddress({ from, name, text, changes }) {
   return `#${[...start, ...changes].map(pack).join("&")}`;
 }
 
+// Throws an error for the user if the address is cut inside an escape.
 function fromAddress(address) {
   if (address.length < 2) return null;
-  try {
-    const [start, ...changes] = address.slice(1).split("&").map(unpack);
-    const name = start.startsWith("name=") ? start.slice(5) : undefined;
-    const text = name === undefined ? start : changes.shift() ?? "";
-    return text.startsWith("text=") ? { name, text: text.slice(5), changes } : { from: text, changes };
-  } catch {
-    return null;
-  }
+  const [start, ...changes] = address.slice(1).split("&").map((part) => {
+    try {
+      return unpack(part);
+    } catch {
+      throw new Error(`The address is cut or damaged in its part "${part.length > 40 ? `…${part.slice(-40)}` : part}". Copy the whole address again, or remove that part.`);
+    }
+  });
+  const name = start.startsWith("name=") ? start.slice(5) : undefined;
+  const text = name === undefined ? start : changes.shift() ?? "";
+  return text.startsWith("text=") ? { name, text: text.slice(5), changes } : { from: text, changes };
 }
 
 // The state after a change. A new value of a key takes the place of the old one, unless later changes rest on the old one.

@@ -1,27 +1,44 @@
-// The current task of the lesson, its goals, and its hint.
+// The current task of the lesson, its goals, its hint, and the way on.
 
 class Task {
-  constructor(change) {
-    [this.section, this.goals, this.solved, this.next] = ["task", "goals", "solved", "next"].map((id) => document.getElementById(id));
+  // `open` opens the lesson with a name.
+  constructor(change, open) {
+    const ids = ["task", "goals", "solved", "next", "next-lesson", "primer"];
+    [this.section, this.goals, this.solved, this.next, this.onward, this.primer] = ids.map((id) => document.getElementById(id));
     this.next.addEventListener("click", () => change(`task=${this.number + 1}`));
+    this.onward.addEventListener("click", () => open(this.lesson.next));
   }
 
-  show(task) {
+  // `lesson`: `null` for a scenario that is no lesson.
+  show(task, lesson) {
     this.section.hidden = !task;
     if (!task) return;
     const { number, of, text, hint, goals, is_solved } = task;
     const isOpen = this.text === text && this.goals.querySelector("details")?.open;
-    Object.assign(this, { number, text });
-    const parts = [html("p", { class: "text" }, html("b", {}, of > 1 ? `Task ${number} of ${of}: ` : "Task: "), text)];
-    parts.push(html("ul", {}, ...goals.map((goal) => html("li", { class: goal.is_met ? "met" : "" }, `${goal.is_met ? "✓" : "○"} ${goal.text}`))));
-    if (hint && !is_solved) parts.push(html("details", isOpen ? { open: "" } : {}, html("summary", {}, "Hint"), hint));
+    if (JSON.stringify(lesson) !== JSON.stringify(this.lesson)) this.explain(lesson);
+    Object.assign(this, { number, text, lesson });
+    const parts = [html("p", { class: "text" }, html("b", {}, of > 1 ? `Task ${number} of ${of}: ` : "Task: "), ...prose(text))];
+    parts.push(html("ul", {}, ...goals.map((goal) => html("li", { class: goal.is_met ? "met" : "" }, goal.is_met ? "✓ " : "○ ", ...prose(goal.text)))));
+    if (hint && !is_solved) parts.push(html("details", isOpen ? { open: "" } : {}, html("summary", {}, "Hint"), ...prose(hint)));
     this.goals.replaceChildren(...parts);
     this.section.classList.toggle("done", is_solved);
     // Screen readers announce the new text of an element that was there before, and nothing twice.
     const solved = is_solved ? "✓ Solved." : "";
     if (this.solved.textContent !== solved) this.solved.textContent = solved;
-    const hadFocus = document.activeElement === this.next;
+    const focused = [this.next, this.onward].find((button) => button === document.activeElement);
     this.next.hidden = !is_solved || number === of;
-    if (hadFocus && this.next.hidden) this.section.focus();
+    this.onward.hidden = !is_solved || number < of || !lesson?.next;
+    this.onward.textContent = `Next lesson: ${lesson?.next ?? ""}`;
+    if (focused?.hidden) this.section.focus();
+  }
+
+  // What a token is, and how the store checks it. The first lessons that need it have it in view.
+  explain(lesson) {
+    this.primer.hidden = !lesson?.token;
+    if (!lesson?.token) return;
+    const checks = lesson.checks.flatMap(([what, sql]) => [html("p", {}, what), html("pre", {}, sql)]);
+    const folded = (summary, ...parts) => html("details", {}, html("summary", {}, summary), ...parts);
+    const parts = checks.length > 0 ? [html("p", {}, lesson.token), folded("The check in SQL", ...checks)] : [folded("What is a token?", lesson.token)];
+    this.primer.replaceChildren(...parts);
   }
 }

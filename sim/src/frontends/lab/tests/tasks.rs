@@ -5,17 +5,18 @@ use serde_json::{Value, json};
 use super::answer;
 use crate::{corpus, lessons};
 
-/// A solution of each task, one after the other.
-const SOLUTIONS: [(&str, &[&[&str]]); 21] = [
-    ("race", &[&["lock.recipe=set-nx"]]),
+const AFTER_THE_READ: &str =
+    "add=pause node=buyer-1 for=15s when={event='stock-seen',node='buyer-1'}";
+const AT_A_TIME: &str = "add=pause node=buyer-1 at=1900ms for=15s";
+
+/// What the hint of each task says, one task after the other.
+pub const SOLUTIONS: [(&str, &[&[&str]]); 21] = [
+    ("race", &[&["lock=set-nx"]]),
     ("jvm", &[&["backend.processes=2"]]),
-    ("expiry", &[&["lock.recipe=set-nx"]]),
-    ("release", &[&["lock.recipe=set-nx"]]),
+    ("expiry", &[&["lock=set-nx"]]),
+    ("release", &[&["lock=set-nx"]]),
     ("full-memory", &[&["backend.maxmemory_policy=noeviction"]]),
-    (
-        "paused-holder",
-        &[&["add=pause node=buyer-1 at=2s for=15s"], &["shop.fencing=reads-and-writes"]],
-    ),
+    ("paused-holder", &[&[AFTER_THE_READ], &["shop.fencing=reads-and-writes"]]),
     ("late-write", &[&["shop.fencing=writes"]]),
     ("clocks", &[&["shop.fencing=reads-and-writes"]]),
     ("writes-alone", &[&["shop.fencing=reads-and-writes"]]),
@@ -24,17 +25,18 @@ const SOLUTIONS: [(&str, &[&[&str]]); 21] = [
     ("failover", &[&["lock.wait_replicas=1"]]),
     ("cluster", &[&["lock.wait_replicas=1"]]),
     ("redlock", &[&["backend.restart_delay=9s"]]),
-    ("watchdog", &[&["lock.recipe=redisson-fenced", "shop.fencing=reads-and-writes"]]),
+    ("watchdog", &[&["lock=redisson-fenced", "shop.fencing=reads-and-writes"]]),
     ("sessions", &[&["shop.fencing=reads-and-writes"]]),
     ("curator", &[&["lock.protection=true"]]),
     ("leaders", &[&["lock.version=v5.7"]]),
     ("read-write", &[&["shop.orders=with-stock"]]),
     ("database", &[&["lock.stock_in=database"]]),
-    ("choosing", &[&["lock.recipe=conditional-update"]]),
+    ("choosing", &[&["lock=conditional-update"]]),
 ];
 
 #[test]
-fn every_lesson_has_a_task_that_can_be_solved_and_is_not_solved_yet() {
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn every_lesson_has_a_task_that_its_hint_solves_and_that_is_not_solved_yet() {
     let mut problems = Vec::new();
     for lesson in lessons::all() {
         let solutions = SOLUTIONS.iter().find(|(name, _)| *name == lesson.name);
@@ -68,11 +70,55 @@ fn task(lesson: &str, changes: &[&str]) -> Value {
     answer(json!({"from": lesson, "changes": changes})).unwrap()["task"].clone()
 }
 
-/// Whether the goal is met that begins with `Unchanged`.
+/// Whether no goal asks to undo a change.
 fn is_unchanged(task: &Value) -> bool {
     let goals = task["goals"].as_array().unwrap();
-    let is_last = |goal: &&Value| goal["text"].as_str().unwrap().starts_with("Unchanged: ");
-    goals.iter().find(is_last).unwrap()["is_met"] == true
+    !goals.iter().any(|goal| goal["text"].as_str().unwrap().starts_with("Unchanged: "))
+}
+
+/// The level of the run, and the last goal of the second task of the paused holder.
+fn prevented(changes: &[&str]) -> (Value, Value, String) {
+    let changes = [&[AT_A_TIME, "task=2"], changes].concat();
+    let found = answer(json!({"from": "paused-holder", "changes": changes})).unwrap();
+    let last = found["task"]["goals"].as_array().unwrap().last().unwrap()["text"].as_str();
+    (found["level"].clone(), found["task"]["is_solved"].clone(), last.unwrap().to_owned())
+}
+
+#[test]
+fn fencing_solves_the_paused_holder_and_zookeeper_does_not() {
+    let (level, is_solved, goal) = prevented(&["shop.fencing=reads-and-writes"]);
+    assert_eq!((level, is_solved), (json!("overlaps"), json!(true)), "{goal}");
+    let (level, is_solved, goal) = prevented(&["lock=zookeeper"]);
+    assert_eq!((level, is_solved), (json!("loses-data"), json!(false)), "{goal}");
+}
+
+#[test]
+fn luck_solves_no_task() {
+    let open = |changes: &[&str]| {
+        let (_, is_solved, goal) = prevented(changes);
+        assert_eq!(is_solved, false, "{changes:?}");
+        goal
+    };
+    assert_eq!(open(&["lock.recipe=zookeeper"]), "No cure yet. The fault misses the holder.");
+    assert_eq!(
+        open(&["shop.lease_check=before-write"]),
+        "No cure yet. If the fault begins right after buyer-1 checks its lease, the shop sells more than it has."
+    );
+    assert_eq!(open(&["duration=1s"]), "No cure yet. The shop sells nothing.");
+    let blind = task("expiry", &["judge.stuck_after=10m"]);
+    assert!(blind["goals"][0]["text"].as_str().unwrap().contains("not judged"), "{blind}");
+    assert_eq!(blind["is_solved"], false);
+}
+
+#[test]
+fn the_first_hint_names_a_choice_of_the_page() {
+    let found = answer(json!({"from": "paused-holder"})).unwrap();
+    let read = &found["moments"][1];
+    let (text, when) = (read["text"].as_str().unwrap(), read["when"].as_str().unwrap());
+    assert!(found["task"]["hint"].as_str().unwrap().contains(&format!("'after {text}'")), "{read}");
+    let add = format!("add={} when={when}", found["offers"][0]["fault"].as_str().unwrap());
+    assert_eq!(task("paused-holder", &[&add])["is_solved"], true);
+    assert_eq!(found["lesson"]["next"], "writes-alone");
 }
 
 #[test]
@@ -123,6 +169,7 @@ fn an_edited_text_stays_in_its_task() {
     let without_fault = after(toml.to_owned());
     assert_eq!(without_fault["number"], 2);
     assert!(!is_unchanged(&without_fault), "{without_fault}");
+    assert_eq!(after(toml.replace("A lease ends", "Leases end") + pause)["number"], 2);
     let other_tasks = after(toml.replace("Sell one piece", "Please sell one piece"));
     assert_eq!(other_tasks["number"], 1);
 }

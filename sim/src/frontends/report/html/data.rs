@@ -9,12 +9,13 @@ use serde::Serialize;
 use super::books::{Books, BooksEntry};
 use super::brief::Choice;
 use super::faults::{FaultBar, bars};
+use super::headline::level;
 use super::lanes::{Lane, lanes};
 use super::marks::{Mark, mark};
 use super::messages::{Collected, Hindrance, Messages, number};
 use super::part::Part;
 use super::spans::{Overlap, Span, Spans};
-use crate::judge::ViolationKind;
+use crate::judge::{Level, ViolationKind};
 use crate::report::cast::Cast;
 use crate::report::telling::{Weight, select, walk};
 use crate::scenario::Outcome;
@@ -31,6 +32,7 @@ pub struct RunData<'o> {
     heading: String,
     /// What the diagram shows, for who cannot see it.
     summary: String,
+    pub level: Level,
     /// The time that the page shows, in nanoseconds.
     pub begin: SimTime,
     pub end: SimTime,
@@ -143,6 +145,7 @@ impl<'o> RunData<'o> {
         let mut data = Self {
             heading,
             summary,
+            level: level(&outcome.verdict),
             begin: begin.unwrap_or_default(),
             end,
             first: part.from,

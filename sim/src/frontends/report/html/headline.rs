@@ -4,33 +4,51 @@ use std::time::Duration;
 
 use fencepost_faults::{Action, Fault, Groups, HOLDER, REQUESTER};
 
-use crate::judge::{Verdict, ViolationKind};
+use crate::judge::{Level, Verdict, ViolationKind};
 use crate::scenario::Outcome;
 use crate::writing::words;
 
 /// Of more faults than these, a headline has only the number.
 const MOST_FAULTS: usize = 2;
 
+/// Returns the level of a run. If the store has refused every order, no lock could have failed to protect it.
+pub fn level(verdict: &Verdict) -> Level {
+    match Level::of(verdict.kinds()) {
+        Level::Holds if refuses_all(verdict) => Level::NotJudged,
+        level => level,
+    }
+}
+
+const fn refuses_all(verdict: &Verdict) -> bool {
+    verdict.books.sold == 0 && verdict.books.fenced_off > 0
+}
+
 /// Returns one or two sentences, such as `After buyer-1 stops for 15 s, two buyers hold the lock at once, and the only
 /// piece is sold twice.`
 pub fn headline(outcome: &Outcome) -> String {
-    let effects = effects(&outcome.verdict);
-    let said = match (faults(outcome), effects.is_empty()) {
-        (None, true) => "nothing goes wrong".to_owned(),
-        (None, false) => list(&effects),
-        (Some(faults), true) => format!("nothing goes wrong, although {faults}"),
-        (Some(faults), false) => format!("after {faults}, {}", list(&effects)),
-    };
-    let refused = match outcome.verdict.books.fenced_off {
-        0 => String::new(),
-        refused => {
-            format!(
-                " The store refuses {}.",
-                words::count(refused, "late request", "late requests")
-            )
+    let verdict = &outcome.verdict;
+    let effects = effects(verdict);
+    let story = capitalised(&match (faults(outcome), effects.is_empty()) {
+        (None, true) => "nothing goes wrong.".to_owned(),
+        (None, false) => format!("{}.", list(&effects)),
+        (Some(faults), true) => format!("nothing goes wrong, although {faults}."),
+        (Some(faults), false) => format!("after {faults}, {}.", list(&effects)),
+    });
+    let refused = verdict.books.fenced_off;
+    if refuses_all(verdict) {
+        let requests = words::count(refused, "request", "requests");
+        let unsold = format!("Nothing is sold, and the store refuses {requests}.");
+        return if effects.is_empty() { unsold } else { format!("{story} {unsold}") };
+    }
+    let late = words::count(refused, "late request", "late requests");
+    match (level(verdict), refused) {
+        (Level::Overlaps, 0) => format!("{story} This run loses no data."),
+        (Level::Overlaps, _) => {
+            format!("Nothing is sold twice, and the store refuses {late}. {story}")
         }
-    };
-    format!("{}.{refused}", capitalised(&said))
+        (_, 0) => story,
+        _ => format!("{story} The store refuses {late}."),
+    }
 }
 
 /// Returns a clause for each thing that goes wrong. What follows from another one is left out.
@@ -211,7 +229,7 @@ mod tests {
             ("race", "The shop sells 6 pieces but has only 5."),
             (
                 "paused-holder-reads-and-writes",
-                "After buyer-1 stops for 15 s, two buyers hold the lock at once. The store refuses 1 late request.",
+                "Nothing is sold twice, and the store refuses 1 late request. After buyer-1 stops for 15 s, two buyers hold the lock at once.",
             ),
             ("crash-while-holding", "Nothing goes wrong, although buyer-1 crashes."),
         ];
@@ -220,6 +238,28 @@ mod tests {
             let scenario = Scenario::from_toml(name, known.toml).unwrap();
             assert_eq!(headline(&scenario.run(scenario.seed).unwrap()), said, "{name}");
         }
+    }
+
+    fn told(name: &str, change: impl FnOnce(&mut Scenario)) -> (Level, String) {
+        let scenario = Scenario::from_toml(name, corpus::find(name).unwrap().toml).unwrap();
+        let outcome = scenario.clone().but(change).run(scenario.seed).unwrap();
+        (level(&outcome.verdict), headline(&outcome))
+    }
+
+    #[test]
+    fn an_overlap_that_the_store_has_not_stopped_begins_with_the_overlap() {
+        let (level, said) = told("paused-holder", |s| s.shop.stock = 0);
+        assert_eq!(level, Level::Overlaps);
+        assert!(said.starts_with("After buyer-1 stops for 15 s, "), "{said}");
+        assert!(said.ends_with(" at once. This run loses no data."), "{said}");
+    }
+
+    #[test]
+    fn a_store_that_refuses_every_order_is_no_good_news() {
+        let (level, said) = told("race", |s| s.shop.fencing = crate::scenario::Fencing::Writes);
+        assert_eq!(level, Level::NotJudged);
+        assert!(said.starts_with("Nothing is sold, and the store refuses "), "{said}");
+        assert!(!said.contains("goes wrong") && !said.contains("late"), "{said}");
     }
 
     #[test]

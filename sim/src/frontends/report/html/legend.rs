@@ -22,7 +22,7 @@ const BARS: [(&str, &str); 8] = [
         "span holds doubly c0",
         "a client believes that it holds the lock, and another client does too",
     ),
-    ("span reads", "has read the stock and has not written yet"),
+    ("span reads", "has read the stock, and is not done with it"),
     ("span owner stranger", "the lock belongs to a client that is not known"),
     ("span leads", "a ZooKeeper server that leads"),
     ("span follows", "a ZooKeeper server that follows a leader"),
@@ -43,7 +43,8 @@ const MESSAGES: [(&str, &str); 5] = [
     ("message delivered effect", "a message that the chosen event led to"),
 ];
 
-const SIGNS: [(&str, &str); 8] = [
+const SIGNS: [(&str, &str); 9] = [
+    ("◆", "a client has read the stock, or sends its write"),
     ("●", "a grant with its token, or a write that the store takes"),
     ("○", "a client learns that it has lost the lock"),
     ("⊘", "the store refuses a request: its token < the highest token that the store has seen"),
@@ -59,6 +60,7 @@ pub fn key() -> Markup {
     html! {
         ul class="legend key" aria-label="signs" {
             @for (class, sign, meaning) in KEY { li data-sign=(sign) { (bar(class)) (meaning) } }
+            li data-sign="token" { b { "token" } ": a number that should grow with every grant" }
         }
     }
 }

@@ -1,7 +1,9 @@
 //! Signs in a lane for events without duration.
 
 use fencepost_faults::show_signed;
+use fencepost_models::message::Message;
 use fencepost_models::note::{Freed, Note};
+use fencepost_models::shop::ShopRequest;
 use serde::Serialize;
 
 use crate::report::telling::{State, product};
@@ -15,6 +17,10 @@ pub struct Mark(pub RecordId, &'static str, String);
 pub fn mark(state: &State<'_>, id: RecordId, record: &Record) -> Option<Mark> {
     let (kind, text) = match record.event {
         Event::Noted(note) => of_note(state, state.history().note(note))?,
+        Event::Sent(message) => match state.history().message(message).message {
+            Message::Shop(ShopRequest::Write { stock, .. }) => ("write", format!("writes {stock}")),
+            _ => return None,
+        },
         Event::Crashed => ("died", "crashes".to_owned()),
         Event::PowerLost => ("died", "loses power".to_owned()),
         Event::ClockJumped { by_nanos: SignedNanos(by) } => {
@@ -31,6 +37,7 @@ fn of_note(state: &State<'_>, note: &Note) -> Option<(&'static str, String)> {
         Note::Acquired { token: with, .. } => {
             ("granted", token(with).unwrap_or_else(|| "gets the lock".to_owned()))
         }
+        Note::StockSeen { stock, .. } => ("read", format!("reads {stock}")),
         Note::LockLost { .. } => ("lost", "has lost the lock".to_owned()),
         Note::WriteTaken { before, after, token: with, .. }
         | Note::StockWritten { before, after, token: with, .. } => {
@@ -38,8 +45,8 @@ fn of_note(state: &State<'_>, note: &Note) -> Option<(&'static str, String)> {
             ("taken", format!("{with}{before}→{after}"))
         }
         Note::Fenced { token: with, mark, .. } => {
-            let with = with.map_or_else(|| "no token".to_owned(), |token| token.to_string());
-            ("refused", format!("{with} < {mark}"))
+            let why = token(with).map(|token| format!("{token} < {mark}"));
+            ("refused", format!("refused: {}", why.as_deref().unwrap_or("no token")))
         }
         Note::Freed { lock, cause: Freed::Expired, .. } => {
             ("expired", format!("a lease on {lock} runs out"))

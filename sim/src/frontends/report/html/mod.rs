@@ -7,7 +7,7 @@
 //! ```text
 //! section    one run as part of the page    lanes, spans, marks, books, faults, messages: the script's data
 //! data       collects the script's data     part       the part of a long run that a page shows
-//! brief      chooses less of them
+//! brief      chooses less of them           prose      texts with code in backticks
 //! headline   what happens, in plain words   legend     all signs and their meanings
 //! claim      the violations, in one line    page/      the stylesheet and the script
 //! ```
@@ -34,6 +34,7 @@ mod legend;
 mod marks;
 mod messages;
 mod part;
+mod prose;
 mod section;
 mod spans;
 #[cfg(test)]
@@ -42,7 +43,10 @@ mod tests;
 use maud::{Markup, PreEscaped, html};
 
 pub use self::claim::claim;
-use self::headline::headline;
+pub(crate) use self::headline::headline;
+use self::headline::level;
+pub(crate) use self::prose::prose;
+pub(crate) use self::section::picture;
 use self::section::section;
 pub use crate::beside::{Beside, Besides};
 use crate::likelihood::Curve;
@@ -53,7 +57,9 @@ const STYLE: &str = include_str!("page/page.css");
 
 /// The parts of the page that the lab has too. Both draw a run with the same script.
 pub(crate) mod drawing {
-    pub use super::headline::{capitalised, clause, effects, headline, in_words, list, spaced};
+    pub use super::headline::{
+        capitalised, clause, effects, headline, in_words, level, list, spaced,
+    };
     pub use super::legend::key;
     pub use super::section::SectionData;
 
@@ -120,7 +126,7 @@ impl Besides {
 pub fn page(shown: &Shown<'_>) -> String {
     let headline = headline(shown.outcome);
     let body = html! {
-        h1 { (headline) }
+        h1 data-level=(level(&shown.outcome.verdict)) { (prose(&headline)) }
         (section(1, shown))
         (legend::legend())
     };
@@ -139,9 +145,4 @@ pub(crate) fn sections(shown: &[Shown<'_>]) -> Markup {
 pub(crate) fn document(title: &str, body: &Markup) -> String {
     let script = format!("(() => {{\n\"use strict\";\n{}}})();", SCRIPT.concat());
     web::page(title, STYLE, body, &html! { script { (PreEscaped(script)) } })
-}
-
-/// A whole page without runs.
-pub(crate) fn plain(title: &str, body: &Markup) -> String {
-    web::page(title, STYLE, body, &Markup::default())
 }

@@ -7,10 +7,11 @@ use serde::Serialize;
 
 use super::claim::claim;
 use super::data::{Line, RunData};
+use super::headline::level;
 use super::part::Part;
-use super::{Beside, Shown, legend};
+use super::{Beside, Shown, legend, prose};
 use crate::counterfactual::Parting;
-use crate::judge::ViolationKind;
+use crate::judge::{Level, ViolationKind};
 use crate::likelihood::Curve;
 use crate::report::setting::setting;
 use crate::report::telling::Weight;
@@ -168,11 +169,12 @@ pub fn section(number: usize, shown: &Shown<'_>) -> Markup {
         section class="run" id=(id) aria-label=(scenario.title) {
             h2 { (scenario.title) }
             p class="setting" { (setting(scenario, outcome.run.seed)) }
-            @if let Some(notice) = shown.notice { p class="notice" { (notice) } }
+            @for warning in scenario.misplaced_settings() { p class="warning" { "Warning: " (prose(&warning)) } }
+            @if let Some(notice) = shown.notice { p class="notice" { (prose(notice)) } }
             (legend::key())
             div class="player" { noscript { p class="dim" { "The diagram needs JavaScript. The list below does not." } } }
             @if let Some(said) = data.left_out(part) { (left_out(&said, outcome.run.seed, shown.replay)) }
-            @if !scenario.explain.is_empty() { p { (scenario.explain) } }
+            @if !scenario.explain.is_empty() { p { (prose(&scenario.explain)) } }
             (facts(outcome, shown.replay))
             @if let Some(beside) = beside { (about_beside(beside, data.parting.as_ref())) }
             @if let Some(curve) = shown.curve { (about_curve(curve)) }
@@ -183,6 +185,17 @@ pub fn section(number: usize, shown: &Shown<'_>) -> Markup {
                 }
             }
             script type="application/json" class="data" { (PreEscaped(embedded(&data))) }
+        }
+    }
+}
+
+/// Returns the diagram of a run alone, for a page that is about something else.
+pub fn picture(title: &str, outcome: &Outcome) -> Markup {
+    html! {
+        section class="run picture" id="run1" aria-label=(title) {
+            (legend::key())
+            div class="player" {}
+            script type="application/json" class="data" { (PreEscaped(embedded(&SectionData::brief(outcome).0))) }
         }
     }
 }
@@ -221,7 +234,7 @@ fn summary(outcome: &Outcome) -> String {
 fn facts(outcome: &Outcome, replay: Option<&str>) -> Markup {
     let verdict = &outcome.verdict;
     let fired = outcome.run.faults.iter().filter(|fault| fault.fired).count();
-    let is_bad = !verdict.violations.is_empty();
+    let level = level(verdict);
     html! {
         ul class="facts" {
             li { "digest " code { (outcome.run.history.digest()) } }
@@ -232,15 +245,19 @@ fn facts(outcome: &Outcome, replay: Option<&str>) -> Markup {
             }
         }
         @if let Some(replay) = replay { pre { (replay) } }
-        p class=(if is_bad { "verdict bad" } else { "verdict good" }) {
-            @if is_bad { "✖ " (words::kinds(&verdict.kinds())) } @else { "✓ nothing was wrong" }
+        p class="verdict" data-level=(level) {
+            @match level {
+                Level::Holds => { "✓ " (level) ": nothing was wrong" }
+                Level::NotJudged => { "? " (level) ": the store refused every order" }
+                _ => { "✖ " (level) ": " (words::kinds(&verdict.kinds())) }
+            }
         }
         ul {
             @for kind in verdict.kinds() {
-                @if let Some(first) = verdict.first(kind) { li { b { (kind.as_str()) } " at " (first.at) ": " (first.detail) } }
+                @if let Some(first) = verdict.first(kind) { li { b { (kind.as_str()) } " at " (first.at) ": " (prose(&first.detail)) } }
             }
             @for unjudged in &verdict.unjudged {
-                li class="dim" { (unjudged.kind.as_str()) " is not judged: " (unjudged.reason) }
+                li class="dim" { (unjudged.kind.as_str()) " is not judged: " (prose(&unjudged.reason)) }
             }
         }
     }
@@ -252,7 +269,7 @@ fn about_beside(beside: &Beside, parting: Option<&PartingData>) -> Markup {
             "The second diagram shows another run, " b { (beside.what) } ": " (claim(&beside.outcome)) "."
             @if let Some(parting) = parting { " The runs first differ at " (parting.at) ": " (parting.what) "." }
         }
-        @if let Some(notice) = &beside.notice { p class="notice" { (notice) } }
+        @if let Some(notice) = &beside.notice { p class="notice" { (prose(notice)) } }
         @if let Some(replay) = &beside.replay { pre { (replay) } }
     }
 }
@@ -281,7 +298,7 @@ fn steps(anchor: &str, run: &RunData<'_>) -> Markup {
     let after = run.said.len() - chosen.last().map_or(0, |(place, _)| place + 1);
     let mut anchored = None;
     html! {
-        ol class="steps" {
+        ol class="steps" data-level=(run.level) {
             @for (place, (_, Line(id, weight, sign, text, _))) in chosen.iter().enumerate() {
                 @if left_out(place) > 0 { (gap(left_out(place))) }
                 @let is_new = anchored.replace(*id) != Some(*id);

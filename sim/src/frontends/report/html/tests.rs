@@ -181,7 +181,7 @@ fn the_page_of_a_run_that_goes_wrong_shows_the_cure_and_the_curve() {
     let curve = besides.curve.as_ref().unwrap();
     assert_eq!(curve.points.last().unwrap().violating, curve.futures);
     let page = besides.page(&scenario, &outcome, None);
-    assert!(page.contains("<h1>After buyer-1 stops for 15 s, two buyers hold the lock at once, and the only piece is sold twice."));
+    assert!(page.contains("<h1 data-level=\"loses-data\">After buyer-1 stops for 15 s, two buyers hold the lock at once, and the only piece is sold twice."));
     assert!(page.contains("refused by the store"));
 }
 
@@ -192,7 +192,21 @@ fn a_run_without_a_violation_needs_no_cure() {
     assert!(outcome.verdict.violations.is_empty());
     let besides = Besides::of(&scenario, &outcome);
     assert!(besides.fenced.is_none() && besides.curve.is_none());
-    assert!(besides.page(&scenario, &outcome, None).contains("<h1>Nothing goes wrong.</h1>"));
+    let page = besides.page(&scenario, &outcome, None);
+    assert!(page.contains("<h1 data-level=\"holds\">Nothing goes wrong.</h1>"));
+    assert!(!page.contains("Warning: "));
+}
+
+#[test]
+fn the_page_has_the_warnings_about_settings() {
+    let scenario = Scenario::default().but(|s| {
+        (s.lock, s.shop.fencing) =
+            (crate::scenario::Recipe::None, crate::scenario::Fencing::Writes);
+        s.duration = Duration::from_millis(100);
+    });
+    let page = page(&Shown::new(&scenario, &scenario.run(1).unwrap()));
+    assert!(page.contains("Warning: fencing: <code>none</code> gives no tokens"));
+    assert!(page.contains("<h1 data-level=\"not-judged\">"));
 }
 
 #[test]

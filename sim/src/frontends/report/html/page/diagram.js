@@ -4,8 +4,9 @@ const MOST_MARKS = 400;
 const LANES_HEIGHT = 380;
 
 class Diagram {
-  // `faultHeight`: of a row of faults, in pixels.
-  constructor(run, scale, curve, name, faultHeight) {
+  // `faultHeight`: of a row of faults, in pixels. `hasParting`: a row below the violations says where two runs differ.
+  constructor(run, scale, curve, name, faultHeight, hasParting) {
+    this.hasParting = hasParting;
     this.run = run;
     this.scale = scale;
     this.curve = curve;
@@ -32,7 +33,8 @@ class Diagram {
     for (const share of shares) this.tops.push(this.tops[this.tops.length - 1] + share * height);
     this.bottom = this.tops[shares.length];
     const kinds = this.run.violations.filter((violation) => violation.first).length;
-    this.foot = this.bottom + 13 * kinds + 24;
+    this.partingRow = this.bottom + 13 * kinds + 9;
+    this.foot = this.bottom + 13 * (kinds + Number(this.hasParting)) + 24;
     this.height = this.foot + 14;
     this.root.setAttribute("viewBox", `0 0 ${width} ${this.height}`);
     this.root.setAttribute("height", this.height);
@@ -160,9 +162,12 @@ class Diagram {
   // Grants, writes taken and refused, and whatever else has a sign of its own.
   marks() {
     const group = svg("g", {});
-    const seen = this.run.marks.filter(([record]) => this.inView(this.run.time(record), this.run.time(record)));
+    const inView = this.run.marks.filter(([record]) => this.inView(this.run.time(record), this.run.time(record)));
+    const isRequest = (kind) => kind === "read" || kind === "write";
+    const seen = inView.length > MOST_MARKS ? inView.filter(([, kind]) => !isRequest(kind)) : inView;
     const step = Math.max(seen.length / MOST_MARKS, 1);
-    let right = new Map();
+    // Where the last label ends, for each row of labels.
+    const right = new Map();
     seen.forEach(([record, kind, text], place) => {
       if (Math.floor(place / step) === Math.floor((place - 1) / step)) return;
       const lane = this.run.lane(record);
@@ -171,11 +176,15 @@ class Diagram {
       const one = svg("g", { class: `mark ${kind}`, "data-record": record });
       const sign = { refused: "⊘", expired: "∅", died: "×", jumped: "⏱" }[kind];
       if (sign) one.append(svg("text", { class: "sign", x, y: y + 5, "text-anchor": "middle" }, sign));
+      else if (isRequest(kind)) one.append(svg("path", { d: `M${x},${y + 2}l5,5l-5,5l-5,-5z` }));
       else one.append(svg("circle", { cx: x, cy: y, r: 3.5 }));
-      const fits = !(right.get(lane) > x);
-      if (fits) {
-        one.append(svg("text", { class: "label", x: x + 5, y: y - 11 }, text));
-        right.set(lane, x + 8 + text.length * 6.1);
+      // Requests have their labels below the lane. That of a read ends at its mark, so that the write has room.
+      const width = text.length * 6.2;
+      const [row, labelY] = isRequest(kind) ? [-1 - lane, y + 19] : [lane, y - 11];
+      const left = Math.min(kind === "read" ? Math.max(x - 4 - width, this.gutter) : x + 5, this.width - width);
+      if (!(right.get(row) > left)) {
+        one.append(svg("text", { class: "label", x: left, y: labelY }, text));
+        right.set(row, left + width + 3);
       }
       one.append(svg("title", {}, text));
       group.append(one);
@@ -241,9 +250,10 @@ class Diagram {
 
   partingLine(time) {
     const x = this.x(time);
+    const atLeft = x - this.gutter < 170;
     return svg("g", { class: "parting" },
-      svg("line", { x1: x, x2: x, y1: this.top - 4, y2: this.bottom }),
-      svg("text", { x: x - 4, y: this.bottom + 9, "text-anchor": "end" }, "the runs differ from here"));
+      svg("line", { x1: x, x2: x, y1: this.top - 4, y2: this.partingRow }),
+      svg("text", { x: atLeft ? x + 4 : x - 4, y: this.partingRow, "text-anchor": atLeft ? "start" : "end" }, "the runs differ from here"));
   }
 
   cursor() {

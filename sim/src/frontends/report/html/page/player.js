@@ -44,10 +44,11 @@ class Player {
     this.curve = data.curve;
     this.active = 0;
     if (!isStill) this.makeScale();
-    this.diagrams = this.runs.map((run, place) => new Diagram(run, this.scale, place === 0 ? data.curve : null, run.summary, this.faultHeight));
+    this.diagrams = this.runs.map((run, place) => new Diagram(run, this.scale, place === 0 ? data.curve : null, run.summary, this.faultHeight, Boolean(data.parting)));
     this.overview = new Overview(this.runs, () => this.draw());
+    for (const part of [this.overview.root, this.section.querySelector(".key")]) part.dataset.level = this.runs[0].level;
     const strips = this.diagrams.map((diagram, place) => {
-      const strip = html("figure", { class: "strip" });
+      const strip = html("figure", { class: "strip", "data-level": this.runs[place].level });
       if (place > 0) strip.append(html("figcaption", {}, this.runs[place].heading));
       strip.append(diagram.root);
       this.listen(diagram, place);
@@ -113,6 +114,7 @@ class Player {
     if (this.runs.some((run) => run.overlaps.length > 0)) signs.add("overlap");
     if (this.runs.some((run) => run.faults.length > 0)) signs.add("fault");
     if (this.curve) signs.add("curve");
+    if (this.runs.some((run) => run.marks.some(([, kind, text]) => kind === "granted" && text.startsWith("token")))) signs.add("token");
     for (const item of this.section.querySelectorAll(".key [data-sign]")) item.hidden = !signs.has(item.dataset.sign);
   }
 
@@ -256,6 +258,7 @@ class Player {
     if (!isStill) this.scale.reveal(this.runs[place].time(record));
     this.draw();
     const hadFocus = this.panel.contains(document.activeElement);
+    this.panel.dataset.level = this.runs[place].level;
     this.panel.replaceChildren(...moment(this.runs[place], record, (to) => this.select(place, to, true)));
     if (hadFocus) this.panel.focus({ preventScroll: true });
     if (isAsked) this.spoken.textContent = `${seconds(this.runs[place].time(record))}: ${this.runs[place].describe(record)}`;

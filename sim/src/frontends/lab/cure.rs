@@ -1,0 +1,148 @@
+//! Tells a cure from luck. One run can avoid a violation because its fault hits nothing, because the fault falls on a
+//! harmless moment, or because the shop no longer works.
+
+use fencepost_faults::{Fault, HOLDER, REQUESTER, Start};
+
+use super::moments::{self, Moment};
+use super::run::limited;
+use crate::judge::{Level, ViolationKind};
+use crate::report::html::drawing::in_words;
+use crate::scenario::{Outcome, Scenario};
+
+/// Each fault is tried at so many moments: the steps of the first turns.
+const MOMENTS: usize = 12;
+const SEEDS: u64 = 20;
+/// After so many records, no further run begins. A change has to show soon, also in a long scenario.
+const MOST_RECORDS: usize = 3_000_000;
+
+/// Checks a scenario whose own run avoids these violations. `began` is the scenario at the beginning of the task.
+///
+/// Returns the number of other runs that avoid them too, or a sentence that says why this is no cure.
+pub fn check(
+    began: &Scenario,
+    scenario: &Scenario,
+    outcome: &Outcome,
+    avoids: &[ViolationKind],
+) -> Result<u64, String> {
+    let first = limited(began).run_for_verdict(began.seed).map_err(not_judged)?;
+    still_works(&first, outcome)?;
+    // Without a lock there is no holder to miss.
+    if scenario.lock.is_lock() {
+        still_hits(began, &first, scenario, outcome)?;
+    }
+    let mut others = Others { avoids, runs: 0, records: 0 };
+    let scenario = limited(scenario);
+    for place in 0..scenario.faults.len() {
+        others.moments(&scenario, place)?;
+    }
+    for seed in (0..SEEDS).filter(|seed| *seed != scenario.seed) {
+        others.run(&scenario, seed, &format!("With seed {seed}"))?;
+    }
+    Ok(others.runs)
+}
+
+fn not_judged(failure: impl std::fmt::Display) -> String {
+    format!("Not judged: {failure}")
+}
+
+fn still_works(first: &Outcome, outcome: &Outcome) -> Result<(), String> {
+    let (old, new) = (first.verdict.kinds(), outcome.verdict.kinds());
+    if let Some(harm) = new.difference(&old).find(|kind| Level::of([**kind]) > Level::Overlaps) {
+        return Err(format!("Now {}", in_words(*harm)));
+    }
+    let (old, new) = (first.verdict.books, outcome.verdict.books);
+    // A cure may cost time, and so some sales.
+    if new.initial > 0 && new.sold * 2 < old.sold.min(new.initial).max(1) {
+        return Err(match new.sold {
+            0 => "The shop sells nothing".to_owned(),
+            sold => format!("The shop sells only {sold} of {} pieces", new.initial),
+        });
+    }
+    Ok(())
+}
+
+/// Each fault has to hit what it hit at the beginning of the task.
+fn still_hits(
+    began: &Scenario,
+    first: &Outcome,
+    scenario: &Scenario,
+    outcome: &Outcome,
+) -> Result<(), String> {
+    for place in 0..began.faults.len().min(scenario.faults.len()) {
+        if hits_holder(began, first, place) && !hits_holder(scenario, outcome, place) {
+            return Err("The fault misses the holder".to_owned());
+        }
+        if first.run.faults[place].fired && !outcome.run.faults[place].fired {
+            return Err("The fault hits nothing".to_owned());
+        }
+    }
+    Ok(())
+}
+
+/// A fault of a server hits the holder if there is one.
+fn hits_holder(scenario: &Scenario, outcome: &Outcome, place: usize) -> bool {
+    let history = &outcome.run.history;
+    let clients = moments::clients(scenario, &outcome.run.faults[place].fault);
+    let is_hit = |holder: &&str| clients.is_empty() || clients.contains(holder);
+    moments::begin(history, place)
+        .is_some_and(|at| moments::holders(history, at).iter().any(is_hit))
+}
+
+/// The other runs so far.
+struct Others<'a> {
+    avoids: &'a [ViolationKind],
+    runs: u64,
+    records: usize,
+}
+
+impl Others<'_> {
+    /// Tries a fault at the start of the buyers, and at their steps in the run without it.
+    fn moments(&mut self, scenario: &Scenario, place: usize) -> Result<(), String> {
+        if self.records > MOST_RECORDS {
+            return Ok(());
+        }
+        let calm = scenario.clone().but(|s| drop(s.faults.remove(place)));
+        let calm = calm.run_for_verdict(scenario.seed).map_err(not_judged)?.run.history;
+        self.records += calm.records().len();
+        let with = |fault: Fault| scenario.clone().but(|s| s.faults[place] = fault);
+        let fault = &scenario.faults[place];
+        let is_step = |moment: &Moment| moment.own.event != "acquiring";
+        for moment in moments::of(&calm).filter(is_step).take(MOMENTS) {
+            let what = format!("If the fault begins right after {}", moment.text());
+            let start = Start::When(moment.own);
+            let moved = Fault { start, ..aimed(scenario, fault, &moment.client) };
+            self.run(&with(moved), scenario.seed, &what)?;
+        }
+        let first = moments::of(&calm).next().map(|moment| moment.client).unwrap_or_default();
+        let start = Start::At(scenario.opens_after());
+        let fault = if first.is_empty() { fault.clone() } else { aimed(scenario, fault, &first) };
+        let what = "If the fault begins when the buyers start";
+        self.run(&with(Fault { start, ..fault }), scenario.seed, what)
+    }
+
+    fn run(&mut self, scenario: &Scenario, seed: u64, what: &str) -> Result<(), String> {
+        if self.records > MOST_RECORDS {
+            return Ok(());
+        }
+        let outcome = scenario.run_for_verdict(seed).map_err(not_judged)?;
+        self.runs += 1;
+        self.records += outcome.run.history.records().len();
+        match self.avoids.iter().find(|kind| outcome.verdict.first(**kind).is_some()) {
+            Some(kind) => Err(format!("{what}, {}", in_words(*kind))),
+            None => Ok(()),
+        }
+    }
+}
+
+/// Returns the fault with this client in the place of the first one that it names. The two change places.
+fn aimed(scenario: &Scenario, fault: &Fault, client: &str) -> Fault {
+    let Some(named) = moments::clients(scenario, fault).first().copied() else {
+        return fault.clone();
+    };
+    let action = fault.action.renamed(|node| match node {
+        _ if node == named => client.to_owned(),
+        _ if node == client && ![HOLDER, REQUESTER].contains(&named) => named.to_owned(),
+        _ => node.to_owned(),
+    });
+    Fault { action, ..fault.clone() }
+}

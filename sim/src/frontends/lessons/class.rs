@@ -1,0 +1,83 @@
+//! The lessons of a first class, and what a reader has to know before a lesson. For `fencepost` alone: no promise.
+
+use super::{Lesson, all, find};
+
+const NAMES: [&str; 3] = ["race", "paused-holder", "writes-alone"];
+
+const TOKEN: &str = "A fencing token is a number that comes with every grant of a lock and is higher than the one \
+                     before. A client sends it with its requests. The store can keep the highest one that it has \
+                     seen, and refuse lower ones.";
+
+/// The check of a token in SQL.
+#[derive(Clone, Copy, Debug)]
+pub struct Check {
+    /// The sentence before the statement.
+    pub what: &'static str,
+    pub sql: &'static str,
+}
+
+const WRITE: Check = Check {
+    what: "This write checks the token. If it changes no row, the store has refused it:",
+    sql: "UPDATE stock SET pieces = :pieces, token = :token\n\
+          WHERE item = :item\n  \
+          AND token <= :token;",
+};
+
+const READ: Check = Check {
+    what: "This read checks the token and stores it. If it returns no row, the store has refused it:",
+    sql: "UPDATE stock SET token = :token\n\
+          WHERE item = :item AND token <= :token\n\
+          RETURNING pieces;",
+};
+
+/// Returns the lessons of the class, in order.
+pub fn lessons() -> impl Iterator<Item = &'static Lesson> {
+    NAMES.into_iter().filter_map(find)
+}
+
+/// Returns the lesson after this one: that of the class, or else that of all lessons.
+pub fn next(lesson: &Lesson) -> Option<&'static Lesson> {
+    let is_before = |one: &&Lesson| one.name != lesson.name;
+    lessons().skip_while(is_before).nth(1).or_else(|| all().skip_while(is_before).nth(1))
+}
+
+/// Returns the definition of a token, if the lesson speaks of tokens.
+pub fn token(lesson: &Lesson) -> Option<&'static str> {
+    let notices = lesson.steps.iter().map(|step| step.notice);
+    let mut texts = notices.chain([lesson.question, lesson.conclusion]);
+    texts.any(|text| text.contains("oken")).then_some(TOKEN)
+}
+
+/// Returns the checks of a token that the lesson is about.
+pub fn checks(lesson: &Lesson) -> &'static [Check] {
+    match lesson.name {
+        "paused-holder" => &[WRITE],
+        "writes-alone" => &[WRITE, READ],
+        _ => &[],
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_class_comes_first_and_leads_on_to_the_other_lessons() {
+        let way = std::iter::successors(find("race"), |lesson| next(lesson));
+        let way: Vec<&str> = way.map(|lesson| lesson.name).collect();
+        assert_eq!(way[..4], ["race", "paused-holder", "writes-alone", "forgetful-server"]);
+        assert_eq!(way.last(), Some(&"choosing"));
+        assert_eq!(next(find("jvm").unwrap()).unwrap().name, "expiry");
+    }
+
+    #[test]
+    fn the_manual_has_the_same_definition_and_the_same_statements() {
+        let page = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/class.md");
+        let page = std::fs::read_to_string(page).unwrap();
+        for check in [WRITE, READ] {
+            assert!(page.contains(check.sql) && check.sql.lines().count() == 3, "{}", check.sql);
+        }
+        let page = page.replace("**", "").split_whitespace().collect::<Vec<_>>().join(" ");
+        assert_eq!(page.find(TOKEN), page.find("token").map(|first| first - "A fencing ".len()));
+    }
+}
