@@ -44,6 +44,7 @@ fn a_paused_holder_oversells_unless_its_token_is_checked() {
     assert!(kinds(&report).is_superset(&["two-holders", "oversell"].into()), "{report:#}");
     assert!(report["oversold"].as_u64() > Some(0));
     assert_eq!(report["faults"][0]["kind"], "pause");
+    assert_eq!(report["level"], "loses-data");
     assert_eq!(report["repeats"]["failed"], 1);
     assert!(report["simulated"].as_str().is_some_and(|toml| toml.contains("set-nx")));
     // The keys of a simulated run are all there.
@@ -52,10 +53,12 @@ fn a_paused_holder_oversells_unless_its_token_is_checked() {
         assert!(report.get(key).is_some(), "{key}");
     }
 
-    let output = worker(&["--format", "json", "--accept", "two-holders"], &["token"]);
+    let output = worker(&["--format", "json", "--accept", "overlaps"], &["token"]);
     assert_eq!(output.status.code(), Some(0));
     let report = json(&output);
     assert_eq!(report["as_expected"], true);
+    assert_eq!(report["level"], "overlaps");
+    assert_eq!(report["warnings"], Value::Array(Vec::new()));
     assert_eq!(kinds(&report), ["two-holders"].into(), "{report:#}");
     assert_eq!(report["oversold"], 0);
     assert!(report["fenced_off"].as_u64() >= Some(1));
@@ -67,11 +70,11 @@ fn a_wait_for_a_paused_holder_is_no_violation() {
     if !has_python() {
         return;
     }
-    let options = ["--max-wait", "4s", "--accept", "two-holders"];
+    let options = ["--max-wait", "4s", "--accept", "two-holders", "--faults", "pause"];
     let output = worker(&options, &["token", "lease=6000"]);
     assert_eq!(output.status.code(), Some(0), "{}", stdout(&output));
     let words: Vec<&str> = stdout(&output).split_whitespace().collect();
-    let replay = "--max-wait 4s --accept two-holders -- python3";
+    let replay = "--max-wait 4s --accept two-holders --repeat 1 -- python3";
     assert!(words.join(" ").contains(replay), "{}", stdout(&output));
 }
 
@@ -89,7 +92,7 @@ fn a_fault_that_shows_nothing_is_named() {
         let report = json(&output);
         assert_eq!(output.status.code(), Some(4), "{report:#}");
         assert_eq!(report["inconclusive"][0]["reason"], reason);
-        assert_eq!(report["end"], "all-ended");
+        assert_eq!(report["level"], "not-judged");
     }
 }
 
@@ -114,6 +117,60 @@ fn a_program_that_never_releases_is_named() {
     assert_eq!(output.status.code(), Some(1));
     assert!(stdout(&output).contains("violated: long-wait"), "{}", stdout(&output));
     assert!(stdout(&output).contains("and never gave it back"), "{}", stdout(&output));
+}
+
+/// Tries a shell command without faults. `$0` is the worker.
+fn script(options: &[&str], script: &str) -> Output {
+    let worker = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/program/worker.py");
+    let usual = ["try", "--faults", "None", "--repeat", "1"];
+    fencepost(&[&usual[..], options, &["--", "sh", "-c", script, path(&worker)]].concat())
+}
+
+#[test]
+fn a_run_that_could_not_have_failed_is_not_judged() {
+    if !has_python() {
+        return;
+    }
+    let sells = "python3 \"$0\" lease=30000";
+    for (options, program, cause) in [
+        (&["--copies", "1"][..], sells, "No second copy asked"),
+        (
+            &["--copies", "2"],
+            &format!("echo fencepost: released; {sells}"),
+            "without `fencepost: acquired`",
+        ),
+        (
+            &["--copies", "2", "--stock", "0", "--accept", "overlaps"],
+            sells,
+            "the shop took no order",
+        ),
+    ] {
+        let output = script(&[options, &["--format", "json"]].concat(), program);
+        let report = json(&output);
+        assert_eq!((output.status.code(), report["level"].as_str()), (Some(4), Some("not-judged")));
+        assert!(
+            report["doubts"][0]["cause"].as_str().is_some_and(|it| it.contains(cause)),
+            "{report:#}"
+        );
+    }
+}
+
+#[test]
+fn a_failed_verification_is_lost_data_and_the_replay_has_all_flags() {
+    let file = folder("verified").join("data");
+    let (setup, verify) =
+        (format!("echo ready > {}", path(&file)), format!("cat {}; false", path(&file)));
+    let options =
+        ["--copies", "1", "--release", "valkey-9", "--setup", &setup, "--verify", &verify];
+    let output = script(&options, "echo fencepost: acquired; echo fencepost: released");
+    let text = stdout(&output);
+    assert_eq!(output.status.code(), Some(1), "{text}");
+    assert!(text.contains("level     loses-data") && text.contains("  ready\n"), "{text}");
+    assert!(!text.contains("\nbooks"), "the shop was never used: {text}");
+    let replay = text.lines().find(|line| line.starts_with("replay")).expect("a line");
+    for flag in ["--release valkey-9", "--setup 'echo ready", "--verify 'cat ", "--repeat 1"] {
+        assert!(replay.contains(flag), "{flag}: {replay}");
+    }
 }
 
 #[test]
@@ -153,6 +210,10 @@ fn what_cannot_be_tried_is_refused_with_a_reason() {
             &["--on", "sentinel", "--with", "redis-server", "--", "true"],
             "take the place of `redis`",
         ),
+        (&["--limit", "0s", "--", "true"], "1s or more"),
+        (&["--out", "/no/such/folder/x.json", "--", "sleep", "1000"], "cannot write"),
+        (&["--setup", "echo no database; false", "--", "true"], "no database"),
+        (&["--faults", "master-dies", "--", "true"], "`redis` has no master-dies"),
         (&["--copies", "0", "--", "true"], "1..=20"),
         (&["--", "/no/such/program"], "cannot start `/no/such/program`"),
         (&["--", "true"], "no copy printed `fencepost: acquired`"),
@@ -186,7 +247,7 @@ fn runs(process: &str) -> bool {
 fn no_process_is_left_when_fencepost_is_killed() {
     let file = folder("killed").join("processes");
     // Each copy has a child of its own, which must go too.
-    let program = format!("sleep 1000 & echo $$ $! >> '{}'; wait", path(&file));
+    let program = format!("setsid sleep 1000 & echo $$ $! >> '{}'; wait", path(&file));
     let mut command = Command::new(FENCEPOST);
     command.args(["try", "--copies", "2", "--", "sh", "-c", &program]);
     let mut fencepost = command.stdout(Stdio::null()).spawn().expect("starts");
