@@ -85,23 +85,36 @@ fn choose(browser: &Browser, key: &str, value: &str) {
     ));
 }
 
+/// Follows the first hint. The first fault on offer is a pause of buyer-1 for longer than the lease.
+fn pause_after_the_read(browser: &Browser) {
+    browser.until("document.getElementById('offer-when').options.length > 0");
+    browser.run(
+        "const when = document.getElementById('offer-when');
+         when.value = [...when.options].find(({ text }) => text.startsWith('after buyer-1 reads 1')).value;
+         when.dispatchEvent(new Event('change'));",
+    );
+    browser.press("#adding button", ENTER);
+}
+
+fn level(browser: &Browser) -> Value {
+    browser.run("return document.getElementById('headline').dataset.level")
+}
+
 #[test]
 #[ignore = "needs chromium and chromedriver"]
 fn a_student_solves_both_tasks_and_takes_the_run_along() {
     let lab = lab("paused-holder");
     let browser = open(Window { height: 800, ..DESK }, &lab);
-    assert_eq!(text(&browser, "#headline"), "Nothing goes wrong.");
+    assert_eq!(text(&browser, "#headline"), "Nothing goes wrong, but no fault was tried.");
     assert!(text(&browser, "#task").contains("Sell one piece twice with a single fault."));
 
-    // The first fault on offer is a pause of buyer-1 for longer than the lease.
-    browser.run("document.getElementById('offer-at').value = '2s'");
-    browser.press("#offer-at", ENTER);
+    pause_after_the_read(&browser);
     browser.until("document.querySelector('#task.done')");
     let headline = text(&browser, "#headline");
     assert!(headline.ends_with("the only piece is sold twice."), "{headline}");
     browser.until(LOOKED);
     let others = text(&browser, "#others");
-    assert!(others.contains(" other seeds go wrong") && !others.starts_with("0 "), "{others}");
+    assert!(others.contains(" lose data") && !others.contains(": 0 lose"), "{others}");
 
     browser.press("#task button", ENTER);
     browser.until("document.querySelector('#task:not(.done)')");
@@ -111,7 +124,7 @@ fn a_student_solves_both_tasks_and_takes_the_run_along() {
     // The task keeps the fault and the seed.
     browser.until(LOOKED);
     let before = address(&browser);
-    browser.run("document.querySelector('#cells .wrong').click()");
+    browser.run("document.querySelector('#cells [data-level=loses-data]').click()");
     let offered = browser.run(
         "return document.querySelectorAll('.bars .bar, #examples button, #adding button:enabled, #faults input:enabled').length",
     );
@@ -120,6 +133,11 @@ fn a_student_solves_both_tasks_and_takes_the_run_along() {
     browser.until("document.querySelector('#task.done')");
     let said = text(&browser, "#said");
     assert!(said.contains("nothing is sold twice"), "{said}");
+    assert_eq!(level(&browser), "overlaps");
+    assert!(text(&browser, "#headline").starts_with("Nothing is sold twice"));
+    browser.until(LOOKED);
+    let others = text(&browser, "#others");
+    assert!(others.contains(": 0 lose data, ") && others.contains(" overlap but "), "{others}");
 
     // The address has the whole state.
     let state = address(&browser);
@@ -136,6 +154,14 @@ fn a_student_solves_both_tasks_and_takes_the_run_along() {
     browser.run("history.back()");
     browser.until("document.querySelector('#task:not(.done)')");
     assert!(!address(&browser).contains("fencing"));
+    // Another lock is no cure.
+    choose(&browser, "lock.recipe", "zookeeper");
+    browser.until(&format!("{QUIET} && location.hash.endsWith('lock=zookeeper')"));
+    assert_eq!(level(&browser), "loses-data");
+    assert_eq!(browser.run("return document.querySelectorAll('#task.done').length"), 0);
+
+    again.press("#next-lesson", ENTER);
+    again.until(&format!("{QUIET} && location.hash === '#writes-alone'"));
     assert_no_errors(&browser);
     assert_no_errors(&again);
 }
@@ -171,7 +197,8 @@ fn a_change_shows_at_once_and_a_wrong_one_is_refused() {
         [("lock.recipe", "zookeeper"), ("lock.session_timeout", "15s"), ("lock.recipe", "redlock")]
     {
         choose(&browser, key, value);
-        browser.until(&format!("{QUIET} && location.hash.endsWith('{key}={value}')"));
+        let change = key.trim_end_matches(".recipe");
+        browser.until(&format!("{QUIET} && location.hash.endsWith('{change}={value}')"));
     }
     assert_eq!(browser.run("return document.querySelector('#refusal').hidden"), true);
     // A refusal is an answer with the status 422, which the console lists as an error.

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::{ENTER, LOOKED, QUIET, address, choose, lab, open, text};
+use super::{ENTER, LOOKED, QUIET, address, choose, lab, open, pause_after_the_read, text};
 use crate::DESK;
 use crate::driver::Browser;
 
@@ -22,8 +22,7 @@ fn write(browser: &Browser, file: &str) {
 fn a_refused_text_stays_until_it_is_corrected_and_the_task_stays_too() {
     let lab = lab("paused-holder");
     let browser = open(DESK, &lab);
-    browser.run("document.getElementById('offer-at').value = '2s'");
-    browser.press("#offer-at", ENTER);
+    pause_after_the_read(&browser);
     browser.until("document.querySelector('#task.done')");
     browser.press("#next", ENTER);
     browser.until("document.querySelector('#task:not(.done)')");
@@ -54,6 +53,8 @@ fn a_wrong_address_can_be_corrected_and_a_seed_be_chosen_without_a_mouse() {
     browser.open(&format!("{}#no-such-lesson", lab.url()));
     browser.until(&format!("{QUIET} && !document.getElementById('refusal').hidden"));
     assert_eq!(browser.run("return document.getElementById('save-file').disabled"), true);
+    browser.run("location.hash = '#race&text=title%3'");
+    browser.until("document.getElementById('refusal').innerText.startsWith('The address is cut')");
     browser.run("location.hash = '#paused-holder&add=pause+node=buyer-1+at=2s+for=15s'");
     browser.until(&format!("{QUIET} && document.querySelector('#task.done') && {LOOKED}"));
     assert_eq!(browser.run("return document.getElementById('save-file').disabled"), false);

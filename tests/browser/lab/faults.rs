@@ -51,6 +51,20 @@ fn a_fault_is_dragged_stretched_and_removed() {
 
 #[test]
 #[ignore = "needs chromium and chromedriver"]
+fn a_dragged_fault_snaps_to_the_read() {
+    let lab = lab_of(Start::text(PAUSE.to_owned()));
+    let browser = open(DESK, &lab);
+    assert!(text(&browser, ".player").contains("reads 1"), "the read has a label");
+    let [x, y] = middle(&browser, ".bars .grip");
+    browser.drag([x, y], [x - 8, y]);
+    browser.until(&format!("{QUIET} && location.hash.includes('faults.1.when=')"));
+    let faults = text(&browser, "#faults ul");
+    assert!(faults.contains("right after buyer-1 reads the stock"), "{faults}");
+    assert_no_errors(&browser);
+}
+
+#[test]
+#[ignore = "needs chromium and chromedriver"]
 fn a_bar_can_be_longer_than_the_view_and_leave_it() {
     let lab = lab_of(Start::text(PAUSE.to_owned()));
     let browser = open(DESK, &lab);

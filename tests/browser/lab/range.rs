@@ -36,7 +36,7 @@ fn the_slider_shows_violations_against_waiting_time() {
     assert_eq!(pages(), before + 1, "one change");
     let long = text(&browser, "#point");
     assert!(long.starts_with("With a lease of 20 s, 0 of "), "{long}");
-    assert!(long.contains(" runs go wrong, and a buyer waits up to "), "{long}");
+    assert!(long.contains(" runs lose data, and a buyer waits up to "), "{long}");
     let said = text(&browser, "#said");
     assert!(said.starts_with("With a lease of 20 s, ") && !said.contains("as before"), "{said}");
     assert_no_errors(&browser);

@@ -94,12 +94,15 @@ impl Scenario {
         if !outcome.verdict.violations.is_empty() {
             return None;
         }
+        // So is a scenario without faults whose first task is to prevent a violation.
+        let is_task = self.tasks.first().is_some_and(|task| !task.avoids.is_empty());
+        let is_expected = self.expect.is_some() || is_task && self.faults.is_empty();
         let idle = match outcome.run.faults.as_slice() {
-            [] => self.expect.is_none().then_some(Untested::NoFaultTried),
+            [] => (!is_expected).then_some(Untested::NoFaultTried),
             faults => faults.iter().all(|it| !it.fired).then_some(Untested::NoFaultFired),
         };
         let mut evidence = Evidence::of(self, outcome);
-        evidence.lease_outlasts_run &= self.expect.is_none();
+        evidence.lease_outlasts_run &= !is_expected;
         evidence.untested(idle)
     }
 }

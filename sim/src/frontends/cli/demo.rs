@@ -115,7 +115,7 @@ fn tell(
             output::page(out, scenario, outcome, colour, Some(&replay))?;
             writeln!(out)?;
         } else {
-            write!(out, "{}", report::excerpt(outcome, before, colour, width))?;
+            write!(out, "{}", report::excerpt(scenario, outcome, before, colour, width))?;
         }
         say(out, "notice    ", step.notice)?;
         before = Some(outcome);

@@ -76,7 +76,7 @@ pub fn index() -> String {
         p { "These three lessons take 20 minutes." }
         ol { @for lesson in class::lessons() { (entry(lesson)) } }
         @if let Some(Told { scenario, outcome, .. }) = first_look() {
-            p { b { (headline(&outcome)) } }
+            p { b { (headline(&scenario, &outcome)) } }
             (picture(&scenario.title, &outcome))
         }
         nav class="lessons" {

@@ -8,7 +8,7 @@ use toml_edit::{DocumentMut, Item, Value};
 
 use crate::scenario::{Recipe, Scenario, Section, sections};
 
-static SECTIONS: LazyLock<Vec<Section>> = LazyLock::new(sections);
+pub static SECTIONS: LazyLock<Vec<Section>> = LazyLock::new(sections);
 
 /// The sections whose keys the page shows if the file sets them.
 const SHOWN: [&str; 5] = ["backend", "lock", "shop", "load", "judge"];

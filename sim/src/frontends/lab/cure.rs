@@ -1,10 +1,11 @@
 //! Tells a cure from luck. One run can avoid a violation because its fault hits nothing, because the fault falls on a
-//! harmless moment, or because the shop no longer works.
+//! harmless moment, because the timing of the buyers hides it, or because the shop no longer works.
 
 use fencepost_faults::{Fault, HOLDER, REQUESTER, Start};
 
 use super::moments::{self, Moment};
 use super::run::limited;
+use super::timing;
 use crate::judge::{Level, ViolationKind};
 use crate::report::html::drawing::in_words;
 use crate::scenario::{Outcome, Scenario};
@@ -12,6 +13,7 @@ use crate::scenario::{Outcome, Scenario};
 /// Each fault is tried at so many moments: the steps of the first turns.
 const MOMENTS: usize = 12;
 const SEEDS: u64 = 20;
+const SEEDS_FOR_A_TIMING: u64 = 3;
 /// After so many records, no further run begins. A change has to show soon, also in a long scenario.
 const MOST_RECORDS: usize = 3_000_000;
 
@@ -37,6 +39,12 @@ pub fn check(
     }
     for seed in (0..SEEDS).filter(|seed| *seed != scenario.seed) {
         others.run(&scenario, seed, &format!("With seed {seed}"))?;
+    }
+    for (what, other) in timing::others(began, &scenario) {
+        // With another timing, another buyer can be the first to get the lock.
+        for seed in std::iter::once(scenario.seed).chain(0..SEEDS_FOR_A_TIMING) {
+            others.run(&other, seed, &what)?;
+        }
     }
     Ok(others.runs)
 }

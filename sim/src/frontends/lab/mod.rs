@@ -20,7 +20,8 @@
 //! seeds      runs other seeds               task      checks the goals of a task
 //! moments    the steps of a buyer's turn    cure      tells a cure from luck
 //! tie        keeps a fault with its event   http      reads requests, writes answers
-//! page       the page                       page/     its style and its script
+//! timing     tries a cure with other times  page      the page
+//! page/      its style and its script
 //! ```
 
 mod change;
@@ -40,6 +41,7 @@ mod task;
 #[cfg(test)]
 mod tests;
 mod tie;
+mod timing;
 
 use std::io;
 use std::net::{SocketAddr, TcpListener};

@@ -11,7 +11,7 @@ use super::task;
 use crate::judge::Level;
 use crate::lessons::class;
 use crate::report::html::Besides;
-use crate::report::html::drawing::{SectionData, headline, level};
+use crate::report::html::drawing::{SectionData, headline};
 use crate::scenario::{Outcome, Scenario};
 use crate::writing::words::in_shell;
 
@@ -102,8 +102,8 @@ pub fn run(request: &Request) -> Result<String, String> {
     };
     let answer = Answer {
         title: &scenario.title,
-        headline: headline(&outcome),
-        level: level(&outcome.verdict),
+        headline: headline(scenario, &outcome),
+        level: scenario.level_of(&outcome),
         is_wrong: !outcome.verdict.violations.is_empty(),
         warnings: scenario.misplaced_settings(),
         said: sentence,

@@ -6,7 +6,6 @@ use std::time::{Duration, Instant};
 use serde::Serialize;
 
 use crate::judge::Level;
-use crate::report::html::drawing::level;
 use crate::scenario::{Outcome, Scenario};
 
 /// A request answers after this time. The page then asks for the next seeds.
@@ -43,7 +42,7 @@ pub fn run(scenario: &Scenario, seeds: Range<u64>, is_wanted: impl Fn() -> bool)
     let mut seen = Seen { next: seeds.start, ..Seen::default() };
     for seed in seeds {
         seen.seeds.push(match scenario.run_for_verdict(seed) {
-            Ok(outcome) => of(seed, &outcome),
+            Ok(outcome) => of(scenario, seed, &outcome),
             Err(failure) => Seed {
                 seed,
                 level: Level::NotJudged,
@@ -60,10 +59,16 @@ pub fn run(scenario: &Scenario, seeds: Range<u64>, is_wanted: impl Fn() -> bool)
     seen
 }
 
-fn of(seed: u64, outcome: &Outcome) -> Seed {
+fn of(scenario: &Scenario, seed: u64, outcome: &Outcome) -> Seed {
     let kinds = outcome.verdict.kinds();
     let names: Vec<&str> = kinds.iter().map(|kind| kind.as_str()).collect();
     let longest = outcome.verdict.waits.longest.map(|longest| longest.length).unwrap_or_default();
     let waited_ms = u64::try_from(longest.as_millis()).unwrap_or(u64::MAX);
-    Seed { seed, level: level(&outcome.verdict), wrong: names.join(", "), failure: None, waited_ms }
+    Seed {
+        seed,
+        level: scenario.level_of(outcome),
+        wrong: names.join(", "),
+        failure: None,
+        waited_ms,
+    }
 }

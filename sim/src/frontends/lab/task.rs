@@ -70,10 +70,7 @@ fn is_cure(edited: &Edited, task: &Task, outcome: &Outcome) -> Option<Goal> {
     }
     let (scenario, began) = (&edited.scenario, edited.began.as_ref());
     Some(match cure::check(began.unwrap_or(scenario), scenario, outcome, &task.avoids) {
-        Ok(runs) => {
-            let how = if scenario.faults.is_empty() { "seeds" } else { "moments and seeds" };
-            Goal { text: format!("Also with {runs} other {how}"), is_met: true }
-        }
+        Ok(runs) => Goal { text: format!("Also in {runs} runs with other timing"), is_met: true },
         Err(why) => Goal { text: format!("No cure yet. {why}."), is_met: false },
     })
 }

@@ -3,14 +3,13 @@
 use std::convert::Infallible;
 use std::fmt::{self, Write};
 
-use anstyle::{AnsiColor, Style};
+use anstyle::Style;
 use fencepost_models::note::Note;
 
 use super::cast::Cast;
-use super::html::drawing::{headline, level};
+use super::html::drawing::headline;
 use super::telling::{Sentence, Weight, select, walk};
-use crate::judge::Level;
-use crate::scenario::Outcome;
+use crate::scenario::{Outcome, Scenario};
 use crate::world::SimTime;
 use crate::writing::paint::Painter;
 
@@ -18,15 +17,22 @@ use crate::writing::paint::Painter;
 const MOST_ROWS: usize = 14;
 
 /// Returns the main events of a run and its result. Leaves out the beginning that it shares with the run `before`.
-pub fn excerpt(outcome: &Outcome, before: Option<&Outcome>, colour: bool, width: usize) -> String {
+pub fn excerpt(
+    scenario: &Scenario,
+    outcome: &Outcome,
+    before: Option<&Outcome>,
+    colour: bool,
+    width: usize,
+) -> String {
     let mut text = String::new();
     // Writing to a string cannot fail.
-    let _ = write(&mut Painter { out: &mut text, colour, width }, outcome, before);
+    let _ = write(&mut Painter { out: &mut text, colour, width }, scenario, outcome, before);
     text
 }
 
 fn write<W: Write>(
     painter: &mut Painter<'_, W>,
+    scenario: &Scenario,
     outcome: &Outcome,
     before: Option<&Outcome>,
 ) -> fmt::Result {
@@ -51,15 +57,10 @@ fn write<W: Write>(
         painter.paragraph(&format!("{:>9}  {sign} ", at.to_string()), style, &said.text)?;
         next = place + 1;
     }
-    let level = level(&outcome.verdict);
-    let colour = match level {
-        Level::Holds => AnsiColor::Green,
-        Level::LosesData => AnsiColor::Red,
-        _ => AnsiColor::Yellow,
-    };
+    let level = scenario.level_of(outcome);
     painter.end_line()?;
-    let result = format!("{level}: {}", headline(outcome));
-    painter.paragraph("result    ", colour.on_default().bold(), &result)
+    let result = format!("{level}: {}", headline(scenario, outcome));
+    painter.paragraph("result    ", level.style().bold(), &result)
 }
 
 type Event = (SimTime, Sentence);

@@ -1,7 +1,7 @@
 //! The title of a run's page.
 
-use super::headline::level;
-use crate::judge::{Level, Verdict, ViolationKind};
+use super::headline::refuses_all;
+use crate::judge::{Verdict, ViolationKind};
 use crate::scenario::Outcome;
 use crate::writing::words;
 
@@ -11,8 +11,9 @@ pub fn claim(outcome: &Outcome) -> String {
     let kinds = verdict.kinds();
     let mut said: Vec<String> = kinds.iter().map(|kind| of_kind(*kind, verdict)).collect();
     if said.is_empty() {
-        let is_judged = level(verdict) != Level::NotJudged;
-        said.push(if is_judged { "nothing went wrong" } else { "nothing sold" }.to_owned());
+        said.push(
+            if refuses_all(verdict) { "nothing sold" } else { "nothing went wrong" }.to_owned(),
+        );
     }
     if verdict.books.fenced_off > 0 {
         let requests = words::count(verdict.books.fenced_off, "request", "requests");

@@ -9,7 +9,6 @@ use serde::Serialize;
 use super::books::{Books, BooksEntry};
 use super::brief::Choice;
 use super::faults::{FaultBar, bars};
-use super::headline::level;
 use super::lanes::{Lane, lanes};
 use super::marks::{Mark, mark};
 use super::messages::{Collected, Hindrance, Messages, number};
@@ -32,6 +31,7 @@ pub struct RunData<'o> {
     heading: String,
     /// What the diagram shows, for who cannot see it.
     summary: String,
+    /// The level of the violations, which gives them their colour.
     pub level: Level,
     /// The time that the page shows, in nanoseconds.
     pub begin: SimTime,
@@ -145,7 +145,7 @@ impl<'o> RunData<'o> {
         let mut data = Self {
             heading,
             summary,
-            level: level(&outcome.verdict),
+            level: Level::of(outcome.verdict.kinds()),
             begin: begin.unwrap_or_default(),
             end,
             first: part.from,

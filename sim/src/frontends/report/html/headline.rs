@@ -5,27 +5,19 @@ use std::time::Duration;
 use fencepost_faults::{Action, Fault, Groups, HOLDER, REQUESTER};
 
 use crate::judge::{Level, Verdict, ViolationKind};
-use crate::scenario::Outcome;
+use crate::scenario::{Outcome, Scenario};
 use crate::writing::words;
 
 /// Of more faults than these, a headline has only the number.
 const MOST_FAULTS: usize = 2;
 
-/// Returns the level of a run. If the store has refused every order, no lock could have failed to protect it.
-pub fn level(verdict: &Verdict) -> Level {
-    match Level::of(verdict.kinds()) {
-        Level::Holds if refuses_all(verdict) => Level::NotJudged,
-        level => level,
-    }
-}
-
-const fn refuses_all(verdict: &Verdict) -> bool {
+pub const fn refuses_all(verdict: &Verdict) -> bool {
     verdict.books.sold == 0 && verdict.books.fenced_off > 0
 }
 
 /// Returns one or two sentences, such as `After buyer-1 stops for 15 s, two buyers hold the lock at once, and the only
 /// piece is sold twice.`
-pub fn headline(outcome: &Outcome) -> String {
+pub fn headline(scenario: &Scenario, outcome: &Outcome) -> String {
     let verdict = &outcome.verdict;
     let effects = effects(verdict);
     let story = capitalised(&match (faults(outcome), effects.is_empty()) {
@@ -40,8 +32,11 @@ pub fn headline(outcome: &Outcome) -> String {
         let unsold = format!("Nothing is sold, and the store refuses {requests}.");
         return if effects.is_empty() { unsold } else { format!("{story} {unsold}") };
     }
+    if let Some(untested) = scenario.untested_by(outcome) {
+        return format!("Nothing goes wrong, but {}.", untested.in_words());
+    }
     let late = words::count(refused, "late request", "late requests");
-    match (level(verdict), refused) {
+    match (scenario.level_of(outcome), refused) {
         (Level::Overlaps, 0) => format!("{story} This run loses no data."),
         (Level::Overlaps, _) => {
             format!("Nothing is sold twice, and the store refuses {late}. {story}")
@@ -217,7 +212,6 @@ pub fn capitalised(text: &str) -> String {
 mod tests {
     use super::*;
     use crate::corpus;
-    use crate::scenario::Scenario;
 
     #[test]
     fn a_headline_says_what_happened_in_plain_words() {
@@ -236,14 +230,22 @@ mod tests {
         for (name, said) in cases {
             let known = corpus::find(name).unwrap();
             let scenario = Scenario::from_toml(name, known.toml).unwrap();
-            assert_eq!(headline(&scenario.run(scenario.seed).unwrap()), said, "{name}");
+            assert_eq!(headline(&scenario, &scenario.run(scenario.seed).unwrap()), said, "{name}");
         }
     }
 
     fn told(name: &str, change: impl FnOnce(&mut Scenario)) -> (Level, String) {
         let scenario = Scenario::from_toml(name, corpus::find(name).unwrap().toml).unwrap();
-        let outcome = scenario.clone().but(change).run(scenario.seed).unwrap();
-        (level(&outcome.verdict), headline(&outcome))
+        let scenario = scenario.but(change);
+        let outcome = scenario.run(scenario.seed).unwrap();
+        (scenario.level_of(&outcome), headline(&scenario, &outcome))
+    }
+
+    #[test]
+    fn a_run_that_could_not_fail_says_why() {
+        let (level, said) = told("paused-holder", |s| (s.faults, s.expect) = (Vec::new(), None));
+        assert_eq!(level, Level::NotJudged);
+        assert_eq!(said, "Nothing goes wrong, but no fault was tried.");
     }
 
     #[test]

@@ -44,7 +44,6 @@ use maud::{Markup, PreEscaped, html};
 
 pub use self::claim::claim;
 pub(crate) use self::headline::headline;
-use self::headline::level;
 pub(crate) use self::prose::prose;
 pub(crate) use self::section::picture;
 use self::section::section;
@@ -57,9 +56,7 @@ const STYLE: &str = include_str!("page/page.css");
 
 /// The parts of the page that the lab has too. Both draw a run with the same script.
 pub(crate) mod drawing {
-    pub use super::headline::{
-        capitalised, clause, effects, headline, in_words, level, list, spaced,
-    };
+    pub use super::headline::{capitalised, clause, effects, headline, in_words, list, spaced};
     pub use super::legend::key;
     pub use super::section::SectionData;
 
@@ -124,9 +121,9 @@ impl Besides {
 /// The page of a long run has only a part of the events, those around the first violation if there is one, and says so. A
 /// page takes at most 10 MB.
 pub fn page(shown: &Shown<'_>) -> String {
-    let headline = headline(shown.outcome);
+    let headline = headline(shown.scenario, shown.outcome);
     let body = html! {
-        h1 data-level=(level(&shown.outcome.verdict)) { (prose(&headline)) }
+        h1 data-level=(shown.scenario.level_of(shown.outcome)) { (prose(&headline)) }
         (section(1, shown))
         (legend::legend())
     };

@@ -7,7 +7,6 @@ use serde::Serialize;
 
 use super::claim::claim;
 use super::data::{Line, RunData};
-use super::headline::level;
 use super::part::Part;
 use super::{Beside, Shown, legend, prose};
 use crate::counterfactual::Parting;
@@ -16,7 +15,7 @@ use crate::likelihood::Curve;
 use crate::report::setting::setting;
 use crate::report::telling::Weight;
 use crate::report::text::waits_lines;
-use crate::scenario::Outcome;
+use crate::scenario::{Outcome, Scenario};
 use crate::world::SimTime;
 use crate::world::history::RecordId;
 use crate::writing::words;
@@ -175,7 +174,7 @@ pub fn section(number: usize, shown: &Shown<'_>) -> Markup {
             div class="player" { noscript { p class="dim" { "The diagram needs JavaScript. The list below does not." } } }
             @if let Some(said) = data.left_out(part) { (left_out(&said, outcome.run.seed, shown.replay)) }
             @if !scenario.explain.is_empty() { p { (prose(&scenario.explain)) } }
-            (facts(outcome, shown.replay))
+            (facts(scenario, outcome, shown.replay))
             @if let Some(beside) = beside { (about_beside(beside, data.parting.as_ref())) }
             @if let Some(curve) = shown.curve { (about_curve(curve)) }
             @for (place, run) in data.runs.iter().enumerate() {
@@ -231,10 +230,10 @@ fn summary(outcome: &Outcome) -> String {
     )
 }
 
-fn facts(outcome: &Outcome, replay: Option<&str>) -> Markup {
+fn facts(scenario: &Scenario, outcome: &Outcome, replay: Option<&str>) -> Markup {
     let verdict = &outcome.verdict;
     let fired = outcome.run.faults.iter().filter(|fault| fault.fired).count();
-    let level = level(verdict);
+    let level = scenario.level_of(outcome);
     html! {
         ul class="facts" {
             li { "digest " code { (outcome.run.history.digest()) } }
@@ -246,10 +245,10 @@ fn facts(outcome: &Outcome, replay: Option<&str>) -> Markup {
         }
         @if let Some(replay) = replay { pre { (replay) } }
         p class="verdict" data-level=(level) {
-            @match level {
-                Level::Holds => { "✓ " (level) ": nothing was wrong" }
-                Level::NotJudged => { "? " (level) ": the store refused every order" }
-                _ => { "✖ " (level) ": " (words::kinds(&verdict.kinds())) }
+            @match scenario.untested_by(outcome) {
+                Some(untested) => { "? " (level) ": " (untested.in_words()) }
+                None if level == Level::Holds => { "✓ " (level) ": nothing was wrong" }
+                None => { "✖ " (level) ": " (words::kinds(&verdict.kinds())) }
             }
         }
         ul {

@@ -193,7 +193,9 @@ fn a_run_without_a_violation_needs_no_cure() {
     let besides = Besides::of(&scenario, &outcome);
     assert!(besides.fenced.is_none() && besides.curve.is_none());
     let page = besides.page(&scenario, &outcome, None);
-    assert!(page.contains("<h1 data-level=\"holds\">Nothing goes wrong.</h1>"));
+    assert!(
+        page.contains("<h1 data-level=\"not-judged\">Nothing goes wrong, but no fault was tried.")
+    );
     assert!(!page.contains("Warning: "));
 }
 
