@@ -9,6 +9,7 @@ use super::timing;
 use crate::judge::{Level, ViolationKind};
 use crate::report::html::drawing::in_words;
 use crate::scenario::{Outcome, Scenario};
+use crate::world::Role;
 
 /// Each fault is tried at so many moments: the steps of the first turns.
 const MOMENTS: usize = 12;
@@ -114,14 +115,19 @@ impl Others<'_> {
         self.records += calm.records().len();
         let with = |fault: Fault| scenario.clone().but(|s| s.faults[place] = fault);
         let fault = &scenario.faults[place];
+        // A paused reader is another problem than a paused writer, with another cure.
+        let named = moments::clients(scenario, fault).first().map(|it| only_reads(scenario, it));
+        let is_alike =
+            |it: &Moment| named.is_none_or(|named| named == only_reads(scenario, &it.client));
         let is_step = |moment: &Moment| moment.own.event != "acquiring";
-        for moment in moments::of(&calm).filter(is_step).take(MOMENTS) {
+        for moment in moments::of(&calm).filter(is_step).filter(is_alike).take(MOMENTS) {
             let what = format!("If the fault begins right after {}", moment.text());
             let start = Start::When(moment.own);
             let moved = Fault { start, ..aimed(scenario, fault, &moment.client) };
             self.run(&with(moved), scenario.seed, &what)?;
         }
-        let first = moments::of(&calm).next().map(|moment| moment.client).unwrap_or_default();
+        let first =
+            moments::of(&calm).find(is_alike).map(|moment| moment.client).unwrap_or_default();
         let start = Start::At(scenario.opens_after());
         let fault = if first.is_empty() { fault.clone() } else { aimed(scenario, fault, &first) };
         let what = "If the fault begins when the buyers start";
@@ -140,6 +146,14 @@ impl Others<'_> {
             None => Ok(()),
         }
     }
+}
+
+/// The last buyers only read.
+fn only_reads(scenario: &Scenario, client: &str) -> bool {
+    let nodes = scenario.nodes();
+    let clients = nodes.iter().filter(|(_, role)| *role == Role::Client);
+    let buyers = clients.filter(|(name, _)| name.starts_with("buyer-"));
+    buyers.rev().take(scenario.readers().into()).any(|(name, _)| name == client)
 }
 
 /// Returns the fault with this client in the place of the first one that it names. The two change places.

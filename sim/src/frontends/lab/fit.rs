@@ -32,7 +32,9 @@ pub fn fit(document: &mut DocumentMut, before: &Scenario) -> Vec<String> {
             table.insert("kind", value(servers.as_str()));
             document.insert("backend", Item::Table(table));
             let (lock, servers) = (recipe.as_str(), servers.as_str());
-            notes.push(format!("The servers are now `{servers}`, because `{lock}` needs them."));
+            notes.push(format!(
+                "The servers are now `{servers}`, because the lock `{lock}` needs them."
+            ));
         }
     }
     if let Some(servers) = &servers {

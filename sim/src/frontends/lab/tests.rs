@@ -136,7 +136,11 @@ fn another_lock_brings_its_servers_and_keeps_the_lease_and_the_faults() {
     assert_eq!(zookeeper.scenario.backend.as_ref().unwrap().as_str(), "zookeeper");
     assert_eq!(zookeeper.scenario.lock.lease(), Some(Duration::from_secs(10)));
     assert_eq!(zookeeper.scenario.faults[0].action.nodes(), ["zk-1"]);
-    assert!(zookeeper.notes[0].contains("because `zookeeper` needs them"), "{:?}", zookeeper.notes);
+    assert!(
+        zookeeper.notes[0].contains("the lock `zookeeper` needs them"),
+        "{:?}",
+        zookeeper.notes
+    );
     let back = change(&["lock.recipe=zookeeper", "lock.recipe=set-nx"]);
     assert_eq!(back.scenario.faults[0].action.nodes(), ["redis"]);
     assert_eq!(back.scenario.lock.lease(), Some(Duration::from_secs(10)));

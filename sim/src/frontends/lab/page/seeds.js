@@ -43,7 +43,9 @@ class Others {
     const others = (all) => all.filter(({ seed }) => String(seed) !== own).slice(0, OTHERS);
     const draw = (all) => {
       const seen = others(all);
-      const counts = tally(seen);
+      // "0 lose data" is good news only if a run could have lost some.
+      const isJudged = seen.some(({ level }) => level !== "not-judged");
+      const counts = tally(seen).filter(({ count }) => count > 0 || isJudged);
       const said = counts.map(({ level, count, does }) => html("span", { class: count > 0 ? "" : "none", "data-level": level }, html("strong", {}, String(count)), ` ${does}`));
       this.count.replaceChildren(`Of ${seen.length} other ${seen.length === 1 ? "seed" : "seeds"}: `, ...said.flatMap((one, place) => (place > 0 ? [", ", one] : one)), ".");
       this.cells.replaceChildren(...seen.map(({ seed, level, wrong, failure }) => html("i", { "data-level": level, "data-seed": seed, title: [`seed ${seed}`, level, wrong || failure].filter(Boolean).join(": ") })));

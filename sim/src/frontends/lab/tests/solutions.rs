@@ -83,6 +83,8 @@ fn accepted(lesson: &str, before: &[&str]) -> String {
     if good.is_empty() {
         lines.push("    no single setting".to_owned());
     }
+    // The test is slow. With `--nocapture`, it shows each task at once.
+    println!("{}", lines.join("\n"));
     lines.join("\n")
 }
 
