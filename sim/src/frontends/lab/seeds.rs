@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 
 use serde::Serialize;
 
+use crate::judge::Level;
 use crate::scenario::{Outcome, Scenario};
 
 /// A request answers after this time. The page then asks for the next seeds.
@@ -21,8 +22,12 @@ pub struct Seen {
 #[derive(Debug, Serialize)]
 struct Seed {
     seed: u64,
-    /// The violations, in one line. Empty if nothing went wrong.
+    level: Level,
+    /// The violations, in one line. Empty if the run shows none.
     wrong: String,
+    /// Why the seed could not be run to its end.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    failure: Option<String>,
     /// The longest time that a buyer waited for the lock.
     waited_ms: u64,
 }
@@ -37,8 +42,14 @@ pub fn run(scenario: &Scenario, seeds: Range<u64>, is_wanted: impl Fn() -> bool)
     let mut seen = Seen { next: seeds.start, ..Seen::default() };
     for seed in seeds {
         seen.seeds.push(match scenario.run_for_verdict(seed) {
-            Ok(outcome) => of(seed, &outcome),
-            Err(failure) => Seed { seed, wrong: failure.to_string(), waited_ms: 0 },
+            Ok(outcome) => of(scenario, seed, &outcome),
+            Err(failure) => Seed {
+                seed,
+                level: Level::NotJudged,
+                wrong: String::new(),
+                failure: Some(failure.to_string()),
+                waited_ms: 0,
+            },
         });
         seen.next = seed + 1;
         if began.elapsed() > PATIENCE || !is_wanted() {
@@ -48,10 +59,16 @@ pub fn run(scenario: &Scenario, seeds: Range<u64>, is_wanted: impl Fn() -> bool)
     seen
 }
 
-fn of(seed: u64, outcome: &Outcome) -> Seed {
+fn of(scenario: &Scenario, seed: u64, outcome: &Outcome) -> Seed {
     let kinds = outcome.verdict.kinds();
     let names: Vec<&str> = kinds.iter().map(|kind| kind.as_str()).collect();
     let longest = outcome.verdict.waits.longest.map(|longest| longest.length).unwrap_or_default();
     let waited_ms = u64::try_from(longest.as_millis()).unwrap_or(u64::MAX);
-    Seed { seed, wrong: names.join(", "), waited_ms }
+    Seed {
+        seed,
+        level: scenario.level_of(outcome),
+        wrong: names.join(", "),
+        failure: None,
+        waited_ms,
+    }
 }

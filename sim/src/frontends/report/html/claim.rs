@@ -1,5 +1,6 @@
 //! The title of a run's page.
 
+use super::headline::refuses_all;
 use crate::judge::{Verdict, ViolationKind};
 use crate::scenario::Outcome;
 use crate::writing::words;
@@ -10,7 +11,9 @@ pub fn claim(outcome: &Outcome) -> String {
     let kinds = verdict.kinds();
     let mut said: Vec<String> = kinds.iter().map(|kind| of_kind(*kind, verdict)).collect();
     if said.is_empty() {
-        said.push("nothing went wrong".to_owned());
+        said.push(
+            if refuses_all(verdict) { "nothing sold" } else { "nothing went wrong" }.to_owned(),
+        );
     }
     if verdict.books.fenced_off > 0 {
         let requests = words::count(verdict.books.fenced_off, "request", "requests");

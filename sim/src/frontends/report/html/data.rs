@@ -14,7 +14,7 @@ use super::marks::{Mark, mark};
 use super::messages::{Collected, Hindrance, Messages, number};
 use super::part::Part;
 use super::spans::{Overlap, Span, Spans};
-use crate::judge::ViolationKind;
+use crate::judge::{Level, ViolationKind};
 use crate::report::cast::Cast;
 use crate::report::telling::{Weight, select, walk};
 use crate::scenario::Outcome;
@@ -31,6 +31,8 @@ pub struct RunData<'o> {
     heading: String,
     /// What the diagram shows, for who cannot see it.
     summary: String,
+    /// The level of the violations, which gives them their colour.
+    pub level: Level,
     /// The time that the page shows, in nanoseconds.
     pub begin: SimTime,
     pub end: SimTime,
@@ -143,6 +145,7 @@ impl<'o> RunData<'o> {
         let mut data = Self {
             heading,
             summary,
+            level: Level::of(outcome.verdict.kinds()),
             begin: begin.unwrap_or_default(),
             end,
             first: part.from,

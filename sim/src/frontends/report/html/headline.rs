@@ -4,33 +4,46 @@ use std::time::Duration;
 
 use fencepost_faults::{Action, Fault, Groups, HOLDER, REQUESTER};
 
-use crate::judge::{Verdict, ViolationKind};
-use crate::scenario::Outcome;
+use crate::judge::{Level, Verdict, ViolationKind};
+use crate::scenario::{Outcome, Scenario};
 use crate::writing::words;
 
 /// Of more faults than these, a headline has only the number.
 const MOST_FAULTS: usize = 2;
 
+pub const fn refuses_all(verdict: &Verdict) -> bool {
+    verdict.books.sold == 0 && verdict.books.fenced_off > 0
+}
+
 /// Returns one or two sentences, such as `After buyer-1 stops for 15 s, two buyers hold the lock at once, and the only
 /// piece is sold twice.`
-pub fn headline(outcome: &Outcome) -> String {
-    let effects = effects(&outcome.verdict);
-    let said = match (faults(outcome), effects.is_empty()) {
-        (None, true) => "nothing goes wrong".to_owned(),
-        (None, false) => list(&effects),
-        (Some(faults), true) => format!("nothing goes wrong, although {faults}"),
-        (Some(faults), false) => format!("after {faults}, {}", list(&effects)),
-    };
-    let refused = match outcome.verdict.books.fenced_off {
-        0 => String::new(),
-        refused => {
-            format!(
-                " The store refuses {}.",
-                words::count(refused, "late request", "late requests")
-            )
+pub fn headline(scenario: &Scenario, outcome: &Outcome) -> String {
+    let verdict = &outcome.verdict;
+    let effects = effects(verdict);
+    let story = capitalised(&match (faults(outcome), effects.is_empty()) {
+        (None, true) => "nothing goes wrong.".to_owned(),
+        (None, false) => format!("{}.", list(&effects)),
+        (Some(faults), true) => format!("nothing goes wrong, although {faults}."),
+        (Some(faults), false) => format!("after {faults}, {}.", list(&effects)),
+    });
+    let refused = verdict.books.fenced_off;
+    if refuses_all(verdict) {
+        let requests = words::count(refused, "request", "requests");
+        let unsold = format!("Nothing is sold, and the store refuses {requests}.");
+        return if effects.is_empty() { unsold } else { format!("{story} {unsold}") };
+    }
+    if let Some(untested) = scenario.untested_by(outcome) {
+        return format!("Nothing goes wrong, but {}.", untested.in_words());
+    }
+    let late = words::count(refused, "late request", "late requests");
+    match (scenario.level_of(outcome), refused) {
+        (Level::Overlaps, 0) => format!("{story} This run loses no data."),
+        (Level::Overlaps, _) => {
+            format!("Nothing is sold twice, and the store refuses {late}. {story}")
         }
-    };
-    format!("{}.{refused}", capitalised(&said))
+        (_, 0) => story,
+        _ => format!("{story} The store refuses {late}."),
+    }
 }
 
 /// Returns a clause for each thing that goes wrong. What follows from another one is left out.
@@ -199,7 +212,6 @@ pub fn capitalised(text: &str) -> String {
 mod tests {
     use super::*;
     use crate::corpus;
-    use crate::scenario::Scenario;
 
     #[test]
     fn a_headline_says_what_happened_in_plain_words() {
@@ -211,15 +223,45 @@ mod tests {
             ("race", "The shop sells 6 pieces but has only 5."),
             (
                 "paused-holder-reads-and-writes",
-                "After buyer-1 stops for 15 s, two buyers hold the lock at once. The store refuses 1 late request.",
+                "Nothing is sold twice, and the store refuses 1 late request. After buyer-1 stops for 15 s, two buyers hold the lock at once.",
             ),
             ("crash-while-holding", "Nothing goes wrong, although buyer-1 crashes."),
         ];
         for (name, said) in cases {
             let known = corpus::find(name).unwrap();
             let scenario = Scenario::from_toml(name, known.toml).unwrap();
-            assert_eq!(headline(&scenario.run(scenario.seed).unwrap()), said, "{name}");
+            assert_eq!(headline(&scenario, &scenario.run(scenario.seed).unwrap()), said, "{name}");
         }
+    }
+
+    fn told(name: &str, change: impl FnOnce(&mut Scenario)) -> (Level, String) {
+        let scenario = Scenario::from_toml(name, corpus::find(name).unwrap().toml).unwrap();
+        let scenario = scenario.but(change);
+        let outcome = scenario.run(scenario.seed).unwrap();
+        (scenario.level_of(&outcome), headline(&scenario, &outcome))
+    }
+
+    #[test]
+    fn a_run_that_could_not_fail_says_why() {
+        let (level, said) = told("paused-holder", |s| (s.faults, s.expect) = (Vec::new(), None));
+        assert_eq!(level, Level::NotJudged);
+        assert_eq!(said, "Nothing goes wrong, but no fault was tried.");
+    }
+
+    #[test]
+    fn an_overlap_that_the_store_has_not_stopped_begins_with_the_overlap() {
+        let (level, said) = told("paused-holder", |s| s.shop.stock = 0);
+        assert_eq!(level, Level::Overlaps);
+        assert!(said.starts_with("After buyer-1 stops for 15 s, "), "{said}");
+        assert!(said.ends_with(" at once. This run loses no data."), "{said}");
+    }
+
+    #[test]
+    fn a_store_that_refuses_every_order_is_no_good_news() {
+        let (level, said) = told("race", |s| s.shop.fencing = crate::scenario::Fencing::Writes);
+        assert_eq!(level, Level::NotJudged);
+        assert!(said.starts_with("Nothing is sold, and the store refuses "), "{said}");
+        assert!(!said.contains("goes wrong") && !said.contains("late"), "{said}");
     }
 
     #[test]

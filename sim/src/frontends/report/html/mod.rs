@@ -7,7 +7,7 @@
 //! ```text
 //! section    one run as part of the page    lanes, spans, marks, books, faults, messages: the script's data
 //! data       collects the script's data     part       the part of a long run that a page shows
-//! brief      chooses less of them
+//! brief      chooses less of them           prose      texts with code in backticks
 //! headline   what happens, in plain words   legend     all signs and their meanings
 //! claim      the violations, in one line    page/      the stylesheet and the script
 //! ```
@@ -34,6 +34,7 @@ mod legend;
 mod marks;
 mod messages;
 mod part;
+mod prose;
 mod section;
 mod spans;
 #[cfg(test)]
@@ -42,7 +43,9 @@ mod tests;
 use maud::{Markup, PreEscaped, html};
 
 pub use self::claim::claim;
-use self::headline::headline;
+pub(crate) use self::headline::headline;
+pub(crate) use self::prose::prose;
+pub(crate) use self::section::picture;
 use self::section::section;
 pub use crate::beside::{Beside, Besides};
 use crate::likelihood::Curve;
@@ -118,9 +121,9 @@ impl Besides {
 /// The page of a long run has only a part of the events, those around the first violation if there is one, and says so. A
 /// page takes at most 10 MB.
 pub fn page(shown: &Shown<'_>) -> String {
-    let headline = headline(shown.outcome);
+    let headline = headline(shown.scenario, shown.outcome);
     let body = html! {
-        h1 { (headline) }
+        h1 data-level=(shown.scenario.level_of(shown.outcome)) { (prose(&headline)) }
         (section(1, shown))
         (legend::legend())
     };
@@ -139,9 +142,4 @@ pub(crate) fn sections(shown: &[Shown<'_>]) -> Markup {
 pub(crate) fn document(title: &str, body: &Markup) -> String {
     let script = format!("(() => {{\n\"use strict\";\n{}}})();", SCRIPT.concat());
     web::page(title, STYLE, body, &html! { script { (PreEscaped(script)) } })
-}
-
-/// A whole page without runs.
-pub(crate) fn plain(title: &str, body: &Markup) -> String {
-    web::page(title, STYLE, body, &Markup::default())
 }
