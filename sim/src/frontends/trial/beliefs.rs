@@ -58,6 +58,10 @@ pub struct Beliefs {
     last: Option<usize>,
     /// Whether a copy has said a token.
     pub has_tokens: bool,
+    /// The first copy with a read before its line `acquired` that no fault could be aimed at.
+    pub early_reader: Option<usize>,
+    /// The first copy with a read between a server's grant and its line `acquired`.
+    pub granted_reader: Option<usize>,
 }
 
 #[derive(Default)]
@@ -68,6 +72,18 @@ struct Key {
     home: Option<NodeId>,
 }
 
+/// What has happened between a copy's last request for the lock and its line `acquired`.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Unsaid {
+    Nothing,
+    /// A server has granted the lock.
+    Grant,
+    /// The copy has read the stock after that grant.
+    GrantAndRead,
+    /// The copy has read the stock, and no server has shown a grant.
+    Read,
+}
+
 struct Client {
     node: NodeId,
     /// The lock that it believes it has, and the number of the hold.
@@ -75,6 +91,7 @@ struct Client {
     holds: u32,
     /// The lock that it waits for, and since when.
     waits: Option<(Name, SimTime)>,
+    unsaid: Unsaid,
     /// Its requests since its last hold, the latest last.
     asks: Vec<Ask>,
     /// It has sent a command that names the lock it has, and has no answer yet.
@@ -91,6 +108,7 @@ impl Beliefs {
             hold: None,
             holds: 0,
             waits: None,
+            unsaid: Unsaid::Nothing,
             asks: Vec::new(),
             is_looking: false,
             answer: None,
@@ -184,9 +202,30 @@ impl Beliefs {
             copy.waits = Some((ask.lock.clone(), self.now));
             context.note(Note::Acquiring { lock: ask.lock.clone(), thread: 0 });
         }
+        if is_for_lock {
+            copy.unsaid = Unsaid::Nothing;
+        }
         copy.asks.retain(|earlier| earlier.lock != ask.lock);
         copy.asks.push(ask);
         copy.asks.drain(..copy.asks.len().saturating_sub(MOST_ASKS));
+    }
+
+    /// A copy reads the stock without having said that it has the lock. Returns whether this is its
+    /// first read since a server has granted it the lock.
+    pub fn read_early(&mut self, copy: usize) -> bool {
+        let client = &mut self.copies[copy];
+        let is_first = client.unsaid == Unsaid::Grant;
+        client.unsaid = match client.unsaid {
+            _ if client.waits.is_none() => return false,
+            Unsaid::Grant | Unsaid::GrantAndRead => Unsaid::GrantAndRead,
+            Unsaid::Nothing | Unsaid::Read => Unsaid::Read,
+        };
+        is_first
+    }
+
+    /// Returns whether a copy's hold has begun with a read, and its line `acquired` has not come yet.
+    pub fn has_begun_early(&self, copy: usize) -> bool {
+        self.copies[copy].unsaid == Unsaid::GrantAndRead
     }
 
     /// A copy says what it believes.
@@ -226,6 +265,11 @@ impl Beliefs {
         }
         let lock = granted.map_or_else(|| self.lock(), |ask| ask.lock);
         let client = &mut self.copies[copy];
+        match std::mem::replace(&mut client.unsaid, Unsaid::Nothing) {
+            Unsaid::Read => self.early_reader = self.early_reader.or(Some(copy)),
+            Unsaid::GrantAndRead => self.granted_reader = self.granted_reader.or(Some(copy)),
+            Unsaid::Nothing | Unsaid::Grant => {}
+        }
         if client.waits.take_if(|(waits, _)| *waits == lock).is_none() {
             client.give_up(context);
             context.note(Note::Acquiring { lock: lock.clone(), thread: 0 });
@@ -326,8 +370,12 @@ impl Beliefs {
             Deed::Granted { until_ms, .. } => {
                 let key = self.asked.get_mut(&name)?;
                 // Replicas note it too, because of a message from their master.
-                if asker.and(by).is_some() {
+                if let Some(copy) = asker.and(by) {
                     key.home = Some(record.node);
+                    let client = &mut self.copies[copy];
+                    if client.waits.as_ref().is_some_and(|(lock, _)| *lock == name) {
+                        client.unsaid = Unsaid::Grant;
+                    }
                 }
                 let left =
                     until_ms.map(|until| Duration::from_millis(until).saturating_sub(unix_time));
@@ -336,6 +384,10 @@ impl Beliefs {
             }
             Deed::Freed { cause: Freed::Released, .. } => {
                 let client = &mut self.copies[by?];
+                // RedLock gives back the grants of a minority.
+                if client.unsaid == Unsaid::Grant {
+                    client.unsaid = Unsaid::Nothing;
+                }
                 if !self.keys.contains(&name) && asker.is_some() {
                     client.asks.retain(|ask| ask.lock != name);
                 }

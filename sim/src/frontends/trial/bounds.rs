@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use rustix::net::{RecvFlags, recv};
 
+use super::moments::MOST_ROUNDS;
 use super::settings::Settings;
 use crate::world::SimTime;
 
@@ -99,10 +100,13 @@ impl Bounds {
         };
         let has_death = settings.troubles.iter().any(|trouble| trouble.kills_master());
         let noticed = settings.backend.replaces_after().filter(|_| has_death).unwrap_or_default();
+        let rounds = settings.troubles.iter().map(|trouble| {
+            if settings.verify.is_some() && trouble.interrupts_work() { MOST_ROUNDS } else { 1 }
+        });
         Self {
             limit: settings.limit,
             follows_lease: settings.limit_follows_lease,
-            faults: u32::try_from(settings.troubles.len()).unwrap_or(u32::MAX),
+            faults: rounds.fold(0, u32::saturating_add),
             // The election follows, and then the clients have to find the new master.
             replacement: noticed.saturating_mul(2),
             recovery,
@@ -140,6 +144,11 @@ impl Bounds {
         self.replacement.saturating_add(expiry.until_taken())
     }
 
+    /// Returns the time within which a copy has the lock from the new master after an ordered failover.
+    pub const fn until_moved(&self, expiry: Expiry) -> Duration {
+        self.recovery.saturating_add(expiry.until_taken())
+    }
+
     /// Returns the time after which a fault ends, whatever it waits for.
     pub fn longest_fault(&self, expiry: Expiry) -> Duration {
         match self.follows_lease {
@@ -156,9 +165,11 @@ impl Bounds {
     }
 
     /// Returns the longest wait that is no violation. `kept` is the time for which faults can have kept
-    /// the lock from a copy.
+    /// the lock from a copy. It is measured, so a bound that includes it is rounded up to whole seconds.
     pub fn max_wait(&self, kept: Duration) -> Option<Duration> {
-        self.max_wait.map(|most| most.saturating_add(kept))
+        let most = self.max_wait?.saturating_add(kept);
+        let seconds = most.as_secs().saturating_add(u64::from(most.subsec_nanos() > 0));
+        Some(if kept.is_zero() { most } else { Duration::from_secs(seconds) })
     }
 }
 
@@ -209,6 +220,12 @@ mod tests {
             at(200 + 60 + 2 * 130 + 70)
         );
         assert_eq!(bounds.longest_fault(Expiry::After(Duration::from_secs(3_600))), NO_LEASE);
+    }
+
+    #[test]
+    fn a_bound_that_faults_have_raised_has_whole_seconds() {
+        let most = bounds("redis", &[]).max_wait(Duration::from_nanos(81_031_240_195));
+        assert_eq!(most, Some(Duration::from_secs(112)));
     }
 
     #[test]

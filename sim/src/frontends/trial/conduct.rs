@@ -54,6 +54,7 @@ pub struct Conduct {
     pub misspelt: Vec<String>,
     pub has_visits: bool,
     pub has_token_on_read: bool,
+    pub has_read_without_token: bool,
     pub has_token_on_order: bool,
 }
 

@@ -6,13 +6,11 @@ use std::time::Duration;
 
 use fencepost_faults::{Action, Fault, Groups, Start};
 
-use super::End;
 use super::bounds::Expiry;
 use super::moments::{Aim, Moments, Seen};
-use super::strike::{
-    COPY_RESTARTS_AFTER, Inconclusive, SERVER_RESTARTS_AFTER, SHOWS_WITHIN, Situation, Strike,
-};
+use super::strike::{COPY_RESTARTS_AFTER, Inconclusive, SERVER_RESTARTS_AFTER, Situation, Strike};
 use super::trouble::Trouble;
+use super::{End, Settings};
 use crate::world::history::FaultId;
 use crate::world::live::Live;
 use crate::world::{Run, SimTime};
@@ -68,11 +66,11 @@ pub struct Director {
 }
 
 impl Director {
-    pub fn new(targets: Targets, troubles: &[Trouble], seed: u64) -> Self {
+    pub fn new(targets: Targets, settings: &Settings) -> Self {
         Self {
             targets,
-            left: troubles.iter().copied().collect(),
-            moments: Moments::new(seed),
+            left: settings.troubles.iter().copied().collect(),
+            moments: Moments::new(settings.seed, settings.verify.is_some()),
             current: None,
             past: Vec::new(),
             lag: None,
@@ -106,8 +104,11 @@ impl Director {
         (next != Trouble::MasterDiesReplicaBehind || self.lag.is_some()).then_some(next)
     }
 
-    /// Returns when a fault begins if no event comes before.
+    /// Returns when a fault begins or ends if no event comes before.
     pub fn next_time(&self) -> Option<SimTime> {
+        if let Some(current) = &self.current {
+            return current.resumes_at();
+        }
         Some(self.moments.next_time(self.due()?)?.0)
     }
 
@@ -115,6 +116,10 @@ impl Director {
     pub fn turn(&mut self, seen: &[Seen], situation: &Situation<'_>, world: &mut Live<'_>) -> bool {
         let (due, now) = (self.due(), situation.now);
         let moment = self.moments.see(seen, due, now);
+        if seen.iter().any(|seen| matches!(seen, Seen::Acquired(_))) {
+            let past = self.past.iter_mut().map(|(one, _)| one);
+            past.chain(&mut self.current).for_each(|one| one.has_later_grant = true);
+        }
         if let Some(current) = &mut self.current {
             current.see(seen, situation);
             let is_over = current.is_over(situation, self.moments.usual_length());
@@ -131,7 +136,8 @@ impl Director {
         };
         self.left.pop_front();
         self.moments.hit(copy);
-        self.current = Some(Strike::new(fault, trouble, copy, aim, now));
+        let resumes_after = self.moments.resumes_after(trouble, copy, aim, now);
+        self.current = Some(Strike::new(fault, trouble, copy, aim, resumes_after, situation));
         true
     }
 
@@ -148,7 +154,7 @@ impl Director {
         let is_wrong = strike.is_missed || strike.aim == Aim::Time && self.moments.uses_shop;
         let retries = self.past.iter().filter(|(_, is_repeated)| *is_repeated).count();
         let is_repeated = is_wrong && retries < MOST_RETRIES && !strike.trouble.kills_master();
-        if is_repeated || strike.aim == Aim::Look && self.moments.has_earlier_look() {
+        if is_repeated || self.moments.has_next_round(strike.trouble, strike.aim) {
             self.left.push_front(strike.trouble);
         }
         (strike.ended, self.calm_since) = (Some(now), now);
@@ -254,9 +260,12 @@ impl Director {
         let doubt = |one: &Strike| {
             let has_fired = run.faults.get(one.fault.0 as usize).is_some_and(|fault| fault.fired);
             let calm = now.saturating_since(one.ended.unwrap_or(now));
-            one.doubt(end != End::AllEnded && calm < SHOWS_WITHIN, has_fired, expiry, now)
+            one.doubt(end, calm, has_fired, expiry, now)
         };
-        past.chain(&self.current).filter_map(doubt).collect()
+        let mut doubts: Vec<Inconclusive> = past.chain(&self.current).filter_map(doubt).collect();
+        // The rounds of a fault often have the same reason.
+        doubts.dedup();
+        doubts
     }
 
     /// Returns a line for each fault that has begun.

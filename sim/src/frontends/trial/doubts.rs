@@ -45,8 +45,15 @@ pub struct Evidence<'e> {
 impl Evidence<'_> {
     /// Returns the doubts. Those about the program come first, since they cause those about the faults.
     pub fn doubts(&self) -> Vec<Doubt> {
-        let of_program =
-            [self.keys(), self.rivals(), self.escape(), self.release(), self.data(), self.end()];
+        let of_program = [
+            self.keys(),
+            self.rivals(),
+            self.escape(),
+            self.release(),
+            self.early_read(),
+            self.data(),
+            self.end(),
+        ];
         of_program.into_iter().flatten().chain(self.faults()).collect()
     }
 
@@ -116,6 +123,17 @@ impl Evidence<'_> {
             cause,
             "Print `fencepost: acquired` after every grant, and `fencepost: released` once for each.",
         ))
+    }
+
+    fn early_read(&self) -> Option<Doubt> {
+        // A copy that gets its token after its read races with the next holder when its pause ends.
+        let has_race = self.conduct.has_token_on_order && self.conduct.has_read_without_token;
+        let copy = self.beliefs.early_reader.or(self.beliefs.granted_reader.filter(|_| has_race));
+        let cause = format!(
+            "{} read the stock before it printed `fencepost: acquired`, so the faults may have missed the harm of that read.",
+            self.name(copy.filter(|_| !self.settings.troubles.is_empty())?)
+        );
+        Some(doubt(cause, "Get the token and print `fencepost: acquired` before the first read."))
     }
 
     fn data(&self) -> Option<Doubt> {
@@ -191,6 +209,8 @@ impl Evidence<'_> {
             );
         }
         let stock_is_set = settings.stock != Settings::new(Vec::new()).stock;
+        let has_points =
+            self.director.strikes().any(|one| self.director.moments.tries_points(one.trouble));
         let others = [
             (
                 conduct.has_token_on_order && !conduct.has_token_on_read,
@@ -206,7 +226,13 @@ impl Evidence<'_> {
                 "Without `--setup`, each run begins with the data that the last one has left.",
             ),
             (
+                has_points,
+                "fencepost does not see your database, so it aims `pause`, `late-write` and `crash` at five points of a hold. They can \
+                 miss a step that takes less than a fifth of the hold, such as the time between two writes.",
+            ),
+            (
                 settings.verify.is_some()
+                    && !has_points
                     && self.has_aim(Aim::Time)
                     && !self.has_aim(Aim::Look)
                     && !conduct.has_visits,

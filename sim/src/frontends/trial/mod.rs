@@ -333,7 +333,7 @@ impl Trials {
             shop: &shop,
             till: (store, till),
             keeper: self.keeper.clone(),
-            director: Director::new(targets, &settings.troubles, settings.seed),
+            director: Director::new(targets, settings),
             real,
             conduct: Conduct::default(),
             progress: Progress::default(),

@@ -1,7 +1,8 @@
 //! Finds the moment for the next fault: a copy has the lock, and is between its read and its write.
 //!
 //! The shop shows these two steps. A program with a database of its own does not, so its earlier
-//! holds serve as a guide: how long they took, and how often the copy looked at its lock.
+//! holds serve as a guide: how long they took, and how often the copy looked at its lock. If
+//! the user checks that database, a fault comes in several rounds, each at another point of a hold.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
@@ -18,8 +19,18 @@ const NO_WRITE: Duration = Duration::from_secs(5);
 /// The number of earlier holds that serve as a guide.
 const GUIDES: usize = 9;
 
+/// The rounds of a fault wait for this many guides, because a busy machine can distort one.
+const FEWEST_GUIDES: usize = 3;
+
 /// A late write follows each look at the lock, for this many looks before the end of a hold.
 const MOST_LOOKS: u32 = 3;
+
+/// The points of a hold at which the rounds of a fault begin, in tenths. One of them lies in each step
+/// that takes a fifth of the hold.
+const POINTS: [u32; 5] = [5, 1, 9, 3, 7];
+
+/// A late write has the most rounds: two for each look, and one for each point.
+pub const MOST_ROUNDS: u32 = 2 * MOST_LOOKS + POINTS.len() as u32;
 
 /// Something that has happened to the lock or to the shop. The numbers are those of copies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -67,16 +78,35 @@ pub struct Moments {
     holds: BTreeMap<usize, Hold>,
     /// The length of each hold that no fault has hit, and its number of looks.
     guides: VecDeque<(Duration, u32)>,
-    /// The number of looks that the current late write has followed.
-    looks_tried: u32,
+    /// The number of rounds that the current fault has had.
+    round: u32,
+    /// Whether the user checks a database after the run.
+    has_database: bool,
+    /// A fault has begun before there was a guide.
+    has_guessed: bool,
     pub uses_shop: bool,
     /// The usual length of a hold when the last fault began.
     pub length_at_fault: Option<Duration>,
 }
 
 impl Moments {
-    pub fn new(seed: u64) -> Self {
-        Self { skips: seed % 4, ..Self::default() }
+    pub fn new(seed: u64, has_database: bool) -> Self {
+        Self { skips: seed % 4, has_database, ..Self::default() }
+    }
+
+    /// Whether a fault has a round at each of the points.
+    pub const fn tries_points(&self, trouble: Trouble) -> bool {
+        self.has_database && !self.uses_shop && trouble.interrupts_work()
+    }
+
+    /// Returns the number of looks that a fault follows. The last one can be part of the release.
+    fn looks(&self, trouble: Trouble) -> u32 {
+        if trouble == Trouble::LateWrite { self.usual_looks().min(MOST_LOOKS) } else { 0 }
+    }
+
+    /// Returns the number of rounds that follow a look. They come first.
+    fn look_rounds(&self, trouble: Trouble) -> u32 {
+        self.looks(trouble) * if self.tries_points(trouble) { 2 } else { 1 }
     }
 
     /// Follows the events. Returns the copy that the fault `due` should hit now, if this is its moment.
@@ -91,7 +121,8 @@ impl Moments {
             events.extend(self.follow(*seen, due.is_some(), now));
         }
         let due = due?;
-        let look = self.usual_looks().saturating_sub(self.looks_tried);
+        let look = (self.round < self.look_rounds(due))
+            .then(|| self.usual_looks() - self.round % self.looks(due));
         let fits = |(copy, aim): &(usize, Aim)| {
             let Some(hold) = self.holds.get(copy).filter(|hold| hold.is_target) else {
                 return false;
@@ -100,7 +131,7 @@ impl Moments {
                 (Trouble::MasterDiesReplicaBehind, _) => *aim == Aim::Grant,
                 (_, Aim::Order) => true,
                 (Trouble::LateWrite, Aim::Look) => {
-                    hold.is_open && !self.uses_shop && hold.looks == look
+                    hold.is_open && !self.uses_shop && Some(hold.looks) == look
                 }
                 (Trouble::LateWrite, _) => false,
                 _ => hold.is_open && *aim == Aim::Read,
@@ -147,7 +178,16 @@ impl Moments {
         let after = match (due, self.usual_length()) {
             _ if self.uses_shop => return None,
             (Trouble::MasterDiesReplicaBehind, _) => return None,
-            (Trouble::LateWrite, _) if self.usual_looks() > 0 => return None,
+            _ if self.round < self.look_rounds(due) => return None,
+            (_, Some(_)) if self.tries_points(due) && self.guides.len() < FEWEST_GUIDES => {
+                return None;
+            }
+            (_, Some(length)) if self.tries_points(due) => {
+                let point = (self.round - self.look_rounds(due)) as usize;
+                length * POINTS[point % POINTS.len()] / 10
+            }
+            // A fault in each hold would leave no guide.
+            (_, None) if self.tries_points(due) && self.has_guessed => return None,
             (Trouble::LateWrite, length) => length.map_or(NO_WRITE, |length| length * 3 / 4),
             (_, length) => length.map_or(NO_VISIT, |length| length / 2),
         };
@@ -158,18 +198,46 @@ impl Moments {
     /// A fault has hit a copy. The next fault waits for a new hold.
     pub fn hit(&mut self, copy: usize) {
         self.length_at_fault = self.usual_length();
+        self.has_guessed |= self.length_at_fault.is_none();
         self.holds.values_mut().for_each(|hold| hold.is_target = false);
         self.holds.entry(copy).and_modify(|hold| hold.is_hit = true);
     }
 
-    /// A late write has followed a look. Returns whether it has to follow an earlier look too: the last
-    /// one can be part of the release.
-    pub fn has_earlier_look(&mut self) -> bool {
-        self.looks_tried += 1;
-        if self.looks_tried >= self.usual_looks().min(MOST_LOOKS) {
-            self.looks_tried = 0;
+    /// Returns how long after the next grant a copy goes on that a late write stops now. Its write then
+    /// comes between the read and the write of the next holder. `None` if it waits for the release.
+    pub fn resumes_after(
+        &self,
+        due: Trouble,
+        copy: usize,
+        aim: Aim,
+        now: SimTime,
+    ) -> Option<Duration> {
+        if due != Trouble::LateWrite || !self.tries_points(due) {
+            return None;
         }
-        self.looks_tried > 0
+        let held = now.saturating_since(self.holds.get(&copy)?.since);
+        match aim {
+            // At the same point of its hold, the next holder is in the same step.
+            Aim::Time => Some(held),
+            Aim::Look if self.round >= self.looks(due) => Some(held / 2),
+            _ => None,
+        }
+    }
+
+    /// A round of a fault is over. Returns whether the fault has another one.
+    pub fn has_next_round(&mut self, trouble: Trouble, aim: Aim) -> bool {
+        let points = if self.tries_points(trouble) { POINTS.len() as u32 } else { 0 };
+        if points > 0 && self.length_at_fault.is_none() {
+            // Without a guide, the fault began at an unknown point.
+            return true;
+        }
+        self.round += 1;
+        let has_next =
+            (points > 0 || aim == Aim::Look) && self.round < self.look_rounds(trouble) + points;
+        if !has_next {
+            self.round = 0;
+        }
+        has_next
     }
 
     pub fn usual_length(&self) -> Option<Duration> {
@@ -210,13 +278,16 @@ mod tests {
     #[test]
     fn the_shop_shows_the_moments() {
         let events = [(0, Acquired(1)), (5, Reads(1)), (7, Looks(1)), (400, Orders(1))];
-        assert_eq!(first(&mut Moments::new(0), Trouble::Pause, &events), Some((5, 1, Aim::Read)));
         assert_eq!(
-            first(&mut Moments::new(0), Trouble::LateWrite, &events),
+            first(&mut Moments::new(0, false), Trouble::Pause, &events),
+            Some((5, 1, Aim::Read))
+        );
+        assert_eq!(
+            first(&mut Moments::new(0, false), Trouble::LateWrite, &events),
             Some((400, 1, Aim::Order))
         );
         assert_eq!(
-            first(&mut Moments::new(1), Trouble::Pause, &events),
+            first(&mut Moments::new(1, false), Trouble::Pause, &events),
             None,
             "the seed skips this grant"
         );
@@ -225,9 +296,12 @@ mod tests {
     #[test]
     fn an_earlier_hold_is_the_guide_without_the_shop() {
         let events = [(0, Acquired(0)), (200, Left(0)), (300, Acquired(1))];
-        assert_eq!(first(&mut Moments::new(0), Trouble::Pause, &events), Some((400, 1, Aim::Time)));
         assert_eq!(
-            first(&mut Moments::new(0), Trouble::LateWrite, &events),
+            first(&mut Moments::new(0, false), Trouble::Pause, &events),
+            Some((400, 1, Aim::Time))
+        );
+        assert_eq!(
+            first(&mut Moments::new(0, false), Trouble::LateWrite, &events),
             Some((450, 1, Aim::Time))
         );
     }
@@ -242,15 +316,30 @@ mod tests {
                 (at + 30, Left(copy)),
             ]
         };
-        let mut moments = Moments::new(0);
+        let mut moments = Moments::new(0, false);
         let events = [hold(0, 0), hold(100, 1)].concat();
         assert_eq!(first(&mut moments, Trouble::LateWrite, &events), Some((120, 1, Aim::Look)));
         moments.hit(1);
-        assert!(moments.has_earlier_look());
+        assert!(moments.has_next_round(Trouble::LateWrite, Aim::Look));
         assert_eq!(
             first(&mut moments, Trouble::LateWrite, &hold(200, 0)),
             Some((210, 0, Aim::Look))
         );
-        assert!(!moments.has_earlier_look());
+        assert!(!moments.has_next_round(Trouble::LateWrite, Aim::Look));
+    }
+
+    #[test]
+    fn a_fault_tries_each_fifth_of_a_hold_if_the_user_checks_a_database() {
+        let mut moments = Moments::new(0, true);
+        for length in [150, 200, 210] {
+            let hold = [(0, Acquired(0)), (length, Left(0))];
+            assert_eq!(first(&mut moments, Trouble::Crash, &hold), None);
+        }
+        for point in [100, 20, 180, 60, 140] {
+            let moment = first(&mut moments, Trouble::Crash, &[(0, Acquired(1))]);
+            assert_eq!(moment, Some((point, 1, Aim::Time)));
+            moments.hit(1);
+            assert_eq!(moments.has_next_round(Trouble::Crash, Aim::Time), point != 140);
+        }
     }
 }

@@ -142,16 +142,20 @@ impl Stage<'_> {
         }
         for belief in beliefs {
             self.conduct.say(copy, belief);
+            let has_begun = self.beliefs.borrow().has_begun_early(copy);
             world.speak_as(node, |context| self.beliefs.borrow_mut().say(copy, belief, context));
             match belief {
-                Belief::Acquired { .. } => self.count_grant(copy, world),
+                Belief::Acquired { .. } => {
+                    // A second fault in the same hold could undo the harm of the first.
+                    self.progress.seen.extend((!has_begun).then_some(Seen::Acquired(copy)));
+                    self.count_grant(copy, world);
+                }
                 Belief::Released | Belief::Lost => self.progress.seen.push(Seen::Left(copy)),
             }
         }
     }
 
     fn count_grant(&mut self, copy: usize, world: &mut Live<'_>) {
-        self.progress.seen.push(Seen::Acquired(copy));
         self.progress.grants += 1;
         self.conduct.first_grant.get_or_insert(world.now());
         self.conduct.holders.insert(copy);
@@ -185,14 +189,15 @@ impl Stage<'_> {
             self.conduct.has_visits = true;
             self.conduct.act(copy, self.progress.looked);
             match visit.request {
-                ShopRequest::Read { token } => self.conduct.has_token_on_read |= token.is_some(),
+                ShopRequest::Read { token: Some(_) } => self.conduct.has_token_on_read = true,
+                ShopRequest::Read { token: None } => self.conduct.has_read_without_token = true,
                 ShopRequest::Write { token, .. } => {
                     self.conduct.has_token_on_order |= token.is_some()
                 }
                 // Such an order needs no lock. Without one, the order alone is the copy's work.
                 _ if !self.beliefs.borrow().uses_lock() => {
                     self.count_grant(copy, world);
-                    self.progress.seen.push(Seen::Left(copy));
+                    self.progress.seen.extend([Seen::Acquired(copy), Seen::Left(copy)]);
                 }
                 _ => {}
             }
@@ -370,8 +375,12 @@ impl Outside for Stage<'_> {
                 }
                 Event::Started { incarnation: 1.. } => self.progress.restarts.push(copy),
                 Event::Noted(note) => match history.note(note) {
-                    Note::StockSeen { stock: 1.., .. } if beliefs.holds(copy) => {
-                        self.progress.seen.push(Seen::Reads(copy));
+                    Note::StockSeen { stock: 1.., .. } => {
+                        if beliefs.holds(copy) {
+                            self.progress.seen.push(Seen::Reads(copy));
+                        } else if beliefs.read_early(copy) {
+                            self.progress.seen.extend([Seen::Acquired(copy), Seen::Reads(copy)]);
+                        }
                     }
                     Note::OrderPlaced { .. } => self.progress.seen.push(Seen::Ordered(copy)),
                     _ => {}

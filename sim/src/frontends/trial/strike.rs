@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use serde::Serialize;
 
+use super::End;
 use super::bounds::{Bounds, Expiry, SLOW_RIVAL};
 use super::moments::{Aim, Seen};
 use super::trouble::Trouble;
@@ -19,7 +20,7 @@ pub const COPY_RESTARTS_AFTER: Duration = Duration::from_secs(1);
 pub const SERVER_RESTARTS_AFTER: Duration = Duration::from_millis(500);
 
 /// The harm of a fault shows within this time after its end.
-pub const SHOWS_WITHIN: Duration = Duration::from_secs(1);
+const SHOWS_WITHIN: Duration = Duration::from_secs(1);
 
 /// A fault waits at least for this long for the work of the next holder.
 const WORK: Duration = Duration::from_secs(5);
@@ -60,6 +61,12 @@ pub struct Strike {
     pub ended: Option<SimTime>,
     /// The copy gave the lock back before the pause reached it.
     pub is_missed: bool,
+    /// A copy has got the lock since the fault began, maybe after its end.
+    pub has_later_grant: bool,
+    /// The server that had last granted the lock when the fault began.
+    server: Option<String>,
+    /// The stopped copy goes on this long after the next grant, and does not wait for the release.
+    resumes_after: Option<Duration>,
     /// When another copy first waited for the lock.
     wanted: Option<SimTime>,
     has_rival: bool,
@@ -73,21 +80,25 @@ pub struct Strike {
 }
 
 impl Strike {
-    pub const fn new(
+    pub fn new(
         fault: FaultId,
         trouble: Trouble,
         copy: usize,
         aim: Aim,
-        now: SimTime,
+        resumes_after: Option<Duration>,
+        situation: &Situation<'_>,
     ) -> Self {
         Self {
             fault,
             trouble,
             copy,
             aim,
-            began: now,
+            began: situation.now,
             ended: None,
             is_missed: false,
+            has_later_grant: false,
+            server: situation.server.map(str::to_owned),
+            resumes_after,
             wanted: None,
             has_rival: false,
             has_expired: false,
@@ -108,9 +119,23 @@ impl Strike {
         matches!(self.trouble, Trouble::Pause | Trouble::LateWrite) && !self.holds_order()
     }
 
-    /// After the master's death, the last holder has to get the lock anew like every other copy.
+    /// Returns when the stopped copy goes on, if the clock decides that.
+    pub fn resumes_at(&self) -> Option<SimTime> {
+        Some(self.succeeded? + self.resumes_after?)
+    }
+
+    fn is_failover(&self) -> bool {
+        self.trouble == Trouble::Failover
+    }
+
+    /// Whether the copy was using the shop when the fault began.
+    const fn is_at_shop(&self) -> bool {
+        matches!(self.aim, Aim::Read | Aim::Order)
+    }
+
+    /// After a change of master, the last holder has to get the lock anew like every other copy.
     fn is_rival(&self, copy: usize) -> bool {
-        copy != self.copy || self.trouble.kills_master()
+        copy != self.copy || self.trouble.kills_master() || self.is_failover()
     }
 
     /// Whether the lease runs out, because the holder cannot renew it or has not done so.
@@ -125,8 +150,13 @@ impl Strike {
     pub fn see(&mut self, seen: &[Seen], situation: &Situation<'_>) {
         self.has_rival = situation.waiting.iter().any(|copy| self.is_rival(*copy));
         self.wanted = self.wanted.or(self.has_rival.then_some(situation.now));
+        let is_old_master = self.is_failover() && situation.server == self.server.as_deref();
         for seen in seen {
             match *seen {
+                // The old master grants the lock until it learns of the failover.
+                Seen::Acquired(_) if is_old_master => {}
+                // A hold without an order shows nothing: the stock may have run out.
+                Seen::Left(_) if self.is_failover() && self.is_at_shop() => {}
                 Seen::Acquired(copy) if self.is_rival(copy) => {
                     self.successors.insert(copy);
                     self.succeeded.get_or_insert(situation.now);
@@ -156,7 +186,8 @@ impl Strike {
         let patience = match self.trouble {
             Trouble::Crash => return lasted >= COPY_RESTARTS_AFTER,
             Trouble::Restart => return lasted >= SERVER_RESTARTS_AFTER,
-            Trouble::DropConnection | Trouble::Failover => return true,
+            Trouble::DropConnection => return true,
+            Trouble::Failover => bounds.until_moved(expiry),
             Trouble::MasterDies | Trouble::MasterDiesReplicaBehind => bounds.until_replaced(expiry),
             _ if self.lease_ends() => expiry.until_taken(),
             _ => expiry.until_renewed(),
@@ -169,23 +200,33 @@ impl Strike {
         };
         self.is_used
             || self.is_missed
+            || self.resumes_at().is_some_and(|at| at <= now)
             || has_waited
             || lasted >= bounds.longest_fault(expiry)
             || is_alone && lasted >= SHOWS_WITHIN
     }
 
-    /// Returns why the fault says little, if it does. `is_cut_short` says that the run ended right after it.
+    /// Returns why the fault says little, if it does. The run went on for `calm` after it.
     pub fn doubt(
         &self,
-        is_cut_short: bool,
+        end: End,
+        calm: Duration,
         has_fired: bool,
         expiry: Expiry,
         now: SimTime,
     ) -> Option<Inconclusive> {
         let is_alone = self.trouble.ends_by_event() && self.succeeded.is_none();
-        let is_at_shop = self.trouble.ends_by_event() && matches!(self.aim, Aim::Read | Aim::Order);
+        let is_at_shop = self.trouble.ends_by_event() && self.is_at_shop();
+        let has_worked = self.is_used || self.has_read;
+        let longer_run = match end {
+            End::Limit => "Raise `--limit`.",
+            _ if self.is_at_shop() => {
+                "Raise `--stock`, and let each copy order until nothing is left."
+            }
+            _ => "Give the copies more work, so that they go on after the fault.",
+        };
         let must_pass_on = self.lease_ends() && matches!(expiry, Expiry::After(_));
-        let (reason, next_step) = if is_cut_short {
+        let (reason, next_step) = if end != End::AllEnded && calm < SHOWS_WITHIN {
             ("the run ended before it could do harm", "Raise `--limit`.")
         } else if !has_fired {
             (
@@ -212,7 +253,11 @@ impl Strike {
                 "no copy got the lock afterwards",
                 "Let a copy that waits ask again, with a timeout for each command.",
             )
-        } else if is_at_shop && !is_alone && !self.is_used && !self.has_read {
+        } else if self.is_failover() && !has_worked {
+            ("no copy worked with a lock from the new master", longer_run)
+        } else if !self.trouble.ends_by_event() && !self.has_later_grant {
+            ("no copy got the lock afterwards", longer_run)
+        } else if is_at_shop && !is_alone && !has_worked {
             (
                 "the next holder did not use the shop in time",
                 "Let a copy read the stock soon after the grant.",

@@ -9,7 +9,7 @@ use fencepost_faults::show;
 use super::copies::readable;
 use super::doubts::USE_REAL_REDIS;
 use super::{CopyReport, End, Trial};
-use crate::judge::{self, Hold, HoldEnd, Level};
+use crate::judge::{self, Hold, HoldEnd, Level, ViolationKind};
 use crate::report::parts;
 use crate::writing::paint::{PAGE_WIDTH, Painter, label, printable};
 use crate::writing::words;
@@ -101,10 +101,18 @@ fn setting(trial: &Trial) -> String {
 /// Returns the meaning of the trial's level, as a sentence.
 pub fn headline(trial: &Trial) -> &'static str {
     let is_data_judged = trial.outcome.verdict.books.sold > 0 || trial.verification.is_some();
+    let is_only_token =
+        trial.outcome.verdict.kinds().into_iter().eq([ViolationKind::TokenRegression]);
     match trial.level() {
         Level::Holds => "Nothing went wrong.",
         Level::NotJudged => {
             "This run could not have shown every failure, so it says nothing about the lock."
+        }
+        Level::Overlaps if is_only_token && is_data_judged => {
+            "No data was lost, although a token was not higher than an earlier one."
+        }
+        Level::Overlaps if is_only_token => {
+            "A token was not higher than an earlier one. Nothing judged the data."
         }
         Level::Overlaps if is_data_judged => {
             "No data was lost, although the lock did not keep the copies apart."

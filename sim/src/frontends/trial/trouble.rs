@@ -99,6 +99,11 @@ impl Trouble {
         matches!(self, Self::MasterDies | Self::MasterDiesReplicaBehind)
     }
 
+    /// Whether its harm depends on the point of the copy's work at which it begins.
+    pub(super) const fn interrupts_work(self) -> bool {
+        matches!(self, Self::Pause | Self::LateWrite | Self::Crash)
+    }
+
     /// Whether the trouble ends when another copy has had the lock.
     pub(super) const fn ends_by_event(self) -> bool {
         matches!(self, Self::Pause | Self::Partition | Self::Delay | Self::LateWrite)
