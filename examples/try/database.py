@@ -16,7 +16,7 @@ from typing import Any
 
 import redis
 
-STOCK = 20
+STOCK = 30
 
 
 def connect() -> Any:

@@ -25,6 +25,7 @@ from fixtures import REPOSITORY
 
 EXAMPLES = f"{REPOSITORY}/examples/try"
 SELLER = f"python3 {REPOSITORY}/tests/real/gate/seller.py"
+BOOKKEEPER = f"python3 {REPOSITORY}/tests/real/gate/bookkeeper.py"
 ACCEPT = "--accept overlaps"
 OWN = f"{ACCEPT} --setup 'python3 database.py setup' --verify 'python3 database.py verify'"
 CELERY = f"--with redis-server --copies 2 {OWN} -- python3 celery_task.py"
@@ -44,6 +45,12 @@ CASES = [
     ("gate: python-redis-lock", f"{ACCEPT} -- {SELLER} blpop", LOST),
     ("gate: SQLite, plain", f"{OWN} -- python3 database.py plain", LOST),
     ("gate: SQLite, looks", f"{OWN} -- python3 database.py looks", LOST),
+    ("gate: SQLite, token on writes alone", f"{OWN} -- {BOOKKEEPER} token-on-writes", LOST),
+    ("gate: SQLite, early write", f"{OWN} -- {BOOKKEEPER} early", LOST),
+    ("gate: SQLite, two writes", f"{OWN} --faults crash -- {BOOKKEEPER} split", LOST),
+    ("gate: reads before it says acquired", f"{ACCEPT} -- {SELLER} reads-first", LOST),
+    ("gate: token after the read", f"{ACCEPT} --faults late-write -- {SELLER} token reads-first", OPEN),
+    ("gate: SQLite, one write", f"{OWN} --faults crash -- {BOOKKEEPER}", (0, "holds")),
     ("gate: token", f"{ACCEPT} -- {SELLER} token", CURED),
     ("gate: conditional order", f"{ACCEPT} -- {SELLER} take", CURED),
     ("gate: conditional order, no lock", f"--stock 100 -- {SELLER} no-lock", (0, "holds")),
@@ -51,6 +58,8 @@ CASES = [
     ("gate: token, python-redis-lock", f"{ACCEPT} -- {SELLER} blpop token", CURED),
     ("gate: SQLite, token", f"{OWN} -- python3 database.py token", CURED),
     ("gate: nothing judges the data", f"{ACCEPT} --setup 'python3 database.py setup' -- python3 database.py plain", OPEN),
+    ("gate: no grant after a crash", f"--faults crash --limit 8s -- {SELLER} no-lease", OPEN),
+    ("gate: sold out before the failover", f"{ACCEPT} --on sentinel --faults failover -- python3 redis_py.py", OPEN),
     ("gate: different keys", f"--faults none -- {SELLER} own-key take", OPEN),
     ("postgresql: broken", f"{OWN} -- python3 database.py looks", LOST),
     ("postgresql: cured", f"{OWN} -- python3 database.py token", CURED),

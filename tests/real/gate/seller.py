@@ -29,7 +29,7 @@ def new_lock():
         import redis_lock
 
         return redis_lock.Lock(client, "stock", expire=2)
-    return client.lock(f"stock:{os.getpid()}" if has("own-key") else "stock", timeout=2)
+    return client.lock(f"stock:{os.getpid()}" if has("own-key") else "stock", timeout=None if has("no-lease") else 2)
 
 
 left = None
@@ -40,9 +40,11 @@ while left != 0:
         continue
     lock = new_lock()
     lock.acquire()
+    first = int(shop("/stock")) if has("reads-first") else None
     token = f"token={client.incr('token')}" if has("token") or has("token-on-writes") else ""
     say(f"acquired {token}")
     left = int(shop(f"/stock?{token if has('token') else ''}"))
+    left = left if first is None else first
     if left > 0 and (not has("looks") or lock.owned()):
         shop("/take" if has("take") else f"/order?left={left - 1}&{token}", b"")
     say("released")
