@@ -1,7 +1,8 @@
 //! Tells a cure from luck. One run can avoid a violation because its fault hits nothing, because the fault falls on a
 //! harmless moment, because the timing of the buyers hides it, or because the shop no longer works.
 
-use fencepost_faults::{Fault, HOLDER, REQUESTER, Start};
+use fencepost_faults::{Action, Fault, HOLDER, MASTER, REQUESTER, Start};
+use fencepost_models::note::{Freed, Note};
 
 use super::moments::{self, Moment};
 use super::run::limited;
@@ -38,14 +39,17 @@ pub fn check(
     for place in 0..scenario.faults.len() {
         others.moments(&scenario, place)?;
     }
-    for seed in (0..SEEDS).filter(|seed| *seed != scenario.seed) {
-        others.run(&scenario, seed, &format!("With seed {seed}"))?;
+    if let Some(aimed) = at_master(&scenario) {
+        others.run(&aimed, scenario.seed, "If the fault hits the server that has the lock")?;
     }
     for (what, other) in timing::others(began, &scenario) {
         // With another timing, another buyer can be the first to get the lock.
         for seed in std::iter::once(scenario.seed).chain(0..SEEDS_FOR_A_TIMING) {
             others.run(&other, seed, &what)?;
         }
+    }
+    for seed in (0..SEEDS).filter(|seed| *seed != scenario.seed) {
+        others.run(&scenario, seed, &format!("With seed {seed}"))?;
     }
     Ok(others.runs)
 }
@@ -58,6 +62,11 @@ fn still_works(first: &Outcome, outcome: &Outcome) -> Result<(), String> {
     let (old, new) = (first.verdict.kinds(), outcome.verdict.kinds());
     if let Some(harm) = new.difference(&old).find(|kind| Level::of([**kind]) > Level::Overlaps) {
         return Err(format!("Now {}", in_words(*harm)));
+    }
+    // A full Redis refuses the next buyer too, until something makes room.
+    let is_evicted = |note: &Note| matches!(note, Note::Freed { cause: Freed::Evicted, .. });
+    if outcome.run.history.notes().any(|(_, _, note)| is_evicted(note)) {
+        return Err("Redis evicts the lock".to_owned());
     }
     let (old, new) = (first.verdict.books, outcome.verdict.books);
     // A cure may cost time, and so some sales.
@@ -146,6 +155,21 @@ impl Others<'_> {
             None => Ok(()),
         }
     }
+}
+
+/// In a Redis Cluster, the fault of one server can miss the lock's slot. Returns the scenario in which it does not.
+fn at_master(scenario: &Scenario) -> Option<Scenario> {
+    scenario.backend.as_ref().filter(|servers| servers.as_str() == "redis-cluster")?;
+    let nodes = scenario.nodes();
+    let is_server = |name: &str| nodes.iter().any(|it| it.0 == name && it.1 == Role::Server);
+    let mut aimed = scenario.clone();
+    for fault in &mut aimed.faults {
+        let is_of_one = matches!(fault.action.nodes()[..], [node] if is_server(node));
+        if is_of_one && !matches!(fault.action, Action::Failover { .. }) {
+            fault.action = fault.action.renamed(|_| MASTER.to_owned());
+        }
+    }
+    (aimed.faults != scenario.faults).then_some(aimed)
 }
 
 /// The last buyers only read.
