@@ -56,7 +56,12 @@ fn a_dragged_fault_snaps_to_the_read() {
     let browser = open(DESK, &lab);
     assert!(text(&browser, ".player").contains("reads 1"), "the read has a label");
     let [x, y] = middle(&browser, ".bars .grip");
-    browser.drag([x, y], [x - 8, y]);
+    let way = browser.run(
+        "const left = (selector) => document.querySelector(selector).getBoundingClientRect().left;
+         return Math.round(left('.mark.read path') - left('.bars .bar'));",
+    );
+    // The bar ends up a few pixels beside the middle of the mark.
+    browser.drag([x, y], [x + way.as_i64().expect("a whole number"), y]);
     browser.until(&format!("{QUIET} && location.hash.includes('faults.1.when=')"));
     let faults = text(&browser, "#faults ul");
     assert!(faults.contains("right after buyer-1 reads the stock"), "{faults}");

@@ -35,12 +35,13 @@ pub fn check(
         still_hits(began, &first, scenario, outcome)?;
     }
     let mut others = Others { avoids, runs: 0, records: 0 };
-    let scenario = limited(scenario);
-    for place in 0..scenario.faults.len() {
-        others.moments(&scenario, place)?;
-    }
+    let mut scenario = limited(scenario);
     if let Some(aimed) = at_master(&scenario) {
         others.run(&aimed, scenario.seed, "If the fault hits the server that has the lock")?;
+        scenario = aimed;
+    }
+    for place in 0..scenario.faults.len() {
+        others.moments(&scenario, place)?;
     }
     for (what, other) in timing::others(began, &scenario) {
         // With another timing, another buyer can be the first to get the lock.
