@@ -2,7 +2,7 @@
 //! harmless moment, because the timing of the buyers hides it, or because the shop no longer works.
 
 use fencepost_faults::{Action, Fault, HOLDER, MASTER, REQUESTER, Start};
-use fencepost_models::note::{Freed, Note};
+use fencepost_models::note::Note;
 
 use super::moments::{self, Moment};
 use super::run::limited;
@@ -65,9 +65,9 @@ fn still_works(first: &Outcome, outcome: &Outcome) -> Result<(), String> {
         return Err(format!("Now {}", in_words(*harm)));
     }
     // A full Redis refuses the next buyer too, until something makes room.
-    let is_evicted = |note: &Note| matches!(note, Note::Freed { cause: Freed::Evicted, .. });
+    let is_evicted = |note: &Note| matches!(note, Note::KeyEvicted { .. });
     if outcome.run.history.notes().any(|(_, _, note)| is_evicted(note)) {
-        return Err("Redis evicts the lock".to_owned());
+        return Err("Redis still evicts keys".to_owned());
     }
     let (old, new) = (first.verdict.books, outcome.verdict.books);
     // A cure may cost time, and so some sales.
