@@ -243,7 +243,9 @@ impl Exhaust {
         let seed = self.scenario.seed;
         let run = |number| self.scenario(number).run(seed);
         let mut counts = self.hunt.carry_out(run, progress)?;
-        if self.menu.iter().any(|fault| crate::hunt::delays_beyond(fault, self.scenario.duration)) {
+        // The pause that outlasts the lease has to end within the run.
+        let is_too_long = |fault| crate::hunt::delays_beyond(fault, self.scenario.duration);
+        if self.scenario.granted_lease().is_some() && self.menu.iter().any(is_too_long) {
             counts.evidence.iter_mut().for_each(|evidence| evidence.seeds_long_enough = 0);
         }
         let first = counts.first.iter().map(|(kind, number)| (*kind, self.placed(*number)));

@@ -30,6 +30,10 @@ pub fn check(
 ) -> Result<u64, String> {
     let first = limited(began).run_for_verdict(began.seed).map_err(not_judged)?;
     still_works(&first, outcome)?;
+    // Its holders do not count as two holders, and they sell with a conditional update.
+    if scenario.lock.permits() > began.lock.permits().max(1) {
+        return Err("A semaphore lets several buyers in at once".to_owned());
+    }
     // Without a lock there is no holder to miss.
     if scenario.lock.is_lock() {
         still_hits(began, &first, scenario, outcome)?;
