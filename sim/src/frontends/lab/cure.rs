@@ -29,6 +29,16 @@ pub fn check(
     avoids: &[ViolationKind],
 ) -> Result<u64, String> {
     let first = limited(began).run_for_verdict(began.seed).map_err(not_judged)?;
+    // An address can name a task without the fault that the task before it adds.
+    if began.faults.is_empty() && avoids.iter().all(|kind| first.verdict.first(*kind).is_none()) {
+        return Err("The task begins without a fault, so there is nothing to prevent".to_owned());
+    }
+    // Without a fault, such a lease fails under too few seeds for the runs below.
+    let turn = scenario.shop.buyer.work.1.saturating_mul(timing::STEPS_IN_A_LEASE);
+    let is_tight = scenario.granted_lease().is_some_and(|lease| lease < turn);
+    if scenario.faults.is_empty() && is_tight && !scenario.lock.is_renewed() {
+        return Err("The lease leaves a slow buyer no time to spare".to_owned());
+    }
     still_works(&first, outcome)?;
     // Its holders do not count as two holders, and they sell with a conditional update.
     if scenario.lock.permits() > began.lock.permits().max(1) {

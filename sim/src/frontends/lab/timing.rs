@@ -19,7 +19,7 @@ const PACE: [&str; 4] = ["lock", "shop", "network", "judge"];
 const LEAST_GROWTH: Duration = Duration::from_secs(30);
 
 /// A slow buyer takes this part of the lease for each of its three steps, and so ends its turn in time.
-const STEPS_IN_A_LEASE: u32 = 5;
+pub const STEPS_IN_A_LEASE: u32 = 5;
 
 /// Returns variants of a scenario, each with the beginning of a sentence about it. `began` is the scenario at the
 /// beginning of the task.

@@ -107,6 +107,8 @@ fn luck_solves_no_task() {
     assert_eq!(open(&["duration=1s"]), "No cure yet. The shop sells nothing.");
     let slow_poll = open(&["lock.poll=20s"]);
     assert!(slow_poll.starts_with("No cure yet. If each fault is 30 s longer, "), "{slow_poll}");
+    assert_eq!(task("paused-holder", &["task=2"])["is_solved"], false);
+    assert_eq!(task("race", &["lock=set-nx", "lock.ttl=4ms"])["is_solved"], false);
     assert_eq!(task("clocks", &["lock.poll=1s"])["is_solved"], false);
     assert_eq!(task("clocks", &["servers=redis-cluster"])["is_solved"], false);
     let evicts = task("full-memory", &["backend.maxmemory_policy=volatile-lru"]);
