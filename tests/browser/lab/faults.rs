@@ -2,7 +2,7 @@
 
 use fencepost::lab::Start;
 
-use super::{PAUSE, QUIET, assert_no_errors, choose, lab_of, middle, open, text};
+use super::{LOOKED, PAUSE, QUIET, assert_no_errors, choose, lab_of, middle, open, text};
 use crate::driver::Browser;
 use crate::{DESK, RIGHT, number};
 
@@ -26,7 +26,8 @@ fn a_fault_is_dragged_stretched_and_removed() {
 
     let [x, y] = middle(&browser, ".bars .grip");
     browser.drag([x, y], [x + 120, y]);
-    browser.until(&format!("{QUIET} && location.hash.includes('faults.1.at=')"));
+    // The bar settles after the events have loaded, and the count of the seeds can move the chart.
+    browser.until(&format!("{QUIET} && {LOOKED} && location.hash.includes('faults.1.at=')"));
     let (at, length) = fault(&browser);
     assert!(at != "2s" && length == "15s", "{at} {length}");
 

@@ -79,7 +79,7 @@ fn a_fault_stays_with_its_event_when_the_lock_or_the_servers_change() {
     assert!(tied.starts_with("pause holder 3") && tied.contains("anybody's stock-seen"), "{tied}");
     assert_eq!(fault("paused-holder", &[pause, "servers=redis-sentinel"]), tied);
     assert_eq!(fault("paused-holder", &[pause, "lock=zookeeper", "lock=set-nx"]), tied);
-    assert!(fault("late-write", &["lock=zookeeper"]).contains(" at 3s "), "with the buyers");
+    assert!(fault("late-write", &["lock=zookeeper"]).starts_with("hold-message holder"));
     assert!(fault("expiry", &["lock=set-nx"]).contains("key-set"), "Redis still notes it");
     assert!(fault("expiry", &["lock=zookeeper"]).contains("buyer-1's acquiring"));
 }

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use fencepost_faults::{Fault, HOLDER, REQUESTER, Start, Trigger, show};
+use fencepost_faults::{Action, Fault, HOLDER, REQUESTER, Start, Trigger, show};
 use toml_edit::{DocumentMut, Item, TableLike, Value, value};
 
 use super::change::retain_faults;
@@ -12,6 +12,7 @@ use super::moments::{self, Moment};
 use super::run::limited;
 use crate::scenario::{Backend, Scenario};
 use crate::world::Run;
+use crate::world::history::History;
 
 /// What a fault needs to stay with its event.
 enum Tie {
@@ -75,7 +76,10 @@ fn find(before: &Scenario, now: &Scenario, run: &Run, place: usize) -> Option<Ti
         Start::At(at) => {
             let later = (*at + now.opens_after()).saturating_sub(before.opens_after());
             let last = earlier.filter(is_its).last().filter(|_| *at > before.opens_after());
-            let Some(last) = last else { return (later != *at).then_some(Tie::Time(later)) };
+            let Some(last) = last else {
+                let time = (later != *at).then_some(Tie::Time(later));
+                return first_write(fault, history).or(time);
+            };
             last
         }
     };
@@ -92,6 +96,16 @@ fn find(before: &Scenario, now: &Scenario, run: &Run, place: usize) -> Option<Ti
     let trigger = Trigger { after, ..trigger };
     let is_same = !to_holder && fault.start == Start::When(trigger.clone());
     (!is_same).then_some(Tie::Step { trigger, to_holder })
+}
+
+/// A fault that waits from the start for the write of the first holder stays with the first holder.
+fn first_write(fault: &Fault, history: &History) -> Option<Tie> {
+    let Action::HoldMessage { from, message: Some(message), .. } = &fault.action else {
+        return None;
+    };
+    let grant = moments::of(history).find(|moment| moment.own.event == "acquired")?;
+    let is_it = message == "write" && *from == grant.client;
+    is_it.then_some(Tie::Step { trigger: grant.any, to_holder: true })
 }
 
 /// Whether the servers of a scenario note the event.

@@ -120,6 +120,13 @@ fn luck_solves_no_task() {
 }
 
 #[test]
+fn a_late_write_stays_with_the_first_holder_of_another_lock() {
+    assert_eq!(task("late-write", &["lock=zookeeper"])["is_solved"], false);
+    let fenced = task("late-write", &["lock=zookeeper", "shop.fencing=reads-and-writes"]);
+    assert_eq!(fenced["is_solved"], true, "{fenced}");
+}
+
+#[test]
 fn the_first_hint_names_a_choice_of_the_page() {
     let found = answer(json!({"from": "paused-holder"})).unwrap();
     let read = &found["moments"][1];
