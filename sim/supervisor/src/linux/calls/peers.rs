@@ -1,0 +1,195 @@
+//! Tells peers inside the run from peers outside.
+//!
+//! A peer outside answers in real time. Virtual time would race ahead, and the program would see
+//! false time-outs.
+
+use std::collections::BTreeSet;
+use std::ffi::OsStr;
+use std::net::{IpAddr, SocketAddr};
+use std::os::unix::ffi::OsStrExt;
+use std::os::unix::fs::MetadataExt;
+use std::path::Path;
+use std::{fmt, fs};
+
+use super::io::MOST_BUFFERS;
+use super::{Call, Network, Step};
+use crate::Error;
+use crate::linux::Supervisor;
+use crate::linux::table::State;
+
+#[derive(Clone)]
+pub enum Address {
+    /// An IPv4 address that is mapped into IPv6 appears as IPv4.
+    Internet(SocketAddr),
+    /// A path, or a zero byte and an abstract name.
+    Unix(Vec<u8>),
+    Family(i32),
+}
+
+impl Address {
+    pub fn bytes(call: &Call, pointer: u64, length: u64) -> Vec<u8> {
+        let length = (length as u32 as usize).min(size_of::<libc::sockaddr_storage>());
+        call.tracee.read_some(pointer, length)
+    }
+
+    /// Returns `None` if the address names no peer, or names the kernel.
+    pub fn read(call: &Call, pointer: u64, length: u64) -> Option<Self> {
+        if pointer == 0 {
+            return None;
+        }
+        let bytes = Self::bytes(call, pointer, length);
+        let (family, rest) = bytes.split_first_chunk()?;
+        let internet = |ip: IpAddr| {
+            let port = u16::from_be_bytes(*rest.first_chunk()?);
+            Some(Self::Internet(SocketAddr::new(ip.to_canonical(), port)))
+        };
+        match i32::from(u16::from_ne_bytes(*family)) {
+            libc::AF_UNSPEC | libc::AF_NETLINK | libc::AF_ALG => None,
+            libc::AF_INET => internet((*rest.get(2..)?.first_chunk::<4>()?).into()),
+            libc::AF_INET6 => internet((*rest.get(6..)?.first_chunk::<16>()?).into()),
+            libc::AF_UNIX if *rest.first()? == 0 => Some(Self::Unix(rest.to_vec())),
+            libc::AF_UNIX => Some(Self::Unix(rest.split(|&byte| byte == 0).next()?.to_vec())),
+            family => Some(Self::Family(family)),
+        }
+    }
+}
+
+impl fmt::Display for Address {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Internet(address) => address.fmt(out),
+            Self::Unix(name) => out.write_str(&String::from_utf8_lossy(name).replace('\0', "@")),
+            Self::Family(family) => write!(out, "an address of family {family}"),
+        }
+    }
+}
+
+/// The addresses that programs have bound. One stays inside the run after its socket has closed.
+#[derive(Default)]
+pub struct Bound {
+    /// The flag tells UDP from TCP.
+    ports: BTreeSet<(bool, u16, IpAddr)>,
+    /// The device and the inode of each socket file.
+    files: BTreeSet<(u64, u64)>,
+    abstract_names: BTreeSet<Vec<u8>>,
+}
+
+impl Bound {
+    pub fn add(&mut self, call: &Call, address: &Address, datagrams: bool) {
+        match address {
+            Address::Internet(address) => {
+                self.ports.insert((datagrams, address.port(), address.ip()));
+            }
+            Address::Unix(name) if name.starts_with(&[0]) => {
+                self.abstract_names.insert(name.clone());
+            }
+            Address::Unix(path) => self.files.extend(socket_file(call, path)),
+            Address::Family(_) => {}
+        }
+    }
+
+    fn has_port(&self, peer: SocketAddr, datagrams: bool) -> bool {
+        let local = peer.ip().is_loopback() || peer.ip().is_unspecified();
+        self.ports.iter().any(|&(udp, port, ip)| {
+            let reached = ip == peer.ip()
+                || local && ip.is_unspecified()
+                || peer.ip().is_unspecified() && ip.is_loopback();
+            (udp, port) == (datagrams, peer.port()) && reached
+        })
+    }
+}
+
+fn socket_file(call: &Call, path: &[u8]) -> Option<(u64, u64)> {
+    let folder = format!("/proc/{}/cwd", call.tracee.0);
+    let file = fs::metadata(Path::new(&folder).join(OsStr::from_bytes(path))).ok()?;
+    Some((file.dev(), file.ino()))
+}
+
+impl Network {
+    pub(super) fn is_inside(&mut self, call: &Call, address: &Address, datagrams: bool) -> bool {
+        match address {
+            Address::Internet(peer) => {
+                if !self.bound.has_port(*peer, datagrams) {
+                    self.learn_ports(datagrams);
+                }
+                // `localhost` names two addresses, and a client may try the wrong one first.
+                let other = SocketAddr::from(([127, 0, 0, 1], peer.port()));
+                self.bound.has_port(*peer, datagrams)
+                    || peer.is_ipv6()
+                        && peer.ip().is_loopback()
+                        && self.bound.has_port(other, datagrams)
+            }
+            Address::Unix(name) if name.starts_with(&[0]) => {
+                self.bound.abstract_names.contains(name)
+            }
+            // The C library looks for the socket of nscd, which seldom exists.
+            Address::Unix(path) => {
+                socket_file(call, path).is_none_or(|file| self.bound.files.contains(&file))
+            }
+            Address::Family(_) => false,
+        }
+    }
+
+    /// Looks up the ports that the kernel has picked for the programs' sockets.
+    fn learn_ports(&mut self, datagrams: bool) {
+        const LISTENING: &str = "0A";
+        for table in if datagrams { ["udp", "udp6"] } else { ["tcp", "tcp6"] } {
+            let text = fs::read_to_string(format!("/proc/net/{table}")).unwrap_or_default();
+            for line in text.lines().skip(1) {
+                if let [_, local, _, state, _, _, _, _, _, inode, ..] =
+                    line.split_whitespace().collect::<Vec<_>>()[..]
+                    && (datagrams || state == LISTENING)
+                    && inode.parse().is_ok_and(|inode| self.sockets.contains_key(&inode))
+                    && let Some((ip, port)) = parse_local(local)
+                {
+                    self.bound.ports.insert((datagrams, port, ip));
+                }
+            }
+        }
+    }
+}
+
+/// The kernel prints an address as 32-bit words in the processor's byte order.
+fn parse_local(text: &str) -> Option<(IpAddr, u16)> {
+    let (words, port) = text.split_once(':')?;
+    let mut bytes = Vec::new();
+    for start in (0..words.len()).step_by(8) {
+        bytes.extend(u32::from_str_radix(words.get(start..start + 8)?, 16).ok()?.to_ne_bytes());
+    }
+    let ip = match <[u8; 16]>::try_from(&bytes[..]) {
+        Ok(bytes) => IpAddr::from(bytes).to_canonical(),
+        Err(_) => IpAddr::from(*bytes.first_chunk::<4>()?),
+    };
+    Some((ip, u16::from_str_radix(port, 16).ok()?))
+}
+
+impl Supervisor {
+    /// Returns the first receiver of a send that is outside the run.
+    pub(super) fn outside_receiver(&mut self, call: &Call, inode: u64) -> Option<Address> {
+        let [_, messages, count, _, pointer, length] = call.arguments;
+        let header = |index: u64| {
+            let address = messages.wrapping_add(index * size_of::<libc::mmsghdr>() as u64);
+            let (pointer, length) = call.tracee.read_pair(address)?;
+            Address::read(call, pointer, length)
+        };
+        let named = match call.number {
+            libc::SYS_sendto => vec![Address::read(call, pointer, length)],
+            libc::SYS_sendmsg => vec![header(0)],
+            libc::SYS_sendmmsg => (0..count.min(MOST_BUFFERS)).map(header).collect(),
+            _ => vec![None],
+        };
+        let socket = self.network.socket(inode);
+        let (connected, datagrams) = (socket.peer.clone(), socket.datagrams);
+        named
+            .into_iter()
+            .filter_map(|address| address.or_else(|| connected.clone()))
+            .find(|address| !self.network.is_inside(call, address, datagrams))
+    }
+
+    pub(super) fn refuse(&mut self, call: &Call, peer: Address) -> Step {
+        self.threads[call.thread].state = State::Parked;
+        let error = Error::Outside { program: call.program, peer: peer.to_string() };
+        self.programs[call.program.0].failure = Some(error);
+        Step::Done
+    }
+}

@@ -1,0 +1,226 @@
+//! The supervisor's state and its public methods.
+//!
+//! `scheduler` picks a thread, and `stops` follows it until it waits. `calls` decides the effect of
+//! each system call. `family` handles new and ended threads.
+
+mod calls;
+mod clock;
+mod cores;
+mod descriptors;
+mod family;
+mod filter;
+mod ids;
+mod scheduler;
+mod spinning;
+mod start;
+mod stops;
+mod table;
+#[cfg(test)]
+mod tests;
+mod tracee;
+mod watchdog;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::marker::PhantomData;
+use std::os::fd::BorrowedFd;
+use std::process::{Command, ExitStatus};
+use std::time::Duration;
+
+use rand_chacha::ChaCha8Rng;
+use rand_chacha::rand_core::SeedableRng;
+
+use self::calls::{Network, Output};
+use self::clock::{Clock, Nanos, nanos};
+use self::cores::Pinned;
+use self::ids::Ids;
+use self::scheduler::Round;
+use self::spinning::Patience;
+pub use self::start::probe;
+use self::table::{Pid, Process, Program, Threads};
+use self::watchdog::Watchdog;
+use crate::{Error, ProgramId};
+
+/// Runs programs in one virtual time.
+///
+/// A thread may have one supervisor at a time, and a process may have many such threads. Dropping
+/// the supervisor kills and reaps all its programs.
+pub struct Supervisor {
+    seed: u64,
+    wall_clock: Nanos,
+    now: Nanos,
+    /// Draws the next thread.
+    order: ChaCha8Rng,
+    programs: Vec<Program>,
+    processes: BTreeMap<Pid, Process>,
+    threads: Threads,
+    /// New threads whose first stop has arrived before the event of their parent.
+    newborn: BTreeSet<Pid>,
+    ids: Ids,
+    network: Network,
+    round: Round,
+    /// A program may have released a file lock or another lock of the kernel.
+    unlocked: bool,
+    /// Counts futex waits, so that a wake finds the oldest.
+    futex_waits: u64,
+    unrepeatable: BTreeSet<String>,
+    patience: Patience,
+    watchdog: Watchdog,
+    _pinned: Pinned,
+    /// The kernel accepts ptrace calls only from the thread that has attached.
+    _not_send: PhantomData<*const ()>,
+}
+
+impl Supervisor {
+    /// `wall_clock` is the time since 1970 at virtual time zero.
+    ///
+    /// The calling thread and all programs stay on one core until the supervisor is dropped. `core`
+    /// is an index into the cores that the thread may use, modulo their number. `None` takes the
+    /// core on which the thread runs now. Programs always see one core.
+    pub fn new(seed: u64, wall_clock: Duration, core: Option<usize>) -> Result<Self, Error> {
+        // The watchdog starts first, so that it may use any core.
+        let watchdog = Watchdog::start()?;
+        Ok(Self {
+            seed,
+            wall_clock: nanos(wall_clock),
+            now: 0,
+            order: ChaCha8Rng::seed_from_u64(seed),
+            programs: Vec::new(),
+            processes: BTreeMap::new(),
+            threads: Threads::default(),
+            newborn: BTreeSet::new(),
+            ids: Ids::new(),
+            network: Network::default(),
+            round: Round::default(),
+            unlocked: false,
+            futex_waits: 0,
+            unrepeatable: BTreeSet::new(),
+            patience: Patience::default(),
+            watchdog,
+            _pinned: Pinned::to(core)?,
+            _not_send: PhantomData,
+        })
+    }
+
+    /// Starts a program in a session of its own. It runs no instruction before [`run`](Self::run).
+    ///
+    /// `command` gives the program, its arguments, its folder and changes to the environment. The
+    /// program reads from `/dev/null` and prints to `output`. It has no other descriptor of this
+    /// process. `ports` maps ports of 127.0.0.1, as the program sees them, to the real ports of the
+    /// caller's listeners. The caller must set `TCP_NODELAY` on its side of these connections.
+    ///
+    /// A program that does not exist gives [`io::ErrorKind::NotFound`].
+    pub fn start(
+        &mut self,
+        command: &Command,
+        output: BorrowedFd<'_>,
+        ports: &[(u16, u16)],
+    ) -> io::Result<ProgramId> {
+        let id = ProgramId(self.programs.len());
+        let printed = Output::new(output)?;
+        let tracee = start::launch(command, output)?;
+        let mut random = ChaCha8Rng::seed_from_u64(self.seed);
+        // Stream 0 draws the order of threads.
+        random.set_stream(id.0 as u64 + 1);
+        self.programs.push(Program {
+            first: tracee.0,
+            status: None,
+            paused: false,
+            stale: false,
+            effort: 0,
+            computed: Duration::ZERO,
+            clock: Clock::new(self.wall_clock),
+            random,
+            ports: ports.to_vec(),
+            listens: false,
+            output: printed,
+            failure: None,
+        });
+        self.adopt(id, tracee);
+        Ok(id)
+    }
+
+    /// The virtual time.
+    pub fn now(&self) -> Duration {
+        Duration::from_nanos(self.now.unsigned_abs())
+    }
+
+    /// Runs threads and jumps to their deadlines, up to the virtual time `until`.
+    ///
+    /// It returns earlier if a program has ended or has done something that the caller can see: on
+    /// a routed port, on a Unix socket that it listens on, or on its output. It also returns after
+    /// a fixed number of system calls, and after a few real seconds. With `until` equal to
+    /// [`now`](Self::now), it runs the threads that are ready. Threads whose deadline is `until`
+    /// run too. Further calls with an earlier `until` do not change the history.
+    pub fn run(&mut self, until: Duration) -> Result<(), Error> {
+        self.schedule(nanos(until))
+    }
+
+    /// Lets the threads that wait for I/O try once more: those of one program, or of all.
+    ///
+    /// The caller does this after it has written, read, connected or closed something.
+    pub fn notify(&mut self, program: Option<ProgramId>) {
+        match program {
+            Some(program) => self.programs[program.0].stale = true,
+            None => self.programs.iter_mut().for_each(|program| program.stale = true),
+        }
+    }
+
+    /// Stops all threads of a program. Its clocks go on, as under SIGSTOP.
+    pub fn pause(&mut self, program: ProgramId) {
+        self.programs[program.0].paused = true;
+    }
+
+    /// Ends a pause.
+    pub fn resume(&mut self, program: ProgramId) {
+        self.programs[program.0].paused = false;
+    }
+
+    /// Sends SIGKILL to all processes of a program, and reaps them.
+    pub fn kill(&mut self, program: ProgramId) {
+        self.kill_processes(program);
+        // This fails only if the processes are gone already.
+        let _ = self.reap();
+    }
+
+    /// Says how the first process has ended. The supervisor kills its descendants at that moment.
+    pub fn status(&self, program: ProgramId) -> Option<ExitStatus> {
+        self.programs[program.0].status
+    }
+
+    /// The real CPU time that the program's processes have used outside the kernel, in steps of
+    /// 10 ms. It includes the processes that have ended.
+    pub fn computed(&self, program: ProgramId) -> Duration {
+        let alive = self.processes.iter().filter(|(_, process)| process.program == program);
+        let alive = alive.map(|(&pid, _)| tracee::Tracee(pid).user_time());
+        alive.fold(self.programs[program.0].computed, Duration::saturating_add)
+    }
+
+    /// Steps the wall clock of a program. Absolute waits on that clock follow the step. Monotonic
+    /// clocks do not move.
+    pub fn step_clock(&mut self, program: ProgramId, nanoseconds: i64) {
+        self.programs[program.0].clock.step(nanoseconds);
+    }
+
+    /// Lets all clocks of a program run `ppm` parts per million faster than virtual time, also for
+    /// waits in progress. A negative value is slower. The lowest value is -999,999.
+    pub fn set_clock_rate(&mut self, program: ProgramId, ppm: i64) {
+        self.programs[program.0].clock.set_rate(self.now, ppm);
+    }
+
+    /// Has one sentence for each reason why the same seed may give another run. It is usually empty.
+    pub fn unrepeatable(&self) -> Vec<String> {
+        self.unrepeatable.iter().cloned().collect()
+    }
+}
+
+impl Drop for Supervisor {
+    fn drop(&mut self) {
+        for program in 0..self.programs.len() {
+            self.kill(ProgramId(program));
+        }
+        for &pid in &self.newborn {
+            tracee::Tracee(pid).kill_and_reap();
+        }
+    }
+}

@@ -1,0 +1,180 @@
+//! Picks the next thread, and moves virtual time when no thread is ready.
+
+use std::mem;
+use std::time::Duration;
+
+use rand_chacha::rand_core::RngCore;
+
+use super::Supervisor;
+use super::clock::Nanos;
+use super::table::{Awaited, Next, State, Thread, ThreadId};
+use crate::Error;
+
+/// `run` returns after this many calls, even if threads are still ready.
+const CALLS_IN_A_RUN: u32 = 5_000;
+
+/// The progress of `run`. It survives a return that real time has forced, so that the programs do
+/// not notice such a return.
+#[derive(Default)]
+pub struct Round {
+    pub calls: u32,
+    pub calls_in_turn: u32,
+    /// A program has done something that the caller can see.
+    pub visible: bool,
+    /// Real time has cut this thread's turn short.
+    pub unfinished: Option<ThreadId>,
+    /// Real time has forced the last return.
+    overdue: bool,
+    /// The real time that earlier calls of `run` have spent since the last jump.
+    stood_still: Duration,
+}
+
+impl Supervisor {
+    pub(super) fn schedule(&mut self, until: Nanos) -> Result<(), Error> {
+        self.watchdog.begin_run();
+        let began = self.now;
+        if !mem::take(&mut self.round.overdue) {
+            (self.round.calls, self.round.visible) = (0, false);
+            for program in &mut self.programs {
+                program.stale |= program.output.renew();
+            }
+            // The caller may have resumed a program or stepped its clock.
+            self.wake_expired();
+        }
+        let mut last = None;
+        loop {
+            if let Some(error) = self.programs.iter_mut().find_map(|it| it.failure.take()) {
+                return Err(error);
+            }
+            if self.round.calls >= CALLS_IN_A_RUN && self.round.unfinished.is_none() {
+                break;
+            }
+            if self.watchdog.overdue() {
+                self.round.overdue = true;
+                if self.round.visible {
+                    self.note(
+                        "A program has computed for seconds between a write and its next wait.",
+                    );
+                }
+                break;
+            }
+            if let Some(thread) = self.pick() {
+                last = Some(self.threads[thread].program);
+                self.take_turn(thread)?;
+            } else if !self.settle_sleepers()? && !self.wake_stale() {
+                let next = self.next_deadline();
+                if next > self.now && (self.round.visible || self.now >= until) {
+                    break;
+                }
+                self.jump(next.min(until).max(self.now));
+                if !self.wake_expired() && self.now == Nanos::MAX {
+                    break;
+                }
+            }
+        }
+        if self.now > began {
+            self.round.stood_still = Duration::ZERO;
+        } else if let Some(program) = last {
+            self.round.stood_still += self.watchdog.run_time();
+            if self.round.stood_still > self.patience.standstill {
+                let seconds = mem::take(&mut self.round.stood_still).as_secs();
+                let cause = format!("has computed for {seconds} s without letting time pass");
+                return Err(Error::Stuck { program, cause });
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn note(&mut self, sentence: &str) {
+        self.unrepeatable.insert(sentence.to_owned());
+    }
+
+    fn may_run(&self, thread: &Thread) -> bool {
+        !thread.stopped && !self.programs[thread.program.0].paused
+    }
+
+    fn pick(&mut self) -> Option<ThreadId> {
+        let is_ready = |it: &Thread| matches!(it.state, State::Ready(_)) && self.may_run(it);
+        let unfinished = self.round.unfinished;
+        if unfinished.and_then(|id| self.threads.get(id)).is_some_and(is_ready) {
+            return self.round.unfinished.take();
+        }
+        let mut ready = Vec::new();
+        for (id, thread) in self.threads.iter() {
+            if is_ready(thread) {
+                if thread.urgent {
+                    ready = vec![id];
+                    break;
+                }
+                ready.push(id);
+            }
+        }
+        (self.round.unfinished, self.round.calls_in_turn) = (None, 0);
+        match ready.len() {
+            0 | 1 => ready.pop(),
+            count => Some(ready[self.order.next_u32() as usize % count]),
+        }
+    }
+
+    /// Lets the threads try again whose descriptors or locks may have changed.
+    pub(super) fn wake_stale(&mut self) -> bool {
+        let unlocked = mem::take(&mut self.unlocked);
+        if !unlocked && !self.programs.iter().any(|program| program.stale) {
+            return false;
+        }
+        let mut woken = false;
+        for thread in self.threads.iter_mut() {
+            let retries = match thread.state {
+                State::Waiting(Awaited::Io, _) => self.programs[thread.program.0].stale,
+                State::Waiting(Awaited::Lock, _) => unlocked,
+                _ => false,
+            };
+            if retries {
+                thread.state = State::Ready(Next::Resume);
+                woken = true;
+            }
+        }
+        self.programs.iter_mut().for_each(|program| program.stale = false);
+        woken
+    }
+
+    fn next_deadline(&self) -> Nanos {
+        let mut next = self.next_timer();
+        for (_, thread) in self.threads.iter() {
+            if let State::Waiting(_, Some(deadline)) = thread.state
+                && self.may_run(thread)
+            {
+                next = next.min(self.programs[thread.program.0].clock.due(self.now, deadline));
+            }
+        }
+        next
+    }
+
+    fn jump(&mut self, to: Nanos) {
+        // The count starts again here, whether or not `run` returns at this time.
+        self.round.calls = 0;
+        self.rest(to);
+        self.now = to;
+    }
+
+    pub(super) fn wake_expired(&mut self) -> bool {
+        let mut woken = false;
+        for thread in self.threads.iter_mut() {
+            let program = &self.programs[thread.program.0];
+            if let State::Waiting(awaited, Some(deadline)) = thread.state
+                && !program.paused
+                && !thread.stopped
+                && program.clock.left(self.now, deadline) == 0
+            {
+                thread.state = State::Ready(match awaited {
+                    Awaited::Time { .. } => Next::Answer(0),
+                    Awaited::Futex(_) => Next::Answer(-i64::from(libc::ETIMEDOUT)),
+                    Awaited::Delay(next) => next,
+                    _ => Next::Resume,
+                });
+                woken = true;
+            }
+        }
+        self.fire_timers() || woken
+    }
+}

@@ -1,0 +1,212 @@
+//! Lets time pass for threads that do not wait.
+//!
+//! Computing takes no virtual time. So a thread that spins until something happens would stop the
+//! clock for ever. The rules for calls depend on counts alone, and repeat in each run.
+
+use std::io;
+use std::time::Duration;
+
+use super::Supervisor;
+use super::calls::{Call, is_restart};
+use super::clock::{MICROSECOND, Nanos, nanos};
+use super::table::{Awaited, Next, State, ThreadId};
+use super::tracee::{Stop, Tracee};
+use super::watchdog::{Finding, LONGEST_HANG, SHORTEST_QUOTA};
+use crate::Error;
+
+/// After this many calls, the scheduler picks a thread again.
+const CALLS_IN_A_TURN: u32 = 100;
+/// More clock reads in a row are a loop on the clock.
+const FREE_READS: u32 = 1_000;
+/// The effort of a call. A call on a file counts as 1, because a large program makes very many of
+/// them while it starts.
+const CALL: i64 = 8;
+/// A program that makes more calls without idle time is spinning.
+const FREE_EFFORT: i64 = 30_000 * CALL;
+/// The delay doubles with each such amount of further effort.
+const DOUBLING: i64 = 2_000 * CALL;
+/// The idle time that makes up for one unit of effort.
+const RECOVERY: Nanos = MICROSECOND;
+/// Delays grow from 1 µs to about 1 ms.
+const DOUBLINGS: i64 = 10;
+
+/// The limits in real time.
+pub struct Patience {
+    /// A thread that uses more CPU time without a call starts to take virtual time.
+    pub free: Duration,
+    /// A thread that uses more CPU time without a call is stuck.
+    pub computing: Duration,
+    /// Programs that keep virtual time from moving for longer are stuck.
+    pub standstill: Duration,
+}
+
+impl Default for Patience {
+    fn default() -> Self {
+        let [free, computing, standstill] = [2, 10, 60].map(Duration::from_secs);
+        Self { free, computing, standstill }
+    }
+}
+
+fn delay(doublings: i64) -> Nanos {
+    MICROSECOND << doublings.min(DOUBLINGS)
+}
+
+impl Supervisor {
+    /// Counts a call. Returns the state in which the thread must wait before it makes the call.
+    pub(super) fn hold_back(&mut self, call: &Call) -> Option<State> {
+        self.round.calls += 1;
+        self.round.calls_in_turn += 1;
+        let effort = if self.is_on_file(call) { 1 } else { CALL };
+        let program = &mut self.programs[call.program.0];
+        program.effort = (program.effort + effort).min(FREE_EFFORT + (DOUBLINGS + 1) * DOUBLING);
+        let thread = &mut self.threads[call.thread];
+        thread.computed = Duration::ZERO;
+        match call.number {
+            libc::SYS_clock_gettime | libc::SYS_gettimeofday | libc::SYS_time => {
+                thread.reads = thread.reads.saturating_add(1);
+            }
+            libc::SYS_sched_yield => thread.yields = thread.yields.saturating_add(1),
+            _ => (thread.reads, thread.yields) = (0, 0),
+        }
+        let doublings = [
+            (call.number == libc::SYS_sched_yield).then(|| i64::from(thread.yields / 8)),
+            thread.reads.checked_sub(FREE_READS).map(|reads| i64::from(reads / 50)),
+            (program.effort > FREE_EFFORT).then(|| (program.effort - FREE_EFFORT) / DOUBLING),
+        ];
+        if let Some(doublings) = doublings.into_iter().flatten().max() {
+            let deadline = program.clock.after(self.now, delay(doublings));
+            return Some(State::Waiting(Awaited::Delay(Next::Enter), Some(deadline)));
+        }
+        if self.round.calls_in_turn >= CALLS_IN_A_TURN {
+            // The thread may be spinning until one of these has run.
+            self.wake_stale();
+            self.wake_expired();
+        } else if self.watchdog.overdue() {
+            self.round.unfinished = Some(call.thread);
+        } else {
+            return None;
+        }
+        Some(State::Ready(Next::Enter))
+    }
+
+    /// The supervisor has carried out an instruction that reads the clock. A thread can spin on it.
+    pub(super) fn after_instruction(&mut self, id: ThreadId) {
+        self.round.calls += 1;
+        let thread = &mut self.threads[id];
+        thread.reads = thread.reads.saturating_add(1);
+        match thread.reads.checked_sub(FREE_READS) {
+            Some(reads) => {
+                let clock = &self.programs[thread.program.0].clock;
+                let deadline = clock.after(self.now, delay((reads / 50).into()));
+                thread.state = State::Waiting(Awaited::Delay(Next::Resume), Some(deadline));
+            }
+            None => self.proceed(id, 0),
+        }
+    }
+
+    /// Virtual time is about to jump. Programs without a delayed thread are idle for that time.
+    pub(super) fn rest(&mut self, until: Nanos) {
+        let recovered = until / RECOVERY - self.now / RECOVERY;
+        for (index, program) in self.programs.iter_mut().enumerate() {
+            let spins = program.effort > FREE_EFFORT
+                && self.threads.iter().any(|(_, thread)| {
+                    thread.program.0 == index
+                        && matches!(thread.state, State::Waiting(Awaited::Delay(_), _))
+                });
+            if !spins || program.paused {
+                program.effort = (program.effort - recovered).max(0);
+            }
+        }
+    }
+
+    /// The CPU time after which the watchdog stops a thread.
+    pub(super) fn quota(&self, computed: Duration) -> Duration {
+        self.patience.free.saturating_sub(computed).max(SHORTEST_QUOTA)
+    }
+
+    /// Handles the stop that the watchdog has caused.
+    pub(super) fn on_finding(&mut self, id: ThreadId, finding: Finding) {
+        let thread = &mut self.threads[id];
+        let program = thread.program;
+        match finding {
+            Finding::Computed(spent) => {
+                thread.computed += spent;
+                if thread.computed >= self.patience.computing {
+                    let seconds = self.patience.computing.as_secs();
+                    self.give_up(id, format!("has computed for {seconds} s without a system call"));
+                } else if thread.computed >= self.patience.free {
+                    // More virtual time than CPU time could let a lease end that would really hold.
+                    let span = nanos(SHORTEST_QUOTA);
+                    let deadline = self.programs[program.0].clock.after(self.now, span);
+                    thread.state = State::Waiting(Awaited::Delay(Next::Resume), Some(deadline));
+                    self.note("A thread has computed for seconds without a system call.");
+                } else {
+                    thread.state = State::Ready(Next::Resume);
+                    self.round.unfinished = Some(id);
+                }
+            }
+            Finding::Asleep => {
+                let Some(mut registers) = thread.tracee.registers() else { return };
+                if registers.rax as i64 == -i64::from(libc::EINTR) {
+                    registers.rax = super::calls::RESTART_WITHOUT_HANDLER as u64;
+                    thread.tracee.set_registers(registers);
+                }
+                let sleeps = is_restart(registers.rax as i64);
+                if sleeps {
+                    thread.state = State::Asleep;
+                }
+                thread.tracee.resume(sleeps, 0);
+                let number = registers.orig_rax;
+                self.note(&format!("A thread has slept in the kernel, in system call {number}."));
+            }
+            Finding::Hung => {
+                let cause = format!("has hung in the kernel for {} s", LONGEST_HANG.as_secs());
+                self.programs[program.0].failure = Some(Error::Stuck { program, cause });
+            }
+        }
+    }
+
+    pub(super) fn give_up(&mut self, id: ThreadId, cause: String) {
+        let program = self.threads[id].program;
+        self.threads[id].state = State::Parked;
+        self.programs[program.0].failure = Some(Error::Stuck { program, cause });
+    }
+
+    /// Handles a stop of a thread that was left to sleep in the kernel.
+    pub(super) fn on_sleeper(&mut self, id: ThreadId, stop: Stop) {
+        let thread = &mut self.threads[id];
+        let tracee = thread.tracee;
+        let at_entry = || tracee.registers().is_some_and(|it| it.rax as i32 == -libc::ENOSYS);
+        match stop {
+            Stop::Signal(libc::SIGSTOP) => tracee.resume(true, 0),
+            Stop::Signal(signal) => thread.state = State::Ready(Next::Deliver(signal)),
+            Stop::Exit if !at_entry() => {
+                thread.state = State::Ready(Next::Resume);
+                self.notify(None);
+            }
+            _ => tracee.resume(true, 0),
+        }
+    }
+
+    /// Waits until each thread that was left in the kernel sleeps or has stopped. Returns whether
+    /// one has stopped.
+    pub(super) fn settle_sleepers(&mut self) -> io::Result<bool> {
+        let asleep = self.threads.iter().filter(|(_, it)| matches!(it.state, State::Asleep));
+        let sleepers: Vec<Tracee> = asleep.map(|(_, thread)| thread.tracee).collect();
+        for tracee in sleepers {
+            loop {
+                match tracee.activity() {
+                    Some(('S', _)) => break,
+                    Some(('R' | 'D', _)) if self.watchdog.overdue() => return Ok(true),
+                    Some(('R' | 'D', _)) => std::thread::yield_now(),
+                    _ => {
+                        self.follow(None)?;
+                        self.reap()?;
+                        return Ok(true);
+                    }
+                }
+            }
+        }
+        Ok(false)
+    }
+}

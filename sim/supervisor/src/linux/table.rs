@@ -1,0 +1,218 @@
+//! The records of programs, processes and threads.
+
+use std::collections::BTreeMap;
+use std::ops::{Index, IndexMut};
+use std::process::ExitStatus;
+use std::time::Duration;
+
+use rand_chacha::ChaCha8Rng;
+
+use super::calls::{Call, Exit, FutexWait, Output, Repeat, Timer, TimerFd};
+use super::clock::{Clock, Deadline};
+use super::descriptors::Descriptor;
+use super::tracee::Tracee;
+use crate::{Error, ProgramId};
+
+/// The id of a process or a thread.
+pub type Pid = libc::pid_t;
+
+pub struct Program {
+    pub first: Pid,
+    pub status: Option<ExitStatus>,
+    pub paused: bool,
+    /// Its threads that wait for I/O must try once more.
+    pub stale: bool,
+    /// Grows with each call and shrinks with idle time. See `spinning`.
+    pub effort: i64,
+    /// The real CPU time of its processes that have ended.
+    pub computed: Duration,
+    pub clock: Clock,
+    pub random: ChaCha8Rng,
+    /// Pairs of the port that the program sees and the real one.
+    pub ports: Vec<(u16, u16)>,
+    /// It has bound a Unix socket, to which the caller may connect.
+    pub listens: bool,
+    pub output: Output,
+    /// The next `run` returns this.
+    pub failure: Option<Error>,
+}
+
+pub struct Process {
+    pub program: ProgramId,
+    pub parent: Pid,
+    /// The kernel is ending all its threads.
+    pub dying: bool,
+    /// Its real CPU time when it last seemed about to end.
+    pub computed: Duration,
+    pub descriptors: BTreeMap<i32, Descriptor>,
+    pub alarm: Timer,
+    pub timer_fds: BTreeMap<i32, TimerFd>,
+    /// The bytes of address space that `mmap` has given out.
+    pub mapped: u64,
+    /// It has a dynamic loader.
+    pub dynamic: bool,
+}
+
+impl Process {
+    pub fn new(program: ProgramId, parent: Pid) -> Self {
+        Self {
+            program,
+            parent,
+            dying: false,
+            computed: Duration::ZERO,
+            descriptors: BTreeMap::new(),
+            alarm: Timer::default(),
+            timer_fds: BTreeMap::new(),
+            mapped: 0,
+            dynamic: false,
+        }
+    }
+
+    pub fn begin_to_die(&mut self, pid: Pid) {
+        (self.dying, self.computed) = (true, Tracee(pid).user_time());
+    }
+}
+
+/// Counts threads in the order of their creation. Real ids have another order in each run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct ThreadId(u64);
+
+pub struct Thread {
+    pub tracee: Tracee,
+    pub process: Pid,
+    pub program: ProgramId,
+    pub state: State,
+    /// The call at whose entry the thread is held.
+    pub call: Option<Call>,
+    /// The work at the exit of the call that the kernel is running.
+    pub exit: Option<Exit>,
+    /// The thread's next call is the repetition of one that had to wait.
+    pub repeat: Option<Repeat>,
+    /// A signal may have arrived since the thread last waited.
+    pub signalled: bool,
+    /// It runs before all others, because Linux gives a process's signals to its main thread.
+    pub urgent: bool,
+    /// A program has sent SIGSTOP to its process.
+    pub stopped: bool,
+    /// The clock reads and the yields since its last other call.
+    pub reads: u32,
+    pub yields: u32,
+    /// The CPU time since its last call, as far as the watchdog has measured it.
+    pub computed: Duration,
+}
+
+pub enum State {
+    Ready(Next),
+    Running,
+    Waiting(Awaited, Option<Deadline>),
+    /// It sleeps in the kernel, in a call that the supervisor does not know.
+    Asleep,
+    /// It never runs again.
+    Parked,
+}
+
+/// The first step of a thread's next turn.
+#[derive(Clone, Copy)]
+pub enum Next {
+    Resume,
+    /// Resume with this signal.
+    Deliver(i32),
+    /// Handle the call at whose entry it is held.
+    Enter,
+    Answer(i64),
+    /// Leave the call, take any signals, and repeat the call if no handler has run.
+    TakeSignals(Repeat),
+}
+
+#[derive(Clone, Copy)]
+pub enum Awaited {
+    /// A sleep, held at its entry. A signal makes it write the time left to this address.
+    Time {
+        left: u64,
+    },
+    /// Held at the entry of the call.
+    Futex(FutexWait),
+    /// The thread was spinning, and must let time pass.
+    Delay(Next),
+    /// The child of a `vfork` must execute a program or end.
+    Child(Pid),
+    /// The remaining kinds are held at the exit of a call, and repeat it when they resume.
+    Io,
+    Lock,
+    Signal,
+}
+
+#[derive(Default)]
+pub struct Threads {
+    all: BTreeMap<ThreadId, Box<Thread>>,
+    by_tid: BTreeMap<Pid, ThreadId>,
+    created: u64,
+}
+
+impl Threads {
+    pub fn add(&mut self, tracee: Tracee, process: Pid, program: ProgramId) -> ThreadId {
+        let id = ThreadId(self.created);
+        self.created += 1;
+        let thread = Thread {
+            tracee,
+            process,
+            program,
+            state: State::Ready(Next::Resume),
+            call: None,
+            exit: None,
+            repeat: None,
+            signalled: false,
+            urgent: false,
+            stopped: false,
+            reads: 0,
+            yields: 0,
+            computed: Duration::ZERO,
+        };
+        self.all.insert(id, Box::new(thread));
+        self.by_tid.insert(tracee.0, id);
+        id
+    }
+
+    pub fn find(&self, tid: Pid) -> Option<ThreadId> {
+        self.by_tid.get(&tid).copied()
+    }
+
+    pub fn get(&self, id: ThreadId) -> Option<&Thread> {
+        self.all.get(&id).map(|thread| &**thread)
+    }
+
+    pub fn remove(&mut self, tid: Pid) -> Option<Box<Thread>> {
+        self.all.remove(&self.by_tid.remove(&tid)?)
+    }
+
+    /// A thread that executes a program takes the place and the id of the main thread.
+    pub fn promote(&mut self, tid: Pid, pid: Pid) {
+        if let Some(id) = self.by_tid.remove(&tid) {
+            self.remove(pid);
+            self.by_tid.insert(pid, id);
+            self[id].tracee = Tracee(pid);
+        }
+    }
+
+    pub fn iter(&self) -> impl Iterator<Item = (ThreadId, &Thread)> {
+        self.all.iter().map(|(id, thread)| (*id, &**thread))
+    }
+
+    pub fn iter_mut(&mut self) -> impl Iterator<Item = &mut Box<Thread>> {
+        self.all.values_mut()
+    }
+}
+
+impl Index<ThreadId> for Threads {
+    type Output = Thread;
+
+    fn index(&self, id: ThreadId) -> &Thread {
+        &self.all[&id]
+    }
+}
+
+impl IndexMut<ThreadId> for Threads {
+    fn index_mut(&mut self, id: ThreadId) -> &mut Thread {
+        self.all.get_mut(&id).expect("the supervisor handles only threads in its table")
+    }
+}

@@ -1,0 +1,69 @@
+//! The interface on platforms that have no supervisor.
+
+use std::convert::Infallible;
+use std::io;
+use std::marker::PhantomData;
+use std::os::fd::BorrowedFd;
+use std::process::{Command, ExitStatus};
+use std::time::Duration;
+
+use crate::{Error, ProgramId};
+
+fn unavailable() -> Error {
+    Error::Unavailable("virtual time needs Linux on x86-64".to_owned())
+}
+
+/// Always fails on this platform.
+pub fn probe() -> Result<(), Error> {
+    Err(unavailable())
+}
+
+/// No value of this type exists on this platform.
+pub struct Supervisor(Infallible, PhantomData<*const ()>);
+
+impl Supervisor {
+    pub fn new(_: u64, _: Duration, _: Option<usize>) -> Result<Self, Error> {
+        Err(unavailable())
+    }
+
+    pub fn start(
+        &mut self,
+        _: &Command,
+        _: BorrowedFd<'_>,
+        _: &[(u16, u16)],
+    ) -> io::Result<ProgramId> {
+        match self.0 {}
+    }
+
+    pub fn now(&self) -> Duration {
+        match self.0 {}
+    }
+
+    pub fn run(&mut self, _: Duration) -> Result<(), Error> {
+        match self.0 {}
+    }
+
+    pub fn notify(&mut self, _: Option<ProgramId>) {}
+
+    pub fn pause(&mut self, _: ProgramId) {}
+
+    pub fn resume(&mut self, _: ProgramId) {}
+
+    pub fn kill(&mut self, _: ProgramId) {}
+
+    pub fn status(&self, _: ProgramId) -> Option<ExitStatus> {
+        match self.0 {}
+    }
+
+    pub fn computed(&self, _: ProgramId) -> Duration {
+        match self.0 {}
+    }
+
+    pub fn step_clock(&mut self, _: ProgramId, _: i64) {}
+
+    pub fn set_clock_rate(&mut self, _: ProgramId, _: i64) {}
+
+    pub fn unrepeatable(&self) -> Vec<String> {
+        match self.0 {}
+    }
+}
