@@ -7,6 +7,7 @@ use rand_chacha::rand_core::RngCore;
 
 use super::Supervisor;
 use super::clock::Nanos;
+use super::spinning::spelled;
 use super::table::{Awaited, Next, State, Thread, ThreadId};
 use crate::Error;
 
@@ -77,8 +78,9 @@ impl Supervisor {
         } else if let Some(program) = last {
             self.round.stood_still += self.watchdog.run_time();
             if self.round.stood_still > self.patience.standstill {
-                let seconds = mem::take(&mut self.round.stood_still).as_secs();
-                let cause = format!("has computed for {seconds} s without letting time pass");
+                self.round.stood_still = Duration::ZERO;
+                let limit = spelled(self.patience.standstill);
+                let cause = format!("has computed for {limit} without letting time pass");
                 return Err(Error::Stuck { program, cause });
             }
         }

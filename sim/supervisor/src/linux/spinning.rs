@@ -47,6 +47,13 @@ impl Default for Patience {
     }
 }
 
+pub fn spelled(limit: Duration) -> String {
+    match limit.as_secs() {
+        0 => format!("{} ms", limit.as_millis()),
+        seconds => format!("{seconds} s"),
+    }
+}
+
 fn delay(doublings: i64) -> Nanos {
     MICROSECOND << doublings.min(DOUBLINGS)
 }
@@ -132,8 +139,11 @@ impl Supervisor {
             Finding::Computed(spent) => {
                 thread.computed += spent;
                 if thread.computed >= self.patience.computing {
-                    let seconds = self.patience.computing.as_secs();
-                    self.give_up(id, format!("has computed for {seconds} s without a system call"));
+                    let limit = self.patience.computing;
+                    self.give_up(
+                        id,
+                        format!("has computed for {} without a system call", spelled(limit)),
+                    );
                 } else if thread.computed >= self.patience.free {
                     // More virtual time than CPU time could let a lease end that would really hold.
                     let span = nanos(SHORTEST_QUOTA);
@@ -160,7 +170,7 @@ impl Supervisor {
                 self.note(&format!("A thread has slept in the kernel, in system call {number}."));
             }
             Finding::Hung => {
-                let cause = format!("has hung in the kernel for {} s", LONGEST_HANG.as_secs());
+                let cause = format!("has hung in the kernel for {}", spelled(LONGEST_HANG));
                 self.programs[program.0].failure = Some(Error::Stuck { program, cause });
             }
         }

@@ -1,0 +1,90 @@
+use std::io::ErrorKind;
+use std::net::{TcpListener, UdpSocket};
+use std::os::unix::net::{UnixListener, UnixStream};
+
+use super::*;
+
+/// Returns the peer that has stopped the program, and the program's output.
+fn refused(arguments: &[&str]) -> (String, String) {
+    let mut bench = Bench::new(1);
+    let program = bench.start(&case(arguments));
+    match bench.finish(program) {
+        Err(Error::Outside { peer, .. }) => (peer, bench.printed.remove(0)),
+        other => panic!("{other:?}"),
+    }
+}
+
+#[test]
+fn a_program_stops_before_it_connects_to_the_outside() {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    listener.set_nonblocking(true).unwrap();
+    let address = listener.local_addr().unwrap();
+    for way in ["connect", "mapped"] {
+        assert_eq!(refused(&["reach", way, &address.port().to_string()]).0, address.to_string());
+    }
+    assert_eq!(listener.accept().unwrap_err().kind(), ErrorKind::WouldBlock);
+}
+
+#[test]
+fn a_program_stops_before_it_sends_a_datagram_to_the_outside() {
+    let socket = UdpSocket::bind("127.0.0.1:0").unwrap();
+    socket.set_nonblocking(true).unwrap();
+    let address = socket.local_addr().unwrap();
+    for (way, printed) in
+        [("sendto", ""), ("sendmsg", ""), ("sendmmsg", ""), ("write", "connect=0@0 ")]
+    {
+        let expected = (address.to_string(), printed.to_owned());
+        assert_eq!(refused(&["reach", way, &address.port().to_string()]), expected);
+    }
+    assert_eq!(socket.recv(&mut [0]).unwrap_err().kind(), ErrorKind::WouldBlock);
+}
+
+#[test]
+fn a_unix_socket_is_outside_only_if_it_exists() {
+    let path = Scratch::new("outside");
+    let arguments = ["unix_socket", "connect", &path.0];
+    assert_eq!(output(&case(&arguments)), "missing=1@0");
+    let _listener = UnixListener::bind(&path.0).unwrap();
+    assert_eq!(refused(&arguments).0, path.0);
+}
+
+#[test]
+fn a_routed_port_reaches_the_caller_without_a_jump() {
+    for way in ["connect", "mapped"] {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let real = listener.local_addr().unwrap().port();
+        // The test also holds the port that the program sees, so a wrong route reaches no stranger.
+        let unused = TcpListener::bind("127.0.0.1:0").unwrap();
+        let seen = unused.local_addr().unwrap().port();
+        let mut bench = Bench::new(1);
+        let program =
+            bench.start_with_ports(&case(&["reach", way, &seen.to_string()]), &[(seen, real)]);
+        bench.run_once(seconds(9)).unwrap();
+        assert_eq!(bench.supervisor.now(), Duration::ZERO);
+        listener.set_nonblocking(true).unwrap();
+        let mut stream = listener.accept().unwrap().0;
+        stream.read_exact(&mut [0]).unwrap();
+        bench.run_to(seconds(2));
+        stream.write_all(b"abc").unwrap();
+        bench.supervisor.notify(Some(program));
+        assert_eq!(bench.finish(program).unwrap(), format!("connect=0@0 peer={seen}@0 read=3@20"));
+    }
+}
+
+#[test]
+fn the_caller_talks_to_a_supervised_server() {
+    let path = Scratch::new("server");
+    let mut bench = Bench::new(1);
+    let server = bench.start(&case(&["unix_socket", "serve", &path.0]));
+    bench.run_to(seconds(1));
+    let mut stream = UnixStream::connect(&path.0).unwrap();
+    stream.set_nonblocking(true).unwrap();
+    bench.supervisor.step_clock(server, 60_000_000_000);
+    stream.write_all(b"?").unwrap();
+    bench.supervisor.notify(Some(server));
+    bench.run_once(seconds(9)).unwrap();
+    assert_eq!(bench.supervisor.now(), seconds(1));
+    let mut answer = [0; 10];
+    stream.read_exact(&mut answer).unwrap();
+    assert_eq!(&answer, b"1800000061");
+}
