@@ -18,7 +18,8 @@
 //! ```
 //!
 //! It works on Linux on x86-64, and needs no privileges. These stay real: the times and contents
-//! of files, most of `/proc`, the ports that the kernel picks, and the instruction `rdrand`.
+//! of files, most of `/proc`, the ports that the kernel picks for connections between programs,
+//! and the instruction `rdrand`.
 
 use std::io;
 

@@ -4,7 +4,7 @@ use std::fs;
 use std::os::unix::fs::MetadataExt;
 
 use super::Supervisor;
-use super::calls::Call;
+use super::calls::{Call, path_index};
 
 /// The kernel's numbers of `/dev/random` and `/dev/urandom`. A program may use other paths.
 const RANDOM_DEVICES: [u64; 2] = [libc::makedev(1, 8), libc::makedev(1, 9)];
@@ -87,11 +87,11 @@ impl Supervisor {
     /// Says whether the call is of a kind that a program makes while it loads its code.
     pub(super) fn is_on_file(&mut self, call: &Call) -> bool {
         match call.number {
-            libc::SYS_read | libc::SYS_close => {
+            libc::SYS_read | libc::SYS_write | libc::SYS_close => {
                 self.descriptor(call, call.arguments[0]).kind == Kind::File
             }
-            libc::SYS_open | libc::SYS_openat | libc::SYS_mmap | libc::SYS_brk => true,
-            _ => false,
+            libc::SYS_mmap | libc::SYS_mremap | libc::SYS_brk => true,
+            number => path_index(number).is_some(),
         }
     }
 }

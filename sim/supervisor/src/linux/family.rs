@@ -71,6 +71,7 @@ impl Supervisor {
         let process = self.process(&call);
         process.descriptors.clear();
         process.timer_fds.clear();
+        process.posix_timers.clear();
         (process.mapped, process.dynamic) = (0, dynamic);
         self.let_go(call.process);
         true

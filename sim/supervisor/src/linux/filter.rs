@@ -15,6 +15,7 @@ const ALWAYS: &[c_long] = &[
     SYS_clock_gettime, SYS_gettimeofday, SYS_time, SYS_times, SYS_getrusage,
     SYS_nanosleep, SYS_clock_nanosleep, SYS_sched_yield, SYS_futex,
     SYS_alarm, SYS_setitimer, SYS_getitimer,
+    SYS_timer_create, SYS_timer_settime, SYS_timer_gettime, SYS_timer_getoverrun, SYS_timer_delete,
     SYS_timerfd_create, SYS_timerfd_settime, SYS_timerfd_gettime,
     SYS_poll, SYS_ppoll, SYS_select, SYS_pselect6,
     SYS_epoll_wait, SYS_epoll_pwait, SYS_epoll_pwait2, SYS_epoll_ctl,
@@ -22,7 +23,8 @@ const ALWAYS: &[c_long] = &[
     SYS_write, SYS_writev, SYS_sendto, SYS_sendmsg, SYS_sendmmsg,
     SYS_sendfile, SYS_splice, SYS_tee, SYS_vmsplice,
     SYS_close, SYS_close_range, SYS_dup2, SYS_dup3, SYS_shutdown,
-    SYS_socket, SYS_bind, SYS_connect, SYS_accept, SYS_accept4, SYS_getpeername, SYS_setsockopt,
+    SYS_socket, SYS_bind, SYS_connect, SYS_accept, SYS_accept4,
+    SYS_getpeername, SYS_getsockname, SYS_setsockopt,
     SYS_flock, SYS_semop, SYS_semtimedop, SYS_msgsnd, SYS_msgrcv,
     SYS_kill, SYS_tkill, SYS_tgkill, SYS_rt_sigqueueinfo, SYS_rt_tgsigqueueinfo,
     SYS_pidfd_send_signal, SYS_pause, SYS_rt_sigsuspend, SYS_rt_sigtimedwait,
@@ -31,8 +33,10 @@ const ALWAYS: &[c_long] = &[
     SYS_sched_getparam, SYS_sched_setparam, SYS_sched_getscheduler, SYS_sched_setscheduler,
     SYS_sched_getaffinity, SYS_sched_setaffinity, SYS_getcpu,
     SYS_wait4, SYS_waitid, SYS_exit, SYS_exit_group, SYS_ptrace,
-    SYS_open, SYS_openat, SYS_getrandom, SYS_brk, SYS_mremap,
-    SYS_io_uring_setup, SYS_timer_create, SYS_futex_waitv, SYS_rseq,
+    SYS_open, SYS_openat, SYS_stat, SYS_lstat, SYS_newfstatat, SYS_statx,
+    SYS_access, SYS_faccessat, SYS_faccessat2, SYS_readlink, SYS_readlinkat,
+    SYS_getrandom, SYS_brk, SYS_mremap,
+    SYS_io_uring_setup, SYS_futex_waitv, SYS_rseq,
 ];
 
 /// These calls stop if their argument with this index compares in this way with this value.

@@ -132,6 +132,7 @@ impl Supervisor {
             clock: Clock::new(self.wall_clock),
             random,
             ports: ports.to_vec(),
+            connections: 0,
             listens: false,
             output: printed,
             failure: None,
@@ -174,6 +175,7 @@ impl Supervisor {
     /// Ends a pause.
     pub fn resume(&mut self, program: ProgramId) {
         self.programs[program.0].paused = false;
+        self.round.disturbed = true;
     }
 
     /// Sends SIGKILL to all processes of a program, and reaps them.
@@ -200,6 +202,7 @@ impl Supervisor {
     /// clocks do not move.
     pub fn step_clock(&mut self, program: ProgramId, nanoseconds: i64) {
         self.programs[program.0].clock.step(nanoseconds);
+        self.round.disturbed = true;
     }
 
     /// Lets all clocks of a program run `ppm` parts per million faster than virtual time, also for

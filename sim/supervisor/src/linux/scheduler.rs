@@ -12,22 +12,38 @@ use super::table::{Awaited, Next, State, Thread, ThreadId};
 use crate::Error;
 
 /// `run` returns after this many calls, even if threads are still ready.
-const CALLS_IN_A_RUN: u32 = 5_000;
+const CALLS_IN_A_RUN: u32 = 20_000;
+/// `run` returns after this many further calls once the caller has something to see.
+const CALLS_WHILE_VISIBLE: u32 = 1_000;
 
 /// The progress of `run`. It survives a return that real time has forced, so that the programs do
 /// not notice such a return.
 #[derive(Default)]
 pub struct Round {
-    pub calls: u32,
+    calls: u32,
+    calls_while_visible: u32,
     pub calls_in_turn: u32,
     /// A program has done something that the caller can see.
     pub visible: bool,
-    /// Real time has cut this thread's turn short.
+    /// `run` has returned in the middle of this thread's turn.
     pub unfinished: Option<ThreadId>,
+    /// The caller has resumed a program or stepped its clock, so a deadline may have passed.
+    pub disturbed: bool,
     /// Real time has forced the last return.
     overdue: bool,
     /// The real time that earlier calls of `run` have spent since the last jump.
     stood_still: Duration,
+}
+
+impl Round {
+    pub fn count_call(&mut self) {
+        self.calls += 1;
+        self.calls_while_visible += u32::from(self.visible);
+    }
+
+    pub fn is_spent(&self) -> bool {
+        self.calls >= CALLS_IN_A_RUN || self.calls_while_visible >= CALLS_WHILE_VISIBLE
+    }
 }
 
 impl Supervisor {
@@ -35,11 +51,12 @@ impl Supervisor {
         self.watchdog.begin_run();
         let began = self.now;
         if !mem::take(&mut self.round.overdue) {
-            (self.round.calls, self.round.visible) = (0, false);
+            (self.round.calls, self.round.calls_while_visible, self.round.visible) = (0, 0, false);
             for program in &mut self.programs {
                 program.stale |= program.output.renew();
             }
-            // The caller may have resumed a program or stepped its clock.
+        }
+        if mem::take(&mut self.round.disturbed) {
             self.wake_expired();
         }
         let mut last = None;
@@ -47,7 +64,7 @@ impl Supervisor {
             if let Some(error) = self.programs.iter_mut().find_map(|it| it.failure.take()) {
                 return Err(error);
             }
-            if self.round.calls >= CALLS_IN_A_RUN && self.round.unfinished.is_none() {
+            if self.round.is_spent() {
                 break;
             }
             if self.watchdog.overdue() {

@@ -61,9 +61,12 @@ fn delay(doublings: i64) -> Nanos {
 impl Supervisor {
     /// Counts a call. Returns the state in which the thread must wait before it makes the call.
     pub(super) fn hold_back(&mut self, call: &Call) -> Option<State> {
-        self.round.calls += 1;
-        self.round.calls_in_turn += 1;
-        let effort = if self.is_on_file(call) { 1 } else { CALL };
+        self.round.count_call();
+        // A cache on the disk changes the number of calls on files. It must not change the order
+        // of threads.
+        let on_file = self.is_on_file(call);
+        self.round.calls_in_turn += u32::from(!on_file);
+        let effort = if on_file { 1 } else { CALL };
         let program = &mut self.programs[call.program.0];
         program.effort = (program.effort + effort).min(FREE_EFFORT + (DOUBLINGS + 1) * DOUBLING);
         let thread = &mut self.threads[call.thread];
@@ -88,7 +91,7 @@ impl Supervisor {
             // The thread may be spinning until one of these has run.
             self.wake_stale();
             self.wake_expired();
-        } else if self.watchdog.overdue() {
+        } else if self.round.is_spent() || self.watchdog.overdue() {
             self.round.unfinished = Some(call.thread);
         } else {
             return None;
@@ -98,7 +101,7 @@ impl Supervisor {
 
     /// The supervisor has carried out an instruction that reads the clock. A thread can spin on it.
     pub(super) fn after_instruction(&mut self, id: ThreadId) {
-        self.round.calls += 1;
+        self.round.count_call();
         let thread = &mut self.threads[id];
         thread.reads = thread.reads.saturating_add(1);
         match thread.reads.checked_sub(FREE_READS) {

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use rand_chacha::ChaCha8Rng;
 
-use super::calls::{Call, Exit, FutexWait, Output, Repeat, Timer, TimerFd};
+use super::calls::{Call, Exit, FutexWait, Output, PosixTimer, Repeat, Timer, TimerFd};
 use super::clock::{Clock, Deadline};
 use super::descriptors::Descriptor;
 use super::tracee::Tracee;
@@ -30,6 +30,8 @@ pub struct Program {
     pub random: ChaCha8Rng,
     /// Pairs of the port that the program sees and the real one.
     pub ports: Vec<(u16, u16)>,
+    /// Counts its connections to these ports.
+    pub connections: u16,
     /// It has bound a Unix socket, to which the caller may connect.
     pub listens: bool,
     pub output: Output,
@@ -46,6 +48,7 @@ pub struct Process {
     pub computed: Duration,
     pub descriptors: BTreeMap<i32, Descriptor>,
     pub alarm: Timer,
+    pub posix_timers: BTreeMap<i32, PosixTimer>,
     pub timer_fds: BTreeMap<i32, TimerFd>,
     /// The bytes of address space that `mmap` has given out.
     pub mapped: u64,
@@ -62,6 +65,7 @@ impl Process {
             computed: Duration::ZERO,
             descriptors: BTreeMap::new(),
             alarm: Timer::default(),
+            posix_timers: BTreeMap::new(),
             timer_fds: BTreeMap::new(),
             mapped: 0,
             dynamic: false,

@@ -98,6 +98,19 @@ impl Tracee {
         let _ = kill(self.pid(), signal);
     }
 
+    /// Sends a signal with its details to this process, or to one of its threads.
+    #[allow(unsafe_code)]
+    pub fn queue_signal(self, thread: Option<Pid>, info: &SignalInfo) {
+        let (signal, info) = (info[0], info.as_ptr());
+        // SAFETY: the kernel reads 128 bytes, which is the size of `info`. nix has neither call.
+        unsafe {
+            match thread {
+                Some(tid) => libc::syscall(libc::SYS_rt_tgsigqueueinfo, self.0, tid, signal, info),
+                None => libc::syscall(libc::SYS_rt_sigqueueinfo, self.0, signal, info),
+            }
+        };
+    }
+
     pub fn kill_and_reap(self) {
         self.signal(Signal::SIGKILL);
         while !matches!(self.wait(), Ok(Stop::Ended(_)) | Err(_)) {}

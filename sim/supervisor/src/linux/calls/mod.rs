@@ -14,6 +14,7 @@ mod network;
 mod output;
 mod peers;
 mod polls;
+mod posix_timers;
 mod processes;
 mod random;
 mod signals;
@@ -26,6 +27,8 @@ use libc::*;
 pub use self::futex::FutexWait;
 pub use self::network::Network;
 pub use self::output::Output;
+pub use self::posix_timers::PosixTimer;
+pub use self::processes::path_index;
 pub use self::step::*;
 pub use self::timers::{Timer, TimerFd};
 use super::Supervisor;
@@ -45,6 +48,10 @@ impl Supervisor {
             SYS_nanosleep | SYS_clock_nanosleep => self.sleep(call)?,
             SYS_futex => self.futex(call)?,
             SYS_alarm | SYS_setitimer | SYS_getitimer => self.alarm(call)?,
+            SYS_timer_create => self.create_timer(call)?,
+            SYS_timer_settime | SYS_timer_gettime | SYS_timer_getoverrun | SYS_timer_delete => {
+                self.use_timer(call)?
+            }
             SYS_timerfd_create => Self::create_timer_fd(call),
             SYS_timerfd_settime | SYS_timerfd_gettime => self.use_timer_fd(call)?,
             SYS_poll | SYS_ppoll | SYS_select | SYS_pselect6 | SYS_epoll_wait | SYS_epoll_pwait
@@ -65,7 +72,7 @@ impl Supervisor {
             SYS_socket => Self::create_socket(call),
             SYS_bind => self.bind(call),
             SYS_connect => self.connect(call),
-            SYS_getpeername => self.show_peer(call),
+            SYS_getpeername | SYS_getsockname => self.show_port(call),
             SYS_setsockopt => self.set_socket_option(call)?,
             SYS_flock | SYS_fcntl | SYS_semop | SYS_semtimedop | SYS_msgsnd | SYS_msgrcv => {
                 self.lock(call)?
@@ -94,7 +101,6 @@ impl Supervisor {
             | SYS_sched_setparam
             | SYS_sched_getscheduler
             | SYS_sched_setscheduler => self.translate_ids(call),
-            SYS_open | SYS_openat => self.open(call),
             SYS_sched_getaffinity | SYS_getcpu => Self::show_one_core(call)?,
             // A process that is not dumpable would hide its memory from the supervisor.
             SYS_sched_yield | SYS_sched_setaffinity | SYS_prctl => Step::Answer(0),
@@ -110,10 +116,8 @@ impl Supervisor {
             SYS_getrandom => Step::Answer(self.fill(call, call.arguments[0], call.arguments[1])?),
             SYS_mmap | SYS_mremap | SYS_brk => self.place(call),
             // Programs fall back to older calls. `rseq` would show the real core.
-            SYS_io_uring_setup | SYS_timer_create | SYS_futex_waitv | SYS_rseq => {
-                Step::fail(ENOSYS)
-            }
-            _ => Step::Pass,
+            SYS_io_uring_setup | SYS_futex_waitv | SYS_rseq => Step::fail(ENOSYS),
+            number => path_index(number).map_or(Step::Pass, |index| self.look_up(call, index)),
         })
     }
 

@@ -15,13 +15,23 @@ const PORT: usize = 2;
 /// The bits of a socket's type that are no flags.
 const TYPE_MASK: i32 = 0xf;
 
+/// The start of the range from which Linux picks local ports, and the size of the range.
+const LOCAL_PORTS: (u16, u16) = (32_768, 28_232);
+
+/// The ports of a connection to the caller, as the program sees them.
+#[derive(Clone, Copy)]
+struct Route {
+    peer: u16,
+    local: u16,
+}
+
 #[derive(Clone, Default)]
 pub struct Socket {
     pub datagrams: bool,
     /// It is a TCP socket that may still hold a small write back until a real timer fires.
     nagle: bool,
-    /// It is connected to the caller, at this port as the program sees it.
-    route: Option<u16>,
+    /// It is connected to the caller.
+    route: Option<Route>,
     /// The peer of a datagram socket. The `connect` alone sends nothing.
     pub peer: Option<Address>,
     pub receive_timeout: Option<Nanos>,
@@ -144,7 +154,11 @@ impl Supervisor {
             let mut bytes = Address::bytes(call, pointer, length);
             bytes[PORT..PORT + 2].copy_from_slice(&real.to_be_bytes());
             run = run.with_data(1, bytes);
-            self.network.socket(inode).route = Some(seen.port());
+            let count = &mut self.programs[call.program.0].connections;
+            self.network.socket(inode).route.get_or_insert_with(|| {
+                *count = (*count + 1) % LOCAL_PORTS.1;
+                Route { peer: seen.port(), local: LOCAL_PORTS.0 + *count }
+            });
         } else if let Some(address) = address
             && !self.network.is_inside(call, &address, false)
         {
@@ -159,6 +173,10 @@ impl Supervisor {
         }
         let deadline = self.deadline(call, timeout);
         run.then(move |it, call, result| match would_sleep(result) {
+            // The kernel gives up before it looks at the answer of the peer.
+            Some(restart) if call.repeat.is_none() => {
+                Outcome::Again(Some(Repeat::new(restart, deadline)))
+            }
             Some(restart) => it.wait_or_fail(
                 call,
                 Awaited::Io,
@@ -173,11 +191,13 @@ impl Supervisor {
         })
     }
 
-    pub(super) fn show_peer(&mut self, call: &Call) -> Step {
+    /// Programs log the ports of their connections, and the real ones differ in each run.
+    pub(super) fn show_port(&mut self, call: &Call) -> Step {
         let [descriptor, address, length, ..] = call.arguments;
         let route = self.inode(call, descriptor).and_then(|inode| self.network.socket(inode).route);
         let has_room = call.tracee.read_u32(length).is_some_and(|room| room as usize >= PORT + 2);
-        let (Some(port), true) = (route, has_room) else { return Step::Pass };
+        let (Some(route), true) = (route, has_room) else { return Step::Pass };
+        let port = if call.number == libc::SYS_getpeername { route.peer } else { route.local };
         Run::of(call).then(move |_, call, result| {
             if result == 0 {
                 call.tracee.write(address + PORT as u64, &port.to_be_bytes());

@@ -11,8 +11,7 @@ use std::os::unix::fs::MetadataExt;
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
 
 use super::io::buffers;
-use super::{Call, RESTART_IF_ASKED, Repeat, Step};
-use super::{Outcome, Run};
+use super::{Call, Outcome, RESTART_IF_ASKED, Repeat, Run, Step};
 use crate::linux::Supervisor;
 use crate::linux::table::Awaited;
 

@@ -8,6 +8,24 @@ use crate::linux::tracee::SIGNAL_SENDER;
 /// The longest path in `/proc` that the supervisor translates.
 const LONGEST_PATH: usize = 128;
 
+/// The index of the argument in which a call that looks up a file has the path.
+pub fn path_index(number: i64) -> Option<usize> {
+    match number {
+        libc::SYS_open
+        | libc::SYS_stat
+        | libc::SYS_lstat
+        | libc::SYS_access
+        | libc::SYS_readlink => Some(0),
+        libc::SYS_openat
+        | libc::SYS_newfstatat
+        | libc::SYS_statx
+        | libc::SYS_faccessat
+        | libc::SYS_faccessat2
+        | libc::SYS_readlinkat => Some(1),
+        _ => None,
+    }
+}
+
 impl Supervisor {
     /// The call with real ids in the arguments at these indices.
     pub(super) fn with_real_ids(&self, call: &Call, indices: &[usize]) -> Run {
@@ -58,9 +76,8 @@ impl Supervisor {
         })
     }
 
-    /// Lets a program open its files in `/proc` by a made-up id.
-    pub(super) fn open(&self, call: &Call) -> Step {
-        let index = usize::from(call.number == libc::SYS_openat);
+    /// Lets a program find a process in `/proc` by its made-up id.
+    pub(super) fn look_up(&self, call: &Call, index: usize) -> Step {
         let bytes = call.tracee.read_some(call.arguments[index], LONGEST_PATH);
         if bytes.starts_with(b"/proc/")
             && let Ok(path) = std::ffi::CStr::from_bytes_until_nul(&bytes)

@@ -4,7 +4,7 @@ use nix::unistd::getpgid;
 
 use super::time::NANOSECOND;
 use super::{
-    Call, Outcome, RESTART_ALWAYS, RESTART_IF_ASKED, RESTART_WITHOUT_HANDLER, Repeat, Step,
+    Call, Outcome, RESTART_ALWAYS, RESTART_IF_ASKED, RESTART_WITHOUT_HANDLER, Repeat, Run, Step,
     would_sleep,
 };
 use crate::linux::Supervisor;
@@ -106,7 +106,7 @@ impl Supervisor {
     }
 
     pub(super) fn await_signal(&mut self, call: &Call) -> Option<Step> {
-        let mut run = super::Run::of(call).keeping_awake(true);
+        let mut run = Run::of(call).keeping_awake(true);
         let mut timeout = None;
         if call.number == libc::SYS_rt_sigtimedwait && call.arguments[2] != 0 {
             timeout = Some(call.tracee.read_time(call.arguments[2], NANOSECOND)?);
@@ -140,7 +140,7 @@ impl Supervisor {
             return self.after_instruction(id);
         }
         // glibc ignores its own signals unless their sender is the result of `getpid`.
-        if (code <= 0 || signal == libc::SIGCHLD)
+        if (code <= 0 && code != libc::SI_TIMER || signal == libc::SIGCHLD)
             && let Some(made_up) = self.ids.made_up(info[SIGNAL_SENDER])
         {
             info[SIGNAL_SENDER] = made_up;

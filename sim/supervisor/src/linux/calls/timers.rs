@@ -9,6 +9,7 @@ use super::time::NANOSECOND;
 use super::{Call, Outcome, Run, Step};
 use crate::linux::Supervisor;
 use crate::linux::clock::{Clock, Deadline, MICROSECOND, Nanos, SECOND, Scale};
+use crate::linux::descriptors::Kind;
 use crate::linux::tracee::Tracee;
 
 #[derive(Clone, Copy, Default)]
@@ -44,7 +45,7 @@ pub struct TimerFd {
 
 impl Supervisor {
     /// Reads an `itimerval` or an `itimerspec`. With a scale, its time is absolute.
-    fn read_timer(
+    pub(super) fn read_timer(
         &self,
         call: &Call,
         address: u64,
@@ -60,7 +61,13 @@ impl Supervisor {
         Some(Timer { next, interval })
     }
 
-    fn write_timer(&self, call: &Call, address: u64, unit: Nanos, timer: Timer) -> Option<()> {
+    pub(super) fn write_timer(
+        &self,
+        call: &Call,
+        address: u64,
+        unit: Nanos,
+        timer: Timer,
+    ) -> Option<()> {
         if address != 0 {
             call.tracee.write_time(address, timer.interval, unit)?;
             call.tracee.write_time(address + 16, timer.left(self.clock(call), self.now), unit)?;
@@ -111,7 +118,7 @@ impl Supervisor {
             self.process(call).timer_fds.get(&(descriptor as i32))
         else {
             let kind = self.descriptor(call, descriptor).kind;
-            if kind != crate::linux::descriptors::Kind::Private {
+            if kind != Kind::Private {
                 return Some(Step::Pass);
             }
             self.give_up(call.thread, "uses a copy of a timer descriptor".to_owned());
@@ -146,6 +153,7 @@ impl Supervisor {
         for process in self.processes.values() {
             let program = &self.programs[process.program.0];
             let timers = process.timer_fds.values().map(|it| &it.timer).chain([&process.alarm]);
+            let timers = timers.chain(process.posix_timers.values().map(|it| &it.timer));
             for next in timers.filter_map(|timer| timer.next).filter(|_| !program.paused) {
                 first = first.min(program.clock.due(self.now, next));
             }
@@ -156,14 +164,21 @@ impl Supervisor {
     /// Returns whether a timer has fired.
     pub(in crate::linux) fn fire_timers(&mut self) -> bool {
         let mut fired = false;
-        let mut alarmed = Vec::new();
+        let mut signalled = Vec::new();
         for (&pid, process) in &mut self.processes {
             let program = &mut self.programs[process.program.0];
             if program.paused {
                 continue;
             }
             if process.alarm.expire(&program.clock, self.now) > 0 {
-                alarmed.push(pid);
+                Tracee(pid).signal(Signal::SIGALRM);
+                signalled.push((pid, None));
+            }
+            for posix in process.posix_timers.values_mut() {
+                if posix.timer.expire(&program.clock, self.now) > 0 {
+                    Tracee(pid).queue_signal(posix.thread, &posix.info);
+                    signalled.push((pid, posix.thread));
+                }
             }
             for timer_fd in process.timer_fds.values_mut() {
                 let count = timer_fd.timer.expire(&program.clock, self.now);
@@ -172,10 +187,9 @@ impl Supervisor {
                 fired |= count > 0;
             }
         }
-        for &pid in &alarmed {
-            Tracee(pid).signal(Signal::SIGALRM);
-            self.announce_signal(pid, None);
+        for &(pid, thread) in &signalled {
+            self.announce_signal(pid, thread);
         }
-        fired || !alarmed.is_empty()
+        fired || !signalled.is_empty()
     }
 }

@@ -100,6 +100,8 @@ static void reach(void) {
         report("connect", connect(tcp, six ? (void *)&mapped : (void *)&address, size));
         getpeername(tcp, (void *)&mapped, &size);
         report("peer", ntohs(mapped.sin6_port));
+        getsockname(tcp, (void *)&mapped, &size);
+        report("own", ntohs(mapped.sin6_port));
         write(tcp, "x", 1);
         report("read", read(tcp, large, 9));
     }
@@ -300,6 +302,20 @@ static void timer_descriptor(void) {
     report("stopped", poll(&(struct pollfd){timer, POLLIN}, 1, 2000));
 }
 
+static void report_value(union sigval value) { report("value", value.sival_int); }
+
+static void posix_timer(void) {
+    timer_t timer;
+    timer_create(CLOCK_MONOTONIC, &(struct sigevent){{7}, 0, SIGEV_THREAD, .sigev_notify_function = report_value}, &timer);
+    timer_settime(timer, 0, &(struct itimerspec){{2}, {1}}, NULL);
+    sleep(4);
+    timer_delete(timer);
+    handle(SIGALRM, 0);
+    timer_create(CLOCK_REALTIME, NULL, &timer);
+    timer_settime(timer, 0, &(struct itimerspec){{0}, {3}}, NULL);
+    report("pause", pause());
+}
+
 static void file_lock(void) {
     int file = open(arguments[3], O_CREAT | O_RDWR, 0600);
     report("locked", strcmp(arguments[2], "flock") ? lockf(file, F_LOCK, 0) : flock(file, LOCK_EX));
@@ -371,6 +387,6 @@ int main(int count, char **values) {
     CASE(spin_on_yield) CASE(spin_on_poll) CASE(spin_on_memory) CASE(chatter) CASE(print_much)
     CASE(randomness) CASE(identity) CASE(race) CASE(alarms) CASE(pending_signal) CASE(children)
     CASE(thread_ends) CASE(shared_semaphore) CASE(timer_descriptor) CASE(file_lock) CASE(full_pipe)
-    CASE(inheriting_mutex) CASE(named_pipe) CASE(wall_clock) CASE(trace)
+    CASE(inheriting_mutex) CASE(named_pipe) CASE(wall_clock) CASE(trace) CASE(posix_timer)
     return 2;
 }

@@ -63,11 +63,15 @@ fn a_routed_port_reaches_the_caller_without_a_jump() {
         assert_eq!(bench.supervisor.now(), Duration::ZERO);
         listener.set_nonblocking(true).unwrap();
         let mut stream = listener.accept().unwrap().0;
+        stream.set_nonblocking(true).unwrap();
         stream.read_exact(&mut [0]).unwrap();
         bench.run_to(seconds(2));
         stream.write_all(b"abc").unwrap();
         bench.supervisor.notify(Some(program));
-        assert_eq!(bench.finish(program).unwrap(), format!("connect=0@0 peer={seen}@0 read=3@20"));
+        assert_eq!(
+            bench.finish(program).unwrap(),
+            format!("connect=0@0 peer={seen}@0 own=32769@0 read=3@20")
+        );
     }
 }
 

@@ -51,6 +51,11 @@ fn a_timer_descriptor_counts_its_expirations() {
 }
 
 #[test]
+fn a_posix_timer_starts_threads_or_sends_a_signal() {
+    assert_eq!(output(&case(&["posix_timer"])), "value=7@10 value=7@30 pause=-1@70");
+}
+
+#[test]
 fn a_file_lock_passes_from_one_program_to_another() {
     for kind in ["flock", "fcntl"] {
         let file = Scratch::new(kind);
@@ -96,7 +101,7 @@ fn a_call_that_sleeps_in_the_kernel_ends_on_time_and_is_reported() {
 #[test]
 fn a_shell_kills_waits_and_times_out() {
     let script = "sleep 50 & sleep 1; kill $!; wait $! 2> /dev/null; echo $?
-        timeout 2 sleep 50; echo $?; date +%s; head -c 5 /proc/$$/comm";
+        timeout 2 sleep 50; echo $?; date +%s; [ -d /proc/$$ ] && cat /proc/$$/comm";
     assert_eq!(output(&shell(script)), "143 124 1800000003 sh");
 }
 
