@@ -86,6 +86,7 @@ static void reach(void) {
     struct sockaddr_in6 mapped = {AF_INET6, address.sin_port};
     inet_pton(AF_INET6, "::ffff:127.0.0.1", &mapped.sin6_addr);
     struct mmsghdr message = {{&address, sizeof address, &(struct iovec){"x", 1}, 1}};
+    sleep(1);
     int udp = socket(AF_INET, SOCK_DGRAM, 0);
     if (!strcmp(way, "sendto")) sendto(udp, "x", 1, 0, (void *)&address, sizeof address);
     if (!strcmp(way, "sendmsg")) sendmsg(udp, &message.msg_hdr, 0);

@@ -31,7 +31,7 @@ fn a_program_stops_before_it_sends_a_datagram_to_the_outside() {
     socket.set_nonblocking(true).unwrap();
     let address = socket.local_addr().unwrap();
     for (way, printed) in
-        [("sendto", ""), ("sendmsg", ""), ("sendmmsg", ""), ("write", "connect=0@0 ")]
+        [("sendto", ""), ("sendmsg", ""), ("sendmmsg", ""), ("write", "connect=0@10 ")]
     {
         let expected = (address.to_string(), printed.to_owned());
         assert_eq!(refused(&["reach", way, &address.port().to_string()]), expected);
@@ -59,8 +59,9 @@ fn a_routed_port_reaches_the_caller_without_a_jump() {
         let mut bench = Bench::new(1);
         let program =
             bench.start_with_ports(&case(&["reach", way, &seen.to_string()]), &[(seen, real)]);
+        bench.run_to(Duration::from_millis(500));
         bench.run_once(seconds(9)).unwrap();
-        assert_eq!(bench.supervisor.now(), Duration::ZERO);
+        assert_eq!(bench.supervisor.now().as_millis(), 1000);
         listener.set_nonblocking(true).unwrap();
         let mut stream = listener.accept().unwrap().0;
         stream.set_nonblocking(true).unwrap();
@@ -70,7 +71,7 @@ fn a_routed_port_reaches_the_caller_without_a_jump() {
         bench.supervisor.notify(Some(program));
         assert_eq!(
             bench.finish(program).unwrap(),
-            format!("connect=0@0 peer={seen}@0 own=32769@0 read=3@20")
+            format!("connect=0@10 peer={seen}@10 own=32769@10 read=3@20")
         );
     }
 }
