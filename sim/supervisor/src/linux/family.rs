@@ -150,7 +150,7 @@ impl Supervisor {
             self.announce_signal(relative, None);
         }
         let ended = &mut self.programs[program.0];
-        ended.computed += process.computed;
+        ended.computed += process.computed.get();
         if ended.first == pid && ended.status.is_none() {
             ended.status = Some(ExitStatus::from_raw(status));
             ended.output.close();

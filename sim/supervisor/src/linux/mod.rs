@@ -191,10 +191,10 @@ impl Supervisor {
     }
 
     /// The real CPU time that the program's processes have used outside the kernel, in steps of
-    /// 10 ms. It includes the processes that have ended.
+    /// 10 ms. It includes the processes that have ended, and it never shrinks.
     pub fn computed(&self, program: ProgramId) -> Duration {
         let alive = self.processes.iter().filter(|(_, process)| process.program == program);
-        let alive = alive.map(|(&pid, _)| tracee::Tracee(pid).user_time());
+        let alive = alive.map(|(&pid, process)| process.measure(pid));
         alive.fold(self.programs[program.0].computed, Duration::saturating_add)
     }
 

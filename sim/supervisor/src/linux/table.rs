@@ -1,5 +1,6 @@
 //! The records of programs, processes and threads.
 
+use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::ops::{Index, IndexMut};
 use std::process::ExitStatus;
@@ -44,8 +45,8 @@ pub struct Process {
     pub parent: Pid,
     /// The kernel is ending all its threads.
     pub dying: bool,
-    /// Its real CPU time when it last seemed about to end.
-    pub computed: Duration,
+    /// Its real CPU time at the last measurement.
+    pub computed: Cell<Duration>,
     pub descriptors: BTreeMap<i32, Descriptor>,
     pub alarm: Timer,
     pub posix_timers: BTreeMap<i32, PosixTimer>,
@@ -62,7 +63,7 @@ impl Process {
             program,
             parent,
             dying: false,
-            computed: Duration::ZERO,
+            computed: Cell::default(),
             descriptors: BTreeMap::new(),
             alarm: Timer::default(),
             posix_timers: BTreeMap::new(),
@@ -73,7 +74,15 @@ impl Process {
     }
 
     pub fn begin_to_die(&mut self, pid: Pid) {
-        (self.dying, self.computed) = (true, Tracee(pid).user_time());
+        self.dying = true;
+        self.measure(pid);
+    }
+
+    /// Returns its real CPU time. The record keeps the value, because the process may end without
+    /// a warning.
+    pub fn measure(&self, pid: Pid) -> Duration {
+        self.computed.update(|before| before.max(Tracee(pid).user_time()));
+        self.computed.get()
     }
 }
 

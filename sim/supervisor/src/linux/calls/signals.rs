@@ -67,9 +67,10 @@ impl Supervisor {
         if ended || signal == libc::SIGSTOP && !receivers.is_empty() {
             run = run.with(signal_index, 0);
         }
+        // The signal may end the process. Go sends SIGURG very often, and it ends none.
         for pid in receivers.iter().filter(|_| signal != libc::SIGURG) {
-            if let Some(process) = self.processes.get_mut(pid) {
-                process.computed = Tracee(*pid).user_time();
+            if let Some(process) = self.processes.get(pid) {
+                process.measure(*pid);
             }
         }
         run.then(move |it, _, result| {

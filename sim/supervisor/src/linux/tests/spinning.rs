@@ -40,6 +40,9 @@ fn an_endless_loop_without_calls_is_stuck() {
     let mut bench = impatient();
     let program = bench.start(&case(&["spin_on_memory"]));
     assert_eq!(cause(bench.finish(program)), "has computed for 400 ms without a system call");
+    let computed = bench.supervisor.computed(program);
+    bench.supervisor.kill(program);
+    assert_eq!(bench.supervisor.computed(program), computed);
 }
 
 #[test]
