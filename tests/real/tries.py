@@ -3,7 +3,7 @@
     python3 tests/real/tries.py --times 10      each program ten times, several at once
     python3 tests/real/tries.py --only curator  those with that in their name alone
 
-Everything is on 127.0.0.1. The exit code is 0 if every run gave the expected level.
+Everything is on 127.0.0.1. The exit code is 0 if every run gave the expected level, in virtual and in real time.
 """
 
 import argparse
@@ -93,7 +93,7 @@ def postgresql():
             run("pg_ctl", "stop", "-m", "immediate")
 
 
-def carry_out(fencepost, name, arguments, expected):
+def carry_out(fencepost, time, name, arguments, expected):
     """Returns what is wrong with the result, or nothing."""
     with tempfile.TemporaryDirectory() as folder, contextlib.ExitStack() as servers:
         shutil.copytree(EXAMPLES, folder, dirs_exist_ok=True)
@@ -114,28 +114,33 @@ def carry_out(fencepost, name, arguments, expected):
         if name == "curator":
             environment["CLASSPATH"] = f".:{jars(*CURATOR)}"
             run("javac", "CuratorWorker.java").check_returncode()
-        done = run(fencepost, "try", "--repeat", "1", "--format", "json", *shlex.split(arguments))
+        done = run(fencepost, "try", "--time", time, "--repeat", "1", "--format", "json", *shlex.split(arguments))
     report = json.loads(done.stdout or "{}")
-    if done.returncode == expected[0] and report.get("level") in expected[1:]:
+    used = "real" if time == "real" or name.startswith("postgresql") else "virtual"
+    if done.returncode == expected[0] and report.get("level") in expected[1:] and report["time"] == used:
         return ""
-    return f"exit code {done.returncode}: {done.stderr}{[report.get(key) for key in ('level', 'doubts', 'warnings', 'faults')]}"
+    return f"exit code {done.returncode}: {done.stderr}{[report.get(key) for key in ('level', 'time_reason', 'doubts', 'warnings', 'faults')]}"
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--fencepost", default=f"{REPOSITORY}/target/debug/fencepost", metavar="FILE")
     parser.add_argument("--only", default="", metavar="NAME")
+    parser.add_argument("--time", choices=["auto", "real"], help="the default is both")
     parser.add_argument("--times", type=int, default=1, metavar="N")
     parser.add_argument("--at-once", type=int, default=6, metavar="N")
     options = parser.parse_args()
 
     def passes(case):
         problem = carry_out(os.path.abspath(options.fencepost), *case)
-        print(f"{case[0]}: {problem or 'as expected'}", flush=True)
+        print(f"{case[1]}, --time {case[0]}: {problem or 'as expected'}", flush=True)
         return not problem
 
+    cases = [(time, *case) for time in ("real", "auto") if options.time in (None, time) for case in CASES if options.only in case[0]]
+    # The workflow has its own options, and PostgreSQL needs real time anyway.
+    cases = [case for case in cases if case[0] == "auto" or options.time or not case[1].startswith(("docs/", "postgresql"))]
     with ThreadPoolExecutor(options.at_once) as pool:
-        results = list(pool.map(passes, [case for case in CASES if options.only in case[0]] * options.times))
+        results = list(pool.map(passes, cases * options.times))
     print(f"{results.count(True)} passed, {results.count(False)} failed")
     return 0 if results and all(results) else 1
 

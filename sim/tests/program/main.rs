@@ -18,6 +18,7 @@ mod released;
 mod settings;
 mod shrink;
 mod try_program;
+mod virtual_time;
 mod waits;
 
 use std::fs;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 use std::time::{Duration, Instant};
 
@@ -13,7 +13,7 @@ use super::{FENCEPOST, fencepost, folder, json, path, stderr, stdout};
 /// How long anything may take.
 const PATIENCE: Duration = Duration::from_secs(60);
 
-fn has_python() -> bool {
+pub fn has_python() -> bool {
     let found = Command::new("python3").arg("--version").output().is_ok();
     if !found {
         eprintln!("no python3 here: its programs are not tried");
@@ -21,9 +21,13 @@ fn has_python() -> bool {
     found
 }
 
+pub fn worker_path() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/program/worker.py")
+}
+
 /// Tries the worker with these options of `try`, and these of its own.
 fn worker(options: &[&str], own: &[&str]) -> Output {
-    let worker = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/program/worker.py");
+    let worker = worker_path();
     let options = [&["try", "--repeat", "1"], options, &["--", "python3", path(&worker)], own];
     fencepost(&options.concat())
 }
@@ -38,8 +42,15 @@ fn a_paused_holder_oversells_unless_its_token_is_checked() {
     if !has_python() {
         return;
     }
-    let output = worker(&["--format", "json"], &[]);
+    for time in ["virtual", "real"] {
+        a_paused_holder_oversells(time);
+    }
+}
+
+fn a_paused_holder_oversells(time: &str) {
+    let output = worker(&["--time", time, "--format", "json"], &[]);
     let report = json(&output);
+    assert_eq!(report["time"], time);
     assert_eq!(output.status.code(), Some(1));
     assert!(kinds(&report).is_superset(&["two-holders", "oversell"].into()), "{report:#}");
     assert!(report["oversold"].as_u64() > Some(0));
@@ -53,7 +64,7 @@ fn a_paused_holder_oversells_unless_its_token_is_checked() {
         assert!(report.get(key).is_some(), "{key}");
     }
 
-    let output = worker(&["--format", "json", "--accept", "overlaps"], &["token"]);
+    let output = worker(&["--time", time, "--format", "json", "--accept", "overlaps"], &["token"]);
     assert_eq!(output.status.code(), Some(0));
     let report = json(&output);
     assert_eq!(report["as_expected"], true);
@@ -120,8 +131,8 @@ fn a_program_that_never_releases_is_named() {
 }
 
 /// Tries a shell command without faults. `$0` is the worker.
-fn script(options: &[&str], script: &str) -> Output {
-    let worker = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/program/worker.py");
+pub fn script(options: &[&str], script: &str) -> Output {
+    let worker = worker_path();
     let usual = ["try", "--faults", "None", "--repeat", "1"];
     fencepost(&[&usual[..], options, &["--", "sh", "-c", script, path(&worker)]].concat())
 }
@@ -245,11 +256,17 @@ fn runs(process: &str) -> bool {
 
 #[test]
 fn no_process_is_left_when_fencepost_is_killed() {
-    let file = folder("killed").join("processes");
-    // Each copy has a child of its own, which must go too.
-    let program = format!("setsid sleep 1000 & echo $$ $! >> '{}'; wait", path(&file));
+    ["real", "virtual"].into_iter().for_each(no_process_is_left);
+}
+
+fn no_process_is_left(time: &str) {
+    let file = folder(&format!("killed-{time}")).join("processes");
+    // Each copy has a child of its own, which must go too. In virtual time, only /proc has the real numbers.
+    let tell =
+        format!("read me _ _ parent _ < /proc/self/stat; echo $me $parent >> \"{}\"", path(&file));
+    let program = format!("setsid sh -c '{tell}; while :; do sleep 0.1; done' & wait");
     let mut command = Command::new(FENCEPOST);
-    command.args(["try", "--copies", "2", "--", "sh", "-c", &program]);
+    command.args(["try", "--time", time, "--copies", "2", "--", "sh", "-c", &program]);
     let mut fencepost = command.stdout(Stdio::null()).spawn().expect("starts");
     let processes: Vec<String> = until("the copies start", || {
         let text = fs::read_to_string(&file).ok().filter(|text| text.lines().count() == 2)?;

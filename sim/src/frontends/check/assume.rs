@@ -19,7 +19,7 @@ use super::times::{LONGEST_TIME, about, millis};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Assumed {
     pub(super) limits: FaultLimits,
-    pub(super) never: BTreeSet<CaseName>,
+    pub(in crate::frontends) never: BTreeSet<CaseName>,
 }
 
 impl Assumed {
@@ -28,7 +28,10 @@ impl Assumed {
         self.limits
     }
 
-    pub(super) const fn limit(&self, fault: SizedFault) -> Option<std::time::Duration> {
+    pub(in crate::frontends) const fn limit(
+        &self,
+        fault: SizedFault,
+    ) -> Option<std::time::Duration> {
         let mut limits = self.limits;
         *fault.limit_in(&mut limits)
     }

@@ -26,6 +26,7 @@ mod cause;
 mod cure;
 mod findings;
 mod margin;
+pub(super) mod parts;
 mod probe;
 mod question;
 mod random;

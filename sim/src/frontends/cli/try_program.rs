@@ -1,27 +1,40 @@
 //! `fencepost try`.
 
+mod search;
+
 use std::ffi::OsString;
 use std::io::{self, Write as _};
+use std::num::NonZeroUsize;
+use std::ops::Range;
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 use std::{fmt, fs};
 
 use clap::ValueEnum;
+use fencepost::check::Assumed;
 use fencepost::judge::{Level, ViolationKind};
 use fencepost::scenario::Backend;
-use fencepost::trial::{self, End, Repeats, Settings, Trial, Trials, Trouble};
+use fencepost::trial::{self, End, Repeats, Settings, Trial, TrialError, Trials, Trouble};
 use fencepost_faults::show;
 use fencepost_faults::toml::{parse_duration, same_name};
 use indicatif::{ProgressBar, ProgressStyle};
 use miette::{IntoDiagnostic as _, Report, WrapErr as _, miette};
 
-use super::{Ending, Failed, output, serve, shrink};
+use self::search::Search;
+use super::{Ending, Failed, compare, hunt, output, serve, shrink};
 
-/// How often a plan that fails runs, unless the user says otherwise.
+/// How often a plan that fails runs, unless it replays or the user says otherwise.
 const REPEATS: u32 = 3;
 
+/// A run takes a second or more, so a hunt with more seeds takes days.
+const MOST_SEEDS: u64 = 100_000;
+
+/// A fault of this length takes minutes if a copy polls meanwhile.
+const LONGEST_LIMIT: Duration = Duration::from_secs(2 * 3600);
+
 #[derive(clap::Args)]
+#[command(group = clap::ArgGroup::new("search").args(["seeds", "margins"]))]
 pub struct Arguments {
     /// The program and its arguments, after `--`.
     #[arg(last = true, required = true, value_name = "PROGRAM")]
@@ -36,15 +49,30 @@ pub struct Arguments {
     #[arg(long, value_name = "VERSION", conflicts_with = "with")]
     release: Option<String>,
     /// The faults, separated by commas: pause, late-write, crash, partition, delay, drop-connection, restart, failover, master-dies,
-    /// master-dies-replica-behind, or none. Each begins while a copy has the lock.
+    /// master-dies-replica-behind, clock, or none. Each begins while a copy has the lock.
     #[arg(long, value_name = "FAULTS", default_value_t = Troubles(usual().troubles), value_parser = read_troubles)]
     faults: Troubles,
-    /// The number of pieces in the shop.
-    #[arg(long, value_name = "N", default_value_t = usual().stock)]
-    stock: u64,
-    /// Decides which grant the first fault hits.
+    /// The number of pieces in the shop: 10 by default, and 20 with the fault `clock`.
+    #[arg(long, value_name = "N")]
+    stock: Option<u64>,
+    /// The clock of the copies. `auto` takes virtual time, and real time where that cannot judge the program.
+    #[arg(long, value_enum, ignore_case = true, default_value_t = Clock::Auto)]
+    time: Clock,
+    /// Decides the moments of the faults. In virtual time, also the order of the threads and the program's random numbers.
     #[arg(long, default_value_t = usual().seed)]
     seed: u64,
+    /// Runs many seeds: their number, or those from A to B - 1 as A..B.
+    #[arg(long, value_name = "N", value_parser = read_seeds, allow_hyphen_values = true, conflicts_with_all = ["seed", "repeat"])]
+    seeds: Option<Range<u64>>,
+    /// Finds the smallest faults that break the program, and runs the cases of `fencepost check`.
+    #[arg(long, conflicts_with_all = ["faults", "limit", "max_wait", "repeat"])]
+    margins: bool,
+    /// Your own limits for --margins, as `fencepost check` takes them: pause=4s,clock=1s,long-outage=never.
+    #[arg(long, value_name = "LIMITS", requires = "margins", conflicts_with = "seeds")]
+    assume: Vec<String>,
+    /// The number of runs at the same time, for --seeds and --margins. The default is the number of cores.
+    #[arg(long, value_name = "N", value_parser = hunt::read_jobs, allow_hyphen_values = true, requires = "search", conflicts_with_all = ["setup", "verify"])]
+    jobs: Option<NonZeroUsize>,
     /// A run ends after this time at the latest. Without it, the limit follows the program's start and its lease.
     #[arg(long, value_name = "TIME", value_parser = read_limit)]
     limit: Option<Time>,
@@ -60,9 +88,9 @@ pub struct Arguments {
     /// A shell command that checks your own database after each run. If it fails, the program has lost data.
     #[arg(long, value_name = "COMMAND", value_parser = read_command)]
     verify: Option<OsString>,
-    /// A plan that fails runs this many times in all.
-    #[arg(long, value_name = "N", default_value_t = REPEATS, value_parser = clap::value_parser!(u32).range(1..=1_000))]
-    repeat: u32,
+    /// A plan that fails runs this many times in all. The default is 3, or 2 if the second run is the same as the first.
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000))]
+    repeat: Option<u32>,
     /// Runs your own Redis or Valkey server in place of the simulated one, for commands that the model does not have: redis-server.
     #[arg(long, value_name = "SERVER")]
     with: Option<OsString>,
@@ -82,6 +110,13 @@ enum TrialFormat {
     Json,
     /// One page for a browser, with the output of the program.
     Html,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum Clock {
+    Auto,
+    Virtual,
+    Real,
 }
 
 /// The settings of a trial without options.
@@ -145,6 +180,13 @@ fn read_troubles(text: &str) -> Result<Troubles, String> {
     troubles.map(Troubles).map_err(|error| format!("{error}; `none` alone means no fault"))
 }
 
+fn read_seeds(text: &str) -> Result<Range<u64>, String> {
+    let seeds = compare::read_seeds(text)?;
+    (seeds.end - seeds.start <= MOST_SEEDS)
+        .then_some(seeds)
+        .ok_or_else(|| format!("accepted are up to {MOST_SEEDS} seeds"))
+}
+
 fn read_limit(text: &str) -> Result<Time, String> {
     let limit = read_time(text)?;
     let is_enough = limit.0 >= Duration::from_secs(1);
@@ -165,23 +207,46 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
     let fencepost = std::env::current_exe().into_diagnostic().wrap_err("cannot find fencepost")?;
     let stop =
         serve::listen_for_the_end().into_diagnostic().wrap_err("cannot listen for Ctrl-C")?;
-    let trials = Trials::open(settings(arguments)?, &fencepost).into_diagnostic()?;
-    let first = run(&trials, &stop, "run 1")?;
+    let assumed: Assumed =
+        arguments.assume.join(",").parse().map_err(|why| miette!("--assume: {why}"))?;
+    let limits = assumed.limits();
+    if [limits.pause, limits.cut, limits.clock, limits.late_write]
+        .iter()
+        .any(|limit| *limit > Some(LONGEST_LIMIT))
+    {
+        return Err(
+            miette!("--assume: a program takes limits of up to {}", show(LONGEST_LIMIT)).into()
+        );
+    }
+    let settings = settings(arguments)?;
+    let trials = Trials::open(settings.clone(), &fencepost).into_diagnostic()?;
+    let mut first = run(&trials, &stop, "run 1")?;
     if let Some((message, help)) = trial::complaint(&first) {
         first.misspelt.iter().for_each(|line| eprintln!("{line}"));
         return Err(miette!(help = help, "{message}").into());
     }
+    let search = Search { arguments, settings: &settings, fencepost: &fencepost, stop: &stop };
+    if let Some(seeds) = &arguments.seeds {
+        return Ok(search.hunt((&trials, first), seeds)?);
+    }
+    if arguments.margins {
+        return Ok(search.margins((&trials, first), &assumed)?);
+    }
     let is_text = arguments.format == TrialFormat::Text && arguments.out.is_none();
-    let replay = replay(arguments);
+    let replay = replay(arguments, settings.seed, &settings.troubles, settings.stock);
     if is_text {
         let colour = output::wants_colour(&io::stdout());
         output::to_stdout(|out| write_text(out, &first, &replay, colour))?;
     }
-    let repeats = repeat(arguments, &trials, &first, &stop)?;
+    let repeats = repeat(arguments, &trials, &mut first, &stop)?;
     let has_failed = repeats.failed > 0;
     let simulated = if has_failed { first.simulated(&stop) } else { None };
     let closing = |out: &mut output::Out<'_>| -> io::Result<()> {
-        if repeats.runs > 1 {
+        let second_run = trial::replayed(&first);
+        if let Some((name, line)) = &second_run {
+            writeln!(out, "{name:<10}{line}")?;
+        }
+        if repeats.runs > 1 && (second_run.is_none() || repeats.runs > 2) {
             writeln!(
                 out,
                 "repeats   the same plan failed in {} of {} runs",
@@ -230,13 +295,31 @@ fn settings(arguments: &Arguments) -> Result<Settings, Report> {
         settings.deployment.version = Some(super::serve::read_release(name, &arguments.on)?);
     }
     settings.troubles = arguments.faults.0.clone();
-    (settings.stock, settings.seed) = (arguments.stock, arguments.seed);
+    settings.stock = arguments.stock.unwrap_or(settings.usual_stock());
+    settings.seed = arguments.seeds.as_ref().map_or(arguments.seed, |seeds| seeds.start);
+    settings.time = match arguments.time {
+        Clock::Auto => None,
+        Clock::Virtual => Some(trial::Time::Virtual),
+        Clock::Real => Some(trial::Time::Real),
+    };
     settings.limit = arguments.limit.map_or(settings.limit, |limit| limit.0);
     settings.limit_follows_lease = arguments.limit.is_none();
     settings.max_wait = Some(arguments.max_wait.0);
     (settings.setup, settings.verify) = (arguments.setup.clone(), arguments.verify.clone());
     settings.with = arguments.with.clone();
     settings.accept = arguments.accept.iter().flat_map(|one| one.kinds.clone()).collect();
+    if arguments.format == TrialFormat::Html && (arguments.margins || arguments.seeds.is_some()) {
+        return Err(miette!(
+            "a page shows one run: `--seeds` and `--margins` accept the formats text and json"
+        ));
+    }
+    if arguments.margins {
+        if arguments.time == Clock::Real {
+            return Err(TrialError::NeedsVirtualTime("`--margins`")).into_diagnostic();
+        }
+        (settings.troubles, settings.max_wait, settings.time) =
+            (Vec::new(), None, Some(trial::Time::Virtual));
+    }
     Ok(settings)
 }
 
@@ -244,18 +327,21 @@ fn settings(arguments: &Arguments) -> Result<Settings, Report> {
 fn repeat(
     arguments: &Arguments,
     trials: &Trials,
-    first: &Trial,
+    first: &mut Trial,
     stop: &UnixStream,
 ) -> Result<Repeats, Report> {
     let mut repeats = Repeats { runs: 1, failed: u32::from(first.has_failed()) };
-    while first.has_failed() && first.end != End::Interrupted && repeats.runs < arguments.repeat {
-        let again =
-            run(trials, stop, &format!("run {} of {}", repeats.runs + 1, arguments.repeat))?;
+    let most = arguments.repeat.unwrap_or(REPEATS);
+    while first.has_failed() && first.end != End::Interrupted && repeats.runs < most {
+        let again = run(trials, stop, &format!("run {}", repeats.runs + 1))?;
         if again.end == End::Interrupted {
             break;
         }
         repeats.runs += 1;
         repeats.failed += u32::from(again.has_failed());
+        if first.compare_with(&again) && arguments.repeat.is_none() {
+            break;
+        }
     }
     Ok(repeats)
 }
@@ -271,14 +357,15 @@ fn write_text(
 
 /// Runs the program once. A terminal shows meanwhile what the run waits for.
 fn run(trials: &Trials, stop: &UnixStream, name: &str) -> Result<Trial, Report> {
-    let line = ProgressBar::new_spinner().with_prefix(name.to_owned());
-    line.set_style(
-        ProgressStyle::with_template("{spinner} {prefix}, {elapsed}: {wide_msg}")
-            .into_diagnostic()?,
-    );
+    let line = spinner(name)?;
     let trial = trials.run_and_tell(stop, &mut |status| line.set_message(status.to_owned()));
     line.finish_and_clear();
     trial.into_diagnostic()
+}
+
+fn spinner(name: &str) -> Result<ProgressBar, Report> {
+    let style = ProgressStyle::with_template("{spinner} {prefix}, {elapsed}: {wide_msg}");
+    Ok(ProgressBar::new_spinner().with_prefix(name.to_owned()).with_style(style.into_diagnostic()?))
 }
 
 /// Fails if the result could not be written to this file. A trial takes too long to learn that afterwards.
@@ -297,19 +384,25 @@ fn check_writable(path: &Path) -> Result<(), Report> {
     checked.into_diagnostic().wrap_err_with(|| format!("cannot write {}", path.display()))
 }
 
-/// The command that runs the same plan again.
-fn replay(arguments: &Arguments) -> String {
+/// The command that runs a seed with these faults again.
+fn replay(arguments: &Arguments, seed: u64, troubles: &[Trouble], stock: u64) -> String {
+    // The result of a hunt is not to be written over.
+    let is_single = arguments.seeds.is_none();
+    let time = arguments.time.to_possible_value().filter(|_| arguments.time != Clock::Auto);
     let text = |value: &OsString| value.to_string_lossy().into_owned();
     let accept: Vec<&str> = arguments.accept.iter().map(|one| one.name).collect();
-    let format =
-        arguments.format.to_possible_value().filter(|_| arguments.format != TrialFormat::Text);
+    let format = arguments
+        .format
+        .to_possible_value()
+        .filter(|_| is_single && arguments.format != TrialFormat::Text);
     let options = [
         ("--copies", Some(arguments.copies.to_string())),
         ("--on", Some(arguments.on.as_str().to_owned())),
         ("--release", arguments.release.clone()),
-        ("--faults", Some(arguments.faults.to_string())),
-        ("--stock", Some(arguments.stock.to_string())),
-        ("--seed", Some(arguments.seed.to_string())),
+        ("--faults", Some(Troubles(troubles.to_vec()).to_string())),
+        ("--stock", Some(stock.to_string())),
+        ("--seed", Some(seed.to_string())),
+        ("--time", time.map(|time| time.get_name().to_owned())),
         ("--limit", arguments.limit.map(|limit| limit.to_string())),
         (
             "--max-wait",
@@ -318,10 +411,17 @@ fn replay(arguments: &Arguments) -> String {
         ("--accept", (!accept.is_empty()).then(|| accept.join(","))),
         ("--setup", arguments.setup.as_ref().map(text)),
         ("--verify", arguments.verify.as_ref().map(text)),
-        ("--repeat", (arguments.repeat != REPEATS).then(|| arguments.repeat.to_string())),
+        ("--repeat", arguments.repeat.map(|runs| runs.to_string())),
         ("--with", arguments.with.as_ref().map(text)),
         ("--format", format.map(|format| format.get_name().to_owned())),
-        ("--out", arguments.out.as_ref().map(|path| path.to_string_lossy().into_owned())),
+        (
+            "--out",
+            arguments
+                .out
+                .as_ref()
+                .filter(|_| is_single)
+                .map(|path| path.to_string_lossy().into_owned()),
+        ),
     ];
     let mut words = vec!["fencepost".to_owned(), "try".to_owned()];
     words.extend(

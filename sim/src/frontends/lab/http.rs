@@ -1,7 +1,7 @@
 //! HTTP for the lab: one request for each connection, each on a thread of its own.
 //!
 //! The lab needs the socket of a request, to see whether its tab is still open. It also has to take the cookies of all
-//! other programs on `localhost`. A ready-made server such as oxhttp offers neither.
+//! other programs on `localhost`. Ready-made small servers offer neither.
 
 use std::collections::BTreeMap;
 use std::io::{self, BufRead as _, BufReader, ErrorKind, Read as _, Write as _};

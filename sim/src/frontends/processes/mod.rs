@@ -3,8 +3,10 @@
 //! ```text
 //! terminal   pseudo-terminals for the output     keeper    kills the processes when fencepost is killed
 //! starter    the parent of each program          family    signals for all descendants
+//! direct     a program on the real clock
 //! ```
 
+mod direct;
 mod family;
 pub mod keeper;
 pub mod starter;
@@ -12,16 +14,14 @@ mod terminal;
 
 use std::cell::RefCell;
 use std::fs::File;
-use std::io::{self, ErrorKind, Read as _, Write as _};
-use std::os::fd::OwnedFd;
-use std::os::unix::net::UnixStream;
-use std::os::unix::process::ExitStatusExt as _;
-use std::process::{Child, Command, ExitStatus};
+use std::io::{self, ErrorKind, Read as _};
+use std::process::{Command, ExitStatus};
 use std::rc::Rc;
+use std::time::Duration;
 
-use rustix::process::{Pid, WaitId, WaitIdOptions, waitid};
-
+use self::direct::Direct;
 use self::keeper::Keeper;
+use crate::world::history::Event;
 
 /// A longer line is cut into several.
 const MOST_LINE_BYTES: usize = 16 * 1024;
@@ -29,16 +29,31 @@ const MOST_LINE_BYTES: usize = 16 * 1024;
 /// How often a terminal is read at a time.
 const MOST_READS: usize = 16;
 
+/// Starts a command, in real or in virtual time.
+pub(super) type Launcher = Rc<dyn Fn(&Command) -> io::Result<Process>>;
+
+/// What can be done to a program that runs. Only virtual time needs the methods that have a default.
+pub(super) trait Control {
+    fn pause(&self);
+    fn resume(&self);
+    fn has_ended(&self) -> bool;
+    /// Kills all its processes, and returns how the first one has ended.
+    fn kill(&mut self) -> ExitStatus;
+    /// Tells the program that one of its sockets or its terminal has changed.
+    fn wake(&self) {}
+    fn step_clock(&self, _nanoseconds: i64) {}
+    fn set_clock_rate(&self, _ppm: i32) {}
+    /// Returns the CPU time that its clock does not show.
+    fn computed(&self) -> Option<Duration> {
+        None
+    }
+}
+
 /// A process with everything that it has started.
 pub struct Process {
-    child: Child,
-    /// The number of the starter, and of its group.
-    id: Pid,
-    /// The starter's standard input.
-    starter: UnixStream,
+    control: Box<dyn Control>,
     /// How it has ended, once its number can stand for another process.
     status: Option<ExitStatus>,
-    keeper: Rc<RefCell<Keeper>>,
     terminal: File,
     /// The begin of a line whose rest has not come.
     begun: Vec<u8>,
@@ -47,27 +62,21 @@ pub struct Process {
 impl Process {
     /// Starts a process whose output goes to a terminal. It has no input.
     pub fn start(command: &Command, keeper: &Rc<RefCell<Keeper>>) -> io::Result<Self> {
+        Self::with(|output| Ok(Box::new(Direct::start(command, output, keeper)?)))
+    }
+
+    /// Returns the function that starts processes in real time.
+    pub(super) fn launcher(keeper: &Rc<RefCell<Keeper>>) -> Launcher {
+        let keeper = keeper.clone();
+        Rc::new(move |command| Self::start(command, &keeper))
+    }
+
+    /// Opens a terminal, and has `start` start a program that prints to it.
+    pub(super) fn with(
+        start: impl FnOnce(File) -> io::Result<Box<dyn Control>>,
+    ) -> io::Result<Self> {
         let (terminal, theirs) = terminal::open()?;
-        let mut wrapped = starter::wrapped(command, keeper.borrow().fencepost())?;
-        let (starter, input) = UnixStream::pair()?;
-        starter.set_nonblocking(true)?;
-        wrapped.stdin(OwnedFd::from(input)).stdout(theirs.try_clone()?).stderr(theirs);
-        let child = wrapped.spawn()?;
-        // It would keep the program's end of the terminal open.
-        drop(wrapped);
-        let id = Pid::from_child(&child);
-        let mut process = Self {
-            child,
-            id,
-            starter,
-            status: None,
-            keeper: keeper.clone(),
-            terminal,
-            begun: Vec::new(),
-        };
-        keeper.borrow_mut().add(id)?;
-        process.starter.write_all(b"!")?;
-        Ok(process)
+        Ok(Self { control: start(theirs)?, status: None, terminal, begun: Vec::new() })
     }
 
     /// Returns the terminal, which is readable when there is output.
@@ -75,23 +84,26 @@ impl Process {
         &self.terminal
     }
 
-    /// Stops all its processes until [`Process::resume`].
-    pub fn pause(&self) {
-        if self.status.is_none() {
-            family::stop(self.id);
-        }
+    /// Returns the means to act on the program. `None` if it has ended.
+    pub(super) fn control(&self) -> Option<&dyn Control> {
+        self.status.is_none().then_some(&*self.control)
     }
 
-    pub fn resume(&self) {
-        if self.status.is_none() {
-            family::resume(self.id);
+    /// Does to the process what a fault has done to its simulated node, if the process lives through that.
+    pub(super) fn follow(&self, event: Event) {
+        let Some(control) = self.control() else { return };
+        match event {
+            Event::Paused => control.pause(),
+            Event::Resumed => control.resume(),
+            Event::ClockJumped { by_nanos } => control.step_clock(by_nanos.0),
+            Event::ClockDrifts { ppm } => control.set_clock_rate(ppm),
+            _ => {}
         }
     }
 
     /// Returns how the process has ended, or `None` while it runs. What it has started is killed then.
     pub fn ended(&mut self) -> Option<ExitStatus> {
-        let look = WaitIdOptions::EXITED | WaitIdOptions::NOHANG | WaitIdOptions::NOWAIT;
-        if self.status.is_none() && matches!(waitid(WaitId::Pid(self.id), look), Ok(Some(_))) {
+        if self.control().is_some_and(Control::has_ended) {
             self.kill();
         }
         self.status
@@ -99,16 +111,7 @@ impl Process {
 
     /// Kills the process and everything that it has started.
     pub fn kill(&mut self) {
-        if self.status.is_some() {
-            return;
-        }
-        // The group keeps its number until its first process is waited for.
-        family::kill(self.id);
-        let _ = self.keeper.borrow_mut().forget(self.id);
-        let of_starter = self.child.wait().unwrap_or_default();
-        let mut told = [0; 4];
-        let told = self.starter.read_exact(&mut told).map(|()| i32::from_ne_bytes(told));
-        self.status = Some(told.map_or(of_starter, ExitStatus::from_raw));
+        self.status.get_or_insert_with(|| self.control.kill());
     }
 
     /// Returns the lines that have come since the last look. The last line may have no end if the
@@ -119,7 +122,10 @@ impl Process {
         for _ in 0..MOST_READS {
             match self.terminal.read(&mut buffer) {
                 Ok(0) => break,
-                Ok(count) => self.begun.extend_from_slice(&buffer[..count]),
+                Ok(count) => {
+                    self.begun.extend_from_slice(&buffer[..count]);
+                    self.control().into_iter().for_each(Control::wake);
+                }
                 Err(error) if error.kind() == ErrorKind::Interrupted => {}
                 // There is nothing more now, or nobody has the other end any more.
                 Err(_) => break,

@@ -109,6 +109,7 @@ use self::settings::set_latencies;
 pub use self::settings::{Settings, read_scenario};
 use self::sockets::Sockets;
 use crate::processes::keeper::Keeper;
+use crate::processes::{Launcher, Process};
 use crate::scenario::{Backend, Deployment};
 use crate::world::World;
 
@@ -199,7 +200,7 @@ impl Serving {
         let real = match real {
             Some((program, fencepost)) => {
                 let keeper = Rc::new(RefCell::new(Keeper::start(&fencepost)?));
-                Some(add_real(&mut world, &program, &keeper)?)
+                Some(add_real(&mut world, &program, &keeper, Process::launcher(&keeper))?)
             }
             None => {
                 settings.backend.add(&deployment, &mut world);
@@ -236,8 +237,9 @@ pub(super) fn add_real(
     world: &mut World,
     program: &OsString,
     keeper: &Rc<RefCell<Keeper>>,
+    launcher: Launcher,
 ) -> Result<Real, ServeError> {
-    let real = Real::start(program, keeper, world.next_node()).map_err(|error| {
+    let real = Real::start(program, keeper, launcher, world.next_node()).map_err(|error| {
         ServeError::Start { program: program.to_string_lossy().into_owned(), error }
     })?;
     let relay = real.relay();

@@ -23,8 +23,8 @@ use fencepost_models::redis::resp::encode_command;
 
 use super::monitor::{Monitor, NOTIFIED};
 use super::sockets::Sockets;
-use crate::processes::Process;
 use crate::processes::keeper::Keeper;
+use crate::processes::{Control, Launcher, Process};
 use crate::world::history::{Event, Record};
 use crate::world::live::Live;
 
@@ -38,7 +38,7 @@ const LAST_LINES: usize = 5;
 pub struct Real {
     program: OsString,
     folder: PathBuf,
-    keeper: Rc<RefCell<Keeper>>,
+    launcher: Launcher,
     process: Option<Process>,
     /// The last lines that the server has printed.
     printed: Vec<String>,
@@ -73,9 +73,10 @@ impl Real {
     /// # Errors
     ///
     /// Returns the errors of the operating system.
-    pub fn start(
+    pub(super) fn start(
         program: &OsString,
         keeper: &Rc<RefCell<Keeper>>,
+        launcher: Launcher,
         node: NodeId,
     ) -> io::Result<Self> {
         let mut tries = 0..1_000;
@@ -93,7 +94,7 @@ impl Real {
         let mut real = Self {
             program: program.clone(),
             folder,
-            keeper: keeper.clone(),
+            launcher,
             process: None,
             printed: Vec::new(),
             node,
@@ -113,7 +114,7 @@ impl Real {
         command.args(["--port", "0", "--save", "", "--appendonly", "no", "--daemonize", "no"]);
         command.args(["--notify-keyspace-events", NOTIFIED]);
         command.arg("--unixsocket").arg(socket).arg("--dir").arg(&self.folder);
-        self.process = Some(Process::start(&command, &self.keeper)?);
+        self.process = Some((self.launcher)(&command)?);
         Ok(())
     }
 
@@ -132,8 +133,6 @@ impl Real {
         let node = self.node;
         for record in news.iter().filter(|record| record.node == node) {
             match record.event {
-                Event::Paused => self.process.iter().for_each(Process::pause),
-                Event::Resumed => self.process.iter().for_each(Process::resume),
                 Event::Crashed | Event::PowerLost => {
                     self.process = None;
                     self.links.clear();
@@ -141,10 +140,15 @@ impl Real {
                     self.post.borrow_mut().0.clear();
                 }
                 Event::Started { incarnation: 1.. } => self.run()?,
-                _ => {}
+                other => self.process.iter().for_each(|process| process.follow(other)),
             }
         }
         Ok(())
+    }
+
+    /// Lets a server in virtual time look at its sockets.
+    pub fn wake(&self) {
+        self.process.iter().filter_map(Process::control).for_each(Control::wake);
     }
 
     /// Passes data on in both directions. Returns whether there was some.

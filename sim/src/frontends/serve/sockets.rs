@@ -41,6 +41,8 @@ struct Door {
 /// A connection from outside.
 struct Guest {
     stream: TcpStream,
+    /// The number of its listener.
+    door: usize,
     /// After what there is to read comes its end, or an error.
     has_end: bool,
 }
@@ -67,6 +69,8 @@ pub struct Sockets {
     ready: Queue,
     /// Guests that can be written to again.
     writable: BTreeSet<ClientId>,
+    /// The listeners at whose connections something has happened.
+    used_doors: BTreeSet<usize>,
     next_token: usize,
     buffer: Vec<u8>,
 }
@@ -97,6 +101,7 @@ impl Sockets {
             consoles: BTreeMap::new(),
             ready: Queue::default(),
             writable: BTreeSet::new(),
+            used_doors: BTreeSet::new(),
             next_token: FIRST_DOOR + addresses.len(),
             buffer: vec![0; READ_BYTES],
         };
@@ -157,6 +162,11 @@ impl Sockets {
         self.poll.registry().register(&mut SourceFd(&file.as_raw_fd()), token, Interest::READABLE)
     }
 
+    /// Returns the listeners at whose connections something was accepted, read, written or closed since the last call.
+    pub fn take_used_doors(&mut self) -> BTreeSet<usize> {
+        std::mem::take(&mut self.used_doors)
+    }
+
     fn take_token(&mut self) -> usize {
         self.next_token += 1;
         self.next_token - 1
@@ -172,6 +182,7 @@ impl Sockets {
         if is_open == door.listener.is_some() {
             return Ok(());
         }
+        self.used_doors.insert(number);
         if let Some(mut listener) = door.listener.take() {
             return self.poll.registry().deregister(&mut listener);
         }
@@ -262,7 +273,8 @@ impl Sockets {
             let interest = Interest::READABLE | Interest::WRITABLE;
             if self.poll.registry().register(&mut stream, Token(token), interest).is_ok() {
                 let id = ClientId(token);
-                self.guests.insert(id, Guest { stream, has_end: false });
+                self.guests.insert(id, Guest { stream, door: number, has_end: false });
+                self.used_doors.insert(number);
                 news.push(News::Came(id, address, number));
             }
         }
@@ -304,6 +316,7 @@ impl Sockets {
     /// for has read all.
     fn read(&mut self, id: ClientId, gateway: &mut Gateway) -> bool {
         let Some(guest) = self.guests.get_mut(&id) else { return false };
+        self.used_doors.insert(guest.door);
         match guest.stream.read(&mut self.buffer) {
             Ok(0) => {
                 gateway.end(id);
@@ -324,7 +337,7 @@ impl Sockets {
     }
 
     /// Writes all that can be written, and closes what is to be closed.
-    fn write_all(&mut self, gateway: &mut Gateway) {
+    pub fn write_all(&mut self, gateway: &mut Gateway) {
         let mut to_tell = gateway.take_to_tell();
         to_tell.append(&mut self.writable);
         for id in to_tell {
@@ -348,6 +361,7 @@ impl Sockets {
                     Fate::Ends | Fate::Breaks => break,
                 }
             }
+            self.used_doors.insert(guest.door);
             match guest.stream.write(rest) {
                 Ok(0) => break,
                 Ok(count) => gateway.wrote(id, count),
@@ -363,6 +377,7 @@ impl Sockets {
     fn drop_guest(&mut self, id: ClientId) {
         self.ready.remove(id);
         if let Some(mut guest) = self.guests.remove(&id) {
+            self.used_doors.insert(guest.door);
             let _ = self.poll.registry().deregister(&mut guest.stream);
         }
     }

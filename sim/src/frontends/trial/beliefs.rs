@@ -62,6 +62,8 @@ pub struct Beliefs {
     pub early_reader: Option<usize>,
     /// The first copy with a read between a server's grant and its line `acquired`.
     pub granted_reader: Option<usize>,
+    /// Whether a copy has believed in its lock after the lease had ended on the server.
+    pub is_exposed: bool,
 }
 
 #[derive(Default)]
@@ -82,6 +84,8 @@ enum Unsaid {
     GrantAndRead,
     /// The copy has read the stock, and no server has shown a grant.
     Read,
+    /// A server has granted the lock, and the lease has ended since.
+    Expiry,
 }
 
 struct Client {
@@ -219,6 +223,7 @@ impl Beliefs {
             _ if client.waits.is_none() => return false,
             Unsaid::Grant | Unsaid::GrantAndRead => Unsaid::GrantAndRead,
             Unsaid::Nothing | Unsaid::Read => Unsaid::Read,
+            Unsaid::Expiry => Unsaid::Expiry,
         };
         is_first
     }
@@ -268,6 +273,7 @@ impl Beliefs {
         match std::mem::replace(&mut client.unsaid, Unsaid::Nothing) {
             Unsaid::Read => self.early_reader = self.early_reader.or(Some(copy)),
             Unsaid::GrantAndRead => self.granted_reader = self.granted_reader.or(Some(copy)),
+            Unsaid::Expiry => self.is_exposed = true,
             Unsaid::Nothing | Unsaid::Grant => {}
         }
         if client.waits.take_if(|(waits, _)| *waits == lock).is_none() {
@@ -349,13 +355,14 @@ impl Beliefs {
         std::mem::take(&mut client.is_looking) && client.hold.is_some() && !is_error
     }
 
-    /// A server has noted something. Returns what that means for the lock.
+    /// A server has noted something. Returns what that means for the lock. `unix_time` is the time on the
+    /// server's clock, if that is known.
     pub fn follow(
         &mut self,
         history: &History,
         record: &Record,
         note: &Note,
-        unix_time: Duration,
+        unix_time: Option<Duration>,
     ) -> Option<Change> {
         if let Note::ZnodeCreated { .. } = note {
             // Leaders write that.
@@ -377,8 +384,9 @@ impl Beliefs {
                         client.unsaid = Unsaid::Grant;
                     }
                 }
-                let left =
-                    until_ms.map(|until| Duration::from_millis(until).saturating_sub(unix_time));
+                let left = until_ms
+                    .zip(unix_time)
+                    .map(|(until, now)| Duration::from_millis(until).saturating_sub(now));
                 key.lease = key.lease.max(left);
                 None
             }
@@ -393,8 +401,24 @@ impl Beliefs {
                 }
                 client.hold.as_ref().filter(|(lock, _)| *lock == name).and(by).map(Change::Released)
             }
-            Deed::Freed { .. } => self.keys.contains(&name).then_some(Change::Expired),
+            Deed::Freed { .. } => {
+                if self.asked.get(&name).is_some_and(|key| key.home == Some(record.node)) {
+                    self.expire(&name);
+                }
+                self.keys.contains(&name).then_some(Change::Expired)
+            }
             Deed::Shared => None,
+        }
+    }
+
+    fn expire(&mut self, key: &Name) {
+        for client in &mut self.copies {
+            self.is_exposed |= client.hold.as_ref().is_some_and(|(lock, _)| lock == key);
+            if client.unsaid == Unsaid::Grant
+                && client.waits.as_ref().is_some_and(|(lock, _)| lock == key)
+            {
+                client.unsaid = Unsaid::Expiry;
+            }
         }
     }
 }

@@ -5,8 +5,10 @@ use std::time::Duration;
 
 use rustix::net::{RecvFlags, recv};
 
+use super::clocks::Way;
 use super::moments::MOST_ROUNDS;
 use super::settings::Settings;
+use super::trouble::Trouble;
 use crate::world::SimTime;
 
 /// A lock that is free for this long after the end of its lease is stuck, if a copy waits for it.
@@ -14,7 +16,7 @@ const STUCK_AFTER_LEASE: Duration = Duration::from_secs(10);
 
 /// Servers grant locks again within this time after one restart or one ordered failover.
 /// `Backend::recovers_after` is much longer: it leaves time for failovers that fail at first.
-const RECOVERY: Duration = Duration::from_secs(30);
+pub const RECOVERY: Duration = Duration::from_secs(30);
 
 /// After a fault, a run goes on for at least this long.
 const AFTERMATH: Duration = Duration::from_secs(10);
@@ -93,15 +95,22 @@ pub struct Bounds {
 
 impl Bounds {
     pub fn of(settings: &Settings) -> Self {
-        let recovery = match settings.troubles.iter().any(|trouble| trouble.is_of_servers()) {
+        let hits_servers = settings.troubles.iter().any(|trouble| trouble.is_of_servers())
+            || settings
+                .schedule
+                .as_ref()
+                .is_some_and(|it| it.hits(&settings.backend.server_names()));
+        let recovery = match hits_servers {
             true => settings.backend.recovers_after().min(RECOVERY),
             // Nothing but the lease can keep the lock from other copies.
             false => Duration::ZERO,
         };
         let has_death = settings.troubles.iter().any(|trouble| trouble.kills_master());
         let noticed = settings.backend.replaces_after().filter(|_| has_death).unwrap_or_default();
-        let rounds = settings.troubles.iter().map(|trouble| {
-            if settings.verify.is_some() && trouble.interrupts_work() { MOST_ROUNDS } else { 1 }
+        let rounds = settings.troubles.iter().map(|trouble| match trouble {
+            Trouble::Clock => Way::ALL.len() as u32,
+            _ if settings.verify.is_some() && trouble.interrupts_work() => MOST_ROUNDS,
+            _ => 1,
         });
         Self {
             limit: settings.limit,
@@ -182,7 +191,6 @@ pub fn is_stopped(stop: &UnixStream) -> bool {
 mod tests {
     use std::io::Write as _;
 
-    use super::super::Trouble;
     use super::*;
     use crate::scenario::Backend;
 

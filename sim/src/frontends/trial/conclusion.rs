@@ -26,7 +26,7 @@ pub fn conclude(
     remains: Remains,
     verification: Option<Verification>,
 ) -> Trial {
-    let Remains { copies, director, conduct, end, .. } = remains;
+    let Remains { copies, director, conduct, end, time, unrepeatable } = remains;
     director.complete(&mut run);
     let (bounds, now) = (Bounds::of(settings), run.history.end());
     let lease = beliefs.lease().map(in_tenths);
@@ -75,6 +75,14 @@ pub fn conclude(
         doubts: Vec::new(),
         warnings: Vec::new(),
         verification,
+        time,
+        time_reason: None,
+        replays: None,
+        unrepeatable,
+        computed: conduct.computing.most,
+        home: beliefs.home().map(|node| run.history.name(node).to_owned()),
+        expiry: beliefs.expiry(),
+        is_exposed: beliefs.is_exposed,
         form: beliefs.form(),
         strikes: director.describe(&run),
         length: now.elapsed().saturating_sub(scenario.opens_after()),

@@ -52,10 +52,32 @@ pub struct Conduct {
     pub refusal: Option<String>,
     /// Lines that look like the protocol, and are none.
     pub misspelt: Vec<String>,
+    pub computing: Computing,
     pub has_visits: bool,
     pub has_token_on_read: bool,
     pub has_read_without_token: bool,
     pub has_token_on_order: bool,
+}
+
+/// The CPU time under the lock. In virtual time, it uses up no lease.
+#[derive(Default)]
+pub struct Computing {
+    /// The CPU time of each copy before its last grant.
+    before: BTreeMap<usize, Duration>,
+    /// The most that one hold has taken.
+    pub most: Duration,
+}
+
+impl Computing {
+    pub fn begin_hold(&mut self, copy: usize, computed: Option<Duration>) {
+        self.before.extend(computed.map(|computed| (copy, computed)));
+    }
+
+    pub fn end_hold(&mut self, copy: usize, computed: Option<Duration>) {
+        if let Some((before, after)) = self.before.remove(&copy).zip(computed) {
+            self.most = self.most.max(after.saturating_sub(before));
+        }
+    }
 }
 
 impl Conduct {

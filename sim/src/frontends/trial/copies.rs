@@ -1,17 +1,16 @@
 //! The copies of the program: their processes and their output.
 
-use std::cell::RefCell;
 use std::ffi::OsString;
 use std::io;
 use std::os::unix::process::ExitStatusExt as _;
 use std::process::{Command, ExitStatus};
-use std::rc::Rc;
+use std::time::Duration;
 
 use serde::Serialize;
 
-use crate::processes::Process;
-use crate::processes::keeper::Keeper;
+use crate::processes::{Control, Launcher, Process};
 use crate::world::SimTime;
+use crate::world::history::Event;
 
 /// The number of lines that are kept of each copy, from the first on.
 const MOST_LINES: usize = 2_000;
@@ -25,6 +24,9 @@ const MOST_CHARACTERS: usize = 500;
 /// The variables that a program can have the addresses of real servers in. The copies never see these.
 const VARIABLES: [&str; 6] =
     ["REDIS_URL", "REDIS_URLS", "SENTINELS", "SENTINEL_MASTER", "ZOOKEEPER", "SHOP_URL"];
+
+/// A JVM prints this for the option that the supervisor gives it.
+const JVM_OPTION: &str = "Picked up JAVA_TOOL_OPTIONS: -XX:-UsePerfData";
 
 /// What one copy of the program has printed, and how it ended.
 #[derive(Clone, Debug, Serialize)]
@@ -67,15 +69,19 @@ pub struct OutputLine {
 pub struct Copy {
     command: Vec<OsString>,
     variables: Vec<(&'static str, String)>,
+    launcher: Launcher,
     process: Option<Process>,
+    /// The faults of the host's clock so far. They outlast a crash.
+    clock: Vec<Event>,
     report: CopyReport,
 }
 
 impl Copy {
-    pub const fn new(
+    pub(super) const fn new(
         name: String,
         command: Vec<OsString>,
         variables: Vec<(&'static str, String)>,
+        launcher: Launcher,
     ) -> Self {
         let report = CopyReport {
             name,
@@ -85,7 +91,7 @@ impl Copy {
             more_lines: 0,
             last_output: Vec::new(),
         };
-        Self { command, variables, process: None, report }
+        Self { command, variables, launcher, process: None, clock: Vec::new(), report }
     }
 
     /// Returns the name of the program.
@@ -94,7 +100,7 @@ impl Copy {
     }
 
     /// Starts the process. Returns it, so that its terminal can be watched.
-    pub fn start(&mut self, keeper: &Rc<RefCell<Keeper>>) -> io::Result<&Process> {
+    pub fn start(&mut self) -> io::Result<&Process> {
         let (program, arguments) = self.command.split_first().ok_or(io::ErrorKind::InvalidInput)?;
         let mut command = Command::new(program);
         command.args(arguments);
@@ -108,15 +114,26 @@ impl Copy {
             let others = std::env::var(name).map(|others| format!("{others},")).unwrap_or_default();
             command.env(name, format!("{others}127.0.0.1"));
         }
-        Ok(self.process.insert(Process::start(&command, keeper)?))
+        let process = self.process.insert((self.launcher)(&command)?);
+        self.clock.iter().for_each(|event| process.follow(*event));
+        Ok(process)
     }
 
-    pub fn pause(&self) {
-        self.process.iter().for_each(Process::pause);
+    /// Pauses or resumes the process, or changes its clock.
+    pub fn follow(&mut self, event: Event) {
+        let is_of_clock = matches!(event, Event::ClockJumped { .. } | Event::ClockDrifts { .. });
+        self.clock.extend(is_of_clock.then_some(event));
+        self.process.iter().for_each(|process| process.follow(event));
     }
 
-    pub fn resume(&self) {
-        self.process.iter().for_each(Process::resume);
+    /// Lets a process in virtual time look at its sockets.
+    pub fn wake(&self) {
+        self.process.iter().filter_map(Process::control).for_each(Control::wake);
+    }
+
+    /// Returns the CPU time of a process in virtual time.
+    pub fn computed(&self) -> Option<Duration> {
+        self.process.as_ref()?.control()?.computed()
     }
 
     /// Kills the process. What it has printed last is kept as output.
@@ -135,7 +152,8 @@ impl Copy {
     pub fn look(&mut self, now: SimTime) -> (Vec<String>, Option<String>) {
         let Some(process) = &mut self.process else { return (Vec::new(), None) };
         let status = process.ended();
-        let lines = process.lines();
+        let mut lines = process.lines();
+        lines.retain(|line| line != JVM_OPTION);
         lines.iter().for_each(|line| self.keep(line, now));
         let ended = status.map(|status| {
             self.process = None;

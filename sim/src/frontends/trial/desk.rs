@@ -40,10 +40,12 @@ impl Desk {
     /// Takes a visit.
     pub fn take(&mut self, visit: Visit, context: &mut Context<'_>) {
         self.queue.push_back(visit);
-        if self.connection.is_none() {
-            self.connection = Some(context.connect(self.store));
-        }
+        self.connect(context);
         self.ask(context);
+    }
+
+    fn connect(&mut self, context: &mut Context<'_>) {
+        self.connection.get_or_insert_with(|| context.connect(self.store));
     }
 
     fn ask(&mut self, context: &mut Context<'_>) {
@@ -56,10 +58,7 @@ impl Desk {
 
     /// Gives the copy its answers. Until then, a fault can still stop the copy.
     pub fn answer(&mut self) {
-        for (visit, reply) in self.ready.drain(..) {
-            // The copy may have gone.
-            let _ = visit.answer.send(reply);
-        }
+        self.ready.drain(..).for_each(|(mut visit, reply)| visit.answer(Some(reply)));
     }
 
     /// The copy has died: its requests need no answer.
@@ -69,6 +68,10 @@ impl Desk {
 
     /// Takes news from the world. Returns false if the news is not about this connection.
     fn told(&mut self, input: Input<'_>, context: &mut Context<'_>) -> bool {
+        // A request that the copy has sent just before a pause has to reach the store during the pause.
+        if matches!(input, Input::Started) {
+            self.connect(context);
+        }
         let (Input::Connected { connection }
         | Input::Message { connection, .. }
         | Input::Closed { connection, .. }) = input

@@ -7,10 +7,12 @@ use std::time::Duration;
 use fencepost_faults::{Action, Fault, Groups, Start};
 
 use super::bounds::Expiry;
+use super::clocks::{Clocks, Way};
 use super::moments::{Aim, Moments, Seen};
 use super::strike::{COPY_RESTARTS_AFTER, Inconclusive, SERVER_RESTARTS_AFTER, Situation, Strike};
 use super::trouble::Trouble;
-use super::{End, Settings};
+use super::{End, Settings, Time};
+use crate::scenario::{Backend, FaultKind};
 use crate::world::history::FaultId;
 use crate::world::live::Live;
 use crate::world::{Run, SimTime};
@@ -40,6 +42,28 @@ pub struct Targets {
     /// The servers without the Sentinels.
     pub with_data: Vec<String>,
     pub failover_targets: Vec<String>,
+    /// Whether a lock needs a majority of independent servers.
+    is_majority: bool,
+}
+
+impl Targets {
+    pub fn of(backend: &Backend, copies: &[String]) -> Self {
+        Self {
+            copies: copies.to_vec(),
+            servers: [backend.server_names(), backend.watcher_names()].concat(),
+            with_data: backend.server_names(),
+            failover_targets: backend.failover_targets(),
+            is_majority: backend.is_majority(),
+        }
+    }
+
+    /// Returns the servers whose clocks decide when a lease ends. `home` has last granted the lock.
+    pub fn clock_servers(&self, home: Option<&str>) -> Vec<String> {
+        match home.filter(|_| !self.is_majority) {
+            Some(home) => vec![home.to_owned()],
+            None => self.with_data.clone(),
+        }
+    }
 }
 
 /// The delay between a master and its replicas before the master dies.
@@ -59,6 +83,10 @@ pub struct Director {
     /// The faults that are over, and whether each was repeated at a better moment.
     past: Vec<(Strike, bool)>,
     lag: Option<Lag>,
+    /// The number of rounds that the fault `clock` has had.
+    clock_rounds: usize,
+    /// The faults of the current round of `clock` that end with it.
+    wrong_clocks: Vec<FaultId>,
     /// The faults that had no length, and when the director ended each.
     ends: Vec<(FaultId, SimTime)>,
     /// Since when no fault is active.
@@ -66,14 +94,16 @@ pub struct Director {
 }
 
 impl Director {
-    pub fn new(targets: Targets, settings: &Settings) -> Self {
+    pub fn new(targets: Targets, settings: &Settings, time: Time) -> Self {
         Self {
             targets,
             left: settings.troubles.iter().copied().collect(),
-            moments: Moments::new(settings.seed, settings.verify.is_some()),
+            moments: Moments::new(settings.seed, settings.verify.is_some()).in_time(time),
             current: None,
             past: Vec::new(),
             lag: None,
+            clock_rounds: 0,
+            wrong_clocks: Vec::new(),
             ends: Vec::new(),
             calm_since: SimTime::ZERO,
         }
@@ -131,20 +161,52 @@ impl Director {
         let Some((trouble, (copy, aim))) = due.zip(moment) else {
             return self.follow_lag(seen, situation, world);
         };
-        let Ok(fault) = world.add_fault(&self.fault(trouble, copy, aim, situation.server)) else {
-            return false;
+        let way = (trouble == Trouble::Clock).then(|| Way::ALL[self.clock_rounds % Way::ALL.len()]);
+        let fault = match way {
+            Some(way) => self.make_clock_wrong(way, copy, situation, world),
+            None => self
+                .fault(trouble, copy, aim, situation.server)
+                .and_then(|it| world.add_fault(&it).ok()),
         };
+        let Some(fault) = fault else { return false };
         self.left.pop_front();
         self.moments.hit(copy);
         let resumes_after = self.moments.resumes_after(trouble, copy, aim, now);
-        self.current = Some(Strike::new(fault, trouble, copy, aim, resumes_after, situation));
+        self.current.insert(Strike::new(fault, trouble, copy, aim, resumes_after, situation)).way =
+            way;
         true
+    }
+
+    /// Begins a round of `clock`, and returns its first fault.
+    fn make_clock_wrong(
+        &mut self,
+        way: Way,
+        copy: usize,
+        situation: &Situation<'_>,
+        world: &mut Live<'_>,
+    ) -> Option<FaultId> {
+        let copies = &self.targets.copies;
+        let rival = situation.waiting.iter().copied().find(|other| *other != copy);
+        let rival = &copies[rival.unwrap_or((copy + 1) % copies.len())];
+        let servers = self.targets.clock_servers(situation.server);
+        let mut first = None;
+        for fault in way.faults(&Clocks { holder: &copies[copy], rival, servers }, situation.expiry)
+        {
+            let id = world.add_fault(&fault).ok()?;
+            first.get_or_insert(id);
+            self.wrong_clocks.extend(fault.length.map(|_| id));
+        }
+        first
     }
 
     fn end_current(&mut self, world: &mut Live<'_>) {
         let Some(mut strike) = self.current.take() else { return };
         let now = world.now();
-        if !strike.trouble.kills_master() {
+        for fault in std::mem::take(&mut self.wrong_clocks) {
+            world.end_fault(fault);
+            self.ends.push((fault, now));
+        }
+        if !strike.trouble.kills_master() && strike.way.is_none() {
             world.end_fault(strike.fault);
             self.ends.extend(strike.trouble.ends_by_event().then_some((strike.fault, now)));
         }
@@ -154,7 +216,10 @@ impl Director {
         let is_wrong = strike.is_missed || strike.aim == Aim::Time && self.moments.uses_shop;
         let retries = self.past.iter().filter(|(_, is_repeated)| *is_repeated).count();
         let is_repeated = is_wrong && retries < MOST_RETRIES && !strike.trouble.kills_master();
-        if is_repeated || self.moments.has_next_round(strike.trouble, strike.aim) {
+        self.clock_rounds += usize::from(strike.way.is_some() && !is_repeated);
+        let has_next_way =
+            strike.way.is_some() && !self.clock_rounds.is_multiple_of(Way::ALL.len());
+        if is_repeated || has_next_way || self.moments.has_next_round(strike.trouble, strike.aim) {
             self.left.push_front(strike.trouble);
         }
         (strike.ended, self.calm_since) = (Some(now), now);
@@ -196,7 +261,14 @@ impl Director {
         true
     }
 
-    fn fault(&self, trouble: Trouble, copy: usize, aim: Aim, server: Option<&str>) -> Fault {
+    /// Returns the fault of a trouble that has only one.
+    fn fault(
+        &self,
+        trouble: Trouble,
+        copy: usize,
+        aim: Aim,
+        server: Option<&str>,
+    ) -> Option<Fault> {
         let Targets { copies, servers, failover_targets, .. } = &self.targets;
         let node = copies[copy].clone();
         let groups = || Groups { one: vec![node.clone()], other: servers.clone() };
@@ -219,8 +291,9 @@ impl Director {
             Trouble::MasterDies | Trouble::MasterDiesReplicaBehind => {
                 (Action::PowerLoss { node: server }, None)
             }
+            Trouble::Clock => return None,
         };
-        Fault { start: Start::At(Duration::ZERO), length, action }
+        Some(Fault { start: Start::At(Duration::ZERO), length, action })
     }
 
     /// Completes the outcomes of the faults: the world does not know how long the director let them
@@ -232,12 +305,16 @@ impl Director {
             if let Some((_, ended)) = self.ends.iter().find(|(fault, _)| *fault == id) {
                 let millis = ended.saturating_since(began).as_millis();
                 let millis = u64::try_from(millis).unwrap_or(u64::MAX).max(1);
-                outcome.fault.length = Some(Duration::from_millis(millis));
+                let length = Duration::from_millis(millis);
+                outcome.fault.length =
+                    Some(outcome.fault.length.map_or(length, |most| most.min(length)));
             }
             if matches!(outcome.fault.action, Action::HoldMessage { .. }) {
                 (outcome.fired, outcome.hits) = (true, 1);
             }
-            outcome.fired |= outcome.fault.kind().is_of_processes();
+            let kind = outcome.fault.kind();
+            outcome.fired |= kind.is_of_processes()
+                || matches!(kind, FaultKind::ClockJump | FaultKind::ClockDrift);
         }
     }
 
@@ -271,8 +348,8 @@ impl Director {
     /// Returns a line for each fault that has begun.
     pub fn describe(&self, run: &Run) -> Vec<String> {
         let line = |one: &Strike| {
-            let nodes = run.faults.get(one.fault.0 as usize)?.fault.action.nodes();
-            Some(one.describe(nodes.first()?, run.history.end()))
+            let action = &run.faults.get(one.fault.0 as usize)?.fault.action;
+            Some(one.describe(action, &self.targets.copies[one.copy], run.history.end()))
         };
         self.strikes().filter_map(line).collect()
     }

@@ -1,5 +1,6 @@
 //! The addresses of the servers. Each copy has its own port for each server, so that fencepost knows
-//! which copy a connection belongs to.
+//! which copy a connection belongs to. In virtual time, all copies see fixed ports instead, because free ports would
+//! enter the history through the servers' answers.
 
 use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddr};
@@ -9,26 +10,32 @@ use std::rc::Rc;
 use fencepost_models::message::Message;
 use rustix::net::{self, AddressFamily, SocketFlags, SocketType};
 
+use super::Time;
 use crate::serve::wire::{Next, Unspeakable, Wire};
 
 /// Any free port.
 pub const ANY: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(Ipv4Addr::LOCALHOST), 0);
 
+/// The port of the shop in virtual time. Those of the servers follow it. They are no default of any product, so that a
+/// program which uses a server of the user's own is noticed.
+const FIRST_FIXED_PORT: u16 = 20_300;
+
 /// The ports of all servers, copy by copy.
 pub struct Doors {
     addresses: Vec<SocketAddr>,
     servers: usize,
+    time: Time,
     /// The sockets that keep the ports of dead servers, by the numbers of their listeners.
     reserved: BTreeMap<usize, Option<OwnedFd>>,
 }
 
 impl Doors {
     /// Takes the addresses of all listeners, first those of the first copy.
-    pub const fn new(addresses: Vec<SocketAddr>, servers: usize) -> Self {
-        Self { addresses, servers, reserved: BTreeMap::new() }
+    pub const fn new(addresses: Vec<SocketAddr>, servers: usize, time: Time) -> Self {
+        Self { addresses, servers, time, reserved: BTreeMap::new() }
     }
 
-    /// Keeps the port of a listener that is closed for good, so that no other program gets it.
+    /// Keeps the port of a listener that is closed, so that no other program gets it.
     pub fn reserve(&mut self, door: usize) {
         let address = self.addresses[door];
         self.reserved.entry(door).or_insert_with(|| {
@@ -49,8 +56,26 @@ impl Doors {
         (door / self.servers, door % self.servers)
     }
 
-    /// Returns the addresses of the servers for a copy.
-    pub fn of_copy(&self, copy: usize) -> &[SocketAddr] {
+    /// Returns the addresses at which a copy finds the servers.
+    pub fn seen_by(&self, copy: usize) -> Vec<SocketAddr> {
+        match self.time {
+            Time::Real => self.of_copy(copy).to_vec(),
+            Time::Virtual => (FIRST_FIXED_PORT + 1..).take(self.servers).map(local).collect(),
+        }
+    }
+
+    /// Returns the address at which a copy finds this listener of the shop.
+    pub fn shop_as_seen(&self, shop: SocketAddr) -> SocketAddr {
+        if self.time == Time::Real { shop } else { local(FIRST_FIXED_PORT) }
+    }
+
+    /// Returns the fixed ports of a copy, each with the real one.
+    pub fn routes(&self, copy: usize, shop: SocketAddr) -> Vec<(u16, u16)> {
+        let real = [&shop].into_iter().chain(self.of_copy(copy));
+        real.zip(FIRST_FIXED_PORT..).map(|(real, fixed)| (fixed, real.port())).collect()
+    }
+
+    fn of_copy(&self, copy: usize) -> &[SocketAddr] {
         &self.addresses[copy * self.servers..][..self.servers]
     }
 
@@ -59,8 +84,16 @@ impl Doors {
         let digits = |address: &SocketAddr| address.port().to_string().into_bytes();
         let pairs = self.of_copy(0).iter().zip(self.of_copy(copy));
         let ports: Vec<_> = pairs.map(|(known, own)| (digits(known), digits(own))).collect();
-        if copy == 0 { wire } else { Box::new(Translated { wire, ports: ports.into() }) }
+        if copy == 0 || self.time == Time::Virtual {
+            wire
+        } else {
+            Box::new(Translated { wire, ports: ports.into() })
+        }
     }
+}
+
+const fn local(port: u16) -> SocketAddr {
+    SocketAddr::new(ANY.ip(), port)
 }
 
 struct Translated {

@@ -6,15 +6,23 @@ use fencepost_faults::show;
 use serde::Serialize;
 
 use super::beliefs::Beliefs;
+use super::bounds::Expiry;
 use super::conduct::Conduct;
 use super::copies::readable;
 use super::director::Director;
 use super::moments::Aim;
 use super::{End, Settings, Trial};
-use crate::judge::{Level, ViolationKind};
+use crate::judge::{self, Level, ViolationKind};
+use crate::writing::words;
 
 /// A pause that follows the clock cannot be aimed at the middle of a shorter hold.
 const SHORTEST_HOLD: Duration = Duration::from_millis(50);
+
+/// Less CPU time than this is what a runtime needs for its first requests.
+const NOTICED_COMPUTATION: Duration = Duration::from_millis(200);
+
+/// So much CPU time may outlast a lease that fencepost cannot see.
+const LONG_COMPUTATION: Duration = Duration::from_secs(1);
 
 /// The next step after a command that the model does not have.
 pub const USE_REAL_REDIS: &str = "`--with redis-server` runs a real Redis in place of the model.";
@@ -31,6 +39,41 @@ pub struct Doubt {
 
 fn doubt(cause: impl Into<String>, next_step: impl Into<String>) -> Doubt {
     Doubt { cause: cause.into(), next_step: next_step.into() }
+}
+
+impl Trial {
+    /// Returns why the result of this run in virtual time may come from its clock, if it may.
+    pub(super) fn needs_real_time(&self, settings: &Settings) -> Option<String> {
+        let has_death = self.copies.iter().any(|copy| copy.failed);
+        match self.end {
+            End::Interrupted => None,
+            // The program may need a system call that the supervisor refuses, or the date that `--setup` has seen.
+            _ if !self.has_grants && (has_death || settings.setup.is_some()) => {
+                Some("no copy got the lock in virtual time".to_owned())
+            }
+            _ if self.level() == Level::LosesData => None,
+            _ => self.long_computation(),
+        }
+    }
+
+    /// Says that a copy has computed for so long that its lease might have ended in real time, if it has.
+    pub(super) fn long_computation(&self) -> Option<String> {
+        let Expiry::After(lease) = self.expiry else {
+            return (self.expiry == Expiry::Unknown && self.computed >= LONG_COMPUTATION)
+                .then(|| self.computation());
+        };
+        let holds = judge::holds(&self.outcome.run.history);
+        let shortest = holds.iter().map(|hold| hold.until.saturating_since(hold.from));
+        let shortest = shortest.filter(|length| !length.is_zero()).min().unwrap_or_default();
+        // A renewal needs time too, and a computation can hold it up.
+        let room = lease.checked_sub(shortest).map_or(lease / 2, |room| room.min(lease / 2));
+        (self.computed >= room.max(NOTICED_COMPUTATION)).then(|| self.computation())
+    }
+
+    fn computation(&self) -> String {
+        let time = words::seconds(self.computed);
+        format!("a copy computes for {time} under the lock, and computing takes no virtual time")
+    }
 }
 
 /// All that is known about a run that is over.
@@ -52,6 +95,7 @@ impl Evidence<'_> {
             self.release(),
             self.early_read(),
             self.data(),
+            self.computing(),
             self.end(),
         ];
         of_program.into_iter().flatten().chain(self.faults()).collect()
@@ -161,6 +205,14 @@ impl Evidence<'_> {
         (is_short && !self.has_aim(Aim::Look)).then(|| doubt(cause, next_step))
     }
 
+    fn computing(&self) -> Option<Doubt> {
+        let cause = self.trial.long_computation()?;
+        Some(doubt(
+            format!("In this run, {cause}."),
+            "Use `--time real`, or let the copy sleep for as long under test.",
+        ))
+    }
+
     fn has_aim(&self, aim: Aim) -> bool {
         self.director.strikes().any(|one| one.aim == aim && !one.is_missed)
     }
@@ -208,7 +260,7 @@ impl Evidence<'_> {
                 }),
             );
         }
-        let stock_is_set = settings.stock != Settings::new(Vec::new()).stock;
+        let stock_is_set = settings.stock != settings.usual_stock();
         let has_points =
             self.director.strikes().any(|one| self.director.moments.tries_points(one.trouble));
         let others = [

@@ -28,6 +28,12 @@ pub enum TrialError {
     /// The command of `--setup` has failed, or that of `--verify` gave no answer.
     #[error("the command of `--{option}` {problem}")]
     Command { option: &'static str, problem: String },
+    /// The program cannot run in virtual time, and the settings need that. The text says why.
+    #[error("the program cannot run in virtual time: {0}")]
+    NoVirtualTime(String),
+    /// The settings ask for real time, and for something that needs virtual time.
+    #[error("{0} needs virtual time: leave out `--time real`")]
+    NeedsVirtualTime(&'static str),
     /// A real server cannot take the place of the simulated ones.
     #[error(transparent)]
     Serve(#[from] ServeError),

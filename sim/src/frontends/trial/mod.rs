@@ -2,8 +2,8 @@
 //! faults, and returns the same kind of outcome as a simulated run.
 //!
 //! The program says in its output when it has the lock, and sells the stock of the shop over HTTP. The
-//! page `docs/try.md` of the manual has the protocol. The copies are real processes on the real clock, so
-//! two runs of a seed can differ.
+//! page `docs/try.md` of the manual has the protocol. The copies are real processes. In virtual time, two runs of
+//! a seed are the same on one machine. In real time they can differ.
 //!
 //! ```no_run
 //! use std::os::unix::net::UnixStream;
@@ -22,7 +22,11 @@
 //! # Source files
 //!
 //! ```text
+//! play       builds the world of a run      supervised virtual time
 //! stage      one run: what comes from outside goes into the world, and back
+//! hunt       many seeds                     margins    the smallest faults that break the program
+//! workers    runs on all cores              schedule   faults at fixed times
+//! clocks     the rounds of the fault `clock`
 //! director   carries out the faults         trouble    their names
 //! moments    when a fault begins            strike     when it ends
 //! beliefs    what copies believe            protocol   the words in which they say it
@@ -38,6 +42,7 @@
 mod asks;
 mod beliefs;
 mod bounds;
+mod clocks;
 mod conclusion;
 mod conduct;
 mod copies;
@@ -47,65 +52,59 @@ mod doors;
 mod doubts;
 mod error;
 mod hooks;
+#[doc(hidden)]
+pub mod hunt;
+#[doc(hidden)]
+pub mod margins;
 mod moments;
+mod play;
 mod protocol;
 mod report;
+mod schedule;
 mod settings;
 mod shop;
 mod simulated;
 mod stage;
 mod strike;
+mod supervised;
 mod text;
 mod till;
+mod time;
 mod trouble;
 mod wiring;
+mod workers;
 
-use std::cell::RefCell;
-use std::net::SocketAddr;
+use std::cell::{OnceCell, RefCell};
 use std::os::unix::net::UnixStream;
 use std::path::Path;
 use std::rc::Rc;
 use std::time::Duration;
 
-use fencepost_models::machine::NodeId;
-use fencepost_models::redis::address::AddressBook;
-use fencepost_models::shop::ids::OrderIds;
-use fencepost_models::shop::store::Books;
 use serde::Serialize;
 
 use self::asks::Form;
-use self::beliefs::Beliefs;
-use self::bounds::Bounds;
+use self::bounds::Expiry;
 pub use self::bounds::is_stopped;
 use self::conclusion::conclude;
-use self::conduct::Conduct;
-use self::copies::Copy;
 pub use self::copies::{CopyReport, OutputLine};
-use self::director::{Director, Targets};
-use self::doors::Doors;
 pub use self::doubts::Doubt;
 pub use self::error::TrialError;
 use self::hooks::Hooks;
 pub use self::hooks::Verification;
 pub use self::report::{Repeats, TrialReport, json, page};
 pub use self::settings::Settings;
-use self::shop::Shop;
-use self::stage::{Progress, Remains, Stage};
 pub use self::strike::Inconclusive;
 pub use self::text::closing;
 #[doc(hidden)]
-pub use self::text::{complaint, text};
-use self::till::{Cashier, Till};
+pub use self::text::{complaint, replayed, text};
+pub use self::time::Time;
 pub use self::trouble::{Trouble, UnknownTrouble};
-use self::wiring::Wiring;
+#[doc(hidden)]
+pub use self::workers::Workers;
 use crate::judge::Level;
 use crate::processes::keeper::Keeper;
 use crate::scenario::{Backend, Outcome, Scenario};
-use crate::serve::clock::Clock;
-use crate::serve::places::{Kind, Place};
-use crate::serve::sockets::Sockets;
 use crate::serve::{self, ServeError};
-use crate::world::{Latency, LinkId, Run, World};
 
 /// The reason why a run ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -148,11 +147,26 @@ pub struct Trial {
     pub verification: Option<Verification>,
     /// What the user should know besides the verdict.
     pub warnings: Vec<String>,
+    /// The clock on which the copies ran.
+    pub time: Time,
+    /// Why the run took real time, if [`Settings::time`] does not ask for that.
+    pub time_reason: Option<String>,
+    /// Whether a second run in virtual time had the same digest. `None` without such a run.
+    replays: Option<bool>,
+    /// What has kept a run in virtual time from being repeatable.
+    unrepeatable: Vec<String>,
+    /// The most CPU time that a hold took in virtual time.
+    computed: Duration,
+    /// The server that has last granted the lock.
+    home: Option<String>,
+    expiry: Expiry,
+    /// Whether a copy has believed in its lock after the lease had ended on the server.
+    is_exposed: bool,
     /// The form of the command that brought a copy the lock.
     form: Option<Form>,
     /// A line about each fault that has begun.
     strikes: Vec<String>,
-    /// The real time that the run took.
+    /// The time that the run took on its own clock.
     length: Duration,
     /// The error with which the model has refused a command that it does not have.
     refusal: Option<String>,
@@ -172,6 +186,17 @@ impl Trial {
         !self.scenario.is_met_by(&self.outcome.verdict)
     }
 
+    /// Compares the run with another one of the same settings. Returns whether both are the same run in virtual time.
+    #[doc(hidden)]
+    pub fn compare_with(&mut self, again: &Self) -> bool {
+        if self.time == Time::Virtual {
+            let is_same = self.outcome.run.history.digest() == again.outcome.run.history.digest();
+            self.replays =
+                Some(is_same && self.level() == again.level() && self.replays != Some(false));
+        }
+        self.replays == Some(true)
+    }
+
     /// Returns how bad the result is. A run that has not failed and is not conclusive is not judged.
     pub fn level(&self) -> Level {
         match self.has_failed() || self.is_conclusive() {
@@ -185,14 +210,15 @@ impl Trial {
 pub struct Trials {
     settings: Settings,
     keeper: Rc<RefCell<Keeper>>,
+    /// The core for virtual time, if other trials run beside these.
+    core: Option<usize>,
+    /// Why the program needs real time, once a run has shown that.
+    needs_real_time: OnceCell<String>,
 }
 
 impl Trials {
     /// Checks the settings. `fencepost` is the path of the program `fencepost`, which runs once more as
     /// the [`keeper`](crate::processes::keeper).
-    ///
-    /// The shop has a port for each copy. The ports stay open until the current process ends, and later
-    /// trials use them again.
     ///
     /// # Errors
     ///
@@ -211,9 +237,13 @@ impl Trials {
         if settings.with.is_some() && !matches!(settings.backend, Backend::Redis(_)) {
             return Err(ServeError::NotOneRedis(backend).into());
         }
+        if settings.time == Some(Time::Real) && settings.troubles.contains(&Trouble::Clock) {
+            return Err(TrialError::NeedsVirtualTime("the fault `clock`"));
+        }
         serve::raise_descriptor_limit();
+        let _turn = supervised::take_turn();
         let keeper = Rc::new(RefCell::new(Keeper::start(fencepost)?));
-        Ok(Self { settings, keeper })
+        Ok(Self { settings, keeper, core: None, needs_real_time: OnceCell::new() })
     }
 
     /// Runs the program once. The run ends early when `stop` receives data or its other end is
@@ -233,139 +263,62 @@ impl Trials {
         stop: &UnixStream,
         tell: &mut dyn FnMut(&str),
     ) -> Result<Trial, TrialError> {
+        self.run_with(&self.settings, stop, tell)
+    }
+
+    fn takes_real_time(&self) -> bool {
+        self.settings.time == Some(Time::Real) || self.needs_real_time.get().is_some()
+    }
+
+    /// Runs the program in the time that the settings ask for, or in the one that can judge it.
+    fn run_with(
+        &self,
+        settings: &Settings,
+        stop: &UnixStream,
+        tell: &mut dyn FnMut(&str),
+    ) -> Result<Trial, TrialError> {
+        let has_clock = settings.troubles.contains(&Trouble::Clock);
+        if let Some(time) = settings.time.or(has_clock.then_some(Time::Virtual)) {
+            return self.run_in(time, settings, stop, tell);
+        }
+        let reason = match self.needs_real_time.get() {
+            Some(reason) => reason,
+            None => {
+                let reason = match self.run_in(Time::Virtual, settings, stop, tell) {
+                    Ok(trial) => match trial.needs_real_time(settings) {
+                        Some(reason) => reason,
+                        None => return Ok(trial),
+                    },
+                    Err(TrialError::NoVirtualTime(reason)) => reason,
+                    Err(error) => return Err(error),
+                };
+                self.needs_real_time.get_or_init(|| reason)
+            }
+        };
+        let mut tell = |status: &str| tell(&format!("{status}; in real time, because {reason}"));
+        let trial = self.run_in(Time::Real, settings, stop, &mut tell)?;
+        Ok(Trial { time_reason: Some(reason.clone()), ..trial })
+    }
+
+    fn run_in(
+        &self,
+        time: Time,
+        settings: &Settings,
+        stop: &UnixStream,
+        tell: &mut dyn FnMut(&str),
+    ) -> Result<Trial, TrialError> {
         let hooks = Hooks { keeper: &self.keeper, stop };
-        if let Some(command) = &self.settings.setup {
+        if let Some(command) = &settings.setup {
             tell("the command of `--setup` runs");
             hooks.setup(command)?;
         }
-        let (run, beliefs, mut remains) = self.play(stop, tell)?;
+        let (run, beliefs, mut remains) = self.play(settings, time, stop, tell)?;
         let mut verification = None;
-        if let Some(command) = &self.settings.verify {
+        if let Some(command) = &settings.verify {
             tell("the command of `--verify` runs");
             verification = hooks.verify(command)?;
             remains.end = remains.end.filter(|_| verification.is_some());
         }
-        Ok(conclude(&self.settings, run, &beliefs, remains, verification))
-    }
-
-    /// Builds the world, and runs the copies in it.
-    fn play(
-        &self,
-        stop: &UnixStream,
-        tell: &mut dyn FnMut(&str),
-    ) -> Result<(Run, Beliefs, Remains), TrialError> {
-        let settings = &self.settings;
-        let scenario = settings.scenario();
-        let mut world = World::new(settings.seed, scenario.network.latency);
-        let books = Books::opened_with(settings.stock, OrderIds::new(false));
-        let till = Rc::new(RefCell::new(Till::new(&books)));
-        let shared = till.clone();
-        let store = world.add_server("store", move |_| Cashier(shared.clone()));
-        let real = match &settings.with {
-            Some(program) => Some(serve::add_real(&mut world, program, &self.keeper)?),
-            None => {
-                settings.backend.add(&settings.deployment, &mut world);
-                None
-            }
-        };
-        let kinds = Kind::of_all(&settings.backend);
-        let places: Vec<Place> = (store.0 + 1..)
-            .map(NodeId)
-            .zip(kinds)
-            .map(|(node, kind)| Place { node, kind })
-            .collect();
-
-        let count = usize::from(settings.copies);
-        let shop = Shop::open(count)?;
-        let nodes: Vec<NodeId> = (world.next_node().0..).map(NodeId).take(count).collect();
-        let names = scenario.node_names();
-        let wiring = Wiring::new(&nodes, store);
-        for (copy, node) in nodes.iter().enumerate() {
-            let wiring = wiring.clone();
-            world.add_client(&names[usize::from(node.0)], move |_| wiring.seat(copy));
-        }
-        for copy in &nodes {
-            for other in (0..nodes[0].0).map(NodeId) {
-                for (from, to) in [(*copy, other), (other, *copy)] {
-                    world.set_latency(LinkId { from, to }, Latency::Fixed(Duration::ZERO));
-                }
-            }
-        }
-        world.set_roles(scenario.nodes().into_iter().map(|(_, role)| role).collect());
-
-        let listeners = vec![doors::ANY; count * places.len()];
-        let mut sockets = Sockets::bind(&listeners, None, stop.try_clone()?)
-            .map_err(|(_, error)| TrialError::System(error))?;
-        sockets.watch(shop.bell())?;
-        let doors = Doors::new(sockets.addresses(), places.len());
-        let others =
-            [store].into_iter().chain(nodes.iter().copied()).map(|node| (node, doors::ANY));
-        let servers = places.iter().map(|place| place.node).zip(doors.of_copy(0).iter().copied());
-        let _book = AddressBook::open(servers.chain(others));
-
-        let clock = Clock::new(scenario.opens_after());
-        clock.set_hosts(&mut world);
-        let targets = Targets {
-            copies: names[usize::from(nodes[0].0)..].to_vec(),
-            servers: names[1..=places.len()].to_vec(),
-            with_data: settings.backend.server_names(),
-            failover_targets: settings.backend.failover_targets(),
-        };
-        let copies = targets.copies.iter().enumerate().map(|(number, name)| {
-            let variables = variables(&settings.backend, &places, doors.of_copy(number));
-            let shop = ("SHOP_URL", format!("http://{}", shop.address(number)));
-            let variables = variables.into_iter().chain([shop]).collect();
-            Copy::new(name.clone(), settings.command.clone(), variables)
-        });
-        let copies = copies.collect();
-        let mut stage = Stage {
-            bounds: Bounds::of(settings),
-            lets_holder_finish: settings.verify.is_some(),
-            clock,
-            sockets,
-            gateway: wiring.gateway,
-            doors,
-            places,
-            nodes: nodes.clone(),
-            copies,
-            beliefs: wiring.beliefs.clone(),
-            desks: wiring.desks,
-            shop: &shop,
-            till: (store, till),
-            keeper: self.keeper.clone(),
-            director: Director::new(targets, settings),
-            real,
-            conduct: Conduct::default(),
-            progress: Progress::default(),
-            tell,
-        };
-        let run = world.run_recorded(nodes[0], &mut stage)?;
-        let remains = stage.close(run.history.end())?;
-        Ok((run, wiring.beliefs.take(), remains))
-    }
-}
-
-/// The variables in which a copy finds its servers.
-fn variables(
-    backend: &Backend,
-    places: &[Place],
-    addresses: &[SocketAddr],
-) -> Vec<(&'static str, String)> {
-    let of_kind = |kind: Kind, scheme: &str| -> Vec<String> {
-        let known = places.iter().zip(addresses).filter(|(place, _)| place.kind == kind);
-        known.map(|(_, address)| format!("{scheme}{address}")).collect()
-    };
-    match backend {
-        Backend::RedisSentinel(group) => {
-            let master =
-                String::from_utf8_lossy(&group.sentinel(NodeId(0)).master_name).into_owned();
-            vec![("SENTINELS", of_kind(Kind::Sentinel, "").join(",")), ("SENTINEL_MASTER", master)]
-        }
-        Backend::ZooKeeper(_) => vec![("ZOOKEEPER", of_kind(Kind::ZooKeeper, "").join(","))],
-        _ => {
-            let urls = of_kind(Kind::Redis, "redis://");
-            let name = if urls.len() == 1 { "REDIS_URL" } else { "REDIS_URLS" };
-            vec![(name, urls.join(","))]
-        }
+        Ok(conclude(settings, run, &beliefs, remains, verification))
     }
 }

@@ -7,6 +7,8 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
+use super::Time;
+use super::supervised::TICK;
 use super::trouble::Trouble;
 use crate::world::SimTime;
 
@@ -28,6 +30,9 @@ const MOST_LOOKS: u32 = 3;
 /// The points of a hold at which the rounds of a fault begin, in tenths. One of them lies in each step
 /// that takes a fifth of the hold.
 const POINTS: [u32; 5] = [5, 1, 9, 3, 7];
+
+/// The seed decides which of the first so many grants the first fault hits. The rest of the seed shifts the moments.
+const FIRST_GRANTS: u64 = 4;
 
 /// A late write has the most rounds: two for each look, and one for each point.
 pub const MOST_ROUNDS: u32 = 2 * MOST_LOOKS + POINTS.len() as u32;
@@ -68,6 +73,8 @@ struct Hold {
     /// It has begun while a fault was due.
     is_target: bool,
     is_hit: bool,
+    /// When the copy has read the stock, if it has not ordered since.
+    read: Option<SimTime>,
 }
 
 /// What is known about the holds so far.
@@ -75,6 +82,10 @@ struct Hold {
 pub struct Moments {
     /// The number of grants that pass before the first fault.
     skips: u64,
+    /// By how many hundredths of the room that it has a moment comes later.
+    shift: u32,
+    /// The shortest time between a read and its order.
+    work: Option<Duration>,
     holds: BTreeMap<usize, Hold>,
     /// The length of each hold that no fault has hit, and its number of looks.
     guides: VecDeque<(Duration, u32)>,
@@ -91,7 +102,22 @@ pub struct Moments {
 
 impl Moments {
     pub fn new(seed: u64, has_database: bool) -> Self {
-        Self { skips: seed % 4, has_database, ..Self::default() }
+        // 62 % is the golden ratio, which spreads the first seeds evenly.
+        let shift = (seed / FIRST_GRANTS % 101 * 62 % 101 % 100) as u32;
+        Self { skips: seed % FIRST_GRANTS, shift, has_database, ..Self::default() }
+    }
+
+    /// The real clock is too coarse to keep a shifted moment within its step.
+    pub fn in_time(self, time: Time) -> Self {
+        Self { shift: if time == Time::Virtual { self.shift } else { 0 }, ..self }
+    }
+
+    /// Returns how long after a read a fault begins, if not at once. A later pause finds less of the lease left, and can
+    /// follow a check of the lock. Other faults need all the time up to the order to do harm.
+    fn after_read(&self, due: Trouble) -> Option<Duration> {
+        let work = self.work.filter(|_| matches!(due, Trouble::Pause | Trouble::Crash))?;
+        let after = work.saturating_sub(2 * TICK) * self.shift / 100;
+        (after >= TICK).then_some(after)
     }
 
     /// Whether a fault has a round at each of the points.
@@ -134,11 +160,12 @@ impl Moments {
                     hold.is_open && !self.uses_shop && Some(hold.looks) == look
                 }
                 (Trouble::LateWrite, _) => false,
-                _ => hold.is_open && *aim == Aim::Read,
+                _ => hold.is_open && *aim == Aim::Read && self.after_read(due).is_none(),
             }
         };
+        let aim = if self.uses_shop { Aim::Read } else { Aim::Time };
         let timed =
-            || self.next_time(due).filter(|(at, _)| *at <= now).map(|(_, copy)| (copy, Aim::Time));
+            || self.next_time(due).filter(|(at, _)| *at <= now).map(|(_, copy)| (copy, aim));
         events.into_iter().find(fits).or_else(timed)
     }
 
@@ -149,12 +176,31 @@ impl Moments {
                 self.skips = self.skips.saturating_sub(1);
                 self.holds.insert(
                     copy,
-                    Hold { since: now, looks: 0, is_open: true, is_target, is_hit: false },
+                    Hold {
+                        since: now,
+                        looks: 0,
+                        is_open: true,
+                        is_target,
+                        is_hit: false,
+                        read: None,
+                    },
                 );
                 Some((copy, Aim::Grant))
             }
             Seen::Reads(copy) | Seen::Orders(copy) => {
                 self.uses_shop = true;
+                if let Some(hold) = self.holds.get_mut(&copy) {
+                    let read = std::mem::replace(
+                        &mut hold.read,
+                        (seen == Seen::Reads(copy)).then_some(now),
+                    );
+                    let work = read.filter(|_| seen == Seen::Orders(copy) && !hold.is_hit);
+                    self.work = work
+                        .map(|read| now.saturating_since(read))
+                        .into_iter()
+                        .chain(self.work)
+                        .min();
+                }
                 Some((copy, if seen == Seen::Reads(copy) { Aim::Read } else { Aim::Order }))
             }
             Seen::Looks(copy) => {
@@ -175,8 +221,12 @@ impl Moments {
 
     /// Returns when a fault begins if no event brings its moment, and the copy that it hits.
     pub fn next_time(&self, due: Trouble) -> Option<(SimTime, usize)> {
+        let targets = self.holds.iter().filter(|(_, hold)| hold.is_target && hold.is_open);
+        if self.uses_shop {
+            let after = self.after_read(due)?;
+            return targets.filter_map(|(copy, hold)| Some((hold.read? + after, *copy))).min();
+        }
         let after = match (due, self.usual_length()) {
-            _ if self.uses_shop => return None,
             (Trouble::MasterDiesReplicaBehind, _) => return None,
             _ if self.round < self.look_rounds(due) => return None,
             (_, Some(_)) if self.tries_points(due) && self.guides.len() < FEWEST_GUIDES => {
@@ -184,14 +234,16 @@ impl Moments {
             }
             (_, Some(length)) if self.tries_points(due) => {
                 let point = (self.round - self.look_rounds(due)) as usize;
-                length * POINTS[point % POINTS.len()] / 10
+                // The points stay a fifth apart, and within the hold.
+                let thousandths =
+                    100 * POINTS[point % POINTS.len()] + (self.shift + 50) % 100 * 18 / 10 - 90;
+                length * thousandths / 1_000
             }
             // A fault in each hold would leave no guide.
             (_, None) if self.tries_points(due) && self.has_guessed => return None,
             (Trouble::LateWrite, length) => length.map_or(NO_WRITE, |length| length * 3 / 4),
             (_, length) => length.map_or(NO_VISIT, |length| length / 2),
         };
-        let targets = self.holds.iter().filter(|(_, hold)| hold.is_target && hold.is_open);
         targets.map(|(copy, hold)| (hold.since + after, *copy)).min()
     }
 
@@ -291,6 +343,20 @@ mod tests {
             None,
             "the seed skips this grant"
         );
+    }
+
+    #[test]
+    fn later_seeds_pause_a_copy_at_other_points_between_its_read_and_its_order() {
+        let hold = |at| {
+            [(at, Acquired(0)), (at + 10, Reads(0)), (at + 111, Orders(0)), (at + 120, Left(0))]
+        };
+        let events = [hold(0), hold(200)].concat();
+        let at = |seed, due| first(&mut Moments::new(seed, false), due, &events).map(|(at, ..)| at);
+        assert_eq!(
+            [1, 5, 9, 13].map(|seed| at(seed, Trouble::Pause)),
+            [210, 272, 233, 295].map(Some)
+        );
+        assert_eq!(at(5, Trouble::Partition), Some(210));
     }
 
     #[test]

@@ -6,8 +6,8 @@ use std::io;
 use maud::{Markup, html};
 use serde::Serialize;
 
-use super::text::{closing, ending, headline};
-use super::{CopyReport, Doubt, End, Inconclusive, OutputLine, Trial, Verification};
+use super::text::{closing, ending, headline, replayed};
+use super::{CopyReport, Doubt, End, Inconclusive, OutputLine, Time, Trial, Verification};
 use crate::judge::Level;
 use crate::report::RunReport;
 use crate::report::html::{self, Shown};
@@ -40,6 +40,11 @@ pub struct TrialReport<'a> {
     pub doubts: &'a [Doubt],
     /// The result of `--verify`. `null` without that option.
     pub verification: Option<&'a Verification>,
+    pub time: Time,
+    /// Why the run took real time, if the user has not asked for that.
+    pub time_reason: Option<&'a str>,
+    /// Whether a second run in virtual time had the same digest. `null` without such a run.
+    pub replays: Option<bool>,
     pub repeats: Repeats,
     /// The names of the faults for which no moment came.
     pub never_began: Vec<&'static str>,
@@ -69,6 +74,9 @@ pub fn json(
         warnings: &trial.warnings,
         doubts: &trial.doubts,
         verification: trial.verification.as_ref(),
+        time: trial.time,
+        time_reason: trial.time_reason.as_deref(),
+        replays: trial.replays,
         repeats,
         never_began: trial.never_began.iter().map(|trouble| trouble.as_str()).collect(),
         inconclusive: &trial.inconclusive,
@@ -97,7 +105,8 @@ pub fn page(
     let body = html! {
         h1 { (claim) }
         pre { (closing(trial)) }
-        @if repeats.runs > 1 {
+        @if let Some((name, line)) = replayed(trial) { p { (name) ": " (line) } }
+        @if repeats.runs > 1 && trial.replays != Some(true) {
             p { "The same plan failed in " (repeats.failed) " of " (repeats.runs) " runs." }
         }
         (html::sections(&[shown]))

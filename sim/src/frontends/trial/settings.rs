@@ -3,10 +3,18 @@
 use std::ffi::OsString;
 use std::time::Duration;
 
+use fencepost_faults::Action;
+
 use super::copies::readable;
+use super::schedule::Schedule;
+use super::time::Time;
 use super::trouble::Trouble;
+use crate::check::parts::fault;
 use crate::judge::ViolationKind;
 use crate::scenario::{Backend, Deployment, Scenario};
+use crate::world::SimTime;
+
+const STOCK: u64 = 10;
 
 /// The settings of a trial.
 #[derive(Clone, Debug)]
@@ -24,7 +32,8 @@ pub struct Settings {
     pub troubles: Vec<Trouble>,
     /// The number of pieces in the shop.
     pub stock: u64,
-    /// Decides which grant the first fault hits, and the random choices of the servers.
+    /// Decides which grant the first fault hits, and the random choices of the servers. In virtual time, it also
+    /// decides the order of the threads and the program's random numbers.
     pub seed: u64,
     /// A run lasts no longer than this.
     pub limit: Duration,
@@ -41,6 +50,10 @@ pub struct Settings {
     pub setup: Option<OsString>,
     /// A shell command that checks this database after each run. If it fails, the program has lost data.
     pub verify: Option<OsString>,
+    /// `None` takes virtual time, and real time where that cannot judge the program.
+    pub time: Option<Time>,
+    /// Faults at fixed times, in place of the troubles.
+    pub(super) schedule: Option<Schedule>,
 }
 
 impl Settings {
@@ -55,7 +68,7 @@ impl Settings {
             backend: Backend::named("redis").unwrap_or(Backend::Memory { processes: 1 }),
             deployment: Deployment::default(),
             troubles: vec![Trouble::Pause, Trouble::LateWrite],
-            stock: 10,
+            stock: STOCK,
             seed: 0,
             limit: Duration::from_secs(60),
             limit_follows_lease: false,
@@ -64,7 +77,23 @@ impl Settings {
             accept: Vec::new(),
             setup: None,
             verify: None,
+            time: None,
+            schedule: None,
         }
+    }
+
+    /// Returns the stock that lasts for the faults. Each round of `clock` takes a piece or two.
+    #[doc(hidden)]
+    pub fn usual_stock(&self) -> u64 {
+        if self.troubles.contains(&Trouble::Clock) { 2 * STOCK } else { STOCK }
+    }
+
+    /// Stops one copy at a fixed time, for the benchmark.
+    #[doc(hidden)]
+    pub fn pause(&mut self, copy: &str, at: SimTime, length: Duration) {
+        let pause = fault(at.elapsed(), Some(length), Action::Pause { node: copy.to_owned() });
+        self.schedule =
+            Some(Schedule { faults: vec![pause], over: at + length, until: at + 2 * length });
     }
 
     /// The scenario of which this trial is a run, without its lock.

@@ -1,234 +1,234 @@
 //! The shop as the program sees it: a few requests over HTTP. Each copy has an address of its own.
+//!
+//! The shop has no thread and never waits, because it has to keep step with virtual time. Ready-made servers do both.
 
-use std::collections::VecDeque;
-use std::io::{self, Read as _, Write as _};
-use std::net::{Ipv4Addr, SocketAddr, TcpListener};
-use std::os::unix::net::UnixStream;
-use std::sync::mpsc::{self, Receiver, Sender, SyncSender};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::Duration;
+use std::cell::RefCell;
+use std::collections::{BTreeSet, VecDeque};
+use std::io::{self, ErrorKind, Read as _, Write as _};
+use std::net::{Shutdown, SocketAddr, TcpListener, TcpStream};
+use std::rc::Rc;
 
 use fencepost_models::shop::{ShopReply, ShopRequest};
-use oxhttp::Server;
-use oxhttp::model::header::CONNECTION;
-use oxhttp::model::{Body, HeaderValue, Method, Request, Response, StatusCode};
 
-/// A request may take this long to arrive, and an answer to leave.
-const PATIENCE: Duration = Duration::from_secs(60);
+use super::doors;
 
-/// A copy may have this many requests at the same time.
-const MOST_REQUESTS: usize = 64;
+/// A copy may have this many connections at the same time. Its oldest one makes room.
+const MOST_CONNECTIONS: usize = 64;
 
-/// Another program can take a free port before the shop has it. The shop then takes another.
-const TRIES: usize = 20;
+const MOST_HEAD_BYTES: usize = 64 * 1024;
+const MOST_HEADERS: usize = 128;
 
-/// The counters that no shop uses now. oxhttp cannot close a port, so the next shop takes them over.
-static FREE: Mutex<VecDeque<Counter>> = Mutex::new(VecDeque::new());
+const OK: &str = "200 OK";
+const BAD_REQUEST: &str = "400 Bad Request";
+const CONFLICT: &str = "409 Conflict";
+
+/// A status and a text.
+type Answer = (&'static str, String);
 
 /// A request of a copy, with the place for the answer.
 pub struct Visit {
     pub copy: usize,
     pub request: ShopRequest,
-    pub answer: SyncSender<ShopReply>,
+    /// `None` when the copy has its answer.
+    stream: Option<Rc<TcpStream>>,
+    answered: Rc<RefCell<BTreeSet<usize>>>,
 }
 
 /// The shop of one run.
 pub struct Shop {
     /// One for each copy.
     counters: Vec<Counter>,
-    visits: Receiver<Visit>,
-    /// Readable when there is a visit.
-    bell: UnixStream,
+    /// The copies that have been accepted or sent something.
+    answered: Rc<RefCell<BTreeSet<usize>>>,
 }
 
-/// An open port.
 struct Counter {
-    address: SocketAddr,
-    clerk: Arc<Mutex<Option<Clerk>>>,
+    listener: TcpListener,
+    connections: VecDeque<Connection>,
 }
 
-/// Passes the requests of one copy on to the shop that uses the counter.
-#[derive(Clone)]
-struct Clerk {
-    copy: usize,
-    visitor: Sender<Visit>,
-    rope: Arc<UnixStream>,
+/// A connection carries one request. It stays open until the copy closes it: a socket that closes with an unread body
+/// resets the connection, and the copy loses the answer.
+struct Connection {
+    stream: Rc<TcpStream>,
+    /// `None` when the whole head has come.
+    head: Option<Vec<u8>>,
 }
 
 impl Shop {
     /// Opens an address for each copy.
-    ///
-    /// # Errors
-    ///
-    /// Returns the errors of the operating system.
     pub fn open(copies: usize) -> io::Result<Self> {
-        let (bell, rope) = UnixStream::pair()?;
-        bell.set_nonblocking(true)?;
-        rope.set_nonblocking(true)?;
-        let rope = Arc::new(rope);
-        let (visitor, visits) = mpsc::channel();
-        let mut shop = Self { counters: Vec::new(), visits, bell };
-        for copy in 0..copies {
-            let free = lock(&FREE).pop_front();
-            let counter = free.map_or_else(Counter::open, Ok)?;
-            let clerk = Clerk { copy, visitor: visitor.clone(), rope: rope.clone() };
-            *lock(&counter.clerk) = Some(clerk);
-            shop.counters.push(counter);
+        let open = |_| {
+            let listener = TcpListener::bind(doors::ANY)?;
+            listener.set_nonblocking(true)?;
+            Ok(Counter { listener, connections: VecDeque::new() })
+        };
+        let counters = (0..copies).map(open).collect::<io::Result<_>>()?;
+        Ok(Self { counters, answered: Rc::default() })
+    }
+
+    pub fn address(&self, copy: usize) -> io::Result<SocketAddr> {
+        self.counters[copy].listener.local_addr()
+    }
+
+    pub fn listeners(&self) -> impl Iterator<Item = &TcpListener> {
+        self.counters.iter().map(|counter| &counter.listener)
+    }
+
+    /// Returns the copies that have been accepted or sent something since the last call.
+    pub fn take_answered(&self) -> BTreeSet<usize> {
+        self.answered.take()
+    }
+
+    /// Returns the visits since the last look. `watch` gets each new connection.
+    pub fn visits(&mut self, watch: &mut dyn FnMut(&TcpStream) -> io::Result<()>) -> Vec<Visit> {
+        let mut visits = Vec::new();
+        for (copy, Counter { listener, connections }) in self.counters.iter_mut().enumerate() {
+            while let Ok((stream, _)) = listener.accept() {
+                self.answered.borrow_mut().insert(copy);
+                let prepared = stream.set_nonblocking(true).and_then(|()| stream.set_nodelay(true));
+                if prepared.and_then(|()| watch(&stream)).is_ok() {
+                    connections
+                        .push_back(Connection { stream: stream.into(), head: Some(Vec::new()) });
+                }
+            }
+            connections.retain_mut(|connection| {
+                let is_open = connection.read();
+                match connection.request() {
+                    Some(Ok(request)) => {
+                        let (stream, answered) =
+                            (Some(connection.stream.clone()), self.answered.clone());
+                        visits.push(Visit { copy, request, stream, answered });
+                    }
+                    Some(Err((status, problem))) => {
+                        send(&connection.stream, &(status, problem + "\n"));
+                        self.answered.borrow_mut().insert(copy);
+                    }
+                    None => {}
+                }
+                is_open
+            });
+            connections.drain(..connections.len().saturating_sub(MOST_CONNECTIONS));
         }
-        Ok(shop)
-    }
-
-    pub fn address(&self, copy: usize) -> SocketAddr {
-        self.counters[copy].address
-    }
-
-    pub const fn bell(&self) -> &UnixStream {
-        &self.bell
-    }
-
-    /// Returns the visits since the last look.
-    pub fn visits(&self) -> Vec<Visit> {
-        let mut rings = [0; 64];
-        while matches!((&self.bell).read(&mut rings), Ok(1..)) {}
-        self.visits.try_iter().collect()
+        visits
     }
 }
 
-impl Drop for Shop {
-    fn drop(&mut self) {
-        for counter in self.counters.drain(..) {
-            *lock(&counter.clerk) = None;
-            lock(&FREE).push_back(counter);
-        }
-    }
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
-impl Counter {
-    fn open() -> io::Result<Self> {
-        let mut tries = 0..TRIES;
+impl Connection {
+    /// Returns whether more can come.
+    fn read(&mut self) -> bool {
+        let mut buffer = [0; 8192];
         loop {
-            // oxhttp does not tell which port it was given, so it gets one that was free a moment ago.
-            let address = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?;
-            let clerk: Arc<Mutex<Option<Clerk>>> = Arc::default();
-            let known = clerk.clone();
-            let ask = move |request| {
-                let clerk = lock(&known).clone();
-                clerk?.ask(request)
-            };
-            let server = Server::new(move |request| respond(request, &ask))
-                .bind(address)
-                .with_global_timeout(PATIENCE)
-                .with_max_concurrent_connections(MOST_REQUESTS);
-            match server.spawn() {
-                Ok(_) => return Ok(Self { address, clerk }),
-                Err(error) if tries.next().is_none() => return Err(error),
-                Err(_) => {}
+            match (&*self.stream).read(&mut buffer) {
+                Ok(0) => return false,
+                Ok(count) => {
+                    let head = self.head.as_mut().filter(|head| head.len() < MOST_HEAD_BYTES);
+                    head.into_iter().for_each(|head| head.extend_from_slice(&buffer[..count]));
+                }
+                Err(error) if error.kind() == ErrorKind::Interrupted => {}
+                Err(error) => return error.kind() == ErrorKind::WouldBlock,
             }
         }
     }
-}
 
-impl Clerk {
-    /// Waits for the answer. `None` if the run ends before it.
-    fn ask(self, request: ShopRequest) -> Option<ShopReply> {
-        let (answer, answered) = mpsc::sync_channel(1);
-        self.visitor.send(Visit { copy: self.copy, request, answer }).ok()?;
-        // If the bell is full of rings, the shop is about to look anyway.
-        let _ = (&*self.rope).write(&[1]);
-        answered.recv().ok()
+    /// Returns the request once, when its head is whole.
+    fn request(&mut self) -> Option<Result<ShopRequest, Answer>> {
+        let head = self.head.as_ref()?;
+        let mut headers = [httparse::EMPTY_HEADER; MOST_HEADERS];
+        let mut parsed = httparse::Request::new(&mut headers);
+        let request = match parsed.parse(head) {
+            Ok(status) if status.is_complete() => read(parsed.method?, parsed.path?),
+            Ok(_) if head.len() < MOST_HEAD_BYTES => return None,
+            Ok(_) => Err((BAD_REQUEST, format!("the head has more than {MOST_HEAD_BYTES} bytes"))),
+            Err(error) => Err((BAD_REQUEST, format!("this is no HTTP/1.1 request: {error}"))),
+        };
+        self.head = None;
+        Some(request)
     }
 }
 
-fn respond(
-    request: &mut Request<Body>,
-    ask: &dyn Fn(ShopRequest) -> Option<ShopReply>,
-) -> Response<Body> {
-    // One request for each connection. Otherwise oxhttp would wait for the next one, and complain
-    // on standard error when the program is killed meanwhile.
-    request.headers_mut().insert(CONNECTION, HeaderValue::from_static("close"));
-    let (status, text) = match read(request) {
-        Ok(request) => answer(request, ask(request)),
-        Err((status, problem)) => (status, problem + "\n"),
-    };
-    let mut response = Response::new(Body::from(text));
-    *response.status_mut() = status;
-    response.headers_mut().insert(CONNECTION, HeaderValue::from_static("close"));
-    response
+impl Visit {
+    /// Answers the copy. `None` says that the store has not answered.
+    pub fn answer(&mut self, reply: Option<ShopReply>) {
+        if let Some(stream) = self.stream.take() {
+            send(&stream, &answer(self.request, reply));
+            self.answered.borrow_mut().insert(self.copy);
+        }
+    }
 }
 
-type Refusal = (StatusCode, String);
+impl Drop for Visit {
+    fn drop(&mut self) {
+        self.answer(None);
+    }
+}
+
+/// An answer is smaller than the buffer of a socket, so this does not wait.
+fn send(mut stream: &TcpStream, (status, text): &Answer) {
+    let length = text.len();
+    let all =
+        format!("HTTP/1.1 {status}\r\nconnection: close\r\ncontent-length: {length}\r\n\r\n{text}");
+    // The copy may have gone.
+    let _ = stream.write_all(all.as_bytes()).and_then(|()| stream.shutdown(Shutdown::Write));
+}
 
 /// Reads a request. The order gets its number later.
-fn read(request: &Request<Body>) -> Result<ShopRequest, Refusal> {
-    let query = request.uri().query().unwrap_or_default();
-    let number = |key: &str| -> Result<Option<u64>, Refusal> {
+fn read(method: &str, target: &str) -> Result<ShopRequest, Answer> {
+    let (path, query) = target.split_once('?').unwrap_or((target, ""));
+    let number = |key: &str| -> Result<Option<u64>, Answer> {
         let mut pairs = query.split('&').filter_map(|pair| pair.split_once('='));
         let Some((_, value)) = pairs.find(|(name, _)| *name == key) else { return Ok(None) };
-        let wrong =
-            || (StatusCode::BAD_REQUEST, format!("`{key}={value}`: expected a whole number"));
+        let wrong = || (BAD_REQUEST, format!("`{key}={value}`: expected a whole number"));
         value.parse().map(Some).map_err(|_| wrong())
     };
-    match (request.method(), request.uri().path()) {
-        (&Method::GET, "/stock") => Ok(ShopRequest::Read { token: number("token")? }),
-        (&Method::POST, "/take") if query.is_empty() => Ok(ShopRequest::Take { order: 0 }),
-        (&Method::POST, "/take") => {
-            Err((StatusCode::BAD_REQUEST, "POST /take has no parameters".to_owned()))
-        }
-        (&Method::POST, "/order") => {
-            let missing = || (StatusCode::BAD_REQUEST, "`left=NUMBER` is missing".to_owned());
+    match (method, path) {
+        ("GET", "/stock") => Ok(ShopRequest::Read { token: number("token")? }),
+        ("POST", "/take") if query.is_empty() => Ok(ShopRequest::Take { order: 0 }),
+        ("POST", "/take") => Err((BAD_REQUEST, "POST /take has no parameters".to_owned())),
+        ("POST", "/order") => {
+            let missing = || (BAD_REQUEST, "`left=NUMBER` is missing".to_owned());
             let stock = number("left")?.ok_or_else(missing)?;
             Ok(ShopRequest::Write { order: 0, stock, token: number("token")? })
         }
-        (method, path) => {
+        _ => {
             let accepted = "GET /stock?token=12, POST /order?left=0&token=12 and POST /take";
             let problem =
                 format!("{method} {path} is no request to the shop (accepted are {accepted})");
-            Err((StatusCode::NOT_FOUND, problem))
+            Err(("404 Not Found", problem))
         }
     }
 }
 
 /// Puts the answer of the store into words. A number stands alone, because many languages read no
 /// number with a newline after it. A sentence is a line, because shell scripts print it as it is.
-fn answer(request: ShopRequest, reply: Option<ShopReply>) -> (StatusCode, String) {
+fn answer(request: ShopRequest, reply: Option<ShopReply>) -> Answer {
     match (reply, request) {
-        (Some(ShopReply::Stock { stock }), _) => (StatusCode::OK, stock.to_string()),
+        (Some(ShopReply::Stock { stock }), _) => (OK, stock.to_string()),
         (
             Some(ShopReply::Fenced { mark }),
             ShopRequest::Read { token: Some(token) }
             | ShopRequest::Write { token: Some(token), .. },
-        ) => (StatusCode::CONFLICT, format!("token {token} is behind {mark}\n")),
-        (Some(ShopReply::SoldOut), _) => (StatusCode::CONFLICT, "sold out\n".to_owned()),
-        (Some(ShopReply::Taken | ShopReply::TakenBefore), _) => {
-            (StatusCode::OK, "ordered\n".to_owned())
-        }
-        _ => (StatusCode::SERVICE_UNAVAILABLE, "the shop does not answer\n".to_owned()),
+        ) => (CONFLICT, format!("token {token} is behind {mark}\n")),
+        (Some(ShopReply::SoldOut), _) => (CONFLICT, "sold out\n".to_owned()),
+        (Some(ShopReply::Taken | ShopReply::TakenBefore), _) => (OK, "ordered\n".to_owned()),
+        _ => ("503 Service Unavailable", "the shop does not answer\n".to_owned()),
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use std::net::TcpStream;
-
     use super::*;
 
-    fn send(shop: &Shop, request: &str) -> TcpStream {
-        let mut stream = TcpStream::connect(shop.address(0)).unwrap();
-        stream.set_read_timeout(Some(PATIENCE)).unwrap();
-        write!(stream, "{request} HTTP/1.1\r\nHost: shop\r\n\r\n").unwrap();
-        stream
-    }
-
-    /// Waits until a visit is there.
-    fn wait(shop: &Shop) {
-        shop.bell.set_nonblocking(false).unwrap();
-        shop.bell.set_read_timeout(Some(PATIENCE)).unwrap();
-        (&shop.bell).read_exact(&mut [0]).unwrap();
-        shop.bell.set_nonblocking(true).unwrap();
+    /// Sends the parts of a request, and lets the shop look after each.
+    fn ask(shop: &mut Shop, parts: &[&str]) -> (TcpStream, Vec<Visit>) {
+        let mut stream = TcpStream::connect(shop.address(0).unwrap()).unwrap();
+        stream.set_nodelay(true).unwrap();
+        let mut visits = Vec::new();
+        for part in parts {
+            stream.write_all(part.as_bytes()).unwrap();
+            visits.extend(shop.visits(&mut |_| Ok(())));
+        }
+        (stream, visits)
     }
 
     fn body(mut stream: TcpStream) -> String {
@@ -237,23 +237,24 @@ mod tests {
         answer.split_once("\r\n\r\n").unwrap().1.to_owned()
     }
 
-    /// One test, because all shops share the free ports.
     #[test]
-    fn a_shop_answers_its_own_visits_alone_and_leaves_its_ports_to_the_next() {
-        let shop = Shop::open(1).unwrap();
-        let stream = send(&shop, "GET /stock");
-        wait(&shop);
-        let visit = shop.visits().remove(0);
-        visit.answer.send(ShopReply::Stock { stock: 10 }).unwrap();
+    fn each_request_gets_one_answer_however_it_arrives() {
+        let mut shop = Shop::open(1).unwrap();
+        let (stream, mut visits) =
+            ask(&mut shop, &["GET /stock?token=7 HT", "TP/1.1\r\nHost: shop\r\n", "\r\n"]);
+        assert_eq!(visits.len(), 1);
+        assert_eq!(visits[0].request, ShopRequest::Read { token: Some(7) });
+        visits[0].answer(Some(ShopReply::Stock { stock: 10 }));
         assert_eq!(body(stream), "10", "a number without a newline");
+        assert_eq!(shop.take_answered(), [0].into());
 
-        let late = send(&shop, "POST /order?left=9");
-        wait(&shop);
-        let address = shop.address(0);
-        drop(shop);
-        assert_eq!(body(late), "the shop does not answer\n");
-        let next = Shop::open(1).unwrap();
-        assert_eq!(next.address(0), address);
-        assert!(next.visits().is_empty());
+        let order = ["POST /order?left=9 HTTP/1.1\r\nContent-Length: 2\r\n\r\n", "{}"];
+        let (stream, visits) = ask(&mut shop, &order);
+        assert_eq!(visits.len(), 1);
+        drop(visits);
+        assert_eq!(body(stream), "the shop does not answer\n");
+
+        let (stream, visits) = ask(&mut shop, &["*1\r\n$4\r\nPING\r\n"]);
+        assert!(visits.is_empty() && body(stream).starts_with("this is no HTTP/1.1 request"));
     }
 }

@@ -37,6 +37,12 @@ impl Trial {
         });
         // The simulator has no database of the user, and its buyers are done before a master is replaced.
         let has_death = self.outcome.plan.iter().any(|fault| fault.kind() == FaultKind::PowerLoss);
+        // A wrong clock comes with a short pause, and a longer one would fail without the clock.
+        let is_clock =
+            |fault: &Fault| matches!(fault.kind(), FaultKind::ClockJump | FaultKind::ClockDrift);
+        if self.outcome.plan.iter().any(is_clock) {
+            return None;
+        }
         let recipe = self
             .recipe()
             .filter(|_| !kinds.is_empty() && !kinds.contains(&VERIFY) && !has_death)?;

@@ -2,16 +2,18 @@
 //! shop, and lets the director carry out its faults.
 
 mod ending;
+mod waiting;
 
 use std::cell::RefCell;
+use std::os::unix::net::UnixStream;
 use std::rc::Rc;
-use std::time::Duration;
 
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
 use fencepost_models::shop::ShopRequest;
 
 use self::ending::Closing;
+pub use self::waiting::Pace;
 use super::beliefs::{Beliefs, Change};
 use super::bounds::Bounds;
 use super::conduct::Conduct;
@@ -21,29 +23,25 @@ use super::director::Director;
 use super::doors::Doors;
 use super::moments::{Aim, Seen};
 use super::protocol::{self, Belief};
+use super::schedule::Schedule;
 use super::shop::{Shop, Visit};
 use super::strike::Situation;
 use super::till::Till;
-use super::{End, TrialError};
-use crate::processes::keeper::Keeper;
-use crate::serve::clock::{Clock, unix_time};
+use super::{End, Time, TrialError};
 use crate::serve::gateway::Gateway;
 use crate::serve::places::Place;
 use crate::serve::real::Real;
-use crate::serve::sockets::{News, Sockets};
+use crate::serve::sockets::Sockets;
 use crate::world::SimTime;
 use crate::world::history::{Event, History, Record, RecordId};
 use crate::world::live::{Health, Live, Outside};
-
-/// How often the processes are looked at, if nothing else happens.
-const LOOK: Duration = Duration::from_millis(50);
 
 /// The connections between the program and the simulation.
 pub struct Stage<'t> {
     pub bounds: Bounds,
     /// Whether the last holder may finish its work at the end of the run.
     pub lets_holder_finish: bool,
-    pub clock: Clock,
+    pub schedule: Option<&'t Schedule>,
     pub sockets: Sockets,
     pub gateway: Rc<RefCell<Gateway>>,
     pub doors: Doors,
@@ -52,17 +50,19 @@ pub struct Stage<'t> {
     pub copies: Vec<Copy>,
     pub beliefs: Rc<RefCell<Beliefs>>,
     pub desks: Rc<RefCell<Vec<Desk>>>,
-    pub shop: &'t Shop,
+    pub shop: Shop,
     /// The store's node and its state.
     pub till: (NodeId, Rc<RefCell<Till>>),
-    pub keeper: Rc<RefCell<Keeper>>,
     pub director: Director,
     /// The real server, if there is one.
     pub real: Option<Real>,
     pub conduct: Conduct,
     pub progress: Progress,
+    pub stop: &'t UnixStream,
     /// Gets what the run waits for.
     pub tell: &'t mut dyn FnMut(&str),
+    /// The last field: in virtual time, other trials go on when it is dropped.
+    pub pace: Pace,
 }
 
 /// What is left of a stage when its run is over.
@@ -71,6 +71,9 @@ pub struct Remains {
     pub director: Director,
     pub conduct: Conduct,
     pub end: Option<End>,
+    pub time: Time,
+    /// What has kept a run in virtual time from being repeatable.
+    pub unrepeatable: Vec<String>,
 }
 
 /// What has happened so far.
@@ -85,6 +88,10 @@ pub struct Progress {
     restarts: Vec<usize>,
     orders: u64,
     grants: u64,
+    /// The grants since the faults of the schedule are over.
+    later_grants: u64,
+    /// A fault has changed a clock, so a server's times no longer show the lease.
+    has_wrong_clock: bool,
     /// What this turn reads had not arrived at this time, which is that of the turn before.
     looked: SimTime,
     /// When the status was last told.
@@ -97,7 +104,7 @@ pub struct Progress {
 impl Stage<'_> {
     /// Starts the process of a copy.
     fn start(&mut self, copy: usize) {
-        let started = self.copies[copy].start(&self.keeper);
+        let started = self.copies[copy].start();
         let watched = started.and_then(|process| self.sockets.watch(process.terminal()));
         if let Err(error) = watched {
             let program = self.copies[copy].program();
@@ -150,13 +157,20 @@ impl Stage<'_> {
                     self.progress.seen.extend((!has_begun).then_some(Seen::Acquired(copy)));
                     self.count_grant(copy, world);
                 }
-                Belief::Released | Belief::Lost => self.progress.seen.push(Seen::Left(copy)),
+                Belief::Released | Belief::Lost => self.leave(copy),
             }
         }
     }
 
+    fn leave(&mut self, copy: usize) {
+        self.progress.seen.push(Seen::Left(copy));
+        self.conduct.computing.end_hold(copy, self.copies[copy].computed());
+    }
+
     fn count_grant(&mut self, copy: usize, world: &mut Live<'_>) {
         self.progress.grants += 1;
+        self.progress.later_grants +=
+            u64::from(self.schedule.is_some_and(|it| it.over < world.now()));
         self.conduct.first_grant.get_or_insert(world.now());
         self.conduct.holders.insert(copy);
         self.conduct.rivals.insert(copy);
@@ -170,7 +184,7 @@ impl Stage<'_> {
     fn end_holds(&mut self, world: &mut Live<'_>) -> bool {
         let freed = std::mem::take(&mut self.progress.freed);
         for copy in &freed {
-            self.progress.seen.push(Seen::Left(*copy));
+            self.leave(*copy);
             world.speak_as(self.nodes[*copy], |context| {
                 self.beliefs.borrow_mut().release(*copy, context);
             });
@@ -279,7 +293,7 @@ impl Stage<'_> {
                 let (health, door) = (world.health(place.node), copy * self.places.len() + server);
                 // It tries again at the next turn.
                 let _ = self.sockets.set_door(door, !matches!(health, Health::Down | Health::Dark));
-                if health == Health::Dark {
+                if matches!(health, Health::Down | Health::Dark) {
                     self.doors.reserve(door);
                 }
             }
@@ -287,47 +301,23 @@ impl Stage<'_> {
     }
 
     /// Ends all processes.
-    pub fn close(self, now: SimTime) -> Result<Remains, TrialError> {
-        let Self { mut copies, director, conduct, progress, .. } = self;
-        copies.iter_mut().for_each(|copy| copy.kill(now));
-        progress.error.map_or(Ok(Remains { copies, director, conduct, end: progress.end }), Err)
+    pub fn close(mut self, now: SimTime) -> Result<Remains, TrialError> {
+        for copy in (0..self.copies.len()).filter(|copy| self.beliefs.borrow().holds(*copy)) {
+            self.conduct.computing.end_hold(copy, self.copies[copy].computed());
+        }
+        self.copies.iter_mut().for_each(|copy| copy.kill(now));
+        let (time, unrepeatable) = match &self.pace {
+            Pace::Real(_) => (Time::Real, Vec::new()),
+            Pace::Virtual(supervised) => (Time::Virtual, supervised.unrepeatable()),
+        };
+        let Self { copies, director, conduct, progress: Progress { error, end, .. }, .. } = self;
+        error.map_or(Ok(Remains { copies, director, conduct, end, time, unrepeatable }), Err)
     }
 }
 
 impl Outside for Stage<'_> {
     fn wait(&mut self, next: Option<SimTime>) -> Option<SimTime> {
-        if self.progress.end.is_some() {
-            return None;
-        }
-        if self.clock.start() {
-            return Some(self.clock.now());
-        }
-        // Every fault that the answers could bring about has begun by now.
-        self.desks.borrow_mut().iter_mut().for_each(Desk::answer);
-        self.progress.looked = self.beliefs.borrow().now;
-        if self.progress.looked.saturating_since(self.progress.told) >= LOOK {
-            self.progress.told = self.progress.looked;
-            let status = self.status();
-            (self.tell)(&status);
-        }
-        let fault = self.director.next_time().filter(|_| self.progress.closing.is_none());
-        let next = next.into_iter().chain(fault).min();
-        let next = next.map_or(LOOK, |next| next.saturating_since(self.clock.now()));
-        let mut gateway = self.gateway.borrow_mut();
-        let Some(news) = self.sockets.wait(Some(next.min(LOOK)), &mut gateway) else {
-            self.progress.end = Some(End::Interrupted);
-            return None;
-        };
-        for news in news {
-            if let News::Came(id, address, door) = news {
-                let (copy, server) = self.doors.of(door);
-                self.conduct.act(copy, self.progress.looked);
-                let place = self.places[server];
-                let wire = self.doors.translated(copy, place.wire());
-                gateway.come(id, address, [self.nodes[copy], place.node], wire);
-            }
-        }
-        Some(self.clock.now())
+        self.wait_until(next)
     }
 
     fn hear(&mut self, history: &History, news: &[Record]) {
@@ -338,10 +328,15 @@ impl Outside for Stage<'_> {
         let mut beliefs = self.beliefs.borrow_mut();
         let first = history.records().len() - news.len();
         for (id, record) in (first as u32..).map(RecordId).zip(news) {
+            let is_of_clock =
+                matches!(record.event, Event::ClockJumped { .. } | Event::ClockDrifts { .. });
+            self.progress.has_wrong_clock |= is_of_clock;
             let Some(copy) = beliefs.copy(record.node) else {
+                let age = record.at.saturating_since(self.progress.began.unwrap_or(record.at));
+                let unix_time = (!self.progress.has_wrong_clock).then(|| self.pace.unix_time(age));
                 match history
                     .note_of(record)
-                    .and_then(|note| beliefs.follow(history, record, note, unix_time()))
+                    .and_then(|note| beliefs.follow(history, record, note, unix_time))
                 {
                     Some(Change::Released(copy)) => self.progress.freed.push(copy),
                     Some(Change::Expired) => self.progress.seen.push(Seen::Expired),
@@ -349,8 +344,13 @@ impl Outside for Stage<'_> {
                 }
                 continue;
             };
+            self.copies[copy].follow(record.event);
             match record.event {
                 Event::Delivered(message) => {
+                    // The copy may get the lock with this message, and computes before the stage reads its line.
+                    if !beliefs.holds(copy) {
+                        self.conduct.computing.begin_hold(copy, self.copies[copy].computed());
+                    }
                     let message = &history.message(message).message;
                     self.conduct.answer(message);
                     let is_look = beliefs.answer(copy, id, record.at, message);
@@ -358,15 +358,9 @@ impl Outside for Stage<'_> {
                         self.progress.seen.push(Seen::Looks(copy));
                     }
                 }
-                Event::Paused => {
-                    self.copies[copy].pause();
-                    self.conduct.pause(copy, self.clock.now());
-                }
-                Event::Resumed => {
-                    self.conduct.resume(copy);
-                    self.copies[copy].resume();
-                }
-                Event::Crashed => {
+                Event::Paused => self.conduct.pause(copy, self.pace.now()),
+                Event::Resumed => self.conduct.resume(copy),
+                Event::Crashed | Event::PowerLost => {
                     self.copies[copy].kill(record.at);
                     self.gateway.borrow_mut().leave(record.node);
                     self.desks.borrow_mut()[copy].clear();
@@ -393,8 +387,6 @@ impl Outside for Stage<'_> {
     fn take_turn(&mut self, world: &mut Live<'_>) -> bool {
         if self.progress.began.is_none() {
             self.progress.began = Some(world.now());
-            // A request of the run before can have come late.
-            drop(self.shop.visits());
             (0..self.copies.len()).for_each(|copy| self.start(copy));
         }
         for copy in std::mem::take(&mut self.progress.restarts) {
@@ -402,7 +394,7 @@ impl Outside for Stage<'_> {
         }
         self.beliefs.borrow_mut().now = world.now();
         // First the requests, then the lines: whatever a copy has printed before a request is there.
-        let visits = self.shop.visits();
+        let visits = self.shop.visits(&mut |stream| self.sockets.watch(stream));
         self.read_copies(world);
         let mut acted = self.end_holds(world);
         acted |= self.take_visits(visits, world);

@@ -3,10 +3,12 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use fencepost_faults::Action;
 use serde::Serialize;
 
 use super::End;
 use super::bounds::{Bounds, Expiry, SLOW_RIVAL};
+use super::clocks::{self, Way};
 use super::moments::{Aim, Seen};
 use super::trouble::Trouble;
 use crate::world::SimTime;
@@ -57,6 +59,8 @@ pub struct Strike {
     pub trouble: Trouble,
     pub copy: usize,
     pub aim: Aim,
+    /// The way in which a clock is wrong.
+    pub way: Option<Way>,
     pub began: SimTime,
     pub ended: Option<SimTime>,
     /// The copy gave the lock back before the pause reached it.
@@ -71,6 +75,8 @@ pub struct Strike {
     wanted: Option<SimTime>,
     has_rival: bool,
     has_expired: bool,
+    /// The hold that the fault has hit is over.
+    has_left: bool,
     /// The copies that have got the lock since, and when the first did.
     successors: BTreeSet<usize>,
     succeeded: Option<SimTime>,
@@ -93,6 +99,7 @@ impl Strike {
             trouble,
             copy,
             aim,
+            way: None,
             began: situation.now,
             ended: None,
             is_missed: false,
@@ -102,6 +109,7 @@ impl Strike {
             wanted: None,
             has_rival: false,
             has_expired: false,
+            has_left: false,
             successors: BTreeSet::new(),
             succeeded: None,
             has_read: false,
@@ -151,6 +159,7 @@ impl Strike {
         self.has_rival = situation.waiting.iter().any(|copy| self.is_rival(*copy));
         self.wanted = self.wanted.or(self.has_rival.then_some(situation.now));
         let is_old_master = self.is_failover() && situation.server == self.server.as_deref();
+        self.has_left |= seen.contains(&Seen::Left(self.copy));
         for seen in seen {
             match *seen {
                 // The old master grants the lock until it learns of the failover.
@@ -187,6 +196,7 @@ impl Strike {
             Trouble::Crash => return lasted >= COPY_RESTARTS_AFTER,
             Trouble::Restart => return lasted >= SERVER_RESTARTS_AFTER,
             Trouble::DropConnection => return true,
+            Trouble::Clock if self.has_left => return true,
             Trouble::Failover => bounds.until_moved(expiry),
             Trouble::MasterDies | Trouble::MasterDiesReplicaBehind => bounds.until_replaced(expiry),
             _ if self.lease_ends() => expiry.until_taken(),
@@ -233,6 +243,14 @@ impl Strike {
                 "it had no effect",
                 "Leave it out of `--faults`, or let a copy talk to the servers while it has the lock.",
             )
+        } else if self.way.is_some_and(Way::is_step)
+            && self.succeeded.is_none()
+            && (self.has_expired || self.wanted.is_none())
+        {
+            (
+                "no other copy asked for the lock while the holder worked",
+                "Let a copy that waits ask more often, or let a copy work for longer under the lock.",
+            )
         } else if self.is_missed {
             (
                 "the copy gave the lock back before the pause reached it",
@@ -268,8 +286,9 @@ impl Strike {
         Some(Inconclusive { fault: self.trouble.as_str(), reason, next_step })
     }
 
-    /// Returns a line such as `pause at 1.414s: buyer-1 stopped for 2.024s`. `node` is the one that it hit.
-    pub fn describe(&self, node: &str, now: SimTime) -> String {
+    /// Returns a line such as `pause at 1.414s: buyer-1 stopped for 2.024s`.
+    pub fn describe(&self, action: &Action, holder: &str, now: SimTime) -> String {
+        let node = action.nodes().first().copied().unwrap_or_default();
         let length = words::seconds(self.length(now));
         let effect = match self.trouble {
             _ if self.is_missed => format!("{node} had already given the lock back"),
@@ -280,6 +299,7 @@ impl Strike {
             Trouble::Pause | Trouble::LateWrite => format!("{node} stopped for {length}"),
             Trouble::Partition => format!("{node} was cut off from the servers for {length}"),
             Trouble::Delay => format!("the messages of {node} were slow for {length}"),
+            Trouble::Clock => clocks::describe(action, holder),
             Trouble::Crash | Trouble::Restart => format!("{node} was killed"),
             Trouble::DropConnection => format!("the connections of {node} were reset"),
             Trouble::Failover => format!("an operator gave {node} the command for a failover"),

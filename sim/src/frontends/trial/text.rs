@@ -8,7 +8,7 @@ use fencepost_faults::show;
 
 use super::copies::readable;
 use super::doubts::USE_REAL_REDIS;
-use super::{CopyReport, End, Trial};
+use super::{CopyReport, End, Time, Trial};
 use crate::judge::{self, Hold, HoldEnd, Level, ViolationKind};
 use crate::report::parts;
 use crate::writing::paint::{PAGE_WIDTH, Painter, label, printable};
@@ -42,6 +42,25 @@ pub fn closing(trial: &Trial) -> String {
     })
 }
 
+/// Names the kind of time, with the reason for it.
+pub fn time(time: Time, reason: Option<&str>) -> String {
+    reason.map_or_else(|| time.to_string(), |reason| format!("{time}, because {reason}"))
+}
+
+/// Returns a label and a line about the second run in virtual time, if there was one.
+#[doc(hidden)]
+pub fn replayed(trial: &Trial) -> Option<(&'static str, String)> {
+    if trial.replays? {
+        let digest = trial.outcome.run.history.digest();
+        return Some(("replays", format!("a second run had the same digest, {digest}")));
+    }
+    let cause = match trial.unrepeatable.as_slice() {
+        [] => "The program may read files or the process list that change.".to_owned(),
+        causes => causes.join(" "),
+    };
+    Some(("differs", format!("a second run had another digest. {cause}")))
+}
+
 /// Returns the message and the help of an error, if no copy has ever had the lock.
 #[doc(hidden)]
 pub fn complaint(trial: &Trial) -> Option<(String, String)> {
@@ -69,10 +88,12 @@ pub fn complaint(trial: &Trial) -> Option<(String, String)> {
         true => format!("{} printed nothing", copy.name),
         false => format!("{} printed:\n{}", copy.name, lines.join("\n")),
     };
-    Some((message, refusal.chain([printed]).collect::<Vec<_>>().join("\n")))
+    let reason =
+        trial.time_reason.iter().map(|reason| format!("The run took real time, because {reason}."));
+    Some((message, reason.chain(refusal).chain([printed]).collect::<Vec<_>>().join("\n")))
 }
 
-fn written(
+pub fn written(
     colour: bool,
     width: usize,
     write: impl FnOnce(&mut Painter<'_, String>) -> fmt::Result,
@@ -92,9 +113,10 @@ fn setting(trial: &Trial) -> String {
     let version = scenario.version().map(|it| format!(" ({})", it.product())).unwrap_or_default();
     let lease = scenario.lock.lease().map(|it| format!(", lease {}", show(it))).unwrap_or_default();
     format!(
-        "{copies}{backend}{version}{lease}; seed {}; {} of real time",
+        "{copies}{backend}{version}{lease}; seed {}; {} of {} time",
         scenario.seed,
-        words::seconds(trial.length)
+        words::seconds(trial.length),
+        trial.time
     )
 }
 
@@ -180,6 +202,7 @@ fn measures<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Resul
 }
 
 fn remarks<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result {
+    list(painter, "time", &[time(trial.time, trial.time_reason.as_deref())])?;
     let ended: Vec<String> = trial.copies.iter().map(ending).collect();
     list(painter, "copies", &[ended.join("; ")])?;
     let kept = never_released(trial).into_iter().map(|hold| {
@@ -202,7 +225,7 @@ fn remarks<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result
 }
 
 /// Writes paragraphs under one label.
-fn list<W: Write>(painter: &mut Painter<'_, W>, name: &str, lines: &[String]) -> fmt::Result {
+pub fn list<W: Write>(painter: &mut Painter<'_, W>, name: &str, lines: &[String]) -> fmt::Result {
     let names = [name].into_iter().chain(std::iter::repeat(""));
     names
         .zip(lines)

@@ -31,6 +31,8 @@ pub enum Trouble {
     MasterDies,
     /// The same just after a grant, while the replicas are behind.
     MasterDiesReplicaBehind,
+    /// The clock of a copy or of the lock server steps, or runs at a wrong rate. It needs virtual time.
+    Clock,
 }
 
 impl Trouble {
@@ -59,6 +61,7 @@ impl Trouble {
             Self::LateWrite,
             Self::MasterDies,
             Self::MasterDiesReplicaBehind,
+            Self::Clock,
         ]
     }
 
@@ -75,6 +78,7 @@ impl Trouble {
             Self::LateWrite => "late-write",
             Self::MasterDies => "master-dies",
             Self::MasterDiesReplicaBehind => "master-dies-replica-behind",
+            Self::Clock => "clock",
         }
     }
 

@@ -58,6 +58,11 @@ impl Supervisor {
             libc::S_IFREG | libc::S_IFDIR | libc::S_IFBLK | libc::S_IFCHR => Kind::File,
             _ => Kind::Private,
         };
+        if kind == Kind::NamedPipe && !file.created().is_ok_and(|created| created >= self.began) {
+            // A process outside may have the other end.
+            let error = Error::Outside { program: call.program, peer: target() };
+            self.programs[call.program.0].failure = Some(error);
+        }
         let descriptor =
             Descriptor { kind, output: self.programs[call.program.0].output.is(&file) };
         self.process(call).descriptors.insert(number, descriptor);

@@ -25,7 +25,7 @@ use std::io;
 use std::marker::PhantomData;
 use std::os::fd::BorrowedFd;
 use std::process::{Command, ExitStatus};
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::SeedableRng;
@@ -41,6 +41,9 @@ use self::table::{Pid, Process, Program, Threads};
 use self::watchdog::Watchdog;
 use crate::{Error, ProgramId};
 
+/// The kernel gives files the time of its last tick.
+const FILE_CLOCK_LAG: Duration = Duration::from_millis(20);
+
 /// Runs programs in one virtual time.
 ///
 /// A thread may have one supervisor at a time, and a process may have many such threads. Dropping
@@ -49,6 +52,8 @@ pub struct Supervisor {
     seed: u64,
     wall_clock: Nanos,
     now: Nanos,
+    /// Older files are not those of a program.
+    began: SystemTime,
     /// Draws the next thread.
     order: ChaCha8Rng,
     programs: Vec<Program>,
@@ -77,6 +82,7 @@ impl Supervisor {
     /// The calling thread and all programs stay on one core until the supervisor is dropped. `core`
     /// is an index into the cores that the thread may use, modulo their number. `None` takes the
     /// core on which the thread runs now. Programs always see one core.
+    #[allow(clippy::disallowed_methods, reason = "files have real times")]
     pub fn new(seed: u64, wall_clock: Duration, core: Option<usize>) -> Result<Self, Error> {
         // The watchdog starts first, so that it may use any core.
         let watchdog = Watchdog::start()?;
@@ -84,6 +90,7 @@ impl Supervisor {
             seed,
             wall_clock: nanos(wall_clock),
             now: 0,
+            began: SystemTime::now() - FILE_CLOCK_LAG,
             order: ChaCha8Rng::seed_from_u64(seed),
             programs: Vec::new(),
             processes: BTreeMap::new(),

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::ffi::{CString, OsStr, OsString};
 use std::fs::File;
-use std::io::{self, Write};
+use std::io::{self, Read, Write};
 use std::os::fd::{AsRawFd, BorrowedFd, RawFd};
 use std::os::unix::ffi::OsStrExt;
 use std::process::Command;
@@ -43,7 +43,16 @@ pub fn launch(command: &Command, output: BorrowedFd<'_>) -> io::Result<Tracee> {
     // The copy has a number above 2, so the child cannot overwrite it with its input.
     let output = output.try_clone_to_owned()?;
     let (gate, mut opener) = io::pipe()?;
-    let child = plan.fork(input.as_raw_fd(), output.as_raw_fd(), gate.as_raw_fd())?;
+    let (mut news, teller) = io::pipe()?;
+    let leader =
+        plan.fork(input.as_raw_fd(), output.as_raw_fd(), gate.as_raw_fd(), teller.as_raw_fd())?;
+    match leader.wait()? {
+        Stop::Ended(0) => {}
+        _ => return Err(io::Error::other("the system refuses a new process")),
+    }
+    let mut pid = [0; 4];
+    news.read_exact(&mut pid)?;
+    let child = Tracee(i32::from_ne_bytes(pid));
     let options = Options::PTRACE_O_EXITKILL
         | Options::PTRACE_O_TRACESECCOMP
         | Options::PTRACE_O_TRACESYSGOOD
@@ -109,9 +118,10 @@ impl Plan {
         })
     }
 
-    /// The child goes on when it can read a byte from `gate`.
+    /// Returns a process that opens a session, starts the child in it, writes the child's pid to `teller`, and ends. As the
+    /// leader of the session, the child could not call `setsid`. The child goes on when it can read a byte from `gate`.
     #[allow(unsafe_code)]
-    fn fork(&self, input: RawFd, output: RawFd, gate: RawFd) -> io::Result<Tracee> {
+    fn fork(&self, input: RawFd, output: RawFd, gate: RawFd, teller: RawFd) -> io::Result<Tracee> {
         let pointers = |strings: &[CString]| -> Vec<_> {
             strings.iter().map(|string| string.as_ptr()).chain([ptr::null()]).collect()
         };
@@ -131,12 +141,20 @@ impl Plan {
                     libc::_exit(Errno::last_raw());
                 }
             };
+            check(libc::setsid());
+            let flags = libc::c_long::from(libc::CLONE_PARENT | libc::SIGCHLD);
+            let child =
+                libc::syscall(libc::SYS_clone, flags, 0_usize, 0_usize, 0_usize, 0_usize) as i32;
+            check(child);
+            if child != 0 {
+                check(libc::write(teller, child.to_ne_bytes().as_ptr().cast(), 4) as i32);
+                libc::_exit(0);
+            }
             // Until the supervisor has attached, only this ends the child together with it.
             check(libc::prctl(libc::PR_SET_PDEATHSIG, libc::SIGKILL as libc::c_ulong));
             if libc::getppid() != parent {
                 libc::_exit(libc::ESRCH);
             }
-            check(libc::setsid());
             for signal in 1..=64 {
                 libc::syscall(libc::SYS_rt_sigaction, signal, zeros.as_ptr(), 0_usize, 8_usize);
             }

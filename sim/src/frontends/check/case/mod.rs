@@ -11,6 +11,7 @@ use serde::Serialize;
 
 pub use self::all_limits::all_limits;
 pub use self::name::CaseName;
+pub use self::variant::RESTARTS;
 use self::variant::{Variant, variants};
 use super::cause::{cause, result};
 use super::probe::{Probe, holding, last_until, pace, time};
@@ -56,15 +57,15 @@ pub struct Case {
     pub stays_blocked: bool,
     /// The case and its result, as the two halves of a sentence.
     #[serde(skip)]
-    pub(super) sentence: (&'static str, &'static str),
+    pub(in crate::frontends) sentence: (&'static str, &'static str),
     #[serde(skip)]
-    pub(super) kinds: Vec<ViolationKind>,
+    pub(in crate::frontends) kinds: Vec<ViolationKind>,
     #[serde(skip)]
     pub(super) run: Option<Box<Scenario>>,
 }
 
 impl Case {
-    pub(super) fn new(name: CaseName, hold: Duration) -> Self {
+    pub(in crate::frontends) fn new(name: CaseName, hold: Duration) -> Self {
         Self {
             name: name.as_str(),
             hold_ms: millis(hold),
@@ -95,7 +96,7 @@ impl Case {
     }
 
     /// Says that the runs could not have shown a failure, unless one did.
-    pub(super) fn not_judged(mut self, why: Option<String>) -> Self {
+    pub(in crate::frontends) fn not_judged(mut self, why: Option<String>) -> Self {
         if self.level == Level::Holds && why.is_some() {
             (self.level, self.cause) = (Level::NotJudged, why);
         }

@@ -12,7 +12,7 @@ use crate::scenario::{Backend, Shop};
 const SECOND: Duration = Duration::from_secs(1);
 
 /// A supervisor starts a server again at once. A machine needs longer.
-const RESTARTS: [Duration; 2] = [Duration::from_millis(100), Duration::from_secs(5)];
+pub const RESTARTS: [Duration; 2] = [Duration::from_millis(100), Duration::from_secs(5)];
 
 /// By how much a replica is behind: within and beyond the second for which clients wait for it.
 const LAGS: [Duration; 2] = [Duration::from_millis(50), Duration::from_secs(2)];

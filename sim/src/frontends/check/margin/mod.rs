@@ -83,7 +83,11 @@ pub struct Margin {
 
 impl Margin {
     /// Returns the margin of a lock that was not tried under the fault.
-    pub(super) fn untried(kind: SizedFault, hold: Duration, assumed: Option<Duration>) -> Self {
+    pub(in crate::frontends) fn untried(
+        kind: SizedFault,
+        hold: Duration,
+        assumed: Option<Duration>,
+    ) -> Self {
         Self {
             fault: kind.as_str(),
             hold_ms: millis(hold),
@@ -98,20 +102,20 @@ impl Margin {
     }
 
     /// Returns the smallest size that gives two holders or loses data.
-    pub(super) fn breaks_from(&self) -> Option<u64> {
+    pub(in crate::frontends) fn breaks_from(&self) -> Option<u64> {
         self.two_holders_ms.into_iter().chain(self.lost_data_ms).min()
     }
 }
 
 /// The two results that have a margin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Goal {
+pub enum Goal {
     TwoHolders,
     LostData,
 }
 
 impl Goal {
-    fn is_shown_by(self, kind: ViolationKind) -> bool {
+    pub fn is_shown_by(self, kind: ViolationKind) -> bool {
         match self {
             Self::TwoHolders => cause::is_two_holders(kind),
             Self::LostData => Level::of([kind]) == Level::LosesData,
@@ -286,12 +290,12 @@ impl Search<'_, '_> {
 }
 
 /// Returns by how much a margin may be too large.
-fn tolerance(size: Duration) -> Duration {
+pub fn tolerance(size: Duration) -> Duration {
     (size / 200).max(Duration::from_millis(10))
 }
 
 /// Finds the least size that `shows` between a size that the lock survives and one that breaks it.
-fn narrow(
+pub fn narrow(
     survived: Option<Duration>,
     mut broke: Duration,
     mut shows: impl FnMut(Duration) -> bool,

@@ -9,4 +9,4 @@ mod text;
 pub(super) use self::overview::questions;
 pub use self::overview::{Overview, overview};
 pub use self::page::page;
-pub use self::text::{TextOptions, cures_text, text};
+pub use self::text::{TextOptions, cures_text, tables, text};

@@ -138,6 +138,32 @@ fn results(screen: &mut Screen<'_>, report: &CheckReport) -> fmt::Result {
     rows::random(report).iter().try_for_each(|line| screen.paragraph("", DIM, line))
 }
 
+/// Writes the margins and cases of one hold. Without `judges_data`, no run could have shown lost data.
+pub fn tables(
+    screen: &mut Screen<'_>,
+    margins: &[Margin],
+    cases: &[Case],
+    judges_data: bool,
+) -> fmt::Result {
+    let columns =
+        MARGIN_COLUMNS.len() - usize::from(margins.iter().all(|it| it.assumed_ms.is_none()));
+    let margin = |it: &Margin| {
+        let mut cells = rows::margin_cells(it.fault, it);
+        if !judges_data {
+            cells[2] = "not judged".to_owned();
+        }
+        cells.truncate(columns);
+        Row { cells, style: style(it.level), below: None }
+    };
+    table(screen, &MARGIN_COLUMNS[..columns], margins.iter().map(margin).collect())?;
+    let case = |it: &Case| Row {
+        cells: rows::case_cells(it.name, it),
+        style: style(it.level),
+        below: None,
+    };
+    table(screen, &CASE_COLUMNS, cases.iter().map(case).collect())
+}
+
 fn rates(screen: &mut Screen<'_>, report: &CheckReport) -> fmt::Result {
     let trouble = |it| {
         let cells = table::cells(report, it);

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use super::{SimTime, Stage};
 use crate::trial::End;
+use crate::trial::schedule::Schedule;
 use crate::world::live::Live;
 use crate::writing::words;
 
@@ -50,6 +51,11 @@ impl Stage<'_> {
 
     fn reason(&self, world: &mut Live<'_>) -> Option<End> {
         let (now, began) = (world.now(), self.progress.began?);
+        if let Some(schedule) =
+            self.schedule.filter(|it| self.progress.grants > 0 || !it.faults.is_empty())
+        {
+            return self.reason_by(schedule, world);
+        }
         // A copy that a fault has killed starts again.
         let mut copies = self.copies.iter().zip(&self.nodes);
         if copies.all(|(copy, node)| !copy.runs() && world.has_process(*node)) {
@@ -80,6 +86,19 @@ impl Stage<'_> {
         let is_waiting = wait > SHORT_WAIT && most.is_none_or(|most| wait <= most);
         // If no copy has the lock, the others have waited long enough for a verdict.
         (calm > enough && !is_alone && !(is_waiting && beliefs.is_held())).then_some(End::Calm)
+    }
+
+    fn reason_by(&self, schedule: &Schedule, world: &Live<'_>) -> Option<End> {
+        if world.history().memory() > MOST_MEMORY {
+            return Some(End::Full);
+        }
+        // A late write still arrives when its copy has ended.
+        if world.now() > schedule.over && !self.copies.iter().any(|copy| copy.runs()) {
+            return Some(End::AllEnded);
+        }
+        let is_done =
+            self.progress.later_grants >= Schedule::GRANTS || world.now() >= schedule.until;
+        is_done.then_some(End::Calm)
     }
 
     /// Returns what the run waits for.

@@ -59,6 +59,14 @@ fn no_child_outlives_a_killed_supervisor() {
 }
 
 #[test]
+fn a_program_can_open_a_session_of_its_own() {
+    assert_eq!(
+        output(&python("import os; os.setsid(); print(os.getsid(0) == os.getpid())")),
+        "True"
+    );
+}
+
+#[test]
 fn supervisors_leave_other_children_alone() {
     let mut other = shell("exit 3").spawn().unwrap();
     while is_alive(&(other.id() as i32)) {

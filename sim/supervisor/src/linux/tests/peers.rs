@@ -93,3 +93,14 @@ fn the_caller_talks_to_a_supervised_server() {
     stream.read_exact(&mut answer).unwrap();
     assert_eq!(&answer, b"1800000061");
 }
+
+#[test]
+#[allow(clippy::disallowed_methods, reason = "files have real times")]
+fn a_named_pipe_from_before_the_run_is_outside() {
+    let pipe = Scratch::new("older-pipe");
+    assert!(Command::new("mkfifo").arg(&pipe.0).status().unwrap().success());
+    std::thread::sleep(Duration::from_millis(50));
+    let mut bench = Bench::new(1);
+    let program = bench.start(&shell(&format!("read line <> {}", pipe.0)));
+    assert!(matches!(bench.finish(program), Err(Error::Outside { peer, .. }) if peer == pipe.0));
+}

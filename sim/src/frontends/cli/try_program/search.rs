@@ -1,0 +1,90 @@
+//! `fencepost try --seeds` and `fencepost try --margins`: many runs of one program.
+
+use std::io::Write as _;
+use std::num::NonZeroUsize;
+use std::ops::Range;
+use std::os::unix::net::UnixStream;
+use std::path::Path;
+
+use fencepost::check::Assumed;
+use fencepost::judge::Level;
+use fencepost::trial::{self, Settings, Trial, Trials, Workers};
+use miette::{IntoDiagnostic as _, Report};
+
+use super::{Arguments, Ending, TrialFormat, output, replay, spinner};
+
+/// A search that has had its first run.
+pub struct Search<'s> {
+    pub arguments: &'s Arguments,
+    pub settings: &'s Settings,
+    pub fencepost: &'s Path,
+    pub stop: &'s UnixStream,
+}
+
+impl Search<'_> {
+    pub fn hunt(&self, first: (&Trials, Trial), seeds: &Range<u64>) -> Result<Ending, Report> {
+        let replay =
+            |seed, troubles: &[_]| replay(self.arguments, seed, troubles, self.settings.stock);
+        let hunt = self
+            .watched(|workers| trial::hunt::hunt(workers, first, seeds, &replay))?
+            .into_diagnostic()?;
+        self.write(
+            &|colour| hunt.text(colour, output::width()),
+            serde_json::to_string_pretty(&hunt),
+        )?;
+        Ok(match hunt.level {
+            _ if trial::is_stopped(self.stop) => Ending::Interrupted,
+            _ if hunt.failure.is_some() => Ending::NotAsExpected,
+            Level::NotJudged => Ending::NotJudged,
+            _ => Ending::AsExpected,
+        })
+    }
+
+    pub fn margins(&self, calm: (&Trials, Trial), assumed: &Assumed) -> Result<Ending, Report> {
+        let answer = self
+            .watched(|workers| trial::margins::margins(workers, calm, assumed))?
+            .into_diagnostic()?;
+        // A part of the search would show margins that are too large.
+        if trial::is_stopped(self.stop) {
+            return Ok(Ending::Interrupted);
+        }
+        self.write(&|colour| answer.text(colour), serde_json::to_string_pretty(&answer))?;
+        Ok(match answer.kinds.iter().all(|kind| self.settings.accept.contains(kind)) {
+            false => Ending::NotAsExpected,
+            true if answer.is_all_judged() => Ending::AsExpected,
+            true => Ending::NotJudged,
+        })
+    }
+
+    /// Does the work. A terminal shows meanwhile how far it is.
+    fn watched<T>(&self, work: impl FnOnce(&Workers<'_>) -> T) -> Result<T, Report> {
+        let line = spinner("try")?;
+        let cores = std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
+        let result = work(&Workers {
+            settings: self.settings,
+            fencepost: self.fencepost,
+            jobs: self.arguments.jobs.unwrap_or(cores),
+            stop: self.stop,
+            tell: &|status| line.set_message(status.to_owned()),
+        });
+        line.finish_and_clear();
+        Ok(result)
+    }
+
+    fn write(
+        &self,
+        text: &dyn Fn(bool) -> String,
+        json: serde_json::Result<String>,
+    ) -> Result<(), Report> {
+        let colour = self.arguments.out.is_none() && output::wants_colour(&std::io::stdout());
+        let all = match self.arguments.format {
+            TrialFormat::Json => json.into_diagnostic()? + "\n",
+            _ => text(colour),
+        };
+        let write = |out: &mut output::Out<'_>| out.write_all(all.as_bytes());
+        match &self.arguments.out {
+            Some(path) => output::to_file(path, write),
+            None => output::to_stdout(write),
+        }
+    }
+}

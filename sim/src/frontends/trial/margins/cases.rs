@@ -1,0 +1,251 @@
+//! Runs the faults that have no size, under the names that `check` has for them.
+
+use std::time::Duration;
+
+use fencepost_faults::{Action, Fault, Groups};
+use fencepost_models::note::Note;
+
+use super::probe::{Probe, Runs, Shot};
+use super::sizes::{Step, unrepeated};
+use crate::check::parts::{CaseName, RESTARTS, SizedFault, about, fault, millis, result};
+use crate::check::{Assumed, Case};
+use crate::judge::{self, HoldEnd, Level};
+use crate::scenario::Backend;
+use crate::trial::bounds::RECOVERY;
+use crate::trial::supervised::TICK;
+use crate::trial::{Trial, TrialError, Trouble};
+use crate::world::SimTime;
+
+/// Sentinel's old master grants locks for 10 s after a failover, and the copies have to work for longer.
+const FAILOVER: Duration = Duration::from_secs(15);
+
+/// One way in which a case happens.
+struct Variant {
+    faults: Vec<Fault>,
+    /// When the servers can grant the lock to another copy again.
+    back: Duration,
+    /// When the case is over.
+    over: Duration,
+    /// What tells this variant from the others of its case. It may be empty.
+    detail: String,
+}
+
+pub fn no_fault(calm: &Trial, probe: Option<&Probe>, hold: Duration) -> Case {
+    let mut case = Case::new(CaseName::NoFault, hold);
+    add(&mut case, calm, "");
+    // The probe lasts for whole holds, however long they are.
+    let kinds: Vec<_> = probe.iter().flat_map(|probe| probe.kinds.iter().copied()).collect();
+    if Level::of(kinds.iter().copied()) > case.level {
+        case.cause = Some(format!("ordinary operation {}", result(&kinds)));
+        (case.level, case.sentence.1) = (Level::of(kinds.iter().copied()), result(&kinds));
+        case.kinds = kinds;
+    }
+    case
+}
+
+/// Runs a case. `None` if the servers cannot have it.
+pub fn case(
+    runs: &Runs<'_>,
+    probe: &Probe,
+    name: CaseName,
+    assumed: &Assumed,
+) -> Result<Option<Case>, TrialError> {
+    let mut case = Case::new(name, probe.hold);
+    let directed = match name {
+        CaseName::PlannedFailover => Some(Trouble::Failover),
+        CaseName::MasterDies => Some(Trouble::MasterDies),
+        CaseName::ReplicaBehind => Some(Trouble::MasterDiesReplicaBehind),
+        _ => None,
+    };
+    if let Some(trouble) = directed {
+        if !trouble.fits(runs.backend()) {
+            return Ok(None);
+        }
+        let trial = runs.directed(
+            trouble,
+            if trouble == Trouble::Failover { probe.stock_for(FAILOVER) } else { 0 },
+        )?;
+        add(&mut case, &trial, "");
+        return Ok(Some(
+            case.not_judged(
+                trial.doubts.first().map(|it| format!("{} {}", it.cause, it.next_step)),
+            ),
+        ));
+    }
+    let variants = variants(name, probe, runs.backend(), assumed);
+    let mut why = None;
+    for Variant { faults, back, over, detail } in &variants {
+        let patience = probe.expiry.until_taken() + RECOVERY + 2 * probe.hold;
+        let stock =
+            if name == CaseName::MasterCutOff { probe.stock_for(*over - probe.granted) } else { 0 };
+        let Some(trial) =
+            probe.run(runs, Shot { faults: faults.clone(), over: *over, patience, stock })?
+        else {
+            why = Some(unrepeated().cause);
+            continue;
+        };
+        add(&mut case, &trial, detail);
+        if name == CaseName::AllLimits && trial.is_exposed {
+            why = Some("a copy worked on after its lease had ended, and no other copy happened to have the lock".to_owned());
+        }
+        why = why.or_else(|| lack_of_work(&trial, SimTime::after(*back)));
+    }
+    Ok((!variants.is_empty()).then(|| case.not_judged(why)))
+}
+
+/// Says why no copy has worked with the lock from this time on, if none has.
+fn lack_of_work(trial: &Trial, back: SimTime) -> Option<String> {
+    let history = &trial.outcome.run.history;
+    let is_order = |note: &_| matches!(note, &Note::OrderPlaced { .. });
+    let has_worked = match trial.outcome.verdict.books.sold {
+        0 => judge::holds(history).iter().any(|hold| hold.from >= back),
+        _ => history
+            .records()
+            .iter()
+            .any(|it| it.at >= back && history.note_of(it).is_some_and(is_order)),
+    };
+    let has_death = trial.copies.iter().any(|copy| copy.failed);
+    (!has_worked).then(|| match has_death {
+        true => "copies ended with an error, and none worked with the lock afterwards".to_owned(),
+        false => "no copy worked with the lock afterwards: raise `--stock`, or let a copy work for longer".to_owned(),
+    })
+}
+
+/// Keeps the result of a run if it is the worst so far.
+fn add(case: &mut Case, trial: &Trial, detail: &str) {
+    let verdict = &trial.outcome.verdict;
+    let kinds: Vec<_> = verdict.kinds().into_iter().collect();
+    let level = Level::of(kinds.iter().copied());
+    if level > case.level {
+        let first = verdict.violations.iter().find(|it| Level::of([it.kind]) == level);
+        let lead = if detail.is_empty() { String::new() } else { format!("{detail}: ") };
+        case.cause = first.map(|it| lead + &it.detail);
+        (case.level, case.sentence.1) = (level, result(&kinds));
+    }
+    case.kinds.extend(kinds);
+    let history = &trial.outcome.run.history;
+    let Some(began) = trial.outcome.run.faults.iter().filter_map(|it| it.began_at).max() else {
+        return;
+    };
+    let holds = judge::holds(history);
+    let next = holds.iter().map(|hold| hold.from).find(|from| *from > began);
+    let until = next.unwrap_or(history.end());
+    let worked = holds.iter().filter(|hold| hold.ended_by != HoldEnd::Died && hold.from <= began);
+    let since = worked.map(|hold| hold.until.min(until)).fold(began, SimTime::max);
+    let blocked_ms = millis(until.saturating_since(since));
+    if blocked_ms > case.blocked_ms {
+        (case.blocked_ms, case.stays_blocked) = (blocked_ms, next.is_none());
+    }
+}
+
+fn variants(name: CaseName, probe: &Probe, backend: &Backend, assumed: &Assumed) -> Vec<Variant> {
+    let worst = probe.renewal().unwrap_or(probe.granted + TICK);
+    let servers = &probe.targets.with_data;
+    let master = vec![probe.master.clone()];
+    let mut quorum = servers.clone();
+    quorum.sort_by_key(|server| *server != probe.master);
+    quorum.truncate(if backend.replicas() > 0 { 1 } else { servers.len() / 2 + 1 });
+    let down = |group: &Vec<String>, is_process, length: Duration| {
+        let faults =
+            group.iter().map(|node| fault(worst, Some(length), death(is_process, node))).collect();
+        let part = if group.len() > 1 {
+            format!("{} of {} ", group.len(), servers.len())
+        } else {
+            String::new()
+        };
+        // The other servers may go on granting the lock meanwhile.
+        let back = if group.len() < quorum.len() { worst } else { worst + length };
+        Variant {
+            faults,
+            back,
+            over: worst + length,
+            detail: format!("{part}down for {}", about(millis(length))),
+        }
+    };
+    match name {
+        CaseName::HolderKilled | CaseName::HolderHostLost => {
+            let action = death(name == CaseName::HolderKilled, &probe.holder);
+            // At the grant, the most of the lease is left. Later, the holder may have done half of its writes.
+            let mut moments = vec![probe.granted + TICK];
+            moments.extend(
+                probe.before_write().into_iter().filter(|_| probe.late_order(TICK).is_none()),
+            );
+            let at = |at| Variant {
+                faults: vec![fault(at, None, action.clone())],
+                back: at,
+                over: at,
+                detail: String::new(),
+            };
+            moments.into_iter().map(at).collect()
+        }
+        CaseName::ServerKilled | CaseName::ServerPowerLoss => {
+            let mut groups = vec![master, quorum.clone()];
+            groups.dedup();
+            let is_process = name == CaseName::ServerKilled;
+            groups
+                .iter()
+                .flat_map(|group| RESTARTS.map(|length| down(group, is_process, length)))
+                .collect()
+        }
+        CaseName::LongOutage => {
+            let group = if backend.replicas() > 0 { servers } else { &quorum };
+            let lease = probe.expiry.enough();
+            [lease + lease / 2, probe.expiry.until_taken().max(2 * lease)]
+                .map(|length| down(group, true, length))
+                .into()
+        }
+        CaseName::MasterCutOff if Trouble::MasterDies.fits(backend) => {
+            vec![cut_off(probe, backend, worst)]
+        }
+        CaseName::AllLimits => all_limits(probe, assumed),
+        _ => Vec::new(),
+    }
+}
+
+fn death(is_process: bool, node: &str) -> Action {
+    let node = node.to_owned();
+    if is_process { Action::Crash { node } } else { Action::PowerLoss { node } }
+}
+
+/// The holder stays with the master, and the other copies with the servers that replace it.
+fn cut_off(probe: &Probe, backend: &Backend, at: Duration) -> Variant {
+    let replaced = backend.replaces_after().unwrap_or(RECOVERY);
+    let length = replaced + replaced / 2 + probe.expiry.until_taken();
+    let servers = probe.targets.servers.iter().filter(|server| **server != probe.master);
+    let groups = Groups {
+        one: vec![probe.master.clone(), probe.holder.clone()],
+        other: servers.chain(&probe.rivals).cloned().collect(),
+    };
+    let faults = vec![fault(at, Some(length), Action::Partition(groups))];
+    Variant {
+        faults,
+        back: at + replaced,
+        over: at + length,
+        detail: "the holder stays with the master".to_owned(),
+    }
+}
+
+/// A clock steps, the holder stops, and then its renewal and its write are late. All of them use up the same lease.
+fn all_limits(probe: &Probe, assumed: &Assumed) -> Vec<Variant> {
+    let sizes = SizedFault::ALL.map(|kind| assumed.limit(kind).unwrap_or_default());
+    let [pause, cut, clock, late] = sizes;
+    if sizes.iter().filter(|size| !size.is_zero()).count() < 2 {
+        return Vec::new();
+    }
+    let renewal = probe.renewal().map(|at| at - TICK);
+    let moments = probe.before_write().into_iter().take(1).chain(renewal);
+    let steps = &Step::ALL[..if clock.is_zero() { 1 } else { Step::ALL.len() }];
+    let variant = |at: Duration, step: &Step| {
+        let order = probe.late_order(pause + late);
+        // Without the shop, a late write is a longer pause.
+        let stop = if order.is_some() { pause } else { pause + late };
+        let delays =
+            [probe.pause(at, stop), fault(at + stop, Some(cut), Action::Partition(probe.sides()))];
+        let delays = delays.into_iter().chain(order).filter(|it| it.length != Some(Duration::ZERO));
+        let faults =
+            step.faults(probe, at.max(probe.granted), clock).into_iter().chain(delays).collect();
+        let over = probe.granted + probe.hold + pause + late + 2 * cut;
+        Variant { faults, back: at, over, detail: String::new() }
+    };
+    moments.flat_map(|at| steps.iter().map(move |step| variant(at, step))).collect()
+}

@@ -1,0 +1,151 @@
+//! Virtual time: the supervisor runs the programs, and the world takes its turns in between.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::os::fd::AsFd as _;
+use std::os::unix::net::UnixStream;
+use std::process::ExitStatus;
+use std::rc::Rc;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use fencepost_supervisor::{Error, ProgramId, Supervisor};
+
+use super::TrialError;
+use super::bounds::is_stopped;
+use super::copies::readable;
+use crate::processes::{Control, Launcher, Process};
+use crate::world::SimTime;
+
+/// The world takes its turns at multiples of this time. So a request and its answer take that long, as in a data centre,
+/// and time goes on for a program that never sleeps.
+pub const TICK: Duration = Duration::from_micros(500);
+
+/// The wall clocks begin at 2025-01-01. The date is fixed, so that runs repeat. It lies in the past, so that no program
+/// takes the user's files for old and removes them.
+pub const EPOCH: Duration = Duration::from_secs(1_735_689_600);
+
+/// A new process has all descriptors of fencepost for a moment. A socket that another trial closes in that moment would
+/// stay open. So only one trial at a time does anything but let its programs run.
+static TURN: Mutex<()> = Mutex::new(());
+
+pub fn take_turn() -> MutexGuard<'static, ()> {
+    TURN.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// The programs of one run, and their clock.
+pub struct Supervised {
+    shared: Rc<RefCell<Shared>>,
+    /// The simulated time before the first client.
+    settled: Duration,
+    turn: Option<MutexGuard<'static, ()>>,
+}
+
+struct Shared {
+    supervisor: Supervisor,
+    names: BTreeMap<ProgramId, String>,
+}
+
+impl Supervised {
+    pub fn new(seed: u64, core: Option<usize>, settled: Duration) -> Result<Self, TrialError> {
+        let turn = Some(take_turn());
+        let names = BTreeMap::new();
+        let supervisor = fencepost_supervisor::probe()
+            .and_then(|()| Supervisor::new(seed, EPOCH, core))
+            .map_err(|error| explained(error, &names))?;
+        Ok(Self { shared: Rc::new(RefCell::new(Shared { supervisor, names })), settled, turn })
+    }
+
+    /// Returns the function that starts a program. `ports` has the ports that it sees, each with the real one.
+    pub fn launcher(&self, name: &str, ports: Vec<(u16, u16)>) -> Launcher {
+        let (shared, name) = (self.shared.clone(), name.to_owned());
+        Rc::new(move |command| {
+            Process::with(|output| {
+                let id = shared.borrow_mut().supervisor.start(command, output.as_fd(), &ports)?;
+                shared.borrow_mut().names.insert(id, name.clone());
+                Ok(Box::new(Program { shared: shared.clone(), id }))
+            })
+        })
+    }
+
+    pub fn now(&self) -> SimTime {
+        SimTime::after(self.settled + self.shared.borrow().supervisor.now())
+    }
+
+    /// Lets the programs run for `most`, or until one has something for the world. It ends at a later tick.
+    pub fn pass(&mut self, most: Duration, stop: &UnixStream) -> Result<(), TrialError> {
+        let Shared { supervisor, names } = &mut *self.shared.borrow_mut();
+        let earliest = supervisor.now() + TICK;
+        self.turn = None;
+        let mut ran = supervisor.run(at_tick(supervisor.now() + most.max(TICK)));
+        let tick = at_tick(supervisor.now()).max(earliest);
+        while ran.is_ok() && supervisor.now() < tick && !is_stopped(stop) {
+            ran = supervisor.run(tick);
+        }
+        self.turn = Some(take_turn());
+        ran.map_err(|error| explained(error, names))
+    }
+
+    /// Returns what has made the run unrepeatable.
+    pub fn unrepeatable(&self) -> Vec<String> {
+        self.shared.borrow().supervisor.unrepeatable()
+    }
+}
+
+/// Rounds a time up to a tick.
+pub fn at_tick(time: Duration) -> Duration {
+    let nanos = time.as_nanos().next_multiple_of(TICK.as_nanos());
+    Duration::from_nanos(u64::try_from(nanos).unwrap_or(u64::MAX))
+}
+
+fn explained(error: Error, names: &BTreeMap<ProgramId, String>) -> TrialError {
+    let name = |program| names.get(&program).map_or("a program", String::as_str);
+    TrialError::NoVirtualTime(match error {
+        Error::Outside { program, peer } => {
+            format!("{} talks to {}, which is outside the run", name(program), readable(&peer))
+        }
+        Error::Stuck { program, cause } => format!("{} {cause}", name(program)),
+        other => other.to_string(),
+    })
+}
+
+struct Program {
+    shared: Rc<RefCell<Shared>>,
+    id: ProgramId,
+}
+
+impl Control for Program {
+    fn pause(&self) {
+        self.shared.borrow_mut().supervisor.pause(self.id);
+    }
+
+    fn resume(&self) {
+        self.shared.borrow_mut().supervisor.resume(self.id);
+    }
+
+    fn has_ended(&self) -> bool {
+        self.shared.borrow().supervisor.status(self.id).is_some()
+    }
+
+    fn kill(&mut self) -> ExitStatus {
+        let supervisor = &mut self.shared.borrow_mut().supervisor;
+        supervisor.kill(self.id);
+        supervisor.status(self.id).unwrap_or_default()
+    }
+
+    fn wake(&self) {
+        self.shared.borrow_mut().supervisor.notify(Some(self.id));
+    }
+
+    fn step_clock(&self, nanoseconds: i64) {
+        self.shared.borrow_mut().supervisor.step_clock(self.id, nanoseconds);
+    }
+
+    fn set_clock_rate(&self, ppm: i32) {
+        self.shared.borrow_mut().supervisor.set_clock_rate(self.id, ppm.into());
+    }
+
+    fn computed(&self) -> Option<Duration> {
+        Some(self.shared.borrow().supervisor.computed(self.id))
+    }
+}
