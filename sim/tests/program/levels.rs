@@ -100,6 +100,11 @@ fn a_hunt_accepts_overlaps_and_nothing_worse() {
     assert_eq!(accepted.status.code(), Some(0));
     assert!(!stdout(&accepted).contains("but expected"), "{}", stdout(&accepted));
     assert_eq!(hunt("paused-holder --set expect.violations=[]").status.code(), Some(1));
+    // The file expects the lost data.
+    assert_eq!(line("hunt paused-holder --seeds 4").status.code(), Some(0));
+    let expected = hunt("paused-holder");
+    assert_eq!(expected.status.code(), Some(1));
+    assert!(stdout(&expected).contains("accepted  no: a run is worse"), "{}", stdout(&expected));
     assert_eq!(hunt(&format!("{FENCED} --stop-at-first")).status.code(), Some(2));
 }
 

@@ -238,7 +238,7 @@ pub struct HuntArguments {
     /// Sets a key of the scenario, as if its file had it: shop.fencing=writes, lock.ttl=5s, faults.1.for=20s. Use it as often as you like.
     #[arg(long, value_name = "KEY=VALUE", value_parser = source::read_set)]
     pub set: Vec<source::Set>,
-    /// Makes the exit code 0 if no run is worse than this level, whatever the scenario expects.
+    /// Makes the exit code 0 if no run is worse than this level, and 1 if one is, whatever the scenario expects.
     #[arg(
         long,
         value_name = "LEVEL",
@@ -284,7 +284,7 @@ pub struct MergeArguments {
     /// The reports: JSON files, or folders that `hunt --out` has written.
     #[arg(value_name = "REPORT.json", required = true)]
     pub reports: Vec<PathBuf>,
-    /// Makes the exit code 0 if no run is worse than this level, whatever the scenario expects.
+    /// Makes the exit code 0 if no run is worse than this level, and 1 if one is, whatever the scenario expects.
     #[arg(long, value_name = "LEVEL", value_enum, ignore_case = true)]
     pub accept: Option<check::Accepted>,
     /// The format of the report.

@@ -66,12 +66,17 @@ fn is_accepted(report: &HuntReport, accept: Option<Accepted>) -> bool {
 
 /// Whether the exit code of a complete hunt is 0.
 pub fn passes(report: &HuntReport, accept: Option<Accepted>) -> bool {
-    report.is_as_expected() || is_accepted(report, accept)
+    is_expected(report, accept) || is_accepted(report, accept)
+}
+
+/// Whether the hunt found what the scenario expects. With `--accept`, no expectation excuses a worse level.
+fn is_expected(report: &HuntReport, accept: Option<Accepted>) -> bool {
+    report.is_as_expected() && (accept.is_none() || report.level() <= Level::Overlaps)
 }
 
 /// Returns the report as text, with what `--accept` has made of it.
 pub fn text(report: &HuntReport, options: &TextOptions<'_>, accept: Option<Accepted>) -> String {
-    if accept.is_none() || report.is_as_expected() || !report.is_complete() {
+    if accept.is_none() || is_expected(report, accept) || !report.is_complete() {
         return hunt::text(report, options);
     }
     if !is_accepted(report, accept) {
