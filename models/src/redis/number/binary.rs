@@ -4,6 +4,7 @@
 //! two that are equally near.
 
 use super::big::Big;
+use super::parse_i64;
 
 /// The numbers of a format: `mantissa * 2^exponent`, where the mantissa has so many bits.
 #[derive(Clone, Copy)]
@@ -52,12 +53,23 @@ impl Format {
             [b'+', rest @ ..] => (false, rest),
             _ => (false, text),
         };
+        if let Some(magnitude) = self.whole(text) {
+            return Some(Read { is_negative, magnitude, is_in_range: true });
+        }
         let (magnitude, is_in_range) = match text {
             [b'0', b'x' | b'X', hex @ ..] => Written::split(hex, 16)?.value(16, self),
             _ if is_infinity(text) => (Magnitude::Infinite, true),
             _ => Written::split(text, 10)?.value(10, self),
         };
         Some(Read { is_negative, magnitude, is_in_range })
+    }
+
+    /// Reads a whole number above zero that needs no rounding. Most scores are such numbers, and need no [`Big`].
+    fn whole(self, text: &[u8]) -> Option<Magnitude> {
+        let number = u64::try_from(parse_i64(text)?).ok()?;
+        let shift = (self.bits - 1).checked_sub_unsigned(number.checked_ilog2()?)?;
+        let mantissa = number << u32::try_from(shift).ok()?;
+        Some(Magnitude::Finite { mantissa, exponent: -shift })
     }
 
     /// The number nearest to `numerator / denominator * 2^unit`.

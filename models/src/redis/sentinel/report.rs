@@ -1,6 +1,9 @@
 //! Reports of a Sentinel about the instances that it watches. Source:
 //! `addReplySentinelRedisInstance`, `sentinelInfoCommand`.
 
+use std::fmt::{Display, Write as _};
+use std::ops::Range;
+
 use bytes::Bytes;
 
 use super::Sentinel;
@@ -9,14 +12,30 @@ use crate::redis::address::{host, redis_port, sentinel_port};
 use crate::redis::resp::Reply;
 use crate::redis::session::info::{is_asked, product};
 
-/// Names and values in turn.
+/// Names and their values. The values share one buffer, since clients ask all the time while a master is down.
 #[derive(Default)]
-struct Fields(Vec<Reply>);
+struct Fields {
+    values: String,
+    places: Vec<(&'static str, Range<usize>)>,
+}
 
 impl Fields {
-    fn add(&mut self, name: &'static str, value: impl ToString) {
-        self.0.push(Reply::Bulk(Bytes::from_static(name.as_bytes())));
-        self.0.push(Reply::Bulk(Bytes::from(value.to_string())));
+    fn add(&mut self, name: &'static str, value: impl Display) {
+        let start = self.values.len();
+        // Writing into a string cannot fail.
+        let _ = write!(self.values, "{value}");
+        self.places.push((name, start..self.values.len()));
+    }
+
+    /// Returns names and values in turn.
+    fn into_reply(self) -> Reply {
+        let values = Bytes::from(self.values);
+        let mut replies = Vec::with_capacity(2 * self.places.len());
+        for (name, place) in self.places {
+            replies.push(Reply::Bulk(Bytes::from_static(name.as_bytes())));
+            replies.push(Reply::Bulk(values.slice(place)));
+        }
+        Reply::Array(replies)
     }
 }
 
@@ -56,7 +75,7 @@ impl Sentinel {
                 fields.add("voted-leader-epoch", peer.voted_epoch);
             }
         }
-        Reply::Array(fields.0)
+        fields.into_reply()
     }
 
     fn flags(&self, id: Id, instance: &Instance) -> String {
