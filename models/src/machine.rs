@@ -219,6 +219,13 @@ pub trait Machine {
     fn is_finished(&self) -> bool {
         false
     }
+
+    /// Returns true if the process has nothing to do about any server that it watches. The given
+    /// nodes have no process. For `fencepost` alone: no promise.
+    #[doc(hidden)]
+    fn finds_all_well(&self, _gone: &[NodeId]) -> bool {
+        false
+    }
 }
 
 /// The machine's outbox and clocks while it handles an input.

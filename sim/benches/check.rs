@@ -4,8 +4,9 @@
 //! cargo bench -p fencepost --bench check
 //! ```
 //!
-//! The limit is 3 s for a lock on one Redis, and 8 s for any other. The first row of each kind also has the time with
-//! rates, so that the two can be compared on any machine.
+//! The limit is 3 s for a lock on one Redis, and 8 s for any other. The slowest lock of each kind also has its time with
+//! rates, so that the two can be compared on any machine. A second table has the slowest checks. The text may have 50
+//! lines of 100 columns.
 #![allow(clippy::disallowed_methods, reason = "real time is what a benchmark measures")]
 
 use std::num::NonZeroUsize;
@@ -17,34 +18,54 @@ use fencepost::scenario::Backend;
 const LIMITS: [(bool, Duration); 2] =
     [(true, Duration::from_secs(3)), (false, Duration::from_secs(8))];
 
+const SLOWEST: usize = 10;
+
+/// One check. The order of the fields sorts the rows by time.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Row {
+    time: Duration,
+    name: String,
+    on: String,
+    lines: usize,
+}
+
 fn main() {
     let is_measured = std::env::args().any(|argument| argument == "--bench");
     let locks = known_locks().into_iter().filter(|lock| lock.missing.is_none());
     let pairs = locks.flat_map(|lock| lock.on.into_iter().map(move |on| (lock.name.clone(), on)));
     let pairs = pairs.take(if is_measured { usize::MAX } else { 1 });
-    let all: Vec<(Duration, String, String)> =
-        pairs.map(|(name, on)| (time(&name, &on, false), name, on)).collect();
-    println!("| servers | checks | median | longest | its lock | that lock with rates | limit |");
-    println!("|---|--:|--:|--:|---|--:|--:|");
+    let mut all: Vec<Row> = pairs.map(|(name, on)| measure(name, on, false)).collect();
+    all.sort();
+    println!(
+        "| servers | checks | median | longest | its lock | that lock with rates | limit | most lines |"
+    );
+    println!("|---|--:|--:|--:|---|--:|--:|--:|");
     for (is_one_redis, limit) in LIMITS {
-        let mut times: Vec<_> = all.iter().filter(|it| (it.2 == "redis") == is_one_redis).collect();
-        times.sort();
-        let Some((longest, name, on)) = times.last() else { continue };
-        let with_rates = if is_measured { time(name, on, true) } else { Duration::ZERO };
+        let rows: Vec<&Row> = all.iter().filter(|it| (it.on == "redis") == is_one_redis).collect();
+        let Some(Row { time, name, on, .. }) = rows.last() else { continue };
+        let with_rates =
+            if is_measured { measure(name.clone(), on.clone(), true).time } else { Duration::ZERO };
         println!(
-            "| {} | {} | {:.1?} | {longest:.1?} | {name} on {on} | {with_rates:.1?} | {limit:?} |",
+            "| {} | {} | {:.1?} | {time:.1?} | {name} on {on} | {with_rates:.1?} | {limit:?} | {} |",
             if is_one_redis { "one Redis" } else { "others" },
-            times.len(),
-            times[times.len() / 2].0,
+            rows.len(),
+            rows[rows.len() / 2].time,
+            rows.iter().map(|it| it.lines).max().unwrap_or_default(),
         );
+    }
+    println!("\n| lock | servers | time | lines |\n|---|---|--:|--:|");
+    for Row { time, name, on, lines } in all.iter().rev().take(SLOWEST) {
+        println!("| {name} | {on} | {time:.1?} | {lines} |");
     }
 }
 
-fn time(name: &str, on: &str, has_rates: bool) -> Duration {
+fn measure(name: String, on: String, has_rates: bool) -> Row {
     let start = Instant::now();
-    let question = Question::about(name, Backend::named(on).as_ref(), &[]).expect("a known lock");
+    let question = Question::about(&name, Backend::named(&on).as_ref(), &[]).expect("a known lock");
     let report = Check::new(question).jobs(NonZeroUsize::MIN).rates(has_rates).run().expect("runs");
-    let options = TextOptions::default();
-    std::hint::black_box(text(&report, &options) + &cures_text(&report, &options));
-    start.elapsed()
+    let command = format!("fencepost check {name} --on {on}");
+    let options = TextOptions { colour: false, command: Some(&command) };
+    let shown = text(&report, &options) + &cures_text(&report, &options);
+    let lines = shown.lines().map(|line| line.chars().count().div_ceil(100).max(1)).sum();
+    Row { time: start.elapsed(), name, on, lines }
 }

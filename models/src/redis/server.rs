@@ -20,7 +20,7 @@ use super::replication::Out;
 use super::session::{Outgoing, Sessions};
 use super::unix_time::seconds;
 use super::{Feature, Installation};
-use crate::machine::{Boot, Context, DiskToken, Effect, Input, InputId, Machine, TimerId};
+use crate::machine::{Boot, Context, DiskToken, Effect, Input, InputId, Machine, NodeId, TimerId};
 use crate::message::Message;
 use crate::note::{Name, Note};
 use crate::random::Random;
@@ -449,6 +449,10 @@ impl Machine for Server {
     /// Source: `ae.c`, `aeProcessEvents`.
     fn takes_sockets_first(&self) -> bool {
         true
+    }
+
+    fn finds_all_well(&self, gone: &[NodeId]) -> bool {
+        !self.is_gone && !self.is_blocked() && self.sessions.is_calm(gone)
     }
 }
 

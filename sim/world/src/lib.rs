@@ -58,6 +58,7 @@ mod network;
 mod node;
 mod queue;
 mod recycled;
+mod rest;
 mod role;
 mod running;
 mod streams;
@@ -94,6 +95,7 @@ pub use self::network::{
 };
 use self::node::{Body, Node};
 use self::queue::Upcoming;
+use self::rest::Rest;
 pub use self::role::Role;
 use self::running::Running;
 #[doc(hidden)]
@@ -129,6 +131,8 @@ pub struct World {
     limits: Limits,
     fork: Option<Fork>,
     ends_when_decided: bool,
+    /// The nodes that may rest.
+    watchers: Vec<NodeId>,
     /// Why it cannot run, if so.
     missing: Option<RunError>,
 }
@@ -150,6 +154,7 @@ impl World {
             limits: Limits::default(),
             fork: None,
             ends_when_decided: false,
+            watchers: Vec::new(),
             missing: None,
         }
     }
@@ -371,6 +376,7 @@ impl World {
             ahead,
             future: None,
             next_look: SimTime::from_nanos(if self.ends_when_decided { 0 } else { u64::MAX }),
+            rest: Rest::new(self.watchers),
         })
     }
 

@@ -97,6 +97,8 @@ pub struct Node {
     pub clock: Rc<Cell<NodeClock>>,
     pub disk: Disk,
     pub timers: Timers,
+    /// Whether the process gets no more timers: see [`rest`](super::rest).
+    pub rests: bool,
 }
 
 impl Node {
@@ -115,6 +117,7 @@ impl Node {
             clock: Rc::new(Cell::new(clock)),
             disk: Disk::default(),
             timers: Timers::default(),
+            rests: false,
         }
     }
 

@@ -17,6 +17,7 @@ use super::limits::{LimitReached, Limits};
 use super::network::{HostState, Network};
 use super::node::{Body, Node, Pending};
 use super::queue::Upcoming;
+use super::rest::Rest;
 use super::streams::Purpose;
 use super::time::SimTime;
 
@@ -37,6 +38,7 @@ pub(super) struct Running {
     pub future: Option<OtherFuture>,
     /// When the loop looks next whether the run is decided. Never, for a run that lasts its whole time.
     pub next_look: SimTime,
+    pub rest: Rest,
 }
 
 impl Running {
@@ -54,6 +56,9 @@ impl Running {
             if next >= self.next_look && self.is_decided(next, end) {
                 self.skip_to(end);
                 return self.stop_at(end);
+            }
+            if next >= self.rest.next_look {
+                self.look_at_servers(next);
             }
             show(next);
             self.happen_next()?;
@@ -145,7 +150,7 @@ impl Running {
     /// An alarm of a node goes off: the process gets the timer that is due, if one is.
     fn ring(&mut self, id: NodeId, incarnation: u32) {
         let node = &mut self.nodes[usize::from(id.0)];
-        if node.incarnation != incarnation {
+        if node.incarnation != incarnation || node.rests {
             return;
         }
         let (rings, next) = node.timers.ring();

@@ -34,6 +34,7 @@
 //! Source, unless another one is given: `cluster.c` and `cluster.h`.
 
 mod bus;
+mod calm;
 mod claims;
 mod commands;
 mod conf;

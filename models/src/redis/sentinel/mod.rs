@@ -41,6 +41,7 @@
 //!
 //! Source: `sentinel.c`.
 
+mod calm;
 mod clients;
 mod config;
 mod down;
@@ -288,6 +289,10 @@ impl Machine for Sentinel {
     /// Source: `ae.c`, `aeProcessEvents`.
     fn takes_sockets_first(&self) -> bool {
         true
+    }
+
+    fn finds_all_well(&self, gone: &[NodeId]) -> bool {
+        self.is_calm(gone)
     }
 }
 

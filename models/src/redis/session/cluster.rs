@@ -11,7 +11,7 @@ use bytes::Bytes;
 use super::blocking::{Pause, PauseKind};
 use super::connection::Session;
 use super::{Call, Sessions};
-use crate::machine::{ConnectionId, Context, DiskToken};
+use crate::machine::{ConnectionId, Context, DiskToken, NodeId};
 use crate::redis::channels::{Kind, Published};
 use crate::redis::cluster::{
     BusMessage, Cluster, Facts, KeySpec, Keys, Order, Query, Reach, SlotSet, Turn, key_slot,
@@ -50,6 +50,11 @@ fn facts<'a>(
 }
 
 impl Sessions {
+    /// See [`Cluster::is_calm`]. A server without a cluster watches no other.
+    pub(in crate::redis) fn is_calm(&self, gone: &[NodeId]) -> bool {
+        self.cluster.as_ref().is_none_or(|cluster| cluster.is_calm(gone))
+    }
+
     /// The server is a node of a cluster from its start on.
     pub(in crate::redis) fn join_cluster(&mut self, mut cluster: Cluster, engine: &mut Engine) {
         cluster.release = engine.data.release;

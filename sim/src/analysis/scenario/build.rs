@@ -138,6 +138,16 @@ impl Scenario {
         })
     }
 
+    /// Runs the scenario under a seed for its verdict and for what its clients do. The `watchers` may rest, see
+    /// [`World::let_rest`].
+    pub(crate) fn run_with_rest(&self, seed: u64, watchers: &[NodeId]) -> Result<Outcome, Failure> {
+        self.attempt(seed, || {
+            let (mut world, plan) = self.world(seed)?;
+            world.let_rest(watchers.to_vec());
+            self.judged((world, plan))
+        })
+    }
+
     fn judged(&self, (world, plan): (World, Plan)) -> Result<Outcome, Failure> {
         let run = world.run(self.duration)?;
         let verdict = judge(&run.history, &self.judge_settings());

@@ -48,7 +48,7 @@ pub fn cause(scenario: &Scenario, outcome: &Outcome, kinds: &[Kind]) -> Option<S
             return Some(format!("a client waits for more than {most}"));
         }
         (Kind::StuckLock, _) => {
-            let why = match times::lease(scenario) {
+            let why = match scenario.granted_lease() {
                 _ if !scenario.misplaced_settings().is_empty() => "; see the warning",
                 None => " (no lease)",
                 Some(_) => "",
@@ -74,7 +74,7 @@ fn two_holders(scenario: &Scenario, outcome: &Outcome, kind: Kind) -> String {
     }
     let hold = scenario.shop.lock_use.hold.map(|(_, most)| most).unwrap_or_default();
     let outlasted =
-        times::lease(scenario).filter(|lease| *lease <= hold && outcome.plan.is_empty());
+        scenario.granted_lease().filter(|lease| *lease <= hold && outcome.plan.is_empty());
     match (Mechanism::of(scenario, outcome, kind).and_then(|it| it.ending), outlasted) {
         (Some(Ending::Expired), Some(lease)) => {
             format!("the work of {} outlasts the lease of {}", show(hold), show(lease))

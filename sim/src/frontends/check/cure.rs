@@ -102,7 +102,7 @@ pub fn cures(question: &Question) -> Vec<Cure> {
         let changed = &cured.scenario;
         let is_possible = changed.misplaced_settings().iter().all(|it| known.contains(it));
         let is_other_lease = changed.lock.lease() != question.scenario.lock.lease();
-        let is_granted = !is_other_lease || times::lease(changed) == changed.lock.lease();
+        let is_granted = !is_other_lease || changed.granted_lease() == changed.lock.lease();
         (*changed != question.scenario && is_possible && is_granted).then(|| Cure {
             change: filled(&entry.change),
             is_own: entry.is_own,
@@ -123,7 +123,7 @@ pub fn cures(question: &Question) -> Vec<Cure> {
 /// Returns the values for the blanks in the catalogue's texts.
 fn blanks(question: &Question) -> Vec<(String, String)> {
     let scenario = &question.scenario;
-    let (lease, key) = (times::lease(scenario), scenario.lock.lease_key());
+    let (lease, key) = (scenario.granted_lease(), scenario.lock.lease_key());
     let holds = 2 * question.hold().unwrap_or_default();
     let wanted = lease.map_or(USUAL_LEASE, |lease| 3 * lease).max(holds);
     let longer = scenario.backend.as_ref().map_or(wanted, |servers| servers.granted_lease(wanted));

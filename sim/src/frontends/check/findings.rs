@@ -40,6 +40,7 @@ impl Findings {
         question: &Question,
         assumed: &Assumed,
         seeds: Option<Range<u64>>,
+        is_cure: bool,
         watch: &Watch,
     ) -> Self {
         let base = &question.scenario;
@@ -60,7 +61,9 @@ impl Findings {
 
         let is_broken =
             |it: &Case| it.name == CaseName::NoFault.as_str() && it.level != Level::Holds;
-        if !all.cases.iter().any(is_broken) {
+        // Of a cure's random faults, the report has only the level. No level is worse than lost data.
+        let is_known = is_cure && all.level() == Level::LosesData;
+        if !is_known && !all.cases.iter().any(is_broken) {
             let known = Known { level: all.level(), kinds: all.kinds.clone(), assumed, seeds };
             let hold = all.holds.iter().copied().min().unwrap_or_default();
             all.random = random_runs(base, hold, known, &mut runner);

@@ -31,6 +31,7 @@ mod question;
 mod random;
 mod rates;
 mod report;
+mod rest;
 mod runner;
 mod show;
 mod times;
@@ -160,7 +161,7 @@ impl Check {
             Err(unfit) => return Err(HuntError::from(unfit).into()),
         }
         let found = Watch::over(&self.pool()?, scenario, progress, |watch| {
-            self.findings(&self.question, watch)
+            Findings::of(&self.question, &self.assumed, self.seeds.clone(), false, watch)
         })?;
         let mut rates = Rates::new(self.rate_seeds(), self.jobs, progress);
         let mut troubles = Vec::new();
@@ -213,7 +214,10 @@ impl Check {
         let is_wanted = self.has_rates || report.level != Level::Holds;
         let cures = if is_wanted { cures(&self.question) } else { Vec::new() };
         let all = |watch: &Watch| {
-            cures.par_iter().map(|cure| self.findings(&cure.question, watch)).collect()
+            let of = |cure: &Cure| {
+                Findings::of(&cure.question, &self.assumed, self.seeds.clone(), true, watch)
+            };
+            cures.par_iter().map(of).collect()
         };
         let all: Vec<Findings> = Watch::over(&pool, scenario, progress, all)?;
         let mut rates = Rates::new(self.rate_seeds(), self.jobs, progress);
@@ -249,10 +253,6 @@ impl Check {
         report.cures.extend(ranked.into_iter().map(|(_, cure)| cure));
         report.cost = Some(self.cost(scenario, &pool));
         Ok(())
-    }
-
-    fn findings(&self, question: &Question, watch: &Watch) -> Findings {
-        Findings::of(question, &self.assumed, self.seeds.clone(), watch)
     }
 
     fn pool(&self) -> Result<ThreadPool, HuntError> {
@@ -291,7 +291,7 @@ impl Check {
             recipe: scenario.lock.as_str(),
             has_token: self.question.has_token(),
             lease_ms: scenario.lock.lease().map(millis),
-            granted_lease_ms: times::lease(scenario).map(millis),
+            granted_lease_ms: scenario.granted_lease().map(millis),
             is_renewed: found.is_renewed,
             hold_ms: found.holds.first().copied().map_or(0, millis),
             is_role: scenario.lock.is_role(),

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use fencepost_faults::{Action, Fault, Groups, Start};
 use fencepost_models::note::Note;
+use fencepost_models::shop::LockUse;
 
 use super::runner::Runner;
 use super::times::{self, TEN_MINUTES};
@@ -223,8 +224,13 @@ impl Probe {
     }
 
     /// Runs a scenario whose faults are over one hold before its end. A rival's work can do harm only after a
-    /// violation. So the run lasts through that work only then.
-    pub fn run(&self, whole: Scenario, runner: &mut Runner<'_>) -> Option<(Scenario, Outcome)> {
+    /// violation. So the run lasts through that work only then, and only if `seeks_harm`.
+    pub fn run(
+        &self,
+        whole: Scenario,
+        seeks_harm: bool,
+        runner: &mut Runner<'_>,
+    ) -> Option<(Scenario, Outcome)> {
         if !self.ends_early() {
             return runner.run(&whole).map(|outcome| (whole, outcome));
         }
@@ -232,7 +238,7 @@ impl Probe {
         let outcome = runner.run(&short)?;
         let last = holds(&outcome.run.history).iter().map(|hold| time(hold.from)).max();
         let end = (last.unwrap_or_default() + self.tail()).min(whole.duration);
-        if outcome.verdict.violations.is_empty() || end <= short.duration {
+        if !seeks_harm || outcome.verdict.violations.is_empty() || end <= short.duration {
             return Some((short, outcome));
         }
         let long = whole.but(|s| last_until(s, end));
@@ -310,6 +316,19 @@ pub fn pace(scenario: &mut Scenario) {
     }
 }
 
+/// Whether a short run can show nothing worse than an overlap. The holders of a semaphore use the store's conditional
+/// update. So they lose data only if they repeat a request, or if an order has two writes.
+pub fn only_overlaps(scenario: &Scenario) -> bool {
+    let mut lock_use = scenario.shop.lock_use.clone();
+    lock_use.hold = None;
+    scenario.lock.permits() > 1
+        && scenario.shop.buyer.retries == 0
+        && !scenario.shop.has_order_store()
+        && lock_use == LockUse::default()
+        && scenario.max_wait.or(scenario.stuck_after).is_none()
+        && scenario.invariants.is_empty()
+}
+
 fn is_on_redis(scenario: &Scenario) -> bool {
     scenario.backend.as_ref().is_some_and(|it| it.redis().is_some())
 }
@@ -342,7 +361,7 @@ fn alone(base: &Scenario, hold: Duration, seed: u64, spare: Duration) -> Scenari
         if s.lock.waits() && s.shop.lock_use.try_for.is_none() && !s.lock.is_role() {
             s.shop.buyer.browse = (NEVER, NEVER);
         }
-        let leading = if s.lock.is_role() { times::lease(s) } else { None };
+        let leading = if s.lock.is_role() { s.granted_lease() } else { None };
         let leading = (2 * leading.unwrap_or_default()).min(TEN_MINUTES);
         let begins = s.opens_after() + times::every(s) + Duration::from_secs(5);
         let waits =

@@ -10,8 +10,9 @@ use serde::Serialize;
 use super::assume::Assumed;
 use super::case::CaseName;
 use super::cause::{cause, result};
-use super::probe::{holding, last_until, pace};
+use super::probe::{holding, last_until, only_overlaps, pace};
 use super::rates::Trouble;
+use super::rest;
 use super::runner::Runner;
 use super::times::{self, TEN_MINUTES};
 use crate::judge::{Level, ViolationKind};
@@ -76,15 +77,20 @@ pub fn random_runs(
         String::new()
     };
     let calm = holding(base, short).but(|s| {
+        // No client of such a recipe talks to the servers. They would only ping each other, and take faults away.
+        if !s.lock.is_lock() && rest::is_steady(s) {
+            s.backend = None;
+        }
         let leases =
-            (3 * times::lease(s).unwrap_or_default()).clamp(Duration::from_secs(60), TEN_MINUTES);
+            (3 * s.granted_lease().unwrap_or_default()).clamp(Duration::from_secs(60), TEN_MINUTES);
         last_until(s, s.opens_after() + leases + 3 * times::every(s) + 2 * short);
         pace(s);
     });
     let Some(mut mixed) = Trouble::Mixed.apply(&calm) else { return all };
     mixed.random_limits = known.assumed.limits;
-    let budget =
-        if known.level > Level::Overlaps { EVENTS_AFTER_FAILURE } else { EVENTS_AFTER_PASS };
+    let has_failed =
+        known.level > Level::Overlaps || (known.level == Level::Overlaps && only_overlaps(base));
+    let budget = if has_failed { EVENTS_AFTER_FAILURE } else { EVENTS_AFTER_PASS };
     let (budget, seeds) =
         known.seeds.clone().map_or((budget, 0..MOST_SEEDS), |seeds| (u64::MAX, seeds));
     let stage = mixed.stage();
@@ -94,7 +100,8 @@ pub fn random_runs(
             cases_of(fault, &stage).iter().all(|it| !known.assumed.never.contains(it))
         });
         let scenario = calm.clone().but(|s| (s.seed, s.faults) = (seed, faults));
-        let Some(outcome) = runner.run(&scenario) else { break };
+        // The safety net relies on no short cut of the margins and cases.
+        let Some(outcome) = runner.run_whole(&scenario) else { break };
         all.runs += 1;
         let new: Vec<ViolationKind> =
             outcome.verdict.kinds().difference(&known.kinds).copied().collect();

@@ -8,10 +8,10 @@ use std::time::Duration;
 
 use rayon::ThreadPool;
 
-use super::{CheckError, Progress};
+use super::{CheckError, Progress, rest};
 use crate::hunt::HuntReport;
 use crate::judge::ViolationKind;
-use crate::scenario::{Outcome, Scenario};
+use crate::scenario::{Failure, Outcome, Scenario};
 
 /// The time between two calls of the progress function.
 const REPORT_EVERY: Duration = Duration::from_millis(100);
@@ -57,6 +57,8 @@ pub struct Runner<'w> {
     watch: &'w Watch,
     /// Without tokens from the library, the recipe's own tokens mean nothing to the user.
     counts_tokens: bool,
+    /// Whether the clients would notice it if servers rested.
+    notices_rest: bool,
     /// The events of all runs so far. Budgets count these, so that no answer depends on the machine.
     pub events: u64,
     /// The kinds of violations that any run has shown.
@@ -67,12 +69,14 @@ pub struct Runner<'w> {
 
 impl<'w> Runner<'w> {
     pub const fn new(watch: &'w Watch, counts_tokens: bool) -> Self {
-        Self { watch, counts_tokens, events: 0, kinds: BTreeSet::new(), failure: None }
+        let kinds = BTreeSet::new();
+        Self { watch, counts_tokens, notices_rest: false, events: 0, kinds, failure: None }
     }
 
     /// Returns a runner that has run nothing yet.
-    pub const fn fresh(&self) -> Self {
-        Self::new(self.watch, self.counts_tokens)
+    pub fn fresh(&self) -> Self {
+        let fresh = Self::new(self.watch, self.counts_tokens);
+        Self { notices_rest: self.notices_rest, ..fresh }
     }
 
     pub fn is_over(&self) -> bool {
@@ -80,12 +84,31 @@ impl<'w> Runner<'w> {
     }
 
     /// Runs a scenario under its own seed. `None` if the run failed or the check was stopped.
+    ///
+    /// The history may lack pings between servers. The clients do the same as in [`Scenario::run`].
     pub fn run(&mut self, scenario: &Scenario) -> Option<Outcome> {
+        let watchers = rest::watchers(scenario);
+        if !self.is_over() && !self.notices_rest && !watchers.is_empty() {
+            let outcome = scenario.run_with_rest(scenario.seed, &watchers);
+            self.notices_rest =
+                outcome.as_ref().is_ok_and(|it| rest::is_noticed(&it.run.history, &watchers));
+            if !self.notices_rest {
+                return self.count(outcome);
+            }
+        }
+        self.run_whole(scenario)
+    }
+
+    /// The same as [`Runner::run`], with all events.
+    pub fn run_whole(&mut self, scenario: &Scenario) -> Option<Outcome> {
         if self.is_over() {
             return None;
         }
+        self.count(scenario.run(scenario.seed))
+    }
+
+    fn count(&mut self, outcome: Result<Outcome, Failure>) -> Option<Outcome> {
         self.watch.runs.fetch_add(1, Ordering::Relaxed);
-        let outcome = scenario.run(scenario.seed);
         let mut outcome = outcome.map_err(|why| self.failure = Some(why.to_string())).ok()?;
         if !self.counts_tokens {
             outcome.verdict.violations.retain(|one| one.kind != ViolationKind::TokenRegression);

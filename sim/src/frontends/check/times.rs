@@ -29,15 +29,9 @@ pub const LONGEST_TIME: Duration = Duration::from_secs(400 * 24 * 3600);
 /// A buyer waits `shop.work` before its read, before its write and before its release.
 const WORKS_PER_ORDER: u32 = 3;
 
-/// Returns the lease that the servers grant.
-pub fn lease(scenario: &Scenario) -> Option<Duration> {
-    let asked = scenario.lock.lease()?;
-    Some(scenario.backend.as_ref().map_or(asked, |servers| servers.granted_lease(asked)))
-}
-
 /// Returns the lease, if runs can last until it ends.
 pub fn lease_in_reach(scenario: &Scenario) -> Option<Duration> {
-    lease(scenario).filter(|lease| *lease <= LONGEST_LEASE)
+    scenario.granted_lease().filter(|lease| *lease <= LONGEST_LEASE)
 }
 
 /// Returns the second lease of Solid Queue. Its worker renews a heartbeat, and nothing renews the job's semaphore.
@@ -90,7 +84,7 @@ pub fn holds(question: &Question, is_renewed: bool) -> Vec<Duration> {
     if scenario.lock.is_role() {
         return vec![LEADERS_ORDER];
     }
-    let mut long = match lease(scenario) {
+    let mut long = match scenario.granted_lease() {
         // Work that outlasts a fixed lease fails without any fault. The user knows that.
         Some(lease) if !is_renewed => lease / 2,
         lease => LONG_HOLD.max(2 * lease.unwrap_or_default()),

@@ -54,6 +54,9 @@ pub struct Case {
     pub blocked_ms: u64,
     /// Whether no grant followed, so that clients are blocked for longer than `blocked_ms`.
     pub stays_blocked: bool,
+    /// The cause without the words that tell the worst run from the others, such as `down for 5 s`.
+    #[serde(skip)]
+    pub(super) short_cause: Option<String>,
     /// The case and its result, as the two halves of a sentence.
     #[serde(skip)]
     pub(super) sentence: (&'static str, &'static str),
@@ -70,6 +73,7 @@ impl Case {
             hold_ms: millis(hold),
             level: Level::Holds,
             cause: None,
+            short_cause: None,
             blocked_ms: 0,
             stays_blocked: false,
             sentence: (name.in_words(), result(&[])),
@@ -85,7 +89,8 @@ impl Case {
         if self.run.is_none() || (level, blocked_ms) > (self.level, self.blocked_ms) {
             let with_detail =
                 |cause| if detail.is_empty() { cause } else { format!("{detail}: {cause}") };
-            self.cause = cause(&scenario, outcome, &kinds).map(with_detail);
+            self.short_cause = cause(&scenario, outcome, &kinds);
+            self.cause = self.short_cause.clone().map(with_detail);
             self.sentence.1 = result(&kinds);
             (self.level, self.kinds, self.run) = (level, kinds, Some(Box::new(scenario)));
         }
@@ -150,7 +155,7 @@ pub fn no_fault(
 /// Returns runs in which a rival comes just before the holder's write, when the lease ends, and at once.
 fn with_one_rival(probe: &Probe) -> Vec<Scenario> {
     let (scenario, write) = (&probe.scenario, probe.write);
-    let expiry = times::lease(scenario).map(|lease| probe.at_expiry(write, lease));
+    let expiry = scenario.granted_lease().map(|lease| probe.at_expiry(write, lease));
     // On a slow network, the time that a rival needs to connect varies.
     let phases = if probe.connects_in().is_zero() { 1 } else { PHASES };
     let phases =
@@ -238,7 +243,7 @@ fn until_settled(
         let (mut scenario, mut outcome) = if variant.is_busy {
             runner.run(&scenario).map(|outcome| (scenario, outcome))?
         } else {
-            probe.run(scenario, runner)?
+            probe.run(scenario, true, runner)?
         };
         let rest = if probe.ends_early() && !variant.is_busy { Duration::ZERO } else { probe.hold };
         let blocked = blocked(&scenario, &outcome, variant.at, rest);
@@ -248,8 +253,12 @@ fn until_settled(
             scenario.max_wait = None;
             outcome.verdict.violations.retain(|it| it.kind != ViolationKind::LongWait);
         }
+        // Long work makes even the first run long enough to show that.
+        let is_stuck = blocked.stays
+            && blocked.time >= freed.max(times::TEN_MINUTES)
+            && outcome.verdict.first(ViolationKind::StuckLock).is_some();
         last = Some((scenario, outcome, blocked));
-        if blocked.is_settled {
+        if blocked.is_settled || is_stuck {
             break;
         }
     }

@@ -10,7 +10,7 @@ use serde::Serialize;
 
 use self::attempt::{Attempt, Target, attempts};
 use super::cause;
-use super::probe::{Moment, Probe};
+use super::probe::{Moment, Probe, only_overlaps};
 use super::runner::Runner;
 use super::times::{self, TEN_MINUTES, about, millis};
 use crate::judge::{Level, ViolationKind};
@@ -186,7 +186,9 @@ impl Search<'_, '_> {
             // The worst holder writes just after a rival has taken the lease that this renewal would have saved.
             let lease = times::lease_in_reach(base).unwrap_or(probe.hold);
             let hold = moment.renewed.saturating_sub(probe.granted) + lease;
-            let hold = hold + times::round(base) + 3 * probe.lead() + AFTER_RIVAL;
+            // Without data to lose, the rival's first try shows all. Its further polls only cost time.
+            let round = if only_overlaps(base) { Duration::ZERO } else { times::round(base) };
+            let hold = hold + round + 3 * probe.lead() + AFTER_RIVAL;
             medium = probe.shortened(base, hold, self.runner);
             at(self, medium.as_ref().unwrap_or(probe), moment);
         }
@@ -241,12 +243,15 @@ impl Search<'_, '_> {
         if size.is_zero() {
             return false;
         }
+        // That a larger fault loses data too is no news.
+        let seeks_harm = self.least(Goal::LostData).is_none_or(|least| size < least.size);
         let place = *seen.entry(millis(size)).or_insert_with(|| {
             let scenario = attempt.scenario(size);
-            let (scenario, outcome) = match attempt.probe.run(scenario.clone(), self.runner) {
-                Some((scenario, outcome)) => (scenario, Some(outcome)),
-                None => (scenario, None),
-            };
+            let (scenario, outcome) =
+                match attempt.probe.run(scenario.clone(), seeks_harm, self.runner) {
+                    Some((scenario, outcome)) => (scenario, Some(outcome)),
+                    None => (scenario, None),
+                };
             let kinds = outcome.into_iter().flat_map(|it| it.verdict.kinds());
             // Every long fault makes clients wait. The cases say for how long.
             let kinds = kinds.filter(|kind| Level::of([*kind]) != Level::GetsStuck).collect();
@@ -265,7 +270,8 @@ impl Search<'_, '_> {
         let within = worst(self.assumed.unwrap_or(Duration::MAX));
         let largest = self.tried.iter().max_by_key(|it| it.size);
         let shown = within.or_else(|| worst(Duration::MAX)).or(largest);
-        let is_lease_longer = times::lease(&probe.scenario).is_some_and(|lease| lease > self.limit);
+        let is_lease_longer =
+            probe.scenario.granted_lease().is_some_and(|lease| lease > self.limit);
         let is_open = self.assumed.is_none() && is_lease_longer && self.kind == SizedFault::Pause;
         let has_failed = self.runner.failure.is_some();
         let least = if has_failed || is_open { Level::NotJudged } else { Level::Holds };

@@ -1,8 +1,10 @@
 //! Shows a check: in a terminal, in a browser, and as a row of the lock report.
 
+mod effect;
 mod overview;
 mod page;
 mod rows;
+mod short;
 mod text;
 
 #[cfg(test)]

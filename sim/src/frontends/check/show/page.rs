@@ -2,7 +2,8 @@
 
 use maud::{Markup, html};
 
-use super::rows::{self, CASE_COLUMNS, CURE_COLUMNS, Effect, MARGIN_COLUMNS};
+use super::effect::{self, Effect};
+use super::rows::{self, CASE_COLUMNS, CURE_COLUMNS, MARGIN_COLUMNS};
 use crate::check::margin::Margin;
 use crate::check::rates::table as rates;
 use crate::check::report::CheckReport;
@@ -81,7 +82,7 @@ fn bars(report: &CheckReport, margins: &[(String, &Margin)]) -> Markup {
 
 fn cures(report: &CheckReport) -> Markup {
     let effects: Vec<Effect<'_>> =
-        report.cures.iter().map(|cure| rows::effect(report, cure)).collect();
+        report.cures.iter().map(|cure| effect::effect(report, cure)).collect();
     let helping = || effects.iter().filter(|it| it.helps());
     let cures = [None].into_iter().chain(helping().map(|it| Some(it.cure)));
     html! {
@@ -91,7 +92,7 @@ fn cures(report: &CheckReport) -> Markup {
             "Latency: the time to get a free lock. Messages: for each grant. "
             "Blocked: how long a killed holder keeps the lock from other clients."
         }
-        @for line in rows::useless(&effects) { p class="dim" { (line) } }
+        @for line in effect::useless(&effects) { p class="dim" { (line) } }
         @for effect in helping() {
             h3 { (effect.cure.change) }
             p { (effect.sentences()) }

@@ -13,14 +13,8 @@ use crate::judge::Level;
 /// Two margins that differ by less than this part are shown as one.
 const ALIKE_WITHIN: u64 = 50;
 
-/// A cure moves a margin if it makes it this many times as large.
-const MOVED_BY: u64 = 2;
-
-/// A longer list of repairs is shown as "all", with its exceptions.
-const MOST_REPAIRS: usize = 3;
-
 /// A shorter wait is the ordinary time of a grant.
-const NOTICED_MS: u64 = 100;
+pub const NOTICED_MS: u64 = 100;
 
 pub const MARGIN_COLUMNS: [&str; 4] = ["margin", "two holders", "lost data", "your limit"];
 pub const CASE_COLUMNS: [&str; 4] = ["case", "level", "blocked", "cause"];
@@ -123,7 +117,7 @@ pub fn margin_cells(name: &str, margin: &Margin) -> Vec<String> {
     [name.to_owned()].into_iter().chain(sizes).chain([limit.unwrap_or_default()]).collect()
 }
 
-fn blocked(case: &Case) -> String {
+pub fn blocked(case: &Case) -> String {
     match (case.blocked_ms, case.stays_blocked) {
         (0..NOTICED_MS, _) => "–".to_owned(),
         (time, true) => format!("over {}", about(time)),
@@ -140,16 +134,6 @@ pub fn case_cells(name: &str, case: &Case) -> Vec<String> {
     ]
 }
 
-/// Returns one sentence for the cases that hold.
-pub fn held(cases: &[(String, &Case)]) -> Option<String> {
-    let one = |(name, case): &(String, &Case)| {
-        let name = name.replace(", ", " with ");
-        if case.blocked_ms < NOTICED_MS { name } else { format!("{name} ({})", blocked(case)) }
-    };
-    let all: Vec<String> = cases.iter().map(one).collect();
-    (!all.is_empty()).then(|| format!("These cases hold (blocked for): {}.", all.join(", ")))
-}
-
 /// Returns a line for each find of the random faults, or one that says that there is none.
 pub fn random(report: &CheckReport) -> Vec<String> {
     let found = report
@@ -164,103 +148,6 @@ pub fn random(report: &CheckReport) -> Vec<String> {
         )
     });
     found.chain(nothing).collect()
-}
-
-/// What a change does to a lock.
-pub struct Effect<'r> {
-    pub cure: &'r CureReport,
-    pub repairs: Vec<String>,
-    pub remains: Vec<String>,
-}
-
-/// The name of each margin and case with its worst level, and the size from which a margin breaks.
-fn results(margins: &[Margin], cases: &[Case]) -> Vec<(&'static str, Level, Option<u64>)> {
-    let margins = margins.chunk_by(|one, next| one.fault == next.fault).filter_map(|group| {
-        let level = group.iter().map(|it| it.level).max()?;
-        Some((group.first()?.fault, level, group.iter().filter_map(Margin::breaks_from).min()))
-    });
-    let cases = cases.chunk_by(|one, next| one.name == next.name);
-    margins
-        .chain(cases.filter_map(|group| {
-            Some((group.first()?.name, group.iter().map(|it| it.level).max()?, None))
-        }))
-        .collect()
-}
-
-pub fn effect<'r>(report: &CheckReport, cure: &'r CureReport) -> Effect<'r> {
-    let (before, after) =
-        (results(&report.margins, &report.cases), results(&cure.margins, &cure.cases));
-    let (mut repairs, mut remains) = (Vec::new(), Vec::new());
-    let fails_alone = |all: &[(&str, Level, _)]| {
-        all.contains(&(CaseName::NoFault.as_str(), Level::LosesData, None))
-    };
-    let is_idle =
-        |it: &(&str, Level, _)| it.0 == CaseName::NoFault.as_str() && it.1 == Level::NotJudged;
-    for (name, was, broke) in
-        before.iter().copied().filter(|it| it.1 > Level::NotJudged || is_idle(it))
-    {
-        // Other servers do not have every case.
-        let (_, is, breaks) =
-            after.iter().copied().find(|it| it.0 == name).unwrap_or((name, Level::Holds, None));
-        match broke.zip(breaks) {
-            _ if fails_alone(&after) || is == Level::NotJudged => {}
-            _ if is == Level::Holds => repairs.push(name.to_owned()),
-            _ if is < was => repairs.push(format!("{name} in part")),
-            Some((broke, breaks)) if broke > 0 && breaks >= MOVED_BY * broke => {
-                repairs.push(format!("{name} up to {}", about(breaks)));
-            }
-            _ => {}
-        }
-    }
-    if fails_alone(&after) {
-        remains.push(CaseName::NoFault.as_str().to_owned());
-    } else {
-        let worst = after.iter().filter(|it| it.1 == cure.level && it.1 > Level::Holds);
-        remains.extend(worst.map(|it| it.0.to_owned()));
-    }
-    if remains.is_empty() && cure.level > Level::Holds {
-        remains.push("random faults".to_owned());
-    }
-    Effect { cure, repairs, remains }
-}
-
-impl Effect<'_> {
-    pub const fn helps(&self) -> bool {
-        self.cure.finishes_work && !self.repairs.is_empty()
-    }
-
-    /// Says what the change repairs, what remains at its level, and its catch.
-    pub fn sentences(&self) -> String {
-        let (level, catch) = (self.cure.level, &self.cure.catch);
-        let (repairs, remains) = (self.repairs.join(", "), self.remains.join(", "));
-        match level {
-            Level::Holds => format!("Repairs all. {catch}"),
-            // No result lies between this level and `holds`, so the list of the rest is complete.
-            Level::Overlaps if self.repairs.len() > MOST_REPAIRS && self.is_all_judged() => {
-                format!("Repairs all, but {remains} can give overlaps. {catch}")
-            }
-            _ => format!("Repairs: {repairs}. Remains as {level}: {remains}. {catch}"),
-        }
-    }
-
-    fn is_all_judged(&self) -> bool {
-        results(&self.cure.margins, &self.cure.cases).iter().all(|it| it.1 != Level::NotJudged)
-    }
-}
-
-/// Says which changes are no cure.
-pub fn useless(effects: &[Effect<'_>]) -> Vec<String> {
-    let line = |what: &str, is_it: fn(&CureReport) -> bool| {
-        let useless = effects.iter().filter(|it| !it.helps() && is_it(it.cure));
-        let names: Vec<&str> = useless.map(|it| it.cure.change.as_str()).collect();
-        (!names.is_empty()).then(|| format!("{what}: {}.", names.join("; ")))
-    };
-    let lines = [
-        line("These repair nothing", |it| it.finishes_work && it.level != Level::NotJudged),
-        line("Not judged", |it| it.finishes_work && it.level == Level::NotJudged),
-        line("No cure, since no order is finished", |it| !it.finishes_work),
-    ];
-    lines.into_iter().flatten().collect()
 }
 
 /// Returns the first row of the table of cures, and a row for each change that helps.

@@ -5,10 +5,11 @@ use std::fmt;
 use anstyle::{AnsiColor, Style};
 use unicode_width::UnicodeWidthStr;
 
-use super::rows::{self, CASE_COLUMNS, CURE_COLUMNS, Effect, MARGIN_COLUMNS};
+use super::effect::{self, Effect};
+use super::rows::{self, CURE_COLUMNS};
+use super::short;
 use crate::check::rates::table;
 use crate::check::report::CheckReport;
-use crate::check::{Case, Margin};
 use crate::judge::Level;
 use crate::writing::paint::{PAGE_WIDTH, Painter};
 use crate::writing::words::in_shell;
@@ -35,7 +36,6 @@ pub fn text(report: &CheckReport, options: &TextOptions<'_>) -> String {
         for warning in &report.warnings {
             screen.paragraph("warning: ", AnsiColor::Yellow.on_default(), warning)?;
         }
-        screen.end_line()?;
         screen.paragraph("", style(report.level).bold(), &report.answer())?;
         results(screen, report)?;
         if report.troubles.is_empty() { Ok(()) } else { rates(screen, report) }
@@ -46,7 +46,7 @@ pub fn text(report: &CheckReport, options: &TextOptions<'_>) -> String {
 pub fn cures_text(report: &CheckReport, options: &TextOptions<'_>) -> String {
     painted(options, |screen| {
         let effects: Vec<Effect<'_>> =
-            report.cures.iter().map(|cure| rows::effect(report, cure)).collect();
+            report.cures.iter().map(|cure| effect::effect(report, cure)).collect();
         cures(screen, report, &effects)?;
         let best = effects.iter().filter(|it| it.helps()).min_by_key(|it| it.cure.level);
         let first = effects.iter().find(|it| it.helps() && it.cure.level < report.level).or(best);
@@ -79,7 +79,7 @@ struct Row {
     below: Option<String>,
 }
 
-const fn row(cells: Vec<String>, level: Level) -> Row {
+fn row((cells, level): (Vec<String>, Level)) -> Row {
     Row { cells, style: style(level), below: None }
 }
 
@@ -111,30 +111,10 @@ fn table(screen: &mut Screen<'_>, head: &[&str], rows: Vec<Row>) -> fmt::Result 
 }
 
 fn results(screen: &mut Screen<'_>, report: &CheckReport) -> fmt::Result {
-    let columns =
-        MARGIN_COLUMNS.len() - usize::from(report.margins.iter().all(|it| it.assumed_ms.is_none()));
-    let margin = |(name, it): &(String, &Margin)| {
-        row(rows::margin_cells(name, it)[..columns].to_vec(), it.level)
-    };
-    table(screen, &MARGIN_COLUMNS[..columns], rows::margins(report).iter().map(margin).collect())?;
-    let (held, others): (Vec<_>, Vec<_>) =
-        rows::cases(report).into_iter().partition(|(_, it)| it.level == Level::Holds);
-    let case = |(name, it): &(String, &Case)| {
-        let mut cells = rows::case_cells(it.name, it);
-        // The hold stands with the cause, which leaves more room for each cause.
-        if let Some((_, hold)) = name.split_once(", ") {
-            cells[3] = format!("{hold}: {}", cells[3]);
-        }
-        row(cells, it.level)
-    };
-    if others.is_empty() {
-        screen.end_line()?;
-    } else {
-        table(screen, &CASE_COLUMNS, others.iter().map(case).collect())?;
-    }
-    if let Some(line) = rows::held(&held) {
-        screen.paragraph("", style(Level::Holds), &line)?;
-    }
+    let (head, margins) = short::margins(report);
+    let head: Vec<&str> = head.iter().map(String::as_str).collect();
+    table(screen, &head, margins.into_iter().map(row).collect())?;
+    table(screen, &short::CASE_COLUMNS, short::cases(report).into_iter().map(row).collect())?;
     rows::random(report).iter().try_for_each(|line| screen.paragraph("", DIM, line))
 }
 
@@ -165,7 +145,7 @@ fn cures(screen: &mut Screen<'_>, report: &CheckReport, effects: &[Effect<'_>]) 
     let helping =
         effects.iter().filter(|it| it.helps()).map(|it| plain(Some(it.cure), Some(it.sentences())));
     table(screen, &CURE_COLUMNS, [plain(None, None)].into_iter().chain(helping).collect())?;
-    rows::useless(effects).iter().try_for_each(|line| screen.paragraph("", DIM, line))
+    effect::useless(effects).iter().try_for_each(|line| screen.paragraph("", DIM, line))
 }
 
 fn commands(
@@ -191,7 +171,8 @@ fn commands(
     lines.extend(first.map(|cure| settings(&cure.settings).join(" ")));
     if !lines.is_empty() {
         let more = if first.is_some() { ", and the check with that cure" } else { "" };
-        screen.plain(&format!("\nA run as a timeline (--format html gives a page){more}:\n"))?;
+        let gap = if first.is_some() { "" } else { "\n" };
+        screen.plain(&format!("{gap}A run as a timeline (--format html gives a page){more}:\n"))?;
     }
     lines.iter().try_for_each(|line| screen.plain(&format!("  {command} {line}\n")))
 }

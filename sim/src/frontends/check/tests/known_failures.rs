@@ -62,6 +62,9 @@ fn each_failure_has_its_case_and_a_cure_that_repairs_it() {
     ] {
         let report = check_of(lock, on, settings, "").run().unwrap();
         assert_eq!(level(&report.cases, case), Level::LosesData, "{lock}: {case}");
+        if settings.is_empty() {
+            assert_one_screen(&report);
+        }
         let run = report.run(case).unwrap();
         let again = Scenario::from_toml("run", &run.to_toml()).unwrap();
         assert_eq!(

@@ -1,6 +1,7 @@
 mod formulas;
 mod known_failures;
 mod limits;
+mod rest;
 
 use super::*;
 use crate::judge::ViolationKind::{self, Oversell, StuckLock, TokenRegression, TwoHolders};
@@ -33,6 +34,18 @@ fn level(cases: &[Case], name: &str) -> Level {
 /// The smallest size of a fault that breaks the lock under any hold.
 fn breaks(report: &CheckReport, fault: &str) -> Option<u64> {
     report.margins.iter().filter(|it| it.fault == fault).filter_map(Margin::breaks_from).min()
+}
+
+/// Checks that the whole text has at most 50 lines in a terminal of 100 columns. Only a command may be wider.
+#[track_caller]
+fn assert_one_screen(report: &CheckReport) {
+    let command = format!("fencepost check {} --on {}", report.lock.name, report.servers);
+    let options = TextOptions { colour: false, command: Some(&command) };
+    let shown = text(report, &options) + &cures_text(report, &options);
+    let height = |line: &str| line.chars().count().div_ceil(100).max(1);
+    let lines: usize = shown.lines().map(height).sum();
+    assert!(lines <= 50, "{lines} lines\n{shown}");
+    assert!(shown.lines().all(|line| height(line) == 1 || line.contains(&command)), "{shown}");
 }
 
 fn count(report: &CheckReport, trouble: Trouble, kind: ViolationKind) -> u64 {
@@ -112,14 +125,7 @@ fn the_answer_does_not_depend_on_the_threads() {
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_text_fits_a_terminal_and_the_page_escapes_names() {
     let report = check_of("redis-py", "", "timeout=10s work=2s", "").run().unwrap();
-    let options = TextOptions { colour: false, command: Some("fencepost check redis-py") };
-    let shown = text(&report, &options) + &cures_text(&report, &options);
-    assert!(shown.lines().count() <= 50, "{} lines\n{shown}", shown.lines().count());
-    let widest = shown
-        .lines()
-        .filter(|line| !line.contains("fencepost check"))
-        .map(|line| line.chars().count());
-    assert!(widest.max().unwrap() <= 100, "{shown}");
+    assert_one_screen(&report);
     let file = "title = '<b>&'\nbackend.kind = 'redis'\nlock.recipe = 'set-nx'";
     let question = Question::of_file("x.toml", file, &[]).unwrap();
     let report = Check::new(question).seeds(0..1).run().unwrap();

@@ -1,0 +1,160 @@
+//! Says what a change repairs, and what remains.
+
+use crate::check::case::{Case, CaseName};
+use crate::check::margin::Margin;
+use crate::check::report::{CheckReport, CureReport};
+use crate::check::times::about;
+use crate::judge::Level;
+
+/// A cure moves a margin if it makes it this many times as large.
+const MOVED_BY: u64 = 2;
+
+/// A longer list is shown as "all" or "the rest", with its exceptions.
+const MOST_NAMES: usize = 3;
+
+/// All cases whose names begin with one of these words can stand as one name, such as `server-*`.
+const FAMILIES: [&str; 3] = ["holder-", "master-", "server-"];
+
+/// What a change does to a lock.
+pub struct Effect<'r> {
+    pub cure: &'r CureReport,
+    /// The level without the change.
+    was: Level,
+    /// What holds now, or breaks only from a far larger size.
+    repairs: Vec<String>,
+    /// What has a lower level now.
+    lessens: Vec<String>,
+    /// What has the cure's level.
+    remains: Vec<String>,
+    /// Those of `remains` that had a lower level before.
+    adds: Vec<String>,
+}
+
+/// The name of each margin and case with its worst level, and the size from which a margin breaks.
+fn results(margins: &[Margin], cases: &[Case]) -> Vec<(&'static str, Level, Option<u64>)> {
+    let margins = margins.chunk_by(|one, next| one.fault == next.fault).filter_map(|group| {
+        let level = group.iter().map(|it| it.level).max()?;
+        Some((group.first()?.fault, level, group.iter().filter_map(Margin::breaks_from).min()))
+    });
+    let cases = cases.chunk_by(|one, next| one.name == next.name);
+    margins
+        .chain(cases.filter_map(|group| {
+            Some((group.first()?.name, group.iter().map(|it| it.level).max()?, None))
+        }))
+        .collect()
+}
+
+pub fn effect<'r>(report: &CheckReport, cure: &'r CureReport) -> Effect<'r> {
+    let (before, after) =
+        (results(&report.margins, &report.cases), results(&cure.margins, &cure.cases));
+    let (mut repairs, mut lessens) = (Vec::new(), Vec::new());
+    let no_fault = CaseName::NoFault.as_str();
+    let fails_alone = after.contains(&(no_fault, Level::LosesData, None));
+    let is_idle = |it: &(&str, Level, _)| it.0 == no_fault && it.1 == Level::NotJudged;
+    for (name, was, broke) in
+        before.iter().copied().filter(|it| it.1 > Level::NotJudged || is_idle(it))
+    {
+        // Other servers do not have every case.
+        let (_, is, breaks) =
+            after.iter().copied().find(|it| it.0 == name).unwrap_or((name, Level::Holds, None));
+        match broke.zip(breaks) {
+            _ if fails_alone || is == Level::NotJudged => {}
+            _ if is == Level::Holds => repairs.push(name.to_owned()),
+            _ if is < was => lessens.push(name.to_owned()),
+            Some((broke, breaks)) if broke > 0 && breaks >= MOVED_BY * broke => {
+                repairs.push(format!("{name} up to {}", about(breaks)));
+            }
+            _ => {}
+        }
+    }
+    let worst = after.iter().filter(|it| it.1 == cure.level && it.1 > Level::Holds);
+    let worst = worst.filter(|it| !fails_alone || it.0 == no_fault);
+    let mut remains: Vec<String> = worst.map(|it| it.0.to_owned()).collect();
+    if remains.is_empty() && cure.level > Level::Holds {
+        remains.push("random faults".to_owned());
+    }
+    let was_as_bad = |name: &String| before.iter().any(|it| it.0 == name && it.1 >= cure.level);
+    let adds = remains.iter().filter(|name| !was_as_bad(name)).cloned().collect();
+    let known: Vec<&str> = before.iter().chain(&after).map(|it| it.0).collect();
+    let [repairs, lessens, remains, adds] =
+        [repairs, lessens, remains, adds].map(|names| in_families(names, &known));
+    Effect { cure, was: report.level, repairs, lessens, remains, adds }
+}
+
+/// Puts one name in the place of each family whose `known` cases are all in the list.
+fn in_families(mut names: Vec<String>, known: &[&str]) -> Vec<String> {
+    for family in FAMILIES {
+        let mut members = known.iter().filter(|name| name.starts_with(family));
+        let listed = names.iter().filter(|name| name.starts_with(family)).count();
+        if listed > 1 && members.all(|member| names.iter().any(|name| name == member)) {
+            for name in names.iter_mut().filter(|name| name.starts_with(family)) {
+                *name = format!("{family}*");
+            }
+        }
+    }
+    names.dedup();
+    names
+}
+
+impl Effect<'_> {
+    pub const fn helps(&self) -> bool {
+        self.cure.finishes_work && !(self.repairs.is_empty() && self.lessens.is_empty())
+    }
+
+    /// Says what the change repairs, what remains at its level, and its catch.
+    pub fn sentences(&self) -> String {
+        let (level, catch) = (self.cure.level, &self.cure.catch);
+        let remains = self.remains.join(", ");
+        let is_long = self.repairs.len() + self.lessens.len() > MOST_NAMES;
+        match level {
+            Level::Holds => format!("Repairs all. {catch}"),
+            // No result lies between this level and `holds`, so the list of the rest is complete.
+            Level::Overlaps if is_long && self.was > level && self.is_all_judged() => {
+                format!("Repairs all, but {remains} can give overlaps. {catch}")
+            }
+            _ => format!("Repairs {}. {} {catch}", self.repaired(), self.rest()),
+        }
+    }
+
+    fn repaired(&self) -> String {
+        let (repairs, lessens) = (self.repairs.join(", "), self.lessens.join(", "));
+        match (repairs.is_empty(), lessens.is_empty()) {
+            (_, true) => repairs,
+            (true, _) => format!("in part {lessens}"),
+            _ => format!("{repairs}; in part {lessens}"),
+        }
+    }
+
+    fn rest(&self) -> String {
+        // Below the old level, "the rest" would hide which of the partly repaired faults have the new one.
+        if self.remains.len() <= MOST_NAMES
+            || self.cure.level < self.was
+            || self.adds == self.remains
+        {
+            format!("Remains as {}: {}.", self.cure.level, self.remains.join(", "))
+        } else if self.adds.is_empty() {
+            "The rest remains.".to_owned()
+        } else {
+            format!("The rest remains. Worse: {}.", self.adds.join(", "))
+        }
+    }
+
+    fn is_all_judged(&self) -> bool {
+        results(&self.cure.margins, &self.cure.cases).iter().all(|it| it.1 != Level::NotJudged)
+    }
+}
+
+/// Says which changes are no cure.
+pub fn useless(effects: &[Effect<'_>]) -> Vec<String> {
+    let line = |what: &str, is_it: fn(&CureReport) -> bool| {
+        let useless = effects.iter().filter(|it| !it.helps() && is_it(it.cure));
+        let names: Vec<&str> = useless.map(|it| it.cure.change.as_str()).collect();
+        (!names.is_empty()).then(|| format!("{what}: {}.", names.join("; ")))
+    };
+    let lines = [
+        line("These repair nothing", |it| it.finishes_work && it.level != Level::NotJudged),
+        line("Not judged", |it| it.finishes_work && it.level == Level::NotJudged),
+        line("No cure, since no order is finished", |it| !it.finishes_work),
+    ];
+    lines.into_iter().flatten().collect()
+}

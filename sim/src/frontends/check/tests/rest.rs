@@ -1,0 +1,73 @@
+//! A check lets servers rest that only watch others. No client may notice that.
+
+use fencepost_faults::{Action, Fault, Groups};
+
+use super::super::probe::{fault, holding, last_until};
+use super::super::runner::Runner;
+use super::*;
+use crate::judge::holds;
+use crate::scenario::Outcome;
+
+const fn seconds(seconds: u64) -> Duration {
+    Duration::from_secs(seconds)
+}
+
+/// Returns a run of five minutes as a check makes it, and as `fencepost run` does.
+fn both_runs(on: &str, settings: &str, faults: Vec<Fault>) -> (Outcome, Outcome) {
+    let settings = format!("timeout=40 sleep=2 {settings}");
+    let base = question("redis-py", on, &settings).unwrap().scenario;
+    let scenario = holding(&base, seconds(20)).but(|s| {
+        s.faults = faults;
+        last_until(s, seconds(300));
+    });
+    let watch = Watch::default();
+    let checked = Runner::new(&watch, true).run(&scenario).unwrap();
+    (checked, scenario.run(scenario.seed).unwrap())
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn clients_do_the_same_whether_watchers_rest_or_not() {
+    for on in ["sentinel", "cluster"] {
+        let base = question("redis-py", on, "").unwrap().scenario;
+        let backend = base.backend.as_ref().unwrap();
+        let master = || backend.grantors(base.lock.key()).remove(0);
+        let place = backend.server_names().iter().position(|it| *it == master()).unwrap();
+        let holder = || "buyer-1".to_owned();
+        let alone = Groups { one: vec![master(), holder()], other: Vec::new() };
+        for (length, action) in [
+            (Some(100), Action::Pause { node: holder() }),
+            (None, Action::Crash { node: holder() }),
+            (None, Action::PowerLoss { node: master() }),
+            (Some(5), Action::Crash { node: master() }),
+            (Some(60), Action::Partition(alone)),
+            (None, Action::Failover { node: backend.failover_targets().remove(place) }),
+        ] {
+            let name = format!("{on}: {action}");
+            let fault = fault(seconds(45), length.map(seconds), action);
+            let (checked, whole) = both_runs(on, "", vec![fault]);
+            let times = |outcome: &Outcome| -> Vec<_> {
+                holds(&outcome.run.history).iter().map(|it| (it.node, it.from, it.until)).collect()
+            };
+            assert!(times(&whole).len() > 5, "{name}");
+            assert_eq!(times(&checked), times(&whole), "{name}");
+            assert_eq!(checked.verdict.kinds(), whole.verdict.kinds(), "{name}");
+            assert!(checked.run.events < whole.run.events * 9 / 10, "{name}");
+        }
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn watchers_stay_awake_where_a_client_could_notice_their_rest() {
+    for (on, settings) in [
+        ("sentinel", "lock.wait_replicas=1"),
+        ("sentinel", "backend.down_after=1s"),
+        ("sentinel", "backend.timeout_s=60"),
+        ("cluster", "network.latency=300ms"),
+        ("cluster", "backend.replicas=2"),
+    ] {
+        let (checked, whole) = both_runs(on, settings, Vec::new());
+        assert_eq!(checked.run.history.digest(), whole.run.history.digest(), "{settings}");
+    }
+}

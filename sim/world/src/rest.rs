@@ -1,0 +1,102 @@
+//! Lets servers rest that only watch other servers, for callers that only ask for a verdict.
+//!
+//! Sentinels ping the servers and each other all the time, and so do the nodes of a cluster. In a run of many minutes,
+//! that is most of the events. The caller names the *watchers*: the Sentinels, or the shards without the lock. They
+//! rest from the moment at which all of this has been true for [`CALM_FOR`]:
+//!
+//! * Every fault is over, or hits only clients, stores and their links.
+//! * Every server and every Sentinel finds all well with each server that has a process.
+//!
+//! A watcher that rests gets no more timers. It still answers. Each link draws its own latencies, so the clients do
+//! the same at the same times. But the links between servers carry fewer messages. So a client that waits for a
+//! message on such a link, as with `WAIT`, gets its answer at another time.
+
+use std::time::Duration;
+
+use fencepost_faults::Action;
+use fencepost_models::machine::NodeId;
+
+use super::World;
+use super::injector::Armed;
+use super::role::Role;
+use super::running::Running;
+use super::time::SimTime;
+
+/// The time between two looks at the servers.
+const INTERVAL: Duration = Duration::from_secs(1);
+
+/// Each Sentinel has asked each server for its `INFO` within this time.
+const CALM_FOR: Duration = Duration::from_secs(12);
+
+/// How far the watchers are from their rest.
+pub struct Rest {
+    watchers: Vec<NodeId>,
+    /// When the loop looks at the servers next. Never, if no watcher is awake.
+    pub next_look: SimTime,
+    /// When the loop last found a reason for the watchers to stay awake.
+    troubled: SimTime,
+}
+
+impl Rest {
+    pub const fn new(watchers: Vec<NodeId>) -> Self {
+        let next_look = SimTime::from_nanos(if watchers.is_empty() { u64::MAX } else { 0 });
+        Self { watchers, next_look, troubled: SimTime::ZERO }
+    }
+}
+
+impl World {
+    /// Lets these nodes rest when they have nothing more to do. The history then lacks their pings.
+    ///
+    /// Only a fault may make a server look down. So the network must be fast, and the servers must keep idle
+    /// connections.
+    #[doc(hidden)]
+    pub fn let_rest(&mut self, watchers: Vec<NodeId>) {
+        self.watchers = watchers;
+    }
+}
+
+impl Running {
+    /// Lets the watchers rest if the time for it has come.
+    pub(super) fn look_at_servers(&mut self, now: SimTime) {
+        self.rest.next_look = now + INTERVAL;
+        if !self.is_calm() {
+            self.rest.troubled = now;
+        } else if now.saturating_since(self.rest.troubled) >= CALM_FOR {
+            for watcher in std::mem::replace(&mut self.rest, Rest::new(Vec::new())).watchers {
+                self.node(watcher).rests = true;
+            }
+        }
+    }
+
+    fn is_calm(&self) -> bool {
+        let nodes = || self.nodes.iter().zip((0..).map(NodeId));
+        let gone = nodes().filter(|(node, _)| node.machine.is_none());
+        let gone: Vec<NodeId> = gone.map(|(_, id)| id).collect();
+        let servers = nodes().filter(|(_, id)| !self.is_outside(*id));
+        let mut servers = servers.filter_map(|(node, _)| node.machine.as_ref());
+        self.injector.faults.iter().all(|fault| is_over(fault) || self.spares_servers(fault))
+            && servers.all(|server| server.finds_all_well(&gone))
+    }
+
+    /// Whether a node is none of the lock's servers.
+    fn is_outside(&self, node: NodeId) -> bool {
+        matches!(self.kernel.history.role(node), Some(Role::Client | Role::Store))
+    }
+
+    fn spares_servers(&self, fault: &Armed) -> bool {
+        let is_outside = |node| self.is_outside(node);
+        match &fault.links[..] {
+            _ if fault.is_open => false,
+            [] => fault.nodes.iter().copied().all(is_outside),
+            links => links.iter().all(|link| is_outside(link.from) || is_outside(link.to)),
+        }
+    }
+}
+
+/// Whether a fault has done all that it does. A server that is gone for good changes no more.
+const fn is_over(armed: &Armed) -> bool {
+    let fault = &armed.fault;
+    let kills = matches!(fault.action, Action::Crash { .. } | Action::PowerLoss { .. });
+    armed.began_at.is_some()
+        && (armed.has_ended || fault.is_instant() || (kills && fault.length.is_none()))
+}
