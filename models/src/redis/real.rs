@@ -104,8 +104,13 @@ impl Connection {
 
     /// Sends a command.
     pub(crate) fn send(&mut self, command: &[Bytes]) {
+        self.send_all(&[command]);
+    }
+
+    /// Sends several commands in one write, which wakes the server once.
+    pub(crate) fn send_all(&mut self, commands: &[&[Bytes]]) {
         let mut bytes = Vec::new();
-        encode_command(command, &mut bytes);
+        commands.iter().for_each(|command| encode_command(command, &mut bytes));
         // A connection that was closed says so when it is read.
         let _ = self.stream.write_all(&bytes);
     }
@@ -141,11 +146,16 @@ impl Connection {
 
     /// Takes what is there; waits so long for it when nothing is. False when there is nothing.
     fn read(&mut self, patience: Option<Duration>) -> bool {
-        let mut buffer = [0; 65_536];
-        self.stream.set_nonblocking(patience.is_none()).expect("a socket takes options");
-        self.stream.set_read_timeout(patience).expect("a socket takes options");
-        let read = self.stream.read(&mut buffer);
-        self.stream.set_nonblocking(false).expect("a socket takes options");
+        let mut buffer = [0; 8_192];
+        let read = if patience.is_some() {
+            self.stream.set_read_timeout(patience).expect("a socket takes options");
+            self.stream.read(&mut buffer)
+        } else {
+            self.stream.set_nonblocking(true).expect("a socket takes options");
+            let read = self.stream.read(&mut buffer);
+            self.stream.set_nonblocking(false).expect("a socket takes options");
+            read
+        };
         match read {
             Ok(0) => self.is_closed = true,
             Ok(length) => self.received.extend_from_slice(&buffer[..length]),

@@ -62,7 +62,8 @@ impl Pair {
         if !same_keys || ours_more != real_more {
             self.differ(command, &(ours_changed, ours_more), &(real_changed, real_more));
         }
-        self.counts = [counts[0], self.real.counts()];
+        // `may_differ` can read keys, which the server counts.
+        self.counts = if ours == real { counts } else { [counts[0], self.real.counts()] };
     }
 
     /// Walks with a cursor from beginning to end; gives what each of the two says on the way.
@@ -156,8 +157,10 @@ impl Pair {
     fn watch(&mut self) {
         let database = self.real.database();
         for (watcher, key) in self.watchers.iter_mut().zip(WATCHED) {
-            watcher.send(&[Bytes::from_static(b"SELECT"), database.clone()]);
-            watcher.send(&[Bytes::from_static(b"WATCH"), Bytes::from(key)]);
+            watcher.send_all(&[
+                &[Bytes::from_static(b"SELECT"), database.clone()],
+                &[Bytes::from_static(b"WATCH"), Bytes::from(key)],
+            ]);
         }
         for watcher in &mut self.watchers {
             assert_eq!(watcher.reply(), Reply::OK);
@@ -168,8 +171,7 @@ impl Pair {
     /// Which of the keys were modified since.
     fn touched(&mut self) -> Vec<&'static str> {
         for watcher in &mut self.watchers {
-            watcher.send(&[Bytes::from_static(b"MULTI")]);
-            watcher.send(&[Bytes::from_static(b"EXEC")]);
+            watcher.send_all(&[&[Bytes::from_static(b"MULTI")], &[Bytes::from_static(b"EXEC")]]);
         }
         let mut touched = Vec::new();
         for (watcher, key) in self.watchers.iter_mut().zip(WATCHED) {

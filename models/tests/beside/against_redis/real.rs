@@ -18,7 +18,7 @@ impl Real {
         // A reply without end shall end the connection, not the machine.
         let server = Redis::start(&["--client-output-buffer-limit", "normal 64mb 0 0"]);
         let mut real = Self { connection: server.connect(), server };
-        let info = real.info("server");
+        let info = real.text(&["INFO", "server"]);
         assert!(info.contains("redis_version:7.0.15"), "another version: {info}");
         real
     }
@@ -35,8 +35,7 @@ impl Real {
 
     /// Sends a command; gives what time the server had just before, and the reply.
     pub fn call_at(&mut self, command: &[Bytes]) -> (Wall, Reply) {
-        self.connection.send(&[Bytes::from_static(b"TIME")]);
-        self.connection.send(command);
+        self.connection.send_all(&[&[Bytes::from_static(b"TIME")], command]);
         let Reply::Array(parts) = self.connection.reply() else {
             panic!("no time");
         };
@@ -51,7 +50,7 @@ impl Real {
     /// How many modifications the server has counted, how many keys that were read and were there,
     /// and how many that were not.
     pub fn counts(&mut self) -> [u64; 3] {
-        let info = self.info("everything");
+        let info = self.text(&["INFO", "persistence", "stats"]);
         ["rdb_changes_since_last_save:", "keyspace_hits:", "keyspace_misses:"].map(|name| {
             let line = info.lines().find_map(|line| line.strip_prefix(name));
             line.and_then(|number| number.parse().ok()).expect("is counted")
@@ -63,10 +62,6 @@ impl Real {
         let info = self.text(&["CLIENT", "INFO"]);
         let field = info.split(' ').find_map(|field| field.strip_prefix("db="));
         Bytes::from(field.expect("is shown").to_owned())
-    }
-
-    fn info(&mut self, section: &'static str) -> String {
-        self.text(&["INFO", section])
     }
 
     fn text(&mut self, command: &[&'static str]) -> String {
