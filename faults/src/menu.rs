@@ -3,6 +3,8 @@
 
 use std::time::Duration;
 
+use fencepost_models::lean::Order as _;
+
 use crate::kind::{Aim, Detail, Details, End, FaultKind, NOTHING};
 use crate::plan::{Fault, Groups, Start};
 use crate::stage::Stage;
@@ -60,7 +62,7 @@ impl Stage {
                 }
             }
         }
-        faults.sort_by_key(|(form, _)| *form);
+        faults.order_by_key(|(form, _)| *form);
         menu.extend(faults.into_iter().map(|(_, fault)| fault));
     }
 

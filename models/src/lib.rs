@@ -33,6 +33,8 @@
 //! | [`shop`] | the shop that the locks protect |
 //! | [`load`] | another client that writes to the lock's Redis |
 
+#[doc(hidden)]
+pub mod lean;
 pub mod list;
 pub mod load;
 pub mod locks;

@@ -8,6 +8,8 @@ use std::hash::Hash;
 
 use rustc_hash::FxBuildHasher;
 
+use crate::lean::Order as _;
+
 #[allow(clippy::disallowed_types, reason = "`Lookup` iterates in the order of the keys")]
 type Table<K, V> = std::collections::HashMap<K, V, FxBuildHasher>;
 
@@ -68,7 +70,7 @@ impl<K: Hash + Ord, V> Lookup<K, V> {
     {
         let wanted = self.0.iter().filter(|(_, value)| is_wanted(value));
         let mut keys: Vec<K> = wanted.map(|(key, _)| *key).collect();
-        keys.sort_unstable();
+        keys.order();
         keys
     }
 
@@ -79,7 +81,7 @@ impl<K: Hash + Ord, V> Lookup<K, V> {
     /// Returns the entries in the order of their keys.
     pub(crate) fn sorted(&self) -> Vec<(&K, &V)> {
         let mut entries: Vec<(&K, &V)> = self.0.iter().collect();
-        entries.sort_unstable_by_key(|(key, _)| *key);
+        entries.order_by_key(|(key, _)| *key);
         entries
     }
 }

@@ -3,6 +3,8 @@
 use std::cell::RefCell;
 use std::ops::Range;
 
+use fencepost_models::lean::Order as _;
+
 /// One error in a file, with its place.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{message}")]
@@ -30,7 +32,7 @@ impl Problems {
     /// Returns all problems in the order of the text.
     pub fn into_sorted(self) -> Vec<Problem> {
         let mut problems = self.0.into_inner();
-        problems.sort_by_key(|problem| problem.span.start);
+        problems.order_by_key(|problem| problem.span.start);
         problems
     }
 }
@@ -38,8 +40,13 @@ impl Problems {
 /// Lists names with commas between them. From a list of more than 40 it shows the first 40 and the
 /// number of the others.
 pub fn listing<'a>(names: impl IntoIterator<Item = &'a str>) -> String {
+    listing_of(&mut names.into_iter())
+}
+
+// This function and the two like it below take `dyn`, so that they are compiled once for all their callers.
+fn listing_of(names: &mut dyn Iterator<Item = &str>) -> String {
     const SHOWN: usize = 40;
-    let names: Vec<&str> = names.into_iter().collect();
+    let names: Vec<&str> = names.collect();
     let shown = names.iter().take(SHOWN).map(|name| format!("`{name}`")).collect::<Vec<_>>();
     let rest = names.len().saturating_sub(SHOWN);
     let more = if rest > 0 { format!(" and {rest} more") } else { String::new() };
@@ -55,6 +62,10 @@ pub fn listing<'a>(names: impl IntoIterator<Item = &'a str>) -> String {
 /// assert_eq!(near_miss("zookeeper", ["redis"]), None);
 /// ```
 pub fn near_miss<'a>(name: &str, names: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
+    near_miss_of(name, &mut names.into_iter())
+}
+
+fn near_miss_of<'a>(name: &str, names: &mut dyn Iterator<Item = &'a str>) -> Option<&'a str> {
     /// No name is longer: comparing takes time and memory in proportion to both lengths.
     const LONGEST: usize = 64;
     if name.len() > LONGEST {
@@ -62,7 +73,7 @@ pub fn near_miss<'a>(name: &str, names: impl IntoIterator<Item = &'a str>) -> Op
     }
     let name = name.to_lowercase().replace('_', "-");
     let slips = |known: &str| strsim::osa_distance(&name, &known.replace('_', "-"));
-    let nearest = names.into_iter().map(|known| (slips(known), known)).min()?;
+    let nearest = names.map(|known| (slips(known), known)).min()?;
     let tolerated = (name.chars().count() / 3).clamp(1, 3);
     (nearest.0 <= tolerated).then_some(nearest.1)
 }
@@ -79,11 +90,15 @@ pub fn same_name<'a, I>(name: &str, names: I) -> Option<&'a str>
 where
     I: IntoIterator<Item = &'a str, IntoIter: Clone>,
 {
-    let names = names.into_iter();
+    let mut names = names.into_iter();
     // Nearly every name is written exactly, and there may be very many.
     if let Some(known) = names.clone().find(|known| *known == name) {
         return Some(known);
     }
+    only_alike(name, &mut names)
+}
+
+fn only_alike<'a>(name: &str, names: &mut dyn Iterator<Item = &'a str>) -> Option<&'a str> {
     let mut alike = names.filter(|known| letters(known).eq(letters(name)));
     let known = alike.next()?;
     alike.next().is_none().then_some(known)

@@ -201,21 +201,32 @@ impl<'a> Value<'a> {
 
     /// Reads one of the accepted names and returns its value. `noun` says what the names stand for.
     pub fn one_of<T: Clone>(&self, noun: &str, accepted: &[(&str, T)]) -> Option<T> {
+        let index = self.index_among(noun, accepted.len(), &|index| accepted[index].0)?;
+        Some(accepted[index].1.clone())
+    }
+
+    /// The part of [`Value::one_of`] that is compiled once for all types.
+    fn index_among<'n>(
+        &self,
+        noun: &str,
+        count: usize,
+        known: &dyn Fn(usize) -> &'n str,
+    ) -> Option<usize> {
+        let names = || (0..count).map(known);
+        let accepted = format!("accepted: {}", listing(names()));
         let article = if noun.starts_with(['a', 'e', 'i', 'o', 'u']) { "an" } else { "a" };
-        let expected = format!("{article} {noun}");
-        let name = self.text_as(&expected, Some(&accepted_names(accepted)))?;
-        let meant = same_name(name, accepted.iter().map(|(known, _)| *known));
-        let found = accepted.iter().find(|(known, _)| Some(*known) == meant);
+        let name = self.text_as(&format!("{article} {noun}"), Some(&accepted))?;
+        let meant = same_name(name, names());
+        let found = names().position(|known| Some(known) == meant);
         if found.is_none() {
-            let names = accepted.iter().map(|(known, _)| *known);
-            let label = match near_miss(name, names) {
+            let label = match near_miss(name, names()) {
                 Some(meant) => format!("did you mean `{meant}`?"),
                 None => format!("no such {noun}"),
             };
             let message = format!("`{}`: there is no {noun} {}", self.key, quoted(name));
-            self.problem(message, label, Some(accepted_names(accepted)));
+            self.problem(message, label, Some(accepted));
         }
-        found.map(|(_, meaning)| meaning.clone())
+        found
     }
 
     /// Returns the items of a list.
@@ -352,8 +363,4 @@ fn whole_number(text: &str) -> Option<i128> {
     let fits = whole.len() + fraction.len() <= MOST_DIGITS && zeros <= MOST_DIGITS;
     let digits = fits.then(|| format!("{whole}{fraction}{}", "0".repeat(zeros)))?;
     digits.parse().ok()
-}
-
-fn accepted_names<T>(accepted: &[(&str, T)]) -> String {
-    format!("accepted: {}", listing(accepted.iter().map(|(name, _)| *name)))
 }

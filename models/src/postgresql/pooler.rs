@@ -2,10 +2,11 @@
 //!
 //! The source of all defaults is `pgbouncer.ini` of PgBouncer 1.18.0.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::time::Duration;
 
 use super::protocol::{Answer, Error, Query, Reply, Statement};
+use crate::lean::VecMap;
 use crate::machine::{ConnectionId, Context, Input, InputId, Machine, NodeId, TimerId};
 use crate::time::Mono;
 
@@ -57,8 +58,8 @@ pub struct Pooler {
     mode: PoolMode,
     settings: PoolerSettings,
     servers: Vec<NodeId>,
-    clients: BTreeMap<ConnectionId, NodeId>,
-    sessions: BTreeMap<ConnectionId, Session>,
+    clients: VecMap<ConnectionId, NodeId>,
+    sessions: VecMap<ConnectionId, Session>,
     /// The sessions that no client has. The last one is used first (`server_round_robin = 0`).
     unused: Vec<ConnectionId>,
     waiting: VecDeque<Waiting>,
@@ -95,8 +96,8 @@ impl Pooler {
             mode,
             settings,
             servers,
-            clients: BTreeMap::new(),
-            sessions: BTreeMap::new(),
+            clients: VecMap::new(),
+            sessions: VecMap::new(),
             unused: Vec::new(),
             waiting: VecDeque::new(),
             login: Login::None,

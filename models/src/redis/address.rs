@@ -9,9 +9,9 @@
 //! book.
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
 
+use crate::lean::VecMap;
 use crate::machine::NodeId;
 
 /// Redis's default port. Source: `server.h`, `CONFIG_DEFAULT_SERVER_PORT`.
@@ -21,7 +21,7 @@ pub const REDIS_PORT: u16 = 6379;
 pub const SENTINEL_PORT: u16 = 26379;
 
 thread_local! {
-    static BOOK: RefCell<BTreeMap<NodeId, SocketAddr>> = const { RefCell::new(BTreeMap::new()) };
+    static BOOK: RefCell<VecMap<NodeId, SocketAddr>> = const { RefCell::new(VecMap::new()) };
 }
 
 /// The real addresses of nodes.
@@ -115,7 +115,7 @@ pub fn node(address: &[u8], port: &[u8]) -> Option<NodeId> {
     })
 }
 
-fn find(book: &BTreeMap<NodeId, SocketAddr>, address: &[u8], port: &[u8]) -> Option<NodeId> {
+fn find(book: &VecMap<NodeId, SocketAddr>, address: &[u8], port: &[u8]) -> Option<NodeId> {
     let address: IpAddr = std::str::from_utf8(address).ok()?.parse().ok()?;
     let port: u16 = std::str::from_utf8(port).ok()?.parse().ok()?;
     let wanted = SocketAddr::new(address, port);

@@ -20,6 +20,7 @@ use super::replication::Out;
 use super::session::{Outgoing, Sessions};
 use super::unix_time::seconds;
 use super::{Feature, Installation};
+use crate::lean::Order as _;
 use crate::machine::{Boot, Context, DiskToken, Effect, Input, InputId, Machine, TimerId};
 use crate::message::Message;
 use crate::note::{Name, Note};
@@ -368,7 +369,7 @@ impl Server {
     /// Takes all that has come while the thread was blocked, timers last: one turn of the event loop.
     fn catch_up(&mut self, context: &mut Context<'_>) {
         let mut waiting = std::mem::take(&mut self.waiting);
-        waiting.sort_by_key(Waiting::is_timer);
+        waiting.order_by_key(Waiting::is_timer);
         let turn = Turn::begin(context);
         let mut waiting = waiting.into_iter();
         while self.asleep.is_none()

@@ -12,6 +12,7 @@ use super::create::create_in_background;
 use super::framework::{self, ConnectionState, Framework};
 use super::retry::RetryPolicy;
 use super::{Reaction, deletes};
+use crate::lean::Order as _;
 use crate::locks::standing::Standing;
 use crate::locks::{Grant, Lock, Lost, Origin};
 use crate::machine::{InputId, NodeId};
@@ -256,7 +257,7 @@ impl Latch {
     /// Source: `LeaderLatch.checkLeadership`.
     async fn check_leadership(&self, mut names: Vec<Path>, input: Option<InputId>) {
         let own = self.state().own.clone();
-        names.sort_by(|one, other| number(one).cmp(number(other)));
+        names.order_by(|one, other| number(one).cmp(number(other)));
         let place = own
             .as_deref()
             .and_then(|own| names.iter().position(|name| own.rsplit('/').next() == Some(&**name)));

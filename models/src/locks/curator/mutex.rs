@@ -12,6 +12,7 @@ use super::framework::{self, Framework};
 use super::retry::{RetryPolicy, call_with_retry};
 use super::watch::Watch;
 use super::{AFTER_EXCEPTION, CuratorReadWriteSettings, CuratorSettings};
+use crate::lean::Order as _;
 use crate::locks::zookeeper::Token;
 use crate::locks::{Grant, Lock, Lost, Origin, ReadWrite};
 use crate::machine::{InputId, NodeId};
@@ -251,7 +252,7 @@ impl InterProcessMutex {
         });
         match listed.await {
             Ok((mut names, input)) => {
-                names.sort_by(|one, other| self.driver.number(one).cmp(self.driver.number(other)));
+                names.order_by(|one, other| self.driver.number(one).cmp(self.driver.number(other)));
                 Ok((names, input))
             }
             Err(ErrorCode::NoNode) => Ok((Vec::new(), None)),

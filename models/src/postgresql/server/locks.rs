@@ -1,8 +1,9 @@
 //! The locks of a primary, each with its queue. A lock belongs to a session, whichever client uses that
 //! session.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
+use crate::lean::VecMap;
 use crate::machine::{ConnectionId, Context, InputId, NodeId};
 use crate::note::{Freed, Name, Note};
 use crate::postgresql::{LockKind, event};
@@ -71,7 +72,7 @@ impl Lock {
 
 /// The locks by their names, and by whether they are rows.
 #[derive(Debug, Default)]
-pub struct Locks(BTreeMap<(Name, bool), Lock>);
+pub struct Locks(VecMap<(Name, bool), Lock>);
 
 impl Locks {
     fn get(&mut self, name: &Name, kind: LockKind) -> &mut Lock {

@@ -8,7 +8,7 @@ mod sessions;
 mod tables;
 
 use std::cell::RefCell;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::rc::Rc;
 use std::time::Duration;
 
@@ -19,6 +19,7 @@ pub use self::replication::WAL_RETRIEVE_RETRY_INTERVAL;
 use self::sessions::Session;
 use self::tables::Tables;
 use super::protocol::Promote;
+use crate::lean::VecMap;
 use crate::machine::{Boot, ConnectionId, Context, Input, Machine, NodeId, TimerId};
 use crate::note::Note;
 use crate::shop::Orders;
@@ -77,10 +78,10 @@ pub struct Server {
     durable: usize,
     tables: Tables,
     locks: Locks,
-    sessions: BTreeMap<ConnectionId, Session>,
+    sessions: VecMap<ConnectionId, Session>,
     /// The sessions that wait until a record of the log is durable, by its place.
-    committing: BTreeMap<usize, ConnectionId>,
-    standbys: BTreeMap<ConnectionId, Standby>,
+    committing: VecMap<usize, ConnectionId>,
+    standbys: VecMap<ConnectionId, Standby>,
     /// The connection on which a standby gets the log.
     upstream: Option<ConnectionId>,
 }
@@ -97,9 +98,9 @@ impl Server {
             durable: 0,
             tables: Tables::default(),
             locks: Locks::default(),
-            sessions: BTreeMap::new(),
-            committing: BTreeMap::new(),
-            standbys: BTreeMap::new(),
+            sessions: VecMap::new(),
+            committing: VecMap::new(),
+            standbys: VecMap::new(),
             upstream: None,
         }
     }

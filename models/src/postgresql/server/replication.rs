@@ -11,6 +11,7 @@ use serde::Serialize;
 
 use super::log::{Record, Timeline};
 use super::{RETRY, Server};
+use crate::lean::Order as _;
 use crate::machine::{ConnectionId, Context, NodeId};
 use crate::note::Note;
 use crate::payload::Protocol;
@@ -98,7 +99,7 @@ impl Server {
             return own;
         };
         let mut flushed: Vec<usize> = self.standbys.values().map(|it| it.flushed).collect();
-        flushed.sort_unstable();
+        flushed.order();
         flushed.into_iter().nth_back(usize::from(last)).unwrap_or(0).min(own)
     }
 

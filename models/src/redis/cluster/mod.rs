@@ -57,7 +57,6 @@ mod slots;
 mod state;
 mod turn;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -76,6 +75,7 @@ pub use self::settings::{ClusterSettings, KnownNode};
 pub(crate) use self::slots::{KeySpec, Query, Reach};
 pub use self::slots::{SLOTS, SlotSet, key_slot};
 pub(crate) use self::turn::{Facts, Keys, Order, Turn};
+use crate::lean::VecMap;
 use crate::lookup::Lookup;
 use crate::machine::{Boot, ConnectionId, LOST_AND_FOUND};
 use crate::random::Random;
@@ -117,7 +117,7 @@ pub(crate) struct Cluster {
     /// The connections of the bus.
     lines: Lookup<ConnectionId, Line>,
     /// Nodes that are not taken in again before a second on the wall clock.
-    forgotten: BTreeMap<NodeName, i64>,
+    forgotten: VecMap<NodeName, i64>,
     current_epoch: u64,
     last_vote_epoch: u64,
     /// The cluster works, as this node sees it.
@@ -131,9 +131,9 @@ pub(crate) struct Cluster {
     /// Slots whose owner has stopped to claim them, and nobody else does yet.
     not_claimed: SlotSet,
     /// Slots that leave this node, and for whom.
-    migrating: BTreeMap<u16, NodeName>,
+    migrating: VecMap<u16, NodeName>,
     /// Slots that come to this node, and from whom.
-    importing: BTreeMap<u16, NodeName>,
+    importing: VecMap<u16, NodeName>,
     election: Election,
     manual: Manual,
     /// How many nodes this one had not reached at its last turn.
@@ -196,7 +196,7 @@ impl Cluster {
             release: Release::default(),
             others: Others::default(),
             lines: Lookup::default(),
-            forgotten: BTreeMap::new(),
+            forgotten: VecMap::new(),
             current_epoch: 0,
             last_vote_epoch: 0,
             is_ok: false,
@@ -204,8 +204,8 @@ impl Cluster {
             first_looked_ms: None,
             among_minority_ms: 0,
             not_claimed: SlotSet::EMPTY,
-            migrating: BTreeMap::new(),
-            importing: BTreeMap::new(),
+            migrating: VecMap::new(),
+            importing: VecMap::new(),
             election: Election::default(),
             manual: Manual::default(),
             pfail_nodes: 0,

@@ -1,9 +1,9 @@
 //! The state that a node keeps of another node.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::{BusMessage, Flags, NodeName, SlotSet};
+use crate::lean::VecMap;
 use crate::machine::{ConnectionId, NodeId};
 
 /// A node, as this one knows it: `clusterNode`. Times are Unix milliseconds on the wall clock, as
@@ -48,7 +48,7 @@ pub(super) struct Heard {
         clippy::box_collection,
         reason = "the map would not fit into the first line of the cache"
     )]
-    pub(super) failure_reports: Option<Box<BTreeMap<NodeName, i64>>>,
+    pub(super) failure_reports: Option<Box<VecMap<NodeName, i64>>>,
     /// When anything came from it.
     pub(super) data_received_ms: i64,
     /// How far its data reach.

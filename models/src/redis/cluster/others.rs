@@ -7,6 +7,7 @@ use std::hint::black_box;
 
 use super::node::{Heard, Node};
 use super::{Flags, NodeName};
+use crate::lean::Order as _;
 
 /// The other nodes, in the order of their names.
 #[derive(Debug)]
@@ -222,7 +223,7 @@ impl Summary {
         let reachable = || nodes.iter().filter(|node| node.address.is_some());
         let working = nodes.iter().filter(|node| !node.has_failed());
         let mut with_replicas: Vec<NodeName> = working.filter_map(|node| node.master).collect();
-        with_replicas.sort_unstable();
+        with_replicas.order();
         let is_orphan = |node: &&Node| {
             node.is_working_master()
                 && node.flags.any_of(Flags::MIGRATE_TO)

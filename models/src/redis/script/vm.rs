@@ -15,6 +15,7 @@ use super::convert::{c_string, error_table, lua_to_reply, status_table, with_cod
 use super::library;
 use super::runner::{Call, Plain, Ran};
 use super::strings::Strings;
+use crate::lean::VecMap;
 use crate::redis::Release;
 use crate::redis::engine::Data;
 use crate::redis::number::Decimal;
@@ -159,7 +160,7 @@ struct Vm {
     lua: Lua,
     /// Makes what runs a script with so many `KEYS` and `ARGV`.
     runner_for: Function,
-    runners: RefCell<BTreeMap<Shape, Function>>,
+    runners: RefCell<VecMap<Shape, Function>>,
     /// Gives a plain script what it refers to.
     plain_script: Function,
     /// Runs a plain script. With a function of Lua around it, as the other scripts have, the

@@ -1,12 +1,11 @@
 //! Commands that a Sentinel gets from clients that look for the master, from other Sentinels and
 //! from operators.
 
-use std::collections::BTreeMap;
-
 use bytes::Bytes;
 
 use super::instance::{Id, Instance};
 use super::{Sentinel, hello};
+use crate::lean::VecMap;
 use crate::machine::{ConnectionId, Context};
 use crate::message::Message;
 use crate::redis::address::{self, host, redis_port};
@@ -22,12 +21,12 @@ use crate::redis::session::resp3::Protocol;
 pub(super) struct Clients {
     pub(super) channels: Channels,
     /// Those that have asked for another protocol than RESP2.
-    protocols: BTreeMap<ConnectionId, Protocol>,
+    protocols: VecMap<ConnectionId, Protocol>,
     /// How many have come: each is numbered.
     come: i64,
-    numbers: BTreeMap<ConnectionId, i64>,
+    numbers: VecMap<ConnectionId, i64>,
     /// What each has subscribed to.
-    subscriptions: BTreeMap<ConnectionId, Vec<(Kind, Bytes)>>,
+    subscriptions: VecMap<ConnectionId, Vec<(Kind, Bytes)>>,
     replies: Vec<(ConnectionId, Reply)>,
 }
 

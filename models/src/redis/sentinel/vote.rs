@@ -1,8 +1,7 @@
 //! Votes for the Sentinel that leads a failover. Each Sentinel votes once in an epoch.
 
-use std::collections::BTreeMap;
-
 use super::Sentinel;
+use crate::lean::VecMap;
 use crate::machine::Context;
 
 impl Sentinel {
@@ -35,7 +34,7 @@ impl Sentinel {
     /// of a quorum. Source: `sentinelGetLeader`.
     pub(super) fn leader(&mut self, epoch: u64, context: &mut Context<'_>) -> Option<String> {
         let voters = self.group.sentinels.len() + 1;
-        let mut votes: BTreeMap<String, usize> = BTreeMap::new();
+        let mut votes: VecMap<String, usize> = VecMap::new();
         for peer in &self.group.sentinels {
             if let Some(leader) = &peer.peer.voted_for
                 && peer.peer.voted_epoch == self.current_epoch
@@ -60,7 +59,7 @@ impl Sentinel {
 }
 
 /// Who has most votes; of several the first by name. In Redis it is the first of a hash table.
-fn most(votes: &BTreeMap<String, usize>) -> Option<(String, usize)> {
+fn most(votes: &VecMap<String, usize>) -> Option<(String, usize)> {
     let mut best: Option<(&String, usize)> = None;
     for (name, count) in votes {
         if best.is_none_or(|(_, most)| *count > most) {

@@ -12,6 +12,7 @@ use bytes::Bytes;
 
 use super::connection::{End, Session};
 use super::{Call, Sessions};
+use crate::lean::Order as _;
 use crate::redis::commands::{self, NOT_NEGATIVE, integer, integer_in, not_negative};
 use crate::redis::engine::Engine;
 use crate::redis::resp::Reply;
@@ -286,7 +287,7 @@ impl Sessions {
                 over.push((until_ms, session.id, at));
             }
         }
-        over.sort_unstable();
+        over.order();
         for (_, _, at) in over {
             if let Some(reply) = self.timeout_reply(at) {
                 self.say(at, reply);
@@ -307,7 +308,7 @@ impl Sessions {
                 satisfied.push((session.id, reply, at));
             }
         }
-        satisfied.sort_unstable_by_key(|(id, ..)| *id);
+        satisfied.order_by_key(|(id, ..)| *id);
         for (_, reply, at) in satisfied.into_iter().rev() {
             self.say(at, reply);
             self.unblock(at);

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::Notification;
+use crate::lean::VecMap;
 use crate::machine::{ConnectionId, Context, NodeId};
 use crate::message::Message;
 use crate::time::Mono;
@@ -31,9 +32,9 @@ struct Peer {
 #[derive(Debug)]
 pub(in crate::zookeeper) struct Links {
     me: ServerId,
-    peers: BTreeMap<ServerId, Peer>,
+    peers: VecMap<ServerId, Peer>,
     /// Whose each connection is.
-    owners: BTreeMap<ConnectionId, ServerId>,
+    owners: VecMap<ConnectionId, ServerId>,
 }
 
 impl Links {
@@ -45,7 +46,7 @@ impl Links {
         let peer =
             |node| Peer { node, connection: None, opening: None, waiting: None, last_sent: None };
         let peers = others.map(|(id, node)| (*id, peer(*node))).collect();
-        Self { me, peers, owners: BTreeMap::new() }
+        Self { me, peers, owners: VecMap::new() }
     }
 
     /// Whether a connection is one of these.

@@ -7,13 +7,14 @@ mod links;
 #[cfg(test)]
 mod tests;
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 use std::time::Duration;
 
 use serde::Serialize;
 
 pub(super) use self::links::Links;
 use super::protocol::{ServerId, Zxid};
+use crate::lean::{VecMap, VecSet};
 
 /// The state of a server in an election. Source: `QuorumPeer.java`, `ServerState`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -79,15 +80,15 @@ enum Stage {
 #[derive(Debug)]
 pub(super) struct Election {
     me: ServerId,
-    voters: BTreeSet<ServerId>,
+    voters: VecSet<ServerId>,
     /// The round: `logicalclock`. It is kept for as long as the process lives.
     round: u64,
     own: Candidate,
     proposed: Candidate,
     /// The votes of this round: `recvset`.
-    received: BTreeMap<ServerId, Notification>,
+    received: VecMap<ServerId, Notification>,
     /// The votes of those who follow or lead, of whatever round: `outofelection`.
-    settled: BTreeMap<ServerId, Notification>,
+    settled: VecMap<ServerId, Notification>,
     stage: Stage,
     wait: Duration,
     /// What the server tells itself.
@@ -106,7 +107,7 @@ impl Election {
     /// And at most: it doubles each time. Source: `maxNotificationInterval`.
     const MAX_WAIT: Duration = Duration::from_secs(60);
 
-    pub(super) fn new(me: ServerId, voters: BTreeSet<ServerId>) -> Self {
+    pub(super) fn new(me: ServerId, voters: VecSet<ServerId>) -> Self {
         let own = Candidate { leader: me, zxid: Zxid::default(), peer_epoch: 0 };
         Self {
             me,
@@ -114,8 +115,8 @@ impl Election {
             round: 0,
             own,
             proposed: own,
-            received: BTreeMap::new(),
-            settled: BTreeMap::new(),
+            received: VecMap::new(),
+            settled: VecMap::new(),
             stage: Stage::Idle,
             wait: Self::MIN_WAIT,
             to_itself: VecDeque::new(),
@@ -269,7 +270,7 @@ impl Election {
     /// Source: `checkLeader`.
     fn is_leading(
         &self,
-        votes: &BTreeMap<ServerId, Notification>,
+        votes: &VecMap<ServerId, Notification>,
         leader: ServerId,
         round: u64,
     ) -> bool {

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::{Candidate, Election, Notification, PeerState, Told, Vote};
+use crate::lean::VecSet;
 use crate::random::Random;
 use crate::zookeeper::protocol::{ServerId, Zxid};
 
@@ -21,7 +22,7 @@ const fn id(number: u8) -> ServerId {
 
 impl Ballot {
     fn of(servers: u8) -> Self {
-        let voters: BTreeSet<ServerId> = (1..=servers).map(ServerId).collect();
+        let voters: VecSet<ServerId> = (1..=servers).map(ServerId).collect();
         let elections =
             voters.iter().map(|one| (*one, Election::new(*one, voters.clone()))).collect();
         Self {

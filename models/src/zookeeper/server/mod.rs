@@ -14,8 +14,6 @@ pub(super) mod timer;
 mod voting;
 mod words;
 
-use std::collections::BTreeSet;
-
 use self::clients::Clients;
 use self::core::{Core, note};
 use self::words::Statistics;
@@ -28,6 +26,7 @@ use super::settings::EnsembleSettings;
 use super::storage::{Database, Done, Storage};
 use super::tree::DataTree;
 use super::zab::{Follower, GivesUp, Leader};
+use crate::lean::VecSet;
 use crate::machine::{Boot, ConnectionId, Context, DiskToken, Input, Machine, TimerId};
 use crate::message::Message;
 use crate::time::Mono;
@@ -64,7 +63,7 @@ pub struct Server {
     /// Whom it has last voted for, when it leads or follows.
     vote: Vote,
     /// Connections of which nobody has said yet what they are for.
-    strangers: BTreeSet<ConnectionId>,
+    strangers: VecSet<ConnectionId>,
     /// When [`timer::DEADLINE`] comes.
     armed: Option<Mono>,
 }
@@ -88,7 +87,7 @@ impl Server {
             links: Links::new(id, &settings.servers),
             role: Role::Looking,
             vote: Vote { candidate: nobody, round: 0 },
-            strangers: BTreeSet::new(),
+            strangers: VecSet::new(),
             armed: None,
             core: Core {
                 id,

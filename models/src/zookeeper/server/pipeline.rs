@@ -6,8 +6,9 @@
 //!
 //! Source: `CommitProcessor.java`.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
+use crate::lean::VecMap;
 use crate::machine::{ConnectionId, Context, InputId};
 use crate::time::Mono;
 use crate::zookeeper::protocol::extra::ExtraOp;
@@ -47,7 +48,7 @@ impl ClientRequest {
 /// What waits.
 #[derive(Debug)]
 pub(in crate::zookeeper) struct Pipeline {
-    pending: BTreeMap<SessionId, VecDeque<ClientRequest>>,
+    pending: VecMap<SessionId, VecDeque<ClientRequest>>,
     /// The writes among them, in the order in which they will be committed.
     writes: VecDeque<(SessionId, i32)>,
     /// A `sync` waits for the leader's word, as on a follower it does.
@@ -56,7 +57,7 @@ pub(in crate::zookeeper) struct Pipeline {
 
 impl Pipeline {
     pub(in crate::zookeeper) const fn new(matches_syncs: bool) -> Self {
-        Self { pending: BTreeMap::new(), writes: VecDeque::new(), matches_syncs }
+        Self { pending: VecMap::new(), writes: VecDeque::new(), matches_syncs }
     }
 
     /// The number of requests that wait.

@@ -1,8 +1,8 @@
 //! Buckets of things that end together. Source: `ExpiryQueue.java`.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::hash::Hash;
 
+use crate::lean::{VecMap, VecSet};
 use crate::lookup::Lookup;
 
 /// Each element ends at the end of an interval: to move it on costs nothing while it stays in its bucket.
@@ -11,14 +11,14 @@ pub(in crate::zookeeper) struct ExpiryQueue<E: Hash + Ord> {
     interval_ms: u64,
     next_ms: u64,
     ends_ms: Lookup<E, u64>,
-    buckets: BTreeMap<u64, BTreeSet<E>>,
+    buckets: VecMap<u64, VecSet<E>>,
 }
 
 impl<E: Copy + Hash + Ord> ExpiryQueue<E> {
     pub(in crate::zookeeper) fn new(interval_ms: u64, now_ms: u64) -> Self {
         let interval_ms = interval_ms.max(1);
         let next_ms = (now_ms / interval_ms + 1) * interval_ms;
-        Self { interval_ms, next_ms, ends_ms: Lookup::default(), buckets: BTreeMap::new() }
+        Self { interval_ms, next_ms, ends_ms: Lookup::default(), buckets: VecMap::new() }
     }
 
     /// The element ends with the interval in which so much time will have passed.

@@ -6,10 +6,9 @@
 
 mod expiry;
 
-use std::collections::BTreeMap;
-
 pub(super) use self::expiry::ExpiryQueue;
 use super::protocol::{ErrorCode, ServerId, SessionId};
+use crate::lean::VecMap;
 use crate::lookup::Lookup;
 use crate::machine::ConnectionId;
 use crate::time::Mono;
@@ -59,7 +58,7 @@ pub(super) struct SessionTracker {
 impl SessionTracker {
     /// Every session that the log knows of, with its whole timeout from now on. Source:
     /// `SessionTrackerImpl.java`, the constructor.
-    pub(super) fn new(known: &BTreeMap<SessionId, u32>, tick_ms: u64, now: Mono) -> Self {
+    pub(super) fn new(known: &VecMap<SessionId, u32>, tick_ms: u64, now: Mono) -> Self {
         let mut tracker =
             Self { sessions: Lookup::default(), queue: ExpiryQueue::new(tick_ms, now.as_millis()) };
         for (session, timeout_ms) in known {
@@ -145,7 +144,7 @@ mod tests {
 
     #[test]
     fn a_session_is_over_at_the_end_of_the_tick_in_which_its_timeout_ends() {
-        let mut tracker = SessionTracker::new(&BTreeMap::new(), 2000, at(1000));
+        let mut tracker = SessionTracker::new(&VecMap::new(), 2000, at(1000));
         tracker.track(SESSION, 4000, at(1000));
         assert_eq!(tracker.next_expiry(), at(2000));
         assert_eq!(tracker.expire(at(5999)), []);
@@ -157,7 +156,7 @@ mod tests {
 
     #[test]
     fn a_touch_starts_the_timeout_again() {
-        let mut tracker = SessionTracker::new(&BTreeMap::new(), 2000, at(0));
+        let mut tracker = SessionTracker::new(&VecMap::new(), 2000, at(0));
         tracker.track(SESSION, 4000, at(0));
         assert!(tracker.touch(SESSION, 4000, at(3900)));
         assert_eq!(tracker.expire(at(7999)), []);
@@ -166,7 +165,7 @@ mod tests {
 
     #[test]
     fn a_new_leader_gives_every_session_its_whole_timeout() {
-        let known = BTreeMap::from([(SESSION, 10_000), (SessionId(6), 4000)]);
+        let known = VecMap::from_iter([(SESSION, 10_000), (SessionId(6), 4000)]);
         let mut tracker = SessionTracker::new(&known, 2000, at(99_000));
         assert_eq!(tracker.expire(at(103_999)), []);
         assert_eq!(tracker.expire(at(104_000)), [SessionId(6)]);
@@ -176,7 +175,7 @@ mod tests {
 
     #[test]
     fn a_session_that_has_moved_is_nobodys_but_its_new_owners() {
-        let mut tracker = SessionTracker::new(&BTreeMap::from([(SESSION, 4000)]), 2000, at(0));
+        let mut tracker = SessionTracker::new(&VecMap::from_iter([(SESSION, 4000)]), 2000, at(0));
         assert_eq!(tracker.check(SESSION, FIRST), Ok(()));
         assert_eq!(tracker.check(SESSION, Owner::Local), Err(ErrorCode::SessionMoved));
         tracker.set_owner(SESSION, Owner::Local);

@@ -11,7 +11,7 @@ mod tests;
 mod watchers;
 mod watches;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use bytes::Bytes;
 
@@ -19,6 +19,7 @@ pub(super) use self::node::{Node, Persisted};
 pub(super) use self::watches::{Notice, Watches};
 use super::protocol::{ErrorCode, Path, SessionId, Stat, Zxid};
 use super::txn::{Proposal, Txn};
+use crate::lean::VecMap;
 use crate::lookup::Lookup;
 
 /// All znodes, and the sessions in the log.
@@ -27,7 +28,7 @@ pub struct DataTree {
     nodes: Lookup<Path, Node>,
     ephemerals: Lookup<SessionId, BTreeSet<Path>>,
     /// The sessions that have begun and not ended, with the milliseconds after which each is over.
-    sessions: BTreeMap<SessionId, u32>,
+    sessions: VecMap<SessionId, u32>,
     /// The last transaction that made it what it is: `lastProcessedZxid`.
     last_zxid: Zxid,
 }
@@ -74,7 +75,7 @@ impl Default for DataTree {
         Self {
             nodes,
             ephemerals: Lookup::default(),
-            sessions: BTreeMap::new(),
+            sessions: VecMap::new(),
             last_zxid: Zxid::default(),
         }
     }
@@ -96,7 +97,7 @@ impl DataTree {
         self.last_zxid = zxid;
     }
 
-    pub(super) const fn sessions(&self) -> &BTreeMap<SessionId, u32> {
+    pub(super) const fn sessions(&self) -> &VecMap<SessionId, u32> {
         &self.sessions
     }
 

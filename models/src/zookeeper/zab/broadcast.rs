@@ -4,11 +4,11 @@
 //! Source: `Leader.java`, `propose`, `processAck`, `tryToCommit`; `LeaderZooKeeperServer.java`,
 //! `ProposalRequestProcessor.java`.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::learners::Stage;
 use super::{GivesUp, Leader};
+use crate::lean::{VecMap, VecSet};
 use crate::machine::{ConnectionId, Context};
 use crate::zookeeper::prepare::{Outstanding, Request};
 use crate::zookeeper::protocol::{Connect, Forwarded, Op, Quorum, ServerId, SessionId, Zxid};
@@ -23,18 +23,18 @@ use crate::zookeeper::txn::{Proposal, Txn};
 pub(super) struct Pending {
     pub(super) proposal: Arc<Proposal>,
     /// Who has it on disk.
-    acks: BTreeSet<ServerId>,
+    acks: VecSet<ServerId>,
 }
 
 /// What it takes.
 #[derive(Debug)]
 pub(super) struct Broadcast {
     /// `outstandingProposals`.
-    pub(super) proposals: BTreeMap<Zxid, Pending>,
+    pub(super) proposals: VecMap<Zxid, Pending>,
     pub(super) last_proposed: Zxid,
     last_committed: Zxid,
     /// Followers that have asked for a `sync`, by the transaction that it waits for.
-    syncs: BTreeMap<Zxid, Vec<ConnectionId>>,
+    syncs: VecMap<Zxid, Vec<ConnectionId>>,
     outstanding: Outstanding,
     /// There since the epoch began.
     sessions: Option<SessionTracker>,
@@ -43,10 +43,10 @@ pub(super) struct Broadcast {
 impl Broadcast {
     pub(super) fn new() -> Self {
         Self {
-            proposals: BTreeMap::new(),
+            proposals: VecMap::new(),
             last_proposed: Zxid::default(),
             last_committed: Zxid::default(),
-            syncs: BTreeMap::new(),
+            syncs: VecMap::new(),
             outstanding: Outstanding::default(),
             sessions: None,
         }
@@ -217,7 +217,7 @@ impl Leader {
         };
         let proposal = Arc::new(Proposal { zxid, session, cxid, time_ms, txn });
         broadcast.last_proposed = zxid;
-        let pending = Pending { proposal: proposal.clone(), acks: BTreeSet::new() };
+        let pending = Pending { proposal: proposal.clone(), acks: VecSet::new() };
         broadcast.proposals.insert(zxid, pending);
         for (connection, learner) in &mut self.learners {
             if learner.is_forwarded() {

@@ -5,12 +5,13 @@
 //! `LearnerZooKeeperServer.java`. One thread of the real server reads from the leader and waits for the disk;
 //! here what comes meanwhile is held.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
 
 use super::GivesUp;
 use super::joining::{Sync, Waits};
+use crate::lean::VecMap;
 use crate::machine::{ConnectionId, Context, NodeId};
 use crate::time::Mono;
 use crate::zookeeper::protocol::{Connect, Forwarded, Op, Quorum, SessionId, Zxid};
@@ -50,9 +51,9 @@ pub(in crate::zookeeper) struct Follower {
     /// Whose `sync`s are under way: `pendingSyncs`.
     syncs: VecDeque<(SessionId, i32)>,
     /// Of whom it has heard since the leader last asked: `touchTable`.
-    touched: BTreeMap<SessionId, u32>,
+    touched: VecMap<SessionId, u32>,
     /// Clients whose sessions the leader is asked about.
-    revalidations: BTreeMap<SessionId, ConnectionId>,
+    revalidations: VecMap<SessionId, ConnectionId>,
 }
 
 impl Follower {
@@ -75,8 +76,8 @@ impl Follower {
             sync: Sync::default(),
             pending: VecDeque::new(),
             syncs: VecDeque::new(),
-            touched: BTreeMap::new(),
-            revalidations: BTreeMap::new(),
+            touched: VecMap::new(),
+            revalidations: VecMap::new(),
         }
     }
 

@@ -4,12 +4,11 @@
 //! Source: `Leader.java`, `lead`, `getEpochToPropose`, `waitForEpochAck`, `waitForNewLeaderAck`;
 //! `LearnerHandler.java`, `run`. Its threads wait for each other; here a phase does.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::GivesUp;
 use super::broadcast::Broadcast;
 use super::learners::{Learner, Stage, SyncLimit};
 use super::sync;
+use crate::lean::{VecMap, VecSet};
 use crate::machine::{ConnectionId, Context};
 use crate::time::Mono;
 use crate::zookeeper::protocol::{Quorum, ServerId, Zxid};
@@ -43,12 +42,12 @@ pub(in crate::zookeeper) struct Leader {
     /// What it had when it was elected: its current epoch and its last transaction.
     had: (u32, Zxid),
     /// Who has told its accepted epoch: `connectingFollowers`.
-    connecting: BTreeSet<ServerId>,
+    connecting: VecSet<ServerId>,
     /// Who has accepted the new one: `electingFollowers`.
-    accepted: BTreeSet<ServerId>,
+    accepted: VecSet<ServerId>,
     /// Who has what the leader has.
-    in_step: BTreeSet<ServerId>,
-    pub(super) learners: BTreeMap<ConnectionId, Learner>,
+    in_step: VecSet<ServerId>,
+    pub(super) learners: VecMap<ConnectionId, Learner>,
     pub(super) broadcast: Broadcast,
     pub(super) tick: u64,
     /// It looks at its followers at every other half tick: `tickSkip`.
@@ -63,10 +62,10 @@ impl Leader {
             phase_ends: context.clock.mono + core.settings.init_timeout(),
             epoch: 0,
             had: (core.storage.current_epoch(), core.database.tree.last_zxid()),
-            connecting: BTreeSet::new(),
-            accepted: BTreeSet::new(),
-            in_step: BTreeSet::new(),
-            learners: BTreeMap::new(),
+            connecting: VecSet::new(),
+            accepted: VecSet::new(),
+            in_step: VecSet::new(),
+            learners: VecMap::new(),
             broadcast: Broadcast::new(),
             tick: 0,
             skips: true,
@@ -260,7 +259,7 @@ impl Leader {
             let (packets, up_to) = sync::packets(&core.database, last_zxid);
             note_sync(learner.server, &packets, context);
             packets.into_iter().for_each(|packet| say(*connection, packet, context));
-            for (_, pending) in self.broadcast.proposals.range(up_to.next()..) {
+            for (_, pending) in self.broadcast.proposals.iter().filter(|(zxid, _)| **zxid > up_to) {
                 say(*connection, Quorum::Proposal(pending.proposal.clone()), context);
             }
             say(*connection, Quorum::NewLeader { zxid: Zxid::new(self.epoch, 0) }, context);
@@ -333,7 +332,7 @@ impl Leader {
             self.tick += 1;
             let tick = self.tick;
             let followers = self.learners.values().filter(|one| tick <= one.ack_deadline_tick);
-            let mut servers: BTreeSet<ServerId> = followers.map(|one| one.server).collect();
+            let mut servers: VecSet<ServerId> = followers.map(|one| one.server).collect();
             servers.insert(core.id);
             if !core.settings.is_quorum(servers.len()) {
                 return Err("too few followers are heard of");

@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use fencepost_models::lean::Order as _;
 use rayon::ThreadPool;
 use rayon::prelude::*;
 use serde::Serialize;
@@ -71,7 +72,7 @@ pub fn measure(
     });
     let mut hunts = hunts?;
     // Those that found nothing come last.
-    hunts.sort_unstable_by_key(|found| found.unwrap_or(u64::MAX));
+    hunts.order_by_key(|found| found.unwrap_or(u64::MAX));
     let cell = CellName { row: row.name.to_owned(), column };
     let Range { start, end } = range(0);
     let file = cell.file();

@@ -8,6 +8,8 @@ use std::fmt;
 use std::ops::Range;
 use std::time::Duration;
 
+use fencepost_models::lean::Order as _;
+
 use super::evidence::Evidence;
 use super::identity::{Difference, join};
 use super::report::{HuntReport, MAX_FAILURES};
@@ -145,7 +147,7 @@ pub fn merge(mut reports: Vec<(String, HuntReport)>) -> Result<HuntReport, Merge
             return Err(MergeError::Untold { name: other.clone() });
         }
     }
-    reports.sort_by_key(|(_, report)| (report.asked.start, report.asked.end));
+    reports.order_by_key(|(_, report)| (report.asked.start, report.asked.end));
     check_seeds(&reports, first.whole())?;
     let whole = first.whole().clone();
     let mut merged = HuntReport {

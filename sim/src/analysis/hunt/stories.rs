@@ -9,6 +9,7 @@ use std::num::NonZeroUsize;
 use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use fencepost_models::lean::{Order as _, VecMap};
 use rayon::prelude::*;
 use serde::{Deserialize, Serialize, Serializer};
 
@@ -98,7 +99,7 @@ impl Stories {
     /// Returns the causes of a kind of violation, the most frequent first. Of equally frequent
     /// causes, the one with the lowest seed is first.
     pub fn of(&self, kind: ViolationKind) -> Vec<StoryCount<'_>> {
-        let mut counted: BTreeMap<&Story, (u64, u64)> = BTreeMap::new();
+        let mut counted: VecMap<&Story, (u64, u64)> = VecMap::new();
         for one in self.seeds.get(&kind).into_iter().flatten() {
             if let Some(story) = &one.story {
                 counted.entry(story).or_insert((0, one.seed)).0 += 1;
@@ -107,7 +108,7 @@ impl Stories {
         let counts =
             counted.into_iter().map(|(story, (seeds, first))| StoryCount { story, seeds, first });
         let mut counts: Vec<StoryCount<'_>> = counts.collect();
-        counts.sort_by_key(|count| (std::cmp::Reverse(count.seeds), count.first));
+        counts.order_by_key(|count| (std::cmp::Reverse(count.seeds), count.first));
         counts
     }
 }

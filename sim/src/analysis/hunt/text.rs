@@ -1,9 +1,9 @@
 //! Shows a hunt as text for a terminal.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{self, Write};
 
 use anstyle::{AnsiColor, Style};
+use fencepost_models::lean::{VecMap, VecSet};
 
 use super::evidence::good_news;
 use super::report::{HuntReport, Pace};
@@ -275,7 +275,7 @@ fn replay<W: Write>(
     report: &HuntReport,
     command: &str,
 ) -> fmt::Result {
-    let mut firsts: BTreeMap<u64, BTreeSet<&str>> = BTreeMap::new();
+    let mut firsts: VecMap<u64, VecSet<&str>> = VecMap::new();
     for (kind, seed) in &report.first {
         firsts.entry(*seed).or_default().insert(ViolationKind::as_str(*kind));
     }

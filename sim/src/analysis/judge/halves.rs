@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_models::lean::VecMap;
 use fencepost_models::machine::NodeId;
 use fencepost_models::message::Message;
 use fencepost_models::note::Note;
@@ -34,9 +35,9 @@ struct Ends {
     /// Where a buyer wrote down what had become of an order.
     told: BTreeMap<(NodeId, u64), RecordId>,
     /// Where the store had told a buyer that nothing was left to take, in order.
-    sold_out: BTreeMap<NodeId, Vec<RecordId>>,
+    sold_out: VecMap<NodeId, Vec<RecordId>>,
     /// Where its process was gone, in order.
-    deaths: BTreeMap<NodeId, Vec<RecordId>>,
+    deaths: VecMap<NodeId, Vec<RecordId>>,
 }
 
 impl Ends {

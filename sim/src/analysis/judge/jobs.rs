@@ -26,6 +26,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use fencepost_faults::show;
+use fencepost_models::lean::VecMap;
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
 
@@ -42,7 +43,7 @@ pub struct Jobs<'h> {
     /// The ticks so far, in Unix milliseconds.
     ticks: BTreeMap<u64, Tick>,
     /// The clients whose job is due, since when, and for which tick.
-    due: BTreeMap<Client, (SimTime, u64)>,
+    due: VecMap<Client, (SimTime, u64)>,
     /// The runs that are under way.
     running: Vec<Run>,
     /// The run that ended last.
@@ -89,7 +90,7 @@ impl<'h> Jobs<'h> {
             history,
             settings,
             ticks: BTreeMap::new(),
-            due: BTreeMap::new(),
+            due: VecMap::new(),
             running: Vec::new(),
             last: None,
             strays: BTreeSet::new(),

@@ -28,6 +28,7 @@ mod verdict;
 mod waits;
 mod writers;
 
+use fencepost_models::lean::Order as _;
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::{Name, Note};
 
@@ -258,7 +259,7 @@ impl<'h> Trial<'h> {
         violations.extend(missed);
         unjudged.extend(unshown);
         violations.extend(invariant::check(self.history, &settings.invariants));
-        violations.sort_by_key(|violation| (violation.record, violation.kind));
+        violations.order_by_key(|violation| (violation.record, violation.kind));
         let waits = Waits { idle, ..waits };
         let max_holders = self.two_holders.most.max(self.too_many_holders.most);
         Verdict { violations, unjudged, books, max_holders, waits }

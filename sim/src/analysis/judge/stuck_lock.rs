@@ -31,6 +31,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use fencepost_faults::show;
+use fencepost_models::lean::Order as _;
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::Name;
 
@@ -286,7 +287,7 @@ impl Measure<'_> {
 fn violation(history: &History, lock: &Lock<'_>, from: SimTime, bound: Duration) -> Violation {
     let at = from + bound;
     let mut nodes = lock.waiting.clone();
-    nodes.sort_unstable();
+    nodes.order();
     nodes.dedup();
     let waiting: Vec<&str> = nodes.iter().map(|node| history.name(*node)).collect();
     let last = match lock.last {

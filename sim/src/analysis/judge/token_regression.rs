@@ -14,6 +14,7 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_models::lean::Order as _;
 use fencepost_models::note::Name;
 
 use super::{Hold, Violation, ViolationKind, each_once};
@@ -27,7 +28,7 @@ pub fn check(history: &History, holds: &[Hold]) -> Vec<Violation> {
         .filter(|hold| !hold.reentered)
         .filter_map(|hold| Some((hold.token?, hold)))
         .collect();
-    grants.sort_by_key(|(_, hold)| hold.granted);
+    grants.order_by_key(|(_, hold)| hold.granted);
     // By whether a grant is shared: a shared one is compared with those that were not.
     let mut highest: BTreeMap<(&Name, bool), (u64, &Hold)> = BTreeMap::new();
     let mut violations = Vec::new();

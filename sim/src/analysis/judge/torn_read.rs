@@ -10,6 +10,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost_models::lean::Order as _;
 use fencepost_models::machine::{InputId, NodeId};
 use fencepost_models::note::Note;
 
@@ -60,7 +61,7 @@ pub fn check(history: &History, reads: &[RecordId], left: &[(Half, RecordId)]) -
     if reads.is_empty() {
         return Vec::new();
     }
-    reads.sort_by_key(Read::begin);
+    reads.order_by_key(Read::begin);
     let changes = changes(history);
     let mut open = Open::default();
     let mut done = 0;

@@ -1,7 +1,8 @@
 //! Finds the places at which a run can be continued differently, and selects some of them.
 
-use std::collections::BTreeMap;
 use std::ops::Range;
+
+use fencepost_models::lean::VecMap;
 
 use super::Point;
 use crate::counterfactual::Moment;
@@ -37,7 +38,7 @@ impl Cuts {
 
     /// Calls `look` for the given number of places. Returns the points in the order of the run.
     pub fn look_at(&self, points: usize, mut look: impl FnMut(RecordId) -> Point) -> Vec<Point> {
-        let mut seen: BTreeMap<usize, Point> = BTreeMap::new();
+        let mut seen: VecMap<usize, Point> = VecMap::new();
         let last = self.0.len() - 1;
         let even = (points / 2).max(2);
         for place in (0..even).map(|number| number * last / (even - 1)) {
@@ -58,7 +59,7 @@ impl Cuts {
 }
 
 /// The middle of the gap over which the curve moves most, of equal ones the longest, and of these the first.
-fn widest(seen: &BTreeMap<usize, Point>) -> Option<usize> {
+fn widest(seen: &VecMap<usize, Point>) -> Option<usize> {
     let pairs = seen.iter().zip(seen.iter().skip(1));
     let gaps = pairs.filter(|(one, next)| next.0 - one.0 > 1);
     let by_size = gaps.map(|((one, before), (next, after))| {

@@ -14,6 +14,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost_models::lean::{VecMap, VecSet};
 use fencepost_models::machine::NodeId;
 use fencepost_models::message::Message;
 use fencepost_models::note::{Name, Note};
@@ -123,9 +124,9 @@ pub struct Queues<'h> {
     last: Zxid,
     queues: BTreeMap<&'h [u8], Queue<'h>>,
     /// The last transaction in the log of each server, when it last looked for a leader.
-    logs: BTreeMap<NodeId, Zxid>,
+    logs: VecMap<NodeId, Zxid>,
     /// Those whose log was empty then, although others had written something down.
-    emptied: BTreeSet<NodeId>,
+    emptied: VecSet<NodeId>,
     /// The sessions that the ensemble has ended, since nothing was heard of them.
     expired: BTreeSet<SessionId>,
     /// The znodes without a number that are locks themselves.

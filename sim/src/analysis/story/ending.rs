@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::time::Duration;
 
+use fencepost_models::lean::VecMap;
 use fencepost_models::note::Note;
 use serde::{Deserialize, Serialize};
 
@@ -223,7 +224,7 @@ impl<'h> Watch<'h> {
 
     /// What had become of it where the later grant was made: what most of those servers say that had it.
     fn ending(&self) -> Ending {
-        let mut counted: BTreeMap<Ending, usize> = BTreeMap::new();
+        let mut counted: VecMap<Ending, usize> = VecMap::new();
         for ending in self.granted.values().copied().flatten() {
             *counted.entry(ending).or_default() += 1;
         }

@@ -49,6 +49,8 @@ use std::fmt;
 use std::time::Duration;
 
 pub use self::ending::Ending;
+use fencepost_models::lean::Order as _;
+
 use self::ending::ending;
 use self::role::Cast;
 pub use self::role::{Blow, Target};
@@ -81,7 +83,7 @@ impl Mechanism {
         };
         let faults = outcome.run.faults.iter().filter(had_struck);
         let mut blows: Vec<Blow> = faults.map(|fault| Blow::of(&fault.fault, &cast)).collect();
-        blows.sort();
+        blows.order();
         let history = &outcome.run.history;
         let holds = holds(history);
         let lease = scenario.lock.lease();

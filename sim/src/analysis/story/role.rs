@@ -3,6 +3,7 @@
 use std::fmt;
 
 use fencepost_faults::{Fault, FaultKind};
+use fencepost_models::lean::Order as _;
 
 use crate::scenario::Scenario;
 use crate::world::Role;
@@ -24,7 +25,7 @@ impl Cast {
     /// A side of a cut: the roles that are on it.
     fn side(&self, names: &[String]) -> Vec<Role> {
         let mut roles: Vec<Role> = names.iter().map(|name| self.role(name)).collect();
-        roles.sort_unstable();
+        roles.order();
         roles.dedup();
         roles
     }

@@ -1,10 +1,11 @@
 //! Finds the cargo target that a test program was built from. Cargo does not tell the program, so
 //! this module reads the package's manifest and files.
 
-use std::collections::BTreeSet;
 use std::fmt;
 use std::fs;
 use std::path::Path;
+
+use fencepost_models::lean::VecSet;
 
 /// A target of a package. Its text is the cargo flag that selects it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -46,10 +47,10 @@ impl Target {
     }
 
     /// Those of a package that have tests as a rule, each with its name.
-    fn all(manifest: &toml::Table, folder: &Path) -> BTreeSet<(Self, String)> {
+    fn all(manifest: &toml::Table, folder: &Path) -> VecSet<(Self, String)> {
         let name_in = |table: &toml::Value| Some(table.get("name")?.as_str()?.to_owned());
         let package = manifest.get("package").and_then(name_in).unwrap_or_default();
-        let mut all = BTreeSet::new();
+        let mut all = VecSet::new();
         let lib = manifest.get("lib");
         if lib.is_some() || folder.join("src/lib.rs").is_file() {
             all.insert((Self::Lib, lib.and_then(name_in).unwrap_or_else(|| package.clone())));

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use fencepost_faults::toml::plan_to_toml;
 use fencepost_faults::{Fault, Start, show};
+use fencepost_models::lean::Order as _;
 use serde::Serialize;
 
 use super::moments;
@@ -75,7 +76,7 @@ pub fn offers(scenario: &Scenario) -> Vec<Offer> {
     // The buyers come first: most lessons are about them.
     let buyers = scenario.stage().buyers;
     let is_buyer = |node: &str| buyers.iter().any(|buyer| buyer == node);
-    menu.sort_by_key(|fault| (fault.kind(), !fault.action.nodes().into_iter().all(is_buyer)));
+    menu.order_by_key(|fault| (fault.kind(), !fault.action.nodes().into_iter().all(is_buyer)));
     let offer = |fault: Fault| Offer {
         text: clause(&fault),
         group: fault.kind().as_str(),

@@ -3,12 +3,13 @@
 //! The lab needs the socket of a request, to see whether its tab is still open. It also has to take the cookies of all
 //! other programs on `localhost`. A ready-made server such as oxhttp offers neither.
 
-use std::collections::BTreeMap;
 use std::io::{self, BufRead as _, BufReader, ErrorKind, Read as _, Write as _};
 use std::net::{Shutdown, TcpListener, TcpStream};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::Duration;
+
+use fencepost_models::lean::VecMap;
 
 /// More than the cookies that a browser keeps for one host.
 const MOST_HEAD_BYTES: u64 = 1 << 20;
@@ -57,10 +58,10 @@ impl Request<'_> {
 
 /// The open connections by their age. Those that have not sent their request yet have their socket here.
 #[derive(Default)]
-struct Open(Mutex<BTreeMap<u64, Option<Arc<TcpStream>>>>);
+struct Open(Mutex<VecMap<u64, Option<Arc<TcpStream>>>>);
 
 impl Open {
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<u64, Option<Arc<TcpStream>>>> {
+    fn lock(&self) -> MutexGuard<'_, VecMap<u64, Option<Arc<TcpStream>>>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 

@@ -1,10 +1,10 @@
 //! The moments of a buyer's turn with the lock. A fault that waits for one of them hits the same step of the buyer,
 //! whatever the lock and the servers are.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use fencepost_faults::{Fault, HOLDER, REQUESTER, Trigger};
+use fencepost_models::lean::VecMap;
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
 use serde::Serialize;
@@ -60,7 +60,7 @@ impl Moment {
 
 /// Returns the moments of a run, in order.
 pub fn of(history: &History) -> impl Iterator<Item = Moment> {
-    let mut counts: BTreeMap<(&str, Option<NodeId>), u32> = BTreeMap::new();
+    let mut counts: VecMap<(&str, Option<NodeId>), u32> = VecMap::new();
     history.notes().filter_map(move |(id, record, note)| {
         let (event, does) = STEPS.into_iter().find(|(event, _)| *event == note.kind())?;
         let [own, any] = [Some(record.node), None].map(|node| {

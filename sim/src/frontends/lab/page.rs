@@ -1,7 +1,6 @@
 //! The page of the lab. Its script fills it.
 
-use std::collections::BTreeMap;
-
+use fencepost_models::lean::VecMap;
 use maud::{Markup, PreEscaped, html};
 use toml_edit::DocumentMut;
 
@@ -135,8 +134,8 @@ fn openable() -> Markup {
 }
 
 /// The names of the scenarios, by their lock. The name of a lesson opens the lesson.
-fn scenarios() -> BTreeMap<String, Vec<&'static str>> {
-    let mut groups: BTreeMap<String, Vec<&str>> = BTreeMap::new();
+fn scenarios() -> VecMap<String, Vec<&'static str>> {
+    let mut groups: VecMap<String, Vec<&str>> = VecMap::new();
     let all = corpus::scenarios().iter().chain(corpus::hunts());
     for known in all.filter(|known| lessons::find(known.name).is_none()) {
         let file = known.toml.parse::<DocumentMut>().unwrap_or_default();

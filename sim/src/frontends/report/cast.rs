@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use fencepost_models::lean::VecSet;
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::{Name, Note};
 
@@ -19,7 +20,7 @@ pub struct Cast {
     /// The servers that have the lock: all nodes with no other part.
     pub servers: Vec<NodeId>,
     /// The Sentinels.
-    pub watchers: BTreeSet<NodeId>,
+    pub watchers: VecSet<NodeId>,
     pub store: Option<NodeId>,
     /// The locks that clients have waited for. A key with such a name is the lock.
     pub locks: BTreeSet<Name>,
@@ -107,6 +108,6 @@ mod tests {
             (told.clients, told.servers, told.store),
             (vec![A], vec![REDIS, B], Some(STORE))
         );
-        assert_eq!(told.watchers, BTreeSet::from([C]));
+        assert_eq!(told.watchers, VecSet::from_iter([C]));
     }
 }

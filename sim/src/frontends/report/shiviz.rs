@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 use std::io;
 
+use fencepost_models::lean::VecMap;
 use fencepost_models::machine::NodeId;
 use serde_json::{Map, Value};
 
@@ -105,7 +106,7 @@ fn write(
 /// What is an event.
 struct Told {
     /// The sentences, by their records.
-    sentences: BTreeMap<RecordId, Vec<String>>,
+    sentences: VecMap<RecordId, Vec<String>>,
     messages: BTreeSet<MessageId>,
 }
 
@@ -113,7 +114,7 @@ impl Told {
     fn of(outcome: &Outcome) -> Self {
         let history = &outcome.run.history;
         let cast = Cast::of(history);
-        let mut sentences: BTreeMap<RecordId, Vec<String>> = BTreeMap::new();
+        let mut sentences: VecMap<RecordId, Vec<String>> = VecMap::new();
         // The messages whose delivery brought an event about.
         let mut messages = BTreeSet::new();
         let Ok(()) = walk(outcome, &cast, |_, id, record, said| {
@@ -148,12 +149,12 @@ const fn is_of_node(event: Event) -> bool {
 }
 
 /// How many events of each node lie behind a moment of one.
-type Clock = BTreeMap<NodeId, u32>;
+type Clock = VecMap<NodeId, u32>;
 
 /// Everybody's clocks, and those that are under way.
 #[derive(Default)]
 struct Clocks {
-    nodes: BTreeMap<NodeId, Clock>,
+    nodes: VecMap<NodeId, Clock>,
     under_way: BTreeMap<MessageId, Clock>,
 }
 

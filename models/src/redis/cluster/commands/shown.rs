@@ -6,6 +6,7 @@ use bytes::Bytes;
 
 use super::super::{Body, Cluster, Flags, Node, SLOTS, Turn, key_slot};
 use super::integer;
+use crate::lean::Order as _;
 use crate::redis::address::{host, push_host, redis_port};
 use crate::redis::commands::error;
 use crate::redis::resp::Reply;
@@ -110,7 +111,7 @@ impl Cluster {
         let owned =
             self.nodes().flat_map(|node| node.slots.ranges().iter().map(move |at| (*at, node)));
         let mut owned: Vec<_> = owned.collect();
-        owned.sort_unstable_by_key(|(range, _)| *range);
+        owned.order_by_key(|(range, _)| *range);
         let entries = owned.into_iter().map(|((first, last), node)| {
             let mut entry = vec![Reply::Int(first.into()), Reply::Int(last.into()), endpoint(node)];
             let available = self

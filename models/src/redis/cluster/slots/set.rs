@@ -10,6 +10,7 @@ use std::sync::Arc;
 use serde::{Serialize, Serializer};
 
 use super::SLOTS;
+use crate::lean::Order as _;
 
 /// A set of slots.
 #[derive(Clone, Default)]
@@ -122,7 +123,7 @@ fn standing(ranges: &mut &[(u16, u16)], slot: u16) -> (bool, u16) {
 impl FromIterator<u16> for SlotSet {
     fn from_iter<I: IntoIterator<Item = u16>>(slots: I) -> Self {
         let mut slots: Vec<u16> = slots.into_iter().filter(|slot| *slot < SLOTS).collect();
-        slots.sort_unstable();
+        slots.order();
         slots.dedup();
         let mut ranges: Vec<(u16, u16)> = Vec::new();
         for slot in slots {

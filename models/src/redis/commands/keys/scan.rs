@@ -9,6 +9,7 @@
 
 use bytes::Bytes;
 
+use crate::lean::Order as _;
 use crate::redis::commands::{SYNTAX_ERROR, attempt, integer, is_option, printed};
 use crate::redis::engine::Data;
 use crate::redis::glob::{Case, fits};
@@ -184,7 +185,7 @@ fn walk<'a, T>(
 ) -> (u64, Vec<T>) {
     let placed = elements.map(|(name, element)| (place(name), element));
     let mut ahead: Vec<(u64, T)> = placed.filter(|(place, _)| *place >= cursor).collect();
-    ahead.sort_by_key(|(place, _)| *place);
+    ahead.order_by_key(|(place, _)| *place);
     let mut end = count.min(ahead.len());
     // Two elements at one place are given together: no cursor lies between them.
     while end < ahead.len() && ahead[end].0 == ahead[end - 1].0 {

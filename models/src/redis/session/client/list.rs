@@ -6,6 +6,7 @@ use super::super::connection::{End, Session};
 use super::super::{Call, Sessions};
 use super::client_type;
 use super::tracking::redirection;
+use crate::lean::Order as _;
 use crate::machine::NodeId;
 use crate::redis::Feature;
 use crate::redis::address::{host, redis_port};
@@ -62,7 +63,7 @@ pub(in super::super) fn list(call: &mut Call<'_>, arguments: &[Bytes]) -> Option
 fn lines(call: &Call<'_>, wanted: impl Fn(&Session) -> bool) -> Reply {
     let listed = call.sessions.list.iter().filter(|session| session.end != End::Now);
     let mut sessions: Vec<&Session> = listed.filter(|session| wanted(session)).collect();
-    sessions.sort_unstable_by_key(|session| session.id);
+    sessions.order_by_key(|session| session.id);
     let line = |session: &&Session| line(call.sessions, &call.engine.data, session);
     Reply::Bulk(sessions.iter().map(line).collect::<String>().into())
 }

@@ -5,6 +5,7 @@
 use bytes::Bytes;
 
 use super::{Call, Session};
+use crate::lean::Order as _;
 use crate::redis::commands::{SYNTAX_ERROR, error, integer, is_option};
 use crate::redis::resp::Reply;
 
@@ -121,7 +122,7 @@ fn switch_tracking(call: &mut Call<'_>, arguments: &[Bytes]) -> Result<(), Reply
         new.prefixes.push(Bytes::new());
     }
     new.prefixes.extend(present.take().into_iter().flat_map(|old| old.prefixes));
-    new.prefixes.sort();
+    new.prefixes.order();
     new.prefixes.dedup();
     *present = Some(Box::new(new));
     call.data().accesses.get_or_insert_default();

@@ -22,7 +22,6 @@ mod replication;
 mod unmodelled;
 mod value;
 
-use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use bytes::Bytes;
@@ -37,6 +36,7 @@ use self::value::Value;
 use super::blocking::Blocked;
 use super::connection::{End, Session};
 use super::{Call, Sessions};
+use crate::lean::VecMap;
 use crate::machine::{Boot, NodeId};
 use crate::redis::address::redis_port;
 use crate::redis::channels::Kind;
@@ -88,7 +88,7 @@ pub(super) struct Statistics {
     /// Commands that were carried out, also those of transactions.
     pub(super) commands: u64,
     /// Errors that were answered, by their code.
-    errors: BTreeMap<Bytes, u64>,
+    errors: VecMap<Bytes, u64>,
     pub(super) expired_keys: u64,
     pub(super) evicted_keys: u64,
 }

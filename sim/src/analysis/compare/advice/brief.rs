@@ -2,6 +2,8 @@
 //!
 //! Each sentence holds if a rule of the whole guide holds, and rests on the same cells.
 
+use fencepost_models::lean::Order as _;
+
 use super::{Rule, Sentence, costs, faults, is_rarer, listed};
 use crate::compare::cell::Cell;
 use crate::compare::column::Column;
@@ -93,7 +95,7 @@ fn few<'c>(cells: impl Iterator<Item = &'c &'c Cell>) -> String {
 fn fewest(report: &CompareReport) -> Option<Sentence> {
     let mut cells = report.told(Column::Mixed, TwoHolders);
     cells.retain(|cell| report.row(&cell.cell.row).is_some_and(|row| row.is_on_servers()));
-    cells.sort_by_key(|cell| cell.count(TwoHolders));
+    cells.order_by_key(|cell| cell.count(TwoHolders));
     let worst = cells.pop()?;
     cells.retain(|cell| is_rarer(cell, worst, TwoHolders));
     let text = format!(

@@ -1,6 +1,7 @@
 //! Advice from the table of faults.
 
 use fencepost_faults::FaultKind;
+use fencepost_models::lean::Order as _;
 
 use super::{Rule, Sentence, by_kind, counted, is_clearly_less, is_rarer, listed, names, rows_of};
 use crate::compare::cell::Cell;
@@ -273,7 +274,7 @@ fn soonest(report: &CompareReport) -> Option<Sentence> {
     let mut firsts: Vec<_> = rows.filter_map(|row| row.first.as_ref()).collect();
     // A hunt that found nothing within its seeds took longer than all others.
     let rank = |first: &SeedsToFirst| first.median.unwrap_or(u64::MAX);
-    firsts.sort_by_key(|first| rank(first));
+    firsts.order_by_key(|first| rank(first));
     let soonest = *firsts.first()?;
     let latest =
         *firsts.iter().find(|first| Some(rank(first)) == firsts.last().map(|last| rank(last)))?;

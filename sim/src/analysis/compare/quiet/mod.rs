@@ -26,6 +26,7 @@ mod watch;
 
 use std::ops::Range;
 
+use fencepost_models::lean::Order as _;
 use fencepost_models::machine::NodeId;
 use rayon::ThreadPool;
 use rayon::prelude::*;
@@ -161,7 +162,7 @@ fn load(
     let sum = |what: fn(&Cost) -> u64| costs.iter().map(what).sum::<u64>();
     let (grants, orders) = (sum(|cost| cost.grants.values().sum()), sum(|cost| cost.orders));
     let mut waits: Vec<u64> = costs.iter().flat_map(|cost| cost.waits.iter().copied()).collect();
-    waits.sort_unstable();
+    waits.order();
     let wait_us = |percent| nearest_rank(&waits, percent).map(|nanos| nanos / 1_000);
     let open = scenario.duration.saturating_sub(scenario.opens_after());
     let simulated_ms = u64::try_from(open.as_millis()).unwrap_or(u64::MAX) * costs.len() as u64;
@@ -236,7 +237,7 @@ fn crash(row: &Row, seeds: &Range<u64>, pool: &ThreadPool) -> Result<Option<Cras
     let runs: Vec<Blocked> = runs?.into_iter().flatten().collect();
     let mut freed: Vec<u64> =
         runs.iter().filter(|run| run.is_over).map(|run| run.took_ms).collect();
-    freed.sort_unstable();
+    freed.order();
     let asks: u64 = runs.iter().map(|run| run.asks).sum();
     let waiting_ms: u64 =
         runs.iter().map(|run| run.took_ms * u64::from(scenario.shop.buyers - 1)).sum();

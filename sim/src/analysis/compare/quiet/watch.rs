@@ -1,8 +1,8 @@
 //! Computes the costs of a run without faults from its history.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
+use fencepost_models::lean::VecMap;
 use fencepost_models::machine::NodeId;
 use fencepost_models::message::Sort;
 use fencepost_models::note::Note;
@@ -17,7 +17,7 @@ type Client = (NodeId, u32);
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Cost {
     /// The number of grants of each client.
-    pub grants: BTreeMap<Client, u64>,
+    pub grants: VecMap<Client, u64>,
     /// The time that the client waited for each grant, in nanoseconds.
     pub waits: Vec<u64>,
     /// The longest wait of a client, even if the client did not get the lock.
@@ -46,7 +46,7 @@ struct Wait {
 
 /// Returns the costs of a run since the shop opened. `stores` are the shop's stores.
 pub fn cost(history: &History, opens: SimTime, stores: &[NodeId]) -> Cost {
-    let mut watch = Watch { history, stores, waiting: BTreeMap::new(), cost: Cost::default() };
+    let mut watch = Watch { history, stores, waiting: VecMap::new(), cost: Cost::default() };
     for record in history.records() {
         match record.event {
             Event::Noted(id) => watch.note(record, history.note(id)),
@@ -68,7 +68,7 @@ pub fn cost(history: &History, opens: SimTime, stores: &[NodeId]) -> Cost {
 struct Watch<'h> {
     history: &'h History,
     stores: &'h [NodeId],
-    waiting: BTreeMap<Client, Wait>,
+    waiting: VecMap<Client, Wait>,
     cost: Cost,
 }
 

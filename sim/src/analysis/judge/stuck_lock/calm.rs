@@ -1,9 +1,9 @@
 //! The periods in which no fault was active.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use fencepost_faults::{FaultKind, show};
+use fencepost_models::lean::VecMap;
 use fencepost_models::machine::NodeId;
 
 use crate::world::SimTime;
@@ -115,7 +115,7 @@ fn disturbances(history: &History, servers: &[NodeId]) -> Vec<Disturbance> {
     };
     let mut all: Vec<Disturbance> = Vec::new();
     // Where among all the faults are that have not ended.
-    let mut in_force: BTreeMap<FaultId, usize> = BTreeMap::new();
+    let mut in_force: VecMap<FaultId, usize> = VecMap::new();
     for (_, record) in history.incidents() {
         let at = record.at;
         match record.event {

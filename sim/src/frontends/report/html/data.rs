@@ -1,8 +1,7 @@
 //! The data of a run for the page's script: the records as columns, the messages, and everything
 //! that the script draws. `page/model.js` reads it.
 
-use std::collections::BTreeMap;
-
+use fencepost_models::lean::{Order as _, VecMap};
 use fencepost_models::machine::NodeId;
 use serde::Serialize;
 
@@ -179,7 +178,7 @@ impl<'o> RunData<'o> {
     fn renumber(&mut self, part: Part) -> Vec<u32> {
         let mut kept = Vec::new();
         self.visit_records(&mut |place| kept.push(place.0));
-        kept.sort_unstable();
+        kept.order();
         kept.dedup();
         self.visit_records(&mut |place| {
             place.0 = kept.partition_point(|other| *other < place.0) as u32;
@@ -221,14 +220,15 @@ impl<'o> RunData<'o> {
             }
             places[cause]
         };
-        let mut known: BTreeMap<&'static str, usize> = BTreeMap::new();
+        let mut known: VecMap<&'static str, usize> = VecMap::new();
         for record in kept.iter().map(|place| &records[*place as usize]) {
             self.cause.push(number(cause(record)));
             self.at.push(record.at);
             self.node.push(record.node);
             self.about.push(collected.about(record.event));
-            self.event.push(*known.entry(record.event.name()).or_insert_with_key(|name| {
-                self.events.push(*name);
+            let name = record.event.name();
+            self.event.push(*known.entry(name).or_insert_with(|| {
+                self.events.push(name);
                 self.events.len() - 1
             }));
         }

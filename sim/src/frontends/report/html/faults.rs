@@ -1,7 +1,6 @@
 //! The faults, as bars above the lanes.
 
-use std::collections::BTreeMap;
-
+use fencepost_models::lean::{Order as _, VecMap};
 use serde::Serialize;
 
 use super::part::Part;
@@ -29,8 +28,8 @@ pub struct FaultBar {
 
 /// Returns the faults that began, sorted by their begin. `end` is the end of the run.
 pub fn bars(outcome: &Outcome, end: SimTime, part: Part) -> Vec<FaultBar> {
-    let mut began: BTreeMap<FaultId, (RecordId, SimTime)> = BTreeMap::new();
-    let mut ended: BTreeMap<FaultId, SimTime> = BTreeMap::new();
+    let mut began: VecMap<FaultId, (RecordId, SimTime)> = VecMap::new();
+    let mut ended: VecMap<FaultId, SimTime> = VecMap::new();
     for (id, record) in outcome.run.history.incidents() {
         match record.event {
             Event::FaultBegan(fault) => {
@@ -62,6 +61,6 @@ pub fn bars(outcome: &Outcome, end: SimTime, part: Part) -> Vec<FaultBar> {
         })
     };
     let mut bars: Vec<FaultBar> = outcome.run.faults.iter().enumerate().filter_map(bar).collect();
-    bars.sort_by_key(|bar| bar.record);
+    bars.order_by_key(|bar| bar.record);
     bars
 }

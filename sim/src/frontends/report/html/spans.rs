@@ -1,9 +1,9 @@
 //! States that last: holds, locks on servers, pauses, network cuts, wrong clocks.
 
-use std::collections::BTreeMap;
 use std::fmt;
 
 use fencepost_faults::{Action, show_signed};
+use fencepost_models::lean::{Order as _, VecMap};
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
 use serde::{Serialize, Serializer};
@@ -111,13 +111,13 @@ impl fmt::Display for Label<'_> {
 #[derive(Debug)]
 pub struct Spans<'l, 'h> {
     lanes: &'l [Lane],
-    open: BTreeMap<(usize, Track), (RecordId, Now<'h>)>,
+    open: VecMap<(usize, Track), (RecordId, Now<'h>)>,
     spans: Vec<Span>,
     overlap: Option<RecordId>,
     overlaps: Vec<Overlap>,
-    tokens: BTreeMap<NodeId, u64>,
-    clocks: BTreeMap<NodeId, (i64, i32)>,
-    cuts: BTreeMap<FaultId, Vec<(NodeId, String)>>,
+    tokens: VecMap<NodeId, u64>,
+    clocks: VecMap<NodeId, (i64, i32)>,
+    cuts: VecMap<FaultId, Vec<(NodeId, String)>>,
 }
 
 impl<'l, 'h> Spans<'l, 'h> {
@@ -125,13 +125,13 @@ impl<'l, 'h> Spans<'l, 'h> {
     pub const fn new(lanes: &'l [Lane]) -> Self {
         Self {
             lanes,
-            open: BTreeMap::new(),
+            open: VecMap::new(),
             spans: Vec::new(),
             overlap: None,
             overlaps: Vec::new(),
-            tokens: BTreeMap::new(),
-            clocks: BTreeMap::new(),
-            cuts: BTreeMap::new(),
+            tokens: VecMap::new(),
+            clocks: VecMap::new(),
+            cuts: VecMap::new(),
         }
     }
 
@@ -170,7 +170,7 @@ impl<'l, 'h> Spans<'l, 'h> {
             self.close(key, open, None);
         }
         self.overlaps.extend(self.overlap.map(|from| Overlap { from, to: None }));
-        self.spans.sort_by_key(|span| (span.track, span.lane, span.from));
+        self.spans.order_by_key(|span| (span.track, span.lane, span.from));
         let spans = self.spans.into_iter().filter_map(|span| span.within(part)).collect();
         let within = |one: Overlap| {
             let (from, to) = part.span(one.from, one.to)?;

@@ -1,8 +1,8 @@
 //! Writes a trace: one JSON object with one event on each line.
 
-use std::collections::BTreeMap;
 use std::io;
 
+use fencepost_models::lean::VecMap;
 use serde::Serialize;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
@@ -48,14 +48,14 @@ pub struct Trace<'a, W: ?Sized> {
     pub sold: u64,
     out: &'a mut W,
     is_first: bool,
-    threads: BTreeMap<Track, u32>,
+    threads: VecMap<Track, u32>,
 }
 
 impl<'a, W: io::Write + ?Sized> Trace<'a, W> {
     pub fn begin(out: &'a mut W, history: &'a History, other: &Value) -> io::Result<Self> {
         // `chrome://tracing` compares the ends of slices as exactly as that.
         writeln!(out, "{{\"displayTimeUnit\":\"ns\",\"otherData\":{other},\"traceEvents\":[")?;
-        Ok(Self { history, sold: 0, out, is_first: true, threads: BTreeMap::new() })
+        Ok(Self { history, sold: 0, out, is_first: true, threads: VecMap::new() })
     }
 
     pub fn end(self) -> io::Result<()> {

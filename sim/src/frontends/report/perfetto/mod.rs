@@ -6,6 +6,7 @@ mod tracks;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
+use fencepost_models::lean::VecMap;
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
 use serde_json::{Map, Value, json};
@@ -138,7 +139,7 @@ fn show_faults<W: io::Write + ?Sized>(
     outcome: &Outcome,
 ) -> io::Result<()> {
     let history = &outcome.run.history;
-    let mut ends: BTreeMap<FaultId, SimTime> = BTreeMap::new();
+    let mut ends: VecMap<FaultId, SimTime> = VecMap::new();
     for (_, record) in history.incidents() {
         if let Event::FaultEnded(fault) = record.event {
             ends.insert(fault, record.at);
@@ -173,7 +174,7 @@ fn show_holds<W: io::Write + ?Sized>(
     trace: &mut Trace<'_, W>,
     history: &History,
 ) -> io::Result<()> {
-    let mut holders: BTreeMap<(NodeId, u32), Vec<Hold>> = BTreeMap::new();
+    let mut holders: VecMap<(NodeId, u32), Vec<Hold>> = VecMap::new();
     for hold in holds(history) {
         holders.entry(hold.holder()).or_default().push(hold);
     }
@@ -211,7 +212,7 @@ fn show_processes<W: io::Write + ?Sized>(
     trace: &mut Trace<'_, W>,
     outcome: &Outcome,
 ) -> io::Result<()> {
-    let mut stopped: BTreeMap<NodeId, (&'static str, SimTime)> = BTreeMap::new();
+    let mut stopped: VecMap<NodeId, (&'static str, SimTime)> = VecMap::new();
     let mut show = |node: NodeId, (state, since): (&str, SimTime), until: SimTime| {
         let event = trace.event(Track::Process(node), state, "process")?;
         event.at(since).until(until).write(Phase::Complete, json!({}))
@@ -241,7 +242,7 @@ fn show_processes<W: io::Write + ?Sized>(
 #[derive(Default)]
 struct Marks {
     /// Until when each node's track is taken.
-    taken: BTreeMap<NodeId, SimTime>,
+    taken: VecMap<NodeId, SimTime>,
     /// Where the marks of what is under way end.
     sent: BTreeMap<MessageId, SimTime>,
 }

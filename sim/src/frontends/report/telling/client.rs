@@ -1,14 +1,13 @@
 //! The state of one client: the process of a node, with all its threads.
 
-use std::collections::BTreeSet;
-
+use fencepost_models::lean::VecSet;
 use fencepost_models::note::{Name, Note};
 
 /// The state of a client.
 #[derive(Clone, Debug, Default)]
 pub struct Client {
     /// The threads that wait for the lock.
-    waiting: BTreeSet<u32>,
+    waiting: VecSet<u32>,
     /// It has read the stock; its order is still open.
     has_read: bool,
     held: Vec<Held>,

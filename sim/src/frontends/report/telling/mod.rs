@@ -22,11 +22,11 @@ pub mod select;
 mod sentence;
 mod state;
 
-use std::collections::BTreeMap;
-
 pub use self::glyph::Glyph;
 pub use self::products::{Unit, product};
 pub use self::sentence::{Sentence, Weight};
+use fencepost_models::lean::VecMap;
+
 use self::sentence::{say, sentence};
 pub use self::state::{Cell, State};
 use super::cast::Cast;
@@ -48,7 +48,7 @@ pub fn walk<'o, E>(
     let history = &outcome.run.history;
     let mut state = State::new(&outcome.run, cast);
     let mut violations = outcome.verdict.violations.iter().peekable();
-    let mut seen: BTreeMap<ViolationKind, u32> = BTreeMap::new();
+    let mut seen: VecMap<ViolationKind, u32> = VecMap::new();
     let mut sentences = Vec::new();
     let replaced = products::replaced(history);
     for (place, record) in history.records().iter().enumerate() {

@@ -1,7 +1,6 @@
 //! The ends of requests for connections.
 
-use std::collections::BTreeMap;
-
+use fencepost_models::lean::VecMap;
 use fencepost_models::machine::{ConnectionId, NodeId};
 
 use crate::world::SimTime;
@@ -9,9 +8,9 @@ use crate::world::history::{Event, History};
 
 /// Returns the time at which each request for a connection was granted, refused or given up, or
 /// ended with its process.
-pub fn answers(history: &History) -> BTreeMap<ConnectionId, SimTime> {
-    let mut open: BTreeMap<ConnectionId, NodeId> = BTreeMap::new();
-    let mut answers = BTreeMap::new();
+pub fn answers(history: &History) -> VecMap<ConnectionId, SimTime> {
+    let mut open: VecMap<ConnectionId, NodeId> = VecMap::new();
+    let mut answers = VecMap::new();
     for record in history.records() {
         match record.event {
             Event::Connecting { connection, .. } => {

@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use fencepost_models::lean::Order as _;
+
 use super::sentence::Weight;
 use crate::world::SimTime;
 
@@ -13,11 +15,11 @@ pub const SILENCE: Duration = Duration::from_millis(500);
 pub fn choose(lines: &[(Weight, SimTime)], end: SimTime, max_rows: usize) -> Vec<usize> {
     let distances = distances(lines);
     let mut order: Vec<usize> = (0..lines.len()).collect();
-    order.sort_by_key(|place| (rank(lines[*place].0, distances[*place]), *place));
+    order.order_by_key(|place| (rank(lines[*place].0, distances[*place]), *place));
     let mut kept = order.len().min(max_rows);
     loop {
         let mut chosen = order[..kept].to_vec();
-        chosen.sort_unstable();
+        chosen.order();
         let rows = kept + gaps(&chosen, lines, end);
         if rows <= max_rows || kept <= 1 {
             return fill(chosen, lines);

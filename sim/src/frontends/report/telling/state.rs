@@ -1,8 +1,7 @@
 //! The state and the belief of each node at one moment of a run, updated record by record.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use fencepost_faults::{Action, Groups};
+use fencepost_models::lean::{VecMap, VecSet};
 use fencepost_models::machine::{ConnectionId, NodeId};
 use fencepost_models::note::{Name, Note};
 
@@ -52,19 +51,19 @@ pub struct State<'a> {
     pub cast: &'a Cast,
     pub stock: Option<u64>,
     pub sold: u64,
-    clients: BTreeMap<NodeId, Client>,
-    processes: BTreeMap<NodeId, Process>,
+    clients: VecMap<NodeId, Client>,
+    processes: VecMap<NodeId, Process>,
     pub owners: Owners<'a>,
     /// What each server is that is up, if there is a leader among them.
-    standings: BTreeMap<NodeId, Standing>,
-    peers: BTreeMap<ConnectionId, (NodeId, NodeId)>,
-    requests: BTreeMap<ConnectionId, Request>,
+    standings: VecMap<NodeId, Standing>,
+    peers: VecMap<ConnectionId, (NodeId, NodeId)>,
+    requests: VecMap<ConnectionId, Request>,
     /// Who has asked whom for a connection and got none at once, since it last had one.
-    unanswered: BTreeSet<(NodeId, NodeId)>,
+    unanswered: VecSet<(NodeId, NodeId)>,
     /// The faults that have begun and are not over.
-    active: BTreeSet<FaultId>,
+    active: VecSet<FaultId>,
     /// When each request for a connection came to its end, whatever came of it.
-    answers: BTreeMap<ConnectionId, SimTime>,
+    answers: VecMap<ConnectionId, SimTime>,
 }
 
 impl<'a> State<'a> {
@@ -81,13 +80,13 @@ impl<'a> State<'a> {
             stock: None,
             sold: 0,
             clients,
-            processes: BTreeMap::new(),
+            processes: VecMap::new(),
             owners,
-            standings: BTreeMap::new(),
-            peers: BTreeMap::new(),
-            requests: BTreeMap::new(),
-            unanswered: BTreeSet::new(),
-            active: BTreeSet::new(),
+            standings: VecMap::new(),
+            peers: VecMap::new(),
+            requests: VecMap::new(),
+            unanswered: VecSet::new(),
+            active: VecSet::new(),
             answers: answers(&run.history),
         }
     }

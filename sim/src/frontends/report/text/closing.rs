@@ -1,11 +1,11 @@
 //! The text below the timeline: the legend, the verdict, the books, the faults, the replay command.
 
-use std::collections::BTreeSet;
 use std::fmt::{self, Write};
 use std::time::Duration;
 
 use anstyle::Style;
 use fencepost_faults::{Action, FaultKind};
+use fencepost_models::lean::VecSet;
 use fencepost_models::note::Note;
 use unicode_width::UnicodeWidthStr;
 
@@ -20,7 +20,7 @@ use crate::writing::words;
 /// Writes the legend of the signs in this timeline.
 pub fn legend<W: Write>(
     painter: &mut Painter<'_, W>,
-    used: &BTreeSet<Glyph>,
+    used: &VecSet<Glyph>,
     hidden_buyers: usize,
     has_threads: bool,
 ) -> fmt::Result {

@@ -1,10 +1,10 @@
 //! The columns on the left: the time, the lock on each server, the belief of each buyer (or process
 //! of buyers), and the store.
 
-use std::collections::BTreeSet;
 use std::fmt::{self, Write};
 
 use anstyle::Style;
+use fencepost_models::lean::VecSet;
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
 use unicode_width::UnicodeWidthStr;
@@ -63,9 +63,9 @@ impl Columns {
     pub fn new(outcome: &Outcome, cast: &Cast, width: usize) -> Self {
         let history = &outcome.run.history;
         let violations = outcome.verdict.violations.iter().flat_map(|one| one.nodes.clone());
-        let named: BTreeSet<&str> =
+        let named: VecSet<&str> =
             outcome.run.faults.iter().flat_map(|one| one.fault.action.nodes()).collect();
-        let hit = cast.clients.iter().copied().filter(|one| named.contains(history.name(*one)));
+        let hit = cast.clients.iter().copied().filter(|one| named.contains(&history.name(*one)));
         // Where nobody locks, the servers have nothing to show.
         let most_servers = if cast.locks.is_empty() { 0 } else { MOST_SERVERS };
         let servers: Vec<_> = cast.servers.iter().copied().take(most_servers).collect();
@@ -88,7 +88,7 @@ impl Columns {
         };
         let room = width.saturating_sub(columns.width_without_buyers() + WORDS_WIDTH);
         let most_buyers = (room / columns.buyer_width).clamp(1, MOST_BUYERS);
-        let mut drawn = BTreeSet::new();
+        let mut drawn = VecSet::new();
         for node in violations.chain(hit).chain(cast.clients.iter().copied()) {
             if drawn.len() < most_buyers && cast.clients.contains(&node) {
                 drawn.insert(node);
@@ -180,7 +180,7 @@ impl Columns {
         painter: &mut Painter<'_, W>,
         at: Option<SimTime>,
         lanes: &Lanes,
-        used: &mut BTreeSet<Glyph>,
+        used: &mut VecSet<Glyph>,
     ) -> fmt::Result {
         let time = at.map_or_else(String::new, |at| at.to_string());
         let wide = self.time_width;

@@ -14,10 +14,10 @@ pub mod parts;
 mod tests;
 mod unsaid;
 
-use std::collections::BTreeSet;
 use std::fmt::{self, Write};
 
 use anstyle::Style;
+use fencepost_models::lean::VecSet;
 
 pub(in crate::frontends::report) use self::closing::{books_line, holders_line, waits_lines};
 use self::lanes::{Columns, Lanes};
@@ -107,7 +107,7 @@ fn timeline<W: Write>(
     outcome: &Outcome,
     cast: &Cast,
     max_rows: usize,
-) -> Result<(BTreeSet<Glyph>, usize), fmt::Error> {
+) -> Result<(VecSet<Glyph>, usize), fmt::Error> {
     let end = SimTime::after(outcome.run.simulated).max(outcome.run.history.end());
     let mut lines = Vec::new();
     walk(outcome, cast, |_, _, record, sentences| {
@@ -122,7 +122,7 @@ fn timeline<W: Write>(
     let lanes = columns.now(&State::new(&outcome.run, cast));
     let last = (SimTime::ZERO, lanes.clone());
     let violation = Level::of(outcome.verdict.kinds()).style().bold();
-    let mut rows = Rows { painter, columns, used: BTreeSet::new(), last, lanes, violation };
+    let mut rows = Rows { painter, columns, used: VecSet::new(), last, lanes, violation };
     let mut unsaid = Unsaid::default();
     let mut line = 0;
     walk(outcome, cast, |state, _, record, sentences| {
@@ -152,7 +152,7 @@ fn timeline<W: Write>(
 struct Rows<'p, 'a, W> {
     painter: &'p mut Painter<'a, W>,
     columns: Columns,
-    used: BTreeSet<Glyph>,
+    used: VecSet<Glyph>,
     /// When the last row was, and the lanes under it.
     last: (SimTime, Lanes),
     /// The lanes as they stand after what has been gone through.

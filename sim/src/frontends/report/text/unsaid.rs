@@ -1,8 +1,8 @@
 //! Counts the events between two rows of the timeline that have no row.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
+use fencepost_models::lean::VecMap;
 use fencepost_models::machine::CloseReason;
 use fencepost_models::message::Sort;
 use fencepost_models::note::{Freed, Note};
@@ -17,7 +17,7 @@ const MOST_PARTS: usize = 6;
 /// The events that were left out between two rows.
 #[derive(Clone, Debug, Default)]
 pub struct Unsaid {
-    counts: BTreeMap<Unit, u64>,
+    counts: VecMap<Unit, u64>,
     /// There were records.
     has_records: bool,
     /// There were notes, whether or not a sentence tells them.
