@@ -125,3 +125,8 @@ pub use frontends::serve;
 #[cfg(feature = "try")]
 pub use frontends::trial;
 pub use frontends::{check, claim, corpus, gallery, lessons, report};
+
+/// The allocator of the command, which makes the runs of the tests faster.
+#[cfg(all(test, feature = "cli", not(madsim)))]
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

@@ -33,3 +33,8 @@ mod timings;
 mod trace;
 mod two_stores;
 mod zookeeper;
+
+/// The allocator of the command, which makes runs faster.
+#[cfg(not(madsim))]
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
