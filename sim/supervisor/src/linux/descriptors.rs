@@ -5,6 +5,7 @@ use std::os::unix::fs::MetadataExt;
 
 use super::Supervisor;
 use super::calls::{Call, path_index};
+use crate::Error;
 
 /// The kernel's numbers of `/dev/random` and `/dev/urandom`. A program may use other paths.
 const RANDOM_DEVICES: [u64; 2] = [libc::makedev(1, 8), libc::makedev(1, 9)];

@@ -6,10 +6,11 @@ use anstyle::{AnsiColor, Style};
 use unicode_width::UnicodeWidthStr;
 
 use super::effect::{self, Effect};
-use super::rows::{self, CURE_COLUMNS};
+use super::rows::{self, CASE_COLUMNS, CURE_COLUMNS, MARGIN_COLUMNS};
 use super::short;
 use crate::check::rates::table;
 use crate::check::report::CheckReport;
+use crate::check::{Case, Margin};
 use crate::judge::Level;
 use crate::writing::paint::{PAGE_WIDTH, Painter};
 use crate::writing::words::in_shell;
