@@ -7,6 +7,8 @@
 //!   back, and tries again after [`PgLockSettings::poll`].
 //! * **Release**: the client sends `pg_advisory_unlock` or `COMMIT`, once.
 //! * **No answer**: the client waits without end, unless it has a timeout. Then it closes its connection.
+//! * **An error** of the locking statement makes the client ask again, unless it
+//!   [ignores failures](PgLockSettings::ignores_failure).
 //! * **The session ends while the lock is held**: the client finds out with its next statement. If the
 //!   stock is in another store, that statement is the release.
 //! * **Entering the lock again** needs no statement, because the session has the lock.
@@ -15,10 +17,10 @@
 
 use std::time::Duration;
 
-use super::{Grant, Lock};
+use super::{Grant, Lock, Origin};
 use crate::machine::NodeId;
 use crate::named::named;
-use crate::note::{Name, ReleaseOutcome};
+use crate::note::{Name, Note, ReleaseOutcome};
 use crate::postgresql::{Client, IfTaken, LockKind, Reply, STOCK_ROW, Statement, Timeouts};
 use crate::process::Host;
 use crate::shop::Database;
@@ -45,6 +47,10 @@ pub struct PgLockSettings {
     /// The range of the wait before the next try.
     pub poll: (Duration, Duration),
     pub timeouts: Timeouts,
+    /// Whether the client works as a holder after its locking statement has failed.
+    ///
+    /// Source: django-pglock 1.8.0, `advisory.acquire`, which turns each `OperationalError` into `False`.
+    pub ignores_failure: bool,
 }
 
 impl PgLockSettings {
@@ -58,6 +64,7 @@ impl PgLockSettings {
             // The gem with_advisory_lock 7.5.0, `core_advisory.rb`.
             poll: (Duration::from_millis(50), Duration::from_millis(150)),
             timeouts: Timeouts::default(),
+            ignores_failure: false,
         }
     }
 }
@@ -68,13 +75,15 @@ pub struct PgLock {
     client: Client,
     settings: PgLockSettings,
     held: Option<Grant>,
+    /// Whether the server has granted the present hold.
+    is_granted: bool,
 }
 
 impl PgLock {
     /// Creates a client that locks on the first of these servers that is a primary or a pooler.
     pub fn new(host: Host, servers: &[NodeId], settings: PgLockSettings) -> Self {
         let client = Client::new(host.clone(), servers, settings.timeouts);
-        Self { host, client, settings, held: None }
+        Self { host, client, settings, held: None, is_granted: false }
     }
 
     /// Asks once, and lets the server wait for no longer than `timeout`.
@@ -91,18 +100,36 @@ impl PgLock {
         if !self.client.connect().await {
             return None;
         }
-        if kind.is_of_transaction() {
-            self.client.ask(Statement::Begin).await?;
-        }
-        match self.client.ask(Statement::Lock { name, kind, if_taken, timeout }).await? {
-            Reply::Number(token) => {
+        let ask = async {
+            if kind.is_of_transaction() {
+                self.client.ask(Statement::Begin).await?;
+            }
+            self.client.ask(Statement::Lock { name, kind, if_taken, timeout }).await
+        };
+        let reply = ask.await;
+        self.is_granted = matches!(reply, Some(Reply::Number(_)));
+        match reply {
+            Some(Reply::Number(token)) => {
                 let is_needed = self.settings.stock_in == StockIn::Store;
                 self.held = Some(Grant::new(is_needed.then_some(token)));
             }
-            _ if kind.is_of_transaction() => _ = self.client.ask(Statement::Rollback).await,
+            _ if self.settings.ignores_failure => self.go_on(timeout.is_some()).await,
+            Some(_) if kind.is_of_transaction() => _ = self.client.ask(Statement::Rollback).await,
             _ => {}
         }
         self.held
+    }
+
+    /// Begins a hold without a grant. A client with a timeout of its own has a savepoint, which keeps its
+    /// transaction usable.
+    async fn go_on(&mut self, has_savepoint: bool) {
+        if has_savepoint && self.settings.kind.is_of_transaction() {
+            self.client.ask(Statement::Rollback).await;
+            self.client.ask(Statement::Begin).await;
+        }
+        let text = "did not get the lock, and does not look at the result".to_owned();
+        self.host.note(Note::Remark { text });
+        self.held = Some(Grant { origin: Origin::Memory, ..Grant::new(None) });
     }
 
     async fn rest(&self) {
@@ -144,6 +171,7 @@ impl Lock for PgLock {
         self.held = None;
         let statement = match self.settings.kind.is_of_transaction() {
             true => Statement::Commit,
+            false if !self.is_granted => return ReleaseOutcome::NotHeld,
             false => Statement::Unlock { name: self.settings.name.clone() },
         };
         let reply = self.client.ask(statement).await;

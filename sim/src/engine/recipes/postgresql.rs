@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use fencepost_faults::toml::{Keys, Maybe, OneOf, Text, Time, Times};
+use fencepost_faults::toml::{Keys, Maybe, OneOf, Switch, Text, Time, Times};
 use fencepost_models::locks::postgresql::{PgLock, PgLockSettings, StockIn};
 use fencepost_models::machine::Boot;
 use fencepost_models::postgresql::{IfTaken, LockKind, PoolMode};
@@ -57,6 +57,9 @@ impl<const IS_ROW: bool> Method for Locks<IS_ROW> {
             let scope = "what the lock belongs to: the session (`pg_advisory_lock`) or the \
                          transaction (`pg_advisory_xact_lock`)";
             keys.key("scope", scope, OneOf("scope", SCOPES), &mut it.kind);
+            let ignores = "whether a client works as a holder after its locking statement has failed, \
+                           like `with pglock.advisory()` without a look at its value";
+            keys.key("ignores_failure", ignores, Switch, &mut it.ignores_failure);
         }
         let taken = "whether a statement waits for a lock that is taken, or returns at once";
         let ways = OneOf("way to ask", if IS_ROW { ROW } else { ADVISORY });

@@ -1,5 +1,6 @@
 mod formulas;
 mod known_failures;
+mod libraries;
 mod limits;
 
 use super::*;
