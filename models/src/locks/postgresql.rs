@@ -51,6 +51,10 @@ pub struct PgLockSettings {
     ///
     /// Source: django-pglock 1.8.0, `advisory.acquire`, which turns each `OperationalError` into `False`.
     pub ignores_failure: bool,
+    /// Whether a write outside of a transaction opens a new connection if the lock's is gone.
+    ///
+    /// Source: Active Record 7.2.3 and 8.1.3, `begin_db_transaction`, which repeats `BEGIN` on a new connection.
+    pub reconnects: bool,
 }
 
 impl PgLockSettings {
@@ -65,6 +69,7 @@ impl PgLockSettings {
             poll: (Duration::from_millis(50), Duration::from_millis(150)),
             timeouts: Timeouts::default(),
             ignores_failure: false,
+            reconnects: false,
         }
     }
 }
@@ -182,6 +187,7 @@ impl Lock for PgLock {
         (self.settings.stock_in == StockIn::Database).then(|| Database {
             client: self.client.clone(),
             release_commits: self.settings.kind.is_of_transaction(),
+            reconnects: self.settings.reconnects,
         })
     }
 }

@@ -5,12 +5,14 @@ use crate::message::Message;
 use crate::postgresql::{Client, Query, Reply, Statement};
 
 /// The connection of a lock, on which a buyer reads and writes the stock too. The database checks no
-/// tokens. The buyer repeats no statement, because a new connection would not have the lock.
+/// tokens. A new connection would not have the lock, so the buyer repeats no statement unless its driver does.
 #[derive(Clone)]
 pub struct Database {
     pub(crate) client: Client,
     /// Whether the release of the lock is the commit of the writes under it.
     pub(crate) release_commits: bool,
+    /// Whether the driver begins the transaction of a write on a new connection if the old one is gone.
+    pub(crate) reconnects: bool,
 }
 
 impl ShopRequest {
@@ -34,12 +36,27 @@ impl Database {
                 Some(ShopReply::Stock { stock: self.number(Statement::Read).await? })
             }
             ShopRequest::Write { order, stock, .. } => {
-                let reply = self.client.ask(Statement::Write { order, stock }).await?;
-                (reply == Reply::Updated).then_some(ShopReply::Taken)
+                let write = Statement::Write { order, stock };
+                let is_stored = if self.reconnects && !self.release_commits {
+                    self.in_own_transaction(write).await? == Reply::Committed
+                } else {
+                    self.client.ask(write).await? == Reply::Updated
+                };
+                is_stored.then_some(ShopReply::Taken)
             }
             // These are for semaphores and for the store of the orders.
             ShopRequest::Take { .. } | ShopRequest::Record { .. } => None,
         }
+    }
+
+    /// Returns the answer to the commit.
+    async fn in_own_transaction(&self, write: Statement) -> Option<Reply> {
+        if self.client.ask(Statement::Begin).await != Some(Reply::Begun) {
+            self.client.connect().await;
+            self.client.ask(Statement::Begin).await?;
+        }
+        self.client.ask(write).await?;
+        self.client.ask(Statement::Commit).await
     }
 
     pub(super) async fn count_orders(&self) -> Option<u64> {

@@ -60,6 +60,9 @@ impl<const IS_ROW: bool> Method for Locks<IS_ROW> {
             let ignores = "whether a client works as a holder after its locking statement has failed, \
                            like `with pglock.advisory()` without a look at its value";
             keys.key("ignores_failure", ignores, Switch, &mut it.ignores_failure);
+            let reconnects = "whether a write outside of a transaction opens a new connection if the \
+                              lock's is gone, as in Active Record 7.2";
+            keys.key("reconnects", reconnects, Switch, &mut it.reconnects);
         }
         let taken = "whether a statement waits for a lock that is taken, or returns at once";
         let ways = OneOf("way to ask", if IS_ROW { ROW } else { ADVISORY });
@@ -80,6 +83,13 @@ impl<const IS_ROW: bool> Method for Locks<IS_ROW> {
             write: write_name,
         };
         keys.key("name", "the name of the lock", name, &mut it.name);
+    }
+
+    fn misplaced(it: &PgLockSettings, _: Option<&Backend>) -> Vec<String> {
+        let is_idle = it.reconnects && it.stock_in == StockIn::Store;
+        Vec::from_iter(
+            is_idle.then(|| "reconnects: has no effect on a stock in the store".to_owned()),
+        )
     }
 
     fn start(it: &PgLockSettings, boot: Boot, client: &Client, servers: &Servers) -> Process {

@@ -307,6 +307,8 @@ fn warnings(scenario: &Scenario) -> Vec<String> {
     warnings.retain(|warning| !warning.starts_with("maxmemory_policy:"));
     // The catalogue sets the unit for a lease that the user may add.
     warnings.retain(|warning| warning != "lease_unit: has no effect without `lease`");
+    // And it says what Rails does with a stock that the user may move into the database.
+    warnings.retain(|warning| !warning.starts_with("reconnects:"));
     warnings
 }
 

@@ -28,3 +28,14 @@ fn django_pglock_runs_its_block_after_a_time_out_unless_it_raises() {
         assert_cured("django-pglock", &settings, "no-fault", Level::LosesData, "side_effect");
     }
 }
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn rails_stores_a_stale_write_on_a_new_connection_unless_the_lock_is_of_the_transaction() {
+    let killed = |lock, change| {
+        case_level(lock, &offered(lock, "work=2s", change).expect(change), "server-killed")
+    };
+    assert_eq!(killed("with-advisory-lock", "data on the lock's"), Level::LosesData);
+    assert_eq!(killed("with-advisory-lock", "lock and data in one"), Level::Overlaps);
+    assert_eq!(killed("pg_advisory_lock", "data on the lock's"), Level::Overlaps);
+}
