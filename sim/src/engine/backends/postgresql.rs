@@ -23,11 +23,13 @@ pub struct PostgreSql {
     /// The number of standbys.
     pub replicas: u16,
     pub server: ServerSettings,
-    /// The keepalives of the servers and of the pooler.
+    /// The keepalives of the servers.
     pub keepalive: Keepalive,
     /// The mode of the pooler. `None` if the clients connect to the servers themselves.
     pub pooler: Option<PoolMode>,
     pub pool: PoolerSettings,
+    /// The keepalives of the pooler, on the connections of its clients.
+    pub pooler_keepalive: Keepalive,
 }
 
 impl PostgreSql {
@@ -42,6 +44,7 @@ impl PostgreSql {
             self.server.idle_in_transaction_session_timeout,
             self.server.idle_session_timeout,
             self.keepalive.gives_up_after(),
+            self.pooler_keepalive.gives_up_after(),
         ];
         let (mut longest, mut rest) = (ZERO, timeouts.as_slice());
         while let [timeout, others @ ..] = rest {
@@ -65,12 +68,13 @@ impl PostgreSql {
             if let Some((_, mode)) = pooler.filter(|(pooler, _)| *pooler == node) {
                 let (settings, nodes) = (self.pool, nodes.clone());
                 world.add_server(&name, move |_| Pooler::new(mode, settings, nodes.clone()));
+                world.set_keepalive(node, self.pooler_keepalive);
             } else {
                 let cluster = cluster.clone();
                 world.add_server(&name, move |boot| Server::new(&boot, cluster.clone()));
                 world.set_failover(node, Promote.into());
+                world.set_keepalive(node, self.keepalive);
             }
-            world.set_keepalive(node, self.keepalive);
         }
         pooler.map_or(nodes, |(pooler, _)| vec![pooler])
     }
@@ -134,7 +138,7 @@ impl System for Database {
     }
 
     fn keys(it: &mut PostgreSql, keys: &mut Keys<'_, '_>, _: u16) {
-        let PostgreSql { replicas, server, keepalive, pooler, pool } = it;
+        let PostgreSql { replicas, server, keepalive, pooler, pool, pooler_keepalive } = it;
         let counts = || 0..=PostgreSql::MAX_REPLICAS;
         keys.key("replicas", "how many standbys there are", counts(), replicas);
         let synchronous = "for how many standbys a commit waits (`synchronous_standby_names`)";
@@ -152,7 +156,7 @@ impl System for Database {
             "after what silence outside of a transaction the server ends a session; 0 is never";
         keys.key("idle_session_timeout", idle, TIMEOUT, &mut server.idle_session_timeout);
 
-        let idle = "after what silence the kernel of a server or pooler probes a connection";
+        let idle = "after what silence the kernel of a server probes a connection";
         keys.key("tcp_keepalives_idle", idle, KEEPALIVE, &mut keepalive.idle);
         let interval = "the time between two probes";
         keys.key("tcp_keepalives_interval", interval, KEEPALIVE, &mut keepalive.interval);
@@ -170,6 +174,13 @@ impl System for Database {
         keys.key("server_idle_timeout", unused, time, &mut pool.server_idle_timeout);
         let age = "from which age on the pooler closes a session that no client uses";
         keys.key("server_lifetime", age, time, &mut pool.server_lifetime);
+        // PgBouncer 1.25.2, `src/main.c`.
+        let idle = "`tcp_keepalives_idle` for the connections from clients to the pooler";
+        keys.key("tcp_keepidle", idle, KEEPALIVE, &mut pooler_keepalive.idle);
+        let interval = "`tcp_keepalives_interval` for the connections from clients to the pooler";
+        keys.key("tcp_keepintvl", interval, KEEPALIVE, &mut pooler_keepalive.interval);
+        let count = "`tcp_keepalives_count` for the connections from clients to the pooler";
+        keys.key("tcp_keepcnt", count, 1..=MOST_PROBES, &mut pooler_keepalive.count);
     }
 
     fn counts(it: &mut PostgreSql) -> Vec<Count<'_>> {
@@ -186,6 +197,15 @@ impl System for Database {
         if it.pooler.is_none() && it.pool != PoolerSettings::default() {
             let keys = "pool_size, query_wait_timeout, server_idle_timeout, server_lifetime";
             misplaced.push(format!("{keys}: there is no `pooler`"));
+        }
+        let is_set = |keepalive| keepalive != Keepalive::default();
+        if it.pooler.is_none() && is_set(it.pooler_keepalive) {
+            misplaced
+                .push("tcp_keepidle, tcp_keepintvl, tcp_keepcnt: there is no `pooler`".to_owned());
+        }
+        if it.pooler.is_some() && is_set(it.keepalive) && !is_set(it.pooler_keepalive) {
+            let why = "the server probes only the pooler; `tcp_keepidle` lets the pooler probe its clients";
+            misplaced.push(format!("tcp_keepalives_*: {why}"));
         }
         misplaced
     }

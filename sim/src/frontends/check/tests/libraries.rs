@@ -39,3 +39,14 @@ fn rails_stores_a_stale_write_on_a_new_connection_unless_the_lock_is_of_the_tran
     assert_eq!(killed("with-advisory-lock", "lock and data in one"), Level::Overlaps);
     assert_eq!(killed("pg_advisory_lock", "data on the lock's"), Level::Overlaps);
 }
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn only_the_keepalives_of_a_pooler_reach_the_clients_behind_it() {
+    let (lock, pooled) = ("pg_advisory_lock", "backend.pooler=session work=2s");
+    let of_server =
+        format!("{pooled} backend.tcp_keepalives_idle=10s backend.tcp_keepalives_interval=1s");
+    assert_cured(lock, &of_server, "holder-host-lost", Level::GetsStuck, "PgBouncer's keepalives");
+    assert_eq!(offered(lock, pooled, "keepalives"), None);
+    assert_eq!(offered(lock, "", "PgBouncer's keepalives"), None);
+}
