@@ -120,6 +120,11 @@ impl Locks {
         })
     }
 
+    /// Returns the sessions that wait for a row.
+    pub fn queue_of_row(&self, name: &Name) -> impl Iterator<Item = ConnectionId> {
+        self.0.get(&(name.clone(), true)).into_iter().flat_map(|lock| lock.queue.iter().copied())
+    }
+
     /// Undoes one `pg_advisory_lock` of a session. Returns false if there is none.
     pub fn unlock(
         &mut self,

@@ -18,7 +18,7 @@ use self::replication::Standby;
 pub use self::replication::WAL_RETRIEVE_RETRY_INTERVAL;
 use self::sessions::Session;
 use self::tables::Tables;
-use super::protocol::Promote;
+use super::protocol::{Promote, STOCK_ROW};
 use crate::machine::{Boot, ConnectionId, Context, Input, Machine, NodeId, TimerId};
 use crate::note::Note;
 use crate::shop::Orders;
@@ -127,6 +127,12 @@ impl Server {
             if let Some(id) = session {
                 self.tables.apply(record);
                 self.end_transaction(id, context);
+                // Each waiting session follows the row to its new version, and that is a new wait.
+                if matches!(record, Record::Order { .. }) {
+                    for waiting in self.locks.queue_of_row(&STOCK_ROW) {
+                        self.start_lock_timeout(waiting, context);
+                    }
+                }
             }
         }
     }

@@ -1,5 +1,7 @@
 //! The entries of the catalogue behave as the real libraries do.
 
+use fencepost_models::note::Note;
+
 use super::*;
 
 fn case_level(lock: &str, settings: &str, case: &str) -> Level {
@@ -49,4 +51,21 @@ fn only_the_keepalives_of_a_pooler_reach_the_clients_behind_it() {
     assert_cured(lock, &of_server, "holder-host-lost", Level::GetsStuck, "PgBouncer's keepalives");
     assert_eq!(offered(lock, pooled, "keepalives"), None);
     assert_eq!(offered(lock, "", "PgBouncer's keepalives"), None);
+}
+
+#[test]
+fn a_wait_for_a_row_outlasts_its_lock_timeout_while_other_clients_update_the_row() {
+    let file = "title = 'Ten in a queue'\nduration = '5s'\n\
+                backend = { kind = 'postgresql', lock_timeout = '1s' }\n\
+                lock = { recipe = 'pg-row', stock_in = 'database' }\n\
+                shop = { stock = 100, buyers = 10, hold = '400ms' }";
+    let timeouts = |file: &str| {
+        let outcome = Scenario::from_toml("queue", file).unwrap().run(0).unwrap();
+        let notes = outcome.run.history.notes();
+        notes
+            .filter(|(.., it)| matches!(it, Note::PostgreSql { event: "lock-timeout", .. }))
+            .count()
+    };
+    assert_eq!(timeouts(file), 0);
+    assert!(timeouts(&file.replace("'database'", "'store'")) > 0, "no client changes the row");
 }
