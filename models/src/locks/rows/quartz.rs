@@ -6,6 +6,8 @@
 //! * **Check-in**: each node writes the time of its own wall clock at intervals. It also looks for nodes whose time is
 //!   older than one interval and [`QuartzSettings::GRACE`], and unblocks their triggers. Such a node is not told, and
 //!   its job runs on.
+//! * **An outage of the database**: a node allows the others the time since its own last check-in. A failed query counts
+//!   as one, so the first node that is back declares the others failed.
 //! * **No answer**: a node waits for as long as its connection is open. Then it asks again.
 //! * **Release**: the end of a job unblocks the trigger, even if the job runs on another node by now.
 //!
@@ -28,6 +30,10 @@ use crate::time::Wall;
 /// The wait before a check-in that is overdue. Source: `ClusterManager.run`.
 const OVERDUE: Duration = Duration::from_millis(100);
 
+/// An error within this time counts from the start of its attempt. Simulated nodes start in the same instant and real
+/// ones do not, so one round trip would otherwise decide whether a node has failed.
+const AT_ONCE: Duration = Duration::from_millis(100);
+
 /// The settings of a Quartz cluster and of its job.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -41,6 +47,9 @@ pub struct QuartzSettings {
     pub db_retry_interval: Duration,
     /// Whether the cluster repeats the run of a node that has failed.
     pub requests_recovery: bool,
+    /// Whether the pool tests a connection before it lends it, as HikariCP does. A check-in then fails before its query.
+    /// Quartz's default pool, c3p0, lends broken connections.
+    pub pool_validates: bool,
 }
 
 impl QuartzSettings {
@@ -59,6 +68,7 @@ impl Default for QuartzSettings {
             // `JobStoreSupport.dbRetryInterval`.
             db_retry_interval: Duration::from_secs(15),
             requests_recovery: false,
+            pool_validates: false,
         }
     }
 }
@@ -220,6 +230,10 @@ impl Node {
             let reply = database.call(Operation::Quartz(step)).await;
             self.has_started.raise();
             let Ok(Reply::Removed(failed)) = reply else {
+                // The `catch` of `findFailedInstances`.
+                if !self.settings.pool_validates {
+                    last = now.max(host.wall() - AT_ONCE);
+                }
                 let rest = (last + checkin_interval).saturating_since(host.wall());
                 host.sleep(db_retry_interval.max(rest)).await;
                 continue;

@@ -48,8 +48,11 @@ impl Method for Quartz {
         // `StdSchedulerFactory` refuses less than a second.
         let idle = "how long a node without a trigger waits before it looks again (`idleWaitTime`)";
         keys.key("idle_wait", idle, Time::from(SECOND), &mut it.idle_wait);
-        let retry = "how long a node waits after an error of the database (`dbRetryInterval`)";
+        let retry =
+            "how long a node waits after an error of the database (`dbFailureRetryInterval`)";
         keys.key("db_retry_interval", retry, time(), &mut it.db_retry_interval);
+        let validates = "whether the pool tests a connection before it lends it, as HikariCP does";
+        keys.key("pool_validates", validates, Switch, &mut it.pool_validates);
         keys.key("name", "the name of the job", LOCK_NAME, &mut it.name);
     }
 

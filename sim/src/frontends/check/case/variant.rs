@@ -7,7 +7,7 @@ use fencepost_faults::{Action, Fault, Groups, Start, Trigger};
 use super::CaseName;
 use crate::check::probe::{Probe, fault};
 use crate::check::times::{self, about, millis};
-use crate::scenario::{Backend, Shop};
+use crate::scenario::{Backend, Recipe, Shop};
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -156,10 +156,24 @@ impl Servers<'_> {
                     if has_replicas { self.backend.server_names() } else { self.probe.quorum() };
                 let is_busy = self.probe.rival_waits();
                 let down = |length| Variant { is_busy, ..self.down(&group, true, length) };
-                [lease + lease / 2, 2 * lease + 10 * SECOND].map(down).to_vec()
+                let mut all = [lease + lease / 2, 2 * lease + 10 * SECOND].map(down).to_vec();
+                // The node that is back first judges the others.
+                if matches!(self.probe.scenario.lock, Recipe::Quartz(_)) {
+                    all.push(self.with_slow_holder(down(2 * lease + 10 * SECOND)));
+                }
+                all
             }
             _ => Vec::new(),
         }
+    }
+
+    /// Lets each request of the holder take longer during an outage, so that a rival is back before it.
+    fn with_slow_holder(&self, mut outage: Variant) -> Variant {
+        let groups =
+            Groups { one: vec![self.probe.holder.clone()], other: self.backend.server_names() };
+        let slow = Action::Delay { groups, by: Duration::from_millis(5) };
+        outage.faults.push(fault(outage.at, Some(outage.over - outage.at), slow));
+        outage
     }
 
     /// Returns the servers and Sentinels besides the master.

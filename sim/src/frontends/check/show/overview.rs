@@ -71,8 +71,8 @@ impl Overview {
     pub fn to_markdown(&self) -> String {
         let mut page = format!(
             "<!-- Written by `fencepost check --all`. -->\n# The lock report\n\n\
-             All locks have their library's defaults. `fencepost check NAME` shows the details of a lock, and what \
-             would help. [Is my lock safe?](check.md) explains the margins, the cases and the levels.\n\n\
+             Each lock has its library's defaults, once it is set up for these servers: Quartz, for example, needs \
+             `isClustered=true`. `fencepost check NAME` shows the details of a lock, and what would help. [Is my lock safe?](check.md) explains the margins, the cases and the levels.\n\n\
              * A margin is the smallest fault that gives two holders or loses data. `none` holds up to 10 min or two \
              leases, whichever is longer.\n\
              * Each cell has the worse result of a short and a long hold. A case that no cell names holds.\n\

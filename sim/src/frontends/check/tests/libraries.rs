@@ -69,3 +69,26 @@ fn a_wait_for_a_row_outlasts_its_lock_timeout_while_other_clients_update_the_row
     assert_eq!(timeouts(file), 0);
     assert!(timeouts(&file.replace("'database'", "'store'")) > 0, "no client changes the row");
 }
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn quartz_starts_a_running_job_again_after_a_long_outage_of_its_database() {
+    for work in ["work=60s", "work=61s", "work=2m"] {
+        assert_cured("quartz", work, "long-outage", Level::LosesData, "HikariCP");
+    }
+    let outage =
+        Scenario::from_toml("outage", include_str!("../../../../seeds/quartz-outage.toml"))
+            .unwrap();
+    let twice = |scenario: &Scenario| {
+        let has_two = |seed: &u64| scenario.run(*seed).unwrap().verdict.first(TwoHolders).is_some();
+        (0..24).filter(has_two).count()
+    };
+    // Real clusters: 8 of 12, and none after an outage of 5 s.
+    assert!((8..=20).contains(&twice(&outage)), "{}", twice(&outage));
+    assert_eq!(twice(&outage.but(|s| s.faults[0].length = Some(Duration::from_secs(5)))), 0);
+}
+
+#[test]
+fn quartz_without_a_cluster_has_no_lock() {
+    assert_eq!(case_level("quartz", "isClustered=false", "no-fault"), Level::LosesData);
+}
