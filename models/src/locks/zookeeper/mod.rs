@@ -170,6 +170,7 @@ impl Session {
             lock: settings.path.clone(),
             standing: standing.clone(),
             on_disconnect: settings.on_disconnect,
+            ignores_end: end.is_ignored,
         };
         host.spawn_daemon(guard.watch_over(client.listen()));
         Self { client, standing }
@@ -182,6 +183,7 @@ struct Guard {
     lock: Name,
     standing: Standing,
     on_disconnect: OnDisconnect,
+    ignores_end: bool,
 }
 
 impl Guard {
@@ -193,6 +195,7 @@ impl Guard {
                 {
                     self.lose("disconnected");
                 }
+                Event::State(KeeperState::Expired) if self.ignores_end => return,
                 Event::State(KeeperState::Expired) => return self.lose("session expired"),
                 Event::State(_) | Event::Watch(_) => {}
             }

@@ -64,10 +64,12 @@ pub(super) async fn run(
     };
     while state.borrow().is_alive() {
         let Some((server, wait)) = servers.next() else { return };
-        if !wait.is_zero() {
-            host.sleep(wait).await;
+        match end.max_reconnect_wait {
+            _ if wait.is_zero() => {}
+            Some(most) => servers.back_off(&host, most).await,
+            None => host.sleep(wait).await,
         }
-        if !is_first {
+        if !is_first && end.max_reconnect_wait.is_none() {
             host.work(Duration::ZERO..=MAX_RECONNECT_WAIT).await;
         }
         if is_over(heard) {

@@ -14,15 +14,20 @@ pub(super) struct Servers {
     current: Option<usize>,
     /// The one that was connected to last: when it is that one's turn again, all have been tried.
     last: Option<usize>,
+    /// The next wait of a client that backs off, before its jitter.
+    backoff: Duration,
 }
 
 impl Servers {
     /// How long to wait when all have been tried. Source: `ClientCnxn.java`, `hostProvider.next(1000)`.
     const SPIN_DELAY: Duration = Duration::from_secs(1);
 
+    /// Source: kazoo 2.11.0, `client.py`, `_RETRY_COMPAT_DEFAULTS`.
+    const FIRST_BACKOFF: Duration = Duration::from_millis(100);
+
     pub(super) fn new(host: &Host, mut nodes: Vec<NodeId>) -> Self {
         host.random(|random| random.shuffle(&mut nodes));
-        Self { nodes, current: None, last: None }
+        Self { nodes, current: None, last: None, backoff: Self::FIRST_BACKOFF }
     }
 
     /// How many there are.
@@ -39,8 +44,19 @@ impl Servers {
         Some((*self.nodes.get(next)?, wait))
     }
 
+    /// Waits after a round of the servers, and doubles that time for the next one. Source: kazoo 2.11.0, `retry.py`,
+    /// `KazooRetry`, with its jitter of 40 %.
+    pub(super) async fn back_off(&mut self, host: &Host, most: Duration) {
+        let began = host.mono();
+        host.work(self.backoff / 5 * 3..=self.backoff / 5 * 7).await;
+        // A pause of the process does not count.
+        let waited = host.mono().saturating_since(began).min(self.backoff / 5 * 7);
+        self.backoff = most.min(2 * waited);
+    }
+
     /// It has taken the client.
     pub(super) const fn connected(&mut self) {
         self.last = self.current;
+        self.backoff = Self::FIRST_BACKOFF;
     }
 }

@@ -14,11 +14,16 @@ pub struct SessionEnd {
     /// The time from `SUSPENDED` to `LOST` in Curator, in per cent of the session timeout: 1 to 100.
     /// Source: `CuratorFrameworkFactory.Builder`, `simulatedSessionExpirationPercent`.
     pub curator_percent: u32,
+    /// The longest wait of a client that doubles its wait after each round of the servers, as kazoo does. It can
+    /// outlast the session. `None` is the Java client, which waits for a second or two.
+    pub max_reconnect_wait: Option<Duration>,
+    /// Whether the holder of a `WriteLock` works on after its client has learned that the session is over.
+    pub is_ignored: bool,
 }
 
 impl Default for SessionEnd {
     fn default() -> Self {
-        Self { by_client: None, curator_percent: 100 }
+        Self { by_client: None, curator_percent: 100, max_reconnect_wait: None, is_ignored: false }
     }
 }
 

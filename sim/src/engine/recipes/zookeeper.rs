@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use fencepost_faults::toml::{Keys, Maybe, OneOf, Switch, Text, Value};
+use fencepost_faults::toml::{Keys, Maybe, OneOf, Switch, Text, Time, Value};
 use fencepost_models::locks::zookeeper::{
     Leftover, OnDisconnect, Token, Watching, WriteLock, ZooKeeperLockSettings,
 };
@@ -18,7 +18,10 @@ use super::client::{Client, second};
 use super::compared::{Compared, LEASE};
 use super::method::Method;
 use crate::backends::{Backend, Servers, TIMEOUT, ZooKeeper as Ensemble};
-use crate::keys::{read_name, write_name};
+use crate::keys::{MILLISECOND, read_name, write_name};
+
+/// No run lasts through a longer wait.
+const LONGEST_RECONNECT_WAIT: Duration = Duration::from_secs(24 * 3600);
 
 /// The recipe `zookeeper`.
 pub struct ZooKeeper;
@@ -113,6 +116,15 @@ impl Recipe {
             let ends = "whether the client ends its session after 4/3 of the timeout without contact; \
                         without this key, as the Java client of the backend's `version` does";
             keys.key("client_ends_session", ends, Maybe(Switch), &mut it.by_client);
+            let most = "the longest wait of a client that doubles its wait between reconnects from \
+                        100ms on, as kazoo does; without this key, it waits as the Java client does";
+            let time = Time::from(MILLISECOND).up_to(LONGEST_RECONNECT_WAIT);
+            keys.key("max_reconnect_wait", most, Maybe(time), &mut it.max_reconnect_wait);
+        }
+        if matches!(self, Self::ZooKeeper(_)) {
+            let ignores =
+                "whether a holder works on after its client has learned that the session is over";
+            keys.key("ignores_loss", ignores, Switch, &mut it.is_ignored);
         }
     }
 }

@@ -161,6 +161,11 @@ impl Servers<'_> {
                 if matches!(self.probe.scenario.lock, Recipe::Quartz(_)) {
                     all.push(self.with_slow_holder(down(2 * lease + 10 * SECOND)));
                 }
+                // A client that doubles its waits is late only if the outage ends just after one of its tries.
+                let most = self.probe.scenario.shop.lock_use.session_end.max_reconnect_wait;
+                if most.is_some_and(|most| most >= lease / 2) {
+                    all.extend((4..=9).map(|halves| down(lease / 2 * halves)));
+                }
                 all
             }
             _ => Vec::new(),

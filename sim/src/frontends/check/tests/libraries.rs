@@ -92,3 +92,9 @@ fn quartz_starts_a_running_job_again_after_a_long_outage_of_its_database() {
 fn quartz_without_a_cluster_has_no_lock() {
     assert_eq!(case_level("quartz", "isClustered=false", "no-fault"), Level::LosesData);
 }
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn kazoo_comes_back_after_its_session_when_an_outage_was_long() {
+    assert_cured("kazoo", "work=60s", "long-outage", Level::LosesData, "a reconnect");
+}
