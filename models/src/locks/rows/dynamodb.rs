@@ -4,6 +4,8 @@
 //! * **Contention**: the client reads the item after each refresh period. It overwrites an item whose version has stayed
 //!   the same for a whole lease on the client's monotonic clock. `acquireLock` gives up after one lease and one second.
 //!   The buyer calls it again, and the count begins anew.
+//! * **Without the wait** ([`DynamoDbLockSettings::skip_blocking_wait`]), each call reads the item once. The client
+//!   takes the lock of a dead holder only if it remembers the version from call to call.
 //! * **Renewal**: a thread gives the item a new version after each heartbeat period. It stops without a word to the
 //!   holder if the version is not the one that it knows, or if the lease is over.
 //! * **No answer**: the SDK sends the request again. If the first one had arrived, the condition of the second is false.
@@ -21,6 +23,7 @@ use super::{AWS_TIMEOUT, STOCK, Signal, new_id, remark, seconds, stop_holder};
 use crate::locks::standing::Standing;
 use crate::locks::{Grant, Lock, Lost};
 use crate::machine::NodeId;
+use crate::named::named;
 use crate::note::{Name, ReleaseOutcome};
 use crate::process::Host;
 use crate::rows::{Caller, Id, Item, NoAnswer, Retries};
@@ -31,6 +34,19 @@ const BUFFER: Duration = Duration::from_secs(1);
 
 /// Source: AWS SDK for Java 2, `DynamoDbRetryPolicy`.
 const RETRIES: Retries = Retries { most: 8, base: Duration::from_millis(25) };
+
+/// A release of the lock client.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum DynamoDbVersion {
+    /// 1.2.0 and earlier: a call that does not wait forgets the version that it has seen.
+    V1_2,
+    /// 1.3.0 and later: the client remembers it (`notMyLocks`).
+    #[default]
+    V1_3,
+}
+
+named!(DynamoDbVersion: "v1.2" => V1_2, "v1.3" => V1_3);
 
 /// The settings of a lock client.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -46,6 +62,9 @@ pub struct DynamoDbLockSettings {
     pub safe_time: Option<Duration>,
     /// How long the client waits for a connection or an answer.
     pub timeout: Duration,
+    /// Whether a call returns at once if the lock is taken.
+    pub skip_blocking_wait: bool,
+    pub version: DynamoDbVersion,
 }
 
 impl Default for DynamoDbLockSettings {
@@ -58,6 +77,8 @@ impl Default for DynamoDbLockSettings {
             refresh_period: BUFFER,
             safe_time: None,
             timeout: AWS_TIMEOUT,
+            skip_blocking_wait: false,
+            version: DynamoDbVersion::default(),
         }
     }
 }
@@ -79,6 +100,8 @@ pub struct DynamoDbLock {
     started: Mono,
     standing: Standing,
     held: Option<Rc<LockItem>>,
+    /// The item that the last call without a wait has seen, and since when.
+    remembered: Option<(Item, Mono)>,
 }
 
 /// What the holder, the heartbeats and the session monitor share.
@@ -103,11 +126,19 @@ impl DynamoDbLock {
             settings,
             standing: Standing::default(),
             held: None,
+            remembered: None,
         }
     }
 
     /// Source: `acquireLock`.
     async fn acquire_lock(&mut self, additional: Duration) -> Option<Grant> {
+        if self.settings.skip_blocking_wait {
+            let remembers = self.settings.version != DynamoDbVersion::V1_2;
+            let mut watched = self.remembered.filter(|_| remembers);
+            let grant = self.attempt(&mut watched).await;
+            self.remembered = watched;
+            return grant;
+        }
         let (began, mut watched) = (self.host.mono(), None);
         loop {
             if let Some(grant) = self.attempt(&mut watched).await {
@@ -218,6 +249,9 @@ impl Lock for DynamoDbLock {
         loop {
             if let Some(grant) = self.acquire_lock(BUFFER).await {
                 return grant;
+            }
+            if self.settings.skip_blocking_wait {
+                self.host.sleep(self.settings.refresh_period).await;
             }
         }
     }

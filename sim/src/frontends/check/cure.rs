@@ -176,6 +176,7 @@ mod tests {
             ("laravel-schedule", None, "job.every=1m"),
             ("python-redis-lock", None, "expire=60"),
             ("leaderlatch", None, "version=5.4.0"),
+            ("dynamodb", None, "version=1.2.0"),
             ("client-go", None, "lock.stops_after=9s"),
             ("django-pglock", None, "backend.pooler=transaction"),
             ("django-pglock", None, "backend.replicas=1"),

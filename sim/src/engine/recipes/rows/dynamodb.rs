@@ -3,8 +3,10 @@
 use std::time::Duration;
 
 use fencepost_faults::show;
-use fencepost_faults::toml::{Keys, Maybe, Table, Time};
-use fencepost_models::locks::rows::dynamodb::{DynamoDbLock, DynamoDbLockSettings};
+use fencepost_faults::toml::{Keys, Maybe, OneOf, Switch, Table, Time};
+use fencepost_models::locks::rows::dynamodb::{
+    DynamoDbLock, DynamoDbLockSettings, DynamoDbVersion,
+};
 use fencepost_models::machine::Boot;
 use fencepost_models::process::Process;
 
@@ -49,6 +51,12 @@ impl Method for DynamoDb {
         let safe = "after how long without a heartbeat a session monitor stops the holder \
                     (`safeTimeWithoutHeartbeat`); without this key, there is no monitor";
         keys.key("safe_time", safe, Maybe(time()), &mut it.safe_time);
+        let skip = "whether a call returns at once if the lock is taken (`shouldSkipBlockingWait`); \
+                    the buyer calls again after `refresh_period`";
+        keys.key("skip_blocking_wait", skip, Switch, &mut it.skip_blocking_wait);
+        let version = "the release of the lock client: before 1.3, calls that do not wait never take \
+                       the lock of a dead holder";
+        keys.key("version", version, OneOf("release", DynamoDbVersion::ALL), &mut it.version);
         keys.key("timeout", TIMEOUT, time(), &mut it.timeout);
         keys.key("key", "the partition key of the item", LOCK_NAME, &mut it.key);
     }
@@ -66,8 +74,12 @@ impl Method for DynamoDb {
         }
     }
 
-    fn misplaced(_: &DynamoDbLockSettings, backend: Option<&Backend>) -> Vec<String> {
-        misplaced_commit("DynamoDB", backend)
+    fn misplaced(it: &DynamoDbLockSettings, backend: Option<&Backend>) -> Vec<String> {
+        let mut misplaced = misplaced_commit("DynamoDB", backend);
+        if it.version != DynamoDbVersion::default() && !it.skip_blocking_wait {
+            misplaced.push("version: has no effect without `skip_blocking_wait`".to_owned());
+        }
+        misplaced
     }
 
     fn start(it: &DynamoDbLockSettings, boot: Boot, client: &Client, servers: &Servers) -> Process {

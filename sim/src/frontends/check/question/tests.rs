@@ -123,8 +123,9 @@ fn a_setting_that_would_do_nothing_or_cannot_be_read_is_refused_by_its_own_words
             "{refused}"
         );
     }
-    let refused = asked("dynamodb", &["shouldSkipBlockingWait=true"]).unwrap_err().to_string();
-    assert!(refused.contains("may never get the lock of a dead holder"), "{refused}");
+    let refused =
+        asked("dynamodb", &["holdLockOnServiceUnavailable=true"]).unwrap_err().to_string();
+    assert!(refused.contains("a lease that it has not renewed"), "{refused}");
 }
 
 #[test]

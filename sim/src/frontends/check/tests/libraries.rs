@@ -98,3 +98,10 @@ fn quartz_without_a_cluster_has_no_lock() {
 fn kazoo_comes_back_after_its_session_when_an_outage_was_long() {
     assert_cured("kazoo", "work=60s", "long-outage", Level::LosesData, "a reconnect");
 }
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn callers_of_dynamodb_that_do_not_wait_never_got_the_lock_of_a_dead_holder_before_1_3() {
+    let old = "shouldSkipBlockingWait=true version=1.2.0 work=2s";
+    assert_cured("dynamodb", old, "holder-killed", Level::GetsStuck, "lock client 1.3.0");
+}
