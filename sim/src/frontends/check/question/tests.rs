@@ -78,7 +78,7 @@ fn values_are_read_as_the_library_takes_them() {
         ("redis-py", "timeout=None", "lock.ttl=none"),
         ("redis-py", "blocking_timeout=None", "lock.ttl=none"),
         ("redis-py", "blocking_timeout=3", "lock.try_for=3s"),
-        ("laravel", "seconds=0", "lock.ttl=none"),
+        ("laravel", "seconds=0", "lock.lease=24h"),
         ("laravel-schedule", "withoutOverlapping=10", "lock.without_overlapping=10m"),
         ("redisson", "leaseTime=-1", "lock.watchdog_timeout=30s"),
         ("redisson", "lockWatchdogTimeout=10_000", "lock.watchdog_timeout=10s"),

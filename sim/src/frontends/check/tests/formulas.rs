@@ -32,6 +32,7 @@ fn tolerance(lock: &KnownLock, lease: u64) -> (u64, u64) {
         // A node counts as failed 7.5 s after its check-in was due. Another node looks once in each interval.
         ("quartz", _) => (lease, 7_500 + lease),
         ("litestream" | "terraform-s3", _) => (100, 1_100),
+        ("laravel", "rows") => (100, 300),
         _ => (lease / 100, lease / 100),
     }
 }

@@ -105,3 +105,13 @@ fn callers_of_dynamodb_that_do_not_wait_never_got_the_lock_of_a_dead_holder_befo
     let old = "shouldSkipBlockingWait=true version=1.2.0 work=2s";
     assert_cured("dynamodb", old, "holder-killed", Level::GetsStuck, "lock client 1.3.0");
 }
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_default_laravel_locks_in_the_database_by_the_clocks_of_its_clients() {
+    let report = answered("cache::lock", "", "seconds=10 work=2s", "");
+    assert_eq!((report.servers, level(&report.cases, "server-killed")), ("rows", Level::Holds));
+    let clock = report.margins.iter().find(|it| it.fault == "clock").unwrap();
+    assert!(clock.breaks_from().is_some_and(|it| (7_900..8_400).contains(&it)), "{clock:?}");
+    assert_eq!(question("cache::lock", "redis", "seconds=0").unwrap().scenario.lock.lease(), None);
+}
