@@ -18,6 +18,8 @@ pub struct LockUse {
     pub redisson: RedissonOptions,
     /// Whether an extension of a RedLock sets the key on a server that does not have it.
     pub set_nx_on_extend: bool,
+    /// Whether the holder of a RedLock still believes in it after the extensions have failed.
+    pub ignores_loss: bool,
     /// What a buyer does that has given up.
     pub without_lock: WithoutLock,
     /// When the write of an order takes effect.

@@ -2,7 +2,7 @@
 //!
 //! Some time before the validity is over, every node is asked for a new expiry. On a majority that gives a
 //! new validity, counted as at the grant. Otherwise it is tried again until the validity is over: then the
-//! client knows that it has lost the lock.
+//! client knows that it has lost the lock, unless its code does not look.
 //!
 //! An extension that sets missing keys can succeed after the end of the validity, because redsync's `Extend`
 //! does not look at the old one. So a client that wakes up too late tries that once.
@@ -65,6 +65,7 @@ pub(super) async fn keep(
     lease: Rc<Lease>,
     extend: Question,
     sets_missing_keys: bool,
+    ignores_loss: bool,
 ) {
     let is_lost = lease.while_held(async {
         loop {
@@ -84,7 +85,7 @@ pub(super) async fn keep(
             }
         }
     });
-    if is_lost.await.is_some() {
+    if is_lost.await.is_some() && !ignores_loss {
         let reason = "its validity is over, and no majority has extended it";
         host.note(Note::LockLost { lock: settings.key, hold: None, reason });
     }

@@ -108,6 +108,7 @@ pub struct Redlock {
     value: Bytes,
     delete_if_own: Script,
     set_nx_on_extend: bool,
+    ignores_loss: bool,
     /// The lease of the present hold, where it is extended.
     lease: Option<Rc<Lease>>,
 }
@@ -121,6 +122,7 @@ impl Redlock {
             value: Bytes::new(),
             delete_if_own: Script::new(DELETE_IF_OWN),
             set_nx_on_extend: false,
+            ignores_loss: false,
             lease: None,
             host,
             settings,
@@ -135,6 +137,16 @@ impl Redlock {
     #[must_use]
     pub const fn with_set_nx_on_extend(mut self, sets: bool) -> Self {
         self.set_nx_on_extend = sets;
+        self
+    }
+
+    /// Sets whether the holder still believes in its lock after the extensions have failed.
+    ///
+    /// Source: RedLock.net 2.3.2, `RedLock.cs`, which only changes a property then.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn ignoring_loss(mut self, ignores: bool) -> Self {
+        self.ignores_loss = ignores;
         self
     }
 
@@ -184,6 +196,7 @@ impl Redlock {
             Rc::clone(&lease),
             Question::Script(call),
             self.set_nx_on_extend,
+            self.ignores_loss,
         );
         self.lease = Some(lease);
         self.host.spawn(keep);

@@ -40,6 +40,9 @@ impl Recipe {
             Self::Redlock(_) => {
                 let sets = "whether an extension sets a key that is gone (`WithSetNXOnExtend`)";
                 keys.key("set_nx_on_extend", sets, Switch, &mut lock_use.set_nx_on_extend);
+                let ignores =
+                    "whether a holder still believes in its lock after the extensions have failed";
+                keys.key("ignores_loss", ignores, Switch, &mut lock_use.ignores_loss);
             }
             _ => {}
         }
@@ -71,6 +74,9 @@ impl Recipe {
         match self {
             Self::Redlock(it) if lock_use.set_nx_on_extend && !it.extend => {
                 Some("set_nx_on_extend: has no effect without `extend`".to_owned())
+            }
+            Self::Redlock(it) if lock_use.ignores_loss && !it.extend => {
+                Some("ignores_loss: has no effect without `extend`".to_owned())
             }
             Self::RedissonMulti(it) if it.lock.lease.is_none() => (lock_use.redisson.lease_unit
                 != LockUse::default().redisson.lease_unit)

@@ -131,9 +131,11 @@ impl Method for Redlock {
 
     fn start(it: &RedlockSettings, boot: Boot, client: &Client, servers: &Servers) -> Process {
         let (nodes, settings) = (servers.nodes.clone(), it.clone());
-        let sets = client.lock_use.set_nx_on_extend;
+        let (sets, ignores) = (client.lock_use.set_nx_on_extend, client.lock_use.ignores_loss);
         client.buys_under(boot, move |host| {
-            Lock::new(host.clone(), &nodes, settings.clone()).with_set_nx_on_extend(sets)
+            Lock::new(host.clone(), &nodes, settings.clone())
+                .with_set_nx_on_extend(sets)
+                .ignoring_loss(ignores)
         })
     }
 

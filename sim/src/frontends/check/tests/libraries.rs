@@ -115,3 +115,21 @@ fn a_default_laravel_locks_in_the_database_by_the_clocks_of_its_clients() {
     assert!(clock.breaks_from().is_some_and(|it| (7_900..8_400).contains(&it)), "{clock:?}");
     assert_eq!(question("cache::lock", "redis", "seconds=0").unwrap().scenario.lock.lease(), None);
 }
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_holder_that_is_not_told_of_its_loss_is_one_of_two_on_several_servers_too() {
+    for (lock, lease) in [("redlock.net", "expiryTime=4s"), ("distributedlock.redis", "Expiry=4s")]
+    {
+        let report = answered(lock, "", &format!("{lease} work=10s"), "");
+        let cut = report.margins.iter().find(|it| it.fault == "cut").unwrap();
+        assert!(cut.two_holders_ms.is_some_and(|it| it < 5_000), "{lock}: {cut:?}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn aioredlock_extends_its_lease_and_pottery_does_not() {
+    assert_eq!(case_level("aioredlock", "work=12s", "no-fault"), Level::Holds);
+    assert_eq!(case_level("pottery", "work=12s", "no-fault"), Level::LosesData);
+}
