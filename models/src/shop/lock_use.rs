@@ -20,6 +20,8 @@ pub struct LockUse {
     pub set_nx_on_extend: bool,
     /// Whether the holder of a RedLock still believes in it after the extensions have failed.
     pub ignores_loss: bool,
+    /// The lease with which `set-nx` takes its key, before a second step sets the real one.
+    pub initial_ttl: Option<Duration>,
     /// What a buyer does that has given up.
     pub without_lock: WithoutLock,
     /// When the write of an order takes effect.

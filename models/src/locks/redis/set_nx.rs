@@ -11,13 +11,17 @@
 //!   This makes a pause or a slow write dangerous.
 //! * **No expiry**: with [`RedisLockSettings::NO_EXPIRY`], the script leaves out `PX`. A holder that
 //!   dies then keeps the lock for ever, and so does a try whose answer was lost.
+//! * **Two steps**: with an initial lease, the client sets the key with that one. A second script then sets
+//!   the real lease if the key is still the client's. Source: symfony/lock 7.1, `Lock::acquire`, `RedisStore`.
 //!
 //! Source: redis.io, "Distributed Locks with Redis", section "Correct Implementation with a Single
 //! Instance". The structure of the client follows redis-py's `redis/lock.py`.
 
+use std::time::Duration;
+
 use bytes::Bytes;
 
-use super::{Contender, RedisLockSettings};
+use super::{Contender, RedisLockSettings, Renewal, Renewed};
 use crate::locks::{Grant, Lock, Origin};
 use crate::note::{Name, ReleaseOutcome};
 use crate::process::Host;
@@ -44,6 +48,8 @@ pub struct SetNx {
     /// `None` for a key without an expiry.
     ttl_ms: Option<Bytes>,
     acquire: Script,
+    /// The lease that a second step sets, if the first one sets another.
+    final_ttl_ms: Option<Bytes>,
 }
 
 impl SetNx {
@@ -55,7 +61,26 @@ impl SetNx {
             ttl_ms,
             contender: Contender::new(host, address.into(), settings),
             acquire: Script::new(acquire),
+            final_ttl_ms: None,
         }
+    }
+
+    /// Makes the client take the key with this lease first. It has no effect on a lock without an expiry.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_initial_ttl(mut self, initial: Option<Duration>) -> Self {
+        if let Some(initial) = initial.filter(|_| self.ttl_ms.is_some()) {
+            self.final_ttl_ms = self.ttl_ms.replace(Bytes::from(initial.as_millis().to_string()));
+        }
+        self
+    }
+
+    /// Takes the second step, if there is one. Returns whether the client may use its grant.
+    async fn set_final_ttl(&mut self) -> bool {
+        let Some(ttl_ms) = self.final_ttl_ms.clone() else { return true };
+        let Contender { key, value, client, host, .. } = &mut self.contender;
+        let renewed = Renewed { key: key.clone(), value: value.clone(), ttl_ms };
+        matches!(renewed.renew(client, host, Renewal::Compares).await, Ok(true))
     }
 
     /// The script that tries to acquire, with a new value.
@@ -79,10 +104,18 @@ impl Lock for SetNx {
     async fn acquire(&mut self) -> Grant {
         let mut attempt = self.attempt();
         loop {
-            let asked_at = self.contender.host.mono();
+            let mut asked_at = self.contender.host.mono();
             match self.contender.client.run(&attempt).await {
                 Ok(Reply::Int(token)) => {
                     let origin = Origin::Message(self.contender.host.last_taken());
+                    if self.final_ttl_ms.is_some() {
+                        asked_at = self.contender.host.mono();
+                    }
+                    if !self.set_final_ttl().await {
+                        attempt = self.attempt();
+                        self.contender.wait().await;
+                        continue;
+                    }
                     if self.contender.is_replicated().await {
                         let lease = self.contender.settings.lease();
                         let valid_until = lease.map(|lease| asked_at + lease);

@@ -1,4 +1,4 @@
-//! The keys of `[lock]` that the settings of Redisson's locks and of RedLock have no field for. Programs
+//! The keys of `[lock]` that the settings of Redisson's locks, RedLock and `set-nx` have no field for. Programs
 //! may name all fields of these settings, so the values are part of [`LockUse`].
 
 use fencepost_faults::show;
@@ -7,6 +7,7 @@ use fencepost_models::locks::redisson::{FencedCall, LeaseUnit};
 use fencepost_models::shop::LockUse;
 
 use super::Recipe;
+use super::redis::MILLISECONDS_OF_PX;
 use crate::keys::{MAX_RETRIES, MILLISECOND};
 
 /// Whether an `RFencedLock` ignores its lease. A caller with a time limit needs `tryLockAndGetToken`.
@@ -36,6 +37,12 @@ impl Recipe {
                 let unit = "the unit in `lock(lease, unit)`; with `seconds`, each failed round \
                             multiplies `lease` by 1,000";
                 keys.key("lease_unit", unit, OneOf("unit", LeaseUnit::ALL), &mut it.lease_unit);
+            }
+            Self::SetNx(_) => {
+                let initial = "the lease with which a client takes the key, before a second script sets \
+                               `ttl` (Symfony's `initialTtl`); without this key, there is one step";
+                let time = Maybe(Time::whole(&MILLISECONDS_OF_PX));
+                keys.key("initial_ttl", initial, time, &mut lock_use.initial_ttl);
             }
             Self::Redlock(_) => {
                 let sets = "whether an extension sets a key that is gone (`WithSetNXOnExtend`)";
@@ -72,6 +79,9 @@ impl Recipe {
     /// Describes an option that has no effect.
     pub(crate) fn misplaced_option(&self, lock_use: &LockUse) -> Option<String> {
         match self {
+            Self::SetNx(it) if lock_use.initial_ttl.is_some() && it.lease().is_none() => {
+                Some("initial_ttl: has no effect on a lock without an expiry".to_owned())
+            }
             Self::Redlock(it) if lock_use.set_nx_on_extend && !it.extend => {
                 Some("set_nx_on_extend: has no effect without `extend`".to_owned())
             }

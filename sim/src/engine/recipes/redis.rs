@@ -55,7 +55,7 @@ pub struct SetnxExpire;
 
 /// What they have in common.
 macro_rules! polls_a_key {
-    ($recipe:ident, $name:literal, $lock:ident, $ttl:expr, $compared:expr) => {
+    ($recipe:ident, $name:literal, $lock:ident $(. $with:ident($option:ident))?, $ttl:expr, $compared:expr) => {
         impl $recipe {
             pub const fn lease(it: &RedisLockSettings) -> Option<Duration> {
                 it.lease()
@@ -92,9 +92,10 @@ macro_rules! polls_a_key {
                 servers: &Servers,
             ) -> Process {
                 let address = servers.address.clone();
+                $(let $option = client.lock_use.$option;)?
                 let second = RedisLockSettings { key: second(&it.key), ..it.clone() };
                 client.buys_under_one_or_two(boot, [it.clone(), second], move |host, it| {
-                    $lock::new(host.clone(), address.clone(), it.clone())
+                    $lock::new(host.clone(), address.clone(), it.clone())$(.$with($option))?
                 })
             }
 
@@ -105,7 +106,7 @@ macro_rules! polls_a_key {
     };
 }
 
-polls_a_key!(SetNx, "set-nx", SetNxLock, LEASE_OF_PX, {
+polls_a_key!(SetNx, "set-nx", SetNxLock.with_initial_ttl(initial_ttl), LEASE_OF_PX, {
     let row = |name, title, backend| Compared::new(name, title, Recipe::SetNx(key()), backend);
     let wait = RedisLockSettings { wait_replicas: 1, ..key() };
     let deadline = "SET NX PX, one Redis, no work after the lease";

@@ -133,3 +133,19 @@ fn aioredlock_extends_its_lease_and_pottery_does_not() {
     assert_eq!(case_level("aioredlock", "work=12s", "no-fault"), Level::Holds);
     assert_eq!(case_level("pottery", "work=12s", "no-fault"), Level::LosesData);
 }
+
+#[test]
+fn symfony_sets_the_lease_of_its_user_in_a_second_step() {
+    let scenario = question("symfony", "", "ttl=10").unwrap().scenario;
+    assert_eq!(scenario.lock.lease(), Some(Duration::from_secs(10)));
+    assert_eq!(scenario.shop.lock_use.initial_ttl, Some(Duration::from_secs(300)));
+    // A client that is paused between the steps loses its key, and finds that out.
+    let late = include_str!("../../../../seeds/symfony-initial-ttl-cure.toml")
+        .replace("kind = \"crash\"", "kind = \"pause\"\nfor = \"12s\"")
+        .replace("[shop]", "[shop]\nhold = \"5s\"");
+    let has_two = |file: &str| {
+        let outcome = Scenario::from_toml("late", file).unwrap().run(0).unwrap();
+        outcome.verdict.first(TwoHolders).is_some()
+    };
+    assert!(!has_two(&late) && has_two(&late.replace("initial_ttl = ", "# ")));
+}
