@@ -14,7 +14,7 @@ fn renewal_period(lock: &KnownLock, lease: u64) -> Option<u64> {
         ("redis-leader" | "redlock.net", _) => Some(lease / 2),
         ("distributedlock.redis", _) => Some(lease * 3 / 10),
         ("aioredlock", _) => Some(lease * 6 / 10),
-        ("rq", _) => Some(1_000),
+        ("rq" | "rq-2.10", _) => Some(1_000),
         ("client-go", _) => Some(2_000),
         ("resque-scheduler" | "dynamodb-lock-client", _) => Some(5_000),
         ("quartz", _) => Some(lease),

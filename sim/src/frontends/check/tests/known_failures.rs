@@ -57,7 +57,7 @@ fn each_failure_has_its_case_and_a_cure_that_repairs_it() {
         ),
         ("django-pglock", "", "backend.idle_session_timeout=10m work=30m", "no-fault", "no lock"),
         ("python-redis-lock", "", "expire=60 work=5m", "no-fault", "auto_renewal"),
-        ("rq", "", "", "server-killed", "Redis syncs"),
+        ("rq-2.10", "", "", "server-killed", "Redis syncs"),
         ("pottery", "", "", "server-killed", "Redis syncs"),
     ] {
         let report = check_of(lock, on, settings, "").run().unwrap();

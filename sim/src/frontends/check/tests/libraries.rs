@@ -149,3 +149,20 @@ fn symfony_sets_the_lease_of_its_user_in_a_second_step() {
     };
     assert!(!has_two(&late) && has_two(&late.replace("initial_ttl = ", "# ")));
 }
+
+#[test]
+fn each_name_leads_to_the_release_that_it_means() {
+    let rq = "lock.renewal=retakes lock.release=compares lock.on_lost=stops";
+    for (name, same, settings) in [
+        ("rq", "rq-2.10", rq),
+        ("aioredis", "redis-py", "socket_timeout=None retries=0"),
+        ("locktake", "set-nx", "lock.timeout=5s"),
+    ] {
+        let lock = |name, settings| question(name, "", settings).unwrap().scenario.lock;
+        assert_eq!(lock(name, ""), lock(same, settings), "{name}");
+    }
+    assert_eq!(
+        question("locktake", "", "version=redis-7.2").map(|it| it.has_token()).ok(),
+        Some(false)
+    );
+}
