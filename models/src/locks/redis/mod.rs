@@ -8,8 +8,8 @@
 //! **No answer** ends a call, like an exception in the original clients. The client drops the
 //! connection, waits as long as between two polls, and opens a new connection for the next try.
 //! There is no other back-off, so a client repeats a refused connection as often as a request for a
-//! taken lock. Each try after a lost answer uses a new value. Laravel does the same, because its
-//! locks create a value for each `acquire`. If the lost try has set the key, the key blocks the lock
+//! taken lock. Each try after a lost answer uses a new value. So does code that makes a new
+//! `Cache::lock` of Laravel for each try. If the lost try has set the key, the key blocks the lock
 //! until it expires. Only [`redis_py`] sends the same command again first.
 //!
 //! **Replicas** may lack a grant of their master. With `wait_replicas`, a client sends `WAIT` after

@@ -185,7 +185,8 @@ impl Check {
             margins: found.margins,
             cases: found.cases,
             random: found.random,
-            warnings: [warnings(scenario), unused.into_iter().collect()].concat(),
+            warnings: [warnings(scenario), self.question.warnings(), unused.into_iter().collect()]
+                .concat(),
             has_limits,
             failure: found.failure,
             worst: rates::worst(&troubles, scenario)?,

@@ -194,6 +194,12 @@ impl Question {
         again(origin)
     }
 
+    /// Returns a warning for each option that does not mean what its name suggests.
+    pub(super) fn warnings(&self) -> Vec<String> {
+        let options = Options { lock: self.lock.as_ref(), recipe: &self.origin.recipe };
+        self.origin.settings.iter().filter_map(|setting| options.warning(setting)).collect()
+    }
+
     /// Returns the longest time under the lock that the user has set.
     pub(super) fn hold(&self) -> Option<Duration> {
         times::users_hold(

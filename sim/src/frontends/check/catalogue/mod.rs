@@ -62,7 +62,10 @@ pub struct KnownLock {
     /// The keys that stand for an `option=value` with a meaning of its own.
     #[serde(default)]
     pub(super) values: BTreeMap<String, Vec<String>>,
-    /// What a fixed option is known to break.
+    /// The keys that an option sets beside its own.
+    #[serde(default)]
+    pub(super) beside: BTreeMap<String, Vec<String>>,
+    /// What a user has to know who sets an option: the reason for a refusal if it is fixed, or else a warning.
     #[serde(default)]
     pub(super) dangers: BTreeMap<String, String>,
 }
@@ -240,6 +243,7 @@ fn recipe(name: &str, on: Option<&Backend>) -> Option<Result<Found, UnknownLock>
         used_for: UsedFor::default(),
         units: BTreeMap::new(),
         values: BTreeMap::new(),
+        beside: BTreeMap::new(),
         dangers: BTreeMap::new(),
     };
     let servers = on.map_or("", Backend::as_str);

@@ -83,7 +83,16 @@ impl Options<'_> {
             None => unknown,
         })?;
         let value = self.value(&option, &key, value, &plain).map_err(refused)?;
-        Ok(vec![change(&key, value.as_deref())])
+        let beside = self.lock.and_then(|lock| lock.beside.get(&option)).into_iter().flatten();
+        let beside = beside.filter_map(|setting| setting.split_once('='));
+        let beside = beside.map(|(key, value)| change(key, Some(value)));
+        Ok(beside.chain([change(&key, value.as_deref())]).collect())
+    }
+
+    /// Returns the catalogue's warning about the option of a `NAME=VALUE`.
+    pub fn warning(&self, typed: &str) -> Option<String> {
+        let (option, _) = self.key(typed.split_once('=')?.0.trim()).ok()?;
+        Some(format!("{option}: {}", self.lock?.dangers.get(&option)?))
     }
 
     /// The option and the value of each entry of the catalogue's `values`, with its keys.

@@ -42,7 +42,7 @@ fn wrong_options_say_which_there_are() {
     assert!(
         matches!(&refused, NoQuestion::Option { similar: Some(name), .. } if name == "timeout")
     );
-    let known = "blocking_timeout, replace_ttl, retries, sleep, socket_timeout, timeout, lease, work, clients, version, blocking";
+    let known = "blocking_timeout, replace_ttl, retries, retry, sleep, socket_timeout, timeout, lease, work, clients, version, blocking";
     let said =
         format!("`redis-py` has no option `timeot` that fencepost can set (it has: {known})");
     assert_eq!(refused.to_string(), said);

@@ -166,3 +166,32 @@ fn each_name_leads_to_the_release_that_it_means() {
         Some(false)
     );
 }
+
+#[test]
+fn an_option_that_does_not_mean_what_its_name_suggests_has_a_warning() {
+    let warnings = |lock, settings| question(lock, "", settings).unwrap().warnings().len();
+    for (lock, warned, quiet) in [
+        ("kazoo", "timeout=5", "lease=5s"),
+        ("quartz", "dbRetryInterval=1000", "dbFailureRetryInterval=1000"),
+        ("terraform", "max_retries=5", "lock.retries=4"),
+    ] {
+        assert_eq!((warnings(lock, warned), warnings(lock, quiet)), (1, 0), "{lock}");
+    }
+}
+
+#[test]
+fn defaults_and_options_are_those_of_the_libraries() {
+    for (lock, on, typed, same) in [
+        ("terraform", "", "", "lock.retries=4"),
+        ("spring-integration", "", "", "lock.timeout=60s"),
+        ("shedlock", "redis", "", "lock.timeout=60s"),
+        ("redislock", "", "", "lock.timeout=5s lock.release_retries=3"),
+        ("redis-py", "", "retry=3", "lock.retries=3"),
+        ("redsync", "redis", "WithRetryDelay=1s", "lock.poll=1s lock.poll_jitter=0s"),
+        ("redlock.net", "", "expiryTime=10s", "lock.extend_before=4900ms lock.ttl=10s"),
+        ("with-advisory-lock", "", "timeout_seconds=0", "lock.try_for=0s"),
+    ] {
+        let scenario = |settings| question(lock, on, settings).unwrap().scenario;
+        assert_eq!(scenario(typed), scenario(same), "{lock} {typed}");
+    }
+}
