@@ -183,6 +183,7 @@ fn an_option_that_does_not_mean_what_its_name_suggests_has_a_warning() {
 fn defaults_and_options_are_those_of_the_libraries() {
     for (lock, on, typed, same) in [
         ("terraform", "", "", "lock.retries=4"),
+        ("resque-scheduler", "", "", "lock.renewal=retakes"),
         ("spring-integration", "", "", "lock.timeout=60s"),
         ("shedlock", "redis", "", "lock.timeout=60s"),
         ("redislock", "", "", "lock.timeout=5s lock.release_retries=3"),
