@@ -1,4 +1,4 @@
-//! The keys of `[lock]` that the settings of Redisson's locks and of RedLock have no field for. Programs
+//! The keys of `[lock]` that the settings of Redisson's locks, RedLock and `set-nx` have no field for. Programs
 //! may name all fields of these settings, so the values are part of [`LockUse`].
 
 use fencepost_faults::show;
@@ -7,6 +7,7 @@ use fencepost_models::locks::redisson::{FencedCall, LeaseUnit};
 use fencepost_models::shop::LockUse;
 
 use super::Recipe;
+use super::redis::MILLISECONDS_OF_PX;
 use crate::keys::{MAX_RETRIES, MILLISECOND};
 
 /// Whether an `RFencedLock` ignores its lease. A caller with a time limit needs `tryLockAndGetToken`.
@@ -37,9 +38,18 @@ impl Recipe {
                             multiplies `lease` by 1,000";
                 keys.key("lease_unit", unit, OneOf("unit", LeaseUnit::ALL), &mut it.lease_unit);
             }
+            Self::SetNx(_) => {
+                let initial = "the lease with which a client takes the key, before a second script sets \
+                               `ttl` (Symfony's `initialTtl`); without this key, there is one step";
+                let time = Maybe(Time::whole(&MILLISECONDS_OF_PX));
+                keys.key("initial_ttl", initial, time, &mut lock_use.initial_ttl);
+            }
             Self::Redlock(_) => {
                 let sets = "whether an extension sets a key that is gone (`WithSetNXOnExtend`)";
                 keys.key("set_nx_on_extend", sets, Switch, &mut lock_use.set_nx_on_extend);
+                let ignores =
+                    "whether a holder still believes in its lock after the extensions have failed";
+                keys.key("ignores_loss", ignores, Switch, &mut lock_use.ignores_loss);
             }
             _ => {}
         }
@@ -69,8 +79,14 @@ impl Recipe {
     /// Describes an option that has no effect.
     pub(crate) fn misplaced_option(&self, lock_use: &LockUse) -> Option<String> {
         match self {
+            Self::SetNx(it) if lock_use.initial_ttl.is_some() && it.lease().is_none() => {
+                Some("initial_ttl: has no effect on a lock without an expiry".to_owned())
+            }
             Self::Redlock(it) if lock_use.set_nx_on_extend && !it.extend => {
                 Some("set_nx_on_extend: has no effect without `extend`".to_owned())
+            }
+            Self::Redlock(it) if lock_use.ignores_loss && !it.extend => {
+                Some("ignores_loss: has no effect without `extend`".to_owned())
             }
             Self::RedissonMulti(it) if it.lock.lease.is_none() => (lock_use.redisson.lease_unit
                 != LockUse::default().redisson.lease_unit)

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use fencepost_faults::toml::{Keys, Maybe, OneOf, Text, Time, Times};
+use fencepost_faults::toml::{Keys, Maybe, OneOf, Switch, Text, Time, Times};
 use fencepost_models::locks::postgresql::{PgLock, PgLockSettings, StockIn};
 use fencepost_models::machine::Boot;
 use fencepost_models::postgresql::{IfTaken, LockKind, PoolMode};
@@ -57,6 +57,12 @@ impl<const IS_ROW: bool> Method for Locks<IS_ROW> {
             let scope = "what the lock belongs to: the session (`pg_advisory_lock`) or the \
                          transaction (`pg_advisory_xact_lock`)";
             keys.key("scope", scope, OneOf("scope", SCOPES), &mut it.kind);
+            let ignores = "whether a client works as a holder after its locking statement has failed, \
+                           like `with pglock.advisory()` without a look at its value";
+            keys.key("ignores_failure", ignores, Switch, &mut it.ignores_failure);
+            let reconnects = "whether a write outside of a transaction opens a new connection if the \
+                              lock's is gone, as in Active Record 7.2";
+            keys.key("reconnects", reconnects, Switch, &mut it.reconnects);
         }
         let taken = "whether a statement waits for a lock that is taken, or returns at once";
         let ways = OneOf("way to ask", if IS_ROW { ROW } else { ADVISORY });
@@ -77,6 +83,13 @@ impl<const IS_ROW: bool> Method for Locks<IS_ROW> {
             write: write_name,
         };
         keys.key("name", "the name of the lock", name, &mut it.name);
+    }
+
+    fn misplaced(it: &PgLockSettings, _: Option<&Backend>) -> Vec<String> {
+        let is_idle = it.reconnects && it.stock_in == StockIn::Store;
+        Vec::from_iter(
+            is_idle.then(|| "reconnects: has no effect on a stock in the store".to_owned()),
+        )
     }
 
     fn start(it: &PgLockSettings, boot: Boot, client: &Client, servers: &Servers) -> Process {

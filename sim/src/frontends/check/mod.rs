@@ -187,7 +187,8 @@ impl Check {
             margins: found.margins,
             cases: found.cases,
             random: found.random,
-            warnings: [warnings(scenario), unused.into_iter().collect()].concat(),
+            warnings: [warnings(scenario), self.question.warnings(), unused.into_iter().collect()]
+                .concat(),
             has_limits,
             failure: found.failure,
             worst: rates::worst(&troubles, scenario)?,
@@ -308,6 +309,8 @@ fn warnings(scenario: &Scenario) -> Vec<String> {
     warnings.retain(|warning| !warning.starts_with("maxmemory_policy:"));
     // The catalogue sets the unit for a lease that the user may add.
     warnings.retain(|warning| warning != "lease_unit: has no effect without `lease`");
+    // And it says what Rails does with a stock that the user may move into the database.
+    warnings.retain(|warning| !warning.starts_with("reconnects:"));
     warnings
 }
 

@@ -42,7 +42,7 @@ fn wrong_options_say_which_there_are() {
     assert!(
         matches!(&refused, NoQuestion::Option { similar: Some(name), .. } if name == "timeout")
     );
-    let known = "blocking_timeout, replace_ttl, retries, sleep, socket_timeout, timeout, lease, work, clients, version, blocking";
+    let known = "blocking_timeout, replace_ttl, retries, retry, sleep, socket_timeout, timeout, lease, work, clients, version, blocking";
     let said =
         format!("`redis-py` has no option `timeot` that fencepost can set (it has: {known})");
     assert_eq!(refused.to_string(), said);
@@ -78,7 +78,7 @@ fn values_are_read_as_the_library_takes_them() {
         ("redis-py", "timeout=None", "lock.ttl=none"),
         ("redis-py", "blocking_timeout=None", "lock.ttl=none"),
         ("redis-py", "blocking_timeout=3", "lock.try_for=3s"),
-        ("laravel", "seconds=0", "lock.ttl=none"),
+        ("laravel", "seconds=0", "lock.lease=24h"),
         ("laravel-schedule", "withoutOverlapping=10", "lock.without_overlapping=10m"),
         ("redisson", "leaseTime=-1", "lock.watchdog_timeout=30s"),
         ("redisson", "lockWatchdogTimeout=10_000", "lock.watchdog_timeout=10s"),
@@ -123,8 +123,9 @@ fn a_setting_that_would_do_nothing_or_cannot_be_read_is_refused_by_its_own_words
             "{refused}"
         );
     }
-    let refused = asked("dynamodb", &["shouldSkipBlockingWait=true"]).unwrap_err().to_string();
-    assert!(refused.contains("may never get the lock of a dead holder"), "{refused}");
+    let refused =
+        asked("dynamodb", &["holdLockOnServiceUnavailable=true"]).unwrap_err().to_string();
+    assert!(refused.contains("a lease that it has not renewed"), "{refused}");
 }
 
 #[test]

@@ -13,7 +13,8 @@ fn renewal_period(lock: &KnownLock, lease: u64) -> Option<u64> {
         ("redis-semaphore" | "redis-semaphore-mutex", _) => Some(lease * 8 / 10),
         ("redis-leader" | "redlock.net", _) => Some(lease / 2),
         ("distributedlock.redis", _) => Some(lease * 3 / 10),
-        ("rq", _) => Some(1_000),
+        ("aioredlock", _) => Some(lease * 6 / 10),
+        ("rq" | "rq-2.10", _) => Some(1_000),
         ("client-go", _) => Some(2_000),
         ("resque-scheduler" | "dynamodb-lock-client", _) => Some(5_000),
         ("quartz", _) => Some(lease),
@@ -32,6 +33,7 @@ fn tolerance(lock: &KnownLock, lease: u64) -> (u64, u64) {
         // A node counts as failed 7.5 s after its check-in was due. Another node looks once in each interval.
         ("quartz", _) => (lease, 7_500 + lease),
         ("litestream" | "terraform-s3", _) => (100, 1_100),
+        ("laravel", "rows") => (100, 300),
         _ => (lease / 100, lease / 100),
     }
 }
