@@ -90,7 +90,14 @@ pub fn variants(case: CaseName, probe: &Probe) -> Vec<Variant> {
     let late = all.iter().filter(|_| !probe.rival_waits()).filter(is_held);
     let late: Vec<Variant> =
         late.map(|it| Variant { rivals: it.back, is_late: true, ..it.clone() }).collect();
-    all.extend(late);
+    // A cluster may notice the loss of a master half a time-out later. Until then it sends the rival to that master.
+    let is_cluster = matches!(probe.scenario.backend, Some(Backend::RedisCluster(_)));
+    let is_replaced =
+        matches!(case, CaseName::MasterDies | CaseName::ReplicaBehind | CaseName::MasterCutOff);
+    let later = late.iter().filter(|_| is_cluster && is_replaced);
+    let later = later.map(|it| Variant { rivals: it.back + (it.back - it.at) / 3, ..it.clone() });
+    let later: Vec<Variant> = later.filter(|it| it.is_busy || it.rivals < probe.write.at).collect();
+    all.extend(late.into_iter().chain(later));
     // Between two ticks of a job, all nodes may keep a connection to a server that has forgotten it.
     let restarts = matches!(case, CaseName::ServerKilled | CaseName::ServerPowerLoss);
     if restarts && !times::every(&probe.scenario).is_zero() {

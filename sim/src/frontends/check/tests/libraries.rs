@@ -196,3 +196,12 @@ fn defaults_and_options_are_those_of_the_libraries() {
         assert_eq!(scenario(typed), scenario(same), "{lock} {typed}");
     }
 }
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_long_time_out_hides_no_failover_of_a_cluster() {
+    let cases = answered("spring-integration", "cluster", "work=30s", "").cases;
+    for case in ["master-dies-replica-behind", "master-cut-off"] {
+        assert_eq!(level(&cases, case), Level::LosesData, "{case}");
+    }
+}
