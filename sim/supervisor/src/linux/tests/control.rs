@@ -62,3 +62,11 @@ fn a_missing_program_is_not_found() {
     let started = Bench::new(1).supervisor.start(&command, std::io::stderr().as_fd(), &[]);
     assert_eq!(started.unwrap_err().kind(), std::io::ErrorKind::NotFound);
 }
+
+#[test]
+fn a_file_has_the_real_time_beside_a_virtual_clock() {
+    let file = Scratch::new("file-time");
+    let printed = output(&shell(&format!(": > {0}; stat -c %Y {0}; date +%s", file.0)));
+    let real = std::os::unix::fs::MetadataExt::mtime(&fs::metadata(&file.0).unwrap());
+    assert_eq!(printed, format!("{real} {WALL_CLOCK}"));
+}
