@@ -11,7 +11,7 @@ use serde::Serialize;
 
 pub use self::all_limits::all_limits;
 pub use self::name::CaseName;
-pub use self::variant::RESTARTS;
+pub use self::variant::{RESTARTS, death};
 use self::variant::{Variant, variants};
 use super::cause::{cause, result};
 use super::probe::{Probe, holding, last_until, pace, time};

@@ -124,7 +124,7 @@ fn variant(probe: &Probe, at: Duration, length: Duration, faults: Vec<Fault>) ->
     }
 }
 
-fn death(is_process: bool, node: &str) -> Action {
+pub fn death(is_process: bool, node: &str) -> Action {
     let node = node.to_owned();
     if is_process { Action::Crash { node } } else { Action::PowerLoss { node } }
 }

@@ -7,7 +7,7 @@ use fencepost_models::note::Note;
 
 use super::probe::{Probe, Runs, Shot};
 use super::sizes::{Step, unrepeated};
-use crate::check::parts::{CaseName, RESTARTS, SizedFault, about, fault, millis, result};
+use crate::check::parts::{CaseName, RESTARTS, SizedFault, about, death, fault, millis, result};
 use crate::check::{Assumed, Case};
 use crate::judge::{self, HoldEnd, Level};
 use crate::scenario::Backend;
@@ -200,11 +200,6 @@ fn variants(name: CaseName, probe: &Probe, backend: &Backend, assumed: &Assumed)
         CaseName::AllLimits => all_limits(probe, assumed),
         _ => Vec::new(),
     }
-}
-
-fn death(is_process: bool, node: &str) -> Action {
-    let node = node.to_owned();
-    if is_process { Action::Crash { node } } else { Action::PowerLoss { node } }
 }
 
 /// The holder stays with the master, and the other copies with the servers that replace it.
