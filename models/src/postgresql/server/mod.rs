@@ -156,6 +156,7 @@ impl Server {
 
 impl Machine for Server {
     fn handle(&mut self, input: Input<'_>, context: &mut Context<'_>) {
+        self.end_overdue_sessions(context);
         match input {
             Input::Started if self.is_primary() => {
                 if let Some(stock) = self.cluster.stock.filter(|_| self.is_first_start) {

@@ -11,6 +11,7 @@ use crate::postgresql::event;
 use crate::postgresql::protocol::{
     Answer, Error, IfTaken, LockKind, Query, Reply, STOCK_ROW, Statement,
 };
+use crate::time::LocalClock;
 
 #[derive(Debug)]
 pub struct Session {
@@ -24,6 +25,8 @@ pub struct Session {
     /// Why the connection is gone. A session that waits does not look at its socket
     /// (`client_connection_check_interval = 0`).
     gone: Option<&'static str>,
+    /// When the session became idle, and its timeout. `None` without a timeout.
+    idle: Option<(LocalClock, Duration)>,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -62,6 +65,7 @@ impl Session {
             block: Block::None,
             changes: Changes::default(),
             gone: None,
+            idle: None,
         }
     }
 
@@ -230,7 +234,25 @@ impl Server {
             true => self.cluster.settings.idle_session_timeout,
             false => self.cluster.settings.idle_in_transaction_session_timeout,
         };
+        session.idle = (!timeout.is_zero()).then_some((context.clock, timeout));
         set_timeout(id, timeout, context);
+    }
+
+    /// Ends the idle sessions whose timeouts a step of the wall clock has used up. PostgreSQL keeps a timeout as a time on
+    /// that clock, and looks at it when the timer of an earlier timeout fires. The model looks at each input.
+    pub(super) fn end_overdue_sessions(&mut self, context: &mut Context<'_>) {
+        let now = context.clock;
+        let is_overdue = |session: &Session| {
+            session.idle.is_some_and(|(since, timeout)| {
+                now.mono < since.mono + timeout && now.wall > since.wall + timeout
+            })
+        };
+        let idle = self.sessions.iter().filter(|(_, it)| it.activity == Activity::Idle);
+        let overdue: Vec<_> = idle.filter(|(_, it)| is_overdue(it)).map(|(id, _)| *id).collect();
+        for id in overdue {
+            context.cancel_timer(TimerId(id.0));
+            self.time_out(id, context);
+        }
     }
 
     pub(super) fn time_out(&mut self, id: ConnectionId, context: &mut Context<'_>) {

@@ -30,6 +30,8 @@ pub struct PostgreSql {
     pub pool: PoolerSettings,
     /// The keepalives of the pooler, on the connections of its clients.
     pub pooler_keepalive: Keepalive,
+    /// `tcp_user_timeout` of the node that the clients connect to. Zero is off.
+    pub user_timeout: Duration,
 }
 
 impl PostgreSql {
@@ -45,6 +47,7 @@ impl PostgreSql {
             self.server.idle_session_timeout,
             self.keepalive.gives_up_after(),
             self.pooler_keepalive.gives_up_after(),
+            self.user_timeout,
         ];
         let (mut longest, mut rest) = (ZERO, timeouts.as_slice());
         while let [timeout, others @ ..] = rest {
@@ -63,17 +66,20 @@ impl PostgreSql {
         let mut nodes = next_nodes(world, names.len() as u16);
         let pooler = self.pooler.map(|mode| (nodes.remove(POOLER_PLACE), mode));
         let cluster = Cluster::new(&nodes, self.server, stock);
+        let (mut keepalive, mut pooler_keepalive) = (self.keepalive, self.pooler_keepalive);
+        let for_clients = if pooler.is_some() { &mut pooler_keepalive } else { &mut keepalive };
+        for_clients.user_timeout = self.user_timeout;
         for name in names {
             let node = world.next_node();
             if let Some((_, mode)) = pooler.filter(|(pooler, _)| *pooler == node) {
                 let (settings, nodes) = (self.pool, nodes.clone());
                 world.add_server(&name, move |_| Pooler::new(mode, settings, nodes.clone()));
-                world.set_keepalive(node, self.pooler_keepalive);
+                world.set_keepalive(node, pooler_keepalive);
             } else {
                 let cluster = cluster.clone();
                 world.add_server(&name, move |boot| Server::new(&boot, cluster.clone()));
                 world.set_failover(node, Promote.into());
-                world.set_keepalive(node, self.keepalive);
+                world.set_keepalive(node, keepalive);
             }
         }
         pooler.map_or(nodes, |(pooler, _)| vec![pooler])
@@ -138,7 +144,15 @@ impl System for Database {
     }
 
     fn keys(it: &mut PostgreSql, keys: &mut Keys<'_, '_>, _: u16) {
-        let PostgreSql { replicas, server, keepalive, pooler, pool, pooler_keepalive } = it;
+        let PostgreSql {
+            replicas,
+            server,
+            keepalive,
+            pooler,
+            pool,
+            pooler_keepalive,
+            user_timeout,
+        } = it;
         let counts = || 0..=PostgreSql::MAX_REPLICAS;
         keys.key("replicas", "how many standbys there are", counts(), replicas);
         let synchronous = "for how many standbys a commit waits (`synchronous_standby_names`)";
@@ -162,6 +176,8 @@ impl System for Database {
         keys.key("tcp_keepalives_interval", interval, KEEPALIVE, &mut keepalive.interval);
         let count = "after how many probes without an answer the kernel ends the connection";
         keys.key("tcp_keepalives_count", count, 1..=MOST_PROBES, &mut keepalive.count);
+        let unanswered = "how long data or probes to a client may stay without an answer; with a pooler, this is the pooler's setting; 0 is the kernel's default";
+        keys.key("tcp_user_timeout", unanswered, TIMEOUT, user_timeout);
 
         let mode = "whether clients connect through PgBouncer, and in which `pool_mode`";
         keys.key("pooler", mode, OneOf("pool mode", POOLERS), pooler);

@@ -25,10 +25,12 @@ pub struct Keepalive {
     pub interval: Duration,
     /// After how many probes without an answer the kernel gives up.
     pub count: u8,
+    /// `TCP_USER_TIMEOUT`: how long data or probes may stay without an answer. It takes the place of `count`. Zero is off.
+    pub user_timeout: Duration,
 }
 
 impl Keepalive {
-    /// Returns the silence after which the kernel gives up.
+    /// Returns the silence after which the kernel gives up, unless it has a `user_timeout`.
     pub const fn gives_up_after(&self) -> Duration {
         self.idle.saturating_add(self.interval.saturating_mul(self.count as u32))
     }
@@ -38,7 +40,8 @@ impl Default for Keepalive {
     /// Source: Linux, the sysctls `tcp_keepalive_time`, `tcp_keepalive_intvl` and
     /// `tcp_keepalive_probes`.
     fn default() -> Self {
-        Self { idle: Duration::from_secs(7200), interval: Duration::from_secs(75), count: 9 }
+        let (idle, interval) = (Duration::from_secs(7200), Duration::from_secs(75));
+        Self { idle, interval, count: 9, user_timeout: Duration::ZERO }
     }
 }
 
@@ -60,6 +63,11 @@ impl Keepalives {
     #[inline]
     pub fn are_used(&self) -> bool {
         !self.listeners.is_empty()
+    }
+
+    /// Returns how long one end lets its data wait for an acknowledgement, if it has such a limit.
+    pub fn user_timeout(&self, connection: ConnectionId, node: NodeId) -> Option<Duration> {
+        Some(self.ends.get(&(connection, node))?.times.user_timeout).filter(|it| !it.is_zero())
     }
 
     /// A connection is complete.
@@ -104,19 +112,24 @@ impl Network {
         let mut watch = self.keepalives.ends.remove(&(connection, node))?;
         let one = self.connections.get_mut(connection).filter(|it| it.end_of(node) == End::Open)?;
         let (peer, direction) = (one.peer_of(node), one.direction_from(node));
-        let (Keepalive { idle, interval, count }, now) = (watch.times, kernel.now);
+        let (Keepalive { idle, interval, count, user_timeout }, now) = (watch.times, kernel.now);
+        // Source: Linux, `net/ipv4/tcp_timer.c`, `tcp_keepalive_timer`.
+        let gives_up = match user_timeout {
+            Duration::ZERO => watch.unanswered >= count,
+            _ => watch.unanswered > 0 && now >= watch.heard + user_timeout,
+        };
         let is_cut = self.links.way(node, peer).is_cut() || self.links.way(peer, node).is_cut();
         let next = if one.stream_mut(direction).is_waiting() {
             // A kernel that retransmits sends no probes.
             now + idle
         } else if now < watch.heard + idle {
             watch.heard + idle
-        } else if watch.unanswered >= count {
+        } else if gives_up {
             self.send_reset(kernel, connection, peer);
             return self.end(kernel, connection, node, CloseReason::TimedOut);
         } else if is_cut || !self.hosts[usize::from(peer.0)].powered {
             hit_cuts(kernel, &self.links, &self.hosts, node, peer);
-            watch.unanswered += 1;
+            watch.unanswered = watch.unanswered.saturating_add(1);
             now + interval
         } else if one.end_of(peer) == End::Closed {
             return self.end(kernel, connection, node, CloseReason::Reset);

@@ -81,6 +81,12 @@ impl Stream {
         trouble.timeout()
     }
 
+    /// Returns how long the first segment has waited, when the timer of a retransmission fires.
+    pub fn waited(&self) -> Duration {
+        let attempts = self.trouble.as_ref().map_or(0, |trouble| trouble.attempts);
+        (0..=attempts.into()).map(timeout_after).sum()
+    }
+
     /// Returns whether the last retransmission has failed too.
     pub fn has_given_up(&self) -> bool {
         self.trouble.as_ref().is_some_and(|trouble| trouble.attempts == MAX_RETRANSMISSIONS)
@@ -228,10 +234,14 @@ impl Stream {
     }
 }
 
+fn timeout_after(attempts: u32) -> Duration {
+    (RETRANSMISSION_TIMEOUT * (1 << attempts.min(16))).min(MAX_RETRANSMISSION_TIMEOUT)
+}
+
 impl Trouble {
     /// The time until the next retransmission: doubled with each attempt, up to the kernel's limit.
     fn timeout(&self) -> Duration {
-        (RETRANSMISSION_TIMEOUT * (1 << self.attempts.min(16))).min(MAX_RETRANSMISSION_TIMEOUT)
+        timeout_after(self.attempts.into())
     }
 
     fn misses_one_before(&self, segment: Segment) -> bool {

@@ -188,13 +188,16 @@ impl Network {
         if !stream.is_waiting() {
             return None;
         }
-        if stream.has_given_up() {
+        let limit = self.keepalives.user_timeout(connection, from);
+        let left = limit.map(|limit| limit.saturating_sub(stream.waited()));
+        if stream.has_given_up() || left.is_some_and(|left| left.is_zero()) {
             let lost = stream.abandon(LossReason::ConnectionGone);
             kernel.lose_all(from, lost, LossReason::GaveUp);
             return self.end(kernel, connection, from, CloseReason::TimedOut);
         }
         if answer == Answer::None {
-            let at = kernel.now + stream.back_off();
+            let wait = stream.back_off();
+            let at = kernel.now + left.map_or(wait, |left| wait.min(left));
             kernel.queue.push(at, Upcoming::Retransmission { connection, direction });
             hit_cuts(kernel, &self.links, &self.hosts, from, to);
             return None;
