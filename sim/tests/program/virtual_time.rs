@@ -215,6 +215,17 @@ fn the_margins_are_those_of_the_longest_hold_and_of_its_longest_time_without_a_r
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_rival_that_sleeps_through_the_hold_hides_no_restart_of_the_server() {
+    let never =
+        "holder-killed=never,holder-host-lost=never,server-power-loss=never,long-outage=never";
+    let options = format!("--margins --stock 6 --assume {never} --format json");
+    let report = json(&tried(&options, "work brief sleeps"));
+    let killed = named(&report, "cases", "server-killed");
+    assert_eq!(killed["level"], "loses-data", "{killed:#}");
+}
+
+#[test]
 fn what_needs_virtual_time_is_refused_without_it() {
     for (options, reason) in [
         ("--time real --faults clock", "`clock` needs virtual time"),

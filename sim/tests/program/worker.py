@@ -4,6 +4,7 @@ With `token`, it sends fencing tokens. With `keep`, it never gives the lock back
 for each command. `lease=30000` sets the lease in milliseconds, which is a second otherwise. With `work` it sleeps
 before its order, and with `computes` it keeps the CPU busy there. With `stamps`, the lease ends by the clocks of the copies.
 With `steps`, the third piece from the end takes three steps, and the copy renews its lease after each.
+With `sleeps`, a copy that finds the lock taken sleeps for half a second.
 """
 
 import os
@@ -51,7 +52,7 @@ left = None
 while left != 0:
     lease = [] if keeps or "stamps" in sys.argv else ["PX", *(leases or [1000])]
     while command("SET", "lock", os.getpid(), "NX", *lease) != "+OK":
-        time.sleep(0.02)
+        time.sleep(0.5 if "sleeps" in sys.argv else 0.02)
         if "stamps" in sys.argv:
             command("EVAL", STEAL, 0, int(time.time()))
     if "stamps" in sys.argv:

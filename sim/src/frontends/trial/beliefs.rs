@@ -23,6 +23,9 @@ const NEWS: Duration = Duration::from_millis(100);
 /// The name of the lock if the copies ask no server for one.
 const UNNAMED: Name = Name::from_static("lock");
 
+/// A key with a shorter lease is no lock. Symfony tests the server with a key of 1 ms.
+const SHORTEST_LEASE: Duration = Duration::from_millis(10);
+
 /// Of the keys that a copy has asked for since its last hold, this many can be its lock.
 const MOST_ASKS: usize = 8;
 
@@ -252,7 +255,7 @@ impl Beliefs {
     fn granted(&self, copy: usize) -> Option<Ask> {
         let asks = &self.copies[copy].asks;
         let has_lease =
-            |ask: &Ask| self.asked.get(&ask.lock).is_some_and(|key| key.lease.is_some());
+            |ask: &Ask| self.asked.get(&ask.lock).and_then(|key| key.lease) >= Some(SHORTEST_LEASE);
         let likely =
             asks.iter().rfind(|ask| !matches!(ask.form, Form::Script(_)) || has_lease(ask));
         likely.or(asks.last()).cloned()

@@ -1,4 +1,4 @@
-//! The requests of the copies to the shop, inside the simulation: each copy's node has a connection
+//! The requests of the copies to the shop, inside the simulation: each copy's node has connections
 //! to the store.
 
 use std::cell::RefCell;
@@ -13,47 +13,58 @@ use fencepost_models::shop::{ShopReply, ShopRequest};
 use super::shop::Visit;
 use crate::serve::gateway::Entrance;
 
-/// The connection of one copy to the store.
+/// The connections of one copy to the store.
 pub struct Desk {
     store: NodeId,
-    connection: Option<ConnectionId>,
-    is_open: bool,
-    /// The visits that wait for the connection, and those that wait for an answer.
-    queue: VecDeque<Visit>,
-    asked: VecDeque<Visit>,
+    /// The last one takes new requests.
+    lines: Vec<Line>,
     /// The answers that the copy has not been given yet.
     ready: Vec<(Visit, ShopReply)>,
 }
 
-impl Desk {
-    pub const fn new(store: NodeId) -> Self {
-        Self {
-            store,
-            connection: None,
-            is_open: false,
-            queue: VecDeque::new(),
-            asked: VecDeque::new(),
-            ready: Vec::new(),
+struct Line {
+    connection: ConnectionId,
+    is_open: bool,
+    /// The visits that wait for the connection, and those that wait for an answer.
+    queue: VecDeque<Visit>,
+    asked: VecDeque<Visit>,
+}
+
+impl Line {
+    fn ask(&mut self, context: &mut Context<'_>) {
+        if !self.is_open {
+            return;
+        }
+        for visit in self.queue.drain(..) {
+            context.send(self.connection, Message::Shop(visit.request));
+            self.asked.push_back(visit);
         }
     }
 
-    /// Takes a visit.
+    fn has_unanswered_order(&self) -> bool {
+        self.asked.iter().any(|visit| !matches!(visit.request, ShopRequest::Read { .. }))
+    }
+}
+
+impl Desk {
+    pub const fn new(store: NodeId) -> Self {
+        Self { store, lines: Vec::new(), ready: Vec::new() }
+    }
+
+    /// Takes a visit. It does not wait behind a late order, since the copy has sent it on another connection.
     pub fn take(&mut self, visit: Visit, context: &mut Context<'_>) {
-        self.queue.push_back(visit);
-        self.connect(context);
-        self.ask(context);
+        if self.lines.last().is_none_or(Line::has_unanswered_order) {
+            self.connect(context);
+        }
+        if let Some(line) = self.lines.last_mut() {
+            line.queue.push_back(visit);
+            line.ask(context);
+        }
     }
 
     fn connect(&mut self, context: &mut Context<'_>) {
-        self.connection.get_or_insert_with(|| context.connect(self.store));
-    }
-
-    fn ask(&mut self, context: &mut Context<'_>) {
-        let Some(connection) = self.connection.filter(|_| self.is_open) else { return };
-        for visit in self.queue.drain(..) {
-            context.send(connection, Message::Shop(visit.request));
-            self.asked.push_back(visit);
-        }
+        let (connection, queue, asked) = (context.connect(self.store), [].into(), [].into());
+        self.lines.push(Line { connection, is_open: false, queue, asked });
     }
 
     /// Gives the copy its answers. Until then, a fault can still stop the copy.
@@ -66,10 +77,10 @@ impl Desk {
         *self = Self::new(self.store);
     }
 
-    /// Takes news from the world. Returns false if the news is not about this connection.
+    /// Takes news from the world. Returns false if the news is not about these connections.
     fn told(&mut self, input: Input<'_>, context: &mut Context<'_>) -> bool {
         // A request that the copy has sent just before a pause has to reach the store during the pause.
-        if matches!(input, Input::Started) {
+        if matches!(input, Input::Started) && self.lines.is_empty() {
             self.connect(context);
         }
         let (Input::Connected { connection }
@@ -78,22 +89,27 @@ impl Desk {
         else {
             return false;
         };
-        if self.connection != Some(connection) {
+        let Some(place) = self.lines.iter().position(|it| it.connection == connection) else {
             return false;
-        }
+        };
+        let is_last = place + 1 == self.lines.len();
+        let line = &mut self.lines[place];
         match input {
             Input::Connected { .. } => {
-                self.is_open = true;
-                self.ask(context);
+                line.is_open = true;
+                line.ask(context);
             }
             Input::Message { message: Message::ShopReply(reply), .. } => {
-                let Some(visit) = self.asked.pop_front() else { return true };
+                let Some(visit) = line.asked.pop_front() else { return true };
                 if let Some(note) = note(visit.request, *reply) {
                     context.note(note);
                 }
                 self.ready.push((visit, *reply));
+                if !is_last && line.asked.is_empty() {
+                    context.close(self.lines.remove(place).connection);
+                }
             }
-            Input::Closed { .. } => self.clear(),
+            Input::Closed { .. } => drop(self.lines.remove(place)),
             _ => {}
         }
         true

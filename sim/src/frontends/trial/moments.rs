@@ -25,11 +25,11 @@ const GUIDES: usize = 9;
 const FEWEST_GUIDES: usize = 3;
 
 /// A late write follows each look at the lock, for this many looks before the end of a hold.
-const MOST_LOOKS: u32 = 3;
+pub const MOST_LOOKS: u32 = 3;
 
 /// The points of a hold at which the rounds of a fault begin, in tenths. One of them lies in each step
 /// that takes a fifth of the hold.
-const POINTS: [u32; 5] = [5, 1, 9, 3, 7];
+pub const POINTS: [u32; 5] = [5, 1, 9, 3, 7];
 
 /// The seed decides which of the first so many grants the first fault hits. The rest of the seed shifts the moments.
 const FIRST_GRANTS: u64 = 4;

@@ -45,7 +45,7 @@ impl Till {
         }
     }
 
-    /// Serves the requests that were held back. From now on it holds back those of `late`.
+    /// Serves the requests that were held back. From now on it holds back those of `late` on one connection.
     pub fn hold_back(&mut self, late: Option<NodeId>, context: &mut Context<'_>) {
         self.late = late;
         for request in std::mem::take(&mut self.held) {
@@ -85,7 +85,8 @@ impl Machine for Cashier {
             Input::Message { connection, message: Message::Shop(request) } => {
                 let Some(from) = till.peers.get(&connection).copied() else { return };
                 let request = Request { from, connection, input: context.input, request: *request };
-                match till.late == Some(from) {
+                let is_behind = till.held.first().is_none_or(|late| late.connection == connection);
+                match till.late == Some(from) && is_behind {
                     true => till.held.push(request),
                     false => till.serve(&request, context),
                 }

@@ -12,12 +12,16 @@ use crate::check::{Assumed, Case};
 use crate::judge::{self, HoldEnd, Level};
 use crate::scenario::Backend;
 use crate::trial::bounds::RECOVERY;
+use crate::trial::director::Targets;
 use crate::trial::supervised::TICK;
 use crate::trial::{Trial, TrialError, Trouble};
 use crate::world::SimTime;
 
 /// Sentinel's old master grants locks for 10 s after a failover, and the copies have to work for longer.
 const FAILOVER: Duration = Duration::from_secs(15);
+
+/// The Sentinels name the new master within this time.
+const NEW_MASTER_KNOWN: Duration = Duration::from_secs(4);
 
 /// One way in which a case happens.
 struct Variant {
@@ -57,27 +61,24 @@ pub fn case(
         CaseName::ReplicaBehind => Some(Trouble::MasterDiesReplicaBehind),
         _ => None,
     };
+    let mut why = None;
     if let Some(trouble) = directed {
         if !trouble.fits(runs.backend()) {
             return Ok(None);
         }
-        let trial = runs.directed(
+        let trial = probe.directed(
+            runs,
             trouble,
             if trouble == Trouble::Failover { probe.stock_for(FAILOVER) } else { 0 },
         )?;
         add(&mut case, &trial, "");
-        return Ok(Some(
-            case.not_judged(
-                trial.doubts.first().map(|it| format!("{} {}", it.cause, it.next_step)),
-            ),
-        ));
+        why = trial.doubts.first().map(|it| format!("{} {}", it.cause, it.next_step));
     }
     let variants = variants(name, probe, runs.backend(), assumed);
-    let mut why = None;
     for Variant { faults, back, over, detail } in &variants {
         let patience = probe.expiry.until_taken() + RECOVERY + 2 * probe.hold;
-        let stock =
-            if name == CaseName::MasterCutOff { probe.stock_for(*over - probe.granted) } else { 0 };
+        let has_two_masters = matches!(name, CaseName::MasterCutOff | CaseName::PlannedFailover);
+        let stock = if has_two_masters { probe.stock_for(*over - probe.granted) } else { 0 };
         let Some(trial) =
             probe.run(runs, Shot { faults: faults.clone(), over: *over, patience, stock })?
         else {
@@ -90,7 +91,7 @@ pub fn case(
         }
         why = why.or_else(|| lack_of_work(&trial, SimTime::after(*back)));
     }
-    Ok((!variants.is_empty()).then(|| case.not_judged(why)))
+    Ok((directed.is_some() || !variants.is_empty()).then(|| case.not_judged(why)))
 }
 
 /// Says why no copy has worked with the lock from this time on, if none has.
@@ -139,29 +140,30 @@ fn add(case: &mut Case, trial: &Trial, detail: &str) {
 }
 
 fn variants(name: CaseName, probe: &Probe, backend: &Backend, assumed: &Assumed) -> Vec<Variant> {
-    let worst = probe.renewal().unwrap_or(probe.granted + TICK);
+    let worst = probe.early_renewal().unwrap_or(probe.granted + TICK);
     let servers = &probe.targets.with_data;
     let master = vec![probe.master.clone()];
     let mut quorum = servers.clone();
     quorum.sort_by_key(|server| *server != probe.master);
     quorum.truncate(if backend.replicas() > 0 { 1 } else { servers.len() / 2 + 1 });
-    let down = |group: &Vec<String>, is_process, length: Duration| {
+    let down_at = |at, group: &Vec<String>, is_process, length: Duration| {
         let faults =
-            group.iter().map(|node| fault(worst, Some(length), death(is_process, node))).collect();
+            group.iter().map(|node| fault(at, Some(length), death(is_process, node))).collect();
         let part = if group.len() > 1 {
             format!("{} of {} ", group.len(), servers.len())
         } else {
             String::new()
         };
         // The other servers may go on granting the lock meanwhile.
-        let back = if group.len() < quorum.len() { worst } else { worst + length };
+        let back = if group.len() < quorum.len() { at } else { at + length };
         Variant {
             faults,
             back,
-            over: worst + length,
+            over: at + length,
             detail: format!("{part}down for {}", about(millis(length))),
         }
     };
+    let down = |group: &Vec<String>, is_process, length| down_at(worst, group, is_process, length);
     match name {
         CaseName::HolderKilled | CaseName::HolderHostLost => {
             let action = death(name == CaseName::HolderKilled, &probe.holder);
@@ -182,10 +184,18 @@ fn variants(name: CaseName, probe: &Probe, backend: &Backend, assumed: &Assumed)
             let mut groups = vec![master, quorum.clone()];
             groups.dedup();
             let is_process = name == CaseName::ServerKilled;
-            groups
-                .iter()
-                .flat_map(|group| RESTARTS.map(|length| down(group, is_process, length)))
-                .collect()
+            let all =
+                groups.iter().flat_map(|group| RESTARTS.map(|it| down(group, is_process, it)));
+            // A holder that meets the dead server may stop. Between two renewals it notices nothing.
+            let unnoticed = [probe.granted + TICK].into_iter().chain(probe.after_last_renewal());
+            let unnoticed = unnoticed.map(|at| {
+                let outage = down_at(at, &quorum, is_process, RESTARTS[0]);
+                with_new_rivals(outage, probe, at, RESTARTS[0] + TICK)
+            });
+            let lease = probe.expiry.enough();
+            let longest = Some(lease - lease / 20).filter(|it| *it > RESTARTS[1]);
+            let longest = probe.renewal().and(longest).map(|it| down(&quorum, is_process, it));
+            all.chain(unnoticed).chain(longest).collect()
         }
         CaseName::LongOutage => {
             let group = if backend.replicas() > 0 { servers } else { &quorum };
@@ -194,12 +204,32 @@ fn variants(name: CaseName, probe: &Probe, backend: &Backend, assumed: &Assumed)
                 .map(|length| down(group, true, length))
                 .into()
         }
+        CaseName::PlannedFailover => planned_failover(probe).into_iter().collect(),
         CaseName::MasterCutOff if Trouble::MasterDies.fits(backend) => {
             vec![cut_off(probe, backend, worst)]
         }
         CaseName::AllLimits => all_limits(probe, assumed),
         _ => Vec::new(),
     }
+}
+
+/// Stops the other copies at the fault, and starts them again. A copy that has waited may sleep through the rest of the
+/// hold, or stay with an old master.
+fn with_new_rivals(mut variant: Variant, probe: &Probe, at: Duration, after: Duration) -> Variant {
+    let restart = |rival: &String| fault(at, Some(after), death(true, rival));
+    variant.faults.extend(probe.rivals.iter().map(restart));
+    Variant { detail: variant.detail + ", then a new copy asks", ..variant }
+}
+
+/// The holder stays with the old master, and a new copy finds the new one.
+fn planned_failover(probe: &Probe) -> Option<Variant> {
+    let Targets { with_data, failover_targets, .. } = &probe.targets;
+    let place = with_data.iter().position(|it| *it == probe.master)?;
+    let node = failover_targets.iter().cycle().nth(place)?.clone();
+    let at = probe.granted + TICK;
+    let (faults, detail) = (vec![fault(at, None, Action::Failover { node })], "a failover".into());
+    let failover = Variant { faults, back: at, over: at + FAILOVER, detail };
+    Some(with_new_rivals(failover, probe, at, NEW_MASTER_KNOWN))
 }
 
 /// The holder stays with the master, and the other copies with the servers that replace it.
@@ -242,5 +272,17 @@ fn all_limits(probe: &Probe, assumed: &Assumed) -> Vec<Variant> {
         let over = probe.granted + probe.hold + pause + late + 2 * cut;
         Variant { faults, back: at, over, detail: String::new() }
     };
-    moments.flat_map(|at| steps.iter().map(move |step| variant(at, step))).collect()
+    let plain = moments.flat_map(|at| steps.iter().map(move |step| variant(at, step)));
+    // The cut comes first and takes a renewal away. The holder then writes before it learns of that.
+    let early = probe.early_renewal().filter(|_| !cut.is_zero());
+    let early = early.zip(probe.before_write().first().copied()).filter(|(cut, write)| cut < write);
+    let cut_first = early.into_iter().flat_map(|(begin, write)| {
+        steps.iter().map(move |step| {
+            let mut variant = variant(write, step);
+            variant.faults.retain(|it| !matches!(it.action, Action::Partition(_)));
+            variant.faults.push(fault(begin, Some(cut), Action::Partition(probe.sides())));
+            variant
+        })
+    });
+    plain.chain(cut_first).collect()
 }

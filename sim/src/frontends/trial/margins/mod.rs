@@ -106,7 +106,9 @@ pub fn margins(
         time: calm.time,
         kinds: BTreeSet::new(),
         has_limits: *assumed != Assumed::default(),
-        judges_data: calm.outcome.verdict.books.sold > 0 || calm.verification.is_some(),
+        judges_data: calm.outcome.verdict.books.sold > 0
+            || calm.verification.is_some()
+            || probe.as_ref().is_some_and(Probe::orders),
     };
     if probe.is_none() && answer.doubts.is_empty() {
         answer.doubts.push(Doubt {

@@ -13,6 +13,7 @@ use crate::judge::{self, Hold, HoldEnd, ViolationKind};
 use crate::scenario::Backend;
 use crate::trial::bounds::Expiry;
 use crate::trial::director::Targets;
+use crate::trial::moments::{MOST_LOOKS, POINTS};
 use crate::trial::schedule::Schedule;
 use crate::trial::supervised::{TICK, at_tick};
 use crate::trial::{End, Settings, Time, Trial, TrialError, Trials, Trouble, Workers};
@@ -25,12 +26,11 @@ const LONGEST_PROBE: Duration = Duration::from_secs(3 * 3600);
 /// The stock grows up to this number, so that the copies work for as long as a fault needs.
 const MOST_STOCK: u64 = 500;
 
-/// Without the shop, a fault follows each of this many last commands of a hold, and comes at these tenths of it.
-const MOST_LOOKS: usize = 3;
-const POINTS: [u32; 5] = [5, 9, 1, 7, 3];
-
 /// No fault hits this many holds before the end of the work. Each copy has one more, in which it finds nothing to do.
 const LAST_HOLDS: usize = 1;
+
+/// A fault that follows the program's events may hit the fourth hold, and two more holds show its effect.
+const HOLDS_OF_DIRECTED: u32 = 6;
 
 /// A shorter silence between a holder's commands is no period of renewals.
 const SHORTEST_PERIOD: Duration = Duration::from_millis(20);
@@ -50,11 +50,6 @@ impl Runs<'_> {
         let mut settings = self.workers.settings.clone();
         change(&mut settings);
         self.trials.run_in(Time::Virtual, &settings, self.workers.stop, &mut |_| {})
-    }
-
-    /// Runs a fault that follows the program's events, as `fencepost try --faults` does.
-    pub fn directed(&self, trouble: Trouble, stock: u64) -> Result<Trial, TrialError> {
-        self.run(|it| (it.troubles, it.stock) = (vec![trouble], it.stock.max(stock)))
     }
 }
 
@@ -133,7 +128,8 @@ impl Probe {
         let orders = sent(own, &["store".to_owned()], |message| {
             matches!(message, Message::Shop(ShopRequest::Write { .. } | ShopRequest::Take { .. }))
         });
-        let answers = sent(&targets.with_data, own, |_| true);
+        let answer = || sent(&targets.with_data, own, |_| true).pop();
+        let asked = trial.granted_at(hold).or(before.last().copied()).or_else(answer);
         (has_rival && is_whole).then(|| Self {
             master: trial
                 .home
@@ -142,10 +138,7 @@ impl Probe {
                 .unwrap_or_default(),
             expiry: trial.expiry,
             hold: hold.until.saturating_since(hold.from),
-            asked: trial
-                .granted_at(hold)
-                .or(before.last().or(answers.last()).copied())
-                .unwrap_or(granted),
+            asked: asked.unwrap_or(granted),
             granted,
             order: orders.into_iter().rfind(|at| *at >= granted),
             commands: commands.into_iter().filter(|at| *at < hold.until.elapsed()).collect(),
@@ -154,6 +147,21 @@ impl Probe {
             holder,
             rivals,
             targets,
+        })
+    }
+
+    /// Runs a fault that follows the program's events, as `fencepost try --faults` does.
+    pub fn directed(
+        &self,
+        runs: &Runs<'_>,
+        trouble: Trouble,
+        stock: u64,
+    ) -> Result<Trial, TrialError> {
+        runs.run(|it| {
+            (it.troubles, it.stock) = (vec![trouble], it.stock.max(stock));
+            if it.limit_follows_lease {
+                it.limit += self.hold * HOLDS_OF_DIRECTED;
+            }
         })
     }
 
@@ -194,24 +202,36 @@ impl Probe {
         (taken < arrival && (trial.is_exposed || !has_asked_again)).then_some((taken, arrival))
     }
 
+    /// Whether the holder orders from the shop.
+    pub const fn orders(&self) -> bool {
+        self.order.is_some()
+    }
+
     /// Returns the stock with which the copies work for this long.
     pub fn stock_for(&self, time: Duration) -> u64 {
         let pieces = time.as_nanos() / self.hold.as_nanos().max(1) + 10;
         u64::try_from(pieces).unwrap_or(MOST_STOCK).min(MOST_STOCK)
     }
 
-    /// Returns the longest time in which the holder sends no command. A renewal ends it, if the holder renews.
-    fn silence(&self) -> Option<(Duration, Duration)> {
+    /// Returns the times in which the holder sends no command. A renewal ends each, if the holder renews.
+    fn silences(&self) -> impl Iterator<Item = (Duration, Duration)> {
         let before = [self.granted].into_iter().chain(self.commands.iter().copied());
         let silences = before.zip(self.commands.iter().copied());
-        let longest =
-            silences.min_by_key(|(from, until)| Reverse((*until - *from).as_millis() / 10));
-        longest.filter(|(from, until)| *until - *from >= SHORTEST_PERIOD)
+        silences.filter(|(from, until)| *until - *from >= SHORTEST_PERIOD)
     }
 
     /// Returns when the holder sends the renewal that it has waited for longest.
     pub fn renewal(&self) -> Option<Duration> {
-        Some(self.silence()?.1)
+        Some(longest(self.silences())?.1)
+    }
+
+    /// The same among the renewals after which the holder works for longer than its lease. With random periods, the
+    /// longest one may come so late that a fault of the network or of the servers does no harm there.
+    pub fn early_renewal(&self) -> Option<Duration> {
+        let lease = self.expiry.enough();
+        let latest = (self.granted + self.hold).saturating_sub(lease + lease / 2);
+        let early = longest(self.silences().filter(|(_, until)| *until <= latest));
+        Some(early.or_else(|| self.silences().next())?.1)
     }
 
     /// Returns the moments for the step of a clock: the grant, and the begin and the middle of the longest time without a
@@ -219,16 +239,21 @@ impl Probe {
     pub fn step_moments(&self) -> Vec<Duration> {
         let end = self.granted + self.hold;
         let last = (self.commands.last().copied().unwrap_or(self.granted), end);
-        let silences = self.silence().into_iter().chain([last]);
+        let silences = longest(self.silences()).into_iter().chain([last]);
         let longest = silences.min_by_key(|(from, until)| Reverse(*until - *from));
         let longest = longest.filter(|(from, until)| *until - *from >= SHORTEST_PERIOD);
         let moments = longest
             .into_iter()
             .flat_map(|(from, until)| [from + TICK, at_tick((from + until) / 2)]);
-        [self.granted]
-            .into_iter()
-            .chain(moments.filter(|at| *at > self.granted + SHORTEST_PERIOD / 2))
-            .collect()
+        let moments = moments.chain(self.after_last_renewal());
+        let moments = moments.filter(|at| *at > self.granted + SHORTEST_PERIOD / 2);
+        [self.granted].into_iter().chain(moments.collect::<BTreeSet<_>>()).collect()
+    }
+
+    /// Returns the moment from which no renewal can tell the holder that it has lost the lock. `None` if it does not renew.
+    pub fn after_last_renewal(&self) -> Option<Duration> {
+        let after = self.silences().last()?.1 + SHORTEST_PERIOD / 2;
+        (after + SHORTEST_PERIOD < self.granted + self.hold).then_some(after)
     }
 
     /// Returns the moments at which a stop of the holder makes its write late. The likeliest one comes first.
@@ -236,7 +261,7 @@ impl Probe {
         if let Some(order) = self.order {
             return vec![order - TICK];
         }
-        let looks = self.commands.iter().rev().take(MOST_LOOKS).copied();
+        let looks = self.commands.iter().rev().take(MOST_LOOKS as usize).copied();
         let points = POINTS
             .map(|tenths| self.granted + at_tick(self.hold * tenths / 10).min(self.hold - TICK));
         let mut seen = BTreeSet::new();
@@ -263,6 +288,11 @@ impl Probe {
     pub fn sides(&self) -> Groups {
         Groups { one: self.targets.servers.clone(), other: vec![self.holder.clone()] }
     }
+}
+
+/// Of times that differ by little, the first one counts.
+fn longest(times: impl Iterator<Item = (Duration, Duration)>) -> Option<(Duration, Duration)> {
+    times.min_by_key(|(from, until)| Reverse((*until - *from).as_millis() / 10))
 }
 
 fn sendings<'h>(

@@ -132,7 +132,8 @@ fn attempts(kind: SizedFault, probe: &Probe) -> Vec<Attempt> {
         // fencepost does not see the user's database, so only a pause can make a write late.
         SizedFault::LateWrite => pauses().collect(),
         SizedFault::Cut => {
-            renewal.map(Attempt::Cut).into_iter().chain([Attempt::CutGrant]).collect()
+            let moments: BTreeSet<_> = renewal.into_iter().chain(probe.early_renewal()).collect();
+            moments.into_iter().map(Attempt::Cut).chain([Attempt::CutGrant]).collect()
         }
         SizedFault::Clock => probe
             .step_moments()
@@ -146,7 +147,7 @@ impl Search<'_> {
     /// A token on the writes alone stops every late write but the one between the next holder's read and its write. A search
     /// by size would step over that moment.
     fn between_read_and_write(&mut self) -> Result<(), TrialError> {
-        let trial = self.runs.directed(Trouble::LateWrite, 0)?;
+        let trial = self.probe.directed(self.runs, Trouble::LateWrite, 0)?;
         let lengths = trial.outcome.plan.iter().filter_map(|fault| fault.length);
         match lengths.min() {
             Some(size) if !trial.outcome.verdict.violations.is_empty() => {
