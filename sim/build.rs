@@ -1,5 +1,5 @@
-//! Puts the scenarios under `seeds/` into the program: a list of their names and texts, for `corpus.rs`. Also
-//! chooses the tier of the tests.
+//! Puts the scenarios under `seeds/` and the folders under `drivers/` into the program, as lists of their names and
+//! texts. Also chooses the tier of the tests.
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
@@ -27,15 +27,43 @@ fn main() -> io::Result<()> {
         }
         let _ = writeln!(list, "];");
     }
-    fs::write(variable("OUT_DIR")?.join("corpus.rs"), list)
+    fs::write(variable("OUT_DIR")?.join("corpus.rs"), list)?;
+    let drivers = drivers(&variable("CARGO_MANIFEST_DIR")?.join("drivers"))?;
+    fs::write(variable("OUT_DIR")?.join("drivers.rs"), drivers)
+}
+
+fn drivers(folder: &Path) -> io::Result<String> {
+    println!("cargo::rerun-if-changed={}", folder.display());
+    let mut list = "const FOLDERS: &[Folder] = &[\n".to_owned();
+    for driver in entries(folder)? {
+        let (settings, recorded) = (driver.join("driver.toml"), driver.join("recorded.json"));
+        // The recorder needs the program before a new driver has a recording.
+        if !recorded.exists() {
+            continue;
+        }
+        let text = fs::read_to_string(&settings)?;
+        let program = text.lines().find_map(|line| line.strip_prefix("program = "));
+        let program = driver.join(program.unwrap_or_default().trim_matches('"'));
+        let lock = driver.file_name().unwrap_or_default();
+        let _ = writeln!(
+            list,
+            "    Folder {{ lock: {lock:?}, settings: include_str!({settings:?}), \
+             program: include_str!({program:?}), recorded: include_str!({recorded:?}) }},"
+        );
+    }
+    Ok(list + "];\n")
 }
 
 /// The scenario files of a folder, by name.
 fn scenarios(folder: &Path) -> io::Result<Vec<PathBuf>> {
-    let files =
-        fs::read_dir(folder)?.map(|entry| Ok(entry?.path())).collect::<io::Result<Vec<_>>>();
-    let mut files: Vec<PathBuf> = files?;
+    let mut files = entries(folder)?;
     files.retain(|file| file.extension().is_some_and(|extension| extension == "toml"));
-    files.sort();
     Ok(files)
+}
+
+fn entries(folder: &Path) -> io::Result<Vec<PathBuf>> {
+    let entries = fs::read_dir(folder)?.map(|entry| Ok(entry?.path()));
+    let mut entries = entries.collect::<io::Result<Vec<_>>>()?;
+    entries.sort();
+    Ok(entries)
 }

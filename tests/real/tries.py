@@ -67,6 +67,7 @@ CASES = [
     ("redlock with a token", f"{ACCEPT} -- node redlock.js --token", CURED),
     ("redlock on five", "--on independent -- node redlock.js", LOST),
     ("redis-cli", "-- sh redis_cli.sh", LOST),
+    ("new --program", "-- python3 seller.py", LOST),
     ("docs/ci.md", "", None),
 ]
 
@@ -111,6 +112,8 @@ def carry_out(fencepost, time, name, arguments, expected):
             return f"{len(commands)} commands; failed: {failed}" if failed or not commands else ""
         if name.startswith("postgresql"):
             environment["DATABASE_URL"] = servers.enter_context(postgresql())
+        if name == "new --program":
+            run(fencepost, "new", "--program", "redis-py").check_returncode()
         if name == "curator":
             environment["CLASSPATH"] = f".:{jars(*CURATOR)}"
             run("javac", "CuratorWorker.java").check_returncode()

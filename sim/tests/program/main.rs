@@ -14,6 +14,7 @@ mod master;
 mod memory;
 mod merge;
 mod names;
+mod new;
 mod released;
 mod settings;
 mod shrink;

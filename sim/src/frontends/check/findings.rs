@@ -5,18 +5,19 @@ use std::ops::Range;
 use std::time::Duration;
 
 use rayon::prelude::*;
+use toml_edit::Value;
 
 use super::assume::Assumed;
 use super::case::{Case, CaseName, all_limits, case, no_fault};
 use super::cause::is_two_holders;
 use super::margin::{Margin, SizedFault, margin};
 use super::probe::Probe;
-use super::question::Question;
+use super::question::{Question, changed};
 use super::random::{Known, RandomRuns, random_runs};
 use super::runner::{Runner, Watch};
 use super::times;
 use crate::judge::{Level, ViolationKind};
-use crate::scenario::{Fencing, Scenario};
+use crate::scenario::{Backend, Fencing, Scenario};
 
 /// All that a check finds out about one lock.
 #[derive(Clone, Debug, Default)]
@@ -43,7 +44,7 @@ impl Findings {
         is_cure: bool,
         watch: &Watch,
     ) -> Self {
-        let base = &question.scenario;
+        let base = &off_the_first_node(&question.scenario);
         let mut runner =
             Runner::new(watch, question.has_token() || base.shop.fencing != Fencing::Off);
         let is_renewed = times::is_renewed(base, &runner);
@@ -114,7 +115,12 @@ impl Findings {
         };
         let margins = SizedFault::ALL.into_par_iter().map(|kind| {
             let mut runner = runner.fresh();
-            let mut margin = margin(base, &probe, kind, assumed.limit(kind), &mut runner);
+            let mut margin = runner.confirmed(
+                |runner| margin(base, &probe, kind, assumed.limit(kind), runner),
+                |it| {
+                    it.breaks_from().and(it.run.as_deref().zip(Some(it.level.max(Level::Overlaps))))
+                },
+            );
             if calm.kinds.iter().any(|kind| is_two_holders(*kind)) {
                 (margin.two_holders_ms, margin.level) =
                     (Some(0), margin.level.max(Level::Overlaps));
@@ -123,22 +129,45 @@ impl Findings {
             kinds.retain(|kind| Level::of([*kind]) <= margin.level);
             Self { margins: vec![margin], kinds, ..part(runner) }
         });
-        let is_wanted =
-            |name: &CaseName| *name != CaseName::NoFault && !assumed.never.contains(name);
-        let cases = CaseName::ALL.into_par_iter().filter(is_wanted).map(|name| {
+        let of_case = |name: CaseName, margins: &[Margin]| {
             let mut runner = runner.fresh();
-            let case = match name {
-                CaseName::AllLimits => all_limits(base, &probe, assumed.limits, &mut runner),
-                _ => case(base, &probe, name, &mut runner),
+            let search = |runner: &mut Runner<'_>| match name {
+                _ if assumed.never.contains(&name) => None,
+                CaseName::AllLimits => all_limits(base, &probe, margins, runner),
+                _ => case(base, &probe, (name, assumed), runner),
             };
+            let case = runner.confirmed(search, |found| {
+                let failed = found.as_ref().filter(|it| it.level > Level::NotJudged)?;
+                Some((failed.run.as_deref()?, failed.level))
+            });
             let cases = case.into_iter().collect();
             Self { cases, kinds: runner.kinds.clone(), ..part(runner) }
-        });
+        };
+        let is_plain = |name: &CaseName| !matches!(name, CaseName::NoFault | CaseName::AllLimits);
+        let cases = CaseName::ALL.into_par_iter().filter(is_plain).map(|name| of_case(name, &[]));
         let parts: Vec<Self> = margins.chain(cases).collect();
         all.cases.push(calm);
         parts.into_iter().for_each(|part| all.add(part));
+        all.add(of_case(CaseName::AllLimits, &all.margins));
         all
     }
+}
+
+/// Moves a cluster's lock to another shard if it is on the node that a new client asks first. When that node goes silent,
+/// each new client would wait for its time-out, and that would hide the failures of a failover.
+fn off_the_first_node(scenario: &Scenario) -> Scenario {
+    let is_on_first = |it: &Scenario| match &it.backend {
+        Some(backend @ Backend::RedisCluster(_)) => {
+            backend.grantors(it.lock.key()).first() == backend.server_names().first()
+        }
+        _ => false,
+    };
+    let key = scenario.lock.key().filter(|_| is_on_first(scenario));
+    let settings = key.into_iter().flat_map(|key| {
+        ('a'..='z').map(move |tag| format!("lock.key={}", Value::from(format!("{{{tag}}}{key}"))))
+    });
+    let mut moved = settings.filter_map(|setting| changed(scenario, &[setting]).ok());
+    moved.find(|it| !is_on_first(it)).unwrap_or_else(|| scenario.clone())
 }
 
 /// Returns the margin of a lock that fails, or finishes no work, without any fault.

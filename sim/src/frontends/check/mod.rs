@@ -4,14 +4,14 @@
 //! use fencepost::check::{Check, Question};
 //! use fencepost::judge::Level;
 //!
-//! let question = Question::about("redis-py", None, &["timeout=10".to_owned(), "work=2s".to_owned()])?;
+//! let question = Question::about("redis-py", None, &["timeout=15".to_owned(), "work=2s".to_owned()])?;
 //! let limits = "pause=4s,cut=4s,clock=1s,late-write=2s,\
 //!               server-killed=never,server-power-loss=never,long-outage=never";
 //! let check = Check::new(question).assume(limits.parse()?).seeds(0..2).rates(false);
 //! let report = check.troubles(&mut |_| std::ops::ControlFlow::Continue(()))?;
 //! assert_eq!(report.level, Level::Holds, "{}", report.answer());
 //! // The lease less the work.
-//! assert_eq!(report.margins[0].two_holders_ms.map(|ms| ms / 100), Some(80));
+//! assert_eq!(report.margins[0].two_holders_ms.map(|ms| ms / 100), Some(130));
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
@@ -46,6 +46,7 @@ use rayon::prelude::*;
 
 pub use self::assume::Assumed;
 pub use self::case::Case;
+pub use self::catalogue::drivers::Driver;
 pub use self::catalogue::{KnownLock, UnknownLock, known_locks};
 use self::cure::{Cure, cures};
 use self::findings::Findings;
@@ -297,7 +298,8 @@ impl Check {
             is_renewed: found.is_renewed,
             hold_ms: found.holds.first().copied().map_or(0, millis),
             is_role: scenario.lock.is_role(),
-            differs: known.map(|lock| lock.differs.clone()).unwrap_or_default(),
+            run_version: self.question.run_version().map(str::to_owned),
+            differs: self.question.differences(),
         }
     }
 }

@@ -2,6 +2,8 @@
 //!
 //! A run with the same seed is the same until the first fault. So the times of this run hold in the others.
 
+mod after_cut;
+
 use std::time::Duration;
 
 use fencepost_faults::{Action, Fault, Groups, Start};
@@ -39,6 +41,9 @@ const SLOW_ORDER: Duration = Duration::from_secs(60);
 /// A shorter hold costs less than a second run would.
 const DEAR_HOLD: Duration = Duration::from_secs(2);
 
+/// A client of ZooKeeper chooses its server by chance. One of this many seeds gives it the leader.
+const SEEDS_FOR_SERVER: u64 = 100;
+
 /// A time at which a fault can begin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Moment {
@@ -65,13 +70,15 @@ pub struct Probe {
     pub store: String,
     /// The server that grants the lock, or the leader of the servers.
     pub master: Option<String>,
+    /// Whether the holder has asked that server itself.
+    is_on_master: bool,
     /// When the holder's job is due. Without a job, when it gets the lock.
     pub due: Duration,
     /// When the holder learns that it has the lock.
     pub granted: Duration,
     /// When it has given the lock back.
     pub released: Duration,
-    /// Just before a server sends the grant.
+    /// Just after a server has sent the grant. A cut that begins earlier stops the request instead.
     pub reply: Option<Moment>,
     /// Just before each renewal.
     pub renewals: Vec<Moment>,
@@ -122,22 +129,26 @@ impl Probe {
         let write = write.or_else(|| to_store.first().filter(|_| first.is_none()))?;
 
         let replies = history.messages().iter().filter(|it| it.to == holder);
+        // Some clients send their next request at the moment of the grant.
+        let request = to_servers.iter().map(|it| it.0).rfind(|at| *at < granted).unwrap_or(asked);
         let reply =
-            replies.map(|it| time(history.sent_at(it))).rfind(|at| (asked..granted).contains(at));
+            replies.map(|it| time(history.sent_at(it))).rfind(|at| (request..granted).contains(at));
         let first_note = |is_it: fn(&Note) -> bool| {
             let found =
                 history.notes().find(|(_, record, note)| record.node == holder && is_it(note));
             found.map(|(_, record, _)| time(record.at))
         };
+        let master = master(&scenario, history);
         Some(Self {
             hold,
             holder: history.name(holder).to_owned(),
             store: write.1.to_owned(),
-            master: master(&scenario, history),
+            is_on_master: to_servers.last().map(|it| it.1) == master.as_deref(),
+            master,
             due: first_note(|note| matches!(note, Note::JobDue { .. })).unwrap_or(granted),
             granted,
             released: first_note(|note| matches!(note, Note::Released { .. })).unwrap_or(until),
-            reply: reply.map(|at| Moment { at: at - Duration::from_nanos(1), renewed: asked }),
+            reply: reply.map(|at| Moment { at: at + Duration::from_nanos(1), renewed: request }),
             write: before(write.0),
             renewals,
             sells: outcome.verdict.books.sold > 0,
@@ -154,6 +165,16 @@ impl Probe {
         // Timers differ by less than this. The earliest of such renewals gives the shortest run.
         let most = self.renewals.iter().map(|it| it.used()).max()?.saturating_sub(BURST);
         self.renewals.iter().copied().find(|it| it.used() >= most)
+    }
+
+    /// Returns the moments for a cut on PostgreSQL, where no client renews: the begin of the work, and just before the
+    /// first keepalive. A server that gets no answer to its keepalives ends the session.
+    pub fn before_keepalives(&self) -> Vec<Moment> {
+        let Some(Backend::PostgreSql(servers)) = &self.scenario.backend else { return Vec::new() };
+        let idle = [servers.keepalive.idle, servers.pooler_keepalive.idle];
+        let times = idle.map(|idle| idle.saturating_sub(BURST)).into_iter().chain([self.lead()]);
+        let times = times.map(|time| self.granted + time).filter(|at| *at < self.write.at);
+        times.map(|at| Moment { at, renewed: self.granted }).collect()
     }
 
     /// Returns the time that a rival needs to connect and to get a free lock.
@@ -187,6 +208,11 @@ impl Probe {
             + Duration::from_secs(1)
     }
 
+    /// Returns the time from the grant to the write without the work, and a little more.
+    pub fn around_work(&self) -> Duration {
+        self.write.at.saturating_sub(self.granted + self.hold) + BURST / 4
+    }
+
     /// Returns the probe of a holder that writes just before a renewal. A holder that stops when it learns of its
     /// loss does harm only if it writes at once.
     pub fn ending_before(
@@ -195,8 +221,7 @@ impl Probe {
         renewal: Moment,
         runner: &mut Runner<'_>,
     ) -> Option<Self> {
-        let spare = self.write.at.saturating_sub(self.granted + self.hold) + BURST / 4;
-        let hold = renewal.at.saturating_sub(self.granted + spare);
+        let hold = renewal.at.saturating_sub(self.granted + self.around_work());
         let is_shorter = hold < self.hold && !base.lock.is_role();
         is_shorter.then(|| Self::new(base, hold, self.scenario.seed, runner)).flatten()
     }
@@ -210,6 +235,17 @@ impl Probe {
     ) -> Option<Self> {
         let is_alike = self.renews() && self.is_plain() && hold < self.hold;
         is_alike.then(|| Self::new(base, hold, self.scenario.seed, runner)).flatten()
+    }
+
+    /// Returns the probe of a holder whose session is on ZooKeeper's leader if this one's is not, and the other way round.
+    pub fn on_other_server(&self, base: &Scenario, runner: &mut Runner<'_>) -> Option<Self> {
+        let zookeeper = base.backend.as_ref().filter(|it| matches!(it, Backend::ZooKeeper(_)));
+        zookeeper.filter(|it| it.server_names().len() > 1)?;
+        let mut with = |hold, seed| Self::new(base, hold, seed, runner);
+        // The holder chooses its server before its work, so a short run shows the choice.
+        let is_other = |it: Self| it.is_on_master != self.is_on_master;
+        let seed = (1..SEEDS_FOR_SERVER).find(|seed| with(BURST, *seed).is_some_and(is_other))?;
+        with(self.hold, seed)
     }
 
     /// Whether clients take a lock on Redis for one order each.
@@ -273,11 +309,15 @@ impl Probe {
         !is_on_redis(&self.scenario) || self.scenario.shop.lock_use.job.is_some()
     }
 
+    /// Returns the holder and the servers.
+    pub fn sides(&self) -> Groups {
+        let stage = self.scenario.stage();
+        Groups { one: vec![self.holder.clone()], other: [stage.servers, stage.watchers].concat() }
+    }
+
     /// Returns the fault that cuts the holder off from the servers.
     pub fn cut(&self) -> Action {
-        let stage = self.scenario.stage();
-        let other = [stage.servers, stage.watchers].concat();
-        Action::Partition(Groups { one: vec![self.holder.clone()], other })
+        Action::Partition(self.sides())
     }
 
     /// Returns the fault that delays the holder's write.

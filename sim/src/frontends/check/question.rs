@@ -8,6 +8,7 @@ use fencepost_faults::toml::{Row, parse_duration};
 use toml_edit::DocumentMut;
 
 use self::options::{Change, Options};
+use super::catalogue::drivers::Driver;
 use super::catalogue::{KnownLock, UnknownLock, find};
 use super::times::{self, LONGEST_TIME};
 use crate::counterfactual::{Setting, SettingError};
@@ -105,6 +106,26 @@ impl Question {
         let usual = || lock_version(&Self::about(&lock.name, None, &[]).ok()?.scenario);
         let chosen = lock_version(&self.scenario).filter(|it| Some(it) != usual().as_ref());
         Some(chosen.map_or_else(|| lock.version.clone(), |chosen| format!("({chosen})")))
+    }
+
+    /// Returns the driver of the library, and the name of the servers.
+    fn driver(&self) -> Option<(&'static Driver, &'static str)> {
+        let lock = self.lock.as_ref().filter(|lock| !lock.is_recipe())?;
+        Some((Driver::of(&lock.name)?, self.scenario.backend.as_ref()?.as_str()))
+    }
+
+    /// Returns the release of the real library that has run on such servers.
+    #[doc(hidden)]
+    pub fn run_version(&self) -> Option<&'static str> {
+        self.driver().and_then(|(driver, servers)| driver.version_on(servers))
+    }
+
+    /// Returns the differences between the library and its model: those that a run has shown, then those in its source.
+    #[doc(hidden)]
+    pub fn differences(&self) -> Vec<String> {
+        let run = self.driver().map(|(driver, servers)| driver.differences(servers));
+        let read = self.lock.iter().flat_map(|lock| lock.differs.iter().cloned());
+        run.into_iter().flatten().chain(read).collect()
     }
 
     /// Asks about a lock that fencepost knows by name.

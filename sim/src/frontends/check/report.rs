@@ -89,6 +89,9 @@ pub struct LockReport {
     /// Whether a client holds the lock across its orders.
     #[serde(skip)]
     pub(super) is_role: bool,
+    /// The release of the real library that has run on such servers, for a comparison with the model. `None` if the
+    /// model only follows the library's source.
+    pub run_version: Option<String>,
     /// The differences between the library and the recipe.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub differs: Vec<String>,

@@ -1,18 +1,22 @@
 //! Decides which servers may rest in a run of a check, so that their pings cost no time.
 //!
-//! The clients must do the same as in the whole run, which `--run` shows. Otherwise no server rests.
+//! The whole run, which `--run` shows, must have the same result. Otherwise no server rests.
 
 use std::time::Duration;
 
 use fencepost_models::machine::NodeId;
 use fencepost_models::message::Message;
 
+use crate::judge::holds;
 use crate::scenario::{Backend, NetworkSettings, Scenario};
 use crate::world::Role;
-use crate::world::history::{Event, History};
+use crate::world::history::{Envelope, Event, History};
 
 /// With a shorter time-out, a server that is well may look down.
 const PATIENT: Duration = Duration::from_secs(3);
+
+/// A `WAIT` has its answer within this time, since all servers are well before a rest.
+const WAITED: Duration = Duration::from_secs(1);
 
 /// Whether the scenario has Redis servers that watch each other, and only a fault can give them work.
 pub fn is_steady(scenario: &Scenario) -> bool {
@@ -47,21 +51,37 @@ pub fn watchers(scenario: &Scenario) -> Vec<NodeId> {
     nodes.filter(|(name, _)| names.contains(name)).map(|(_, node)| node).collect()
 }
 
-/// Whether a client could have noticed the rest. It has waited for a message between servers, or has given a watcher
-/// something to do.
-pub fn is_noticed(history: &History, watchers: &[NodeId]) -> bool {
-    // The nodes of a cluster tell each other what is published.
-    let is_cluster = watchers.iter().any(|node| history.role(*node) != Some(Role::Sentinel));
-    let waits = |command: &[u8]| match command {
-        b"WAIT" | b"WAITAOF" => true,
-        b"SUBSCRIBE" | b"PSUBSCRIBE" | b"SSUBSCRIBE" => is_cluster,
-        _ => false,
-    };
-    let has_waited = history.messages().iter().any(|sent| match &sent.message {
-        Message::Redis(words) => words.first().is_some_and(|command| waits(command)),
-        _ => false,
-    });
+/// What the clients of a run could have noticed of the rest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Noticed {
+    Nothing,
+    /// A rival has waited for a replica. The answer may have come a fraction of a millisecond earlier or later.
+    RivalShifted,
+    /// The first holder has waited for a message between servers, so that the probe's times may be wrong. Or a client has
+    /// given a watcher something to do.
+    Much,
+}
+
+pub fn noticed(history: &History, watchers: &[NodeId]) -> Noticed {
     let mut timers = history.records().iter().filter(|it| it.event == Event::TimerFired);
     let rested = timers.rfind(|it| watchers.contains(&it.node)).map(|it| it.at).unwrap_or_default();
-    has_waited || history.notes().any(|(_, it, _)| it.at > rested && watchers.contains(&it.node))
+    if history.notes().any(|(_, it, _)| it.at > rested && watchers.contains(&it.node)) {
+        return Noticed::Much;
+    }
+    // The nodes of a cluster tell each other what is published.
+    let is_cluster = watchers.iter().any(|node| history.role(*node) != Some(Role::Sentinel));
+    let holder = holds(history).first().map(|hold| hold.node);
+    let of_message = |sent: &Envelope| {
+        let Message::Redis(words) = &sent.message else { return Noticed::Nothing };
+        match words.first().map(|command| &command[..]) {
+            Some(b"SUBSCRIBE" | b"PSUBSCRIBE" | b"SSUBSCRIBE") if is_cluster => Noticed::Much,
+            Some(b"WAIT" | b"WAITAOF") if history.sent_at(sent) + WAITED < rested => {
+                Noticed::Nothing
+            }
+            Some(b"WAIT" | b"WAITAOF") if Some(sent.from) == holder => Noticed::Much,
+            Some(b"WAIT" | b"WAITAOF") => Noticed::RivalShifted,
+            _ => Noticed::Nothing,
+        }
+    };
+    history.messages().iter().map(of_message).max().unwrap_or(Noticed::Nothing)
 }

@@ -8,9 +8,10 @@ use std::time::Duration;
 
 use rayon::ThreadPool;
 
-use super::{CheckError, Progress, rest};
+use super::rest::{self, Noticed};
+use super::{CheckError, Progress};
 use crate::hunt::HuntReport;
-use crate::judge::ViolationKind;
+use crate::judge::{Level, ViolationKind};
 use crate::scenario::{Failure, Outcome, Scenario};
 
 /// The time between two calls of the progress function.
@@ -59,6 +60,8 @@ pub struct Runner<'w> {
     counts_tokens: bool,
     /// Whether the clients would notice it if servers rested.
     notices_rest: bool,
+    /// Whether a rival's times in some run may differ a little from those in the whole run.
+    has_shifted: bool,
     /// The events of all runs so far. Budgets count these, so that no answer depends on the machine.
     pub events: u64,
     /// The kinds of violations that any run has shown.
@@ -70,7 +73,15 @@ pub struct Runner<'w> {
 impl<'w> Runner<'w> {
     pub const fn new(watch: &'w Watch, counts_tokens: bool) -> Self {
         let kinds = BTreeSet::new();
-        Self { watch, counts_tokens, notices_rest: false, events: 0, kinds, failure: None }
+        Self {
+            watch,
+            counts_tokens,
+            notices_rest: false,
+            has_shifted: false,
+            events: 0,
+            kinds,
+            failure: None,
+        }
     }
 
     /// Returns a runner that has run nothing yet.
@@ -85,18 +96,36 @@ impl<'w> Runner<'w> {
 
     /// Runs a scenario under its own seed. `None` if the run failed or the check was stopped.
     ///
-    /// The history may lack pings between servers. The clients do the same as in [`Scenario::run`].
+    /// The history may lack pings between servers. The clients do the same as in [`Scenario::run`], but see
+    /// [`Runner::confirmed`].
     pub fn run(&mut self, scenario: &Scenario) -> Option<Outcome> {
         let watchers = rest::watchers(scenario);
         if !self.is_over() && !self.notices_rest && !watchers.is_empty() {
             let outcome = scenario.run_with_rest(scenario.seed, &watchers);
-            self.notices_rest =
-                outcome.as_ref().is_ok_and(|it| rest::is_noticed(&it.run.history, &watchers));
+            let noticed = outcome.as_ref().ok().map(|it| rest::noticed(&it.run.history, &watchers));
+            self.notices_rest = noticed == Some(Noticed::Much);
+            self.has_shifted |= noticed == Some(Noticed::RivalShifted);
             if !self.notices_rest {
                 return self.count(outcome);
             }
         }
         self.run_whole(scenario)
+    }
+
+    /// Does a search. `shown` names the run of its result that a user can see, and the level that this run has to reach.
+    /// If a rest has changed that level, the search begins again without rest.
+    pub fn confirmed<T>(
+        &mut self,
+        search: impl Fn(&mut Self) -> T,
+        shown: impl Fn(&T) -> Option<(&Scenario, Level)>,
+    ) -> T {
+        let found = search(self);
+        let Some((run, level)) = shown(&found).filter(|_| self.has_shifted) else { return found };
+        if self.run_whole(run).is_none_or(|whole| Level::of(whole.verdict.kinds()) >= level) {
+            return found;
+        }
+        *self = Self { notices_rest: true, ..self.fresh() };
+        search(self)
     }
 
     /// The same as [`Runner::run`], with all events.

@@ -70,7 +70,7 @@ pub enum Command {
     /// name too. A file of that name in the current folder comes first.
     #[command(after_help = "Example: fencepost scenarios paused-holder --out mine.toml")]
     Scenarios(scenarios::Arguments),
-    /// Writes a first scenario of your lock, with comments, for you to change.
+    /// Writes a first scenario of your lock, or a first program with your library, for you to change.
     #[command(after_help = "Example: fencepost new my-lock.toml --lock redisson --on sentinel")]
     New(new::Arguments),
     /// Prints the JSON schema of scenario files. Editors complete and check keys with it.

@@ -370,10 +370,18 @@ fn about(question: &Question) -> String {
     };
     if let Some(lock) = &question.lock {
         let KnownLock { library, version, lock: class, .. } = lock;
-        add(&format!("{library} {version}, {class}"), &[format!("Source: {}", lock.source)]);
+        let servers = question.scenario.backend.as_ref().map_or("these servers", Backend::as_str);
+        let run = match question.run_version() {
+            Some(run) => format!(
+                "The real {library} {run} was run on {servers}, and compared with the model."
+            ),
+            None => format!("No real library was run on {servers}."),
+        };
+        let evidence = [format!("Source: {}", lock.source), run];
+        add(&format!("{library} {version}, {class}"), &evidence);
         let options = lock.options.iter().map(|(name, key)| format!("{name} sets lock.{key}"));
         add("Options for --set", &options.collect::<Vec<_>>());
-        add("Differences between the library and the model", &lock.differs);
+        add("Differences between the library and the model", &question.differences());
         add("Not verified", &lock.unverified);
     }
     for (change, code) in Check::new(question.clone()).cure_codes() {

@@ -1,5 +1,7 @@
 //! `fencepost new`.
 
+mod program;
+
 use std::fs::File;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
@@ -11,9 +13,12 @@ use super::{Ending, Failed, output, schema};
 
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// The new file.
-    #[arg(value_parser = output::scenario_file())]
-    file: PathBuf,
+    /// The new file. With --program, the default is a name that suits the program.
+    #[arg(value_parser = output::scenario_file(), required_unless_present = "program")]
+    file: Option<PathBuf>,
+    /// Writes a first program for `fencepost try` with the lock of this library, such as redis-py.
+    #[arg(long, value_name = "LIBRARY", conflicts_with_all = ["lock", "on"])]
+    program: Option<String>,
     /// The lock: the name of a recipe, such as set-nx, redisson, redlock, zookeeper or lease-row.
     #[arg(long, value_name = "RECIPE", default_value = "set-nx", value_parser = read_recipe)]
     lock: Recipe,
@@ -23,7 +28,15 @@ pub struct Arguments {
 }
 
 pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
-    let (recipe, file) = (&arguments.lock, &arguments.file);
+    match (&arguments.program, &arguments.file) {
+        (Some(library), file) => program::main(library, file.as_deref()),
+        (None, Some(file)) => scenario(arguments, file),
+        (None, None) => Err(miette!("name the new file, or a library after --program").into()),
+    }
+}
+
+fn scenario(arguments: &Arguments, file: &Path) -> Result<Ending, Failed> {
+    let recipe = &arguments.lock;
     let backend = match &arguments.on {
         Some(backend) if !recipe.fits(Some(backend)) => return Err(unfit(recipe, backend).into()),
         Some(backend) => Some(backend.clone()),

@@ -1,11 +1,13 @@
 //! Puts all faults together that the user's limits allow. They use up the same lease.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
-use fencepost_faults::{Action, Fault, FaultLimits};
+use fencepost_faults::{Action, Fault};
 
 use super::{Blocked, Case, CaseName};
-use crate::check::probe::{Moment, Probe, fault};
+use crate::check::margin::Margin;
+use crate::check::probe::{Moment, Probe, TRIP, fault};
 use crate::check::runner::Runner;
 use crate::check::times;
 use crate::judge::Level;
@@ -14,38 +16,126 @@ use crate::scenario::Scenario;
 /// The cut and the delay of the write begin this long before the pause ends.
 const OVERLAP: Duration = Duration::from_micros(50);
 
-/// Runs the case. `None` if fewer than two faults have a limit above zero.
+/// TCP sends a lost message again after this time, so no shorter cut differs from it.
+const SHORTEST_CUT: Duration = Duration::from_millis(200);
+
+/// The case has further seeds until its runs have taken so many events.
+const MOST_EVENTS: u64 = 300_000;
+const MOST_SEEDS: u64 = 40;
+
+/// Runs the case. `None` if the user has set no limit, or only one fault has a size.
 pub fn all_limits(
     base: &Scenario,
     probe: &Probe,
-    limits: FaultLimits,
+    margins: &[Margin],
     runner: &mut Runner<'_>,
 ) -> Option<Case> {
-    let sizes =
-        [limits.pause, limits.cut, limits.clock, limits.late_write].map(Option::unwrap_or_default);
+    let size = |margin: &Margin| match margin.assumed_ms {
+        Some(limit) => limit,
+        // Such a fault may have any size. If it breaks the lock alone, its margin says so.
+        None if margin.level == Level::Holds => margin.tried_up_to_ms,
+        None => 0,
+    };
+    margins.iter().find(|it| it.assumed_ms > Some(0))?;
+    let sizes: Vec<Duration> = margins.iter().map(size).map(Duration::from_millis).collect();
+    let sizes: [Duration; 4] = sizes.try_into().ok()?;
     sizes.iter().filter(|size| !size.is_zero()).nth(1)?;
-    let renewal = probe.latest_renewal();
-    let shorter = renewal.and_then(|renewal| probe.ending_before(base, renewal, runner));
-    let moments = renewal
-        .map(|it| (probe, it))
-        .into_iter()
-        .chain(shorter.iter().chain([probe]).map(|it| (it, it.write)));
     let mut case = Case::new(CaseName::AllLimits, probe.hold);
-    for scenario in moments.flat_map(|(probe, moment)| scenarios(probe, moment, sizes)) {
-        let Some(outcome) = runner.run(&scenario) else { break };
-        case.add(scenario, &outcome, "", Blocked::default());
-        if case.level == Level::LosesData {
+    // Where rivals poll or servers work in ticks, the seed decides when the lock passes on.
+    for seed in 0..if probe.rival_waits() { MOST_SEEDS } else { 1 } {
+        let Some(probe) = Probe::new(base, probe.hold, seed, runner) else { continue };
+        for scenario in all_orders(base, &probe, sizes, runner) {
+            let Some(outcome) = runner.run(&scenario) else { break };
+            case.add(scenario, &outcome, "", Blocked::default());
+            if case.level == Level::LosesData {
+                return Some(case);
+            }
+        }
+        if runner.events > MOST_EVENTS {
             break;
         }
     }
     Some(case.not_judged(runner.failure.clone()))
 }
 
-/// A clock steps, the holder stops, and then its renewal and its write are late.
+/// Returns the runs for the holder of one probe.
+fn all_orders(
+    base: &Scenario,
+    probe: &Probe,
+    sizes: [Duration; 4],
+    runner: &mut Runner<'_>,
+) -> Vec<Scenario> {
+    let [pause, cut, clock, late] = sizes;
+
+    let renewal = probe.latest_renewal();
+    let shorter = renewal.and_then(|renewal| probe.ending_before(base, renewal, runner));
+    let probes = || shorter.iter().chain([probe]);
+    let moments = renewal.map(|it| (probe, it)).into_iter();
+    let moments = moments.chain(probes().map(|it| (it, it.write)));
+    let mut all: Vec<_> = moments.flat_map(|(it, at)| scenarios(it, at, sizes, None)).collect();
+    for probe in probes().filter(|it| !cut.is_zero() && !it.quorum().is_empty()) {
+        let mut writes = BTreeSet::new();
+        for (moment, cut) in early_cuts(probe, cut) {
+            let usual = probe.write.at;
+            let Some(probe) = probe.after_cut(moment, &cut, runner) else { continue };
+            if writes.insert(probe.write.at) {
+                // A holder that learns of the cut during its pause does not write.
+                for pause in BTreeSet::from([Duration::ZERO, pause]) {
+                    let sizes = [pause, Duration::ZERO, clock, late];
+                    all.extend(scenarios(&probe, probe.write, sizes, Some(cut.clone())));
+                }
+            }
+            // Once a slow grant has reached the holder, a quicker one leaves it more of its lease.
+            if matches!(cut.action, Action::Delay { by, .. } if probe.write.at.abs_diff(usual + by) < TRIP)
+            {
+                break;
+            }
+        }
+    }
+    all.extend(with_late_rival(probe, pause, clock));
+    all
+}
+
+/// Returns the faults of the network that come before the other faults: a cut at a renewal, a cut at the grant, and a
+/// grant that is only slow.
+fn early_cuts(probe: &Probe, cut: Duration) -> Vec<(Moment, Fault)> {
+    let after_grant = Moment { at: probe.granted + TRIP, renewed: probe.granted };
+    let at_work = probe.latest_renewal().unwrap_or(after_grant);
+    let mut all = vec![(at_work, fault(at_work.at, Some(cut), probe.cut()))];
+    let Some(reply) = probe.reply else { return all };
+    // A grant that is later than its lease breaks the lock alone.
+    let lease = times::lease_in_reach(&probe.scenario).unwrap_or_default();
+    let sent = reply.renewed + Duration::from_nanos(1);
+    let mut size = lease.min(cut).max(SHORTEST_CUT.min(cut));
+    while size >= SHORTEST_CUT.min(cut) {
+        let slow = Action::Delay { groups: probe.sides(), by: size };
+        all.push((reply, fault(reply.at, Some(size), probe.cut())));
+        all.push((reply, fault(sent, Some(probe.granted.saturating_sub(sent)), slow)));
+        // A client gives up on a grant that is too late, so a shorter fault can be worse.
+        size -= size / 8;
+    }
+    all
+}
+
+/// Lets the other node of a schedule come late to its tick, by its clock and by a pause.
+fn with_late_rival(probe: &Probe, pause: Duration, clock: Duration) -> Option<Scenario> {
+    probe.scenario.shop.lock_use.job.as_ref().filter(|_| !pause.is_zero() && !clock.is_zero())?;
+    let by_nanos = -i64::try_from(clock.as_nanos()).ok()?;
+    let due = (probe.due + clock).saturating_sub(TRIP);
+    let late = |node: String| {
+        let step = fault(Duration::ZERO, None, Action::ClockJump { node: node.clone(), by_nanos });
+        [step, fault(due, Some(pause), Action::Pause { node })]
+    };
+    let faults = probe.rivals().into_iter().flat_map(late).collect();
+    Some(probe.with(faults, probe.scenario.opens_after() + TRIP, due + pause + probe.tail()))
+}
+
+/// A clock steps, the holder stops, and then its renewal and its write are late. `earlier` comes before all that.
 fn scenarios(
     probe: &Probe,
     moment: Moment,
     [pause, cut, clock, late]: [Duration; 4],
+    earlier: Option<Fault>,
 ) -> Vec<Scenario> {
     let holder = probe.holder.clone();
     let resumes = (moment.at + pause).saturating_sub(OVERLAP);
@@ -56,8 +146,8 @@ fn scenarios(
         (resumes, late, probe.late_write()),
     ];
     let delays = delays.into_iter().filter(|(_, length, _)| !length.is_zero());
-    let delays: Vec<Fault> =
-        delays.map(|(at, length, action)| fault(at, Some(length), action)).collect();
+    let delays = delays.map(|(at, length, action)| fault(at, Some(length), action));
+    let delays: Vec<Fault> = earlier.into_iter().chain(delays).collect();
 
     let ahead = i64::try_from(clock.as_nanos()).unwrap_or(i64::MAX);
     let step = |nodes: Vec<String>, at, by_nanos| -> Vec<Fault> {

@@ -13,13 +13,14 @@ pub use self::all_limits::all_limits;
 pub use self::name::CaseName;
 pub use self::variant::{RESTARTS, death};
 use self::variant::{Variant, variants};
+use super::assume::Assumed;
 use super::cause::{cause, result};
-use super::probe::{Probe, holding, last_until, pace, time};
+use super::probe::{Probe, holding, last_until, only_overlaps, pace, time};
 use super::question::changed;
 use super::runner::Runner;
 use super::times::{self, millis};
-use crate::judge::{HoldEnd, Level, ViolationKind, holds};
-use crate::scenario::{Backend, Outcome, Scenario};
+use crate::judge::{Hold, HoldEnd, Level, ViolationKind, holds};
+use crate::scenario::{Backend, Outcome, Scenario, Shop};
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -173,7 +174,7 @@ fn with_one_rival(probe: &Probe) -> Vec<Scenario> {
 pub fn case(
     base: &Scenario,
     probe: &Probe,
-    name: CaseName,
+    (name, assumed): (CaseName, &Assumed),
     runner: &mut Runner<'_>,
 ) -> Option<Case> {
     if name == CaseName::Eviction {
@@ -182,27 +183,61 @@ pub fn case(
     let lease = times::lease_in_reach(base).unwrap_or(probe.hold);
     let shorter = probe.shortened(base, times::TEN_MINUTES.max(3 * lease), runner);
     let (hold, probe) = (probe.hold, shorter.as_ref().unwrap_or(probe));
-    let variants = variants(name, probe);
-    let mut case = variants.first().map(|_| Case::new(name, hold))?;
-    for variant in &variants {
+    let all = variants(name, probe, assumed);
+    let mut case = all.first().map(|_| Case::new(name, hold))?;
+    add_variants(&mut case, all, (base, probe), runner);
+    let is_of_holder = matches!(name, CaseName::HolderKilled | CaseName::HolderHostLost);
+    let is_open = case.level < Level::LosesData && !is_of_holder;
+    if let Some(other) = is_open.then(|| probe.on_other_server(base, runner)).flatten() {
+        add_variants(&mut case, variants(name, &other, assumed), (base, &other), runner);
+    }
+    if case.level == Level::Overlaps && probe.renews() && !only_overlaps(base) {
+        add_end_of_hold(&mut case, probe, runner);
+    }
+    let is_open = case.stays_blocked.then(|| "no client got the lock after the fault".to_owned());
+    Some(case.not_judged(runner.failure.clone().or(is_open)))
+}
+
+fn add_variants(
+    case: &mut Case,
+    variants: Vec<Variant>,
+    (base, probe): (&Scenario, &Probe),
+    runner: &mut Runner<'_>,
+) {
+    for variant in variants {
         let is_stuck = case.level == Level::GetsStuck;
         let Some((scenario, outcome, blocked)) =
-            until_settled(base, probe, variant, is_stuck, runner)
+            until_settled(base, probe, &variant, is_stuck, runner)
         else {
             break;
         };
-        case.add(
-            scenario,
-            &outcome,
-            &variant.detail,
-            if variant.is_late { Blocked::default() } else { blocked },
-        );
+        let blocked = if variant.is_late { Blocked::default() } else { blocked };
+        case.add(scenario, &outcome, &variant.detail, blocked);
         if case.level == Level::LosesData {
             break;
         }
     }
-    let is_open = case.stays_blocked.then(|| "no client got the lock after the fault".to_owned());
-    Some(case.not_judged(runner.failure.clone().or(is_open)))
+}
+
+/// Repeats the worst run with work that ends just before the holder learns of its loss. That stands for a fault near the
+/// end of a hold, where no further renewal stops the holder.
+fn add_end_of_hold(case: &mut Case, probe: &Probe, runner: &mut Runner<'_>) -> Option<()> {
+    let scenario = case.run.as_deref()?.clone();
+    let all = holds(&runner.run(&scenario)?.run.history);
+    let is_overlapped = |hold: &&Hold| {
+        all.iter().any(|it| it.node != hold.node && hold.from < it.from && it.from < hold.until)
+    };
+    let first = all.iter().find(is_overlapped)?;
+    let hold = first.until.saturating_since(first.from).checked_sub(probe.around_work())?;
+    let scenario = scenario.but(|s| {
+        s.shop.lock_use.hold = Some((hold, hold));
+        last_until(s, time(first.until) + hold + probe.around_work() + SECOND);
+    });
+    let outcome = (hold < probe.hold).then(|| runner.run(&scenario))??;
+    if Level::of(outcome.verdict.kinds()) == Level::LosesData {
+        case.add(scenario, &outcome, "near the end of the hold", Blocked::default());
+    }
+    Some(())
 }
 
 /// Runs a variant for longer and longer, until the next holder has written or the lock is stuck. `is_stuck` says
@@ -228,8 +263,10 @@ fn until_settled(
     for wait in waits {
         let end = variant.over.max(probe.write.at) + wait + work;
         let mut scenario = probe.with(variant.faults.clone(), variant.rivals, end);
+        let buyers = scenario.shop.buyers + u16::from(variant.has_more_rivals);
+        scenario.shop.buyers = buyers.min(Shop::MAX_BUYERS);
         if let Some(idle) = variant.idle {
-            scenario.shop.buyer.browse = (idle, 2 * idle);
+            scenario.shop.buyer.browse = idle;
         } else if variant.is_busy {
             scenario.shop.buyer.browse = base.shop.buyer.browse;
         } else if probe.rival_waits() {
@@ -247,7 +284,7 @@ fn until_settled(
             probe.run(scenario, true, runner)?
         };
         let rest = if probe.ends_early() && !variant.is_busy { Duration::ZERO } else { probe.hold };
-        let blocked = blocked(&scenario, &outcome, variant.at, rest);
+        let blocked = blocked(&scenario, &outcome, (variant.at, variant.at < probe.granted), rest);
         let others =
             outcome.verdict.kinds().into_iter().filter(|it| *it != ViolationKind::LongWait);
         if base.max_wait.is_none() && (!blocked.stays || Level::of(others) >= Level::GetsStuck) {
@@ -271,20 +308,30 @@ fn recovery(base: &Scenario) -> Duration {
     base.backend.as_ref().map(Backend::recovers_after).unwrap_or_default()
 }
 
-fn blocked(scenario: &Scenario, outcome: &Outcome, at: Duration, hold: Duration) -> Blocked {
+fn blocked(
+    scenario: &Scenario,
+    outcome: &Outcome,
+    (at, is_at_grant): (Duration, bool),
+    hold: Duration,
+) -> Blocked {
     let mut all = holds(&outcome.run.history);
     all.retain(|hold| !hold.reentered);
-    let Some(first) = all.first() else {
-        return Blocked { is_settled: !scenario.lock.is_lock(), ..Blocked::default() };
-    };
-    let free = time(first.until).max(at);
-    match all.iter().skip(1).find(|next| time(next.from) > at) {
+    if !scenario.lock.is_lock() && all.is_empty() {
+        return Blocked { is_settled: true, ..Blocked::default() };
+    }
+    // A holder that dies at its grant never learns of it.
+    let first = all.first().filter(|it| !is_at_grant || time(it.from) <= at);
+    if first.is_none() && !is_at_grant {
+        return Blocked::default();
+    }
+    let free = first.map_or(at, |first| time(first.until).max(at));
+    match all.iter().skip(usize::from(first.is_some())).find(|next| time(next.from) > at) {
         Some(next) => {
             let is_settled = time(next.from) + hold + SECOND <= scenario.duration;
             Blocked { time: time(next.from).saturating_sub(free), stays: false, is_settled }
         }
         // A leader has kept its role.
-        None if first.ended_by == HoldEnd::Open && scenario.lock.is_role() => {
+        None if first.is_some_and(|it| it.ended_by == HoldEnd::Open) && scenario.lock.is_role() => {
             Blocked { is_settled: true, ..Blocked::default() }
         }
         None => {

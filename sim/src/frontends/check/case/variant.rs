@@ -5,9 +5,10 @@ use std::time::Duration;
 use fencepost_faults::{Action, Fault, Groups, Start, Trigger};
 
 use super::CaseName;
+use crate::check::assume::Assumed;
 use crate::check::probe::{Probe, fault};
 use crate::check::times::{self, about, millis};
-use crate::scenario::{Backend, Recipe, Shop};
+use crate::scenario::{Backend, Fencing, Recipe, Shop};
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -29,6 +30,16 @@ const AFTER_WRITE: Duration = Duration::from_micros(150);
 /// The outage of a lock without a lease that runs could outlast.
 const USUAL_OUTAGE: Duration = Duration::from_secs(60);
 
+/// A master takes writes again this long after its restart. A node of a cluster needs 2 s.
+const MASTER_BACK: Duration = Duration::from_secs(3);
+
+/// Sentinels and clusters grant locks again within this time after an outage.
+const SETTLED: Duration = Duration::from_secs(15);
+
+/// A rival asks a dead Redis for this long at most. Its library has used up its retries by then, and more requests
+/// only cost time.
+const LONGEST_ASKING: Duration = Duration::from_secs(120);
+
 /// One way in which a case happens.
 #[derive(Clone, Debug)]
 pub struct Variant {
@@ -45,21 +56,28 @@ pub struct Variant {
     pub rivals: Duration,
     /// Whether the clients keep coming back. Two masters and old sessions harm later holders too.
     pub is_busy: bool,
-    /// The least time for which a client waits before its next order, if not as long as usual.
-    pub idle: Option<Duration>,
+    /// Whether one more rival asks than the lock has permits.
+    pub has_more_rivals: bool,
+    /// The least and the most time for which a client waits before its next order, if not as long as usual.
+    pub idle: Option<(Duration, Duration)>,
     /// What tells this variant from the others of its case. It may be empty.
     pub detail: String,
 }
 
 /// Returns the variants of a case. There are none if the servers cannot have it.
-pub fn variants(case: CaseName, probe: &Probe) -> Vec<Variant> {
+pub fn variants(case: CaseName, probe: &Probe, assumed: &Assumed) -> Vec<Variant> {
     let after_grant = probe.granted + probe.lead().min(probe.hold / 2);
     let worst = probe.latest_renewal().map_or(after_grant, |moment| moment.at);
     let has_two_writes = probe.scenario.shop.buyer.orders != Shop::default().buyer.orders;
+    let is_postgresql = matches!(probe.scenario.backend, Some(Backend::PostgreSql(_)));
     let moments = match case {
         // An order with two writes is half done.
         CaseName::HolderKilled | CaseName::HolderHostLost if has_two_writes => {
             vec![after_grant, probe.write.at + AFTER_WRITE]
+        }
+        // A server that sends its grant again sends no keepalives.
+        CaseName::HolderHostLost if is_postgresql => {
+            probe.reply.iter().map(|reply| reply.at).chain([after_grant]).collect()
         }
         // The most of the lease is left.
         CaseName::HolderKilled | CaseName::HolderHostLost | CaseName::ReplicaBehind => {
@@ -81,13 +99,16 @@ pub fn variants(case: CaseName, probe: &Probe) -> Vec<Variant> {
             let dies = death(case == CaseName::HolderKilled, &probe.holder);
             vec![variant(probe, at, Duration::ZERO, vec![fault(at, None, dies)])]
         }
-        (_, Some((backend, master))) => Servers { probe, backend, master, at }.variants(case),
+        (_, Some((backend, master))) => {
+            Servers { probe, assumed, backend, master, at }.variants(case)
+        }
         (_, None) => Vec::new(),
     };
     let mut all: Vec<Variant> = moments.into_iter().flat_map(at_moment).collect();
     // A rival that has met the dead server may wait for a time-out. One that comes later gets through at once.
+    let can_be_late = !probe.rival_waits() || is_postgresql;
     let is_held = |it: &&Variant| it.over > it.at && (it.is_busy || it.back < probe.write.at);
-    let late = all.iter().filter(|_| !probe.rival_waits()).filter(is_held);
+    let late = all.iter().filter(|_| can_be_late).filter(is_held);
     let late: Vec<Variant> =
         late.map(|it| Variant { rivals: it.back, is_late: true, ..it.clone() }).collect();
     // A cluster may notice the loss of a master half a time-out later. Until then it sends the rival to that master.
@@ -97,7 +118,13 @@ pub fn variants(case: CaseName, probe: &Probe) -> Vec<Variant> {
     let later = late.iter().filter(|_| is_cluster && is_replaced);
     let later = later.map(|it| Variant { rivals: it.back + (it.back - it.at) / 3, ..it.clone() });
     let later: Vec<Variant> = later.filter(|it| it.is_busy || it.rivals < probe.write.at).collect();
-    all.extend(late.into_iter().chain(later));
+    // Servers that replace each other need some seconds after an outage. A rival that asks seldom would miss the rest of
+    // the hold.
+    let is_seldom = times::round(&probe.scenario) > SETTLED && case == CaseName::LongOutage;
+    let settled = late.iter().filter(|it| is_seldom && it.back + SETTLED < probe.write.at);
+    let settled: Vec<Variant> =
+        settled.map(|it| Variant { rivals: it.back + SETTLED, ..it.clone() }).collect();
+    all.extend(late.into_iter().chain(later).chain(settled));
     // Between two ticks of a job, all nodes may keep a connection to a server that has forgotten it.
     let restarts = matches!(case, CaseName::ServerKilled | CaseName::ServerPowerLoss);
     if restarts && !times::every(&probe.scenario).is_zero() {
@@ -119,6 +146,7 @@ fn variant(probe: &Probe, at: Duration, length: Duration, faults: Vec<Fault>) ->
         rivals,
         is_late: false,
         is_busy: false,
+        has_more_rivals: false,
         idle: None,
         detail: String::new(),
     }
@@ -132,6 +160,7 @@ pub fn death(is_process: bool, node: &str) -> Action {
 /// The servers of a lock at one moment.
 struct Servers<'p> {
     probe: &'p Probe,
+    assumed: &'p Assumed,
     backend: &'p Backend,
     master: &'p String,
     at: Duration,
@@ -155,7 +184,14 @@ impl Servers<'_> {
                 let is_process = case == CaseName::ServerKilled;
                 let down =
                     |group: &Vec<String>| RESTARTS.map(|time| self.down(group, is_process, time));
-                groups.iter().flat_map(down).collect()
+                let mut all: Vec<Variant> = groups.iter().flat_map(down).collect();
+                // A longer outage is the case `long-outage`, which the user may rule out.
+                let lease = times::lease_in_reach(&self.probe.scenario).unwrap_or_default();
+                let longest = lease - lease / 20;
+                if self.probe.renews() && self.at < self.probe.write.at && longest > RESTARTS[1] {
+                    all.push(self.down(&self.probe.quorum(), is_process, longest));
+                }
+                all
             }
             CaseName::LongOutage => {
                 let lease = times::lease_in_reach(&self.probe.scenario).unwrap_or(USUAL_OUTAGE);
@@ -164,6 +200,12 @@ impl Servers<'_> {
                 let is_busy = self.probe.rival_waits();
                 let down = |length| Variant { is_busy, ..self.down(&group, true, length) };
                 let mut all = [lease + lease / 2, 2 * lease + 10 * SECOND].map(down).to_vec();
+                // A request that has waited for the server can bring an expired permit, or delete the next holder's
+                // lock. Only one more rival shows that.
+                let lock = &self.probe.scenario.lock;
+                if matches!(lock, Recipe::RedisSemaphore(_) | Recipe::SetNxPlainDel(_)) {
+                    all.push(Variant { has_more_rivals: true, ..down(lease + lease / 2) });
+                }
                 // The node that is back first judges the others.
                 if matches!(self.probe.scenario.lock, Recipe::Quartz(_)) {
                     all.push(self.with_slow_holder(down(2 * lease + 10 * SECOND)));
@@ -211,7 +253,7 @@ impl Servers<'_> {
         }
         // The lock is free while the replica takes over. Then the holder comes back to the old master, and a
         // rival starts when the Sentinels name the new one.
-        let (idle, back) = (Some(Duration::from_millis(400)), self.at + 8 * SECOND);
+        let (idle, back) = (Some((SECOND * 4 / 10, SECOND * 8 / 10)), self.at + 8 * SECOND);
         vec![Variant { idle, back, ..early }]
     }
 
@@ -244,7 +286,10 @@ impl Servers<'_> {
 
     fn cut_off(&self) -> Vec<Variant> {
         let replaced = self.replaced(Vec::new());
-        let length = replaced.over - self.at + 10 * SECOND;
+        // A new leader of ZooKeeper gives each session its whole time-out again.
+        let is_zookeeper = matches!(self.backend, Backend::ZooKeeper(_));
+        let session = self.probe.scenario.granted_lease().filter(|_| is_zookeeper);
+        let length = replaced.over - self.at + 10 * SECOND + session.unwrap_or_default();
         let (master, holder) = (self.master.clone(), self.probe.holder.clone());
         let rest = [self.others(), self.probe.rivals()].concat();
         let with_holder = Groups { one: vec![master.clone(), holder.clone()], other: rest.clone() };
@@ -255,12 +300,43 @@ impl Servers<'_> {
             let (detail, back) = (detail.to_owned(), replaced.back);
             Variant { is_busy, detail, back, ..variant(self.probe, self.at, length, faults) }
         };
-        let alone = Some((alone, "", false)).filter(|_| self.at < self.probe.released);
-        [(with_holder, "the holder stays with the master", true)]
-            .into_iter()
-            .chain(alone)
-            .map(cut)
-            .collect()
+        let with_holder = cut((with_holder, "the holder stays with the master", true));
+        if self.at < self.probe.released {
+            return vec![with_holder, cut((alone, "", false))];
+        }
+        // A cluster's master grants locks until its node time-out. A brief hold reaches into the time of the new master
+        // only if it begins just then.
+        let is_cluster = matches!(self.backend, Backend::RedisCluster(_));
+        let is_brief = |time_out: &Duration| (SECOND..2 * *time_out).contains(&self.probe.hold);
+        let last = self.backend.replaces_after().filter(|_| is_cluster).filter(is_brief);
+        let idle = last.map(|time_out| time_out - time_out / 10);
+        let last = idle.map(|idle| Variant { idle: Some((idle, idle)), ..with_holder.clone() });
+        let same_token = self.with_same_token(&with_holder);
+        [with_holder].into_iter().chain(last).chain(same_token).collect()
+    }
+
+    /// Lets the holder stop with a token that only the old master knows. The new master gives the same token out again,
+    /// so a store that checks tokens takes both writes.
+    fn with_same_token(&self, cut: &Variant) -> Option<Variant> {
+        let has_tokens = self.probe.scenario.shop.fencing != Fencing::Off;
+        self.backend.redis().filter(|_| has_tokens && self.backend.replicas() > 0)?;
+        let at = self.probe.scenario.opens_after().checked_sub(MASTER_BACK)?;
+        let (node, length) = (self.probe.holder.clone(), cut.over - at + MASTER_BACK);
+        let (event, after) = ("stock-seen".to_owned(), Duration::ZERO);
+        let start = Start::When(Trigger { node: Some(node.clone()), event, nth: 1, after });
+        let stop = length.min(self.assumed.limits.pause.unwrap_or(Duration::MAX));
+        let pause = Fault { start, length: Some(stop), action: Action::Pause { node } };
+        // A master that has just started knows no replica, so a new client of Redisson waits for none.
+        let restart = fault(at + RESTARTS[0], Some(RESTARTS[0]), death(true, self.master));
+        let restarts = !self.assumed.never.contains(&CaseName::ServerKilled);
+        let mut faults = vec![fault(at, Some(length), cut.faults.first()?.action.clone())];
+        faults.extend((!stop.is_zero()).then_some(pause));
+        faults.extend(restarts.then_some(restart));
+        let detail =
+            if restarts { "it restarts, and the holder pauses" } else { "the holder pauses" };
+        let (detail, over) = (detail.to_owned(), self.probe.granted + length + MASTER_BACK);
+        let rivals = cut.back - (cut.at - at);
+        Some(Variant { faults, over, rivals, detail, is_late: true, is_busy: false, ..cut.clone() })
     }
 
     fn down(&self, group: &[String], is_process: bool, length: Duration) -> Variant {
@@ -269,6 +345,9 @@ impl Servers<'_> {
         let servers =
             if group.len() > 1 { format!("{} of {all} ", group.len()) } else { String::new() };
         let detail = format!("{servers}down for {}", about(millis(length)));
-        Variant { detail, ..variant(self.probe, self.at, length, group.iter().map(dies).collect()) }
+        let outage = variant(self.probe, self.at, length, group.iter().map(dies).collect());
+        let late = outage.over.saturating_sub(LONGEST_ASKING);
+        let rivals = if self.probe.rival_waits() { outage.rivals } else { outage.rivals.max(late) };
+        Variant { detail, rivals, ..outage }
     }
 }

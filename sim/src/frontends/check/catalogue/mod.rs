@@ -1,5 +1,7 @@
 //! The locks that people use, by the names of their libraries, with the libraries' real defaults.
 
+pub mod drivers;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
@@ -95,6 +97,11 @@ impl KnownLock {
         let unit = self.units.get(option).or_else(|| self.units.get("all"));
         unit.map(String::as_str)
             .filter(|unit| !unit.is_empty() && self.options.contains_key(option))
+    }
+
+    /// Whether the lock is one of fencepost's own recipes, and no library.
+    pub(super) fn is_recipe(&self) -> bool {
+        self.library == "fencepost"
     }
 
     /// Returns all names of the lock.

@@ -5,9 +5,10 @@ use std::time::Duration;
 use fencepost_faults::{Action, Fault};
 
 use super::SizedFault;
-use crate::check::probe::{Moment, Probe, TRIP, fault};
+use crate::check::probe::{Moment, Probe, TRIP, fault, time};
 use crate::check::times;
-use crate::scenario::Scenario;
+use crate::judge::holds;
+use crate::scenario::{Outcome, Scenario};
 
 /// The first size lies this far above the expected margin.
 const ABOVE: Duration = Duration::from_millis(15);
@@ -59,6 +60,8 @@ enum Rival {
     AtExpiry,
     /// Just before the fault ends, or just after the step of a clock.
     AtEnd,
+    /// Just before this time, at which a late grant arrives.
+    Before(Duration),
 }
 
 /// One way to try a fault.
@@ -160,6 +163,7 @@ impl Attempt<'_> {
             Rival::Together => scenario.opens_after() + TRIP,
             Rival::Early => probe.granted + TRIP,
             Rival::AtExpiry => probe.at_expiry(self.moment, lease).max(probe.granted),
+            Rival::Before(arrival) => arrival.saturating_sub(probe.lead()),
             Rival::AtEnd if is_clock => stepped,
             Rival::AtEnd => (at + size).saturating_sub(probe.lead()).max(probe.granted),
         };
@@ -173,6 +177,20 @@ impl Attempt<'_> {
             _ => probe.write.at.max(at + size),
         };
         probe.with(self.faults(size, stepped), rivals, written + probe.tail())
+    }
+
+    /// Returns the attempt whose rival is at work when a late grant arrives, if this run's grant came after its lease.
+    /// TCP sends a message again at few times, so only a run shows when it arrives.
+    pub fn with_rival_at_grant(&self, outcome: &Outcome) -> Option<Self> {
+        let (probe, history) = (self.probe, &outcome.run.history);
+        let lease = times::lease_in_reach(&probe.scenario)?;
+        let is_job = probe.scenario.shop.lock_use.job.is_some();
+        if self.target != Target::CutGrant || is_job || probe.scenario.lock.is_role() {
+            return None;
+        }
+        let own = holds(history).into_iter().find(|it| history.name(it.node) == probe.holder)?;
+        let is_late = time(own.from) > self.moment.renewed + lease + probe.lead();
+        is_late.then(|| Self { rival: Rival::Before(time(own.from)), ..*self })
     }
 
     /// Returns the nodes whose clock steps, and the direction.

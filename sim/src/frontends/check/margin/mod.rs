@@ -14,7 +14,7 @@ use super::probe::{Moment, Probe, only_overlaps};
 use super::runner::Runner;
 use super::times::{self, TEN_MINUTES, about, millis};
 use crate::judge::{Level, ViolationKind};
-use crate::scenario::Scenario;
+use crate::scenario::{Outcome, Scenario};
 
 /// A margin is tried under further seeds until its runs have taken so many events. Seeds matter little on Redis,
 /// where a key expires at a known time. They matter where servers work in ticks or rivals poll.
@@ -132,6 +132,12 @@ struct Tried {
     scenario: Scenario,
 }
 
+impl Tried {
+    fn shows(&self, goal: Goal) -> bool {
+        self.kinds.iter().any(|kind| goal.is_shown_by(*kind))
+    }
+}
+
 struct Search<'r, 'w> {
     runner: &'r mut Runner<'w>,
     kind: SizedFault,
@@ -199,12 +205,14 @@ impl Search<'_, '_> {
         if let Some(shorter) = &shorter {
             at(self, shorter, shorter.write);
         }
+        if self.kind == SizedFault::Cut {
+            probe.before_keepalives().into_iter().for_each(|moment| at(self, probe, moment));
+        }
         at(self, probe, probe.write);
     }
 
     fn least(&self, goal: Goal) -> Option<&Tried> {
-        let shows = |it: &&Tried| it.kinds.iter().any(|kind| goal.is_shown_by(*kind));
-        self.tried.iter().filter(shows).min_by_key(|it| it.size)
+        self.tried.iter().filter(|it| it.shows(goal)).min_by_key(|it| it.size)
     }
 
     /// Looks for smaller sizes than those that are known. `is_first` also looks for results that no size has shown.
@@ -250,19 +258,33 @@ impl Search<'_, '_> {
         // That a larger fault loses data too is no news.
         let seeks_harm = self.least(Goal::LostData).is_none_or(|least| size < least.size);
         let place = *seen.entry(millis(size)).or_insert_with(|| {
-            let scenario = attempt.scenario(size);
-            let (scenario, outcome) =
-                match attempt.probe.run(scenario.clone(), seeks_harm, self.runner) {
-                    Some((scenario, outcome)) => (scenario, Some(outcome)),
-                    None => (scenario, None),
-                };
-            let kinds = outcome.into_iter().flat_map(|it| it.verdict.kinds());
-            // Every long fault makes clients wait. The cases say for how long.
-            let kinds = kinds.filter(|kind| Level::of([*kind]) != Level::GetsStuck).collect();
-            self.tried.push(Tried { size, target: attempt.target, kinds, scenario });
+            let (mut tried, outcome) = self.run(attempt, size, seeks_harm);
+            let harmless = outcome.filter(|_| !tried.shows(Goal::LostData));
+            if let Some(other) = harmless.and_then(|it| attempt.with_rival_at_grant(&it)) {
+                let (other, _) = self.run(&other, size, seeks_harm);
+                if other.shows(Goal::TwoHolders) || other.shows(Goal::LostData) {
+                    tried = other;
+                }
+            }
+            self.tried.push(tried);
             self.tried.len() - 1
         });
-        self.tried[place].kinds.iter().any(|kind| goal.is_shown_by(*kind))
+        self.tried[place].shows(goal)
+    }
+
+    fn run(
+        &mut self,
+        attempt: &Attempt<'_>,
+        size: Duration,
+        seeks_harm: bool,
+    ) -> (Tried, Option<Outcome>) {
+        let scenario = attempt.scenario(size);
+        let ran = attempt.probe.run(scenario.clone(), seeks_harm, self.runner);
+        let (scenario, outcome) = ran.map_or((scenario, None), |(it, outcome)| (it, Some(outcome)));
+        let kinds = outcome.iter().flat_map(|it| it.verdict.kinds());
+        // Every long fault makes clients wait. The cases say for how long.
+        let kinds = kinds.filter(|kind| Level::of([*kind]) != Level::GetsStuck).collect();
+        (Tried { size, target: attempt.target, kinds, scenario }, outcome)
     }
 
     fn close(self, probe: &Probe) -> Margin {
@@ -276,7 +298,8 @@ impl Search<'_, '_> {
         let shown = within.or_else(|| worst(Duration::MAX)).or(largest);
         let is_lease_longer =
             probe.scenario.granted_lease().is_some_and(|lease| lease > self.limit);
-        let is_open = self.assumed.is_none() && is_lease_longer && self.kind == SizedFault::Pause;
+        let ends_lease = matches!(self.kind, SizedFault::Pause | SizedFault::Clock);
+        let is_open = self.assumed.is_none() && is_lease_longer && ends_lease;
         let has_failed = self.runner.failure.is_some();
         let least = if has_failed || is_open { Level::NotJudged } else { Level::Holds };
         let sentence = |it: &Tried| {

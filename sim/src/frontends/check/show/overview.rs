@@ -9,7 +9,8 @@ use super::rows;
 use crate::check::margin::SizedFault;
 use crate::check::times::about;
 use crate::check::{
-    Case, Check, CheckError, CheckReport, KnownLock, Margin, Progress, Question, known_locks,
+    Case, Check, CheckError, CheckReport, Driver, KnownLock, LockReport, Margin, Progress,
+    Question, known_locks,
 };
 use crate::hunt::HuntReport;
 use crate::judge::Level;
@@ -77,6 +78,8 @@ impl Overview {
              leases, whichever is longer.\n\
              * Each cell has the worse result of a short and a long hold. A case that no cell names holds.\n\
              * `?` means not judged.\n\
+             * `run` means that the real library ran on such servers under the same faults, and that a test compares \
+             it with the model. `read` means that the model follows the library's source. [The evidence](check.md#run-or-read) has more.\n\
              * fencepost {} wrote this page.\n",
             self.version,
         );
@@ -86,7 +89,7 @@ impl Overview {
             let faults = SizedFault::ALL.map(SizedFault::as_str).join(" | ");
             let _ = write!(
                 page,
-                "\n## {language}\n\n| lock | servers | lease | {faults} | cases that fail |\n|---|---|---|--:|--:|--:|--:|---|\n"
+                "\n## {language}\n\n| lock | evidence | servers | lease | {faults} | cases that fail |\n|---|---|---|---|--:|--:|--:|--:|---|\n"
             );
             for check in checks {
                 let version = check.lock.version.as_deref().unwrap_or_default();
@@ -96,10 +99,16 @@ impl Overview {
                     (servers.trim_start_matches("redis-"), lease.trim_start_matches("lease "));
                 let _ = writeln!(
                     page,
-                    "| `{name}` {version} | {servers} | {lease} | {margins} | {} |",
+                    "| `{name}` {version} | {} | {servers} | {lease} | {margins} | {} |",
+                    evidence(&check.lock),
                     cases(check)
                 );
             }
+        }
+        let differences: String = self.checks.iter().flat_map(differences).collect();
+        if !differences.is_empty() {
+            page += "\n## Where the real library differs from its model\n\n";
+            page += &differences;
         }
         if !self.missing.is_empty() {
             page += "\n## Not modelled yet\n\n";
@@ -109,6 +118,22 @@ impl Overview {
         }
         page
     }
+}
+
+/// Says whether the real library was run on such servers, or only its source was read.
+fn evidence(lock: &LockReport) -> String {
+    match &lock.run_version {
+        None => "read".to_owned(),
+        run if *run == lock.version => "run".to_owned(),
+        Some(run) => format!("run ({run})"),
+    }
+}
+
+/// Returns an item of a list for each difference that a run of the real library has shown.
+fn differences(check: &CheckReport) -> Vec<String> {
+    let (name, servers) = (&check.lock.name, check.servers);
+    let all = Driver::of(name).into_iter().flat_map(|driver| driver.differences(servers));
+    all.map(|difference| format!("* `{name}` on {servers}: {difference}\n")).collect()
 }
 
 /// Returns the smaller margin of both holds.

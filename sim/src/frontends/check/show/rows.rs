@@ -34,7 +34,12 @@ pub fn title(report: &CheckReport) -> String {
     holds.dedup();
     let holds = holds.into_iter().map(about).collect::<Vec<_>>().join(" and ");
     let work = if lock.is_role { "a role for life, with orders of" } else { "work of" };
-    format!("{library}, on {}{server}, {}; {work} {holds}", report.servers, lease(report))
+    let evidence = match (&lock.run_version, lock.library.as_deref()) {
+        (Some(run), _) => format!("; model compared with a run of the real {run}"),
+        (None, None | Some("fencepost")) => String::new(),
+        (None, _) => "; model read from the source, library not run".to_owned(),
+    };
+    format!("{library}, on {}{server}, {}; {work} {holds}{evidence}", report.servers, lease(report))
 }
 
 /// Names the lease that the servers grant.

@@ -165,7 +165,11 @@ fn a_job_that_runs_twice_is_named_however_seldom_it_is_due() {
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn zookeeper_grants_a_shorter_session_and_no_cure_asks_for_more() {
     let report = check_of("curator", "", "sessionTimeoutMs=180s", "").run().unwrap();
-    assert!(text(&report, &TextOptions::default()).contains("lease 40s (asked for 180s)"));
+    assert!(
+        text(&report, &TextOptions::default())
+            .replace('\n', " ")
+            .contains("lease 40s (asked for 180s)")
+    );
     assert!(report.cures.iter().all(|cure| !cure.change.starts_with("lease of")));
     assert_eq!(report.cures[0].change, "holder stops at SUSPENDED");
 }

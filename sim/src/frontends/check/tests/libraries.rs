@@ -204,4 +204,51 @@ fn a_long_time_out_hides_no_failover_of_a_cluster() {
     for case in ["master-dies-replica-behind", "master-cut-off"] {
         assert_eq!(level(&cases, case), Level::LosesData, "{case}");
     }
+    // ShedLock's key is on the node that a new client asks first.
+    let cases = answered("shedlock-redis", "cluster", "work=15s", "").cases;
+    assert_eq!(level(&cases, "master-cut-off"), Level::LosesData);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_holder_that_stops_at_a_failed_renewal_still_loses_data_near_the_end_of_its_hold() {
+    let cases = answered("redis-semaphore-mutex", "redis", "work=60s", "").cases;
+    for case in ["server-killed", "server-power-loss", "long-outage"] {
+        assert_eq!(level(&cases, case), Level::LosesData, "{case}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_rival_that_asks_seldom_hides_no_outage() {
+    let cases = answered("rq-2.10", "sentinel", "", "").cases;
+    assert_eq!(level(&cases, "long-outage"), Level::LosesData);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_cut_off_leader_outlasts_a_long_session() {
+    let cases = answered("curator", "zookeeper", "work=120s", "").cases;
+    assert_eq!(level(&cases, "master-cut-off"), Level::LosesData);
+}
+
+#[test]
+fn keepalives_need_a_user_timeout_for_a_host_that_dies_at_its_grant() {
+    let keepalives = "work=2s backend.tcp_keepalives_idle=10s backend.tcp_keepalives_interval=1s";
+    let host_lost = |more: &str| {
+        let check = check_of("django-pglock", "", &format!("{keepalives} {more}"), "").seeds(0..0);
+        let cases = check.troubles(&mut |_| ControlFlow::Continue(())).unwrap().cases;
+        let case = cases.into_iter().find(|it| it.name == "holder-host-lost").unwrap();
+        (case.level, case.blocked_ms / 1_000)
+    };
+    assert_eq!(host_lost("").0, Level::GetsStuck);
+    assert_eq!(host_lost("backend.tcp_user_timeout=25s"), (Level::Holds, 25));
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn two_masters_can_give_out_the_same_token() {
+    let settings = "backend.persistence=aof-always work=2s shop.fencing=reads-and-writes";
+    let cases = answered("redisson-fenced", "cluster", settings, "").cases;
+    assert_eq!(level(&cases, "master-cut-off"), Level::LosesData);
 }

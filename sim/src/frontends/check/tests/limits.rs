@@ -2,7 +2,7 @@
 
 use super::*;
 
-const DURABLE: &str = "timeout=10 work=2s backend.persistence=aof-always";
+const DURABLE: &str = "timeout=15 work=2s backend.persistence=aof-always";
 const LIMITS: &str = "pause=4s,cut=4s,clock=1s,late-write=2s";
 
 #[test]
@@ -11,7 +11,7 @@ fn a_lock_holds_within_limits_until_a_change_uses_up_the_room() {
     let report = answered("redis-py", "", DURABLE, LIMITS);
     assert_eq!((report.level, report.safe), (Level::Holds, Some(true)), "{}", report.answer());
     assert!(
-        report.answer().ends_with("A pause breaks it from 8 s, and your limit is 4 s."),
+        report.answer().ends_with("A pause breaks it from 13 s, and your limit is 4 s."),
         "{}",
         report.answer()
     );
@@ -27,7 +27,7 @@ fn a_lock_holds_within_limits_until_a_change_uses_up_the_room() {
 fn a_case_that_never_happens_is_left_out() {
     assert_eq!(answered("redis-py", "", "timeout=10 work=2s", LIMITS).level, Level::LosesData);
     let never = format!("{LIMITS},server-killed=never,server-power-loss=never");
-    let report = answered("redis-py", "", "timeout=10 work=2s", &never);
+    let report = answered("redis-py", "", "timeout=15 work=2s", &never);
     assert!(report.cases.iter().all(|case| !case.name.starts_with("server-")));
     assert_eq!(report.level, Level::Holds, "{}", report.answer());
 }
@@ -107,7 +107,39 @@ fn the_limits_of_a_file_shorten_the_faults_of_a_hunt() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn limits_that_add_up_to_more_than_the_lease_do_not_pass() {
-    let report = answered("redis-py", "", DURABLE, "pause=4s,cut=4s,clock=3s,late-write=2s");
+    let report = answered("redis-py", "", DURABLE, "pause=4s,cut=4s,clock=8s,late-write=2s");
     assert!(report.margins.iter().all(|margin| margin.level == Level::Holds));
     assert_eq!(level(&report.cases, "all-limits"), Level::LosesData);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn faults_add_up_in_other_orders_and_on_other_nodes_too() {
+    for (lock, settings, limits) in [
+        // The grant comes 3 s late.
+        ("redis-py", "timeout=10 work=2s", LIMITS),
+        // The grant is 4.5 s late, and within the client's time-out.
+        ("redis-py", "timeout=10 work=6s", "pause=100ms,cut=5s,clock=100ms,late-write=100ms"),
+        // The other node comes to the tick when `lockAtLeastFor` has passed.
+        (
+            "shedlock-redis",
+            "lockAtMostFor=PT10M lockAtLeastFor=PT30S work=2s job.every=15m",
+            "pause=20s,cut=20s,clock=20s,late-write=5s",
+        ),
+        // The write leaves before the holder learns of the cut. A cut without a limit may have any size.
+        ("curator", "work=20s lock.on_suspended=stops", "pause=5s,late-write=20s"),
+        ("client-go", "", "pause=3s,late-write=6s,cut=60s"),
+    ] {
+        let report = answered(lock, "", settings, limits);
+        assert!(report.margins.iter().all(|margin| margin.level == Level::Holds), "{lock}");
+        assert_eq!(level(&report.cases, "all-limits"), Level::LosesData, "{lock}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn to_rule_out_long_outages_hides_no_shorter_one() {
+    let settings = "work=60s backend.persistence=aof-always";
+    let cases = answered("redisson", "", settings, "long-outage=never").cases;
+    assert_eq!(level(&cases, "server-power-loss"), Level::LosesData);
 }

@@ -2,6 +2,7 @@ mod formulas;
 mod known_failures;
 mod libraries;
 mod limits;
+mod recorded;
 mod rest;
 
 use super::*;

@@ -71,3 +71,17 @@ fn watchers_stay_awake_where_a_client_could_notice_their_rest() {
         assert_eq!(checked.run.history.digest(), whole.run.history.digest(), "{settings}");
     }
 }
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn with_a_rival_that_waits_for_a_replica_each_failure_shows_in_its_whole_run() {
+    let report = answered("redis-py", "sentinel", "timeout=60 work=30s lock.wait_replicas=1", "");
+    let margins = report.margins.iter().map(|it| (it.fault, it.level, &it.run));
+    let cases = report.cases.iter().map(|it| (it.name, it.level, &it.run));
+    let failures: Vec<_> = margins.chain(cases).filter(|it| it.1 > Level::NotJudged).collect();
+    assert!(failures.len() >= 4, "{}", report.answer());
+    for (name, level, run) in failures {
+        let run = run.as_ref().unwrap();
+        assert_eq!(Level::of(run.run(run.seed).unwrap().verdict.kinds()), level, "{name}");
+    }
+}

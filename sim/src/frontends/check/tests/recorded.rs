@@ -1,0 +1,101 @@
+//! Compares `check` with what the real libraries did under the same faults. `drivers/README.md` says how to record them.
+
+use std::collections::BTreeMap;
+
+use super::*;
+use crate::check::catalogue::drivers::Run;
+
+/// The tolerance for a lock without a lease is a tenth of this.
+const NO_LEASE_MS: u64 = 10_000;
+
+/// ZooKeeper ends sessions at its ticks. `check` looks for the worst phase of a tick, and `try` meets one by chance.
+const TICK_MS: u64 = 2_000;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Fit {
+    Agrees,
+    /// The model is worse than the library, or the library was not judged. That needs a reason.
+    Differs,
+    /// No reason excuses this.
+    ModelIsMilder,
+}
+
+#[test]
+fn the_model_of_each_library_has_the_margins_and_cases_of_the_real_one() {
+    let runs: Vec<(&Driver, &Run)> =
+        Driver::all().iter().flat_map(|it| it.runs.iter().map(move |run| (it, run))).collect();
+    let problems: Vec<String> = runs
+        .into_par_iter()
+        .flat_map_iter(|(driver, run)| {
+            let problems = problems(driver, run).into_iter();
+            problems.map(|it| format!("{}, {}: {it}", driver.lock, run.name))
+        })
+        .collect();
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
+
+fn problems(driver: &Driver, run: &Run) -> Vec<String> {
+    let mut question = Question::about(driver.lock, run.servers().as_ref(), &run.set).unwrap();
+    let mut code = String::new();
+    if let Some(change) = &run.cure {
+        let cure = cures(&question).into_iter().find(|it| it.change == *change).expect(change);
+        (question, code) = (cure.question, cure.code);
+    }
+    let edit = |text: String, (old, new): &(String, String)| {
+        text.replace(old, &new.replace("{code}", &code))
+    };
+    let program = run.edits.iter().fold(driver.text.to_owned(), edit);
+    if sha1_smol::Sha1::from(program + &code).digest().to_string() != run.recorded.sha1 {
+        return vec!["the program or the cure's code has changed: record it again".to_owned()];
+    }
+
+    let found = Findings::of(&question, &Assumed::default(), Some(0..0), true, &Watch::default());
+    assert_eq!(found.holds.len(), 1, "{}: `set` has to name the work", driver.lock);
+    let lease = question.scenario.granted_lease().map_or(NO_LEASE_MS, millis);
+    let is_zookeeper = matches!(question.scenario.backend, Some(Backend::ZooKeeper(_)));
+    let tolerance = (lease / 10, lease / 10 + if is_zookeeper { TICK_MS } else { 0 });
+    let mut results = BTreeMap::new();
+    for model in &found.margins {
+        let real = run.recorded.margins.iter().find(|it| it.fault == model.fault).unwrap();
+        let shown = format!("{:?}, {:?} / {real:?}", model.two_holders_ms, model.lost_data_ms);
+        let sizes =
+            [(model.two_holders_ms, real.two_holders_ms), (model.lost_data_ms, real.lost_data_ms)];
+        let fits = sizes.map(|sizes| fit(sizes, real.tried_up_to_ms, tolerance));
+        results.insert(model.fault, (fits[0].max(fits[1]), shown));
+    }
+    for model in &found.cases {
+        let real = run.recorded.cases.iter().find(|it| it.name == model.name);
+        let judged = [Level::Holds, Level::Overlaps, Level::GetsStuck, Level::LosesData];
+        let real = real.and_then(|real| judged.into_iter().find(|it| it.to_string() == real.level));
+        let fit = match real {
+            Some(real) if real == model.level => Fit::Agrees,
+            Some(real) if real > model.level => Fit::ModelIsMilder,
+            _ => Fit::Differs,
+        };
+        results.insert(model.name, (fit, format!("{} / {real:?}", model.level)));
+    }
+
+    let explained: Vec<&str> =
+        run.differs.keys().chain(run.unlike.keys()).map(String::as_str).collect();
+    let unknown = explained.iter().filter(|name| !results.contains_key(*name));
+    let mut problems: Vec<String> = unknown.map(|it| format!("there is no `{it}`")).collect();
+    for (name, (fit, shown)) in results {
+        match (fit, explained.contains(&name)) {
+            (Fit::Agrees, false) | (Fit::Differs, true) => {}
+            (Fit::Agrees, true) => problems.push(format!("`{name}` agrees, and needs no reason")),
+            _ => problems.push(format!("`{name}` {fit:?}, model / library: {shown}")),
+        }
+    }
+    problems
+}
+
+/// The library's size may lie `below` and `above` that of the model.
+fn fit(sizes: (Option<u64>, Option<u64>), tried_up_to: u64, (below, above): (u64, u64)) -> Fit {
+    match sizes {
+        (Some(model), Some(real)) if model > real + below => Fit::ModelIsMilder,
+        (None, Some(_)) => Fit::ModelIsMilder,
+        (Some(model), Some(real)) if real <= model + above => Fit::Agrees,
+        (model, None) if tried_up_to > 0 && model.is_none_or(|it| it > tried_up_to) => Fit::Agrees,
+        _ => Fit::Differs,
+    }
+}
