@@ -11,7 +11,7 @@ use serde::Serialize;
 
 pub use self::all_limits::all_limits;
 pub use self::name::CaseName;
-pub use self::variant::{RESTARTS, death};
+pub use self::variant::{RESTARTS, death, longest_restart};
 use self::variant::{Variant, variants};
 use super::assume::Assumed;
 use super::cause::{cause, result};
@@ -187,8 +187,8 @@ pub fn case(
     let mut case = all.first().map(|_| Case::new(name, hold))?;
     add_variants(&mut case, all, (base, probe), runner);
     let is_of_holder = matches!(name, CaseName::HolderKilled | CaseName::HolderHostLost);
-    let is_open = case.level < Level::LosesData && !is_of_holder;
-    if let Some(other) = is_open.then(|| probe.on_other_server(base, runner)).flatten() {
+    let may_be_worse = case.level < Level::LosesData && !is_of_holder;
+    if let Some(other) = may_be_worse.then(|| probe.on_other_server(base, runner)).flatten() {
         add_variants(&mut case, variants(name, &other, assumed), (base, &other), runner);
     }
     if case.level == Level::Overlaps && probe.renews() && !only_overlaps(base) {

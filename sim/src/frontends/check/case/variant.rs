@@ -152,6 +152,12 @@ fn variant(probe: &Probe, at: Duration, length: Duration, faults: Vec<Fault>) ->
     }
 }
 
+/// Returns the longest outage that counts as a restart, if it is longer than [`RESTARTS`]. A longer one is the case
+/// `long-outage`, which the user may rule out.
+pub fn longest_restart(lease: Duration) -> Option<Duration> {
+    Some(lease - lease / 20).filter(|longest| *longest > RESTARTS[1])
+}
+
 pub fn death(is_process: bool, node: &str) -> Action {
     let node = node.to_owned();
     if is_process { Action::Crash { node } } else { Action::PowerLoss { node } }
@@ -185,12 +191,10 @@ impl Servers<'_> {
                 let down =
                     |group: &Vec<String>| RESTARTS.map(|time| self.down(group, is_process, time));
                 let mut all: Vec<Variant> = groups.iter().flat_map(down).collect();
-                // A longer outage is the case `long-outage`, which the user may rule out.
                 let lease = times::lease_in_reach(&self.probe.scenario).unwrap_or_default();
-                let longest = lease - lease / 20;
-                if self.probe.renews() && self.at < self.probe.write.at && longest > RESTARTS[1] {
-                    all.push(self.down(&self.probe.quorum(), is_process, longest));
-                }
+                let is_at_renewal = self.probe.renews() && self.at < self.probe.write.at;
+                let longest = longest_restart(lease).filter(|_| is_at_renewal);
+                all.extend(longest.map(|it| self.down(&self.probe.quorum(), is_process, it)));
                 all
             }
             CaseName::LongOutage => {

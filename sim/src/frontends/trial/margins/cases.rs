@@ -7,7 +7,9 @@ use fencepost_models::note::Note;
 
 use super::probe::{Probe, Runs, Shot};
 use super::sizes::{Step, unrepeated};
-use crate::check::parts::{CaseName, RESTARTS, SizedFault, about, death, fault, millis, result};
+use crate::check::parts::{
+    CaseName, RESTARTS, SizedFault, about, death, fault, longest_restart, millis, result,
+};
 use crate::check::{Assumed, Case};
 use crate::judge::{self, HoldEnd, Level};
 use crate::scenario::Backend;
@@ -192,8 +194,7 @@ fn variants(name: CaseName, probe: &Probe, backend: &Backend, assumed: &Assumed)
                 let outage = down_at(at, &quorum, is_process, RESTARTS[0]);
                 with_new_rivals(outage, probe, at, RESTARTS[0] + TICK)
             });
-            let lease = probe.expiry.enough();
-            let longest = Some(lease - lease / 20).filter(|it| *it > RESTARTS[1]);
+            let longest = longest_restart(probe.expiry.enough());
             let longest = probe.renewal().and(longest).map(|it| down(&quorum, is_process, it));
             all.chain(unnoticed).chain(longest).collect()
         }
