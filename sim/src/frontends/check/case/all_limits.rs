@@ -23,7 +23,7 @@ const SHORTEST_CUT: Duration = Duration::from_millis(200);
 const MOST_EVENTS: u64 = 300_000;
 const MOST_SEEDS: u64 = 40;
 
-/// Runs the case. `None` if the user has set no limit, or only one fault has a size.
+/// Runs the case. `None` if the user has set no limit, or only one fault has a size and that is no cut.
 pub fn all_limits(
     base: &Scenario,
     probe: &Probe,
@@ -39,7 +39,11 @@ pub fn all_limits(
     margins.iter().find(|it| it.assumed_ms > Some(0))?;
     let sizes: Vec<Duration> = margins.iter().map(size).map(Duration::from_millis).collect();
     let sizes: [Duration; 4] = sizes.try_into().ok()?;
-    sizes.iter().filter(|size| !size.is_zero()).nth(1)?;
+    // The margin of a cut tries no slow grant, so a cut needs no second fault here.
+    let [_, cut, ..] = sizes;
+    if cut.is_zero() && sizes.iter().filter(|size| !size.is_zero()).count() < 2 {
+        return None;
+    }
     let mut case = Case::new(CaseName::AllLimits, probe.hold);
     // Where rivals poll or servers work in ticks, the seed decides when the lock passes on.
     for seed in 0..if probe.rival_waits() { MOST_SEEDS } else { 1 } {

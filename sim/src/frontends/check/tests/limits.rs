@@ -120,6 +120,7 @@ fn faults_add_up_in_other_orders_and_on_other_nodes_too() {
         ("redis-py", "timeout=10 work=2s", LIMITS),
         // The grant is 4.5 s late, and within the client's time-out.
         ("redis-py", "timeout=10 work=6s", "pause=100ms,cut=5s,clock=100ms,late-write=100ms"),
+        ("redis-py", "timeout=10 work=6s", "pause=0s,cut=5s,clock=0s,late-write=0s"),
         // The other node comes to the tick when `lockAtLeastFor` has passed.
         (
             "shedlock-redis",
