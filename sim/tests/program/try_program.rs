@@ -1,24 +1,39 @@
 //! `fencepost try` with programs that need only a shell or Python's standard library.
 
 use std::collections::BTreeSet;
-use std::fs;
+use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
+use std::sync::LazyLock;
 use std::time::{Duration, Instant};
+use std::{env, fs};
 
 use serde_json::Value;
 
-use super::{FENCEPOST, fencepost, folder, json, path, stderr, stdout};
+use super::{FENCEPOST, command, fencepost, folder, json, path, stderr, stdout};
 
-/// How long anything may take.
+/// The time after which a test stops waiting for a process.
 const PATIENCE: Duration = Duration::from_secs(60);
 
+/// The `PATH` with the interpreter's own folder first, or `None` without Python. A version manager
+/// puts a shell script in front of Python, which would start a dozen processes for each copy.
+static PATH: LazyLock<Option<OsString>> = LazyLock::new(|| {
+    let ask = ["-c", "import sys; print(sys.executable)"];
+    let python = Command::new("python3").args(ask).output().ok()?;
+    let folder = Path::new(stdout(&python).trim()).parent()?.to_owned();
+    env::join_paths([folder].into_iter().chain(env::split_paths(&env::var_os("PATH")?))).ok()
+});
+
 pub fn has_python() -> bool {
-    let found = Command::new("python3").arg("--version").output().is_ok();
-    if !found {
+    if PATH.is_none() {
         eprintln!("no python3 here: its programs are not tried");
     }
-    found
+    PATH.is_some()
+}
+
+/// Runs fencepost for a program that starts `python3`.
+pub fn with_python(arguments: &[&str]) -> Output {
+    command(arguments).envs(PATH.iter().map(|path| ("PATH", path))).output().expect("starts")
 }
 
 pub fn worker_path() -> PathBuf {
@@ -28,8 +43,9 @@ pub fn worker_path() -> PathBuf {
 /// Tries the worker with these options of `try`, and these of its own.
 fn worker(options: &[&str], own: &[&str]) -> Output {
     let worker = worker_path();
-    let options = [&["try", "--repeat", "1"], options, &["--", "python3", path(&worker)], own];
-    fencepost(&options.concat())
+    let options =
+        [&["try", "--repeat", "1"], options, &["--", "python3", "-S", path(&worker)], own];
+    with_python(&options.concat())
 }
 
 fn kinds(report: &Value) -> BTreeSet<&str> {
@@ -134,7 +150,7 @@ fn a_program_that_never_releases_is_named() {
 pub fn script(options: &[&str], script: &str) -> Output {
     let worker = worker_path();
     let usual = ["try", "--faults", "None", "--repeat", "1"];
-    fencepost(&[&usual[..], options, &["--", "sh", "-c", script, path(&worker)]].concat())
+    with_python(&[&usual[..], options, &["--", "sh", "-c", script, path(&worker)]].concat())
 }
 
 #[test]
@@ -142,7 +158,7 @@ fn a_run_that_could_not_have_failed_is_not_judged() {
     if !has_python() {
         return;
     }
-    let sells = "python3 \"$0\" lease=30000";
+    let sells = "python3 -S \"$0\" lease=30000";
     for (options, program, cause) in [
         (&["--copies", "1"][..], sells, "No second copy asked"),
         (

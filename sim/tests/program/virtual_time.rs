@@ -5,7 +5,7 @@ use std::process::{Command, Output};
 
 use serde_json::Value;
 
-use super::try_program::{has_python, script, worker_path};
+use super::try_program::{has_python, script, with_python, worker_path};
 use super::{FENCEPOST, fencepost, folder, json, path, stderr, stdout};
 
 /// Tries two copies of the worker. The options and the worker's own are separated by blanks.
@@ -13,7 +13,7 @@ fn tried(options: &str, own: &str) -> Output {
     let worker = worker_path();
     let words = ["try", "--copies", "2"].into_iter().chain(options.split_whitespace());
     let words = words.chain(["--", "python3", "-S", path(&worker)]).chain(own.split_whitespace());
-    fencepost(&words.collect::<Vec<_>>())
+    with_python(&words.collect::<Vec<_>>())
 }
 
 fn named<'r>(report: &'r Value, list: &str, name: &str) -> &'r Value {

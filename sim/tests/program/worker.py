@@ -5,53 +5,53 @@ for each command. `lease=30000` sets the lease in milliseconds, which is a secon
 before its order, and with `computes` it keeps the CPU busy there. With `stamps`, the lease ends by the clocks of the copies.
 With `steps`, the third piece from the end takes three steps, and the copy renews its lease after each.
 With `sleeps`, a copy that finds the lock taken sleeps for half a second.
+
+A search for margins starts hundreds of copies. So the worker does without `socket` and `urllib`, whose imports would
+take most of its time.
 """
 
+import _socket
 import os
-import socket
 import sys
 import time
-import urllib.error
-import urllib.request
-
-host, port = os.environ["REDIS_URL"].removeprefix("redis://").split(":")
 
 
-def connect():
-    return socket.create_connection((host, int(port))).makefile("rwb")
+def connect(variable):
+    host, port = os.environ[variable].partition("://")[2].split(":")
+    connection = _socket.socket()
+    connection.connect((host, int(port)))
+    return open(connection.detach(), "rb")
 
 
-redis = None if "brief" in sys.argv else connect()
+redis = None if "brief" in sys.argv else connect("REDIS_URL")
 
 
 def command(*words):
     """Sends a command. Returns the answer, or the text of a bulk string."""
-    stream = redis or connect()
-    stream.write(b"*%d\r\n" % len(words))
-    for word in words:
-        word = str(word).encode()
-        stream.write(b"$%d\r\n%s\r\n" % (len(word), word))
-    stream.flush()
+    stream = redis or connect("REDIS_URL")
+    words = [str(word).encode() for word in words]
+    os.write(stream.fileno(), b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(word), word) for word in words))
     line = stream.readline().decode().strip()
     return stream.readline().decode().strip() if line[:1] == "$" and line != "$-1" else line
 
 
 def shop(path, method="GET"):
-    request = urllib.request.Request(os.environ["SHOP_URL"] + path, method=method)
-    try:
-        return urllib.request.urlopen(request).read().decode()
-    except urllib.error.HTTPError as refusal:
-        return f"{refusal.code}: {refusal.read().decode().strip()}"
+    with connect("SHOP_URL") as stream:
+        os.write(stream.fileno(), f"{method} {path} HTTP/1.1\r\nHost: shop\r\n\r\n".encode())
+        head, _, body = stream.read().decode().partition("\r\n\r\n")
+    status = head.split()[1]
+    return body if status == "200" else f"{status}: {body.strip()}"
 
 
 RELEASE = "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end return 0"
 STEAL = "if tonumber(redis.call('GET', 'until') or 0) < tonumber(ARGV[1]) then redis.call('DEL', 'lock') end"
+me = os.getpid()
 keeps = "keep" in sys.argv
 leases = [word.removeprefix("lease=") for word in sys.argv if word.startswith("lease=")]
 left = None
 while left != 0:
     lease = [] if keeps or "stamps" in sys.argv else ["PX", *(leases or [1000])]
-    while command("SET", "lock", os.getpid(), "NX", *lease) != "+OK":
+    while command("SET", "lock", me, "NX", *lease) != "+OK":
         time.sleep(0.5 if "sleeps" in sys.argv else 0.02)
         if "stamps" in sys.argv:
             command("EVAL", STEAL, 0, int(time.time()))
@@ -71,6 +71,6 @@ while left != 0:
         for _ in range(100 if "computes" in sys.argv else 0):
             sum(range(400_000))
         print(shop(f"/order?left={left - 1}" + (f"&token={token}" if "token" in sys.argv else ""), "POST"))
-    command("EVAL", RELEASE, 1, "lock", os.getpid())
+    command("EVAL", RELEASE, 1, "lock", me)
     # After the release, when another copy may have the lock already.
     print("fencepost: released")
