@@ -16,12 +16,11 @@ use fencepost_faults::toml::{
     Document, Nodes, Problem, listing, near_miss, quoted, read_plan, string,
 };
 use fencepost_faults::{Action, Fault, HOLDER, MASTER, Plan, REQUESTER, Start};
-use fencepost_models::message::names;
 use fencepost_models::note::SHOP_KINDS;
 
-use super::CLIENT;
 use super::outsiders::PREFIX;
-use crate::backends::Protocol;
+use super::{CLIENT, protocol, protocols};
+use crate::scenario::Backend;
 
 /// A command.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,34 +39,12 @@ pub enum Order {
 pub const HELP: &str = "KIND KEY=VALUE ... or { kind = \"KIND\", KEY = VALUE, ... } starts a fault, heal ends all \
                         faults, status lists the nodes and their faults";
 
-/// The events that only ZooKeeper servers have.
-const OF_ZOOKEEPER: [&str; 12] = [
-    "znode-created",
-    "znode-deleted",
-    "looking",
-    "elected",
-    "epoch-established",
-    "steps-down",
-    "follows",
-    "leaves",
-    "sync-diff",
-    "sync-trunc",
-    "sync-snap",
-    "session-expired",
-];
-
-/// Parses a line for servers that speak this protocol. `names` has all nodes, and `targets` those that
-/// can fail over.
+/// Parses a line for these servers. `names` has all nodes.
 ///
 /// # Errors
 ///
 /// Returns a description of the problem on one line.
-pub fn read(
-    line: &str,
-    protocol: Protocol,
-    names: &[String],
-    targets: &[String],
-) -> Result<Order, String> {
+pub fn read(line: &str, backend: &Backend, names: &[String]) -> Result<Order, String> {
     match line.trim().to_ascii_lowercase().as_str() {
         "heal" => return Ok(Order::Heal),
         "status" => return Ok(Order::Status),
@@ -77,9 +54,10 @@ pub fn read(
     let table = if line.starts_with('{') { with_start(line) } else { spelt_out(line) };
     let text = format!("faults = [{table}]");
     // `refusal` knows which messages there are here.
-    let nodes = Nodes::known(names, targets).with_any_message();
+    let targets = backend.failover_targets();
+    let nodes = Nodes::known(names, &targets).with_any_message();
     let plan = read_faults(&text, nodes).map_err(|found| shown(&found))?;
-    match plan.iter().find_map(|fault| refusal(fault, protocol)) {
+    match plan.iter().find_map(|fault| refusal(fault, backend)) {
         Some(refusal) => Err(refusal),
         None => Ok(Order::Inject(plan)),
     }
@@ -95,18 +73,19 @@ fn read_faults(text: &str, nodes: Nodes<'_>) -> Result<Plan, Vec<Problem>> {
 }
 
 /// Returns the reason why `serve` cannot run a valid fault, if there is one.
-pub fn refusal(fault: &Fault, protocol: Protocol) -> Option<String> {
+pub fn refusal(fault: &Fault, backend: &Backend) -> Option<String> {
+    let protocol = protocol::of(backend);
     let mut named = fault.action.nodes();
     if let Start::When(trigger) = &fault.start {
         named.extend(trigger.node.as_deref());
         let event = trigger.event.as_str();
-        let is_of_others = OF_ZOOKEEPER.contains(&event) != (protocol == Protocol::ZooKeeper);
-        // There are no buyers here, no shop, and nobody's own code that makes remarks.
+        let is_of_others = match protocol.and_then(|it| it.events()) {
+            Some(own) => !own.contains(&event),
+            None => protocols().filter_map(|it| it.events()).any(|all| all.contains(&event)),
+        };
+        // `serve` has no buyers, no shop and no code of the user that writes remarks.
         if SHOP_KINDS.contains(&event) || event == "remark" || is_of_others {
-            let example = match protocol {
-                Protocol::Redis => "key-set",
-                Protocol::ZooKeeper => "znode-created",
-            };
+            let example = backend.grants().first().unwrap_or(&"granted");
             return Some(format!(
                 "`{event}` never happens here: name an event of a server, such as `{example}`"
             ));
@@ -118,10 +97,7 @@ pub fn refusal(fault: &Fault, protocol: Protocol) -> Option<String> {
         ));
     }
     if let Action::HoldMessage { message: Some(message), .. } = &fault.action {
-        let names: Vec<&str> = match protocol {
-            Protocol::Redis => names::of_redis().collect(),
-            Protocol::ZooKeeper => names::of_zookeeper().collect(),
-        };
+        let names = protocol.map(|it| it.message_names()).unwrap_or_default();
         if !names.iter().any(|name| name.eq_ignore_ascii_case(message)) {
             let meant = near_miss(message, names.iter().copied());
             let meant = meant.map(|meant| format!(" (did you mean `{meant}`?)"));
@@ -203,7 +179,7 @@ mod tests {
 
     fn said(line: &str) -> String {
         let names = ["redis-1", "redis-2", "sentinel-1", CLIENT].map(str::to_owned);
-        match read(line, Protocol::Redis, &names, &names[2..3]) {
+        match read(line, &Backend::named("sentinel").unwrap(), &names) {
             Ok(Order::Inject(plan)) => {
                 plan.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ")
             }

@@ -3,7 +3,7 @@
 use std::io;
 use std::net::SocketAddr;
 
-use super::places::NoAddress;
+use super::addresses::NoAddress;
 use crate::world::RunError;
 
 /// The reason why the servers could not start, or stopped.

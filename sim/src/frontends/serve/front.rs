@@ -11,10 +11,10 @@ use super::clock::Clock;
 use super::control::{self, HELP, Order};
 use super::gateway::{ClientId, Entrance, Gateway};
 use super::outsiders::{self, Outsiders};
-use super::places::Place;
+use super::protocol::ClientProtocol;
 use super::real::{self, Real};
 use super::sockets::{News, Sockets};
-use crate::backends::Protocol;
+use crate::scenario::Backend;
 use crate::world::history::{Event, History, Record};
 use crate::world::live::{Health, Live, Outside};
 use crate::world::{SimTime, World};
@@ -26,12 +26,9 @@ const LOOK: Duration = Duration::from_millis(50);
 pub struct Front<'s> {
     sockets: Sockets,
     gateway: Rc<RefCell<Gateway>>,
-    places: Vec<Place>,
     names: Vec<String>,
-    /// The nodes that can be told to fail over.
-    targets: Vec<String>,
-    protocol: Protocol,
-    /// The node `client`.
+    backend: Backend,
+    /// The node `client`. The servers have the numbers below it.
     client: NodeId,
     outsiders: Outsiders,
     /// The clients that have connected since the last turn.
@@ -52,7 +49,7 @@ impl<'s> Front<'s> {
     /// Takes the open sockets. No client has an answer yet.
     pub fn new(
         sockets: Sockets,
-        places: Vec<Place>,
+        protocol: &'static dyn ClientProtocol,
         settings: &Settings,
         names: Vec<String>,
         client: NodeId,
@@ -61,11 +58,9 @@ impl<'s> Front<'s> {
     ) -> Self {
         Self {
             sockets,
-            gateway: Rc::default(),
-            places,
+            gateway: Rc::new(RefCell::new(Gateway::new(protocol))),
             names,
-            targets: settings.backend.failover_targets(),
-            protocol: settings.protocol(),
+            backend: settings.backend.clone(),
             client,
             outsiders,
             newcomers: Vec::new(),
@@ -94,7 +89,7 @@ impl<'s> Front<'s> {
         let mut gateway = self.gateway.borrow_mut();
         let outside = gateway.names().into_iter().chain(outsiders::named_in(line));
         let names: Vec<String> = self.names.iter().cloned().chain(outside).collect();
-        match control::read(line, self.protocol, &names, &self.targets) {
+        match control::read(line, &self.backend, &names) {
             Ok(Order::Inject(plan)) => {
                 let refusal = plan.iter().find_map(real::refusal).filter(|_| self.real.is_some());
                 if let Some(refusal) = refusal {
@@ -122,8 +117,8 @@ impl<'s> Front<'s> {
     /// How the nodes are, and what is wrong, on one line.
     fn status(&self, world: &mut Live<'_>) -> String {
         let mut parts = Vec::new();
-        for (place, name) in self.places.iter().zip(&self.names) {
-            let health = match world.health(place.node) {
+        for (server, name) in (0..self.client.0).map(NodeId).zip(&self.names) {
+            let health = match world.health(server) {
                 Health::Up => "up",
                 Health::Paused => "paused",
                 Health::Down => "down",
@@ -143,8 +138,8 @@ impl<'s> Front<'s> {
     /// A node that is down refuses connections. One that is without power answers nothing, nor does one that is
     /// cut off: there the kernel of this host takes the connection, and nothing comes of it.
     fn set_doors(&mut self, world: &mut Live<'_>) {
-        for (number, place) in self.places.iter().enumerate() {
-            let is_open = world.health(place.node) != Health::Down;
+        for (number, server) in (0..self.client.0).map(NodeId).enumerate() {
+            let is_open = world.health(server) != Health::Down;
             if let Err(error) = self.sockets.set_door(number, is_open) {
                 let name = &self.names[number];
                 (self.say)(&format!("{name} cannot listen again yet, and goes on trying: {error}"));
@@ -171,8 +166,8 @@ impl Outside for Front<'_> {
         for news in self.sockets.wait(most, &mut gateway)? {
             match news {
                 News::Came(id, address, door) => {
-                    let place = self.places[door];
-                    gateway.come(id, address, [self.client, place.node], place.wire());
+                    let codec = gateway.protocol.codec();
+                    gateway.come(id, address, [self.client, NodeId(door as u16)], codec);
                     self.newcomers.push(id);
                 }
                 News::Line(console, line) => self.lines.push((console, line)),

@@ -6,7 +6,7 @@
 //! kernels. It closes the connection of a client that leaves more than [`OUTPUT_BYTES`] unread.
 
 mod named;
-mod volume;
+mod output;
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,15 +20,17 @@ use fencepost_models::machine::{
 };
 use fencepost_models::message::Message;
 
-use self::volume::{ENOUGH_OUTPUT_BYTES, Output, size_of_message};
-use super::outsiders::name_in;
+use self::output::{ENOUGH_OUTPUT_BYTES, Output};
+use super::protocol::{ClientProtocol, Codec, Decoded};
 use super::queue::Queue;
-use super::wire::{Next, Wire};
 use crate::world::history::{Event, History, Record};
 
 /// How much a client can have sent that its server has not been given. Linux keeps up to 6 MiB for a receiver
 /// (`tcp_rmem`), and mostly far less.
 const WINDOW_BYTES: usize = 1024 * 1024;
+
+/// Each message counts as this much more than its data, so that small messages are bounded too.
+const MESSAGE_BYTES: usize = 128;
 
 /// A client that has so much yet to read is hung up on when there is more for it. Source: `config.c`,
 /// `client-output-buffer-limit pubsub`, 32 MB.
@@ -61,7 +63,7 @@ struct Client {
     home: NodeId,
     /// The server.
     node: NodeId,
-    wire: Box<dyn Wire>,
+    codec: Box<dyn Codec>,
     /// The address from which it has connected.
     address: SocketAddr,
     /// The name that it has given itself.
@@ -80,8 +82,8 @@ struct Client {
 }
 
 /// All connections from outside.
-#[derive(Default)]
 pub struct Gateway {
+    pub protocol: &'static dyn ClientProtocol,
     clients: BTreeMap<ClientId, Client>,
     by_connection: BTreeMap<ConnectionId, ClientId>,
     /// They may have something to say.
@@ -94,6 +96,18 @@ pub struct Gateway {
 }
 
 impl Gateway {
+    pub fn new(protocol: &'static dyn ClientProtocol) -> Self {
+        Self {
+            protocol,
+            clients: BTreeMap::new(),
+            by_connection: BTreeMap::new(),
+            to_hear: Queue::default(),
+            to_tell: BTreeSet::new(),
+            renamed: Vec::new(),
+            listener: None,
+        }
+    }
+
     /// Has `listener` told of each message from outside, before the message is sent.
     pub fn listen(&mut self, listener: Listener) {
         self.listener = Some(listener);
@@ -105,12 +119,12 @@ impl Gateway {
         id: ClientId,
         address: SocketAddr,
         [home, node]: [NodeId; 2],
-        wire: Box<dyn Wire>,
+        codec: Box<dyn Codec>,
     ) {
         let client = Client {
             home,
             node,
-            wire,
+            codec,
             address,
             name: None,
             connection: None,
@@ -133,7 +147,7 @@ impl Gateway {
     /// Takes data from a client.
     pub fn feed(&mut self, id: ClientId, bytes: &[u8]) {
         if let Some(client) = self.clients.get_mut(&id) {
-            client.wire.feed(bytes);
+            client.codec.feed(bytes);
             self.to_hear.push(id);
         }
     }
@@ -190,8 +204,8 @@ impl Gateway {
             let Some(id) = self.by_connection.get(&envelope.connection) else { continue };
             if let Some(client) = self.clients.get_mut(id).filter(|one| one.node == envelope.to) {
                 let was_heard = client.is_heard();
-                client.under_way_bytes =
-                    client.under_way_bytes.saturating_sub(size_of_message(&envelope.message));
+                let size = MESSAGE_BYTES + self.protocol.size(&envelope.message);
+                client.under_way_bytes = client.under_way_bytes.saturating_sub(size);
                 if !was_heard {
                     self.to_hear.push(*id);
                 }
@@ -246,15 +260,15 @@ impl Gateway {
         };
         while client.is_open && client.fate == Fate::Stays && client.has_room() {
             let before = client.output.bytes.len();
-            let next = client.wire.next(&mut client.output.bytes);
+            let next = client.codec.decode(&mut client.output.bytes);
             if client.output.bytes.len() > before {
                 self.to_tell.insert(id);
             }
             match next {
-                Next::Message(message) => {
-                    client.under_way_bytes += size_of_message(&message);
+                Decoded::Message(message) => {
+                    client.under_way_bytes += MESSAGE_BYTES + self.protocol.size(&message);
                     client.unanswered += 1;
-                    if let Some(name) = name_in(&message) {
+                    if let Some(name) = self.protocol.client_name(&message) {
                         client.name = Some(name.clone());
                         self.renamed.push(id);
                     }
@@ -263,13 +277,13 @@ impl Gateway {
                     }
                     context.send(connection, message);
                 }
-                Next::Nothing if !client.has_ended => break,
+                Decoded::Incomplete if !client.has_ended => break,
                 // The last words of somebody who may yet be listening, or of somebody who is gone.
-                Next::Nothing if client.unanswered > 0 => {
+                Decoded::Incomplete if client.unanswered > 0 => {
                     context.set_timer(TimerId(connection.0), LINGER);
                     break;
                 }
-                Next::HangUp | Next::Nothing => {
+                Decoded::Close | Decoded::Incomplete => {
                     client.fate = Fate::Ends;
                     self.to_tell.insert(id);
                     return self.close(connection, context);
@@ -311,7 +325,7 @@ impl Gateway {
             Input::Message { message, .. } => {
                 client.unanswered = client.unanswered.saturating_sub(1);
                 let is_too_slow = client.output.rest().len() > OUTPUT_BYTES;
-                if is_too_slow || client.wire.encode(message, &mut client.output.bytes).is_err() {
+                if is_too_slow || client.codec.encode(message, &mut client.output.bytes).is_err() {
                     client.fate = Fate::Breaks;
                     self.close(connection, context);
                 }

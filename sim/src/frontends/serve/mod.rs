@@ -72,22 +72,22 @@
 //! front      the link between sockets and simulation
 //! ```
 
+pub(super) mod addresses;
 pub(super) mod clock;
 mod console;
 mod control;
 mod error;
 mod front;
 pub(super) mod gateway;
-mod jute;
 mod monitor;
 mod outsiders;
-pub(super) mod places;
+pub(super) mod protocol;
 mod queue;
 pub(super) mod real;
-mod resp;
 mod settings;
 pub(super) mod sockets;
-pub(super) mod wire;
+#[cfg(test)]
+mod tests;
 
 use std::cell::RefCell;
 use std::ffi::OsString;
@@ -99,11 +99,12 @@ use std::rc::Rc;
 use fencepost_models::machine::NodeId;
 use fencepost_models::redis::address::AddressBook;
 
+use self::addresses::default_ports;
+pub use self::addresses::{Listen, NoAddress, NoListen};
 pub use self::error::ServeError;
 use self::front::Front;
 use self::outsiders::Outsiders;
-use self::places::{Kind, Place};
-pub use self::places::{Listen, NoAddress, NoListen};
+use self::protocol::ClientProtocol;
 use self::real::Real;
 use self::settings::set_latencies;
 pub use self::settings::{Settings, read_scenario};
@@ -119,6 +120,7 @@ pub const CLIENT: &str = "client";
 /// Servers that listen, but do not answer before [`Serving::run`].
 pub struct Serving {
     settings: Settings,
+    protocol: &'static dyn ClientProtocol,
     deployment: Deployment,
     /// The program of a real server, and that of fencepost.
     real: Option<(OsString, PathBuf)>,
@@ -134,15 +136,21 @@ impl Serving {
     /// Fails if the backend has no servers, or if an address is not available.
     pub fn bind(settings: Settings, stop: UnixStream) -> Result<Self, ServeError> {
         let names = settings.names();
-        let kinds = Kind::of_all(&settings.backend);
-        if kinds.is_empty() {
-            return Err(ServeError::NoServers(settings.backend.as_str()));
-        }
-        let addresses = settings.listen.addresses(&kinds)?;
+        let ports = default_ports(&settings.backend);
+        let protocol = protocol::of(&settings.backend).filter(|_| !ports.is_empty());
+        let protocol = protocol.ok_or(ServeError::NoServers(settings.backend.as_str()))?;
+        let addresses = settings.listen.addresses(&ports)?;
         raise_descriptor_limit();
         let sockets = Sockets::bind(&addresses, settings.control, stop)
             .map_err(|(address, error)| ServeError::Bind { address, error })?;
-        Ok(Self { settings, deployment: Deployment::default(), real: None, names, sockets })
+        Ok(Self {
+            settings,
+            protocol,
+            deployment: Deployment::default(),
+            real: None,
+            names,
+            sockets,
+        })
     }
 
     /// Sets the release that the simulated servers run.
@@ -195,7 +203,7 @@ impl Serving {
     ///
     /// Fails if the simulation stops with an error.
     pub fn run(self, say: &mut dyn FnMut(&str)) -> Result<(), ServeError> {
-        let Self { settings, deployment, real, names, sockets } = self;
+        let Self { settings, protocol, deployment, real, names, sockets } = self;
         let mut world = World::new(settings.seed, settings.network.latency);
         let real = match real {
             Some((program, fencepost)) => {
@@ -207,18 +215,15 @@ impl Serving {
                 None
             }
         };
-        let kinds = Kind::of_all(&settings.backend);
-        let nodes = || (0..).map(NodeId);
         let client = world.next_node();
         let addresses = sockets.addresses();
         let of_client = SocketAddr::new(std::net::Ipv4Addr::LOCALHOST.into(), 0);
         let _book =
-            AddressBook::open(nodes().zip(addresses.iter().copied()).chain([(client, of_client)]));
-        let places = nodes().zip(kinds).map(|(node, kind)| Place { node, kind }).collect();
+            AddressBook::open((0..).map(NodeId).zip(addresses).chain([(client, of_client)]));
         let outsiders = Outsiders::of(client, &settings);
         let clients: Vec<String> =
             [CLIENT.to_owned()].into_iter().chain(outsiders.nodes()).collect();
-        let mut front = Front::new(sockets, places, &settings, names, client, outsiders, say);
+        let mut front = Front::new(sockets, protocol, &settings, names, client, outsiders, say);
         for name in &clients {
             let entrance = front.entrance();
             world.add_client(name, move |_| entrance());
@@ -230,6 +235,11 @@ impl Serving {
         world.run_live(client, &mut front)?;
         front.failure.take().map_or(Ok(()), |failure| Err(ServeError::Ended(failure)))
     }
+}
+
+/// Returns the protocol of each backend that has one.
+pub(super) fn protocols() -> impl Iterator<Item = &'static dyn ClientProtocol> {
+    Backend::list().iter().filter_map(protocol::of)
 }
 
 /// Starts a real server, and adds the node `redis` that stands for it.

@@ -8,10 +8,8 @@
 
 use std::collections::BTreeSet;
 
-use bytes::Bytes;
 use fencepost_faults::{Action, Fault, Plan};
 use fencepost_models::machine::NodeId;
-use fencepost_models::message::Message;
 
 use super::Settings;
 use super::gateway::{ClientId, Gateway};
@@ -164,21 +162,6 @@ fn in_full(fault: &Fault, known: &[String]) -> Fault {
     fault
 }
 
-/// Returns the name that a client of Redis gives itself with this command. Redis refuses a name with
-/// spaces or control characters in it.
-pub fn name_in(message: &Message) -> Option<&Bytes> {
-    let Message::Redis(words) = message else { return None };
-    let is = |word: &Bytes, name: &str| word.eq_ignore_ascii_case(name.as_bytes());
-    let name = match &words[..] {
-        [client, set, name] if is(client, "CLIENT") && is(set, "SETNAME") => Some(name),
-        [hello, rest @ ..] if is(hello, "HELLO") => {
-            rest.windows(2).find(|pair| is(&pair[0], "SETNAME")).map(|pair| &pair[1])
-        }
-        _ => None,
-    };
-    name.filter(|name| name.iter().all(u8::is_ascii_graphic))
-}
-
 /// Returns the clients that a text names with the prefix, for example `client:one`.
 pub fn named_in(text: &str) -> Vec<String> {
     let ends = |c: char| c.is_whitespace() || "\"',;[]{}=".contains(c);
@@ -197,18 +180,5 @@ mod tests {
         let file =
             "between = [\"redis\", 'client:127.0.0.1:7000']\nand = \"client:b\"\nx = 'client:'";
         assert_eq!(named_in(file), ["client:127.0.0.1:7000", "client:b"]);
-    }
-
-    #[test]
-    fn a_client_names_itself_in_two_ways() {
-        let named = |command: &str| {
-            let words = command.split(' ').map(|word| Bytes::copy_from_slice(word.as_bytes()));
-            name_in(&Message::Redis(words.collect())).cloned()
-        };
-        assert_eq!(named("CLIENT SETNAME one"), Some("one".into()));
-        assert_eq!(named("hello 3 AUTH a b setname one"), Some("one".into()));
-        assert_eq!(named("CLIENT SETNAME o\u{7}ne"), None);
-        assert_eq!(named("HELLO 3"), None);
-        assert_eq!(named("SET SETNAME one"), None);
     }
 }

@@ -6,10 +6,9 @@ use std::time::Duration;
 use fencepost_faults::{Plan, Start};
 use fencepost_models::machine::NodeId;
 
+use super::addresses::Listen;
 use super::outsiders::{self, PREFIX};
-use super::places::Listen;
 use super::{CLIENT, control};
-use crate::backends::Protocol;
 use crate::scenario::{Backend, InvalidScenario, LinkSettings, NetworkSettings, Scenario};
 use crate::world::{Latency, LinkId, World};
 
@@ -60,7 +59,7 @@ impl Settings {
         settings.seed = seed;
         settings.network = scenario.network.clone();
         settings.settled = scenario.opens_after();
-        let (names, protocol) = (settings.names(), settings.protocol());
+        let names = settings.names();
         let is_known =
             |name: &str| names.iter().any(|known| known == name) || name.starts_with(PREFIX);
         let fits = |fault: &fencepost_faults::Fault| {
@@ -68,7 +67,7 @@ impl Settings {
             if let Start::When(trigger) = &fault.start {
                 named.extend(trigger.node.as_deref());
             }
-            named.into_iter().all(is_known) && control::refusal(fault, protocol).is_none()
+            named.into_iter().all(is_known) && control::refusal(fault, &settings.backend).is_none()
         };
         let (kept, left_out) = scenario.plan(seed).into_iter().partition(fits);
         settings.faults = kept;
@@ -84,11 +83,6 @@ impl Settings {
             settings.network.links = links.chain(settings.network.links.clone()).collect();
         }
         Some((settings, left_out))
-    }
-
-    /// The protocol of the servers. Only servers that have one can be served.
-    pub(super) fn protocol(&self) -> Protocol {
-        self.backend.protocol().unwrap_or(Protocol::Redis)
     }
 
     /// The names of all nodes, in the order of their numbers.

@@ -7,13 +7,11 @@ use std::time::Duration;
 use fencepost_models::machine::{Context, InputId, NodeId};
 use fencepost_models::message::Message;
 use fencepost_models::note::{Freed, Name, Note};
-use fencepost_models::redis::resp::Reply;
-use fencepost_models::zookeeper::protocol::Packet;
 
-use super::asks::{Ask, Form, leaves_queue, names};
 use super::bounds::Expiry;
 use super::protocol::Belief;
 use crate::owners::Deed;
+use crate::serve::protocol::{ClientProtocol, LockRequest, RequestForm};
 use crate::world::SimTime;
 use crate::world::history::{History, Record, RecordId};
 
@@ -48,12 +46,12 @@ pub struct Beliefs {
     /// All locks that copies have had.
     keys: BTreeSet<Name>,
     /// The forms of the commands that have brought a copy the lock.
-    forms: BTreeSet<Form>,
+    forms: BTreeSet<RequestForm>,
     /// What is known of each key that a copy has asked for. A job queue has locks of its own.
     asked: BTreeMap<Name, Key>,
-    /// The longest session of ZooKeeper, with which its locks end.
+    /// The longest session timeout. Locks end with their session.
     session: Option<Duration>,
-    /// The leader of ZooKeeper.
+    /// The leader of the servers, if they elect one.
     leader: Option<NodeId>,
     /// The copies that have sent a message since the stage last took them.
     pub senders: BTreeSet<usize>,
@@ -100,7 +98,7 @@ struct Client {
     waits: Option<(Name, SimTime)>,
     unsaid: Unsaid,
     /// Its requests since its last hold, the latest last.
-    asks: Vec<Ask>,
+    asks: Vec<LockRequest>,
     /// It has sent a command that names the lock it has, and has no answer yet.
     is_looking: bool,
     /// The last message that it got.
@@ -172,7 +170,7 @@ impl Beliefs {
     }
 
     /// Returns the form of the command that brings copies the lock.
-    pub fn form(&self) -> Option<Form> {
+    pub fn form(&self) -> Option<RequestForm> {
         self.forms.first().copied()
     }
 
@@ -180,25 +178,33 @@ impl Beliefs {
     pub fn expiry(&self) -> Expiry {
         match (self.lease(), self.form()) {
             (Some(lease), _) => Expiry::After(lease),
-            (None, Some(Form::SetNew | Form::Script(_))) if self.home().is_some() => Expiry::Never,
+            (None, Some(RequestForm::SetNew | RequestForm::Script(_))) if self.home().is_some() => {
+                Expiry::Never
+            }
             (None, _) => Expiry::Unknown,
         }
     }
 
     /// A copy sends a message to a server.
-    pub fn hear(&mut self, node: NodeId, message: &Message, context: &mut Context<'_>) {
+    pub fn hear(
+        &mut self,
+        protocol: &dyn ClientProtocol,
+        node: NodeId,
+        message: &Message,
+        context: &mut Context<'_>,
+    ) {
         let Some(number) = self.copy(node) else { return };
         self.senders.insert(number);
         let copy = &mut self.copies[number];
         if let Some((lock, _)) = &copy.hold {
             self.last = Some(number);
-            copy.is_looking |= names(message, lock);
-            if leaves_queue(message, lock) {
+            copy.is_looking |= protocol.names_lock(message, lock);
+            if protocol.releases(message, lock) {
                 self.release(number, context);
             }
             return;
         }
-        let Some(ask) = Ask::of(message) else { return };
+        let Some(ask) = protocol.lock_request(message) else { return };
         let key = self.asked.entry(ask.lock.clone()).or_default();
         key.lease = key.lease.max(ask.lease);
         // Otherwise it is another key, or a script that gives back what the copy has lost.
@@ -252,12 +258,13 @@ impl Beliefs {
 
     /// Returns the request that has brought a copy its lock: the last one. A script for a key without a
     /// lease is the last choice, because it may only count the tokens.
-    fn granted(&self, copy: usize) -> Option<Ask> {
+    fn granted(&self, copy: usize) -> Option<LockRequest> {
         let asks = &self.copies[copy].asks;
-        let has_lease =
-            |ask: &Ask| self.asked.get(&ask.lock).and_then(|key| key.lease) >= Some(SHORTEST_LEASE);
+        let has_lease = |ask: &LockRequest| {
+            self.asked.get(&ask.lock).and_then(|key| key.lease) >= Some(SHORTEST_LEASE)
+        };
         let likely =
-            asks.iter().rfind(|ask| !matches!(ask.form, Form::Script(_)) || has_lease(ask));
+            asks.iter().rfind(|ask| !matches!(ask.form, RequestForm::Script(_)) || has_lease(ask));
         likely.or(asks.last()).cloned()
     }
 
@@ -335,40 +342,31 @@ impl Beliefs {
     /// A copy has got a message. Returns whether it answers a holder's look at its lock.
     pub fn answer(
         &mut self,
+        protocol: &dyn ClientProtocol,
         copy: usize,
         record: RecordId,
         at: SimTime,
         message: &Message,
     ) -> bool {
-        if let Message::ZooKeeper(packet) = message
-            && let Packet::Connected(session) = &**packet
-            && session.timeout_ms > 0
-        {
-            let timeout = Duration::from_millis(session.timeout_ms.into());
-            self.session = self.session.max(Some(timeout));
-        }
-        // After an error such as `NOSCRIPT`, the copy asks again.
-        let is_error = match message {
-            Message::RedisReply(reply) => matches!(reply, Reply::Error(_)),
-            Message::Bytes(bytes) => bytes.starts_with(b"-"),
-            _ => false,
-        };
+        self.session = self.session.max(protocol.session_timeout(message));
         let client = &mut self.copies[copy];
         client.answer = Some((record, at));
-        std::mem::take(&mut client.is_looking) && client.hold.is_some() && !is_error
+        std::mem::take(&mut client.is_looking)
+            && client.hold.is_some()
+            && !protocol.is_error(message)
     }
 
     /// A server has noted something. Returns what that means for the lock. `unix_time` is the time on the
     /// server's clock, if that is known.
     pub fn follow(
         &mut self,
+        protocol: &dyn ClientProtocol,
         history: &History,
         record: &Record,
         note: &Note,
         unix_time: Option<Duration>,
     ) -> Option<Change> {
-        if let Note::ZnodeCreated { .. } = note {
-            // Leaders write that.
+        if protocol.is_from_leader(note) {
             self.leader = Some(record.node);
         }
         let (name, deed) = Deed::of(note)?;

@@ -3,10 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use fencepost_models::message::Message;
-use fencepost_models::redis::resp::Reply;
-
-use super::copies::readable;
 use super::protocol::Belief;
 use crate::world::SimTime;
 
@@ -15,20 +11,6 @@ const UNDER_WAY: Duration = Duration::from_millis(500);
 
 /// This many different mistakes in the lines of the protocol are reported.
 const MOST_MISSPELT: usize = 5;
-
-/// The parts of the errors with which the model refuses what a real Redis may have.
-const REFUSALS: [&str; 7] = [
-    "unknown command",
-    "unknown subcommand",
-    "Unknown Redis command called from script",
-    "global variable 'cjson'",
-    "global variable 'cmsgpack'",
-    "global variable 'struct'",
-    "global variable 'bit'",
-];
-
-/// Client libraries try these, and go on without them.
-const OPTIONAL: &str = "Try CLIENT HELP";
 
 /// The facts of one run. The numbers are those of copies.
 #[derive(Default)]
@@ -115,18 +97,6 @@ impl Conduct {
             self.escaped.get_or_insert(copy);
         }
     }
-
-    /// A copy has got a message from a simulated server.
-    pub fn answer(&mut self, message: &Message) {
-        let (Message::RedisReply(Reply::Error(text)), None) = (message, &self.refusal) else {
-            return;
-        };
-        let text = String::from_utf8_lossy(text);
-        if REFUSALS.iter().any(|part| text.contains(part)) && !text.contains(OPTIONAL) {
-            let without_arguments = text.split(", with args").next().unwrap_or_default();
-            self.refusal = Some(readable(without_arguments));
-        }
-    }
 }
 
 #[cfg(test)]
@@ -143,18 +113,5 @@ mod tests {
         assert_eq!(conduct.escaped, None);
         conduct.act(1, at(2_000));
         assert_eq!(conduct.escaped, Some(1));
-    }
-
-    #[test]
-    fn a_command_that_clients_only_try_is_no_refusal() {
-        let mut conduct = Conduct::default();
-        for error in [
-            "ERR unknown subcommand 'SETINFO'. Try CLIENT HELP.",
-            "NOSCRIPT No matching script.",
-            "ERR unknown command 'SADD', with args beginning with: 'a' ",
-        ] {
-            conduct.answer(&Message::RedisReply(Reply::error(error)));
-        }
-        assert_eq!(conduct.refusal.as_deref(), Some("ERR unknown command 'SADD'"));
     }
 }

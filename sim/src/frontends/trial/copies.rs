@@ -9,6 +9,7 @@ use std::time::Duration;
 use serde::Serialize;
 
 use crate::processes::{Control, Launcher, Process};
+use crate::serve::protocols;
 use crate::world::SimTime;
 use crate::world::history::Event;
 
@@ -20,10 +21,6 @@ const LAST_LINES: usize = 10;
 
 /// The number of characters that are kept of each line.
 const MOST_CHARACTERS: usize = 500;
-
-/// The variables that a program can have the addresses of real servers in. The copies never see these.
-const VARIABLES: [&str; 6] =
-    ["REDIS_URL", "REDIS_URLS", "SENTINELS", "SENTINEL_MASTER", "ZOOKEEPER", "SHOP_URL"];
 
 /// A JVM prints this for the option that the supervisor gives it.
 const JVM_OPTION: &str = "Picked up JAVA_TOOL_OPTIONS: -XX:-UsePerfData";
@@ -104,7 +101,8 @@ impl Copy {
         let (program, arguments) = self.command.split_first().ok_or(io::ErrorKind::InvalidInput)?;
         let mut command = Command::new(program);
         command.args(arguments);
-        for name in VARIABLES {
+        // These may have the addresses of the user's real servers.
+        for name in protocols().flat_map(|protocol| protocol.variables()) {
             command.env_remove(name);
         }
         command.envs(self.variables.iter().map(|(name, value)| (*name, value)));

@@ -11,7 +11,7 @@ use fencepost_models::message::Message;
 use rustix::net::{self, AddressFamily, SocketFlags, SocketType};
 
 use super::Time;
-use crate::serve::wire::{Next, Unspeakable, Wire};
+use crate::serve::protocol::{Codec, Decoded, NoEncoding};
 
 /// Any free port.
 pub const ANY: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(Ipv4Addr::LOCALHOST), 0);
@@ -80,14 +80,14 @@ impl Doors {
     }
 
     /// Makes a protocol tell a copy its own addresses. The servers know those of the first copy.
-    pub fn translated(&self, copy: usize, wire: Box<dyn Wire>) -> Box<dyn Wire> {
+    pub fn translated(&self, copy: usize, codec: Box<dyn Codec>) -> Box<dyn Codec> {
         let digits = |address: &SocketAddr| address.port().to_string().into_bytes();
         let pairs = self.of_copy(0).iter().zip(self.of_copy(copy));
         let ports: Vec<_> = pairs.map(|(known, own)| (digits(known), digits(own))).collect();
         if copy == 0 || self.time == Time::Virtual {
-            wire
+            codec
         } else {
-            Box::new(Translated { wire, ports: ports.into() })
+            Box::new(Translated { codec, ports: ports.into() })
         }
     }
 }
@@ -97,24 +97,24 @@ const fn local(port: u16) -> SocketAddr {
 }
 
 struct Translated {
-    wire: Box<dyn Wire>,
+    codec: Box<dyn Codec>,
     /// The ports that servers name, each with the one that the copy has to use. Both have the same
     /// number of digits, because lengths are part of the protocol.
     ports: Rc<[(Vec<u8>, Vec<u8>)]>,
 }
 
-impl Wire for Translated {
+impl Codec for Translated {
     fn feed(&mut self, bytes: &[u8]) {
-        self.wire.feed(bytes);
+        self.codec.feed(bytes);
     }
 
-    fn next(&mut self, out: &mut Vec<u8>) -> Next {
-        self.wire.next(out)
+    fn decode(&mut self, out: &mut Vec<u8>) -> Decoded {
+        self.codec.decode(out)
     }
 
-    fn encode(&mut self, message: &Message, out: &mut Vec<u8>) -> Result<(), Unspeakable> {
+    fn encode(&mut self, message: &Message, out: &mut Vec<u8>) -> Result<(), NoEncoding> {
         let start = out.len();
-        self.wire.encode(message, out)?;
+        self.codec.encode(message, out)?;
         translate(&mut out[start..], &self.ports);
         Ok(())
     }

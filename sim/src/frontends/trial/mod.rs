@@ -39,7 +39,6 @@
 //! text       the result for a terminal      report     the page and the JSON
 //! ```
 
-mod asks;
 mod beliefs;
 mod bounds;
 mod clocks;
@@ -82,7 +81,6 @@ use std::time::Duration;
 
 use serde::Serialize;
 
-use self::asks::Form;
 use self::bounds::Expiry;
 pub use self::bounds::is_stopped;
 use self::conclusion::conclude;
@@ -104,6 +102,7 @@ pub use self::workers::Workers;
 use crate::judge::Level;
 use crate::processes::keeper::Keeper;
 use crate::scenario::{Backend, Outcome, Scenario};
+use crate::serve::protocol::RequestForm;
 use crate::serve::{self, ServeError};
 
 /// The reason why a run ended.
@@ -163,7 +162,7 @@ pub struct Trial {
     /// Whether a copy has believed in its lock after the lease had ended on the server.
     is_exposed: bool,
     /// The form of the command that brought a copy the lock.
-    form: Option<Form>,
+    form: Option<RequestForm>,
     /// A line about each fault that has begun.
     strikes: Vec<String>,
     /// The time that the run took on its own clock.

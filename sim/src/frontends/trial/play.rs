@@ -1,7 +1,6 @@
 //! Builds the world of one run, and runs the copies in it.
 
 use std::cell::RefCell;
-use std::net::SocketAddr;
 use std::os::unix::net::UnixStream;
 use std::rc::Rc;
 use std::time::Duration;
@@ -24,10 +23,8 @@ use super::till::{Cashier, Till};
 use super::wiring::Wiring;
 use super::{Settings, Time, TrialError, Trials};
 use crate::processes::Process;
-use crate::scenario::Backend;
 use crate::serve;
 use crate::serve::clock::Clock;
-use crate::serve::places::{Kind, Place};
 use crate::serve::sockets::Sockets;
 use crate::world::{Latency, LinkId, Run, World};
 
@@ -39,6 +36,8 @@ impl Trials {
         stop: &UnixStream,
         tell: &mut dyn FnMut(&str),
     ) -> Result<(Run, Beliefs, Remains), TrialError> {
+        let protocol = serve::protocol::of(&settings.backend);
+        let protocol = protocol.ok_or(TrialError::NoServers(settings.backend.as_str()))?;
         let scenario = settings.scenario();
         let settled = scenario.opens_after();
         let pace = match time {
@@ -64,18 +63,13 @@ impl Trials {
                 None
             }
         };
-        let kinds = Kind::of_all(&settings.backend);
-        let places: Vec<Place> = (store.0 + 1..)
-            .map(NodeId)
-            .zip(kinds)
-            .map(|(node, kind)| Place { node, kind })
-            .collect();
+        let servers: Vec<NodeId> = (store.0 + 1..world.next_node().0).map(NodeId).collect();
 
         let count = usize::from(settings.copies);
         let shop = Shop::open(count)?;
         let nodes: Vec<NodeId> = (world.next_node().0..).map(NodeId).take(count).collect();
         let names = scenario.node_names();
-        let wiring = Wiring::new(&nodes, store);
+        let wiring = Wiring::new(protocol, &nodes, store);
         for (copy, node) in nodes.iter().enumerate() {
             let wiring = wiring.clone();
             world.add_client(&names[usize::from(node.0)], move |_| wiring.seat(copy));
@@ -93,19 +87,21 @@ impl Trials {
             world.inject(schedule.faults.clone());
         }
 
-        let listeners = vec![doors::ANY; count * places.len()];
+        let listeners = vec![doors::ANY; count * servers.len()];
         let mut sockets = Sockets::bind(&listeners, None, stop.try_clone()?)
             .map_err(|(_, error)| TrialError::System(error))?;
         shop.listeners().try_for_each(|listener| sockets.watch(listener))?;
-        let doors = Doors::new(sockets.addresses(), places.len(), time);
+        let doors = Doors::new(sockets.addresses(), servers.len(), time);
         let others =
             [store].into_iter().chain(nodes.iter().copied()).map(|node| (node, doors::ANY));
-        let servers = places.iter().map(|place| place.node).zip(doors.seen_by(0));
-        let _book = AddressBook::open(servers.chain(others));
+
+        let _book = AddressBook::open(servers.iter().copied().zip(doors.seen_by(0)).chain(others));
 
         let targets = Targets::of(&settings.backend, &names[usize::from(nodes[0].0)..]);
         let copies = targets.copies.iter().enumerate().map(|(number, name)| {
-            let variables = variables(&settings.backend, &places, &doors.seen_by(number));
+            let addresses = doors.seen_by(number);
+            let (with_data, watchers) = addresses.split_at(targets.with_data.len());
+            let variables = protocol.environment(with_data, watchers);
             let counter = shop.address(number)?;
             let shop = ("SHOP_URL", format!("http://{}", doors.shop_as_seen(counter)));
             let variables = variables.into_iter().chain([shop]).collect();
@@ -120,7 +116,7 @@ impl Trials {
             sockets,
             gateway: wiring.gateway,
             doors,
-            places,
+            servers,
             nodes: nodes.clone(),
             copies,
             beliefs: wiring.beliefs.clone(),
@@ -138,30 +134,5 @@ impl Trials {
         let run = world.run_recorded(nodes[0], &mut stage)?;
         let remains = stage.close(run.history.end())?;
         Ok((run, wiring.beliefs.take(), remains))
-    }
-}
-
-/// The variables in which a copy finds its servers.
-fn variables(
-    backend: &Backend,
-    places: &[Place],
-    addresses: &[SocketAddr],
-) -> Vec<(&'static str, String)> {
-    let of_kind = |kind: Kind, scheme: &str| -> Vec<String> {
-        let known = places.iter().zip(addresses).filter(|(place, _)| place.kind == kind);
-        known.map(|(_, address)| format!("{scheme}{address}")).collect()
-    };
-    match backend {
-        Backend::RedisSentinel(group) => {
-            let master =
-                String::from_utf8_lossy(&group.sentinel(NodeId(0)).master_name).into_owned();
-            vec![("SENTINELS", of_kind(Kind::Sentinel, "").join(",")), ("SENTINEL_MASTER", master)]
-        }
-        Backend::ZooKeeper(_) => vec![("ZOOKEEPER", of_kind(Kind::ZooKeeper, "").join(","))],
-        _ => {
-            let urls = of_kind(Kind::Redis, "redis://");
-            let name = if urls.len() == 1 { "REDIS_URL" } else { "REDIS_URLS" };
-            vec![(name, urls.join(","))]
-        }
     }
 }

@@ -9,11 +9,11 @@ use fencepost_models::locks::redis::RedisLockSettings;
 use fencepost_models::locks::redlock::RedlockSettings;
 
 use super::Trial;
-use super::asks::Form;
 use super::bounds::is_stopped;
 use super::conclusion::VERIFY;
 use crate::judge::{Level, ViolationKind};
 use crate::scenario::{Backend, FaultKind, Recipe, Scenario};
+use crate::serve::protocol::RequestForm;
 
 /// The number of seeds to try.
 const SEEDS: u64 = 100;
@@ -76,11 +76,14 @@ impl Trial {
         let lease = self.scenario.lock.lease();
         let backend = self.scenario.backend.as_ref();
         let recipe = match (self.form?, backend?) {
-            (Form::Queue, _) => Recipe::named("zookeeper")?,
+            // The first lock of a product is its plainest one.
+            (RequestForm::Queue, _) => {
+                Recipe::list().iter().find(|it| it.is_lock() && it.fits(backend))?.clone()
+            }
             (_, Backend::RedisIndependent(_)) => {
                 Recipe::Redlock(RedlockSettings { ttl: lease?, ..RedlockSettings::default() })
             }
-            (Form::SetNew | Form::Script(_), _) => {
+            (RequestForm::SetNew | RequestForm::Script(_), _) => {
                 let ttl = lease.unwrap_or(RedisLockSettings::NO_EXPIRY);
                 Recipe::SetNx(RedisLockSettings { ttl, ..RedisLockSettings::default() })
             }

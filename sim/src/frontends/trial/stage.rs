@@ -29,7 +29,6 @@ use super::strike::Situation;
 use super::till::Till;
 use super::{End, Time, TrialError};
 use crate::serve::gateway::Gateway;
-use crate::serve::places::Place;
 use crate::serve::real::Real;
 use crate::serve::sockets::Sockets;
 use crate::world::SimTime;
@@ -45,7 +44,7 @@ pub struct Stage<'t> {
     pub sockets: Sockets,
     pub gateway: Rc<RefCell<Gateway>>,
     pub doors: Doors,
-    pub places: Vec<Place>,
+    pub servers: Vec<NodeId>,
     pub nodes: Vec<NodeId>,
     pub copies: Vec<Copy>,
     pub beliefs: Rc<RefCell<Beliefs>>,
@@ -289,8 +288,8 @@ impl Stage<'_> {
     /// connection is accepted takes the host for alive, and looks for no new master.
     fn set_doors(&mut self, world: &mut Live<'_>) {
         for copy in 0..self.copies.len() {
-            for (server, place) in self.places.iter().enumerate() {
-                let (health, door) = (world.health(place.node), copy * self.places.len() + server);
+            for (server, node) in self.servers.iter().enumerate() {
+                let (health, door) = (world.health(*node), copy * self.servers.len() + server);
                 // It tries again at the next turn.
                 let _ = self.sockets.set_door(door, !matches!(health, Health::Down | Health::Dark));
                 if matches!(health, Health::Down | Health::Dark) {
@@ -325,6 +324,7 @@ impl Outside for Stage<'_> {
         if let Some(Err(error)) = self.real.as_mut().map(|real| real.hear(news)) {
             self.fail(TrialError::System(error));
         }
+        let protocol = self.gateway.borrow().protocol;
         let mut beliefs = self.beliefs.borrow_mut();
         let first = history.records().len() - news.len();
         for (id, record) in (first as u32..).map(RecordId).zip(news) {
@@ -336,7 +336,7 @@ impl Outside for Stage<'_> {
                 let unix_time = (!self.progress.has_wrong_clock).then(|| self.pace.unix_time(age));
                 match history
                     .note_of(record)
-                    .and_then(|note| beliefs.follow(history, record, note, unix_time))
+                    .and_then(|note| beliefs.follow(protocol, history, record, note, unix_time))
                 {
                     Some(Change::Released(copy)) => self.progress.freed.push(copy),
                     Some(Change::Expired) => self.progress.seen.push(Seen::Expired),
@@ -352,8 +352,11 @@ impl Outside for Stage<'_> {
                         self.conduct.computing.begin_hold(copy, self.copies[copy].computed());
                     }
                     let message = &history.message(message).message;
-                    self.conduct.answer(message);
-                    let is_look = beliefs.answer(copy, id, record.at, message);
+                    if self.conduct.refusal.is_none() {
+                        self.conduct.refusal =
+                            protocol.unsupported(message).as_deref().map(readable);
+                    }
+                    let is_look = beliefs.answer(protocol, copy, id, record.at, message);
                     if is_look && !self.progress.freed.contains(&copy) {
                         self.progress.seen.push(Seen::Looks(copy));
                     }

@@ -8,6 +8,7 @@ use fencepost_models::machine::NodeId;
 use super::beliefs::Beliefs;
 use super::desk::{Desk, Seat};
 use crate::serve::gateway::{Entrance, Gateway};
+use crate::serve::protocol::ClientProtocol;
 
 /// The parts that the simulated processes of the copies share with the stage.
 #[derive(Clone)]
@@ -18,12 +19,12 @@ pub struct Wiring {
 }
 
 impl Wiring {
-    pub fn new(nodes: &[NodeId], store: NodeId) -> Self {
-        let gateway: Rc<RefCell<Gateway>> = Rc::default();
+    pub fn new(protocol: &'static dyn ClientProtocol, nodes: &[NodeId], store: NodeId) -> Self {
+        let gateway = Rc::new(RefCell::new(Gateway::new(protocol)));
         let beliefs = Rc::new(RefCell::new(Beliefs::new(nodes.iter().copied())));
         let heard = beliefs.clone();
         gateway.borrow_mut().listen(Box::new(move |node, message, context| {
-            heard.borrow_mut().hear(node, message, context);
+            heard.borrow_mut().hear(protocol, node, message, context);
         }));
         let desks = nodes.iter().map(|_| Desk::new(store)).collect();
         Self { gateway, beliefs, desks: Rc::new(RefCell::new(desks)) }

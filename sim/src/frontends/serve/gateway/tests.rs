@@ -5,8 +5,7 @@ use fencepost_models::machine::Effect;
 use fencepost_models::redis::resp::Reply;
 use fencepost_models::time::LocalClock;
 
-use super::super::resp::Resp;
-use super::volume::MESSAGE_BYTES;
+use super::super::protocol::redis::Resp;
 use super::*;
 use crate::world::SimTime;
 
@@ -26,13 +25,13 @@ struct Bench {
 impl Bench {
     fn new() -> Self {
         let mut bench = Self {
-            gateway: Gateway::default(),
+            gateway: Gateway::new(&Resp),
             history: History::new(vec!["redis".to_owned(), "client".to_owned()], Vec::new()),
             outbox: Vec::new(),
             next_connection: CONNECTION.0,
         };
         let address = ([127, 0, 0, 1], 7000).into();
-        bench.gateway.come(CLIENT, address, [GATEWAY, SERVER], Box::new(Resp::default()));
+        bench.gateway.come(CLIENT, address, [GATEWAY, SERVER], Resp.codec());
         bench.speak();
         bench.told(Input::Connected { connection: CONNECTION });
         bench.outbox.clear();

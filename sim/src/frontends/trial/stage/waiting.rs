@@ -67,9 +67,8 @@ impl Stage<'_> {
             if let News::Came(id, address, door) = news {
                 let (copy, server) = self.doors.of(door);
                 self.conduct.act(copy, self.progress.looked);
-                let place = self.places[server];
-                let wire = self.doors.translated(copy, place.wire());
-                gateway.come(id, address, [self.nodes[copy], place.node], wire);
+                let codec = self.doors.translated(copy, gateway.protocol.codec());
+                gateway.come(id, address, [self.nodes[copy], self.servers[server]], codec);
             }
         }
         Some(self.pace.now())

@@ -3,64 +3,15 @@
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::str::FromStr;
 
-use fencepost_models::machine::NodeId;
-use fencepost_models::redis::address::{REDIS_PORT, SENTINEL_PORT};
+use super::protocol;
+use crate::scenario::Backend;
 
-use super::resp::Resp;
-use super::wire::Wire;
-use crate::backends::{Backend, Protocol};
-
-/// ZooKeeper's port for clients. Source: `conf/zoo_sample.cfg`, `clientPort`.
-const ZOOKEEPER_PORT: u16 = 2181;
-
-/// The product of a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kind {
-    /// A Redis.
-    Redis,
-    /// A Sentinel.
-    Sentinel,
-    /// A server of an ensemble.
-    ZooKeeper,
-}
-
-impl Kind {
-    /// Returns the product of each node of a backend, in the order of the node numbers. The list is
-    /// empty if programs outside cannot use the backend.
-    pub fn of_all(backend: &Backend) -> Vec<Self> {
-        let server = match backend.protocol() {
-            Some(Protocol::Redis) => Self::Redis,
-            Some(Protocol::ZooKeeper) => Self::ZooKeeper,
-            None => return Vec::new(),
-        };
-        let servers = backend.server_names().into_iter().map(|_| server);
-        servers.chain(backend.watcher_names().into_iter().map(|_| Self::Sentinel)).collect()
-    }
-
-    const fn port(self) -> u16 {
-        match self {
-            Self::Redis => REDIS_PORT,
-            Self::Sentinel => SENTINEL_PORT,
-            Self::ZooKeeper => ZOOKEEPER_PORT,
-        }
-    }
-}
-
-/// A node that listens.
-#[derive(Clone, Copy, Debug)]
-pub struct Place {
-    pub node: NodeId,
-    pub kind: Kind,
-}
-
-impl Place {
-    /// Returns the protocol for a new connection to the node.
-    pub fn wire(self) -> Box<dyn Wire> {
-        match self.kind {
-            Kind::Redis | Kind::Sentinel => Box::new(Resp::default()),
-            Kind::ZooKeeper => Box::new(super::jute::Jute::default()),
-        }
-    }
+/// Returns the default port of each node of a backend, in the order of the node numbers. The list
+/// is empty if programs outside cannot use the backend.
+pub fn default_ports(backend: &Backend) -> Vec<u16> {
+    let Some(protocol) = protocol::of(backend) else { return Vec::new() };
+    let servers = backend.server_names().into_iter().map(|_| protocol.port(false));
+    servers.chain(backend.watcher_names().into_iter().map(|_| protocol.port(true))).collect()
 }
 
 /// The addresses at which the nodes listen. The default is 127.0.0.1 for the first node.
@@ -123,19 +74,19 @@ pub enum NoAddress {
 }
 
 impl Listen {
-    /// An address for each.
-    pub(super) fn addresses(self, kinds: &[Kind]) -> Result<Vec<SocketAddr>, NoAddress> {
+    /// Returns an address for each node, given its default port.
+    pub(super) fn addresses(self, ports: &[u16]) -> Result<Vec<SocketAddr>, NoAddress> {
         let host = match self {
             Self::Hosts(host) => host,
             Self::Ports(first) => first.ip(),
         };
-        if host.is_unspecified() && kinds.len() > 1 {
+        if host.is_unspecified() && ports.len() > 1 {
             return Err(NoAddress::Everywhere(host));
         }
-        let address = |(number, kind): (usize, &Kind)| {
+        let address = |(number, port): (usize, &u16)| {
             let address = match self {
                 Self::Hosts(first) => {
-                    after(first, number).map(|host| SocketAddr::new(host, kind.port()))
+                    offset(first, number).map(|host| SocketAddr::new(host, *port))
                 }
                 Self::Ports(first) if first.port() == 0 => Some(first),
                 Self::Ports(first) => u16::try_from(number)
@@ -143,15 +94,14 @@ impl Listen {
                     .and_then(|number| first.port().checked_add(number))
                     .map(|port| SocketAddr::new(first.ip(), port)),
             };
-            let first = SocketAddr::new(host, kinds.first().map_or(0, |kind| kind.port()));
+            let first = SocketAddr::new(host, ports.first().copied().unwrap_or(0));
             address.ok_or(NoAddress::Exhausted { node: number + 1, first })
         };
-        kinds.iter().enumerate().map(address).collect()
+        ports.iter().enumerate().map(address).collect()
     }
 }
 
-/// The address so many after another.
-fn after(first: IpAddr, number: usize) -> Option<IpAddr> {
+fn offset(first: IpAddr, number: usize) -> Option<IpAddr> {
     match first {
         IpAddr::V4(first) => {
             let bits = first.to_bits().checked_add(u32::try_from(number).ok()?)?;
@@ -169,7 +119,7 @@ mod tests {
     use super::*;
 
     fn listed(listen: &str, backend: &Backend) -> Vec<String> {
-        let addresses = listen.parse::<Listen>().unwrap().addresses(&Kind::of_all(backend));
+        let addresses = listen.parse::<Listen>().unwrap().addresses(&default_ports(backend));
         addresses.unwrap().iter().map(ToString::to_string).collect()
     }
 
@@ -193,10 +143,10 @@ mod tests {
     }
 
     #[test]
-    fn where_they_come_to_an_end_that_is_said() {
-        let kinds = Kind::of_all(&Backend::ZooKeeper(Default::default()));
+    fn a_range_that_is_too_short_is_refused() {
+        let ports = default_ports(&Backend::ZooKeeper(Default::default()));
         for listen in ["127.0.0.1:65534", "255.255.255.254", "0.0.0.0", "[::]:7000"] {
-            assert!(listen.parse::<Listen>().unwrap().addresses(&kinds).is_err(), "{listen}");
+            assert!(listen.parse::<Listen>().unwrap().addresses(&ports).is_err(), "{listen}");
         }
     }
 }
