@@ -38,7 +38,7 @@ use std::process::ExitCode;
 
 use clap::{CommandFactory as _, FromArgMatches as _};
 use fencepost::determinism::Divergence;
-use fencepost::processes::{keeper, starter};
+use fencepost::processes::{reaper, starter};
 use fencepost::scenario::render;
 use miette::Report;
 use tracing_subscriber::filter::Targets;
@@ -84,8 +84,8 @@ impl From<Report> for Failed {
 pub fn main() -> ExitCode {
     // These are no commands for people, so neither the help nor the completions have them.
     match std::env::args_os().nth(1).as_deref().and_then(OsStr::to_str) {
-        Some(keeper::ARGUMENT) => {
-            keeper::keep();
+        Some(reaper::ARGUMENT) => {
+            reaper::reap();
             return ExitCode::SUCCESS;
         }
         Some(starter::ARGUMENT) => return starter::start(std::env::args_os().skip(2)),

@@ -11,8 +11,8 @@ use std::rc::Rc;
 
 use rustix::process::{Pid, WaitId, WaitIdOptions, waitid};
 
-use super::keeper::Keeper;
-use super::{Control, family, starter};
+use super::reaper::Reaper;
+use super::{Control, starter, tree};
 
 pub struct Direct {
     child: Child,
@@ -20,23 +20,23 @@ pub struct Direct {
     id: Pid,
     /// The starter's standard input.
     starter: UnixStream,
-    keeper: Rc<RefCell<Keeper>>,
+    reaper: Rc<RefCell<Reaper>>,
 }
 
 impl Direct {
     pub fn start(
         command: &Command,
         output: File,
-        keeper: &Rc<RefCell<Keeper>>,
+        reaper: &Rc<RefCell<Reaper>>,
     ) -> io::Result<Self> {
-        let mut wrapped = starter::wrapped(command, keeper.borrow().fencepost())?;
+        let mut wrapped = starter::wrapped(command, reaper.borrow().fencepost())?;
         let (starter, input) = UnixStream::pair()?;
         starter.set_nonblocking(true)?;
         wrapped.stdin(OwnedFd::from(input)).stdout(output.try_clone()?).stderr(output);
         let child = wrapped.spawn()?;
         let id = Pid::from_child(&child);
-        let mut direct = Self { child, id, starter, keeper: keeper.clone() };
-        let kept = keeper.borrow_mut().add(id);
+        let mut direct = Self { child, id, starter, reaper: reaper.clone() };
+        let kept = reaper.borrow_mut().add(id);
         if let Err(error) = kept.and_then(|()| direct.starter.write_all(b"!")) {
             direct.kill();
             return Err(error);
@@ -47,11 +47,11 @@ impl Direct {
 
 impl Control for Direct {
     fn pause(&self) {
-        family::stop(self.id);
+        tree::stop(self.id);
     }
 
     fn resume(&self) {
-        family::resume(self.id);
+        tree::resume(self.id);
     }
 
     fn has_ended(&self) -> bool {
@@ -61,11 +61,11 @@ impl Control for Direct {
 
     fn kill(&mut self) -> ExitStatus {
         // The group keeps its number until its first process is waited for.
-        family::kill(self.id);
-        let _ = self.keeper.borrow_mut().forget(self.id);
+        tree::kill(self.id);
+        let _ = self.reaper.borrow_mut().forget(self.id);
         let of_starter = self.child.wait().unwrap_or_default();
-        let mut told = [0; 4];
-        let told = self.starter.read_exact(&mut told).map(|()| i32::from_ne_bytes(told));
-        told.map_or(of_starter, ExitStatus::from_raw)
+        let mut status = [0; 4];
+        let status = self.starter.read_exact(&mut status).map(|()| i32::from_ne_bytes(status));
+        status.map_or(of_starter, ExitStatus::from_raw)
     }
 }

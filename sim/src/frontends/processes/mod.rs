@@ -1,16 +1,16 @@
 //! Real processes, each in a session of its own: a copy of a user's program, or a real server.
 //!
 //! ```text
-//! terminal   pseudo-terminals for the output     keeper    kills the processes when fencepost is killed
-//! starter    the parent of each program          family    signals for all descendants
+//! terminal   pseudo-terminals for the output     reaper    kills the processes when fencepost is killed
+//! starter    the parent of each program          tree      signals for all descendants
 //! direct     a program on the real clock
 //! ```
 
 mod direct;
-mod family;
-pub mod keeper;
+pub mod reaper;
 pub mod starter;
 mod terminal;
+mod tree;
 
 use std::cell::RefCell;
 use std::fs::File;
@@ -20,19 +20,19 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use self::direct::Direct;
-use self::keeper::Keeper;
+use self::reaper::Reaper;
 use crate::world::history::Event;
 
 /// A longer line is cut into several.
 const MOST_LINE_BYTES: usize = 16 * 1024;
 
-/// How often a terminal is read at a time.
+/// The most reads from a terminal in one call.
 const MOST_READS: usize = 16;
 
 /// Starts a command, in real or in virtual time.
 pub(super) type Launcher = Rc<dyn Fn(&Command) -> io::Result<Process>>;
 
-/// What can be done to a program that runs. Only virtual time needs the methods that have a default.
+/// Controls a running program. Only virtual time needs the methods that have a default.
 pub(super) trait Control {
     fn pause(&self);
     fn resume(&self);
@@ -52,23 +52,23 @@ pub(super) trait Control {
 /// A process with everything that it has started.
 pub struct Process {
     control: Box<dyn Control>,
-    /// How it has ended, once its number can stand for another process.
+    /// The exit status. Once it is known, the process id can belong to another process.
     status: Option<ExitStatus>,
     terminal: File,
-    /// The begin of a line whose rest has not come.
-    begun: Vec<u8>,
+    /// An incomplete line.
+    partial: Vec<u8>,
 }
 
 impl Process {
     /// Starts a process whose output goes to a terminal. It has no input.
-    pub fn start(command: &Command, keeper: &Rc<RefCell<Keeper>>) -> io::Result<Self> {
-        Self::with(|output| Ok(Box::new(Direct::start(command, output, keeper)?)))
+    pub fn start(command: &Command, reaper: &Rc<RefCell<Reaper>>) -> io::Result<Self> {
+        Self::with(|output| Ok(Box::new(Direct::start(command, output, reaper)?)))
     }
 
     /// Returns the function that starts processes in real time.
-    pub(super) fn launcher(keeper: &Rc<RefCell<Keeper>>) -> Launcher {
-        let keeper = keeper.clone();
-        Rc::new(move |command| Self::start(command, &keeper))
+    pub(super) fn launcher(reaper: &Rc<RefCell<Reaper>>) -> Launcher {
+        let reaper = reaper.clone();
+        Rc::new(move |command| Self::start(command, &reaper))
     }
 
     /// Opens a terminal, and has `start` start a program that prints to it.
@@ -76,7 +76,7 @@ impl Process {
         start: impl FnOnce(File) -> io::Result<Box<dyn Control>>,
     ) -> io::Result<Self> {
         let (terminal, theirs) = terminal::open()?;
-        Ok(Self { control: start(theirs)?, status: None, terminal, begun: Vec::new() })
+        Ok(Self { control: start(theirs)?, status: None, terminal, partial: Vec::new() })
     }
 
     /// Returns the terminal, which is readable when there is output.
@@ -84,12 +84,12 @@ impl Process {
         &self.terminal
     }
 
-    /// Returns the means to act on the program. `None` if it has ended.
+    /// Returns `None` if the program has ended.
     pub(super) fn control(&self) -> Option<&dyn Control> {
         self.status.is_none().then_some(&*self.control)
     }
 
-    /// Does to the process what a fault has done to its simulated node, if the process lives through that.
+    /// Applies a pause or a clock fault of the simulated node to the process.
     pub(super) fn follow(&self, event: Event) {
         let Some(control) = self.control() else { return };
         match event {
@@ -101,7 +101,8 @@ impl Process {
         }
     }
 
-    /// Returns how the process has ended, or `None` while it runs. What it has started is killed then.
+    /// Returns the exit status, or `None` while the process runs. Kills its descendants when it has
+    /// ended.
     pub fn ended(&mut self) -> Option<ExitStatus> {
         if self.control().is_some_and(Control::has_ended) {
             self.kill();
@@ -109,12 +110,12 @@ impl Process {
         self.status
     }
 
-    /// Kills the process and everything that it has started.
+    /// Kills the process and its descendants.
     pub fn kill(&mut self) {
         self.status.get_or_insert_with(|| self.control.kill());
     }
 
-    /// Returns the lines that have come since the last look. The last line may have no end if the
+    /// Returns the lines that have come since the last call. The last line may have no end if the
     /// process has ended.
     pub fn lines(&mut self) -> Vec<String> {
         let mut buffer = [0; 8192];
@@ -123,20 +124,20 @@ impl Process {
             match self.terminal.read(&mut buffer) {
                 Ok(0) => break,
                 Ok(count) => {
-                    self.begun.extend_from_slice(&buffer[..count]);
+                    self.partial.extend_from_slice(&buffer[..count]);
                     self.control().into_iter().for_each(Control::wake);
                 }
                 Err(error) if error.kind() == ErrorKind::Interrupted => {}
-                // There is nothing more now, or nobody has the other end any more.
+                // There is no more data, or the other end is closed.
                 Err(_) => break,
             }
-            if self.begun.len() > MOST_LINE_BYTES && !self.begun.contains(&b'\n') {
-                self.begun.push(b'\n');
+            if self.partial.len() > MOST_LINE_BYTES && !self.partial.contains(&b'\n') {
+                self.partial.push(b'\n');
             }
         }
-        let end = self.begun.iter().rposition(|byte| *byte == b'\n').map_or(0, |at| at + 1);
-        let end = if self.status.is_some() { self.begun.len() } else { end };
-        let whole: Vec<u8> = self.begun.drain(..end).collect();
+        let end = self.partial.iter().rposition(|byte| *byte == b'\n').map_or(0, |at| at + 1);
+        let end = if self.status.is_some() { self.partial.len() } else { end };
+        let whole: Vec<u8> = self.partial.drain(..end).collect();
         let lines = whole.split(|byte| *byte == b'\n').map(|line| {
             let line = String::from_utf8_lossy(line);
             line.trim_end().to_owned()

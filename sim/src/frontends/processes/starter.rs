@@ -1,7 +1,7 @@
-//! The parent of a program: it starts the program when the keeper knows about it, and adopts what the
-//! program leaves behind.
+//! The parent of a program: it starts the program when the reaper knows about it, and adopts the
+//! program's orphans.
 //!
-//! A new process first runs this code, and waits. fencepost tells the keeper about it, and then lets it
+//! A new process first runs this code, and waits. fencepost tells the reaper about it, and then lets it
 //! start the program. If fencepost is killed in between, the process ends.
 
 use std::ffi::{OsStr, OsString};
@@ -12,7 +12,7 @@ use std::process::{Command, ExitCode, Stdio};
 use rustix::io::Errno;
 use rustix::process::{Pid, WaitOptions, getpid, set_child_subreaper, setsid, wait};
 
-use super::family;
+use super::tree;
 
 /// The first argument with which the program `fencepost` is this process. The program follows.
 pub const ARGUMENT: &str = "start-when-told";
@@ -24,11 +24,11 @@ const NOT_STARTED: u8 = 127;
 /// writes the program's wait status at the end.
 pub fn start(mut arguments: impl Iterator<Item = OsString>) -> ExitCode {
     // When fencepost dies, the kernel sends SIGHUP to the stopped process groups of its session. That
-    // would end this process before the keeper has found its descendants.
+    // would end this process before the reaper has found its descendants.
     let _ = setsid();
     let _ = set_child_subreaper(Some(getpid()));
-    let is_told = io::stdin().read(&mut [0]).is_ok_and(|count| count == 1);
-    let Some(program) = arguments.next().filter(|_| is_told) else {
+    let may_start = io::stdin().read(&mut [0]).is_ok_and(|count| count == 1);
+    let Some(program) = arguments.next().filter(|_| may_start) else {
         return ExitCode::from(NOT_STARTED);
     };
     let status = match Command::new(&program).args(arguments).stdin(Stdio::null()).spawn() {
@@ -38,7 +38,7 @@ pub fn start(mut arguments: impl Iterator<Item = OsString>) -> ExitCode {
             None
         }
     };
-    family::kill_descendants(getpid());
+    tree::kill_descendants(getpid());
     let Some(status) = status else { return ExitCode::from(NOT_STARTED) };
     // fencepost may be gone.
     let _ = rustix::io::write(io::stdin(), &status.to_ne_bytes());
@@ -59,7 +59,7 @@ fn wait_for(program: Pid) -> Option<i32> {
 /// Returns the command that starts another command in this way.
 pub fn wrapped(command: &Command, fencepost: &Path) -> io::Result<Command> {
     let program = command.get_program();
-    if !is_there(program) {
+    if !exists(program) {
         return Err(io::Error::new(ErrorKind::NotFound, "there is no such program"));
     }
     let mut wrapped = Command::new(fencepost);
@@ -74,7 +74,7 @@ pub fn wrapped(command: &Command, fencepost: &Path) -> io::Result<Command> {
 }
 
 /// Whether there is such a program: a path, or a name in one of the folders of `PATH`.
-fn is_there(program: &OsStr) -> bool {
+fn exists(program: &OsStr) -> bool {
     let path = Path::new(program);
     if path.components().count() > 1 || path.has_root() {
         return path.is_file();

@@ -1,8 +1,5 @@
 //! The real clock, as the time of a world that runs on it.
-#![expect(
-    clippy::disallowed_methods,
-    reason = "here is the real clock: what is served has it in place of a simulated one"
-)]
+#![expect(clippy::disallowed_methods, reason = "a served world runs on the real clock")]
 
 use std::time::{Duration, Instant, SystemTime};
 

@@ -4,7 +4,7 @@ use std::io::{ErrorKind, Read, Write};
 
 use mio::event::Source;
 
-/// The longest line, and the most that is kept for somebody who does not read.
+/// The limit for the length of a line, and for unread output.
 const MOST_BYTES: usize = 64 * 1024;
 
 /// The connection of a console.
@@ -53,8 +53,7 @@ impl Console {
         lines.into_iter().filter(|line| !line.is_empty())
     }
 
-    /// Adds a line to the output.
-    pub fn say(&mut self, text: &str) {
+    pub fn push_line(&mut self, text: &str) {
         self.output.extend_from_slice(text.as_bytes());
         self.output.push(b'\n');
     }

@@ -18,13 +18,12 @@ use fencepost_faults::toml::{
 use fencepost_faults::{Action, Fault, HOLDER, MASTER, Plan, REQUESTER, Start};
 use fencepost_models::note::SHOP_KINDS;
 
-use super::outsiders::PREFIX;
+use super::named_clients::PREFIX;
 use super::{CLIENT, protocol, protocols};
 use crate::scenario::Backend;
 
-/// A command.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Order {
+pub enum Command {
     /// Starts these faults.
     Inject(Plan),
     /// Ends all faults.
@@ -44,22 +43,22 @@ pub const HELP: &str = "KIND KEY=VALUE ... or { kind = \"KIND\", KEY = VALUE, ..
 /// # Errors
 ///
 /// Returns a description of the problem on one line.
-pub fn read(line: &str, backend: &Backend, names: &[String]) -> Result<Order, String> {
+pub fn read(line: &str, backend: &Backend, names: &[String]) -> Result<Command, String> {
     match line.trim().to_ascii_lowercase().as_str() {
-        "heal" => return Ok(Order::Heal),
-        "status" => return Ok(Order::Status),
-        "help" => return Ok(Order::Help),
+        "heal" => return Ok(Command::Heal),
+        "status" => return Ok(Command::Status),
+        "help" => return Ok(Command::Help),
         _ => {}
     }
-    let table = if line.starts_with('{') { with_start(line) } else { spelt_out(line) };
+    let table = if line.starts_with('{') { with_start(line) } else { to_inline_table(line) };
     let text = format!("faults = [{table}]");
     // `refusal` knows which messages there are here.
     let targets = backend.failover_targets();
     let nodes = Nodes::known(names, &targets).with_any_message();
-    let plan = read_faults(&text, nodes).map_err(|found| shown(&found))?;
+    let plan = read_faults(&text, nodes).map_err(|found| one_line(&found))?;
     match plan.iter().find_map(|fault| refusal(fault, backend)) {
         Some(refusal) => Err(refusal),
-        None => Ok(Order::Inject(plan)),
+        None => Ok(Command::Inject(plan)),
     }
 }
 
@@ -79,12 +78,12 @@ pub fn refusal(fault: &Fault, backend: &Backend) -> Option<String> {
     if let Start::When(trigger) = &fault.start {
         named.extend(trigger.node.as_deref());
         let event = trigger.event.as_str();
-        let is_of_others = match protocol.and_then(|it| it.events()) {
+        let is_of_other_product = match protocol.and_then(|it| it.events()) {
             Some(own) => !own.contains(&event),
             None => protocols().filter_map(|it| it.events()).any(|all| all.contains(&event)),
         };
         // `serve` has no buyers, no shop and no code of the user that writes remarks.
-        if SHOP_KINDS.contains(&event) || event == "remark" || is_of_others {
+        if SHOP_KINDS.contains(&event) || event == "remark" || is_of_other_product {
             let example = backend.grants().first().unwrap_or(&"granted");
             return Some(format!(
                 "`{event}` never happens here: name an event of a server, such as `{example}`"
@@ -114,7 +113,7 @@ pub fn refusal(fault: &Fault, backend: &Backend) -> Option<String> {
     Some(format!("`{client}` is outside: only the network to it can fail"))
 }
 
-/// An inline table with a time in it, if it has none.
+/// Adds `at = "0s"` to an inline table without a start.
 fn with_start(line: &str) -> String {
     let table: Option<toml::Table> = toml::from_str(&format!("fault = {line}")).ok();
     let fault = table.as_ref().and_then(|table| table.get("fault")?.as_table());
@@ -124,8 +123,8 @@ fn with_start(line: &str) -> String {
     line.to_owned()
 }
 
-/// The inline table that `KIND KEY=VALUE ...` stands for.
-fn spelt_out(line: &str) -> String {
+/// Converts `KIND KEY=VALUE ...` to an inline table.
+fn to_inline_table(line: &str) -> String {
     let line = line.split('=').map(str::trim).collect::<Vec<_>>().join("=");
     let mut words = line.split_whitespace();
     let mut table = format!("{{ kind = {}", string(words.next().unwrap_or_default()));
@@ -151,7 +150,7 @@ fn spelt_out(line: &str) -> String {
     table
 }
 
-/// Numbers and what is quoted already are as they are, words with commas between them a list, the rest text.
+/// Converts a value to TOML. Words with commas become a list, and other bare words a string.
 fn value_of(word: &str) -> String {
     let is_toml = word.starts_with(['"', '\'', '[', '{']) || word.parse::<i64>().is_ok();
     if is_toml {
@@ -164,8 +163,7 @@ fn value_of(word: &str) -> String {
     string(word)
 }
 
-/// All that is wrong, on one line.
-fn shown(problems: &[Problem]) -> String {
+fn one_line(problems: &[Problem]) -> String {
     let show = |problem: &Problem| {
         let help = problem.help.as_ref().map(|help| format!("; {help}")).unwrap_or_default();
         format!("{} ({}){help}", problem.message, problem.label).replace('\n', " ")
@@ -177,46 +175,46 @@ fn shown(problems: &[Problem]) -> String {
 mod tests {
     use super::*;
 
-    fn said(line: &str) -> String {
+    fn parsed(line: &str) -> String {
         let names = ["redis-1", "redis-2", "sentinel-1", CLIENT].map(str::to_owned);
         match read(line, &Backend::named("sentinel").unwrap(), &names) {
-            Ok(Order::Inject(plan)) => {
+            Ok(Command::Inject(plan)) => {
                 plan.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ")
             }
-            Ok(order) => format!("{order:?}"),
+            Ok(command) => format!("{command:?}"),
             Err(error) => format!("error: {error}"),
         }
     }
 
     #[test]
-    fn a_fault_is_said_in_the_words_of_a_scenario() {
+    fn a_fault_has_the_keys_of_a_scenario() {
         let pause = "pause redis-1 at 0s for 5s";
-        assert_eq!(said("pause node=redis-1 for=5s"), pause);
-        assert_eq!(said(r#"{ kind = "pause", node = "redis-1", for = "5s" }"#), pause);
+        assert_eq!(parsed("pause node=redis-1 for=5s"), pause);
+        assert_eq!(parsed(r#"{ kind = "pause", node = "redis-1", for = "5s" }"#), pause);
         assert_eq!(
-            said("clock-drift node=redis-1 ppm=200 at=3s"),
-            said(r#"{ kind = "clock-drift", node = "redis-1", ppm = 200, at = "3s" }"#)
+            parsed("clock-drift node=redis-1 ppm=200 at=3s"),
+            parsed(r#"{ kind = "clock-drift", node = "redis-1", ppm = 200, at = "3s" }"#)
         );
         for spelt in [
             "pause node = redis-1 for = 5s",
             "Pause node=Redis-1 for=5 sec",
             "PAUSE node= redis-1 for =5S",
         ] {
-            assert_eq!(said(spelt), pause);
+            assert_eq!(parsed(spelt), pause);
         }
-        let cut = said("partition between=redis-1,redis-2 and=client");
-        assert_eq!(said("partition between = redis-1, redis-2 and = client"), cut);
-        let cut = said("partition between=redis-1,redis-2 and=client");
+        let cut = parsed("partition between=redis-1,redis-2 and=client");
+        assert_eq!(parsed("partition between = redis-1, redis-2 and = client"), cut);
+        let cut = parsed("partition between=redis-1,redis-2 and=client");
         assert!(
             cut.contains("redis-1") && cut.contains("redis-2") && cut.contains("client"),
             "{cut}"
         );
-        assert!(said("failover node=sentinel-1").contains("failover"));
-        assert_eq!(said("heal"), "Heal");
+        assert!(parsed("failover node=sentinel-1").contains("failover"));
+        assert_eq!(parsed("heal"), "Heal");
     }
 
     #[test]
-    fn what_is_wrong_is_said_on_one_line() {
+    fn an_error_takes_one_line() {
         for line in [
             "",
             "pasue node=redis-1",
@@ -236,11 +234,11 @@ mod tests {
             r#"{ kind = "pause", when = { event = "looking" }, node = "redis-1" }"#,
             "pause\u{0} node=\u{7f}",
         ] {
-            let answer = said(line);
+            let answer = parsed(line);
             assert!(answer.starts_with("error: ") && !answer.contains('\n'), "{line}: {answer}");
         }
-        let held = said("hold-message from=client to=redis-1 message=evalhsa");
+        let held = parsed("hold-message from=client to=redis-1 message=evalhsa");
         assert!(held.contains("did you mean `evalsha`?"), "{held}");
-        assert!(said("pasue node=redis-1").contains("pause"), "{}", said("pasue node=redis-1"));
+        assert!(parsed("pasue node=redis-1").contains("pause"), "{}", parsed("pasue node=redis-1"));
     }
 }

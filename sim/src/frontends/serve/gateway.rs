@@ -25,60 +25,54 @@ use super::protocol::{ClientProtocol, Codec, Decoded};
 use super::queue::Queue;
 use crate::world::history::{Event, History, Record};
 
-/// How much a client can have sent that its server has not been given. Linux keeps up to 6 MiB for a receiver
-/// (`tcp_rmem`), and mostly far less.
+/// The most bytes of a client that can be on their way to the server. Linux keeps up to 6 MiB for a
+/// receiver (`tcp_rmem`), and mostly far less.
 const WINDOW_BYTES: usize = 1024 * 1024;
 
 /// Each message counts as this much more than its data, so that small messages are bounded too.
 const MESSAGE_BYTES: usize = 128;
 
-/// A client that has so much yet to read is hung up on when there is more for it. Source: `config.c`,
+/// The gateway resets a connection with more unread output than this. Source: `config.c`,
 /// `client-output-buffer-limit pubsub`, 32 MB.
 const OUTPUT_BYTES: usize = 32 * 1024 * 1024;
 
-/// A client that has ended its half of a connection with something unanswered may be waiting for the answer.
+/// A client that has closed its half of a connection gets this much time for outstanding answers.
 const LINGER: Duration = Duration::from_millis(50);
 
 /// The number of a connection from outside.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ClientId(pub usize);
 
-/// The next step for a connection from outside.
+/// The state of a connection from outside.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fate {
-    /// The connection stays open.
-    Stays,
+pub enum Status {
+    Open,
     /// The connection closes after all output is written.
-    Ends,
-    /// The connection is reset.
-    Breaks,
+    Closing,
+    Reset,
 }
 
-/// What is told of each message before a client's node sends it.
-pub type Listener = Box<dyn FnMut(NodeId, &Message, &mut Context<'_>)>;
+/// Sees each message before a client's node sends it.
+pub type Observer = Box<dyn FnMut(NodeId, &Message, &mut Context<'_>)>;
 
-/// One of them.
 struct Client {
     /// The node that stands for the client.
-    home: NodeId,
-    /// The server.
     node: NodeId,
+    server: NodeId,
     codec: Box<dyn Codec>,
-    /// The address from which it has connected.
     address: SocketAddr,
-    /// The name that it has given itself.
+    /// The name that the client has given itself.
     name: Option<Bytes>,
-    /// Its connection in the world, once that was asked for.
+    /// The simulated connection. `None` until the gateway opens it.
     connection: Option<ConnectionId>,
     is_open: bool,
-    /// It will send nothing more.
+    /// The client has closed its half of the connection.
     has_ended: bool,
-    /// What it has sent and its server has not been given.
-    under_way_bytes: usize,
-    /// How many messages it has sent, less those that it was sent.
+    in_flight_bytes: usize,
+    /// The number of requests less the number of replies.
     unanswered: u64,
     output: Output,
-    fate: Fate,
+    status: Status,
 }
 
 /// All connections from outside.
@@ -86,13 +80,13 @@ pub struct Gateway {
     pub protocol: &'static dyn ClientProtocol,
     clients: BTreeMap<ClientId, Client>,
     by_connection: BTreeMap<ConnectionId, ClientId>,
-    /// They may have something to say.
-    to_hear: Queue,
-    /// They have something to read, or are to be closed.
-    to_tell: BTreeSet<ClientId>,
-    /// They have given themselves a name.
+    /// The clients that may have input.
+    readable: Queue,
+    /// The clients that have output, or whose connections must be closed.
+    writable: BTreeSet<ClientId>,
+    /// The clients with a new name.
     renamed: Vec<ClientId>,
-    listener: Option<Listener>,
+    observer: Option<Observer>,
 }
 
 impl Gateway {
@@ -101,84 +95,82 @@ impl Gateway {
             protocol,
             clients: BTreeMap::new(),
             by_connection: BTreeMap::new(),
-            to_hear: Queue::default(),
-            to_tell: BTreeSet::new(),
+            readable: Queue::default(),
+            writable: BTreeSet::new(),
             renamed: Vec::new(),
-            listener: None,
+            observer: None,
         }
     }
 
-    /// Has `listener` told of each message from outside, before the message is sent.
-    pub fn listen(&mut self, listener: Listener) {
-        self.listener = Some(listener);
+    pub fn observe(&mut self, observer: Observer) {
+        self.observer = Some(observer);
     }
 
-    /// Adds a client that has connected to a server. `home` is the node that stands for the client.
-    pub fn come(
+    /// Adds a client that has connected to a server. `node` stands for the client.
+    pub fn accept(
         &mut self,
         id: ClientId,
         address: SocketAddr,
-        [home, node]: [NodeId; 2],
+        [node, server]: [NodeId; 2],
         codec: Box<dyn Codec>,
     ) {
         let client = Client {
-            home,
             node,
+            server,
             codec,
             address,
             name: None,
             connection: None,
             is_open: false,
             has_ended: false,
-            under_way_bytes: 0,
+            in_flight_bytes: 0,
             unanswered: 0,
             output: Output::default(),
-            fate: Fate::Stays,
+            status: Status::Open,
         };
         self.clients.insert(id, client);
-        self.to_hear.push(id);
+        self.readable.push(id);
     }
 
-    /// Returns whether to read from the client.
-    pub fn listens_to(&self, id: ClientId) -> bool {
-        self.clients.get(&id).is_some_and(Client::is_heard)
+    pub fn wants_input(&self, id: ClientId) -> bool {
+        self.clients.get(&id).is_some_and(Client::wants_input)
     }
 
     /// Takes data from a client.
     pub fn feed(&mut self, id: ClientId, bytes: &[u8]) {
         if let Some(client) = self.clients.get_mut(&id) {
             client.codec.feed(bytes);
-            self.to_hear.push(id);
+            self.readable.push(id);
         }
     }
 
     /// Records that the client will send no more data.
-    pub fn end(&mut self, id: ClientId) {
+    pub fn end_input(&mut self, id: ClientId) {
         if let Some(client) = self.clients.get_mut(&id) {
             client.has_ended = true;
-            self.to_hear.push(id);
+            self.readable.push(id);
         }
     }
 
     /// Records that the connection is closed, so no more data can be written to it.
-    pub fn lose(&mut self, id: ClientId) {
+    pub fn reset(&mut self, id: ClientId) {
         if let Some(client) = self.clients.get_mut(&id) {
-            client.fate = Fate::Breaks;
+            client.status = Status::Reset;
             client.output = Output::default();
-            self.to_hear.push(id);
+            self.readable.push(id);
         }
     }
 
     /// Returns the clients that have output to write or connections to close.
-    pub fn take_to_tell(&mut self) -> BTreeSet<ClientId> {
-        std::mem::take(&mut self.to_tell)
+    pub fn take_writable(&mut self) -> BTreeSet<ClientId> {
+        std::mem::take(&mut self.writable)
     }
 
-    /// Returns the output for a client, and the next step after it.
-    pub fn output(&self, id: ClientId) -> (&[u8], Fate) {
+    /// Returns the output for a client, and the state of its connection.
+    pub fn output(&self, id: ClientId) -> (&[u8], Status) {
         self.clients
             .get(&id)
-            .map_or((&[], Fate::Breaks), |client| (client.output.rest(), client.fate))
+            .map_or((&[], Status::Reset), |client| (client.output.rest(), client.status))
     }
 
     /// Removes `count` bytes from the output.
@@ -186,114 +178,114 @@ impl Gateway {
         if let Some(client) = self.clients.get_mut(&id) {
             let had_room = client.has_room();
             client.output.wrote(count);
-            // Who had room has nothing left that it said before: its place is that of what it says next.
+            // A client that had room has no input left. Its next data decides its place in the
+            // queue.
             if !had_room {
-                self.to_hear.push(id);
+                self.readable.push(id);
             }
         }
     }
 
-    /// Reads new records. Data that has reached a server, or never will, no longer counts as under
-    /// way.
-    pub fn hear(&mut self, history: &History, news: &[Record]) {
-        for record in news {
+    /// Reads new records. Data that has reached a server, or never will, no longer counts as in
+    /// flight.
+    pub fn on_records(&mut self, history: &History, records: &[Record]) {
+        for record in records {
             let (Event::Delivered(message) | Event::Lost { message, .. }) = record.event else {
                 continue;
             };
             let envelope = history.message(message);
             let Some(id) = self.by_connection.get(&envelope.connection) else { continue };
-            if let Some(client) = self.clients.get_mut(id).filter(|one| one.node == envelope.to) {
-                let was_heard = client.is_heard();
+            if let Some(client) = self.clients.get_mut(id).filter(|one| one.server == envelope.to) {
+                let wanted_input = client.wants_input();
                 let size = MESSAGE_BYTES + self.protocol.size(&envelope.message);
-                client.under_way_bytes = client.under_way_bytes.saturating_sub(size);
-                if !was_heard {
-                    self.to_hear.push(*id);
+                client.in_flight_bytes = client.in_flight_bytes.saturating_sub(size);
+                if !wanted_input {
+                    self.readable.push(*id);
                 }
             }
         }
     }
 
     /// Returns whether a client may have data for the simulation.
-    pub fn has_to_speak(&self) -> bool {
-        !self.to_hear.is_empty()
+    pub fn has_input(&self) -> bool {
+        !self.readable.is_empty()
     }
 
     /// Returns the clients that may have data for the simulation, in order, with the node of each.
     /// Clients that follow each other and have the same node are together.
-    pub fn take_speakers(&mut self) -> Vec<(NodeId, Vec<ClientId>)> {
-        let mut speakers: Vec<(NodeId, Vec<ClientId>)> = Vec::new();
-        for id in self.to_hear.take() {
+    pub fn take_senders(&mut self) -> Vec<(NodeId, Vec<ClientId>)> {
+        let mut senders: Vec<(NodeId, Vec<ClientId>)> = Vec::new();
+        for id in self.readable.take() {
             let Some(client) = self.clients.get(&id) else { continue };
-            match speakers.last_mut().filter(|(home, _)| *home == client.home) {
+            match senders.last_mut().filter(|(node, _)| *node == client.node) {
                 Some((_, ids)) => ids.push(id),
-                None => speakers.push((client.home, vec![id])),
+                None => senders.push((client.node, vec![id])),
             }
         }
-        speakers
+        senders
     }
 
     /// Sends the data of clients into the simulation. All of them have the node of the context.
-    pub fn speak(&mut self, ids: &[ClientId], context: &mut Context<'_>) {
-        ids.iter().for_each(|id| self.speak_for(*id, context));
+    pub fn forward(&mut self, ids: &[ClientId], context: &mut Context<'_>) {
+        ids.iter().for_each(|id| self.forward_one(*id, context));
     }
 
-    /// The process that a node stands for has died: its connections are gone.
-    pub fn leave(&mut self, home: NodeId) {
-        for (id, client) in self.clients.iter_mut().filter(|(_, client)| client.home == home) {
-            client.fate = Fate::Breaks;
+    /// Resets all connections of a node whose process has died.
+    pub fn reset_all(&mut self, node: NodeId) {
+        for (id, client) in self.clients.iter_mut().filter(|(_, client)| client.node == node) {
+            client.status = Status::Reset;
             client.output = Output::default();
             self.by_connection.retain(|_, of| of != id);
-            self.to_tell.insert(*id);
+            self.writable.insert(*id);
         }
     }
 
-    fn speak_for(&mut self, id: ClientId, context: &mut Context<'_>) {
+    fn forward_one(&mut self, id: ClientId, context: &mut Context<'_>) {
         let Some(client) = self.clients.get_mut(&id) else { return };
-        if client.fate == Fate::Breaks {
-            return self.hang_up(id, context);
+        if client.status == Status::Reset {
+            return self.remove(id, context);
         }
         let Some(connection) = client.connection else {
-            let connection = context.connect(client.node);
+            let connection = context.connect(client.server);
             client.connection = Some(connection);
             self.by_connection.insert(connection, id);
             return;
         };
-        while client.is_open && client.fate == Fate::Stays && client.has_room() {
+        while client.is_open && client.status == Status::Open && client.has_room() {
             let before = client.output.bytes.len();
             let next = client.codec.decode(&mut client.output.bytes);
             if client.output.bytes.len() > before {
-                self.to_tell.insert(id);
+                self.writable.insert(id);
             }
             match next {
                 Decoded::Message(message) => {
-                    client.under_way_bytes += MESSAGE_BYTES + self.protocol.size(&message);
+                    client.in_flight_bytes += MESSAGE_BYTES + self.protocol.size(&message);
                     client.unanswered += 1;
                     if let Some(name) = self.protocol.client_name(&message) {
                         client.name = Some(name.clone());
                         self.renamed.push(id);
                     }
-                    if let Some(listener) = &mut self.listener {
-                        listener(client.home, &message, context);
+                    if let Some(observer) = &mut self.observer {
+                        observer(client.node, &message, context);
                     }
                     context.send(connection, message);
                 }
                 Decoded::Incomplete if !client.has_ended => break,
-                // The last words of somebody who may yet be listening, or of somebody who is gone.
+                // The client may still read after it has closed its half.
                 Decoded::Incomplete if client.unanswered > 0 => {
                     context.set_timer(TimerId(connection.0), LINGER);
                     break;
                 }
                 Decoded::Close | Decoded::Incomplete => {
-                    client.fate = Fate::Ends;
-                    self.to_tell.insert(id);
+                    client.status = Status::Closing;
+                    self.writable.insert(id);
                     return self.close(connection, context);
                 }
             }
         }
     }
 
-    /// A client is gone, or was hung up on.
-    fn hang_up(&mut self, id: ClientId, context: &mut Context<'_>) {
+    fn remove(&mut self, id: ClientId, context: &mut Context<'_>) {
         if let Some(connection) = self.clients.remove(&id).and_then(|client| client.connection) {
             self.close(connection, context);
         }
@@ -306,8 +298,8 @@ impl Gateway {
         }
     }
 
-    /// The world says something to a client.
-    fn told(&mut self, input: Input<'_>, context: &mut Context<'_>) {
+    /// Passes an input of the simulation on to its client.
+    fn handle(&mut self, input: Input<'_>, context: &mut Context<'_>) {
         let connection = match input {
             Input::Connected { connection }
             | Input::Message { connection, .. }
@@ -320,30 +312,30 @@ impl Gateway {
         match input {
             Input::Connected { .. } => {
                 client.is_open = true;
-                self.to_hear.push(id);
+                self.readable.push(id);
             }
             Input::Message { message, .. } => {
                 client.unanswered = client.unanswered.saturating_sub(1);
                 let is_too_slow = client.output.rest().len() > OUTPUT_BYTES;
                 if is_too_slow || client.codec.encode(message, &mut client.output.bytes).is_err() {
-                    client.fate = Fate::Breaks;
+                    client.status = Status::Reset;
                     self.close(connection, context);
                 }
-                self.to_tell.insert(id);
+                self.writable.insert(id);
             }
             Input::Closed { reason, .. } => {
-                client.fate = match reason {
-                    CloseReason::ByPeer => Fate::Ends,
+                client.status = match reason {
+                    CloseReason::ByPeer => Status::Closing,
                     CloseReason::Reset | CloseReason::Refused | CloseReason::TimedOut => {
-                        Fate::Breaks
+                        Status::Reset
                     }
                 };
                 self.by_connection.remove(&connection);
-                self.to_tell.insert(id);
+                self.writable.insert(id);
             }
             _ => {
-                client.fate = Fate::Ends;
-                self.to_tell.insert(id);
+                client.status = Status::Closing;
+                self.writable.insert(id);
                 self.close(connection, context);
             }
         }
@@ -352,20 +344,20 @@ impl Gateway {
 
 impl Client {
     fn has_room(&self) -> bool {
-        self.under_way_bytes < WINDOW_BYTES && self.output.rest().len() < ENOUGH_OUTPUT_BYTES
+        self.in_flight_bytes < WINDOW_BYTES && self.output.rest().len() < ENOUGH_OUTPUT_BYTES
     }
 
-    fn is_heard(&self) -> bool {
-        self.is_open && !self.has_ended && self.fate == Fate::Stays && self.has_room()
+    fn wants_input(&self) -> bool {
+        self.is_open && !self.has_ended && self.status == Status::Open && self.has_room()
     }
 }
 
 /// The gateway's process. It shares its state with the owner of the sockets.
-pub struct Entrance(pub Rc<RefCell<Gateway>>);
+pub struct GatewayNode(pub Rc<RefCell<Gateway>>);
 
-impl Machine for Entrance {
+impl Machine for GatewayNode {
     fn handle(&mut self, input: Input<'_>, context: &mut Context<'_>) {
-        self.0.borrow_mut().told(input, context);
+        self.0.borrow_mut().handle(input, context);
     }
 }
 

@@ -26,10 +26,10 @@
 //!     redis.write_all(b"SET stock 1\r\n")?;
 //!     let mut reply = [0; 5];
 //!     redis.read_exact(&mut reply)?;
-//!     drop(stop); // that is the end of it
+//!     drop(stop); // stops the servers
 //!     std::io::Result::Ok(reply)
 //! });
-//! serving.run(&mut |said| eprintln!("{said}"))?;
+//! serving.run(&mut |line| eprintln!("{line}"))?;
 //! assert_eq!(&client.join().expect("no panic")?, b"+OK\r\n");
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
@@ -58,29 +58,27 @@
 //! # Source files
 //!
 //! ```text
-//! gateway    the node `client`, which connects programs outside with the simulation
-//! wire       bytes to messages and back: resp (Redis, Sentinel), jute (ZooKeeper)
-//! sockets    the real sockets
-//! settings   the settings, and what a scenario sets
-//! console    console connections; control: their commands
-//! outsiders  single clients among all programs outside
-//! places     the addresses of the nodes
-//! real       a real Redis in place of the simulated one
-//! monitor    the events of a real Redis
-//! queue      the order in which clients are served
-//! clock      the real clock
-//! front      the link between sockets and simulation
+//! gateway        the node `client`, which connects programs outside with the simulation
+//! sockets        the real sockets
+//! bridge         the link between the sockets and the simulation
+//! settings       the settings, and what a scenario sets
+//! console        console connections; control: their commands
+//! named_clients  the clients that faults name
+//! addresses      the addresses of the nodes
+//! real           a real Redis in place of the simulated one; monitor: its events
+//! queue          the order in which clients are served
+//! clock          the real clock
 //! ```
 
 pub(super) mod addresses;
+mod bridge;
 pub(super) mod clock;
 mod console;
 mod control;
 mod error;
-mod front;
 pub(super) mod gateway;
 mod monitor;
-mod outsiders;
+mod named_clients;
 pub(super) mod protocol;
 mod queue;
 pub(super) mod real;
@@ -101,15 +99,15 @@ use fencepost_models::redis::address::AddressBook;
 
 use self::addresses::default_ports;
 pub use self::addresses::{Listen, NoAddress, NoListen};
+use self::bridge::Bridge;
 pub use self::error::ServeError;
-use self::front::Front;
-use self::outsiders::Outsiders;
+use self::named_clients::NamedClients;
 use self::protocol::ClientProtocol;
-use self::real::Real;
+use self::real::RealServer;
 use self::settings::set_latencies;
 pub use self::settings::{Settings, read_scenario};
 use self::sockets::Sockets;
-use crate::processes::keeper::Keeper;
+use crate::processes::reaper::Reaper;
 use crate::processes::{Launcher, Process};
 use crate::scenario::{Backend, Deployment};
 use crate::world::World;
@@ -122,7 +120,7 @@ pub struct Serving {
     settings: Settings,
     protocol: &'static dyn ClientProtocol,
     deployment: Deployment,
-    /// The program of a real server, and that of fencepost.
+    /// The paths of a real server and of fencepost.
     real: Option<(OsString, PathBuf)>,
     names: Vec<String>,
     sockets: Sockets,
@@ -196,19 +194,19 @@ impl Serving {
         Ok(self.sockets.add_console(stream)?)
     }
 
-    /// Serves until the stream `stop` of [`Serving::bind`] ends it. `say` receives problems, one
+    /// Serves until the stream `stop` of [`Serving::bind`] ends it. `log` receives problems, one
     /// line at a time.
     ///
     /// # Errors
     ///
     /// Fails if the simulation stops with an error.
-    pub fn run(self, say: &mut dyn FnMut(&str)) -> Result<(), ServeError> {
+    pub fn run(self, log: &mut dyn FnMut(&str)) -> Result<(), ServeError> {
         let Self { settings, protocol, deployment, real, names, sockets } = self;
         let mut world = World::new(settings.seed, settings.network.latency);
         let real = match real {
             Some((program, fencepost)) => {
-                let keeper = Rc::new(RefCell::new(Keeper::start(&fencepost)?));
-                Some(add_real(&mut world, &program, &keeper, Process::launcher(&keeper))?)
+                let reaper = Rc::new(RefCell::new(Reaper::start(&fencepost)?));
+                Some(add_real(&mut world, &program, &reaper, Process::launcher(&reaper))?)
             }
             None => {
                 settings.backend.add(&deployment, &mut world);
@@ -220,20 +218,21 @@ impl Serving {
         let of_client = SocketAddr::new(std::net::Ipv4Addr::LOCALHOST.into(), 0);
         let _book =
             AddressBook::open((0..).map(NodeId).zip(addresses).chain([(client, of_client)]));
-        let outsiders = Outsiders::of(client, &settings);
+        let named_clients = NamedClients::of(client, &settings);
         let clients: Vec<String> =
-            [CLIENT.to_owned()].into_iter().chain(outsiders.nodes()).collect();
-        let mut front = Front::new(sockets, protocol, &settings, names, client, outsiders, say);
+            [CLIENT.to_owned()].into_iter().chain(named_clients.nodes()).collect();
+        let mut bridge =
+            Bridge::new(sockets, protocol, &settings, names, client, named_clients, log);
         for name in &clients {
-            let entrance = front.entrance();
-            world.add_client(name, move |_| entrance());
+            let gateway_node = bridge.gateway_node();
+            world.add_client(name, move |_| gateway_node());
         }
         set_latencies(&mut world, &settings, client, &clients);
-        front.set_clocks(&mut world);
+        bridge.set_clocks(&mut world);
         world.inject(settings.faults.clone());
-        front.real = real;
-        world.run_live(client, &mut front)?;
-        front.failure.take().map_or(Ok(()), |failure| Err(ServeError::Ended(failure)))
+        bridge.real = real;
+        world.run_live(client, &mut bridge)?;
+        bridge.failure.take().map_or(Ok(()), |failure| Err(ServeError::Ended(failure)))
     }
 }
 
@@ -246,22 +245,23 @@ pub(super) fn protocols() -> impl Iterator<Item = &'static dyn ClientProtocol> {
 pub(super) fn add_real(
     world: &mut World,
     program: &OsString,
-    keeper: &Rc<RefCell<Keeper>>,
+    reaper: &Rc<RefCell<Reaper>>,
     launcher: Launcher,
-) -> Result<Real, ServeError> {
-    let real = Real::start(program, keeper, launcher, world.next_node()).map_err(|error| {
-        ServeError::Start { program: program.to_string_lossy().into_owned(), error }
-    })?;
+) -> Result<RealServer, ServeError> {
+    let real =
+        RealServer::start(program, reaper, launcher, world.next_node()).map_err(|error| {
+            ServeError::Start { program: program.to_string_lossy().into_owned(), error }
+        })?;
     let relay = real.relay();
     world.add_server("redis", move |_| relay());
     Ok(real)
 }
 
-/// Lets the process have as many descriptors as it may: a connection is one. Redis does so too
+/// Raises the limit of open files, because each connection needs one. Redis does so too
 /// (`server.c`, `adjustOpenFilesLimit`).
 pub(super) fn raise_descriptor_limit() {
     use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
     let Rlimit { maximum, .. } = getrlimit(Resource::Nofile);
-    // Without it there are fewer connections.
+    // A failure only limits the number of connections.
     let _ = setrlimit(Resource::Nofile, Rlimit { current: maximum, maximum });
 }

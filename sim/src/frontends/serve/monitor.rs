@@ -6,7 +6,7 @@ use bytes::Bytes;
 use fencepost_models::note::Note;
 use fencepost_models::redis::resp::{Reply, ReplyDecoder, encode_command};
 
-use super::real::Link;
+use super::real::Upstream;
 use super::sockets::Sockets;
 
 /// The server's option for these events. Source: `redis.conf`, `notify-keyspace-events`: E for events
@@ -18,21 +18,21 @@ const CHANNELS: &str = "__keyevent@*__:*";
 /// A connection that has subscribed to the events.
 #[derive(Default)]
 pub struct Monitor {
-    link: Option<Link>,
+    upstream: Option<Upstream>,
     decoder: ReplyDecoder,
 }
 
 impl Monitor {
     /// Returns the events since the last call.
     pub fn notes(&mut self, socket: &Path, sockets: &mut Sockets) -> Vec<Note> {
-        let link = self.link.get_or_insert_with(|| {
-            let mut link = Link::default();
+        let upstream = self.upstream.get_or_insert_with(|| {
+            let mut upstream = Upstream::default();
             let subscribe =
                 ["PSUBSCRIBE", CHANNELS].map(|word| Bytes::from_static(word.as_bytes()));
-            encode_command(&subscribe, &mut link.output);
-            link
+            encode_command(&subscribe, &mut upstream.output);
+            upstream
         });
-        let (data, is_open) = link.exchange(socket, sockets);
+        let (data, is_open) = upstream.exchange(socket, sockets);
         self.decoder.feed(&data);
         let mut notes = Vec::new();
         while let Ok(Some(reply)) = self.decoder.next_reply() {

@@ -47,7 +47,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whoever_waits_keeps_his_place() {
+    fn a_waiting_client_keeps_its_place() {
         let mut queue = Queue::default();
         for id in [7, 3, 7, 5, 3] {
             queue.push(ClientId(id));
@@ -60,7 +60,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_is_gone_is_not_heard() {
+    fn a_removed_client_is_skipped() {
         let mut queue = Queue::default();
         for id in [7, 3, 5] {
             queue.push(ClientId(id));

@@ -23,19 +23,18 @@ use fencepost_models::redis::resp::encode_command;
 
 use super::monitor::{Monitor, NOTIFIED};
 use super::sockets::Sockets;
-use crate::processes::keeper::Keeper;
+use crate::processes::reaper::Reaper;
 use crate::processes::{Control, Launcher, Process};
 use crate::world::history::{Event, Record};
 use crate::world::live::Live;
 
-/// How much is read from the server at a time.
 const READ_BYTES: usize = 64 * 1024;
 
 /// The number of lines that are shown of a server that has ended.
 const LAST_LINES: usize = 5;
 
 /// A real server, with its connections.
-pub struct Real {
+pub struct RealServer {
     program: OsString,
     folder: PathBuf,
     launcher: Launcher,
@@ -43,14 +42,14 @@ pub struct Real {
     /// The last lines that the server has printed.
     printed: Vec<String>,
     node: NodeId,
-    post: Rc<RefCell<Post>>,
-    links: BTreeMap<ConnectionId, Link>,
+    inbox: Rc<RefCell<Inbox>>,
+    connections: BTreeMap<ConnectionId, Upstream>,
     monitor: Monitor,
 }
 
-/// What the simulated node passes on to the real server.
+/// The items that the simulated node has received for the real server.
 #[derive(Default)]
-struct Post(Vec<(ConnectionId, Item)>);
+struct Inbox(Vec<(ConnectionId, Item)>);
 
 enum Item {
     Opened,
@@ -60,13 +59,13 @@ enum Item {
 
 /// A connection to the real server.
 #[derive(Default)]
-pub struct Link {
+pub struct Upstream {
     /// `None` until the server accepts it.
     stream: Option<UnixStream>,
     pub output: Vec<u8>,
 }
 
-impl Real {
+impl RealServer {
     /// Starts a server without persistence, in a folder of its own. `program` is a Redis or Valkey
     /// server, and `node` the node that stands for it.
     ///
@@ -75,7 +74,7 @@ impl Real {
     /// Returns the errors of the operating system.
     pub(super) fn start(
         program: &OsString,
-        keeper: &Rc<RefCell<Keeper>>,
+        reaper: &Rc<RefCell<Reaper>>,
         launcher: Launcher,
         node: NodeId,
     ) -> io::Result<Self> {
@@ -90,7 +89,7 @@ impl Real {
                 Err(error) => return Err(error),
             }
         };
-        keeper.borrow_mut().add_folder(&folder)?;
+        reaper.borrow_mut().add_folder(&folder)?;
         let mut real = Self {
             program: program.clone(),
             folder,
@@ -98,8 +97,8 @@ impl Real {
             process: None,
             printed: Vec::new(),
             node,
-            post: Rc::default(),
-            links: BTreeMap::new(),
+            inbox: Rc::default(),
+            connections: BTreeMap::new(),
             monitor: Monitor::default(),
         };
         real.run()?;
@@ -124,20 +123,20 @@ impl Real {
 
     /// Returns the function that creates the simulated process of the node.
     pub fn relay(&self) -> impl Fn() -> Relay + use<> {
-        let post = self.post.clone();
-        move || Relay(post.clone())
+        let inbox = self.inbox.clone();
+        move || Relay(inbox.clone())
     }
 
-    /// Does to the real process what a fault has done to the simulated one.
-    pub fn hear(&mut self, news: &[Record]) -> io::Result<()> {
+    /// Applies the faults of the simulated node to the real process.
+    pub fn on_records(&mut self, records: &[Record]) -> io::Result<()> {
         let node = self.node;
-        for record in news.iter().filter(|record| record.node == node) {
+        for record in records.iter().filter(|record| record.node == node) {
             match record.event {
                 Event::Crashed | Event::PowerLost => {
                     self.process = None;
-                    self.links.clear();
+                    self.connections.clear();
                     self.monitor = Monitor::default();
-                    self.post.borrow_mut().0.clear();
+                    self.inbox.borrow_mut().0.clear();
                 }
                 Event::Started { incarnation: 1.. } => self.run()?,
                 other => self.process.iter().for_each(|process| process.follow(other)),
@@ -155,24 +154,26 @@ impl Real {
     ///
     /// # Errors
     ///
-    /// Returns the last words of a server that has ended by itself.
+    /// Returns the last output of a server that has ended by itself.
     pub fn turn(&mut self, sockets: &mut Sockets, world: &mut Live<'_>) -> Result<bool, String> {
-        self.look()?;
-        let post = std::mem::take(&mut self.post.borrow_mut().0);
-        let mut acted = !post.is_empty();
-        for (connection, item) in post {
+        self.check_running()?;
+        let inbox = std::mem::take(&mut self.inbox.borrow_mut().0);
+        let mut acted = !inbox.is_empty();
+        for (connection, item) in inbox {
             match item {
-                Item::Opened => drop(self.links.insert(connection, Link::default())),
+                Item::Opened => drop(self.connections.insert(connection, Upstream::default())),
                 Item::Data(data) => {
-                    self.links.entry(connection).and_modify(|link| link.output.extend(data));
+                    self.connections
+                        .entry(connection)
+                        .and_modify(|upstream| upstream.output.extend(data));
                 }
-                Item::Closed => drop(self.links.remove(&connection)),
+                Item::Closed => drop(self.connections.remove(&connection)),
             }
         }
         let socket = self.socket();
         let (mut ended, mut answers) = (Vec::new(), Vec::new());
-        for (connection, link) in &mut self.links {
-            let (data, is_open) = link.exchange(&socket, sockets);
+        for (connection, upstream) in &mut self.connections {
+            let (data, is_open) = upstream.exchange(&socket, sockets);
             if !data.is_empty() {
                 answers.push((*connection, Message::Bytes(Bytes::from(data))));
             }
@@ -181,22 +182,20 @@ impl Real {
             }
         }
         acted |= !answers.is_empty();
-        // A client may have its answer because another one has deleted a key. The server has told the
-        // monitor before, so this comes first.
+        // The notes come first, because an answer may follow from the deletion of a key.
         let notes = self.monitor.notes(&socket, sockets);
         world.speak_as(self.node, |context| {
             notes.into_iter().for_each(|note| context.note(note));
             answers.into_iter().for_each(|(connection, data)| context.send(connection, data));
         });
         for connection in &ended {
-            self.links.remove(connection);
+            self.connections.remove(connection);
             world.speak_as(self.node, |context| context.close(*connection));
         }
         Ok(acted || !ended.is_empty())
     }
 
-    /// Looks whether the server still runs.
-    fn look(&mut self) -> Result<(), String> {
+    fn check_running(&mut self) -> Result<(), String> {
         let Some(process) = &mut self.process else { return Ok(()) };
         let status = process.ended();
         self.printed.extend(process.lines());
@@ -207,14 +206,14 @@ impl Real {
     }
 }
 
-impl Drop for Real {
+impl Drop for RealServer {
     fn drop(&mut self) {
         self.process = None;
         let _ = std::fs::remove_dir_all(&self.folder);
     }
 }
 
-impl Link {
+impl Upstream {
     /// Writes and reads as much as possible. Returns the data of the server, and whether the
     /// connection is still open.
     pub fn exchange(&mut self, socket: &Path, sockets: &mut Sockets) -> (Vec<u8>, bool) {
@@ -248,7 +247,7 @@ impl Link {
 }
 
 /// The simulated process of the node: it passes everything on.
-pub struct Relay(Rc<RefCell<Post>>);
+pub struct Relay(Rc<RefCell<Inbox>>);
 
 impl Machine for Relay {
     fn handle(&mut self, input: Input<'_>, context: &mut Context<'_>) {

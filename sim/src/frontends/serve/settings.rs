@@ -7,7 +7,7 @@ use fencepost_faults::{Plan, Start};
 use fencepost_models::machine::NodeId;
 
 use super::addresses::Listen;
-use super::outsiders::{self, PREFIX};
+use super::named_clients::{self, PREFIX};
 use super::{CLIENT, control};
 use crate::scenario::{Backend, InvalidScenario, LinkSettings, NetworkSettings, Scenario};
 use crate::world::{Latency, LinkId, World};
@@ -79,7 +79,7 @@ impl Settings {
                 let ways = [(client(), server.clone()), (server.clone(), client())];
                 ways.map(|(from, to)| LinkSettings { from, to, latency })
             });
-            // The links that the file names come later and count.
+            // The file's own links come later, and so they win.
             settings.network.links = links.chain(settings.network.links.clone()).collect();
         }
         Some((settings, left_out))
@@ -100,11 +100,11 @@ impl Settings {
 ///
 /// All problems of the text, each with its line.
 pub fn read_scenario(name: &str, text: &str) -> Result<Scenario, InvalidScenario> {
-    let clients = outsiders::named_in(text).into_iter().chain([CLIENT.to_owned()]).collect();
+    let clients = named_clients::named_in(text).into_iter().chain([CLIENT.to_owned()]).collect();
     Scenario::read_with_nodes(name, text, clients)
 }
 
-/// Between servers messages take as long as in a scenario, to clients and back as long as outside.
+/// Removes the simulated latency of the clients, who have a real one, and sets that of each link.
 pub(super) fn set_latencies(
     world: &mut World,
     settings: &Settings,

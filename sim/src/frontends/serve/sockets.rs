@@ -13,13 +13,13 @@ use mio::unix::SourceFd;
 use mio::{Events, Interest, Poll, Token};
 
 use super::console::{Console, Stream};
-use super::gateway::{ClientId, Fate, Gateway};
+use super::gateway::{ClientId, Gateway, Status};
 use super::queue::Queue;
 
-/// How much is read from a client at a time, so that none keeps the others waiting.
+/// The size of one read. It is small, so that no client keeps the others waiting.
 const READ_BYTES: usize = 64 * 1024;
 
-/// How many things are looked at after one wait.
+/// The most events that one poll returns.
 const EVENTS: usize = 1024;
 
 /// A process that has no descriptors left tries again after so long.
@@ -27,31 +27,29 @@ const ACCEPT_AGAIN: Duration = Duration::from_millis(100);
 
 const STOP: Token = Token(0);
 const CONTROL: Token = Token(1);
-const FIRST_DOOR: usize = 2;
+const FIRST_LISTENER: usize = 2;
 
-/// Where a node takes connections.
-struct Door {
+struct Listener {
     address: SocketAddr,
-    /// Nothing while the node refuses connections.
-    listener: Option<TcpListener>,
-    /// Somebody may be waiting.
-    has_guests: bool,
+    /// `None` while the node refuses connections.
+    socket: Option<TcpListener>,
+    /// The kernel may have connections to accept.
+    has_backlog: bool,
 }
 
 /// A connection from outside.
-struct Guest {
+struct Connection {
     stream: TcpStream,
     /// The number of its listener.
-    door: usize,
-    /// After what there is to read comes its end, or an error.
-    has_end: bool,
+    listener: usize,
+    /// The end of the stream or an error follows the unread data.
+    is_closed: bool,
 }
 
-/// An event at the sockets.
 #[derive(Debug, PartialEq, Eq)]
-pub enum News {
+pub enum SocketEvent {
     /// A client has connected from this address to the listener with this index.
-    Came(ClientId, SocketAddr, usize),
+    Accepted(ClientId, SocketAddr, usize),
     /// A console has sent a line.
     Line(usize, String),
 }
@@ -62,15 +60,15 @@ pub struct Sockets {
     events: Events,
     stop: UnixStream,
     control: Option<TcpListener>,
-    doors: Vec<Door>,
-    guests: BTreeMap<ClientId, Guest>,
+    listeners: Vec<Listener>,
+    connections: BTreeMap<ClientId, Connection>,
     consoles: BTreeMap<usize, Console>,
-    /// Guests that may have sent something that has not been read.
+    /// The connections that may have unread data.
     ready: Queue,
-    /// Guests that can be written to again.
+    /// The connections that have room for output again.
     writable: BTreeSet<ClientId>,
-    /// The listeners at whose connections something has happened.
-    used_doors: BTreeSet<usize>,
+    /// The listeners whose connections were used.
+    active: BTreeSet<usize>,
     next_token: usize,
     buffer: Vec<u8>,
 }
@@ -87,33 +85,37 @@ impl Sockets {
         control: Option<SocketAddr>,
         stop: StdUnixStream,
     ) -> Result<Self, (SocketAddr, io::Error)> {
-        let nowhere = SocketAddr::from(([127, 0, 0, 1], 0));
+        let unknown = SocketAddr::from(([127, 0, 0, 1], 0));
         let at = |address: SocketAddr| move |error| (address, error);
-        let poll = Poll::new().map_err(at(nowhere))?;
-        stop.set_nonblocking(true).map_err(at(nowhere))?;
+        let poll = Poll::new().map_err(at(unknown))?;
+        stop.set_nonblocking(true).map_err(at(unknown))?;
         let mut sockets = Self {
             poll,
             events: Events::with_capacity(EVENTS),
             stop: UnixStream::from_std(stop),
             control: None,
-            doors: Vec::new(),
-            guests: BTreeMap::new(),
+            listeners: Vec::new(),
+            connections: BTreeMap::new(),
             consoles: BTreeMap::new(),
             ready: Queue::default(),
             writable: BTreeSet::new(),
-            used_doors: BTreeSet::new(),
-            next_token: FIRST_DOOR + addresses.len(),
+            active: BTreeSet::new(),
+            next_token: FIRST_LISTENER + addresses.len(),
             buffer: vec![0; READ_BYTES],
         };
         let registry = sockets.poll.registry();
-        registry.register(&mut sockets.stop, STOP, Interest::READABLE).map_err(at(nowhere))?;
+        registry.register(&mut sockets.stop, STOP, Interest::READABLE).map_err(at(unknown))?;
         for (number, address) in addresses.iter().enumerate() {
             let mut listener = TcpListener::bind(*address).map_err(at(*address))?;
-            let token = Token(FIRST_DOOR + number);
+            let token = Token(FIRST_LISTENER + number);
             let outcome = registry.register(&mut listener, token, Interest::READABLE);
             outcome.map_err(at(*address))?;
             let address = listener.local_addr().map_err(at(*address))?;
-            sockets.doors.push(Door { address, listener: Some(listener), has_guests: false });
+            sockets.listeners.push(Listener {
+                address,
+                socket: Some(listener),
+                has_backlog: false,
+            });
         }
         if let Some(address) = control {
             let mut listener = TcpListener::bind(address).map_err(at(address))?;
@@ -126,7 +128,7 @@ impl Sockets {
 
     /// Returns the addresses of the listeners.
     pub fn addresses(&self) -> Vec<SocketAddr> {
-        self.doors.iter().map(|door| door.address).collect()
+        self.listeners.iter().map(|entry| entry.address).collect()
     }
 
     /// Returns the address for console connections.
@@ -162,9 +164,10 @@ impl Sockets {
         self.poll.registry().register(&mut SourceFd(&file.as_raw_fd()), token, Interest::READABLE)
     }
 
-    /// Returns the listeners at whose connections something was accepted, read, written or closed since the last call.
-    pub fn take_used_doors(&mut self) -> BTreeSet<usize> {
-        std::mem::take(&mut self.used_doors)
+    /// Returns the listeners with a connection that was accepted, read, written or closed since the
+    /// last call.
+    pub fn take_active_listeners(&mut self) -> BTreeSet<usize> {
+        std::mem::take(&mut self.active)
     }
 
     fn take_token(&mut self) -> usize {
@@ -177,54 +180,58 @@ impl Sockets {
     /// # Errors
     ///
     /// Fails if another program listens at the address by now.
-    pub fn set_door(&mut self, number: usize, is_open: bool) -> io::Result<()> {
-        let Some(door) = self.doors.get_mut(number) else { return Ok(()) };
-        if is_open == door.listener.is_some() {
+    pub fn set_listening(&mut self, number: usize, is_open: bool) -> io::Result<()> {
+        let Some(entry) = self.listeners.get_mut(number) else { return Ok(()) };
+        if is_open == entry.socket.is_some() {
             return Ok(());
         }
-        self.used_doors.insert(number);
-        if let Some(mut listener) = door.listener.take() {
+        self.active.insert(number);
+        if let Some(mut listener) = entry.socket.take() {
             return self.poll.registry().deregister(&mut listener);
         }
-        let mut listener = TcpListener::bind(door.address)?;
-        let token = Token(FIRST_DOOR + number);
+        let mut listener = TcpListener::bind(entry.address)?;
+        let token = Token(FIRST_LISTENER + number);
         self.poll.registry().register(&mut listener, token, Interest::READABLE)?;
-        door.listener = Some(listener);
+        entry.socket = Some(listener);
         Ok(())
     }
 
     /// Waits for events, at most for `most`, and reads the data. Returns `None` when the server has
     /// to stop.
-    pub fn wait(&mut self, most: Option<Duration>, gateway: &mut Gateway) -> Option<Vec<News>> {
+    pub fn wait(
+        &mut self,
+        most: Option<Duration>,
+        gateway: &mut Gateway,
+    ) -> Option<Vec<SocketEvent>> {
         self.write_all(gateway);
-        let has_more = self.ready.iter().any(|id| gateway.listens_to(id));
-        let is_short = self.doors.iter().any(|door| door.has_guests);
-        let most = match (has_more, is_short) {
+        let has_more = self.ready.iter().any(|id| gateway.wants_input(id));
+        let lacks_descriptors = self.listeners.iter().any(|entry| entry.has_backlog);
+        let most = match (has_more, lacks_descriptors) {
             (true, _) => Some(Duration::ZERO),
             (_, true) => Some(most.map_or(ACCEPT_AGAIN, |most| most.min(ACCEPT_AGAIN))),
             _ => most,
         };
-        // A signal ends the wait too: what it is about comes over `stop`.
+        // A signal interrupts the poll. Its handler writes to `stop`.
         let _ = self.poll.poll(&mut self.events, most);
-        let mut news = Vec::new();
+        let mut events = Vec::new();
         let mut lines = BTreeSet::new();
         let mut has_console = false;
         for event in &self.events {
             match event.token() {
                 STOP => return None,
                 CONTROL => has_console = true,
-                Token(token) if token < FIRST_DOOR + self.doors.len() => {
-                    self.doors[token - FIRST_DOOR].has_guests = true;
+                Token(token) if token < FIRST_LISTENER + self.listeners.len() => {
+                    self.listeners[token - FIRST_LISTENER].has_backlog = true;
                 }
                 Token(token) if self.consoles.contains_key(&token) => {
                     lines.insert(token);
                 }
                 Token(token) => {
                     let id = ClientId(token);
-                    if let Some(guest) = self.guests.get_mut(&id) {
-                        let has_end = event.is_read_closed() || event.is_error();
-                        guest.has_end |= has_end;
-                        if event.is_readable() || has_end {
+                    if let Some(connection) = self.connections.get_mut(&id) {
+                        let is_closed = event.is_read_closed() || event.is_error();
+                        connection.is_closed |= is_closed;
+                        if event.is_readable() || is_closed {
                             self.ready.push(id);
                         }
                         if event.is_writable() {
@@ -234,38 +241,38 @@ impl Sockets {
                 }
             }
         }
-        for number in 0..self.doors.len() {
-            self.accept(number, &mut news);
+        for number in 0..self.listeners.len() {
+            self.accept(number, &mut events);
         }
         if has_console {
             self.accept_consoles();
         }
         for token in lines {
-            self.read_console(token, &mut news);
+            self.read_console(token, &mut events);
         }
         for id in self.ready.take() {
-            if !gateway.listens_to(id) || self.read(id, gateway) {
+            if !gateway.wants_input(id) || self.read(id, gateway) {
                 self.ready.push(id);
             }
         }
-        Some(news)
+        Some(events)
     }
 
-    fn accept(&mut self, number: usize, news: &mut Vec<News>) {
-        while let Some(door) = self.doors.get_mut(number).filter(|door| door.has_guests) {
-            let Some(listener) = &door.listener else {
-                door.has_guests = false;
+    fn accept(&mut self, number: usize, events: &mut Vec<SocketEvent>) {
+        while let Some(entry) = self.listeners.get_mut(number).filter(|entry| entry.has_backlog) {
+            let Some(listener) = &entry.socket else {
+                entry.has_backlog = false;
                 return;
             };
             let (mut stream, address) = match listener.accept() {
                 Ok(accepted) => accepted,
                 Err(error) if error.kind() == ErrorKind::WouldBlock => {
-                    door.has_guests = false;
+                    entry.has_backlog = false;
                     return;
                 }
-                // The guest has gone again.
-                Err(error) if is_about_guest(&error) => continue,
-                // There are no descriptors left: again when some may be.
+                // The client has closed the connection already.
+                Err(error) if is_about_one_connection(&error) => continue,
+                // The process has no descriptors left, so the next poll tries again.
                 Err(_) => return,
             };
             let token = self.take_token();
@@ -273,24 +280,25 @@ impl Sockets {
             let interest = Interest::READABLE | Interest::WRITABLE;
             if self.poll.registry().register(&mut stream, Token(token), interest).is_ok() {
                 let id = ClientId(token);
-                self.guests.insert(id, Guest { stream, door: number, has_end: false });
-                self.used_doors.insert(number);
-                news.push(News::Came(id, address, number));
+                self.connections
+                    .insert(id, Connection { stream, listener: number, is_closed: false });
+                self.active.insert(number);
+                events.push(SocketEvent::Accepted(id, address, number));
             }
         }
     }
 
     fn accept_consoles(&mut self) {
         while let Some(Ok((stream, _))) = self.control.as_ref().map(TcpListener::accept) {
-            // One that cannot be registered is dropped, and so closed.
+            // A failure drops the stream, which closes it.
             let _ = self.open_console(Box::new(stream));
         }
     }
 
-    fn read_console(&mut self, token: usize, news: &mut Vec<News>) {
+    fn read_console(&mut self, token: usize, events: &mut Vec<SocketEvent>) {
         let Some(console) = self.consoles.get_mut(&token) else { return };
         let is_open = console.read(&mut self.buffer);
-        news.extend(console.take_lines().map(|line| News::Line(token, line)));
+        events.extend(console.take_lines().map(|line| SocketEvent::Line(token, line)));
         if !is_open || !console.write() {
             self.close_console(token);
         }
@@ -299,7 +307,7 @@ impl Sockets {
     /// Writes an answer to a console.
     pub fn answer(&mut self, token: usize, text: &str) {
         let Some(console) = self.consoles.get_mut(&token) else { return };
-        console.say(text);
+        console.push_line(text);
         if !console.write() {
             self.close_console(token);
         }
@@ -311,58 +319,58 @@ impl Sockets {
         }
     }
 
-    /// Reads from a guest, once. True when there may be more: who has nothing more loses its place, so that the next
-    /// thing that it says comes after what others have said before. Source: `epoll(7)`: a read of less than was asked
-    /// for has read all.
+    /// Reads once, and returns whether there may be more. A client without more data loses its
+    /// place in the queue, so requests keep their order. Source: `epoll(7)`: a short read has read
+    /// all.
     fn read(&mut self, id: ClientId, gateway: &mut Gateway) -> bool {
-        let Some(guest) = self.guests.get_mut(&id) else { return false };
-        self.used_doors.insert(guest.door);
-        match guest.stream.read(&mut self.buffer) {
+        let Some(connection) = self.connections.get_mut(&id) else { return false };
+        self.active.insert(connection.listener);
+        match connection.stream.read(&mut self.buffer) {
             Ok(0) => {
-                gateway.end(id);
+                gateway.end_input(id);
                 false
             }
             Ok(count) => {
                 gateway.feed(id, &self.buffer[..count]);
-                count == self.buffer.len() || guest.has_end
+                count == self.buffer.len() || connection.is_closed
             }
             Err(error) if error.kind() == ErrorKind::WouldBlock => false,
             Err(error) if error.kind() == ErrorKind::Interrupted => true,
             Err(_) => {
-                self.drop_guest(id);
-                gateway.lose(id);
+                self.drop_connection(id);
+                gateway.reset(id);
                 false
             }
         }
     }
 
-    /// Writes all that can be written, and closes what is to be closed.
+    /// Writes as much output as possible, and closes the connections that are over.
     pub fn write_all(&mut self, gateway: &mut Gateway) {
-        let mut to_tell = gateway.take_to_tell();
-        to_tell.append(&mut self.writable);
-        for id in to_tell {
+        let mut writable = gateway.take_writable();
+        writable.append(&mut self.writable);
+        for id in writable {
             self.write(id, gateway);
         }
     }
 
     fn write(&mut self, id: ClientId, gateway: &mut Gateway) {
-        let Some(guest) = self.guests.get_mut(&id) else { return };
+        let Some(connection) = self.connections.get_mut(&id) else { return };
         loop {
-            let (rest, fate) = gateway.output(id);
-            if fate == Fate::Breaks {
-                // So that the kernel sends a reset, whatever is in its buffers.
+            let (rest, status) = gateway.output(id);
+            if status == Status::Reset {
+                // The kernel then sends a reset, whatever is in its buffers.
                 let at_once = Some(Duration::ZERO);
-                let _ = rustix::net::sockopt::set_socket_linger(&guest.stream, at_once);
+                let _ = rustix::net::sockopt::set_socket_linger(&connection.stream, at_once);
                 break;
             }
             if rest.is_empty() {
-                match fate {
-                    Fate::Stays => return,
-                    Fate::Ends | Fate::Breaks => break,
+                match status {
+                    Status::Open => return,
+                    Status::Closing | Status::Reset => break,
                 }
             }
-            self.used_doors.insert(guest.door);
-            match guest.stream.write(rest) {
+            self.active.insert(connection.listener);
+            match connection.stream.write(rest) {
                 Ok(0) => break,
                 Ok(count) => gateway.wrote(id, count),
                 Err(error) if error.kind() == ErrorKind::WouldBlock => return,
@@ -370,20 +378,20 @@ impl Sockets {
                 Err(_) => break,
             }
         }
-        self.drop_guest(id);
-        gateway.lose(id);
+        self.drop_connection(id);
+        gateway.reset(id);
     }
 
-    fn drop_guest(&mut self, id: ClientId) {
+    fn drop_connection(&mut self, id: ClientId) {
         self.ready.remove(id);
-        if let Some(mut guest) = self.guests.remove(&id) {
-            self.used_doors.insert(guest.door);
-            let _ = self.poll.registry().deregister(&mut guest.stream);
+        if let Some(mut connection) = self.connections.remove(&id) {
+            self.active.insert(connection.listener);
+            let _ = self.poll.registry().deregister(&mut connection.stream);
         }
     }
 }
 
-/// An error of `accept` that is about one connection. Source: `accept(2)`.
-fn is_about_guest(error: &io::Error) -> bool {
+/// Source: `accept(2)`.
+fn is_about_one_connection(error: &io::Error) -> bool {
     matches!(error.kind(), ErrorKind::ConnectionAborted | ErrorKind::Interrupted)
 }

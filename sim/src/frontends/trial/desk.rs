@@ -11,7 +11,7 @@ use fencepost_models::note::Note;
 use fencepost_models::shop::{ShopReply, ShopRequest};
 
 use super::shop::Visit;
-use crate::serve::gateway::Entrance;
+use crate::serve::gateway::GatewayNode;
 
 /// The connections of one copy to the store.
 pub struct Desk {
@@ -135,7 +135,7 @@ const fn note(request: ShopRequest, reply: ShopReply) -> Option<Note> {
 /// The simulated process of a copy: the connections of the real one.
 pub struct Seat {
     pub copy: usize,
-    pub entrance: Entrance,
+    pub entrance: GatewayNode,
     pub desks: Rc<RefCell<Vec<Desk>>>,
 }
 

@@ -13,7 +13,7 @@ use super::TrialError;
 use super::bounds::is_stopped;
 use super::copies::{describe, readable};
 use crate::processes::Process;
-use crate::processes::keeper::Keeper;
+use crate::processes::reaper::Reaper;
 use crate::serve::clock::Clock;
 
 /// A command may take this long.
@@ -41,7 +41,7 @@ pub struct Verification {
 
 /// Runs commands until the user breaks the trial off.
 pub struct Hooks<'h> {
-    pub keeper: &'h Rc<RefCell<Keeper>>,
+    pub reaper: &'h Rc<RefCell<Reaper>>,
     pub stop: &'h UnixStream,
 }
 
@@ -81,7 +81,7 @@ impl Hooks<'_> {
             ("PAGER", "cat"),
             ("PSQL_PAGER", "cat"),
         ]);
-        let mut process = Process::start(&shell, self.keeper)?;
+        let mut process = Process::start(&shell, self.reaper)?;
         let mut clock = Clock::new(Duration::ZERO);
         clock.start();
         let mut output = Vec::new();

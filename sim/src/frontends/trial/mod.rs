@@ -100,7 +100,7 @@ pub use self::trouble::{Trouble, UnknownTrouble};
 #[doc(hidden)]
 pub use self::workers::Workers;
 use crate::judge::Level;
-use crate::processes::keeper::Keeper;
+use crate::processes::reaper::Reaper;
 use crate::scenario::{Backend, Outcome, Scenario};
 use crate::serve::protocol::RequestForm;
 use crate::serve::{self, ServeError};
@@ -208,7 +208,7 @@ impl Trial {
 /// Runs trials of one program.
 pub struct Trials {
     settings: Settings,
-    keeper: Rc<RefCell<Keeper>>,
+    reaper: Rc<RefCell<Reaper>>,
     /// The core for virtual time, if other trials run beside these.
     core: Option<usize>,
     /// Why the program needs real time, once a run has shown that.
@@ -217,7 +217,7 @@ pub struct Trials {
 
 impl Trials {
     /// Checks the settings. `fencepost` is the path of the program `fencepost`, which runs once more as
-    /// the [`keeper`](crate::processes::keeper).
+    /// the [`reaper`](crate::processes::reaper).
     ///
     /// # Errors
     ///
@@ -241,8 +241,8 @@ impl Trials {
         }
         serve::raise_descriptor_limit();
         let _turn = supervised::take_turn();
-        let keeper = Rc::new(RefCell::new(Keeper::start(fencepost)?));
-        Ok(Self { settings, keeper, core: None, needs_real_time: OnceCell::new() })
+        let reaper = Rc::new(RefCell::new(Reaper::start(fencepost)?));
+        Ok(Self { settings, reaper, core: None, needs_real_time: OnceCell::new() })
     }
 
     /// Runs the program once. The run ends early when `stop` receives data or its other end is
@@ -306,7 +306,7 @@ impl Trials {
         stop: &UnixStream,
         tell: &mut dyn FnMut(&str),
     ) -> Result<Trial, TrialError> {
-        let hooks = Hooks { keeper: &self.keeper, stop };
+        let hooks = Hooks { reaper: &self.reaper, stop };
         if let Some(command) = &settings.setup {
             tell("the command of `--setup` runs");
             hooks.setup(command)?;

@@ -45,7 +45,7 @@ impl Trials {
             Time::Virtual => Pace::Virtual(Supervised::new(settings.seed, self.core, settled)?),
         };
         let launcher = |name: &str, ports| match &pace {
-            Pace::Real(_) => Process::launcher(&self.keeper),
+            Pace::Real(_) => Process::launcher(&self.reaper),
             Pace::Virtual(supervised) => supervised.launcher(name, ports),
         };
         let mut world = World::new(settings.seed, scenario.network.latency);
@@ -56,7 +56,7 @@ impl Trials {
         let real = match &settings.with {
             Some(program) => {
                 let launcher = launcher(&program.to_string_lossy(), Vec::new());
-                Some(serve::add_real(&mut world, program, &self.keeper, launcher)?)
+                Some(serve::add_real(&mut world, program, &self.reaper, launcher)?)
             }
             None => {
                 settings.backend.add(&settings.deployment, &mut world);

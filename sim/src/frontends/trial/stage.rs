@@ -29,7 +29,7 @@ use super::strike::Situation;
 use super::till::Till;
 use super::{End, Time, TrialError};
 use crate::serve::gateway::Gateway;
-use crate::serve::real::Real;
+use crate::serve::real::RealServer;
 use crate::serve::sockets::Sockets;
 use crate::world::SimTime;
 use crate::world::history::{Event, History, Record, RecordId};
@@ -54,7 +54,7 @@ pub struct Stage<'t> {
     pub till: (NodeId, Rc<RefCell<Till>>),
     pub director: Director,
     /// The real server, if there is one.
-    pub real: Option<Real>,
+    pub real: Option<RealServer>,
     pub conduct: Conduct,
     pub progress: Progress,
     pub stop: &'t UnixStream,
@@ -269,29 +269,30 @@ impl Stage<'_> {
 
     /// Passes the copies' commands on to the servers.
     fn take_commands(&mut self, world: &mut Live<'_>) -> bool {
-        let mut speakers = self.gateway.borrow_mut().take_speakers();
+        let mut senders = self.gateway.borrow_mut().take_senders();
         if self.progress.closing.is_some() {
             let beliefs = self.beliefs.borrow();
-            speakers
-                .retain(|(home, _)| beliefs.copy(*home).is_some_and(|copy| beliefs.holds(copy)));
+            senders.retain(|(home, _)| beliefs.copy(*home).is_some_and(|copy| beliefs.holds(copy)));
         }
-        for (home, ids) in &speakers {
-            world.speak_as(*home, |context| self.gateway.borrow_mut().speak(ids, context));
+        for (home, ids) in &senders {
+            world.speak_as(*home, |context| self.gateway.borrow_mut().forward(ids, context));
         }
         for copy in std::mem::take(&mut self.beliefs.borrow_mut().senders) {
             self.conduct.act(copy, self.progress.looked);
         }
-        !speakers.is_empty()
+        !senders.is_empty()
     }
 
     /// A server that is down refuses connections. So does a host without power: a client whose
     /// connection is accepted takes the host for alive, and looks for no new master.
-    fn set_doors(&mut self, world: &mut Live<'_>) {
+    fn update_listeners(&mut self, world: &mut Live<'_>) {
         for copy in 0..self.copies.len() {
             for (server, node) in self.servers.iter().enumerate() {
                 let (health, door) = (world.health(*node), copy * self.servers.len() + server);
                 // It tries again at the next turn.
-                let _ = self.sockets.set_door(door, !matches!(health, Health::Down | Health::Dark));
+                let _ = self
+                    .sockets
+                    .set_listening(door, !matches!(health, Health::Down | Health::Dark));
                 if matches!(health, Health::Down | Health::Dark) {
                     self.doors.reserve(door);
                 }
@@ -320,8 +321,8 @@ impl Outside for Stage<'_> {
     }
 
     fn hear(&mut self, history: &History, news: &[Record]) {
-        self.gateway.borrow_mut().hear(history, news);
-        if let Some(Err(error)) = self.real.as_mut().map(|real| real.hear(news)) {
+        self.gateway.borrow_mut().on_records(history, news);
+        if let Some(Err(error)) = self.real.as_mut().map(|real| real.on_records(news)) {
             self.fail(TrialError::System(error));
         }
         let protocol = self.gateway.borrow().protocol;
@@ -365,7 +366,7 @@ impl Outside for Stage<'_> {
                 Event::Resumed => self.conduct.resume(copy),
                 Event::Crashed | Event::PowerLost => {
                     self.copies[copy].kill(record.at);
-                    self.gateway.borrow_mut().leave(record.node);
+                    self.gateway.borrow_mut().reset_all(record.node);
                     self.desks.borrow_mut()[copy].clear();
                     beliefs.die(copy);
                     self.progress.seen.push(Seen::Left(copy));
@@ -402,7 +403,7 @@ impl Outside for Stage<'_> {
         let mut acted = self.end_holds(world);
         acted |= self.take_visits(visits, world);
         acted |= self.direct(world);
-        self.set_doors(world);
+        self.update_listeners(world);
         acted |= self.take_commands(world);
         match self.real.as_mut().map(|real| real.turn(&mut self.sockets, world)) {
             Some(Ok(served)) => acted |= served,

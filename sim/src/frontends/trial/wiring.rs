@@ -7,7 +7,7 @@ use fencepost_models::machine::NodeId;
 
 use super::beliefs::Beliefs;
 use super::desk::{Desk, Seat};
-use crate::serve::gateway::{Entrance, Gateway};
+use crate::serve::gateway::{Gateway, GatewayNode};
 use crate::serve::protocol::ClientProtocol;
 
 /// The parts that the simulated processes of the copies share with the stage.
@@ -23,7 +23,7 @@ impl Wiring {
         let gateway = Rc::new(RefCell::new(Gateway::new(protocol)));
         let beliefs = Rc::new(RefCell::new(Beliefs::new(nodes.iter().copied())));
         let heard = beliefs.clone();
-        gateway.borrow_mut().listen(Box::new(move |node, message, context| {
+        gateway.borrow_mut().observe(Box::new(move |node, message, context| {
             heard.borrow_mut().hear(protocol, node, message, context);
         }));
         let desks = nodes.iter().map(|_| Desk::new(store)).collect();
@@ -32,6 +32,6 @@ impl Wiring {
 
     /// Returns the simulated process of a copy.
     pub fn seat(&self, copy: usize) -> Seat {
-        Seat { copy, entrance: Entrance(self.gateway.clone()), desks: self.desks.clone() }
+        Seat { copy, entrance: GatewayNode(self.gateway.clone()), desks: self.desks.clone() }
     }
 }

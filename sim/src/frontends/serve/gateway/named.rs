@@ -12,7 +12,7 @@ impl Gateway {
     }
 
     /// Returns whether a client has this name or this address, with or without its port.
-    pub fn is_called(&self, id: ClientId, name: &str) -> bool {
+    pub fn has_name(&self, id: ClientId, name: &str) -> bool {
         self.clients.get(&id).is_some_and(|client| {
             client.name.as_ref().is_some_and(|own| own == name)
                 || name.parse() == Ok(client.address)
@@ -37,9 +37,9 @@ impl Gateway {
 
     /// Lets another node stand for a client from now on. Returns the client's connection in the
     /// simulation, whose end has to move too.
-    pub fn move_to(&mut self, id: ClientId, home: NodeId) -> Option<ConnectionId> {
-        let client = self.clients.get_mut(&id).filter(|client| client.home != home)?;
-        client.home = home;
+    pub fn move_to(&mut self, id: ClientId, node: NodeId) -> Option<ConnectionId> {
+        let client = self.clients.get_mut(&id).filter(|client| client.node != node)?;
+        client.node = node;
         client.connection
     }
 }

@@ -1,4 +1,4 @@
-//! What bounds what the gateway holds.
+//! The limits of the gateway's memory.
 
 use bytes::Bytes;
 use fencepost_models::machine::Effect;
@@ -31,32 +31,32 @@ impl Bench {
             next_connection: CONNECTION.0,
         };
         let address = ([127, 0, 0, 1], 7000).into();
-        bench.gateway.come(CLIENT, address, [GATEWAY, SERVER], Resp.codec());
-        bench.speak();
-        bench.told(Input::Connected { connection: CONNECTION });
+        bench.gateway.accept(CLIENT, address, [GATEWAY, SERVER], Resp.codec());
+        bench.forward();
+        bench.handle(Input::Connected { connection: CONNECTION });
         bench.outbox.clear();
         bench
     }
 
-    fn speak(&mut self) {
+    fn forward(&mut self) {
         let Self { gateway, outbox, next_connection, .. } = self;
         let mut context = Context::new(LocalClock::default(), next_connection, outbox);
-        for (_, ids) in gateway.take_speakers() {
-            gateway.speak(&ids, &mut context);
+        for (_, ids) in gateway.take_senders() {
+            gateway.forward(&ids, &mut context);
         }
     }
 
-    fn told(&mut self, input: Input<'_>) {
+    fn handle(&mut self, input: Input<'_>) {
         let Self { gateway, outbox, next_connection, .. } = self;
-        gateway.told(input, &mut Context::new(LocalClock::default(), next_connection, outbox));
+        gateway.handle(input, &mut Context::new(LocalClock::default(), next_connection, outbox));
     }
 
     fn answer(&mut self, bytes: usize) {
         let reply = Message::RedisReply(Reply::Bulk(Bytes::from(vec![0; bytes])));
-        self.told(Input::Message { connection: CONNECTION, message: &reply });
+        self.handle(Input::Message { connection: CONNECTION, message: &reply });
     }
 
-    /// The messages that went out, which are now under way.
+    /// Takes the messages that the gateway has sent.
     fn sent(&mut self) -> Vec<Message> {
         let sent = self.outbox.drain(..).filter_map(|effect| match effect {
             Effect::Send { message, .. } => Some(message),
@@ -65,14 +65,13 @@ impl Bench {
         sent.collect()
     }
 
-    /// The server is given these.
     fn deliver(&mut self, messages: Vec<Message>) {
         for message in messages {
             let way = [GATEWAY, SERVER];
             let id = self.history.push_sent(SimTime::ZERO, None, way, CONNECTION, message);
             let record = self.history.push(SimTime::ZERO, None, SERVER, Event::Delivered(id));
-            let news = *self.history.record(record).unwrap();
-            self.gateway.hear(&self.history, &[news]);
+            let records = *self.history.record(record).unwrap();
+            self.gateway.on_records(&self.history, &[records]);
         }
     }
 }
@@ -83,18 +82,18 @@ fn command(bytes: usize) -> Vec<u8> {
 }
 
 #[test]
-fn a_client_is_heard_until_so_much_is_under_way_and_again_when_it_has_arrived() {
+fn the_gateway_reads_no_more_while_a_window_is_in_flight() {
     let mut bench = Bench::new();
     for _ in 0..8 {
         bench.gateway.feed(CLIENT, &command(WINDOW_BYTES / 4));
     }
-    bench.speak();
-    let under_way = bench.sent();
-    assert_eq!(under_way.len(), 4);
-    assert!(!bench.gateway.listens_to(CLIENT));
-    bench.deliver(under_way);
-    assert!(bench.gateway.has_to_speak() && bench.gateway.listens_to(CLIENT));
-    bench.speak();
+    bench.forward();
+    let in_flight = bench.sent();
+    assert_eq!(in_flight.len(), 4);
+    assert!(!bench.gateway.wants_input(CLIENT));
+    bench.deliver(in_flight);
+    assert!(bench.gateway.has_input() && bench.gateway.wants_input(CLIENT));
+    bench.forward();
     assert_eq!(bench.sent().len(), 4);
 }
 
@@ -102,25 +101,29 @@ fn a_client_is_heard_until_so_much_is_under_way_and_again_when_it_has_arrived() 
 fn small_messages_count_too() {
     let mut bench = Bench::new();
     bench.gateway.feed(CLIENT, &command(1).repeat(WINDOW_BYTES / MESSAGE_BYTES + 10));
-    bench.speak();
+    bench.forward();
     assert!(bench.sent().len() <= WINDOW_BYTES / MESSAGE_BYTES + 1);
-    assert!(!bench.gateway.listens_to(CLIENT));
+    assert!(!bench.gateway.wants_input(CLIENT));
 }
 
 #[test]
-fn who_does_not_read_is_asked_for_nothing_more_and_in_the_end_hung_up_on() {
+fn a_client_that_does_not_read_is_throttled_and_then_reset() {
     let mut bench = Bench::new();
     bench.answer(ENOUGH_OUTPUT_BYTES);
-    assert!(!bench.gateway.listens_to(CLIENT));
+    assert!(!bench.gateway.wants_input(CLIENT));
     bench.gateway.wrote(CLIENT, ENOUGH_OUTPUT_BYTES);
-    assert!(bench.gateway.listens_to(CLIENT), "he has read it");
+    assert!(bench.gateway.wants_input(CLIENT), "the client has read it");
     bench.answer(OUTPUT_BYTES);
-    assert_eq!(bench.gateway.output(CLIENT).1, Fate::Stays, "one reply may be as long as it likes");
+    assert_eq!(
+        bench.gateway.output(CLIENT).1,
+        Status::Open,
+        "one reply may be as long as it likes"
+    );
     bench.answer(1);
-    assert_eq!(bench.gateway.output(CLIENT).1, Fate::Breaks);
+    assert_eq!(bench.gateway.output(CLIENT).1, Status::Reset);
     assert!(matches!(bench.outbox[..], [.., Effect::Close { connection: CONNECTION }]));
-    bench.gateway.lose(CLIENT);
-    bench.speak();
+    bench.gateway.reset(CLIENT);
+    bench.forward();
     assert!(bench.gateway.clients.is_empty() && bench.gateway.by_connection.is_empty());
 }
 
@@ -128,13 +131,13 @@ fn who_does_not_read_is_asked_for_nothing_more_and_in_the_end_hung_up_on() {
 fn whatever_ends_a_connection_ends_both_halves() {
     for reason in [CloseReason::ByPeer, CloseReason::Reset, CloseReason::TimedOut] {
         let mut bench = Bench::new();
-        bench.told(Input::Closed { connection: CONNECTION, reason });
-        let fate = if reason == CloseReason::ByPeer { Fate::Ends } else { Fate::Breaks };
-        assert_eq!(bench.gateway.output(CLIENT).1, fate);
+        bench.handle(Input::Closed { connection: CONNECTION, reason });
+        let status = if reason == CloseReason::ByPeer { Status::Closing } else { Status::Reset };
+        assert_eq!(bench.gateway.output(CLIENT).1, status);
     }
     let mut bench = Bench::new();
-    bench.gateway.end(CLIENT);
-    bench.speak();
+    bench.gateway.end_input(CLIENT);
+    bench.forward();
     assert!(matches!(bench.outbox[..], [.., Effect::Close { connection: CONNECTION }]));
 }
 
@@ -142,11 +145,11 @@ fn whatever_ends_a_connection_ends_both_halves() {
 fn an_answer_that_is_still_to_come_is_waited_for_a_moment() {
     let mut bench = Bench::new();
     bench.gateway.feed(CLIENT, &command(4));
-    bench.gateway.end(CLIENT);
-    bench.speak();
+    bench.gateway.end_input(CLIENT);
+    bench.forward();
     assert!(matches!(bench.outbox[..], [Effect::Send { .. }, Effect::SetTimer { .. }]));
     bench.answer(4);
-    bench.told(Input::Timer(TimerId(CONNECTION.0)));
-    let (output, fate) = bench.gateway.output(CLIENT);
-    assert_eq!((output, fate), (&b"$4\r\n\0\0\0\0\r\n"[..], Fate::Ends));
+    bench.handle(Input::Timer(TimerId(CONNECTION.0)));
+    let (output, status) = bench.gateway.output(CLIENT);
+    assert_eq!((output, status), (&b"$4\r\n\0\0\0\0\r\n"[..], Status::Closing));
 }

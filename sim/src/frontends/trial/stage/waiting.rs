@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::{SimTime, Stage};
 use crate::serve::clock::{Clock, unix_time};
-use crate::serve::sockets::News;
+use crate::serve::sockets::SocketEvent;
 use crate::trial::End;
 use crate::trial::supervised::{EPOCH, Supervised, TICK};
 
@@ -64,11 +64,11 @@ impl Stage<'_> {
             return None;
         };
         for news in news {
-            if let News::Came(id, address, door) = news {
+            if let SocketEvent::Accepted(id, address, door) = news {
                 let (copy, server) = self.doors.of(door);
                 self.conduct.act(copy, self.progress.looked);
                 let codec = self.doors.translated(copy, gateway.protocol.codec());
-                gateway.come(id, address, [self.nodes[copy], self.servers[server]], codec);
+                gateway.accept(id, address, [self.nodes[copy], self.servers[server]], codec);
             }
         }
         Some(self.pace.now())
@@ -78,7 +78,7 @@ impl Stage<'_> {
     fn run_programs(&mut self, most: Duration) -> Option<Duration> {
         let Pace::Virtual(supervised) = &mut self.pace else { return Some(most) };
         self.sockets.write_all(&mut self.gateway.borrow_mut());
-        let doors = self.sockets.take_used_doors();
+        let doors = self.sockets.take_active_listeners();
         // A new connection may have data that the next turn reads.
         let most = if doors.is_empty() { most } else { TICK };
         let served = doors.into_iter().map(|door| self.doors.of(door).0);

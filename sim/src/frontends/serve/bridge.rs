@@ -8,53 +8,51 @@ use fencepost_models::machine::NodeId;
 
 use super::Settings;
 use super::clock::Clock;
-use super::control::{self, HELP, Order};
-use super::gateway::{ClientId, Entrance, Gateway};
-use super::outsiders::{self, Outsiders};
+use super::control::{self, Command, HELP};
+use super::gateway::{ClientId, Gateway, GatewayNode};
+use super::named_clients::{self, NamedClients};
 use super::protocol::ClientProtocol;
-use super::real::{self, Real};
-use super::sockets::{News, Sockets};
+use super::real::{self, RealServer};
+use super::sockets::{SocketEvent, Sockets};
 use crate::scenario::Backend;
 use crate::world::history::{Event, History, Record};
 use crate::world::live::{Health, Live, Outside};
 use crate::world::{SimTime, World};
 
-/// How often a real server is looked at, if nothing else happens.
-const LOOK: Duration = Duration::from_millis(50);
+/// The longest time between two checks that a real server still runs.
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The link between the simulation and the world outside: sockets, consoles and the clock.
-pub struct Front<'s> {
+pub struct Bridge<'s> {
     sockets: Sockets,
     gateway: Rc<RefCell<Gateway>>,
     names: Vec<String>,
     backend: Backend,
     /// The node `client`. The servers have the numbers below it.
     client: NodeId,
-    outsiders: Outsiders,
+    named_clients: NamedClients,
     /// The clients that have connected since the last turn.
-    newcomers: Vec<ClientId>,
+    new_clients: Vec<ClientId>,
     clock: Clock,
-    /// Lines from consoles, each with which.
+    /// The unanswered lines, each with the number of its console.
     lines: Vec<(usize, String)>,
-    /// Each fault, in words.
+    /// The description of each fault, by its id.
     faults: Vec<String>,
-    say: &'s mut dyn FnMut(&str),
-    /// The real server, if there is one.
-    pub real: Option<Real>,
-    /// Why the real server has ended.
+    log: &'s mut dyn FnMut(&str),
+    pub real: Option<RealServer>,
+    /// The error with which the real server has ended.
     pub failure: Option<String>,
 }
 
-impl<'s> Front<'s> {
-    /// Takes the open sockets. No client has an answer yet.
+impl<'s> Bridge<'s> {
     pub fn new(
         sockets: Sockets,
         protocol: &'static dyn ClientProtocol,
         settings: &Settings,
         names: Vec<String>,
         client: NodeId,
-        outsiders: Outsiders,
-        say: &'s mut dyn FnMut(&str),
+        named_clients: NamedClients,
+        log: &'s mut dyn FnMut(&str),
     ) -> Self {
         Self {
             sockets,
@@ -62,21 +60,21 @@ impl<'s> Front<'s> {
             names,
             backend: settings.backend.clone(),
             client,
-            outsiders,
-            newcomers: Vec::new(),
+            named_clients,
+            new_clients: Vec::new(),
             clock: Clock::new(settings.settled),
             lines: Vec::new(),
             faults: settings.faults.iter().map(ToString::to_string).collect(),
-            say,
+            log,
             real: None,
             failure: None,
         }
     }
 
     /// Returns the function that creates the gateway's process.
-    pub fn entrance(&self) -> impl Fn() -> Entrance + use<> {
+    pub fn gateway_node(&self) -> impl Fn() -> GatewayNode + use<> {
         let gateway = self.gateway.clone();
-        move || Entrance(gateway.clone())
+        move || GatewayNode(gateway.clone())
     }
 
     /// Sets the clocks of the simulated hosts to the current time.
@@ -84,18 +82,18 @@ impl<'s> Front<'s> {
         self.clock.set_hosts(world);
     }
 
-    /// Carries out what was said on a console.
-    fn obey(&mut self, line: &str, world: &mut Live<'_>) -> String {
+    /// Runs a console command, and returns the answer.
+    fn execute(&mut self, line: &str, world: &mut Live<'_>) -> String {
         let mut gateway = self.gateway.borrow_mut();
-        let outside = gateway.names().into_iter().chain(outsiders::named_in(line));
+        let outside = gateway.names().into_iter().chain(named_clients::named_in(line));
         let names: Vec<String> = self.names.iter().cloned().chain(outside).collect();
         match control::read(line, &self.backend, &names) {
-            Ok(Order::Inject(plan)) => {
+            Ok(Command::Inject(plan)) => {
                 let refusal = plan.iter().find_map(real::refusal).filter(|_| self.real.is_some());
                 if let Some(refusal) = refusal {
                     return format!("error: {refusal}");
                 }
-                match self.outsiders.inject(&plan, &self.names, &mut gateway, world) {
+                match self.named_clients.inject(&plan, &self.names, &mut gateway, world) {
                     Ok(()) => {
                         self.faults.extend(plan.iter().map(ToString::to_string));
                         "ok".to_owned()
@@ -103,18 +101,18 @@ impl<'s> Front<'s> {
                     Err(error) => format!("error: {error}"),
                 }
             }
-            Ok(Order::Heal) => match world.heal() {
+            Ok(Command::Heal) => match world.heal() {
                 0 => "ok: there was no fault".to_owned(),
                 1 => "ok: 1 fault is over".to_owned(),
                 faults => format!("ok: {faults} faults are over"),
             },
-            Ok(Order::Status) => self.status(world),
-            Ok(Order::Help) => format!("ok: {HELP}"),
+            Ok(Command::Status) => self.status(world),
+            Ok(Command::Help) => format!("ok: {HELP}"),
             Err(error) => format!("error: {error}"),
         }
     }
 
-    /// How the nodes are, and what is wrong, on one line.
+    /// Describes the nodes and the faults on one line.
     fn status(&self, world: &mut Live<'_>) -> String {
         let mut parts = Vec::new();
         for (server, name) in (0..self.client.0).map(NodeId).zip(&self.names) {
@@ -135,20 +133,20 @@ impl<'s> Front<'s> {
         format!("ok: {}", parts.join("; "))
     }
 
-    /// A node that is down refuses connections. One that is without power answers nothing, nor does one that is
-    /// cut off: there the kernel of this host takes the connection, and nothing comes of it.
-    fn set_doors(&mut self, world: &mut Live<'_>) {
+    /// A node that is down refuses connections. A node without power stays silent: the kernel of
+    /// this host accepts the connection, and no answer follows.
+    fn update_listeners(&mut self, world: &mut Live<'_>) {
         for (number, server) in (0..self.client.0).map(NodeId).enumerate() {
             let is_open = world.health(server) != Health::Down;
-            if let Err(error) = self.sockets.set_door(number, is_open) {
+            if let Err(error) = self.sockets.set_listening(number, is_open) {
                 let name = &self.names[number];
-                (self.say)(&format!("{name} cannot listen again yet, and goes on trying: {error}"));
+                (self.log)(&format!("{name} cannot listen again yet, and goes on trying: {error}"));
             }
         }
     }
 }
 
-impl Outside for Front<'_> {
+impl Outside for Bridge<'_> {
     fn wait(&mut self, next: Option<SimTime>) -> Option<SimTime> {
         if self.failure.is_some() {
             return None;
@@ -159,18 +157,18 @@ impl Outside for Front<'_> {
         let most = next.map(|next| next.saturating_since(self.clock.now()));
         // A real server can end or begin to listen at any time.
         let most = match self.real {
-            Some(_) => Some(most.map_or(LOOK, |most| most.min(LOOK))),
+            Some(_) => Some(most.map_or(POLL_INTERVAL, |most| most.min(POLL_INTERVAL))),
             None => most,
         };
         let mut gateway = self.gateway.borrow_mut();
         for news in self.sockets.wait(most, &mut gateway)? {
             match news {
-                News::Came(id, address, door) => {
+                SocketEvent::Accepted(id, address, server) => {
                     let codec = gateway.protocol.codec();
-                    gateway.come(id, address, [self.client, NodeId(door as u16)], codec);
-                    self.newcomers.push(id);
+                    gateway.accept(id, address, [self.client, NodeId(server as u16)], codec);
+                    self.new_clients.push(id);
                 }
-                News::Line(console, line) => self.lines.push((console, line)),
+                SocketEvent::Line(console, line) => self.lines.push((console, line)),
             }
         }
         drop(gateway);
@@ -178,8 +176,8 @@ impl Outside for Front<'_> {
     }
 
     fn hear(&mut self, history: &History, news: &[Record]) {
-        self.gateway.borrow_mut().hear(history, news);
-        if let Some(Err(error)) = self.real.as_mut().map(|real| real.hear(news)) {
+        self.gateway.borrow_mut().on_records(history, news);
+        if let Some(Err(error)) = self.real.as_mut().map(|real| real.on_records(news)) {
             self.failure = Some(error.to_string());
         }
         for record in news {
@@ -189,33 +187,33 @@ impl Outside for Front<'_> {
                 _ => continue,
             };
             let fault = self.faults.get(fault.0 as usize).map_or("?", String::as_str);
-            (self.say)(&format!("{} {fault}: {what}", record.at));
+            (self.log)(&format!("{} {fault}: {what}", record.at));
         }
     }
 
     fn take_turn(&mut self, world: &mut Live<'_>) -> bool {
         let lines = std::mem::take(&mut self.lines);
         for (console, line) in &lines {
-            let answer = self.obey(line, world);
+            let answer = self.execute(line, world);
             self.sockets.answer(*console, &answer);
         }
-        self.set_doors(world);
-        let newcomers = std::mem::take(&mut self.newcomers);
-        self.outsiders.settle(&newcomers, &mut self.gateway.borrow_mut(), world);
-        let has_to_speak = self.gateway.borrow().has_to_speak();
-        let speakers = self.gateway.borrow_mut().take_speakers();
-        for (home, ids) in speakers {
-            world.speak_as(home, |context| self.gateway.borrow_mut().speak(&ids, context));
+        self.update_listeners(world);
+        let new_clients = std::mem::take(&mut self.new_clients);
+        self.named_clients.assign_nodes(&new_clients, &mut self.gateway.borrow_mut(), world);
+        let has_input = self.gateway.borrow().has_input();
+        let senders = self.gateway.borrow_mut().take_senders();
+        for (home, ids) in senders {
+            world.speak_as(home, |context| self.gateway.borrow_mut().forward(&ids, context));
         }
         let mut gateway = self.gateway.borrow_mut();
         let renamed = gateway.take_renamed();
-        self.outsiders.settle(&renamed, &mut gateway, world);
+        self.named_clients.assign_nodes(&renamed, &mut gateway, world);
         drop(gateway);
         let served = self.real.as_mut().map(|real| real.turn(&mut self.sockets, world));
         let has_served = served.unwrap_or(Ok(false)).unwrap_or_else(|failure| {
             self.failure = Some(failure);
             false
         });
-        has_to_speak || has_served || !lines.is_empty()
+        has_input || has_served || !lines.is_empty()
     }
 }

@@ -1,10 +1,11 @@
 //! A small process that kills the processes of fencepost if fencepost itself is killed.
 //!
 //! It reads from a pipe the first process of each program. Only fencepost has the other end of the pipe.
-//! So the pipe ends when fencepost is gone, however that came about. The keeper also removes the
+//! So the pipe ends when fencepost is gone, however that came about. The reaper also removes the
 //! temporary folders of these processes.
 
 use std::collections::BTreeSet;
+use std::fmt::Display;
 use std::io::{self, BufRead as _, Write as _};
 use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
@@ -12,20 +13,20 @@ use std::process::{Child, Command, Stdio};
 
 use rustix::process::Pid;
 
-use super::family;
+use super::tree;
 
 /// The first argument with which the program `fencepost` is this process.
 pub const ARGUMENT: &str = "keep-no-process";
 
-/// The keeper, as fencepost sees it.
+/// The handle of the reaper's process.
 #[derive(Debug)]
-pub struct Keeper {
+pub struct Reaper {
     child: Child,
     fencepost: PathBuf,
 }
 
-impl Keeper {
-    /// Starts the keeper. `fencepost` is the path of the program.
+impl Reaper {
+    /// Starts the reaper. `fencepost` is the path of the program.
     ///
     /// # Errors
     ///
@@ -33,7 +34,7 @@ impl Keeper {
     pub fn start(fencepost: &Path) -> io::Result<Self> {
         let mut command = Command::new(fencepost);
         command.arg(ARGUMENT).stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null());
-        // What ends the process group of fencepost does not end the keeper.
+        // A signal to the process group of fencepost must not end the reaper.
         let child = command.process_group(0).spawn()?;
         Ok(Self { child, fencepost: fencepost.to_owned() })
     }
@@ -45,39 +46,33 @@ impl Keeper {
 
     /// Has a process and its descendants killed when fencepost is gone.
     pub(super) fn add(&mut self, group: Pid) -> io::Result<()> {
-        self.tell('+', group)
+        self.send(format_args!("+{}", group.as_raw_nonzero()))
     }
 
     /// Leaves a process alone from now on, because it has been killed with its descendants.
     pub(super) fn forget(&mut self, group: Pid) -> io::Result<()> {
-        self.tell('-', group)
+        self.send(format_args!("-{}", group.as_raw_nonzero()))
     }
 
     /// Has a temporary folder removed when fencepost is gone.
     pub(in crate::frontends) fn add_folder(&mut self, folder: &Path) -> io::Result<()> {
-        match &mut self.child.stdin {
-            Some(pipe) => writeln!(pipe, "{}", folder.display()),
-            None => Ok(()),
-        }
+        self.send(folder.display())
     }
 
-    fn tell(&mut self, sign: char, group: Pid) -> io::Result<()> {
-        match &mut self.child.stdin {
-            Some(pipe) => writeln!(pipe, "{sign}{}", group.as_raw_nonzero()),
-            None => Ok(()),
-        }
+    fn send(&mut self, line: impl Display) -> io::Result<()> {
+        self.child.stdin.as_mut().map_or(Ok(()), |pipe| writeln!(pipe, "{line}"))
     }
 }
 
-impl Drop for Keeper {
+impl Drop for Reaper {
     fn drop(&mut self) {
         drop(self.child.stdin.take());
         let _ = self.child.wait();
     }
 }
 
-/// The work of the keeper's process. It returns when the pipe ends and the groups are killed.
-pub fn keep() {
+/// Runs in the reaper's process. It returns when the pipe has ended and the groups are killed.
+pub fn reap() {
     let (mut groups, mut folders) = (BTreeSet::new(), Vec::new());
     for line in io::stdin().lock().lines().map_while(Result::ok) {
         if line.starts_with('/') {
@@ -92,7 +87,7 @@ pub fn keep() {
     }
     // 1 would stand for every process, and 0 is no group.
     for group in groups.into_iter().filter(|group| *group > 1).filter_map(Pid::from_raw) {
-        family::kill(group);
+        tree::kill(group);
     }
     for folder in folders {
         let _ = std::fs::remove_dir_all(folder);

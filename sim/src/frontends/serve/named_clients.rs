@@ -25,7 +25,7 @@ const MOST_NAMES: usize = 32;
 const MOST_NODES: usize = 2 * MOST_NAMES;
 
 /// The clients that faults have named.
-pub struct Outsiders {
+pub struct NamedClients {
     /// The node `client`. The nodes of single clients come after it.
     client: NodeId,
     /// The names and addresses in use, without the prefix.
@@ -35,7 +35,7 @@ pub struct Outsiders {
     nodes: Vec<BTreeSet<usize>>,
 }
 
-impl Outsiders {
+impl NamedClients {
     /// Starts with the clients that the faults and the links of the settings name.
     pub fn of(client: NodeId, settings: &Settings) -> Self {
         let links = settings.network.links.iter().flat_map(|link| [&*link.from, &*link.to]);
@@ -52,20 +52,20 @@ impl Outsiders {
     /// Returns the names of all nodes for single clients, used or not.
     pub fn nodes(&self) -> impl Iterator<Item = String> {
         // No client has a name with a space in it.
-        let spare = |place: usize| format!("{PREFIX} {place}");
-        (0..MOST_NODES).map(move |place| {
-            self.named.get(place).map_or_else(|| spare(place), |name| format!("{PREFIX}{name}"))
+        let spare = |index: usize| format!("{PREFIX} {index}");
+        (0..MOST_NODES).map(move |index| {
+            self.named.get(index).map_or_else(|| spare(index), |name| format!("{PREFIX}{name}"))
         })
     }
 
-    fn node(&self, place: usize) -> NodeId {
-        NodeId(self.client.0 + 1 + place as u16)
+    fn node(&self, index: usize) -> NodeId {
+        NodeId(self.client.0 + 1 + index as u16)
     }
 
     /// Returns the node for clients that have this name alone.
     fn node_of(&self, name: usize) -> NodeId {
-        let place = self.nodes.iter().position(|names| names.len() == 1 && names.contains(&name));
-        place.map_or(self.client, |place| self.node(place))
+        let index = self.nodes.iter().position(|names| names.len() == 1 && names.contains(&name));
+        index.map_or(self.client, |index| self.node(index))
     }
 
     /// Begins the faults of a plan, and gives each client that they name a node of its own. `known` has
@@ -91,34 +91,34 @@ impl Outsiders {
             self.nodes.push(BTreeSet::from([self.named.len()]));
             self.named.push(short.to_owned());
         }
-        let plan = plan.iter().map(|fault| in_full(fault, known)).collect();
+        let plan = plan.iter().map(|fault| with_prefixes(fault, known)).collect();
         world.inject(&plan).map_err(|error| error.to_string())?;
-        self.settle(&gateway.ids(), gateway, world);
+        self.assign_nodes(&gateway.ids(), gateway, world);
         Ok(())
     }
 
     /// Moves clients to the nodes for the names that they have.
-    pub fn settle(&mut self, ids: &[ClientId], gateway: &mut Gateway, world: &mut Live<'_>) {
+    pub fn assign_nodes(&mut self, ids: &[ClientId], gateway: &mut Gateway, world: &mut Live<'_>) {
         if ids.is_empty() {
             return;
         }
         self.share_faults(world);
         for id in ids {
-            let home = self.home(*id, gateway, world);
-            if let Some(connection) = gateway.move_to(*id, home) {
-                world.move_connection(connection, home);
+            let node = self.node_for(*id, gateway, world);
+            if let Some(connection) = gateway.move_to(*id, node) {
+                world.move_connection(connection, node);
             }
         }
     }
 
     /// Returns the node for a client.
-    fn home(&mut self, id: ClientId, gateway: &Gateway, world: &mut Live<'_>) -> NodeId {
+    fn node_for(&mut self, id: ClientId, gateway: &Gateway, world: &mut Live<'_>) -> NodeId {
         let named = self.named.iter().enumerate();
         let names: BTreeSet<usize> =
-            named.filter(|(_, name)| gateway.is_called(id, name)).map(|(place, _)| place).collect();
+            named.filter(|(_, name)| gateway.has_name(id, name)).map(|(index, _)| index).collect();
         let Some(first) = names.first().copied() else { return self.client };
-        if let Some(place) = self.nodes.iter().position(|known| *known == names) {
-            return self.node(place);
+        if let Some(index) = self.nodes.iter().position(|known| *known == names) {
+            return self.node(index);
         }
         if self.nodes.len() == MOST_NODES {
             return self.node_of(first);
@@ -132,17 +132,17 @@ impl Outsiders {
 
     /// Lets each fault hit all nodes whose clients have the name that it is about.
     fn share_faults(&self, world: &mut Live<'_>) {
-        for (place, names) in self.nodes.iter().enumerate() {
+        for (index, names) in self.nodes.iter().enumerate() {
             let named = names.iter().map(|name| self.node_of(*name));
             for of in named.chain([self.client]) {
-                world.share_faults(of, self.node(place));
+                world.share_faults(of, self.node(index));
             }
         }
     }
 }
 
 /// Returns a fault with the prefix before each name of a client.
-fn in_full(fault: &Fault, known: &[String]) -> Fault {
+fn with_prefixes(fault: &Fault, known: &[String]) -> Fault {
     let complete = |name: &mut String| {
         if !known.contains(name) && !name.starts_with(PREFIX) {
             name.insert_str(0, PREFIX);
@@ -165,7 +165,7 @@ fn in_full(fault: &Fault, known: &[String]) -> Fault {
 /// Returns the clients that a text names with the prefix, for example `client:one`.
 pub fn named_in(text: &str) -> Vec<String> {
     let ends = |c: char| c.is_whitespace() || "\"',;[]{}=".contains(c);
-    let rests = text.match_indices(PREFIX).map(|(place, _)| &text[place..]);
+    let rests = text.match_indices(PREFIX).map(|(index, _)| &text[index..]);
     let names = rests.map(|rest| rest.split(ends).next().unwrap_or_default());
     names.filter(|name| name.len() > PREFIX.len()).map(str::to_owned).collect()
 }
