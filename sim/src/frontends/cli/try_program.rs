@@ -358,7 +358,7 @@ fn write_text(
 /// Runs the program once. A terminal shows meanwhile what the run waits for.
 fn run(trials: &Trials, stop: &UnixStream, name: &str) -> Result<Trial, Report> {
     let line = spinner(name)?;
-    let trial = trials.run_and_tell(stop, &mut |status| line.set_message(status.to_owned()));
+    let trial = trials.run_with_progress(stop, &mut |status| line.set_message(status.to_owned()));
     line.finish_and_clear();
     trial.into_diagnostic()
 }

@@ -161,8 +161,8 @@ impl Outside for Bridge<'_> {
             None => most,
         };
         let mut gateway = self.gateway.borrow_mut();
-        for news in self.sockets.wait(most, &mut gateway)? {
-            match news {
+        for event in self.sockets.wait(most, &mut gateway)? {
+            match event {
                 SocketEvent::Accepted(id, address, server) => {
                     let codec = gateway.protocol.codec();
                     gateway.accept(id, address, [self.client, NodeId(server as u16)], codec);
@@ -175,12 +175,12 @@ impl Outside for Bridge<'_> {
         Some(self.clock.now())
     }
 
-    fn hear(&mut self, history: &History, news: &[Record]) {
-        self.gateway.borrow_mut().on_records(history, news);
-        if let Some(Err(error)) = self.real.as_mut().map(|real| real.on_records(news)) {
+    fn hear(&mut self, history: &History, records: &[Record]) {
+        self.gateway.borrow_mut().on_records(history, records);
+        if let Some(Err(error)) = self.real.as_mut().map(|real| real.on_records(records)) {
             self.failure = Some(error.to_string());
         }
-        for record in news {
+        for record in records {
             let (fault, what) = match record.event {
                 Event::FaultBegan(fault) => (fault, "begins"),
                 Event::FaultEnded(fault) => (fault, "is over"),

@@ -15,8 +15,8 @@ use crate::serve::protocol::{ClientProtocol, LockRequest, RequestForm};
 use crate::world::SimTime;
 use crate::world::history::{History, Record, RecordId};
 
-/// A grant that came longer ago than this is not the reason for what a copy says.
-const NEWS: Duration = Duration::from_millis(100);
+/// An older reply is not the cause of a line `acquired`.
+const RECENT: Duration = Duration::from_millis(100);
 
 /// The name of the lock if the copies ask no server for one.
 const UNNAMED: Name = Name::from_static("lock");
@@ -24,10 +24,10 @@ const UNNAMED: Name = Name::from_static("lock");
 /// A key with a shorter lease is no lock. Symfony tests the server with a key of 1 ms.
 const SHORTEST_LEASE: Duration = Duration::from_millis(10);
 
-/// Of the keys that a copy has asked for since its last hold, this many can be its lock.
-const MOST_ASKS: usize = 8;
+/// A copy's lock is among this many keys that it has last asked for.
+const MOST_REQUESTS: usize = 8;
 
-/// What a server has done to the lock.
+/// A change of the lock on a server.
 pub enum Change {
     /// The holder's own command has taken the lock from this copy. It has begun to release the lock, and
     /// may say so only when the next copy has it.
@@ -35,7 +35,7 @@ pub enum Change {
     Expired,
 }
 
-/// What the copies believe, and what the servers say about the lock.
+/// The state of the lock, as the copies and the servers see it.
 #[derive(Default)]
 pub struct Beliefs {
     /// The time of the current turn.
@@ -47,13 +47,13 @@ pub struct Beliefs {
     keys: BTreeSet<Name>,
     /// The forms of the commands that have brought a copy the lock.
     forms: BTreeSet<RequestForm>,
-    /// What is known of each key that a copy has asked for. A job queue has locks of its own.
-    asked: BTreeMap<Name, Key>,
+    /// Each key that a copy has asked for. A job queue has locks of its own.
+    requested: BTreeMap<Name, Key>,
     /// The longest session timeout. Locks end with their session.
     session: Option<Duration>,
     /// The leader of the servers, if they elect one.
     leader: Option<NodeId>,
-    /// The copies that have sent a message since the stage last took them.
+    /// The copies that have sent a message since the harness last took them.
     pub senders: BTreeSet<usize>,
     /// The last copy that has sent a command while it had the lock.
     last: Option<usize>,
@@ -75,9 +75,9 @@ struct Key {
     home: Option<NodeId>,
 }
 
-/// What has happened between a copy's last request for the lock and its line `acquired`.
+/// The events between a copy's last request for the lock and its line `acquired`.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Unsaid {
+enum Pending {
     Nothing,
     /// A server has granted the lock.
     Grant,
@@ -96,13 +96,12 @@ struct Client {
     holds: u32,
     /// The lock that it waits for, and since when.
     waits: Option<(Name, SimTime)>,
-    unsaid: Unsaid,
+    pending: Pending,
     /// Its requests since its last hold, the latest last.
-    asks: Vec<LockRequest>,
+    requests: Vec<LockRequest>,
     /// It has sent a command that names the lock it has, and has no answer yet.
     is_looking: bool,
-    /// The last message that it got.
-    answer: Option<(RecordId, SimTime)>,
+    last_reply: Option<(RecordId, SimTime)>,
 }
 
 impl Beliefs {
@@ -113,10 +112,10 @@ impl Beliefs {
             hold: None,
             holds: 0,
             waits: None,
-            unsaid: Unsaid::Nothing,
-            asks: Vec::new(),
+            pending: Pending::Nothing,
+            requests: Vec::new(),
             is_looking: false,
-            answer: None,
+            last_reply: None,
         };
         Self { copies: nodes.map(client).collect(), ..Self::default() }
     }
@@ -141,7 +140,7 @@ impl Beliefs {
 
     /// Returns whether a copy has asked for a lock, or has said that it has one.
     pub fn uses_lock(&self) -> bool {
-        !self.asked.is_empty() || self.copies.iter().any(|copy| copy.holds > 0)
+        !self.requested.is_empty() || self.copies.iter().any(|copy| copy.holds > 0)
     }
 
     pub fn keys(&self) -> impl Iterator<Item = &Name> {
@@ -150,13 +149,13 @@ impl Beliefs {
 
     /// Returns the longest lease of the lock.
     pub fn lease(&self) -> Option<Duration> {
-        let leases = self.keys.iter().filter_map(|key| self.asked.get(key)?.lease);
+        let leases = self.keys.iter().filter_map(|key| self.requested.get(key)?.lease);
         leases.max().max(self.session)
     }
 
     /// Returns the server that has last granted the lock.
     pub fn home(&self) -> Option<NodeId> {
-        self.leader.or_else(|| self.asked.get(self.lock.as_ref()?)?.home)
+        self.leader.or_else(|| self.requested.get(self.lock.as_ref()?)?.home)
     }
 
     pub fn lock(&self) -> Name {
@@ -185,8 +184,7 @@ impl Beliefs {
         }
     }
 
-    /// A copy sends a message to a server.
-    pub fn hear(
+    pub fn on_request(
         &mut self,
         protocol: &dyn ClientProtocol,
         node: NodeId,
@@ -204,46 +202,45 @@ impl Beliefs {
             }
             return;
         }
-        let Some(ask) = protocol.lock_request(message) else { return };
-        let key = self.asked.entry(ask.lock.clone()).or_default();
-        key.lease = key.lease.max(ask.lease);
+        let Some(request) = protocol.lock_request(message) else { return };
+        let key = self.requested.entry(request.lock.clone()).or_default();
+        key.lease = key.lease.max(request.lease);
         // Otherwise it is another key, or a script that gives back what the copy has lost.
-        let is_for_lock =
-            self.lock.is_none() || self.keys.contains(&ask.lock) && self.forms.contains(&ask.form);
-        if is_for_lock && copy.waits.as_ref().is_none_or(|(waits, _)| *waits != ask.lock) {
+        let is_for_lock = self.lock.is_none()
+            || self.keys.contains(&request.lock) && self.forms.contains(&request.form);
+        if is_for_lock && copy.waits.as_ref().is_none_or(|(waits, _)| *waits != request.lock) {
             copy.give_up(context);
-            copy.waits = Some((ask.lock.clone(), self.now));
-            context.note(Note::Acquiring { lock: ask.lock.clone(), thread: 0 });
+            copy.waits = Some((request.lock.clone(), self.now));
+            context.note(Note::Acquiring { lock: request.lock.clone(), thread: 0 });
         }
         if is_for_lock {
-            copy.unsaid = Unsaid::Nothing;
+            copy.pending = Pending::Nothing;
         }
-        copy.asks.retain(|earlier| earlier.lock != ask.lock);
-        copy.asks.push(ask);
-        copy.asks.drain(..copy.asks.len().saturating_sub(MOST_ASKS));
+        copy.requests.retain(|earlier| earlier.lock != request.lock);
+        copy.requests.push(request);
+        copy.requests.drain(..copy.requests.len().saturating_sub(MOST_REQUESTS));
     }
 
     /// A copy reads the stock without having said that it has the lock. Returns whether this is its
     /// first read since a server has granted it the lock.
     pub fn read_early(&mut self, copy: usize) -> bool {
         let client = &mut self.copies[copy];
-        let is_first = client.unsaid == Unsaid::Grant;
-        client.unsaid = match client.unsaid {
+        let is_first = client.pending == Pending::Grant;
+        client.pending = match client.pending {
             _ if client.waits.is_none() => return false,
-            Unsaid::Grant | Unsaid::GrantAndRead => Unsaid::GrantAndRead,
-            Unsaid::Nothing | Unsaid::Read => Unsaid::Read,
-            Unsaid::Expiry => Unsaid::Expiry,
+            Pending::Grant | Pending::GrantAndRead => Pending::GrantAndRead,
+            Pending::Nothing | Pending::Read => Pending::Read,
+            Pending::Expiry => Pending::Expiry,
         };
         is_first
     }
 
     /// Returns whether a copy's hold has begun with a read, and its line `acquired` has not come yet.
     pub fn has_begun_early(&self, copy: usize) -> bool {
-        self.copies[copy].unsaid == Unsaid::GrantAndRead
+        self.copies[copy].pending == Pending::GrantAndRead
     }
 
-    /// A copy says what it believes.
-    pub fn say(&mut self, copy: usize, belief: Belief, context: &mut Context<'_>) {
+    pub fn declare(&mut self, copy: usize, belief: Belief, context: &mut Context<'_>) {
         match belief {
             Belief::Acquired { token } => self.acquire(copy, token, context),
             Belief::Released => self.release(copy, context),
@@ -259,42 +256,43 @@ impl Beliefs {
     /// Returns the request that has brought a copy its lock: the last one. A script for a key without a
     /// lease is the last choice, because it may only count the tokens.
     fn granted(&self, copy: usize) -> Option<LockRequest> {
-        let asks = &self.copies[copy].asks;
-        let has_lease = |ask: &LockRequest| {
-            self.asked.get(&ask.lock).and_then(|key| key.lease) >= Some(SHORTEST_LEASE)
+        let requests = &self.copies[copy].requests;
+        let has_lease = |request: &LockRequest| {
+            self.requested.get(&request.lock).and_then(|key| key.lease) >= Some(SHORTEST_LEASE)
         };
-        let likely =
-            asks.iter().rfind(|ask| !matches!(ask.form, RequestForm::Script(_)) || has_lease(ask));
-        likely.or(asks.last()).cloned()
+        let likely = requests
+            .iter()
+            .rfind(|request| !matches!(request.form, RequestForm::Script(_)) || has_lease(request));
+        likely.or(requests.last()).cloned()
     }
 
     fn acquire(&mut self, copy: usize, token: Option<u64>, context: &mut Context<'_>) {
-        // Whoever says it twice has released the lock in between.
+        // A second `acquired` implies a release.
         self.release(copy, context);
         self.has_tokens |= token.is_some();
         let granted = self.granted(copy);
-        if let Some(ask) = &granted {
-            self.lock.get_or_insert_with(|| ask.lock.clone());
-            self.keys.insert(ask.lock.clone());
-            self.forms.insert(ask.form);
+        if let Some(request) = &granted {
+            self.lock.get_or_insert_with(|| request.lock.clone());
+            self.keys.insert(request.lock.clone());
+            self.forms.insert(request.form);
         }
-        let lock = granted.map_or_else(|| self.lock(), |ask| ask.lock);
+        let lock = granted.map_or_else(|| self.lock(), |request| request.lock);
         let client = &mut self.copies[copy];
-        match std::mem::replace(&mut client.unsaid, Unsaid::Nothing) {
-            Unsaid::Read => self.early_reader = self.early_reader.or(Some(copy)),
-            Unsaid::GrantAndRead => self.granted_reader = self.granted_reader.or(Some(copy)),
-            Unsaid::Expiry => self.is_exposed = true,
-            Unsaid::Nothing | Unsaid::Grant => {}
+        match std::mem::replace(&mut client.pending, Pending::Nothing) {
+            Pending::Read => self.early_reader = self.early_reader.or(Some(copy)),
+            Pending::GrantAndRead => self.granted_reader = self.granted_reader.or(Some(copy)),
+            Pending::Expiry => self.is_exposed = true,
+            Pending::Nothing | Pending::Grant => {}
         }
         if client.waits.take_if(|(waits, _)| *waits == lock).is_none() {
             client.give_up(context);
             context.note(Note::Acquiring { lock: lock.clone(), thread: 0 });
         }
-        let news = client.answer.filter(|(_, at)| self.now.saturating_since(*at) <= NEWS);
-        let granted_by = news.map(|(record, _)| InputId(record.0));
+        let recent = client.last_reply.filter(|(_, at)| self.now.saturating_since(*at) <= RECENT);
+        let granted_by = recent.map(|(record, _)| InputId(record.0));
         context.because(granted_by);
         client.holds += 1;
-        client.asks.clear();
+        client.requests.clear();
         (client.hold, client.is_looking) = (Some((lock.clone(), client.holds)), false);
         context.note(Note::Acquired {
             lock,
@@ -336,11 +334,11 @@ impl Beliefs {
     pub fn die(&mut self, copy: usize) {
         let client = &mut self.copies[copy];
         (client.hold, client.waits) = (None, None);
-        client.asks.clear();
+        client.requests.clear();
     }
 
-    /// A copy has got a message. Returns whether it answers a holder's look at its lock.
-    pub fn answer(
+    /// Returns whether the reply answers a holder's look at its lock.
+    pub fn on_reply(
         &mut self,
         protocol: &dyn ClientProtocol,
         copy: usize,
@@ -350,15 +348,15 @@ impl Beliefs {
     ) -> bool {
         self.session = self.session.max(protocol.session_timeout(message));
         let client = &mut self.copies[copy];
-        client.answer = Some((record, at));
+        client.last_reply = Some((record, at));
         std::mem::take(&mut client.is_looking)
             && client.hold.is_some()
             && !protocol.is_error(message)
     }
 
-    /// A server has noted something. Returns what that means for the lock. `unix_time` is the time on the
-    /// server's clock, if that is known.
-    pub fn follow(
+    /// Returns how a server's note changes the lock. `unix_time` is the time on the server's clock,
+    /// if that is known.
+    pub fn on_note(
         &mut self,
         protocol: &dyn ClientProtocol,
         history: &History,
@@ -371,18 +369,18 @@ impl Beliefs {
         }
         let (name, deed) = Deed::of(note)?;
         let name = Name::from(bytes::Bytes::copy_from_slice(name));
-        let asker = history.brought_by(record).map(|message| history.message(message).from);
+        let sender = history.brought_by(record).map(|message| history.message(message).from);
         // A real server does not say which client has deleted the key.
-        let by = asker.map_or(self.last, |asker| self.copy(asker));
+        let by = sender.map_or(self.last, |sender| self.copy(sender));
         match deed {
             Deed::Granted { until_ms, .. } => {
-                let key = self.asked.get_mut(&name)?;
+                let key = self.requested.get_mut(&name)?;
                 // Replicas note it too, because of a message from their master.
-                if let Some(copy) = asker.and(by) {
+                if let Some(copy) = sender.and(by) {
                     key.home = Some(record.node);
                     let client = &mut self.copies[copy];
                     if client.waits.as_ref().is_some_and(|(lock, _)| *lock == name) {
-                        client.unsaid = Unsaid::Grant;
+                        client.pending = Pending::Grant;
                     }
                 }
                 let left = until_ms
@@ -394,16 +392,16 @@ impl Beliefs {
             Deed::Freed { cause: Freed::Released, .. } => {
                 let client = &mut self.copies[by?];
                 // RedLock gives back the grants of a minority.
-                if client.unsaid == Unsaid::Grant {
-                    client.unsaid = Unsaid::Nothing;
+                if client.pending == Pending::Grant {
+                    client.pending = Pending::Nothing;
                 }
-                if !self.keys.contains(&name) && asker.is_some() {
-                    client.asks.retain(|ask| ask.lock != name);
+                if !self.keys.contains(&name) && sender.is_some() {
+                    client.requests.retain(|request| request.lock != name);
                 }
                 client.hold.as_ref().filter(|(lock, _)| *lock == name).and(by).map(Change::Released)
             }
             Deed::Freed { .. } => {
-                if self.asked.get(&name).is_some_and(|key| key.home == Some(record.node)) {
+                if self.requested.get(&name).is_some_and(|key| key.home == Some(record.node)) {
                     self.expire(&name);
                 }
                 self.keys.contains(&name).then_some(Change::Expired)
@@ -415,10 +413,10 @@ impl Beliefs {
     fn expire(&mut self, key: &Name) {
         for client in &mut self.copies {
             self.is_exposed |= client.hold.as_ref().is_some_and(|(lock, _)| lock == key);
-            if client.unsaid == Unsaid::Grant
+            if client.pending == Pending::Grant
                 && client.waits.as_ref().is_some_and(|(lock, _)| lock == key)
             {
-                client.unsaid = Unsaid::Expiry;
+                client.pending = Pending::Expiry;
             }
         }
     }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use rustix::net::{RecvFlags, recv};
 
-use super::clocks::Way;
+use super::clocks::ClockFault;
 use super::moments::MOST_ROUNDS;
 use super::settings::Settings;
 use super::trouble::Trouble;
@@ -97,7 +97,7 @@ impl Bounds {
     pub fn of(settings: &Settings) -> Self {
         let hits_servers = settings.troubles.iter().any(|trouble| trouble.is_of_servers())
             || settings
-                .schedule
+                .fixed_faults
                 .as_ref()
                 .is_some_and(|it| it.hits(&settings.backend.server_names()));
         let recovery = match hits_servers {
@@ -108,7 +108,7 @@ impl Bounds {
         let has_death = settings.troubles.iter().any(|trouble| trouble.kills_master());
         let noticed = settings.backend.replaces_after().filter(|_| has_death).unwrap_or_default();
         let rounds = settings.troubles.iter().map(|trouble| match trouble {
-            Trouble::Clock => Way::ALL.len() as u32,
+            Trouble::Clock => ClockFault::ALL.len() as u32,
             _ if settings.verify.is_some() && trouble.interrupts_work() => MOST_ROUNDS,
             _ => 1,
         });

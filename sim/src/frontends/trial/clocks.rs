@@ -9,7 +9,7 @@ use super::bounds::Expiry;
 /// A holder stops for at most this long, so that another copy has time to ask for the lock.
 const LONGEST_STOP: Duration = Duration::from_secs(1);
 
-/// A fault of this length lasts until the director ends it.
+/// A fault of this length lasts until the scheduler ends it.
 const OPEN: Duration = Duration::from_secs(24 * 3600);
 
 /// A fast clock runs at twice the speed, and a slow one at half.
@@ -17,7 +17,7 @@ const FAST_PPM: i32 = 1_000_000;
 const SLOW_PPM: i32 = -500_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Way {
+pub enum ClockFault {
     RivalAhead,
     HolderBehind,
     HolderSlow,
@@ -33,7 +33,7 @@ pub struct Clocks<'c> {
     pub servers: Vec<String>,
 }
 
-impl Way {
+impl ClockFault {
     /// The step of the server is the last one, because it stays.
     pub const ALL: [Self; 5] = [
         Self::RivalAhead,

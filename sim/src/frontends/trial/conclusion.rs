@@ -6,9 +6,9 @@ use fencepost_models::shop::Fencing;
 
 use super::beliefs::Beliefs;
 use super::bounds::Bounds;
-use super::copies::Copy;
+use super::copies::CopyProcess;
 use super::doubts::Evidence;
-use super::stage::Remains;
+use super::harness::Ended;
 use super::{End, Settings, Trial, Verification};
 use crate::judge::{Unjudged, Violation, ViolationKind, judge};
 use crate::own::OwnRecipe;
@@ -23,28 +23,28 @@ pub fn conclude(
     settings: &Settings,
     mut run: Run,
     beliefs: &Beliefs,
-    remains: Remains,
+    ended: Ended,
     verification: Option<Verification>,
 ) -> Trial {
-    let Remains { copies, director, conduct, end, time, unrepeatable } = remains;
-    director.complete(&mut run);
+    let Ended { copies, scheduler, observations, end, time, unrepeatable } = ended;
+    scheduler.complete(&mut run);
     let (bounds, now) = (Bounds::of(settings), run.history.end());
     let lease = beliefs.lease().map(in_tenths);
-    let max_wait = bounds.max_wait(director.kept(lease, now));
+    let max_wait = bounds.max_wait(scheduler.kept(lease, now));
     let mut scenario = settings.scenario().but(|s| {
-        let has_tokens = beliefs.has_tokens || conduct.has_token_on_order;
+        let has_tokens = beliefs.has_tokens || observations.has_token_on_order;
         s.lock = OwnRecipe::outside(beliefs.lock(), lease, has_tokens).into();
         s.stuck_after = Some(bounds.stuck_after(lease));
         // A shorter run could not show such a wait, which goes without saying.
         s.max_wait = max_wait.filter(|most| now.elapsed() > *most);
-        s.shop.fencing = match (conduct.has_token_on_order, conduct.has_token_on_read) {
+        s.shop.fencing = match (observations.has_token_on_order, observations.has_token_on_read) {
             (true, true) => Fencing::ReadsAndWrites,
             (true, false) => Fencing::Writes,
             (false, _) => Fencing::Off,
         };
     });
     let mut verdict = judge(&run.history, &scenario.judge_settings());
-    if !conduct.has_visits {
+    if !observations.has_used_shop {
         let reason = "the shop was never used".to_owned();
         verdict.unjudged.push(Unjudged { kind: ViolationKind::Oversell, reason });
     }
@@ -67,11 +67,11 @@ pub fn conclude(
     }
     let end = end.unwrap_or(End::Interrupted);
     let mut trial = Trial {
-        copies: copies.into_iter().map(Copy::report).collect(),
-        never_began: director.never_began().collect(),
-        inconclusive: director.inconclusive(&run, end, beliefs.expiry()),
+        copies: copies.into_iter().map(CopyProcess::report).collect(),
+        never_began: scheduler.never_began().collect(),
+        inconclusive: scheduler.inconclusive(&run, end, beliefs.expiry()),
         end,
-        misspelt: conduct.misspelt.clone(),
+        misspelt: observations.misspelt.clone(),
         doubts: Vec::new(),
         warnings: Vec::new(),
         verification,
@@ -79,16 +79,16 @@ pub fn conclude(
         time_reason: None,
         replays: None,
         unrepeatable,
-        computed: conduct.computing.most,
+        computed: observations.computing.most,
         home: beliefs.home().map(|node| run.history.name(node).to_owned()),
         expiry: beliefs.expiry(),
         is_exposed: beliefs.is_exposed,
         form: beliefs.form(),
-        strikes: director.describe(&run),
+        injections: scheduler.describe(&run),
         length: now.elapsed().saturating_sub(scenario.opens_after()),
-        refusal: conduct.refusal.clone(),
-        has_grants: conduct.first_grant.is_some(),
-        has_visits: conduct.has_visits,
+        refusal: observations.refusal.clone(),
+        has_grants: observations.first_grant.is_some(),
+        has_used_shop: observations.has_used_shop,
         scenario,
         outcome: Outcome {
             plan: run.faults.iter().map(|outcome| outcome.fault.clone()).collect(),
@@ -96,8 +96,13 @@ pub fn conclude(
             verdict,
         },
     };
-    let evidence =
-        Evidence { settings, trial: &trial, conduct: &conduct, beliefs, director: &director };
+    let evidence = Evidence {
+        settings,
+        trial: &trial,
+        observations: &observations,
+        beliefs,
+        scheduler: &scheduler,
+    };
     (trial.doubts, trial.warnings) = (evidence.doubts(), evidence.warnings());
     trial
 }

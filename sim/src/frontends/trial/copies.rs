@@ -25,7 +25,7 @@ const MOST_CHARACTERS: usize = 500;
 /// A JVM prints this for the option that the supervisor gives it.
 const JVM_OPTION: &str = "Picked up JAVA_TOOL_OPTIONS: -XX:-UsePerfData";
 
-/// What one copy of the program has printed, and how it ended.
+/// The output of one copy of the program, and its end.
 #[derive(Clone, Debug, Serialize)]
 #[non_exhaustive]
 pub struct CopyReport {
@@ -62,8 +62,7 @@ pub struct OutputLine {
     pub text: String,
 }
 
-/// One copy.
-pub struct Copy {
+pub struct CopyProcess {
     command: Vec<OsString>,
     variables: Vec<(&'static str, String)>,
     launcher: Launcher,
@@ -73,7 +72,7 @@ pub struct Copy {
     report: CopyReport,
 }
 
-impl Copy {
+impl CopyProcess {
     pub(super) const fn new(
         name: String,
         command: Vec<OsString>,
@@ -134,7 +133,7 @@ impl Copy {
         self.process.as_ref()?.control()?.computed()
     }
 
-    /// Kills the process. What it has printed last is kept as output.
+    /// Kills the process. Keeps its last output.
     pub fn kill(&mut self, now: SimTime) {
         if let Some(mut process) = self.process.take() {
             process.kill();
@@ -147,7 +146,7 @@ impl Copy {
     }
 
     /// Returns the new lines, and how the process has ended if it has.
-    pub fn look(&mut self, now: SimTime) -> (Vec<String>, Option<String>) {
+    pub fn poll(&mut self, now: SimTime) -> (Vec<String>, Option<String>) {
         let Some(process) = &mut self.process else { return (Vec::new(), None) };
         let status = process.ended();
         let mut lines = process.lines();

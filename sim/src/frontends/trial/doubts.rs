@@ -7,10 +7,10 @@ use serde::Serialize;
 
 use super::beliefs::Beliefs;
 use super::bounds::Expiry;
-use super::conduct::Conduct;
 use super::copies::readable;
-use super::director::Director;
-use super::moments::Aim;
+use super::moments::Trigger;
+use super::observations::Observations;
+use super::scheduler::FaultScheduler;
 use super::{End, Settings, Trial};
 use crate::judge::{self, Level, ViolationKind};
 use crate::writing::words;
@@ -80,9 +80,9 @@ impl Trial {
 pub struct Evidence<'e> {
     pub settings: &'e Settings,
     pub trial: &'e Trial,
-    pub conduct: &'e Conduct,
+    pub observations: &'e Observations,
     pub beliefs: &'e Beliefs,
-    pub director: &'e Director,
+    pub scheduler: &'e FaultScheduler,
 }
 
 impl Evidence<'_> {
@@ -127,16 +127,16 @@ impl Evidence<'_> {
 
     fn rivals(&self) -> Option<Doubt> {
         const READ_OUTPUT: &str = "Read its output, and let the program survive that error.";
-        let death = self.deaths().next().filter(|_| self.conduct.holders.len() < 2);
-        match (&self.conduct.refusal, death) {
-            (Some(error), _) if self.conduct.holders.len() < 2 => Some(doubt(
+        let death = self.deaths().next().filter(|_| self.observations.holders.len() < 2);
+        match (&self.observations.refusal, death) {
+            (Some(error), _) if self.observations.holders.len() < 2 => Some(doubt(
                 format!("The model refused a command ({error}), and no second copy got the lock."),
                 USE_REAL_REDIS,
             )),
             (_, Some(death)) => {
                 Some(doubt(format!("{death} No second copy got the lock."), READ_OUTPUT))
             }
-            _ if self.conduct.rivals.len() < 2 => Some(doubt(
+            _ if self.observations.rivals.len() < 2 => Some(doubt(
                 "No second copy asked for the lock.",
                 "Run at least two copies (`--copies`), and let each ask for the lock.",
             )),
@@ -150,7 +150,7 @@ impl Evidence<'_> {
     fn escape(&self) -> Option<Doubt> {
         let cause = format!(
             "{} acted during its pause, so the pause did not reach the program.",
-            self.name(self.conduct.escaped?)
+            self.name(self.observations.escaped?)
         );
         Some(doubt(
             cause,
@@ -159,7 +159,7 @@ impl Evidence<'_> {
     }
 
     fn release(&self) -> Option<Doubt> {
-        let name = self.name(self.conduct.released_alone?);
+        let name = self.name(self.observations.released_alone?);
         let cause = format!(
             "{name} printed `fencepost: released` without `fencepost: acquired`, so a hold may be missing."
         );
@@ -171,7 +171,8 @@ impl Evidence<'_> {
 
     fn early_read(&self) -> Option<Doubt> {
         // A copy that gets its token after its read races with the next holder when its pause ends.
-        let has_race = self.conduct.has_token_on_order && self.conduct.has_read_without_token;
+        let has_race =
+            self.observations.has_token_on_order && self.observations.has_read_without_token;
         let copy = self.beliefs.early_reader.or(self.beliefs.granted_reader.filter(|_| has_race));
         let cause = format!(
             "{} read the stock before it printed `fencepost: acquired`, so the faults may have missed the harm of that read.",
@@ -187,7 +188,8 @@ impl Evidence<'_> {
             return None;
         }
         if self.settings.verify.is_none() {
-            let shop = if self.conduct.has_visits { "took no order" } else { "was never used" };
+            let shop =
+                if self.observations.has_used_shop { "took no order" } else { "was never used" };
             let cause =
                 format!("Overlaps are accepted, but nothing judged the data: the shop {shop}.");
             return Some(doubt(
@@ -196,13 +198,13 @@ impl Evidence<'_> {
             ));
         }
         let is_short =
-            self.director.moments.length_at_fault.is_some_and(|hold| hold < SHORTEST_HOLD);
+            self.scheduler.moments.length_at_fault.is_some_and(|hold| hold < SHORTEST_HOLD);
         let cause = format!(
             "A copy keeps the lock for less than {}, so a pause may have missed the time between its read and its write.",
             show(SHORTEST_HOLD),
         );
         let next_step = "Let it sleep for 0.1 s between the two under test, or look at the lock there, as with `lock.owned()`.";
-        (is_short && !self.has_aim(Aim::Look)).then(|| doubt(cause, next_step))
+        (is_short && !self.has_trigger(Trigger::Look)).then(|| doubt(cause, next_step))
     }
 
     fn computing(&self) -> Option<Doubt> {
@@ -213,8 +215,8 @@ impl Evidence<'_> {
         ))
     }
 
-    fn has_aim(&self, aim: Aim) -> bool {
-        self.director.strikes().any(|one| one.aim == aim && !one.is_missed)
+    fn has_trigger(&self, trigger: Trigger) -> bool {
+        self.scheduler.injections().any(|one| one.trigger == trigger && !one.is_missed)
     }
 
     fn end(&self) -> Option<Doubt> {
@@ -234,7 +236,7 @@ impl Evidence<'_> {
         let missing: Vec<&str> = self.trial.never_began.iter().map(|one| one.as_str()).collect();
         let next_step = match self.trial.end {
             End::Limit => "Raise `--limit`.",
-            _ if self.conduct.has_visits => {
+            _ if self.observations.has_used_shop => {
                 "Raise `--stock`, and let each copy order until nothing is left."
             }
             _ => "Give the copies more work, so that each takes the lock several times.",
@@ -249,28 +251,29 @@ impl Evidence<'_> {
     }
 
     pub fn warnings(&self) -> Vec<String> {
-        let Self { settings, conduct, trial, .. } = *self;
-        let mut warnings = [trial.scenario.misplaced_settings(), conduct.misspelt.clone()].concat();
+        let Self { settings, observations, trial, .. } = *self;
+        let mut warnings =
+            [trial.scenario.misplaced_settings(), observations.misspelt.clone()].concat();
         // With one holder, these two are doubts.
-        if conduct.holders.len() > 1 {
+        if observations.holders.len() > 1 {
             warnings.extend(self.deaths());
             warnings.extend(
-                conduct.refusal.iter().map(|error| {
+                observations.refusal.iter().map(|error| {
                     format!("The model refused a command ({error}). {USE_REAL_REDIS}")
                 }),
             );
         }
         let stock_is_set = settings.stock != settings.usual_stock();
         let has_points =
-            self.director.strikes().any(|one| self.director.moments.tries_points(one.trouble));
+            self.scheduler.injections().any(|one| self.scheduler.moments.tries_points(one.trouble));
         let others = [
             (
-                conduct.has_token_on_order && !conduct.has_token_on_read,
+                observations.has_token_on_order && !observations.has_token_on_read,
                 "The orders have a token and the reads have none. A late order can then arrive between the next holder's read and its \
                  order. Send the token with the read too: `GET /stock?token=12`.",
             ),
             (
-                stock_is_set && !conduct.has_visits,
+                stock_is_set && !observations.has_used_shop,
                 "`--stock` had no effect, because no copy used the shop.",
             ),
             (
@@ -285,9 +288,9 @@ impl Evidence<'_> {
             (
                 settings.verify.is_some()
                     && !has_points
-                    && self.has_aim(Aim::Time)
-                    && !self.has_aim(Aim::Look)
-                    && !conduct.has_visits,
+                    && self.has_trigger(Trigger::Time)
+                    && !self.has_trigger(Trigger::Look)
+                    && !observations.has_used_shop,
                 "fencepost does not see your database, so the faults followed the clock. They can miss a short time between a check and \
                  the write.",
             ),

@@ -19,7 +19,7 @@ use crate::serve::clock::Clock;
 /// A command may take this long.
 const PATIENCE: Duration = Duration::from_secs(600);
 
-const LOOK: Duration = Duration::from_millis(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 /// The number of lines that are kept, up to the last.
 const LAST_LINES: usize = 50;
@@ -96,7 +96,7 @@ impl Hooks<'_> {
                 return Err(failure(option, "did not end within 10 minutes", &output));
             }
             if lines.is_empty() {
-                std::thread::sleep(LOOK);
+                std::thread::sleep(POLL_INTERVAL);
             }
         }
         Ok(None)

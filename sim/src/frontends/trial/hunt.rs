@@ -58,7 +58,7 @@ pub struct Failure {
     second_run: Option<(&'static str, String)>,
 }
 
-/// What a hunt keeps of a run.
+/// The part of a run that a hunt keeps.
 struct Summary {
     seed: u64,
     kinds: BTreeSet<ViolationKind>,
@@ -115,7 +115,7 @@ pub fn hunt(
     };
     let count = usize::try_from(all - 1).unwrap_or(usize::MAX);
     let others = workers.each(trials, count, &|trials, task| {
-        (workers.tell)(&format!("seed {} of {all}", task + 2));
+        (workers.on_progress)(&format!("seed {} of {all}", task + 2));
         let settings = Settings { seed: seeds.start + 1 + task as u64, ..workers.settings.clone() };
         Ok(Summary::of(trials.run_with(&settings, workers.stop, &mut |_| {})?))
     })?;
@@ -142,7 +142,7 @@ fn shrink(
     (seed, kinds): (u64, BTreeSet<ViolationKind>),
     replay: &dyn Fn(u64, &[Trouble]) -> String,
 ) -> Result<Failure, TrialError> {
-    (workers.tell)(&format!("shrinking the faults of seed {seed}"));
+    (workers.on_progress)(&format!("shrinking the faults of seed {seed}"));
     let run = |troubles: &[Trouble]| {
         let settings = Settings { seed, troubles: troubles.to_vec(), ..workers.settings.clone() };
         trials.run_with(&settings, workers.stop, &mut |_| {})

@@ -22,52 +22,50 @@
 //! # Source files
 //!
 //! ```text
-//! play       builds the world of a run      supervised virtual time
-//! stage      one run: what comes from outside goes into the world, and back
-//! hunt       many seeds                     margins    the smallest faults that break the program
-//! workers    runs on all cores              schedule   faults at fixed times
-//! clocks     the rounds of the fault `clock`
-//! director   carries out the faults         trouble    their names
-//! moments    when a fault begins            strike     when it ends
-//! beliefs    what copies believe            protocol   the words in which they say it
-//! bounds     how long runs, faults and waits may last
-//! asks       commands that ask for a lock   doors      each copy's own addresses of the servers
-//! shop       the shop over HTTP             desk, till the shop in the simulation
-//! copies     the copies and their output    hooks      the user's commands before and after a run
-//! conclusion the verdict                    simulated  the same failure in a simulated run
-//! conduct    what weakens a verdict         doubts     when a run is not judged
-//! text       the result for a terminal      report     the page and the JSON
+//! run           builds the world of a run    supervised    virtual time
+//! harness       links the copies to it       wiring        the state that both sides share
+//! hunt          many seeds                   margins       the smallest faults that break the program
+//! workers       runs on all cores            fixed_faults  faults at fixed times
+//! scheduler     injects the faults           trouble       their names
+//! moments       when a fault begins          injection     when it ends
+//! clocks        the rounds of `clock`        bounds        how long runs, faults and waits may last
+//! beliefs       what copies believe          protocol      the lines in which they say it
+//! shop          the shop over HTTP           store, shop_client  the shop in the simulation
+//! copies        the copies and their output  ports         each copy's addresses of the servers
+//! conclusion    the verdict                  simulated     the same failure in a simulated run
+//! observations  facts that weaken a verdict  doubts        when a run is not judged
+//! text, report  the result in each format    hooks         the user's commands around a run
 //! ```
 
 mod beliefs;
 mod bounds;
 mod clocks;
 mod conclusion;
-mod conduct;
 mod copies;
-mod desk;
-mod director;
-mod doors;
 mod doubts;
 mod error;
+mod fixed_faults;
+mod harness;
 mod hooks;
 #[doc(hidden)]
 pub mod hunt;
+mod injection;
 #[doc(hidden)]
 pub mod margins;
 mod moments;
-mod play;
+mod observations;
+mod ports;
 mod protocol;
 mod report;
-mod schedule;
+mod run;
+mod scheduler;
 mod settings;
 mod shop;
+mod shop_client;
 mod simulated;
-mod stage;
-mod strike;
+mod store;
 mod supervised;
 mod text;
-mod till;
 mod time;
 mod trouble;
 mod wiring;
@@ -89,9 +87,9 @@ pub use self::doubts::Doubt;
 pub use self::error::TrialError;
 use self::hooks::Hooks;
 pub use self::hooks::Verification;
+pub use self::injection::Inconclusive;
 pub use self::report::{Repeats, TrialReport, json, page};
 pub use self::settings::Settings;
-pub use self::strike::Inconclusive;
 pub use self::text::closing;
 #[doc(hidden)]
 pub use self::text::{complaint, replayed, text};
@@ -144,7 +142,7 @@ pub struct Trial {
     pub doubts: Vec<Doubt>,
     /// The result of [`Settings::verify`].
     pub verification: Option<Verification>,
-    /// What the user should know besides the verdict.
+    /// Remarks for the user besides the verdict.
     pub warnings: Vec<String>,
     /// The clock on which the copies ran.
     pub time: Time,
@@ -152,7 +150,7 @@ pub struct Trial {
     pub time_reason: Option<String>,
     /// Whether a second run in virtual time had the same digest. `None` without such a run.
     replays: Option<bool>,
-    /// What has kept a run in virtual time from being repeatable.
+    /// The reasons why a run in virtual time may not repeat.
     unrepeatable: Vec<String>,
     /// The most CPU time that a hold took in virtual time.
     computed: Duration,
@@ -164,13 +162,13 @@ pub struct Trial {
     /// The form of the command that brought a copy the lock.
     form: Option<RequestForm>,
     /// A line about each fault that has begun.
-    strikes: Vec<String>,
+    injections: Vec<String>,
     /// The time that the run took on its own clock.
     length: Duration,
     /// The error with which the model has refused a command that it does not have.
     refusal: Option<String>,
     has_grants: bool,
-    has_visits: bool,
+    has_used_shop: bool,
 }
 
 impl Trial {
@@ -252,17 +250,17 @@ impl Trials {
     ///
     /// The program does not start, [`Settings::setup`] fails, or the operating system refuses something.
     pub fn run(&self, stop: &UnixStream) -> Result<Trial, TrialError> {
-        self.run_and_tell(stop, &mut |_| {})
+        self.run_with_progress(stop, &mut |_| {})
     }
 
-    /// Runs the program as [`Trials::run`] does, and tells several times a second what the run waits for.
+    /// Runs the program as [`Trials::run`] does, and reports its progress several times a second.
     #[doc(hidden)]
-    pub fn run_and_tell(
+    pub fn run_with_progress(
         &self,
         stop: &UnixStream,
-        tell: &mut dyn FnMut(&str),
+        on_progress: &mut dyn FnMut(&str),
     ) -> Result<Trial, TrialError> {
-        self.run_with(&self.settings, stop, tell)
+        self.run_with(&self.settings, stop, on_progress)
     }
 
     fn takes_real_time(&self) -> bool {
@@ -274,16 +272,16 @@ impl Trials {
         &self,
         settings: &Settings,
         stop: &UnixStream,
-        tell: &mut dyn FnMut(&str),
+        on_progress: &mut dyn FnMut(&str),
     ) -> Result<Trial, TrialError> {
         let has_clock = settings.troubles.contains(&Trouble::Clock);
         if let Some(time) = settings.time.or(has_clock.then_some(Time::Virtual)) {
-            return self.run_in(time, settings, stop, tell);
+            return self.run_in(time, settings, stop, on_progress);
         }
         let reason = match self.needs_real_time.get() {
             Some(reason) => reason,
             None => {
-                let reason = match self.run_in(Time::Virtual, settings, stop, tell) {
+                let reason = match self.run_in(Time::Virtual, settings, stop, on_progress) {
                     Ok(trial) => match trial.needs_real_time(settings) {
                         Some(reason) => reason,
                         None => return Ok(trial),
@@ -294,8 +292,9 @@ impl Trials {
                 self.needs_real_time.get_or_init(|| reason)
             }
         };
-        let mut tell = |status: &str| tell(&format!("{status}; in real time, because {reason}"));
-        let trial = self.run_in(Time::Real, settings, stop, &mut tell)?;
+        let mut on_progress =
+            |status: &str| on_progress(&format!("{status}; in real time, because {reason}"));
+        let trial = self.run_in(Time::Real, settings, stop, &mut on_progress)?;
         Ok(Trial { time_reason: Some(reason.clone()), ..trial })
     }
 
@@ -304,20 +303,20 @@ impl Trials {
         time: Time,
         settings: &Settings,
         stop: &UnixStream,
-        tell: &mut dyn FnMut(&str),
+        on_progress: &mut dyn FnMut(&str),
     ) -> Result<Trial, TrialError> {
         let hooks = Hooks { reaper: &self.reaper, stop };
         if let Some(command) = &settings.setup {
-            tell("the command of `--setup` runs");
+            on_progress("the command of `--setup` runs");
             hooks.setup(command)?;
         }
-        let (run, beliefs, mut remains) = self.play(settings, time, stop, tell)?;
+        let (run, beliefs, mut ended) = self.run_copies(settings, time, stop, on_progress)?;
         let mut verification = None;
         if let Some(command) = &settings.verify {
-            tell("the command of `--verify` runs");
+            on_progress("the command of `--verify` runs");
             verification = hooks.verify(command)?;
-            remains.end = remains.end.filter(|_| verification.is_some());
+            ended.end = ended.end.filter(|_| verification.is_some());
         }
-        Ok(conclude(settings, run, &beliefs, remains, verification))
+        Ok(conclude(settings, run, &beliefs, ended, verification))
     }
 }

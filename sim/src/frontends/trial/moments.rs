@@ -1,7 +1,7 @@
 //! Finds the moment for the next fault: a copy has the lock, and is between its read and its write.
 //!
 //! The shop shows these two steps. A program with a database of its own does not, so its earlier
-//! holds serve as a guide: how long they took, and how often the copy looked at its lock. If
+//! holds serve as a sample: how long they took, and how often the copy looked at its lock. If
 //! the user checks that database, a fault comes in several rounds, each at another point of a hold.
 
 use std::collections::{BTreeMap, VecDeque};
@@ -12,17 +12,17 @@ use super::supervised::TICK;
 use super::trouble::Trouble;
 use crate::world::SimTime;
 
-/// Without a guide, a fault begins when a copy has had the lock for this long and has not used the shop.
-const NO_VISIT: Duration = Duration::from_millis(300);
+/// Without a sample, a fault begins when a copy has had the lock for this long and has not used the shop.
+const NO_SHOP_REQUEST: Duration = Duration::from_millis(300);
 
-/// A late write waits longer, because it needs a guide more than other faults do.
+/// A late write waits longer, because it needs a sample more than other faults do.
 const NO_WRITE: Duration = Duration::from_secs(5);
 
-/// The number of earlier holds that serve as a guide.
-const GUIDES: usize = 9;
+/// The number of earlier holds that serve as a sample.
+const SAMPLES: usize = 9;
 
-/// The rounds of a fault wait for this many guides, because a busy machine can distort one.
-const FEWEST_GUIDES: usize = 3;
+/// The rounds of a fault wait for this many samples, because a busy machine can distort one.
+const FEWEST_SAMPLES: usize = 3;
 
 /// A late write follows each look at the lock, for this many looks before the end of a hold.
 pub const MOST_LOOKS: u32 = 3;
@@ -37,9 +37,9 @@ const FIRST_GRANTS: u64 = 4;
 /// A late write has the most rounds: two for each look, and one for each point.
 pub const MOST_ROUNDS: u32 = 2 * MOST_LOOKS + POINTS.len() as u32;
 
-/// Something that has happened to the lock or to the shop. The numbers are those of copies.
+/// An event of the lock or of the shop. The numbers are those of copies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Seen {
+pub enum Activity {
     Acquired(usize),
     /// It has the lock, and is about to learn that pieces are left.
     Reads(usize),
@@ -56,7 +56,7 @@ pub enum Seen {
 
 /// The event at which a fault begins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Aim {
+pub enum Trigger {
     Grant,
     Read,
     Order,
@@ -77,23 +77,23 @@ struct Hold {
     read: Option<SimTime>,
 }
 
-/// What is known about the holds so far.
+/// The holds so far.
 #[derive(Default)]
 pub struct Moments {
     /// The number of grants that pass before the first fault.
     skips: u64,
-    /// By how many hundredths of the room that it has a moment comes later.
+    /// A moment comes later by this percentage of its possible range.
     shift: u32,
     /// The shortest time between a read and its order.
     work: Option<Duration>,
     holds: BTreeMap<usize, Hold>,
     /// The length of each hold that no fault has hit, and its number of looks.
-    guides: VecDeque<(Duration, u32)>,
+    samples: VecDeque<(Duration, u32)>,
     /// The number of rounds that the current fault has had.
     round: u32,
     /// Whether the user checks a database after the run.
     has_database: bool,
-    /// A fault has begun before there was a guide.
+    /// A fault has begun before there was a sample.
     has_guessed: bool,
     pub uses_shop: bool,
     /// The usual length of a hold when the last fault began.
@@ -136,42 +136,47 @@ impl Moments {
     }
 
     /// Follows the events. Returns the copy that the fault `due` should hit now, if this is its moment.
-    pub fn see(
+    pub fn observe(
         &mut self,
-        seen: &[Seen],
+        activity: &[Activity],
         due: Option<Trouble>,
         now: SimTime,
-    ) -> Option<(usize, Aim)> {
+    ) -> Option<(usize, Trigger)> {
         let mut events = Vec::new();
-        for seen in seen {
-            events.extend(self.follow(*seen, due.is_some(), now));
+        for activity in activity {
+            events.extend(self.follow(*activity, due.is_some(), now));
         }
         let due = due?;
         let look = (self.round < self.look_rounds(due))
             .then(|| self.usual_looks() - self.round % self.looks(due));
-        let fits = |(copy, aim): &(usize, Aim)| {
+        let fits = |(copy, trigger): &(usize, Trigger)| {
             let Some(hold) = self.holds.get(copy).filter(|hold| hold.is_target) else {
                 return false;
             };
-            match (due, aim) {
-                (Trouble::MasterDiesReplicaBehind, _) => *aim == Aim::Grant,
-                (_, Aim::Order) => true,
-                (Trouble::LateWrite, Aim::Look) => {
+            match (due, trigger) {
+                (Trouble::MasterDiesReplicaBehind, _) => *trigger == Trigger::Grant,
+                (_, Trigger::Order) => true,
+                (Trouble::LateWrite, Trigger::Look) => {
                     hold.is_open && !self.uses_shop && Some(hold.looks) == look
                 }
                 (Trouble::LateWrite, _) => false,
-                _ => hold.is_open && *aim == Aim::Read && self.after_read(due).is_none(),
+                _ => hold.is_open && *trigger == Trigger::Read && self.after_read(due).is_none(),
             }
         };
-        let aim = if self.uses_shop { Aim::Read } else { Aim::Time };
+        let trigger = if self.uses_shop { Trigger::Read } else { Trigger::Time };
         let timed =
-            || self.next_time(due).filter(|(at, _)| *at <= now).map(|(_, copy)| (copy, aim));
+            || self.next_time(due).filter(|(at, _)| *at <= now).map(|(_, copy)| (copy, trigger));
         events.into_iter().find(fits).or_else(timed)
     }
 
-    fn follow(&mut self, seen: Seen, is_due: bool, now: SimTime) -> Option<(usize, Aim)> {
-        match seen {
-            Seen::Acquired(copy) => {
+    fn follow(
+        &mut self,
+        activity: Activity,
+        is_due: bool,
+        now: SimTime,
+    ) -> Option<(usize, Trigger)> {
+        match activity {
+            Activity::Acquired(copy) => {
                 let is_target = is_due && self.skips == 0;
                 self.skips = self.skips.saturating_sub(1);
                 self.holds.insert(
@@ -185,37 +190,40 @@ impl Moments {
                         read: None,
                     },
                 );
-                Some((copy, Aim::Grant))
+                Some((copy, Trigger::Grant))
             }
-            Seen::Reads(copy) | Seen::Orders(copy) => {
+            Activity::Reads(copy) | Activity::Orders(copy) => {
                 self.uses_shop = true;
                 if let Some(hold) = self.holds.get_mut(&copy) {
                     let read = std::mem::replace(
                         &mut hold.read,
-                        (seen == Seen::Reads(copy)).then_some(now),
+                        (activity == Activity::Reads(copy)).then_some(now),
                     );
-                    let work = read.filter(|_| seen == Seen::Orders(copy) && !hold.is_hit);
+                    let work = read.filter(|_| activity == Activity::Orders(copy) && !hold.is_hit);
                     self.work = work
                         .map(|read| now.saturating_since(read))
                         .into_iter()
                         .chain(self.work)
                         .min();
                 }
-                Some((copy, if seen == Seen::Reads(copy) { Aim::Read } else { Aim::Order }))
+                Some((
+                    copy,
+                    if activity == Activity::Reads(copy) { Trigger::Read } else { Trigger::Order },
+                ))
             }
-            Seen::Looks(copy) => {
+            Activity::Looks(copy) => {
                 self.holds.get_mut(&copy)?.looks += 1;
-                Some((copy, Aim::Look))
+                Some((copy, Trigger::Look))
             }
-            Seen::Left(copy) => {
+            Activity::Left(copy) => {
                 let hold = self.holds.get_mut(&copy)?;
                 if std::mem::take(&mut hold.is_open) && !hold.is_hit {
-                    self.guides.push_front((now.saturating_since(hold.since), hold.looks));
-                    self.guides.truncate(GUIDES);
+                    self.samples.push_front((now.saturating_since(hold.since), hold.looks));
+                    self.samples.truncate(SAMPLES);
                 }
                 None
             }
-            Seen::Ordered(_) | Seen::Expired => None,
+            Activity::Ordered(_) | Activity::Expired => None,
         }
     }
 
@@ -229,7 +237,7 @@ impl Moments {
         let after = match (due, self.usual_length()) {
             (Trouble::MasterDiesReplicaBehind, _) => return None,
             _ if self.round < self.look_rounds(due) => return None,
-            (_, Some(_)) if self.tries_points(due) && self.guides.len() < FEWEST_GUIDES => {
+            (_, Some(_)) if self.tries_points(due) && self.samples.len() < FEWEST_SAMPLES => {
                 return None;
             }
             (_, Some(length)) if self.tries_points(due) => {
@@ -239,10 +247,10 @@ impl Moments {
                     100 * POINTS[point % POINTS.len()] + (self.shift + 50) % 100 * 18 / 10 - 90;
                 length * thousandths / 1_000
             }
-            // A fault in each hold would leave no guide.
+            // A fault in each hold would leave no sample.
             (_, None) if self.tries_points(due) && self.has_guessed => return None,
             (Trouble::LateWrite, length) => length.map_or(NO_WRITE, |length| length * 3 / 4),
-            (_, length) => length.map_or(NO_VISIT, |length| length / 2),
+            (_, length) => length.map_or(NO_SHOP_REQUEST, |length| length / 2),
         };
         targets.map(|(copy, hold)| (hold.since + after, *copy)).min()
     }
@@ -261,31 +269,31 @@ impl Moments {
         &self,
         due: Trouble,
         copy: usize,
-        aim: Aim,
+        trigger: Trigger,
         now: SimTime,
     ) -> Option<Duration> {
         if due != Trouble::LateWrite || !self.tries_points(due) {
             return None;
         }
         let held = now.saturating_since(self.holds.get(&copy)?.since);
-        match aim {
+        match trigger {
             // At the same point of its hold, the next holder is in the same step.
-            Aim::Time => Some(held),
-            Aim::Look if self.round >= self.looks(due) => Some(held / 2),
+            Trigger::Time => Some(held),
+            Trigger::Look if self.round >= self.looks(due) => Some(held / 2),
             _ => None,
         }
     }
 
     /// A round of a fault is over. Returns whether the fault has another one.
-    pub fn has_next_round(&mut self, trouble: Trouble, aim: Aim) -> bool {
+    pub fn has_next_round(&mut self, trouble: Trouble, trigger: Trigger) -> bool {
         let points = if self.tries_points(trouble) { POINTS.len() as u32 } else { 0 };
         if points > 0 && self.length_at_fault.is_none() {
-            // Without a guide, the fault began at an unknown point.
+            // Without a sample, the fault began at an unknown point.
             return true;
         }
         self.round += 1;
-        let has_next =
-            (points > 0 || aim == Aim::Look) && self.round < self.look_rounds(trouble) + points;
+        let has_next = (points > 0 || trigger == Trigger::Look)
+            && self.round < self.look_rounds(trouble) + points;
         if !has_next {
             self.round = 0;
         }
@@ -293,11 +301,11 @@ impl Moments {
     }
 
     pub fn usual_length(&self) -> Option<Duration> {
-        lower_median(self.guides.iter().map(|(length, _)| *length).collect())
+        lower_median(self.samples.iter().map(|(length, _)| *length).collect())
     }
 
     fn usual_looks(&self) -> u32 {
-        lower_median(self.guides.iter().map(|(_, looks)| *looks).collect()).unwrap_or(0)
+        lower_median(self.samples.iter().map(|(_, looks)| *looks).collect()).unwrap_or(0)
     }
 }
 
@@ -309,21 +317,21 @@ fn lower_median<T: Ord + Copy>(mut values: Vec<T>) -> Option<T> {
 
 #[cfg(test)]
 mod tests {
-    use super::Seen::{Acquired, Left, Looks, Orders, Reads};
+    use super::Activity::{Acquired, Left, Looks, Orders, Reads};
     use super::*;
 
     /// Returns the first moment for a fault, with its time. Each event has a time in milliseconds.
     fn first(
         moments: &mut Moments,
         due: Trouble,
-        events: &[(u64, Seen)],
-    ) -> Option<(u64, usize, Aim)> {
+        events: &[(u64, Activity)],
+    ) -> Option<(u64, usize, Trigger)> {
         (0..1_000).find_map(|ms| {
-            let seen: Vec<Seen> =
+            let activity: Vec<Activity> =
                 events.iter().filter(|(at, _)| *at == ms).map(|(_, it)| *it).collect();
-            let (copy, aim) =
-                moments.see(&seen, Some(due), SimTime::after(Duration::from_millis(ms)))?;
-            Some((ms, copy, aim))
+            let (copy, trigger) =
+                moments.observe(&activity, Some(due), SimTime::after(Duration::from_millis(ms)))?;
+            Some((ms, copy, trigger))
         })
     }
 
@@ -332,11 +340,11 @@ mod tests {
         let events = [(0, Acquired(1)), (5, Reads(1)), (7, Looks(1)), (400, Orders(1))];
         assert_eq!(
             first(&mut Moments::new(0, false), Trouble::Pause, &events),
-            Some((5, 1, Aim::Read))
+            Some((5, 1, Trigger::Read))
         );
         assert_eq!(
             first(&mut Moments::new(0, false), Trouble::LateWrite, &events),
-            Some((400, 1, Aim::Order))
+            Some((400, 1, Trigger::Order))
         );
         assert_eq!(
             first(&mut Moments::new(1, false), Trouble::Pause, &events),
@@ -364,11 +372,11 @@ mod tests {
         let events = [(0, Acquired(0)), (200, Left(0)), (300, Acquired(1))];
         assert_eq!(
             first(&mut Moments::new(0, false), Trouble::Pause, &events),
-            Some((400, 1, Aim::Time))
+            Some((400, 1, Trigger::Time))
         );
         assert_eq!(
             first(&mut Moments::new(0, false), Trouble::LateWrite, &events),
-            Some((450, 1, Aim::Time))
+            Some((450, 1, Trigger::Time))
         );
     }
 
@@ -384,14 +392,14 @@ mod tests {
         };
         let mut moments = Moments::new(0, false);
         let events = [hold(0, 0), hold(100, 1)].concat();
-        assert_eq!(first(&mut moments, Trouble::LateWrite, &events), Some((120, 1, Aim::Look)));
+        assert_eq!(first(&mut moments, Trouble::LateWrite, &events), Some((120, 1, Trigger::Look)));
         moments.hit(1);
-        assert!(moments.has_next_round(Trouble::LateWrite, Aim::Look));
+        assert!(moments.has_next_round(Trouble::LateWrite, Trigger::Look));
         assert_eq!(
             first(&mut moments, Trouble::LateWrite, &hold(200, 0)),
-            Some((210, 0, Aim::Look))
+            Some((210, 0, Trigger::Look))
         );
-        assert!(!moments.has_next_round(Trouble::LateWrite, Aim::Look));
+        assert!(!moments.has_next_round(Trouble::LateWrite, Trigger::Look));
     }
 
     #[test]
@@ -403,9 +411,9 @@ mod tests {
         }
         for point in [100, 20, 180, 60, 140] {
             let moment = first(&mut moments, Trouble::Crash, &[(0, Acquired(1))]);
-            assert_eq!(moment, Some((point, 1, Aim::Time)));
+            assert_eq!(moment, Some((point, 1, Trigger::Time)));
             moments.hit(1);
-            assert_eq!(moments.has_next_round(Trouble::Crash, Aim::Time), point != 140);
+            assert_eq!(moments.has_next_round(Trouble::Crash, Trigger::Time), point != 140);
         }
     }
 }

@@ -5,10 +5,10 @@ use super::copies::{readable, without_colours};
 
 const NAME: &str = "fencepost";
 
-/// What can stand between the words: blanks, and the quotes of JSON, escaped or not.
+/// The characters that can stand between the words: blanks, and the quotes of JSON, escaped or not.
 const FILLERS: [char; 5] = [' ', '\t', '"', '\'', '\\'];
 
-/// What a program believes from now on.
+/// The state of the lock, as a program reports it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Belief {
     /// It has the lock.

@@ -34,7 +34,7 @@ pub struct TrialReport<'a> {
     pub run: RunReport<'a>,
     /// How bad the result is.
     pub level: Level,
-    /// What the user should know besides the verdict.
+    /// Remarks for the user besides the verdict.
     pub warnings: &'a [String],
     /// The reasons why the run could not have shown every failure.
     pub doubts: &'a [Doubt],

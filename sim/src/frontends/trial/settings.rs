@@ -6,7 +6,7 @@ use std::time::Duration;
 use fencepost_faults::Action;
 
 use super::copies::readable;
-use super::schedule::Schedule;
+use super::fixed_faults::FixedFaults;
 use super::time::Time;
 use super::trouble::Trouble;
 use crate::check::parts::fault;
@@ -53,7 +53,7 @@ pub struct Settings {
     /// `None` takes virtual time, and real time where that cannot judge the program.
     pub time: Option<Time>,
     /// Faults at fixed times, in place of the troubles.
-    pub(super) schedule: Option<Schedule>,
+    pub(super) fixed_faults: Option<FixedFaults>,
 }
 
 impl Settings {
@@ -78,7 +78,7 @@ impl Settings {
             setup: None,
             verify: None,
             time: None,
-            schedule: None,
+            fixed_faults: None,
         }
     }
 
@@ -92,8 +92,8 @@ impl Settings {
     #[doc(hidden)]
     pub fn pause(&mut self, copy: &str, at: SimTime, length: Duration) {
         let pause = fault(at.elapsed(), Some(length), Action::Pause { node: copy.to_owned() });
-        self.schedule =
-            Some(Schedule { faults: vec![pause], over: at + length, until: at + 2 * length });
+        self.fixed_faults =
+            Some(FixedFaults { faults: vec![pause], over: at + length, until: at + 2 * length });
     }
 
     /// The scenario of which this trial is a run, without its lock.

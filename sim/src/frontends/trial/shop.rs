@@ -10,7 +10,7 @@ use std::rc::Rc;
 
 use fencepost_models::shop::{ShopReply, ShopRequest};
 
-use super::doors;
+use super::ports;
 
 /// A copy may have this many connections at the same time. Its oldest one makes room.
 const MOST_CONNECTIONS: usize = 64;
@@ -26,7 +26,7 @@ const CONFLICT: &str = "409 Conflict";
 type Answer = (&'static str, String);
 
 /// A request of a copy, with the place for the answer.
-pub struct Visit {
+pub struct HttpRequest {
     pub copy: usize,
     pub request: ShopRequest,
     /// `None` when the copy has its answer.
@@ -37,12 +37,12 @@ pub struct Visit {
 /// The shop of one run.
 pub struct Shop {
     /// One for each copy.
-    counters: Vec<Counter>,
+    endpoints: Vec<Endpoint>,
     /// The copies that have been accepted or sent something.
     answered: Rc<RefCell<BTreeSet<usize>>>,
 }
 
-struct Counter {
+struct Endpoint {
     listener: TcpListener,
     connections: VecDeque<Connection>,
 }
@@ -59,20 +59,20 @@ impl Shop {
     /// Opens an address for each copy.
     pub fn open(copies: usize) -> io::Result<Self> {
         let open = |_| {
-            let listener = TcpListener::bind(doors::ANY)?;
+            let listener = TcpListener::bind(ports::ANY)?;
             listener.set_nonblocking(true)?;
-            Ok(Counter { listener, connections: VecDeque::new() })
+            Ok(Endpoint { listener, connections: VecDeque::new() })
         };
-        let counters = (0..copies).map(open).collect::<io::Result<_>>()?;
-        Ok(Self { counters, answered: Rc::default() })
+        let endpoints = (0..copies).map(open).collect::<io::Result<_>>()?;
+        Ok(Self { endpoints, answered: Rc::default() })
     }
 
     pub fn address(&self, copy: usize) -> io::Result<SocketAddr> {
-        self.counters[copy].listener.local_addr()
+        self.endpoints[copy].listener.local_addr()
     }
 
     pub fn listeners(&self) -> impl Iterator<Item = &TcpListener> {
-        self.counters.iter().map(|counter| &counter.listener)
+        self.endpoints.iter().map(|endpoint| &endpoint.listener)
     }
 
     /// Returns the copies that have been accepted or sent something since the last call.
@@ -80,10 +80,13 @@ impl Shop {
         self.answered.take()
     }
 
-    /// Returns the visits since the last look. `watch` gets each new connection.
-    pub fn visits(&mut self, watch: &mut dyn FnMut(&TcpStream) -> io::Result<()>) -> Vec<Visit> {
-        let mut visits = Vec::new();
-        for (copy, Counter { listener, connections }) in self.counters.iter_mut().enumerate() {
+    /// Returns the requests since the last look. `watch` gets each new connection.
+    pub fn requests(
+        &mut self,
+        watch: &mut dyn FnMut(&TcpStream) -> io::Result<()>,
+    ) -> Vec<HttpRequest> {
+        let mut requests = Vec::new();
+        for (copy, Endpoint { listener, connections }) in self.endpoints.iter_mut().enumerate() {
             while let Ok((stream, _)) = listener.accept() {
                 self.answered.borrow_mut().insert(copy);
                 let prepared = stream.set_nonblocking(true).and_then(|()| stream.set_nodelay(true));
@@ -98,7 +101,7 @@ impl Shop {
                     Some(Ok(request)) => {
                         let (stream, answered) =
                             (Some(connection.stream.clone()), self.answered.clone());
-                        visits.push(Visit { copy, request, stream, answered });
+                        requests.push(HttpRequest { copy, request, stream, answered });
                     }
                     Some(Err((status, problem))) => {
                         send(&connection.stream, &(status, problem + "\n"));
@@ -110,7 +113,7 @@ impl Shop {
             });
             connections.drain(..connections.len().saturating_sub(MOST_CONNECTIONS));
         }
-        visits
+        requests
     }
 }
 
@@ -147,7 +150,7 @@ impl Connection {
     }
 }
 
-impl Visit {
+impl HttpRequest {
     /// Answers the copy. `None` says that the store has not answered.
     pub fn answer(&mut self, reply: Option<ShopReply>) {
         if let Some(stream) = self.stream.take() {
@@ -157,7 +160,7 @@ impl Visit {
     }
 }
 
-impl Drop for Visit {
+impl Drop for HttpRequest {
     fn drop(&mut self) {
         self.answer(None);
     }
@@ -220,15 +223,15 @@ mod tests {
     use super::*;
 
     /// Sends the parts of a request, and lets the shop look after each.
-    fn ask(shop: &mut Shop, parts: &[&str]) -> (TcpStream, Vec<Visit>) {
+    fn ask(shop: &mut Shop, parts: &[&str]) -> (TcpStream, Vec<HttpRequest>) {
         let mut stream = TcpStream::connect(shop.address(0).unwrap()).unwrap();
         stream.set_nodelay(true).unwrap();
-        let mut visits = Vec::new();
+        let mut requests = Vec::new();
         for part in parts {
             stream.write_all(part.as_bytes()).unwrap();
-            visits.extend(shop.visits(&mut |_| Ok(())));
+            requests.extend(shop.requests(&mut |_| Ok(())));
         }
-        (stream, visits)
+        (stream, requests)
     }
 
     fn body(mut stream: TcpStream) -> String {
@@ -240,21 +243,21 @@ mod tests {
     #[test]
     fn each_request_gets_one_answer_however_it_arrives() {
         let mut shop = Shop::open(1).unwrap();
-        let (stream, mut visits) =
+        let (stream, mut requests) =
             ask(&mut shop, &["GET /stock?token=7 HT", "TP/1.1\r\nHost: shop\r\n", "\r\n"]);
-        assert_eq!(visits.len(), 1);
-        assert_eq!(visits[0].request, ShopRequest::Read { token: Some(7) });
-        visits[0].answer(Some(ShopReply::Stock { stock: 10 }));
+        assert_eq!(requests.len(), 1);
+        assert_eq!(requests[0].request, ShopRequest::Read { token: Some(7) });
+        requests[0].answer(Some(ShopReply::Stock { stock: 10 }));
         assert_eq!(body(stream), "10", "a number without a newline");
         assert_eq!(shop.take_answered(), [0].into());
 
         let order = ["POST /order?left=9 HTTP/1.1\r\nContent-Length: 2\r\n\r\n", "{}"];
-        let (stream, visits) = ask(&mut shop, &order);
-        assert_eq!(visits.len(), 1);
-        drop(visits);
+        let (stream, requests) = ask(&mut shop, &order);
+        assert_eq!(requests.len(), 1);
+        drop(requests);
         assert_eq!(body(stream), "the shop does not answer\n");
 
-        let (stream, visits) = ask(&mut shop, &["*1\r\n$4\r\nPING\r\n"]);
-        assert!(visits.is_empty() && body(stream).starts_with("this is no HTTP/1.1 request"));
+        let (stream, requests) = ask(&mut shop, &["*1\r\n$4\r\nPING\r\n"]);
+        assert!(requests.is_empty() && body(stream).starts_with("this is no HTTP/1.1 request"));
     }
 }

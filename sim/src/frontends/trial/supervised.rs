@@ -86,7 +86,7 @@ impl Supervised {
         ran.map_err(|error| explained(error, names))
     }
 
-    /// Returns what has made the run unrepeatable.
+    /// Returns the reasons why the run may not repeat.
     pub fn unrepeatable(&self) -> Vec<String> {
         self.shared.borrow().supervisor.unrepeatable()
     }

@@ -194,11 +194,11 @@ fn measures<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Resul
         unjudged.map(|one| format!("{}: {}", one.kind, one.reason)).collect();
     let (books, holders, waits) = parts::measures(&trial.outcome);
     list(painter, "unjudged", &unjudged)?;
-    list(painter, "books", trial.has_visits.then_some(books).as_slice())?;
+    list(painter, "books", trial.has_used_shop.then_some(books).as_slice())?;
     list(painter, "holders", &[holders])?;
     list(painter, "waits", &waits)?;
-    list(painter, "faults", trial.strikes.is_empty().then(|| "none".to_owned()).as_slice())?;
-    list(painter, "faults", &trial.strikes)
+    list(painter, "faults", trial.injections.is_empty().then(|| "none".to_owned()).as_slice())?;
+    list(painter, "faults", &trial.injections)
 }
 
 fn remarks<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result {

@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use super::{Settings, TrialError, Trials, is_stopped};
 
-/// What all runs of a search have in common.
+/// The common settings of all runs of a search.
 pub struct Workers<'w> {
     pub settings: &'w Settings,
     /// The path of the program `fencepost`.
@@ -15,8 +15,7 @@ pub struct Workers<'w> {
     /// The number of runs at the same time.
     pub jobs: NonZeroUsize,
     pub stop: &'w UnixStream,
-    /// Gets the progress.
-    pub tell: &'w (dyn Fn(&str) + Sync),
+    pub on_progress: &'w (dyn Fn(&str) + Sync),
 }
 
 type Work<'w, R> = &'w (dyn Fn(&Trials, usize) -> Result<R, TrialError> + Sync);

@@ -65,7 +65,7 @@ impl Search<'_> {
             fencepost: self.fencepost,
             jobs: self.arguments.jobs.unwrap_or(cores),
             stop: self.stop,
-            tell: &|status| line.set_message(status.to_owned()),
+            on_progress: &|status| line.set_message(status.to_owned()),
         });
         line.finish_and_clear();
         Ok(result)

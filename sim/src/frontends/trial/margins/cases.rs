@@ -5,7 +5,7 @@ use std::time::Duration;
 use fencepost_faults::{Action, Fault, Groups};
 use fencepost_models::note::Note;
 
-use super::probe::{Probe, Runs, Shot};
+use super::probe::{Experiment, Probe, Runs};
 use super::sizes::{Step, unrepeated};
 use crate::check::parts::{
     CaseName, RESTARTS, SizedFault, about, death, fault, longest_restart, millis, result,
@@ -14,7 +14,7 @@ use crate::check::{Assumed, Case};
 use crate::judge::{self, HoldEnd, Level};
 use crate::scenario::Backend;
 use crate::trial::bounds::RECOVERY;
-use crate::trial::director::Targets;
+use crate::trial::scheduler::Targets;
 use crate::trial::supervised::TICK;
 use crate::trial::{Trial, TrialError, Trouble};
 use crate::world::SimTime;
@@ -32,7 +32,7 @@ struct Variant {
     back: Duration,
     /// When the case is over.
     over: Duration,
-    /// What tells this variant from the others of its case. It may be empty.
+    /// The difference from the other variants of its case. It may be empty.
     detail: String,
 }
 
@@ -57,18 +57,18 @@ pub fn case(
     assumed: &Assumed,
 ) -> Result<Option<Case>, TrialError> {
     let mut case = Case::new(name, probe.hold);
-    let directed = match name {
+    let scheduled = match name {
         CaseName::PlannedFailover => Some(Trouble::Failover),
         CaseName::MasterDies => Some(Trouble::MasterDies),
         CaseName::ReplicaBehind => Some(Trouble::MasterDiesReplicaBehind),
         _ => None,
     };
     let mut why = None;
-    if let Some(trouble) = directed {
+    if let Some(trouble) = scheduled {
         if !trouble.fits(runs.backend()) {
             return Ok(None);
         }
-        let trial = probe.directed(
+        let trial = probe.scheduled(
             runs,
             trouble,
             if trouble == Trouble::Failover { probe.stock_for(FAILOVER) } else { 0 },
@@ -82,7 +82,7 @@ pub fn case(
         let has_two_masters = matches!(name, CaseName::MasterCutOff | CaseName::PlannedFailover);
         let stock = if has_two_masters { probe.stock_for(*over - probe.granted) } else { 0 };
         let Some(trial) =
-            probe.run(runs, Shot { faults: faults.clone(), over: *over, patience, stock })?
+            probe.run(runs, Experiment { faults: faults.clone(), over: *over, patience, stock })?
         else {
             why = Some(unrepeated().cause);
             continue;
@@ -93,7 +93,7 @@ pub fn case(
         }
         why = why.or_else(|| lack_of_work(&trial, SimTime::after(*back)));
     }
-    Ok((directed.is_some() || !variants.is_empty()).then(|| case.not_judged(why)))
+    Ok((scheduled.is_some() || !variants.is_empty()).then(|| case.not_judged(why)))
 }
 
 /// Says why no copy has worked with the lock from this time on, if none has.

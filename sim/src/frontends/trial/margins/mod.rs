@@ -164,11 +164,11 @@ fn under_faults(
     workers.each(trials, SizedFault::ALL.len() + names.len(), &|trials, task| {
         let runs = Runs { workers, trials };
         if let Some(fault) = SizedFault::ALL.get(task) {
-            (workers.tell)(&format!("the margin `{}`", fault.as_str()));
+            (workers.on_progress)(&format!("the margin `{}`", fault.as_str()));
             return sizes::margin(&runs, probe, *fault, assumed.limit(*fault));
         }
         let name = names[task - SizedFault::ALL.len()];
-        (workers.tell)(&format!("the case `{}`", name.as_str()));
+        (workers.on_progress)(&format!("the case `{}`", name.as_str()));
         let case = cases::case(&runs, probe, name, assumed)?;
         let kinds = case.iter().flat_map(|case| case.kinds.clone()).collect();
         Ok(Part { case, kinds, ..Part::default() })
@@ -250,7 +250,7 @@ impl Margins {
                 format!("A copy computes for {} under the lock. That takes no virtual time, so its real margins are smaller by as much.", words::seconds(calm.computed)),
             ),
             (
-                calm.verification.is_some() && !calm.has_visits,
+                calm.verification.is_some() && !calm.has_used_shop,
                 "fencepost does not see your database, so the faults came at five points of the hold, at its end and after its last commands. They can miss a step that takes less than a fifth of the hold.".to_owned(),
             ),
             (

@@ -12,9 +12,9 @@ use crate::check::parts::fault;
 use crate::judge::{self, Hold, HoldEnd, ViolationKind};
 use crate::scenario::Backend;
 use crate::trial::bounds::Expiry;
-use crate::trial::director::Targets;
+use crate::trial::fixed_faults::FixedFaults;
 use crate::trial::moments::{MOST_LOOKS, POINTS};
-use crate::trial::schedule::Schedule;
+use crate::trial::scheduler::Targets;
 use crate::trial::supervised::{TICK, at_tick};
 use crate::trial::{End, Settings, Time, Trial, TrialError, Trials, Trouble, Workers};
 use crate::world::SimTime;
@@ -30,12 +30,12 @@ const MOST_STOCK: u64 = 500;
 const LAST_HOLDS: usize = 1;
 
 /// A fault that follows the program's events may hit the fourth hold, and two more holds show its effect.
-const HOLDS_OF_DIRECTED: u32 = 6;
+const HOLDS_OF_SCHEDULED: u32 = 6;
 
 /// A shorter silence between a holder's commands is no period of renewals.
 const SHORTEST_PERIOD: Duration = Duration::from_millis(20);
 
-/// The means to run the program on one thread.
+/// Runs the program on one thread.
 pub struct Runs<'r> {
     pub workers: &'r Workers<'r>,
     pub trials: &'r Trials,
@@ -75,7 +75,7 @@ pub struct Probe {
 }
 
 /// A run with faults at fixed times.
-pub struct Shot {
+pub struct Experiment {
     pub faults: Vec<Fault>,
     /// When the faults have had their effect, and how long the run may go on then.
     pub over: Duration,
@@ -89,8 +89,8 @@ impl Probe {
     pub fn new(runs: &Runs<'_>, calm: &Trial) -> Result<Option<Self>, TrialError> {
         // The calm run may have ended within its first hold.
         let until = SimTime::after(LONGEST_PROBE);
-        let schedule = Schedule { faults: Vec::new(), over: SimTime::ZERO, until };
-        let first = runs.run(|it| it.schedule = Some(schedule))?;
+        let fixed_faults = FixedFaults { faults: Vec::new(), over: SimTime::ZERO, until };
+        let first = runs.run(|it| it.fixed_faults = Some(fixed_faults))?;
         let (early, all) =
             (judge::holds(&first.outcome.run.history), judge::holds(&calm.outcome.run.history));
         // The copies need work for the time after the fault.
@@ -117,7 +117,7 @@ impl Probe {
         let rivals: Vec<String> = copies.iter().filter(|name| **name != holder).cloned().collect();
         let targets = Targets::of(runs.backend(), &copies);
         let sent = |from: &[String], to: &[String], is_it: fn(&Message) -> bool| -> Vec<Duration> {
-            let times = sendings(history, from, to, is_it).filter(|at| *at <= hold.until);
+            let times = send_times(history, from, to, is_it).filter(|at| *at <= hold.until);
             times.map(SimTime::elapsed).collect()
         };
         let (own, granted) = (std::slice::from_ref(&holder), hold.from.elapsed());
@@ -151,7 +151,7 @@ impl Probe {
     }
 
     /// Runs a fault that follows the program's events, as `fencepost try --faults` does.
-    pub fn directed(
+    pub fn scheduled(
         &self,
         runs: &Runs<'_>,
         trouble: Trouble,
@@ -160,22 +160,28 @@ impl Probe {
         runs.run(|it| {
             (it.troubles, it.stock) = (vec![trouble], it.stock.max(stock));
             if it.limit_follows_lease {
-                it.limit += self.hold * HOLDS_OF_DIRECTED;
+                it.limit += self.hold * HOLDS_OF_SCHEDULED;
             }
         })
     }
 
-    /// Runs a shot. `None` if the run has not repeated the probe up to the first fault, or has ended too early.
-    pub fn run(&self, runs: &Runs<'_>, shot: Shot) -> Result<Option<Trial>, TrialError> {
-        let starts = shot.faults.iter().filter_map(|fault| match fault.start {
+    /// Runs an experiment. `None` if the run has not repeated the probe up to the first fault, or has ended too early.
+    pub fn run(
+        &self,
+        runs: &Runs<'_>,
+        experiment: Experiment,
+    ) -> Result<Option<Trial>, TrialError> {
+        let starts = experiment.faults.iter().filter_map(|fault| match fault.start {
             Start::At(at) => Some(SimTime::after(at)),
             _ => None,
         });
         let first = starts.min().unwrap_or(SimTime::ZERO);
-        let over = SimTime::after(shot.over);
-        let schedule = Schedule { faults: shot.faults, over, until: over + shot.patience };
-        let trial =
-            runs.run(|it| (it.schedule, it.stock) = (Some(schedule), it.stock.max(shot.stock)))?;
+        let over = SimTime::after(experiment.over);
+        let fixed_faults =
+            FixedFaults { faults: experiment.faults, over, until: over + experiment.patience };
+        let trial = runs.run(|it| {
+            (it.fixed_faults, it.stock) = (Some(fixed_faults), it.stock.max(experiment.stock))
+        })?;
         let times = trial.outcome.run.history.records().iter().map(|record| record.at);
         let is_same = times.take_while(|at| *at < first).eq(self
             .records
@@ -194,10 +200,12 @@ impl Probe {
         holds.retain(|hold| hold.from.elapsed() >= self.granted);
         let arrival = holds.iter().find(|hold| history.name(hold.node) == self.holder)?.from;
         let taken = holds.first()?.from;
-        let mut commands =
-            sendings(history, std::slice::from_ref(&self.holder), &self.targets.with_data, |_| {
-                true
-            });
+        let mut commands = send_times(
+            history,
+            std::slice::from_ref(&self.holder),
+            &self.targets.with_data,
+            |_| true,
+        );
         let has_asked_again = commands.any(|at| taken < at && at < arrival);
         (taken < arrival && (trial.is_exposed || !has_asked_again)).then_some((taken, arrival))
     }
@@ -290,12 +298,12 @@ impl Probe {
     }
 }
 
-/// Of times that differ by little, the first one counts.
+/// Returns the longest period. The first one wins if the lengths differ by little.
 fn longest(times: impl Iterator<Item = (Duration, Duration)>) -> Option<(Duration, Duration)> {
     times.min_by_key(|(from, until)| Reverse((*until - *from).as_millis() / 10))
 }
 
-fn sendings<'h>(
+fn send_times<'h>(
     history: &'h History,
     from: &'h [String],
     to: &'h [String],

@@ -6,7 +6,7 @@ use std::time::Duration;
 use fencepost_faults::{Action, Fault};
 
 use super::Part;
-use super::probe::{Probe, Runs, Shot};
+use super::probe::{Experiment, Probe, Runs};
 use crate::check::Margin;
 use crate::check::parts::{Goal, SizedFault, about, fault, millis, narrow, tolerance};
 use crate::judge::{Level, ViolationKind};
@@ -147,7 +147,7 @@ impl Search<'_> {
     /// A token on the writes alone stops every late write but the one between the next holder's read and its write. A search
     /// by size would step over that moment.
     fn between_read_and_write(&mut self) -> Result<(), TrialError> {
-        let trial = self.probe.directed(self.runs, Trouble::LateWrite, 0)?;
+        let trial = self.probe.scheduled(self.runs, Trouble::LateWrite, 0)?;
         let lengths = trial.outcome.plan.iter().filter_map(|fault| fault.length);
         match lengths.min() {
             Some(size) if !trial.outcome.verdict.violations.is_empty() => {
@@ -234,7 +234,9 @@ impl Search<'_> {
 
     fn run(&mut self, attempt: Attempt, size: Duration) -> Result<Option<Tried>, TrialError> {
         let probe = self.probe;
-        let Some(trial) = probe.run(self.runs, self.shot(attempt, size))? else { return Ok(None) };
+        let Some(trial) = probe.run(self.runs, self.experiment(attempt, size))? else {
+            return Ok(None);
+        };
         let mut tried = Tried::of(size, &trial);
         let is_grant_late = matches!(attempt, Attempt::CutGrant) && tried.kinds.is_empty();
         let Some((taken, arrival)) = probe.overtaken(&trial).filter(|_| is_grant_late) else {
@@ -244,17 +246,19 @@ impl Search<'_> {
         // Another copy has to be at work when the grant arrives. That takes a long run, but TCP sends it at few times.
         if !self.late_grants.contains_key(&arrival) {
             let late = arrival.saturating_since(taken);
-            let shot = Shot { stock: probe.stock_for(late), ..self.shot(attempt, size) };
+            let experiment =
+                Experiment { stock: probe.stock_for(late), ..self.experiment(attempt, size) };
             // A hold and the way to the next one take at most four times as long as the hold.
-            let is_hopeless = late > probe.hold * u32::try_from(shot.stock).unwrap_or(u32::MAX) * 4;
-            let longer = if is_hopeless { None } else { probe.run(self.runs, shot)? };
+            let is_hopeless =
+                late > probe.hold * u32::try_from(experiment.stock).unwrap_or(u32::MAX) * 4;
+            let longer = if is_hopeless { None } else { probe.run(self.runs, experiment)? };
             tried.kinds.extend(longer.into_iter().flat_map(|trial| Tried::of(size, &trial).kinds));
             self.late_grants.insert(arrival, tried);
         }
         Ok(self.late_grants.get(&arrival).map(|known| Tried { size, ..known.clone() }))
     }
 
-    fn shot(&self, attempt: Attempt, size: Duration) -> Shot {
+    fn experiment(&self, attempt: Attempt, size: Duration) -> Experiment {
         let probe = self.probe;
         let end = probe.granted + probe.hold;
         let (faults, over) = match attempt {
@@ -277,7 +281,7 @@ impl Search<'_> {
                 (faults, end + stop)
             }
         };
-        Shot { faults, over, patience: 2 * probe.hold + AFTERMATH, stock: 0 }
+        Experiment { faults, over, patience: 2 * probe.hold + AFTERMATH, stock: 0 }
     }
 
     fn close(self, kind: SizedFault, assumed: Option<Duration>) -> Part {

@@ -1,5 +1,5 @@
 //! One run of a trial: it connects the real copies of the program with the simulated servers and the
-//! shop, and lets the director carry out its faults.
+//! shop, and lets the scheduler inject its faults.
 
 mod ending;
 mod waiting;
@@ -13,20 +13,20 @@ use fencepost_models::note::Note;
 use fencepost_models::shop::ShopRequest;
 
 use self::ending::Closing;
-pub use self::waiting::Pace;
+pub use self::waiting::RunClock;
 use super::beliefs::{Beliefs, Change};
 use super::bounds::Bounds;
-use super::conduct::Conduct;
-use super::copies::{Copy, readable};
-use super::desk::Desk;
-use super::director::Director;
-use super::doors::Doors;
-use super::moments::{Aim, Seen};
+use super::copies::{CopyProcess, readable};
+use super::fixed_faults::FixedFaults;
+use super::injection::Situation;
+use super::moments::{Activity, Trigger};
+use super::observations::Observations;
+use super::ports::Ports;
 use super::protocol::{self, Belief};
-use super::schedule::Schedule;
-use super::shop::{Shop, Visit};
-use super::strike::Situation;
-use super::till::Till;
+use super::scheduler::FaultScheduler;
+use super::shop::{HttpRequest, Shop};
+use super::shop_client::ShopClient;
+use super::store::ShopStore;
 use super::{End, Time, TrialError};
 use crate::serve::gateway::Gateway;
 use crate::serve::real::RealServer;
@@ -36,51 +36,48 @@ use crate::world::history::{Event, History, Record, RecordId};
 use crate::world::live::{Health, Live, Outside};
 
 /// The connections between the program and the simulation.
-pub struct Stage<'t> {
+pub struct Harness<'t> {
     pub bounds: Bounds,
     /// Whether the last holder may finish its work at the end of the run.
     pub lets_holder_finish: bool,
-    pub schedule: Option<&'t Schedule>,
+    pub fixed_faults: Option<&'t FixedFaults>,
     pub sockets: Sockets,
     pub gateway: Rc<RefCell<Gateway>>,
-    pub doors: Doors,
+    pub ports: Ports,
     pub servers: Vec<NodeId>,
     pub nodes: Vec<NodeId>,
-    pub copies: Vec<Copy>,
+    pub copies: Vec<CopyProcess>,
     pub beliefs: Rc<RefCell<Beliefs>>,
-    pub desks: Rc<RefCell<Vec<Desk>>>,
+    pub shop_clients: Rc<RefCell<Vec<ShopClient>>>,
     pub shop: Shop,
     /// The store's node and its state.
-    pub till: (NodeId, Rc<RefCell<Till>>),
-    pub director: Director,
-    /// The real server, if there is one.
+    pub store: (NodeId, Rc<RefCell<ShopStore>>),
+    pub scheduler: FaultScheduler,
     pub real: Option<RealServer>,
-    pub conduct: Conduct,
+    pub observations: Observations,
     pub progress: Progress,
     pub stop: &'t UnixStream,
-    /// Gets what the run waits for.
-    pub tell: &'t mut dyn FnMut(&str),
+    pub on_progress: &'t mut dyn FnMut(&str),
     /// The last field: in virtual time, other trials go on when it is dropped.
-    pub pace: Pace,
+    pub clock: RunClock,
 }
 
-/// What is left of a stage when its run is over.
-pub struct Remains {
-    pub copies: Vec<Copy>,
-    pub director: Director,
-    pub conduct: Conduct,
+/// The parts of a harness that the verdict needs.
+pub struct Ended {
+    pub copies: Vec<CopyProcess>,
+    pub scheduler: FaultScheduler,
+    pub observations: Observations,
     pub end: Option<End>,
     pub time: Time,
-    /// What has kept a run in virtual time from being repeatable.
+    /// The reasons why a run in virtual time may not repeat.
     pub unrepeatable: Vec<String>,
 }
 
-/// What has happened so far.
 #[derive(Default)]
 pub struct Progress {
     began: Option<SimTime>,
-    /// What the copies have done since the last turn.
-    seen: Vec<Seen>,
+    /// The events since the last turn.
+    activity: Vec<Activity>,
     /// The copies whose own command has freed the lock.
     freed: Vec<usize>,
     /// The copies that start again.
@@ -91,17 +88,16 @@ pub struct Progress {
     later_grants: u64,
     /// A fault has changed a clock, so a server's times no longer show the lease.
     has_wrong_clock: bool,
-    /// What this turn reads had not arrived at this time, which is that of the turn before.
-    looked: SimTime,
-    /// When the status was last told.
-    told: SimTime,
+    /// The time of the last turn. The input of this turn has arrived later.
+    polled: SimTime,
+    /// The time of the last progress report.
+    reported: SimTime,
     closing: Option<Closing>,
     end: Option<End>,
     error: Option<TrialError>,
 }
 
-impl Stage<'_> {
-    /// Starts the process of a copy.
+impl Harness<'_> {
     fn start(&mut self, copy: usize) {
         let started = self.copies[copy].start();
         let watched = started.and_then(|process| self.sockets.watch(process.terminal()));
@@ -116,18 +112,18 @@ impl Stage<'_> {
         self.progress.end = Some(End::Failed);
     }
 
-    /// Reads what the copies have printed. It comes before their requests, because a copy prints what
-    /// it believes before it acts on it.
+    /// Reads the output of the copies. It comes before their requests, because a copy prints its
+    /// belief before it acts on it.
     fn read_copies(&mut self, world: &mut Live<'_>) {
         let now = world.now();
         for copy in 0..self.copies.len() {
-            let (lines, ended) = self.copies[copy].look(now);
+            let (lines, ended) = self.copies[copy].poll(now);
             for line in &lines {
-                self.hear_line(copy, line, world);
+                self.on_line(copy, line, world);
             }
             if let Some(ended) = ended {
                 if self.beliefs.borrow().holds(copy) {
-                    self.progress.seen.push(Seen::Left(copy));
+                    self.progress.activity.push(Activity::Left(copy));
                 }
                 world.speak_as(self.nodes[copy], |context| {
                     self.beliefs.borrow_mut().end(copy, context);
@@ -137,23 +133,24 @@ impl Stage<'_> {
         }
     }
 
-    fn hear_line(&mut self, copy: usize, line: &str, world: &mut Live<'_>) {
+    fn on_line(&mut self, copy: usize, line: &str, world: &mut Live<'_>) {
         let node = self.nodes[copy];
-        self.conduct.act(copy, self.progress.looked);
+        self.observations.note_activity(copy, self.progress.polled);
         let beliefs =
-            protocol::read(line).map_err(|it| self.conduct.misspell(it)).unwrap_or_default();
+            protocol::read(line).map_err(|it| self.observations.misspell(it)).unwrap_or_default();
         if beliefs.is_empty() && !self.copies[copy].is_full() {
             let detail = readable(line);
             world.speak_as(node, |context| context.note(Note::Event { event: "prints", detail }));
         }
         for belief in beliefs {
-            self.conduct.say(copy, belief);
+            self.observations.declare(copy, belief);
             let has_begun = self.beliefs.borrow().has_begun_early(copy);
-            world.speak_as(node, |context| self.beliefs.borrow_mut().say(copy, belief, context));
+            world
+                .speak_as(node, |context| self.beliefs.borrow_mut().declare(copy, belief, context));
             match belief {
                 Belief::Acquired { .. } => {
                     // A second fault in the same hold could undo the harm of the first.
-                    self.progress.seen.extend((!has_begun).then_some(Seen::Acquired(copy)));
+                    self.progress.activity.extend((!has_begun).then_some(Activity::Acquired(copy)));
                     self.count_grant(copy, world);
                 }
                 Belief::Released | Belief::Lost => self.leave(copy),
@@ -162,17 +159,17 @@ impl Stage<'_> {
     }
 
     fn leave(&mut self, copy: usize) {
-        self.progress.seen.push(Seen::Left(copy));
-        self.conduct.computing.end_hold(copy, self.copies[copy].computed());
+        self.progress.activity.push(Activity::Left(copy));
+        self.observations.computing.end_hold(copy, self.copies[copy].computed());
     }
 
     fn count_grant(&mut self, copy: usize, world: &mut Live<'_>) {
         self.progress.grants += 1;
         self.progress.later_grants +=
-            u64::from(self.schedule.is_some_and(|it| it.over < world.now()));
-        self.conduct.first_grant.get_or_insert(world.now());
-        self.conduct.holders.insert(copy);
-        self.conduct.rivals.insert(copy);
+            u64::from(self.fixed_faults.is_some_and(|it| it.over < world.now()));
+        self.observations.first_grant.get_or_insert(world.now());
+        self.observations.holders.insert(copy);
+        self.observations.rivals.insert(copy);
         for (copy, node) in self.nodes.iter().enumerate() {
             world
                 .speak_as(*node, |context| self.beliefs.borrow_mut().end_stray_wait(copy, context));
@@ -192,52 +189,52 @@ impl Stage<'_> {
     }
 
     /// Passes the copies' requests on to the store.
-    fn take_visits(&mut self, visits: Vec<Visit>, world: &mut Live<'_>) -> bool {
-        let has_some = !visits.is_empty();
-        for mut visit in visits {
-            let copy = visit.copy;
+    fn forward_shop_requests(&mut self, requests: Vec<HttpRequest>, world: &mut Live<'_>) -> bool {
+        let has_some = !requests.is_empty();
+        for mut http in requests {
+            let copy = http.copy;
             if !self.copies[copy].runs() {
                 continue;
             }
-            self.conduct.has_visits = true;
-            self.conduct.act(copy, self.progress.looked);
-            match visit.request {
-                ShopRequest::Read { token: Some(_) } => self.conduct.has_token_on_read = true,
-                ShopRequest::Read { token: None } => self.conduct.has_read_without_token = true,
+            self.observations.has_used_shop = true;
+            self.observations.note_activity(copy, self.progress.polled);
+            match http.request {
+                ShopRequest::Read { token: Some(_) } => self.observations.has_token_on_read = true,
+                ShopRequest::Read { token: None } => {
+                    self.observations.has_read_without_token = true
+                }
                 ShopRequest::Write { token, .. } => {
-                    self.conduct.has_token_on_order |= token.is_some()
+                    self.observations.has_token_on_order |= token.is_some()
                 }
                 // Such an order needs no lock. Without one, the order alone is the copy's work.
                 _ if !self.beliefs.borrow().uses_lock() => {
                     self.count_grant(copy, world);
-                    self.progress.seen.extend([Seen::Acquired(copy), Seen::Left(copy)]);
+                    self.progress.activity.extend([Activity::Acquired(copy), Activity::Left(copy)]);
                 }
                 _ => {}
             }
             if let ShopRequest::Write { order, .. } | ShopRequest::Take { order } =
-                &mut visit.request
+                &mut http.request
             {
                 self.progress.orders += 1;
                 *order = self.progress.orders;
-                self.progress.seen.push(Seen::Orders(copy));
+                self.progress.activity.push(Activity::Orders(copy));
                 // The copy was stopped before it learned the stock, so this order was not under way.
-                if self
-                    .director
-                    .current()
-                    .is_some_and(|it| it.is_pause() && it.copy == copy && it.aim == Aim::Read)
-                {
-                    self.conduct.escaped.get_or_insert(copy);
+                if self.scheduler.current().is_some_and(|it| {
+                    it.is_pause() && it.copy == copy && it.trigger == Trigger::Read
+                }) {
+                    self.observations.escaped.get_or_insert(copy);
                 }
             }
             world.speak_as(self.nodes[copy], |context| {
-                self.desks.borrow_mut()[copy].take(visit, context);
+                self.shop_clients.borrow_mut()[copy].take(http, context);
             });
         }
         has_some
     }
 
-    fn direct(&mut self, world: &mut Live<'_>) -> bool {
-        let seen = std::mem::take(&mut self.progress.seen);
+    fn schedule_faults(&mut self, world: &mut Live<'_>) -> bool {
+        let activity = std::mem::take(&mut self.progress.activity);
         let beliefs = self.beliefs.borrow();
         let home = beliefs.home().map(|node| world.history().name(node).to_owned());
         let situation = Situation {
@@ -249,36 +246,39 @@ impl Stage<'_> {
             expiry: beliefs.expiry(),
             bounds: self.bounds,
         };
-        if beliefs.uses_lock() || self.conduct.has_visits {
-            self.conduct.first_request.get_or_insert(situation.now);
+        if beliefs.uses_lock() || self.observations.has_used_shop {
+            self.observations.first_request.get_or_insert(situation.now);
         }
-        if self.conduct.first_grant.is_some() {
-            self.conduct.rivals.extend(&situation.waiting);
+        if self.observations.first_grant.is_some() {
+            self.observations.rivals.extend(&situation.waiting);
         }
         // A run that closes begins no more faults.
-        let is_directed = self.progress.closing.is_none() || self.director.current().is_some();
-        let has_changed = is_directed && self.director.turn(&seen, &situation, world);
+        let may_inject = self.progress.closing.is_none() || self.scheduler.current().is_some();
+        let has_changed = may_inject && self.scheduler.turn(&activity, &situation, world);
         if has_changed {
-            let late =
-                self.director.current().filter(|it| it.holds_order()).map(|it| self.nodes[it.copy]);
-            let (store, till) = &self.till;
-            world.speak_as(*store, |context| till.borrow_mut().hold_back(late, context));
+            let late = self
+                .scheduler
+                .current()
+                .filter(|it| it.holds_order())
+                .map(|it| self.nodes[it.copy]);
+            let (store_node, store) = &self.store;
+            world.speak_as(*store_node, |context| store.borrow_mut().hold_back(late, context));
         }
         has_changed
     }
 
     /// Passes the copies' commands on to the servers.
-    fn take_commands(&mut self, world: &mut Live<'_>) -> bool {
+    fn forward_commands(&mut self, world: &mut Live<'_>) -> bool {
         let mut senders = self.gateway.borrow_mut().take_senders();
         if self.progress.closing.is_some() {
             let beliefs = self.beliefs.borrow();
-            senders.retain(|(home, _)| beliefs.copy(*home).is_some_and(|copy| beliefs.holds(copy)));
+            senders.retain(|(node, _)| beliefs.copy(*node).is_some_and(|copy| beliefs.holds(copy)));
         }
-        for (home, ids) in &senders {
-            world.speak_as(*home, |context| self.gateway.borrow_mut().forward(ids, context));
+        for (node, ids) in &senders {
+            world.speak_as(*node, |context| self.gateway.borrow_mut().forward(ids, context));
         }
         for copy in std::mem::take(&mut self.beliefs.borrow_mut().senders) {
-            self.conduct.act(copy, self.progress.looked);
+            self.observations.note_activity(copy, self.progress.polled);
         }
         !senders.is_empty()
     }
@@ -288,59 +288,59 @@ impl Stage<'_> {
     fn update_listeners(&mut self, world: &mut Live<'_>) {
         for copy in 0..self.copies.len() {
             for (server, node) in self.servers.iter().enumerate() {
-                let (health, door) = (world.health(*node), copy * self.servers.len() + server);
-                // It tries again at the next turn.
-                let _ = self
-                    .sockets
-                    .set_listening(door, !matches!(health, Health::Down | Health::Dark));
-                if matches!(health, Health::Down | Health::Dark) {
-                    self.doors.reserve(door);
+                let listener = copy * self.servers.len() + server;
+                let is_dead = matches!(world.health(*node), Health::Down | Health::Dark);
+                // After a failure, the next turn tries again.
+                let _ = self.sockets.set_listening(listener, !is_dead);
+                if is_dead {
+                    self.ports.reserve(listener);
                 }
             }
         }
     }
 
     /// Ends all processes.
-    pub fn close(mut self, now: SimTime) -> Result<Remains, TrialError> {
+    pub fn close(mut self, now: SimTime) -> Result<Ended, TrialError> {
         for copy in (0..self.copies.len()).filter(|copy| self.beliefs.borrow().holds(*copy)) {
-            self.conduct.computing.end_hold(copy, self.copies[copy].computed());
+            self.observations.computing.end_hold(copy, self.copies[copy].computed());
         }
         self.copies.iter_mut().for_each(|copy| copy.kill(now));
-        let (time, unrepeatable) = match &self.pace {
-            Pace::Real(_) => (Time::Real, Vec::new()),
-            Pace::Virtual(supervised) => (Time::Virtual, supervised.unrepeatable()),
+        let (time, unrepeatable) = match &self.clock {
+            RunClock::Real(_) => (Time::Real, Vec::new()),
+            RunClock::Virtual(supervised) => (Time::Virtual, supervised.unrepeatable()),
         };
-        let Self { copies, director, conduct, progress: Progress { error, end, .. }, .. } = self;
-        error.map_or(Ok(Remains { copies, director, conduct, end, time, unrepeatable }), Err)
+        let Self { copies, scheduler, observations, progress: Progress { error, end, .. }, .. } =
+            self;
+        error.map_or(Ok(Ended { copies, scheduler, observations, end, time, unrepeatable }), Err)
     }
 }
 
-impl Outside for Stage<'_> {
+impl Outside for Harness<'_> {
     fn wait(&mut self, next: Option<SimTime>) -> Option<SimTime> {
         self.wait_until(next)
     }
 
-    fn hear(&mut self, history: &History, news: &[Record]) {
-        self.gateway.borrow_mut().on_records(history, news);
-        if let Some(Err(error)) = self.real.as_mut().map(|real| real.on_records(news)) {
+    fn hear(&mut self, history: &History, records: &[Record]) {
+        self.gateway.borrow_mut().on_records(history, records);
+        if let Some(Err(error)) = self.real.as_mut().map(|real| real.on_records(records)) {
             self.fail(TrialError::System(error));
         }
         let protocol = self.gateway.borrow().protocol;
         let mut beliefs = self.beliefs.borrow_mut();
-        let first = history.records().len() - news.len();
-        for (id, record) in (first as u32..).map(RecordId).zip(news) {
+        let first = history.records().len() - records.len();
+        for (id, record) in (first as u32..).map(RecordId).zip(records) {
             let is_of_clock =
                 matches!(record.event, Event::ClockJumped { .. } | Event::ClockDrifts { .. });
             self.progress.has_wrong_clock |= is_of_clock;
             let Some(copy) = beliefs.copy(record.node) else {
                 let age = record.at.saturating_since(self.progress.began.unwrap_or(record.at));
-                let unix_time = (!self.progress.has_wrong_clock).then(|| self.pace.unix_time(age));
+                let unix_time = (!self.progress.has_wrong_clock).then(|| self.clock.unix_time(age));
                 match history
                     .note_of(record)
-                    .and_then(|note| beliefs.follow(protocol, history, record, note, unix_time))
+                    .and_then(|note| beliefs.on_note(protocol, history, record, note, unix_time))
                 {
                     Some(Change::Released(copy)) => self.progress.freed.push(copy),
-                    Some(Change::Expired) => self.progress.seen.push(Seen::Expired),
+                    Some(Change::Expired) => self.progress.activity.push(Activity::Expired),
                     None => {}
                 }
                 continue;
@@ -348,39 +348,43 @@ impl Outside for Stage<'_> {
             self.copies[copy].follow(record.event);
             match record.event {
                 Event::Delivered(message) => {
-                    // The copy may get the lock with this message, and computes before the stage reads its line.
+                    // The copy may get the lock with this message, and computes before the harness reads its line.
                     if !beliefs.holds(copy) {
-                        self.conduct.computing.begin_hold(copy, self.copies[copy].computed());
+                        self.observations.computing.begin_hold(copy, self.copies[copy].computed());
                     }
                     let message = &history.message(message).message;
-                    if self.conduct.refusal.is_none() {
-                        self.conduct.refusal =
+                    if self.observations.refusal.is_none() {
+                        self.observations.refusal =
                             protocol.unsupported(message).as_deref().map(readable);
                     }
-                    let is_look = beliefs.answer(protocol, copy, id, record.at, message);
+                    let is_look = beliefs.on_reply(protocol, copy, id, record.at, message);
                     if is_look && !self.progress.freed.contains(&copy) {
-                        self.progress.seen.push(Seen::Looks(copy));
+                        self.progress.activity.push(Activity::Looks(copy));
                     }
                 }
-                Event::Paused => self.conduct.pause(copy, self.pace.now()),
-                Event::Resumed => self.conduct.resume(copy),
+                Event::Paused => self.observations.pause(copy, self.clock.now()),
+                Event::Resumed => self.observations.resume(copy),
                 Event::Crashed | Event::PowerLost => {
                     self.copies[copy].kill(record.at);
                     self.gateway.borrow_mut().reset_all(record.node);
-                    self.desks.borrow_mut()[copy].clear();
+                    self.shop_clients.borrow_mut()[copy].clear();
                     beliefs.die(copy);
-                    self.progress.seen.push(Seen::Left(copy));
+                    self.progress.activity.push(Activity::Left(copy));
                 }
                 Event::Started { incarnation: 1.. } => self.progress.restarts.push(copy),
                 Event::Noted(note) => match history.note(note) {
                     Note::StockSeen { stock: 1.., .. } => {
                         if beliefs.holds(copy) {
-                            self.progress.seen.push(Seen::Reads(copy));
+                            self.progress.activity.push(Activity::Reads(copy));
                         } else if beliefs.read_early(copy) {
-                            self.progress.seen.extend([Seen::Acquired(copy), Seen::Reads(copy)]);
+                            self.progress
+                                .activity
+                                .extend([Activity::Acquired(copy), Activity::Reads(copy)]);
                         }
                     }
-                    Note::OrderPlaced { .. } => self.progress.seen.push(Seen::Ordered(copy)),
+                    Note::OrderPlaced { .. } => {
+                        self.progress.activity.push(Activity::Ordered(copy))
+                    }
                     _ => {}
                 },
                 _ => {}
@@ -397,14 +401,14 @@ impl Outside for Stage<'_> {
             self.start(copy);
         }
         self.beliefs.borrow_mut().now = world.now();
-        // First the requests, then the lines: whatever a copy has printed before a request is there.
-        let visits = self.shop.visits(&mut |stream| self.sockets.watch(stream));
+        // The requests are read first, so that each line printed before a request has arrived too.
+        let requests = self.shop.requests(&mut |stream| self.sockets.watch(stream));
         self.read_copies(world);
         let mut acted = self.end_holds(world);
-        acted |= self.take_visits(visits, world);
-        acted |= self.direct(world);
+        acted |= self.forward_shop_requests(requests, world);
+        acted |= self.schedule_faults(world);
         self.update_listeners(world);
-        acted |= self.take_commands(world);
+        acted |= self.forward_commands(world);
         match self.real.as_mut().map(|real| real.turn(&mut self.sockets, world)) {
             Some(Ok(served)) => acted |= served,
             Some(Err(failure)) => self.fail(TrialError::Ended(failure)),

@@ -2,22 +2,21 @@
 
 use std::time::Duration;
 
-use super::{SimTime, Stage};
+use super::{Harness, SimTime};
 use crate::serve::clock::{Clock, unix_time};
 use crate::serve::sockets::SocketEvent;
 use crate::trial::End;
 use crate::trial::supervised::{EPOCH, Supervised, TICK};
 
-/// How often the processes are looked at, if nothing else happens.
-const LOOK: Duration = Duration::from_millis(50);
+/// The longest time between two polls of the processes.
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
-/// The clock of a run.
-pub enum Pace {
+pub enum RunClock {
     Real(Clock),
     Virtual(Supervised),
 }
 
-impl Pace {
+impl RunClock {
     pub fn now(&self) -> SimTime {
         match self {
             Self::Real(clock) => clock.now(),
@@ -34,54 +33,56 @@ impl Pace {
     }
 }
 
-impl Stage<'_> {
+impl Harness<'_> {
     /// Waits until a copy does something, or until `next`. Returns `None` if the run is over.
     pub(super) fn wait_until(&mut self, next: Option<SimTime>) -> Option<SimTime> {
         if self.progress.end.is_some() {
             return None;
         }
         if self.progress.began.is_none() {
-            if let Pace::Real(clock) = &mut self.pace {
+            if let RunClock::Real(clock) = &mut self.clock {
                 clock.start();
             }
-            return Some(self.pace.now());
+            return Some(self.clock.now());
         }
         // Every fault that the answers could bring about has begun by now.
-        self.desks.borrow_mut().iter_mut().for_each(|desk| desk.answer());
-        self.progress.looked = self.beliefs.borrow().now;
-        if self.progress.looked.saturating_since(self.progress.told) >= LOOK {
-            self.progress.told = self.progress.looked;
+        self.shop_clients.borrow_mut().iter_mut().for_each(|shop_client| shop_client.answer());
+        self.progress.polled = self.beliefs.borrow().now;
+        if self.progress.polled.saturating_since(self.progress.reported) >= POLL_INTERVAL {
+            self.progress.reported = self.progress.polled;
             let status = self.status();
-            (self.tell)(&status);
+            (self.on_progress)(&status);
         }
-        let fault = self.director.next_time().filter(|_| self.progress.closing.is_none());
+        let fault = self.scheduler.next_time().filter(|_| self.progress.closing.is_none());
         let next = next.into_iter().chain(fault).min();
-        let most = next.map_or(LOOK, |next| next.saturating_since(self.pace.now())).min(LOOK);
+        let most = next
+            .map_or(POLL_INTERVAL, |next| next.saturating_since(self.clock.now()))
+            .min(POLL_INTERVAL);
         let most = self.run_programs(most)?;
         let mut gateway = self.gateway.borrow_mut();
-        let Some(news) = self.sockets.wait(Some(most), &mut gateway) else {
+        let Some(events) = self.sockets.wait(Some(most), &mut gateway) else {
             self.progress.end = Some(End::Interrupted);
             return None;
         };
-        for news in news {
-            if let SocketEvent::Accepted(id, address, door) = news {
-                let (copy, server) = self.doors.of(door);
-                self.conduct.act(copy, self.progress.looked);
-                let codec = self.doors.translated(copy, gateway.protocol.codec());
+        for event in events {
+            if let SocketEvent::Accepted(id, address, listener) = event {
+                let (copy, server) = self.ports.of(listener);
+                self.observations.note_activity(copy, self.progress.polled);
+                let codec = self.ports.translated(copy, gateway.protocol.codec());
                 gateway.accept(id, address, [self.nodes[copy], self.servers[server]], codec);
             }
         }
-        Some(self.pace.now())
+        Some(self.clock.now())
     }
 
     /// Lets virtual time pass. Returns how much real time is left to wait, or `None` if the run has failed.
     fn run_programs(&mut self, most: Duration) -> Option<Duration> {
-        let Pace::Virtual(supervised) = &mut self.pace else { return Some(most) };
+        let RunClock::Virtual(supervised) = &mut self.clock else { return Some(most) };
         self.sockets.write_all(&mut self.gateway.borrow_mut());
-        let doors = self.sockets.take_active_listeners();
+        let active = self.sockets.take_active_listeners();
         // A new connection may have data that the next turn reads.
-        let most = if doors.is_empty() { most } else { TICK };
-        let served = doors.into_iter().map(|door| self.doors.of(door).0);
+        let most = if active.is_empty() { most } else { TICK };
+        let served = active.into_iter().map(|listener| self.ports.of(listener).0);
         for copy in served.chain(self.shop.take_answered()) {
             self.copies[copy].wake();
         }

@@ -1,4 +1,4 @@
-//! Carries out the faults, one after the other. It follows events: a fault begins while a copy has the
+//! Injects the faults, one after the other. It follows events: a fault begins while a copy has the
 //! lock, and ends when another copy has worked with the lock.
 
 use std::collections::VecDeque;
@@ -7,9 +7,11 @@ use std::time::Duration;
 use fencepost_faults::{Action, Fault, Groups, Start};
 
 use super::bounds::Expiry;
-use super::clocks::{Clocks, Way};
-use super::moments::{Aim, Moments, Seen};
-use super::strike::{COPY_RESTARTS_AFTER, Inconclusive, SERVER_RESTARTS_AFTER, Situation, Strike};
+use super::clocks::{ClockFault, Clocks};
+use super::injection::{
+    COPY_RESTARTS_AFTER, Inconclusive, Injection, SERVER_RESTARTS_AFTER, Situation,
+};
+use super::moments::{Activity, Moments, Trigger};
 use super::trouble::Trouble;
 use super::{End, Settings, Time};
 use crate::scenario::{Backend, FaultKind};
@@ -17,10 +19,10 @@ use crate::world::history::FaultId;
 use crate::world::live::Live;
 use crate::world::{Run, SimTime};
 
-/// How much longer each message takes.
+/// The extra latency of the fault `delay`.
 const DELAY: Duration = Duration::from_secs(1);
 
-/// By how much the replicas are behind. It is the longer of the two lags that `check` tries.
+/// The lag of the replicas. It is the longer of the two lags that `check` tries.
 const LAG: Duration = Duration::from_secs(2);
 
 /// The lag ends if it keeps the lock from all copies for this long: they may wait for a replica.
@@ -30,7 +32,7 @@ const LONGEST_LAG: Duration = Duration::from_secs(7);
 const MOST_RETRIES: usize = 5;
 
 /// The message that a late write names. No message of the world has this name, so the network holds
-/// nothing: it could not let a message go on an event. The till holds the order.
+/// nothing: it could not let a message go on an event. The store holds the order.
 const ORDER: &str = "order";
 
 /// The nodes that faults can hit.
@@ -74,26 +76,26 @@ struct Lag {
     is_over: bool,
 }
 
-/// The plan of one run.
-pub struct Director {
+/// The faults of one run.
+pub struct FaultScheduler {
     targets: Targets,
     left: VecDeque<Trouble>,
     pub moments: Moments,
-    current: Option<Strike>,
+    current: Option<Injection>,
     /// The faults that are over, and whether each was repeated at a better moment.
-    past: Vec<(Strike, bool)>,
+    past: Vec<(Injection, bool)>,
     lag: Option<Lag>,
     /// The number of rounds that the fault `clock` has had.
     clock_rounds: usize,
     /// The faults of the current round of `clock` that end with it.
     wrong_clocks: Vec<FaultId>,
-    /// The faults that had no length, and when the director ended each.
+    /// The faults that had no length, and when the scheduler ended each.
     ends: Vec<(FaultId, SimTime)>,
-    /// Since when no fault is active.
+    /// The end of the last fault.
     calm_since: SimTime,
 }
 
-impl Director {
+impl FaultScheduler {
     pub fn new(targets: Targets, settings: &Settings, time: Time) -> Self {
         Self {
             targets,
@@ -119,12 +121,12 @@ impl Director {
         self.left.iter().copied()
     }
 
-    pub const fn current(&self) -> Option<&Strike> {
+    pub const fn current(&self) -> Option<&Injection> {
         self.current.as_ref()
     }
 
     /// Returns the faults that have begun.
-    pub fn strikes(&self) -> impl Iterator<Item = &Strike> {
+    pub fn injections(&self) -> impl Iterator<Item = &Injection> {
         self.past.iter().map(|(one, _)| one).chain(&self.current)
     }
 
@@ -143,44 +145,51 @@ impl Director {
     }
 
     /// Begins or ends a fault, if it is time. Returns whether something has changed.
-    pub fn turn(&mut self, seen: &[Seen], situation: &Situation<'_>, world: &mut Live<'_>) -> bool {
+    pub fn turn(
+        &mut self,
+        activity: &[Activity],
+        situation: &Situation<'_>,
+        world: &mut Live<'_>,
+    ) -> bool {
         let (due, now) = (self.due(), situation.now);
-        let moment = self.moments.see(seen, due, now);
-        if seen.iter().any(|seen| matches!(seen, Seen::Acquired(_))) {
+        let moment = self.moments.observe(activity, due, now);
+        if activity.iter().any(|activity| matches!(activity, Activity::Acquired(_))) {
             let past = self.past.iter_mut().map(|(one, _)| one);
             past.chain(&mut self.current).for_each(|one| one.has_later_grant = true);
         }
         if let Some(current) = &mut self.current {
-            current.see(seen, situation);
+            current.observe(activity, situation);
             let is_over = current.is_over(situation, self.moments.usual_length());
             if is_over {
                 self.end_current(world);
             }
             return is_over;
         }
-        let Some((trouble, (copy, aim))) = due.zip(moment) else {
-            return self.follow_lag(seen, situation, world);
+        let Some((trouble, (copy, trigger))) = due.zip(moment) else {
+            return self.follow_lag(activity, situation, world);
         };
-        let way = (trouble == Trouble::Clock).then(|| Way::ALL[self.clock_rounds % Way::ALL.len()]);
-        let fault = match way {
-            Some(way) => self.make_clock_wrong(way, copy, situation, world),
+        let clock_fault = (trouble == Trouble::Clock)
+            .then(|| ClockFault::ALL[self.clock_rounds % ClockFault::ALL.len()]);
+        let fault = match clock_fault {
+            Some(clock_fault) => self.make_clock_wrong(clock_fault, copy, situation, world),
             None => self
-                .fault(trouble, copy, aim, situation.server)
+                .fault(trouble, copy, trigger, situation.server)
                 .and_then(|it| world.add_fault(&it).ok()),
         };
         let Some(fault) = fault else { return false };
         self.left.pop_front();
         self.moments.hit(copy);
-        let resumes_after = self.moments.resumes_after(trouble, copy, aim, now);
-        self.current.insert(Strike::new(fault, trouble, copy, aim, resumes_after, situation)).way =
-            way;
+        let resumes_after = self.moments.resumes_after(trouble, copy, trigger, now);
+        self.current
+            .insert(Injection::new(fault, trouble, copy, trigger, resumes_after, situation))
+            .clock_fault = clock_fault;
         true
     }
 
     /// Begins a round of `clock`, and returns its first fault.
     fn make_clock_wrong(
         &mut self,
-        way: Way,
+        clock_fault: ClockFault,
         copy: usize,
         situation: &Situation<'_>,
         world: &mut Live<'_>,
@@ -190,7 +199,8 @@ impl Director {
         let rival = &copies[rival.unwrap_or((copy + 1) % copies.len())];
         let servers = self.targets.clock_servers(situation.server);
         let mut first = None;
-        for fault in way.faults(&Clocks { holder: &copies[copy], rival, servers }, situation.expiry)
+        for fault in
+            clock_fault.faults(&Clocks { holder: &copies[copy], rival, servers }, situation.expiry)
         {
             let id = world.add_fault(&fault).ok()?;
             first.get_or_insert(id);
@@ -200,36 +210,40 @@ impl Director {
     }
 
     fn end_current(&mut self, world: &mut Live<'_>) {
-        let Some(mut strike) = self.current.take() else { return };
+        let Some(mut injection) = self.current.take() else { return };
         let now = world.now();
         for fault in std::mem::take(&mut self.wrong_clocks) {
             world.end_fault(fault);
             self.ends.push((fault, now));
         }
-        if !strike.trouble.kills_master() && strike.way.is_none() {
-            world.end_fault(strike.fault);
-            self.ends.extend(strike.trouble.ends_by_event().then_some((strike.fault, now)));
+        if !injection.trouble.kills_master() && injection.clock_fault.is_none() {
+            world.end_fault(injection.fault);
+            self.ends.extend(injection.trouble.ends_by_event().then_some((injection.fault, now)));
         }
         self.end_lag(world);
         self.lag = None;
         // A copy that uses the shop may not have read the stock when the time came.
-        let is_wrong = strike.is_missed || strike.aim == Aim::Time && self.moments.uses_shop;
+        let is_wrong =
+            injection.is_missed || injection.trigger == Trigger::Time && self.moments.uses_shop;
         let retries = self.past.iter().filter(|(_, is_repeated)| *is_repeated).count();
-        let is_repeated = is_wrong && retries < MOST_RETRIES && !strike.trouble.kills_master();
-        self.clock_rounds += usize::from(strike.way.is_some() && !is_repeated);
-        let has_next_way =
-            strike.way.is_some() && !self.clock_rounds.is_multiple_of(Way::ALL.len());
-        if is_repeated || has_next_way || self.moments.has_next_round(strike.trouble, strike.aim) {
-            self.left.push_front(strike.trouble);
+        let is_repeated = is_wrong && retries < MOST_RETRIES && !injection.trouble.kills_master();
+        self.clock_rounds += usize::from(injection.clock_fault.is_some() && !is_repeated);
+        let has_next_clock_fault = injection.clock_fault.is_some()
+            && !self.clock_rounds.is_multiple_of(ClockFault::ALL.len());
+        if is_repeated
+            || has_next_clock_fault
+            || self.moments.has_next_round(injection.trouble, injection.trigger)
+        {
+            self.left.push_front(injection.trouble);
         }
-        (strike.ended, self.calm_since) = (Some(now), now);
-        self.past.push((strike, is_repeated));
+        (injection.ended, self.calm_since) = (Some(now), now);
+        self.past.push((injection, is_repeated));
     }
 
     /// Lets the replicas fall behind at one grant, which shows the master, so that they lack the next.
     fn follow_lag(
         &mut self,
-        seen: &[Seen],
+        activity: &[Activity],
         situation: &Situation<'_>,
         world: &mut Live<'_>,
     ) -> bool {
@@ -240,7 +254,7 @@ impl Director {
             return situation.now.saturating_since(lag.served) >= LONGEST_LAG
                 && self.end_lag(world);
         }
-        let is_granted = seen.iter().any(|seen| matches!(seen, Seen::Acquired(_)));
+        let is_granted = activity.iter().any(|activity| matches!(activity, Activity::Acquired(_)));
         let is_next = self.left.front() == Some(&Trouble::MasterDiesReplicaBehind);
         let Some(master) = situation.server.filter(|_| is_granted && is_next) else { return false };
         let other = self.targets.with_data.iter().filter(|name| *name != master).cloned().collect();
@@ -266,7 +280,7 @@ impl Director {
         &self,
         trouble: Trouble,
         copy: usize,
-        aim: Aim,
+        trigger: Trigger,
         server: Option<&str>,
     ) -> Option<Fault> {
         let Targets { copies, servers, failover_targets, .. } = &self.targets;
@@ -277,7 +291,7 @@ impl Director {
         // The replicas of a cluster are dealt out to the masters in turn.
         let target = failover_targets.get(home % failover_targets.len().max(1)).cloned();
         let (action, length) = match trouble {
-            Trouble::LateWrite if aim == Aim::Order => {
+            Trouble::LateWrite if trigger == Trigger::Order => {
                 let (to, message) = ("store".to_owned(), Some(ORDER.to_owned()));
                 (Action::HoldMessage { from: node, to, message }, None)
             }
@@ -296,8 +310,8 @@ impl Director {
         Some(Fault { start: Start::At(Duration::ZERO), length, action })
     }
 
-    /// Completes the outcomes of the faults: the world does not know how long the director let them
-    /// last, nor that a real process has stopped or that the till has held an order.
+    /// Completes the outcomes of the faults: the world does not know how long the scheduler let them
+    /// last, nor that a real process has stopped or that the store has held an order.
     pub fn complete(&self, run: &mut Run) {
         for (outcome, id) in run.faults.iter_mut().zip((0..).map(FaultId)) {
             let Some(began) = outcome.began_at else { continue };
@@ -321,8 +335,8 @@ impl Director {
     /// Returns for how long the faults can have kept the lock from a copy that waits: each while it
     /// lasted, and at least for a lease, because its holder may not give the lock back.
     pub fn kept(&self, lease: Option<Duration>, now: SimTime) -> Duration {
-        let each = self.strikes().map(|one| one.length(now).max(lease.unwrap_or_default()));
-        let lag = if self.strikes().any(|one| one.trouble == Trouble::MasterDiesReplicaBehind) {
+        let each = self.injections().map(|one| one.length(now).max(lease.unwrap_or_default()));
+        let lag = if self.injections().any(|one| one.trouble == Trouble::MasterDiesReplicaBehind) {
             LONGEST_LAG
         } else {
             Duration::ZERO
@@ -334,7 +348,7 @@ impl Director {
     pub fn inconclusive(&self, run: &Run, end: End, expiry: Expiry) -> Vec<Inconclusive> {
         let now = run.history.end();
         let past = self.past.iter().filter(|(_, is_repeated)| !is_repeated).map(|(one, _)| one);
-        let doubt = |one: &Strike| {
+        let doubt = |one: &Injection| {
             let has_fired = run.faults.get(one.fault.0 as usize).is_some_and(|fault| fault.fired);
             let calm = now.saturating_since(one.ended.unwrap_or(now));
             one.doubt(end, calm, has_fired, expiry, now)
@@ -347,10 +361,10 @@ impl Director {
 
     /// Returns a line for each fault that has begun.
     pub fn describe(&self, run: &Run) -> Vec<String> {
-        let line = |one: &Strike| {
+        let line = |one: &Injection| {
             let action = &run.faults.get(one.fault.0 as usize)?.fault.action;
             Some(one.describe(action, &self.targets.copies[one.copy], run.history.end()))
         };
-        self.strikes().filter_map(line).collect()
+        self.injections().filter_map(line).collect()
     }
 }

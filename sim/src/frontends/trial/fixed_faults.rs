@@ -4,18 +4,18 @@ use fencepost_faults::Fault;
 
 use crate::world::SimTime;
 
-/// The faults of a run that has no director, and the end of that run.
+/// The faults of a run that has no scheduler, and the end of that run.
 #[derive(Clone, Debug)]
-pub struct Schedule {
+pub struct FixedFaults {
     /// Their times count from the begin of the world.
     pub faults: Vec<Fault>,
     /// When the last fault has had its effect.
     pub over: SimTime,
-    /// The run ends at this time, or at the grant that is the [`Schedule::GRANTS`]th after `over`.
+    /// The run ends at this time, or at the grant that is the [`FixedFaults::GRANTS`]th after `over`.
     pub until: SimTime,
 }
 
-impl Schedule {
+impl FixedFaults {
     /// Two holders have then finished their work.
     pub const GRANTS: u64 = 3;
 

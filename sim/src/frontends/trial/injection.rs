@@ -8,17 +8,15 @@ use serde::Serialize;
 
 use super::End;
 use super::bounds::{Bounds, Expiry, SLOW_RIVAL};
-use super::clocks::{self, Way};
-use super::moments::{Aim, Seen};
+use super::clocks::{self, ClockFault};
+use super::moments::{Activity, Trigger};
 use super::trouble::Trouble;
 use crate::world::SimTime;
 use crate::world::history::FaultId;
 use crate::writing::words;
 
-/// How long a copy stays down after a crash.
 pub const COPY_RESTARTS_AFTER: Duration = Duration::from_secs(1);
 
-/// How long a server stays down.
 pub const SERVER_RESTARTS_AFTER: Duration = Duration::from_millis(500);
 
 /// The harm of a fault shows within this time after its end.
@@ -53,14 +51,12 @@ pub struct Situation<'s> {
     pub bounds: Bounds,
 }
 
-/// A fault that has begun.
-pub struct Strike {
+pub struct Injection {
     pub fault: FaultId,
     pub trouble: Trouble,
     pub copy: usize,
-    pub aim: Aim,
-    /// The way in which a clock is wrong.
-    pub way: Option<Way>,
+    pub trigger: Trigger,
+    pub clock_fault: Option<ClockFault>,
     pub began: SimTime,
     pub ended: Option<SimTime>,
     /// The copy gave the lock back before the pause reached it.
@@ -85,12 +81,12 @@ pub struct Strike {
     is_used: bool,
 }
 
-impl Strike {
+impl Injection {
     pub fn new(
         fault: FaultId,
         trouble: Trouble,
         copy: usize,
-        aim: Aim,
+        trigger: Trigger,
         resumes_after: Option<Duration>,
         situation: &Situation<'_>,
     ) -> Self {
@@ -98,8 +94,8 @@ impl Strike {
             fault,
             trouble,
             copy,
-            aim,
-            way: None,
+            trigger,
+            clock_fault: None,
             began: situation.now,
             ended: None,
             is_missed: false,
@@ -119,7 +115,7 @@ impl Strike {
 
     /// Whether the shop holds the copy's order back.
     pub fn holds_order(&self) -> bool {
-        self.trouble == Trouble::LateWrite && self.aim == Aim::Order
+        self.trouble == Trouble::LateWrite && self.trigger == Trigger::Order
     }
 
     /// Whether the copy's processes are stopped. That is also how a write becomes late outside the shop.
@@ -138,7 +134,7 @@ impl Strike {
 
     /// Whether the copy was using the shop when the fault began.
     const fn is_at_shop(&self) -> bool {
-        matches!(self.aim, Aim::Read | Aim::Order)
+        matches!(self.trigger, Trigger::Read | Trigger::Order)
     }
 
     /// After a change of master, the last holder has to get the lock anew like every other copy.
@@ -155,34 +151,34 @@ impl Strike {
         self.ended.unwrap_or(now).saturating_since(self.began)
     }
 
-    pub fn see(&mut self, seen: &[Seen], situation: &Situation<'_>) {
+    pub fn observe(&mut self, activity: &[Activity], situation: &Situation<'_>) {
         self.has_rival = situation.waiting.iter().any(|copy| self.is_rival(*copy));
         self.wanted = self.wanted.or(self.has_rival.then_some(situation.now));
         let is_old_master = self.is_failover() && situation.server == self.server.as_deref();
-        self.has_left |= seen.contains(&Seen::Left(self.copy));
-        for seen in seen {
-            match *seen {
+        self.has_left |= activity.contains(&Activity::Left(self.copy));
+        for activity in activity {
+            match *activity {
                 // The old master grants the lock until it learns of the failover.
-                Seen::Acquired(_) if is_old_master => {}
+                Activity::Acquired(_) if is_old_master => {}
                 // A hold without an order shows nothing: the stock may have run out.
-                Seen::Left(_) if self.is_failover() && self.is_at_shop() => {}
-                Seen::Acquired(copy) if self.is_rival(copy) => {
+                Activity::Left(_) if self.is_failover() && self.is_at_shop() => {}
+                Activity::Acquired(copy) if self.is_rival(copy) => {
                     self.successors.insert(copy);
                     self.succeeded.get_or_insert(situation.now);
                 }
-                Seen::Left(copy) if copy == self.copy && self.is_pause() => {
-                    self.is_missed |= self.succeeded.is_none() && self.aim != Aim::Order;
+                Activity::Left(copy) if copy == self.copy && self.is_pause() => {
+                    self.is_missed |= self.succeeded.is_none() && self.trigger != Trigger::Order;
                 }
-                Seen::Reads(copy) => self.has_read |= self.successors.contains(&copy),
+                Activity::Reads(copy) => self.has_read |= self.successors.contains(&copy),
                 // The late order then arrives between the read and the write of the next holder. Only a
                 // shop that has seen the token of that read can refuse it.
-                Seen::Orders(copy) if self.holds_order() => {
+                Activity::Orders(copy) if self.holds_order() => {
                     self.is_used |= self.successors.contains(&copy)
                 }
-                Seen::Ordered(copy) | Seen::Left(copy) => {
+                Activity::Ordered(copy) | Activity::Left(copy) => {
                     self.is_used |= self.successors.contains(&copy)
                 }
-                Seen::Expired => self.has_expired = true,
+                Activity::Expired => self.has_expired = true,
                 _ => {}
             }
         }
@@ -243,7 +239,7 @@ impl Strike {
                 "it had no effect",
                 "Leave it out of `--faults`, or let a copy talk to the servers while it has the lock.",
             )
-        } else if self.way.is_some_and(Way::is_step)
+        } else if self.clock_fault.is_some_and(ClockFault::is_step)
             && self.succeeded.is_none()
             && (self.has_expired || self.wanted.is_none())
         {
@@ -293,7 +289,7 @@ impl Strike {
         let effect = match self.trouble {
             _ if self.is_missed => format!("{node} had already given the lock back"),
             _ if self.holds_order() => format!("the order of {node} was held back for {length}"),
-            Trouble::LateWrite if self.aim == Aim::Look => {
+            Trouble::LateWrite if self.trigger == Trigger::Look => {
                 format!("{node} stopped for {length} after a look at its lock")
             }
             Trouble::Pause | Trouble::LateWrite => format!("{node} stopped for {length}"),

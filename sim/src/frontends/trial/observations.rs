@@ -1,4 +1,4 @@
-//! What the copies have done that decides how much a verdict is worth.
+//! The facts about the copies that decide how much a verdict is worth.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -6,15 +6,15 @@ use std::time::Duration;
 use super::protocol::Belief;
 use crate::world::SimTime;
 
-/// What a copy has sent before its pause reaches fencepost within this time.
-const UNDER_WAY: Duration = Duration::from_millis(500);
+/// Data that a copy has sent before its pause reaches fencepost within this time.
+const IN_FLIGHT: Duration = Duration::from_millis(500);
 
 /// This many different mistakes in the lines of the protocol are reported.
 const MOST_MISSPELT: usize = 5;
 
 /// The facts of one run. The numbers are those of copies.
 #[derive(Default)]
-pub struct Conduct {
+pub struct Observations {
     /// When a copy first asked for a lock or used the shop.
     pub first_request: Option<SimTime>,
     pub first_grant: Option<SimTime>,
@@ -22,7 +22,7 @@ pub struct Conduct {
     pub holders: BTreeSet<usize>,
     /// The copies that have had the lock or have waited for it.
     pub rivals: BTreeSet<usize>,
-    /// How much more often each copy has said `acquired` than `released`.
+    /// The number of each copy's lines `acquired` less its lines `released`.
     unreleased: BTreeMap<usize, u64>,
     /// The first copy that has said `released` without `acquired`.
     pub released_alone: Option<usize>,
@@ -35,7 +35,7 @@ pub struct Conduct {
     /// Lines that look like the protocol, and are none.
     pub misspelt: Vec<String>,
     pub computing: Computing,
-    pub has_visits: bool,
+    pub has_used_shop: bool,
     pub has_token_on_read: bool,
     pub has_read_without_token: bool,
     pub has_token_on_order: bool,
@@ -62,8 +62,8 @@ impl Computing {
     }
 }
 
-impl Conduct {
-    pub fn say(&mut self, copy: usize, belief: Belief) {
+impl Observations {
+    pub fn declare(&mut self, copy: usize, belief: Belief) {
         let open = self.unreleased.entry(copy).or_default();
         match belief {
             Belief::Acquired { .. } => *open += 1,
@@ -91,8 +91,8 @@ impl Conduct {
     }
 
     /// A copy has printed or sent something that had not arrived at the time `after`.
-    pub fn act(&mut self, copy: usize, after: SimTime) {
-        if self.stopped.get(&copy).is_some_and(|since| after.saturating_since(*since) >= UNDER_WAY)
+    pub fn note_activity(&mut self, copy: usize, after: SimTime) {
+        if self.stopped.get(&copy).is_some_and(|since| after.saturating_since(*since) >= IN_FLIGHT)
         {
             self.escaped.get_or_insert(copy);
         }
@@ -106,12 +106,12 @@ mod tests {
     #[test]
     fn only_what_comes_well_after_the_pause_has_escaped_it() {
         let at = |millis| SimTime::after(Duration::from_millis(millis));
-        let mut conduct = Conduct::default();
-        conduct.pause(1, at(1_000));
-        conduct.act(1, at(1_100));
-        conduct.act(0, at(2_000));
-        assert_eq!(conduct.escaped, None);
-        conduct.act(1, at(2_000));
-        assert_eq!(conduct.escaped, Some(1));
+        let mut observations = Observations::default();
+        observations.pause(1, at(1_000));
+        observations.note_activity(1, at(1_100));
+        observations.note_activity(0, at(2_000));
+        assert_eq!(observations.escaped, None);
+        observations.note_activity(1, at(2_000));
+        assert_eq!(observations.escaped, Some(1));
     }
 }

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use super::{SimTime, Stage};
+use super::{Harness, SimTime};
 use crate::trial::End;
-use crate::trial::schedule::Schedule;
+use crate::trial::fixed_faults::FixedFaults;
 use crate::world::live::Live;
 use crate::writing::words;
 
@@ -28,7 +28,7 @@ pub struct Closing {
     last_held: SimTime,
 }
 
-impl Stage<'_> {
+impl Harness<'_> {
     /// Returns why the run is over, if it is.
     pub(super) fn end(&mut self, world: &mut Live<'_>) -> Option<End> {
         let (now, is_held) = (world.now(), self.beliefs.borrow().is_held());
@@ -43,7 +43,7 @@ impl Stage<'_> {
         if is_held {
             closing.last_held = now;
         }
-        let work = LAST_WORK.max(3 * self.director.moments.usual_length().unwrap_or_default());
+        let work = LAST_WORK.max(3 * self.scheduler.moments.usual_length().unwrap_or_default());
         let is_over = now.saturating_since(closing.last_held) >= QUIET
             || now.saturating_since(closing.since) >= work;
         is_over.then_some(closing.reason)
@@ -51,22 +51,22 @@ impl Stage<'_> {
 
     fn reason(&self, world: &mut Live<'_>) -> Option<End> {
         let (now, began) = (world.now(), self.progress.began?);
-        if let Some(schedule) =
-            self.schedule.filter(|it| self.progress.grants > 0 || !it.faults.is_empty())
+        if let Some(fixed_faults) =
+            self.fixed_faults.filter(|it| self.progress.grants > 0 || !it.faults.is_empty())
         {
-            return self.reason_by(schedule, world);
+            return self.reason_by(fixed_faults, world);
         }
         // A copy that a fault has killed starts again.
         let mut copies = self.copies.iter().zip(&self.nodes);
         if copies.all(|(copy, node)| !copy.runs() && world.has_process(*node)) {
             return Some(End::AllEnded);
         }
-        let (beliefs, conduct) = (self.beliefs.borrow(), &self.conduct);
+        let (beliefs, observations) = (self.beliefs.borrow(), &self.observations);
         if now
             >= self.bounds.deadline(
                 began,
-                conduct.first_request,
-                conduct.first_grant,
+                observations.first_request,
+                observations.first_grant,
                 beliefs.expiry(),
             )
         {
@@ -76,28 +76,29 @@ impl Stage<'_> {
             return Some(End::Full);
         }
         // The other copies may take longer to start than the first.
-        let is_alone =
-            conduct.rivals.len() < 2 && self.copies.iter().filter(|copy| copy.runs()).count() > 1;
-        let calm = now.saturating_since(self.director.calm_since()?.max(conduct.first_grant?));
+        let is_alone = observations.rivals.len() < 2
+            && self.copies.iter().filter(|copy| copy.runs()).count() > 1;
+        let calm =
+            now.saturating_since(self.scheduler.calm_since()?.max(observations.first_grant?));
         let enough =
             self.bounds.stuck_after(beliefs.lease()).saturating_add(Duration::from_secs(1));
-        let most = self.bounds.max_wait(self.director.kept(beliefs.lease(), now));
+        let most = self.bounds.max_wait(self.scheduler.kept(beliefs.lease(), now));
         let wait = beliefs.longest_wait();
         let is_waiting = wait > SHORT_WAIT && most.is_none_or(|most| wait <= most);
         // If no copy has the lock, the others have waited long enough for a verdict.
         (calm > enough && !is_alone && !(is_waiting && beliefs.is_held())).then_some(End::Calm)
     }
 
-    fn reason_by(&self, schedule: &Schedule, world: &Live<'_>) -> Option<End> {
+    fn reason_by(&self, fixed_faults: &FixedFaults, world: &Live<'_>) -> Option<End> {
         if world.history().memory() > MOST_MEMORY {
             return Some(End::Full);
         }
         // A late write still arrives when its copy has ended.
-        if world.now() > schedule.over && !self.copies.iter().any(|copy| copy.runs()) {
+        if world.now() > fixed_faults.over && !self.copies.iter().any(|copy| copy.runs()) {
             return Some(End::AllEnded);
         }
         let is_done =
-            self.progress.later_grants >= Schedule::GRANTS || world.now() >= schedule.until;
+            self.progress.later_grants >= FixedFaults::GRANTS || world.now() >= fixed_faults.until;
         is_done.then_some(End::Calm)
     }
 
@@ -106,13 +107,13 @@ impl Stage<'_> {
         let grants = words::count(self.progress.grants, "grant", "grants");
         let lease =
             self.beliefs.borrow().lease().map(|it| format!(" (lease {})", words::seconds(it)));
-        match (self.director.current(), self.director.never_began().next()) {
+        match (self.scheduler.current(), self.scheduler.never_began().next()) {
             _ if self.progress.grants == 0 => {
                 "waiting for the first `fencepost: acquired`".to_owned()
             }
-            (Some(strike), _) => format!(
+            (Some(injection), _) => format!(
                 "{grants}; {} until another copy has worked{}",
-                strike.trouble,
+                injection.trouble,
                 lease.unwrap_or_default()
             ),
             (None, Some(next)) => format!("{grants}; waiting for the moment of {next}"),

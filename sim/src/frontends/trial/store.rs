@@ -12,10 +12,10 @@ use fencepost_models::shop::store::{Books, Store, StoreSettings};
 use fencepost_models::shop::{Fencing, ShopRequest};
 
 /// Two stores with the same books: one checks tokens, and one does not.
-pub struct Till {
+pub struct ShopStore {
     stock: u64,
-    checks: Store,
-    trusts: Store,
+    fenced: Store,
+    unfenced: Store,
     peers: BTreeMap<ConnectionId, NodeId>,
     /// The copy whose requests are late.
     late: Option<NodeId>,
@@ -29,16 +29,16 @@ struct Request {
     request: ShopRequest,
 }
 
-impl Till {
+impl ShopStore {
     pub fn new(books: &Rc<RefCell<Books>>) -> Self {
-        let store = |fencing| {
+        let chosen = |fencing| {
             let settings = StoreSettings { fencing, ..StoreSettings::default() };
             Store::new(books.clone(), settings, 0)
         };
         Self {
             stock: books.borrow().stock,
-            checks: store(Fencing::ReadsAndWrites),
-            trusts: store(Fencing::Off),
+            fenced: chosen(Fencing::ReadsAndWrites),
+            unfenced: chosen(Fencing::Off),
             peers: BTreeMap::new(),
             late: None,
             held: Vec::new(),
@@ -54,41 +54,41 @@ impl Till {
         }
     }
 
-    fn serve(&mut self, asked: &Request, context: &mut Context<'_>) {
-        let store = match asked.request {
+    fn serve(&mut self, received: &Request, context: &mut Context<'_>) {
+        let chosen = match received.request {
             ShopRequest::Read { token: Some(_) } | ShopRequest::Write { token: Some(_), .. } => {
-                &mut self.checks
+                &mut self.fenced
             }
-            _ => &mut self.trusts,
+            _ => &mut self.unfenced,
         };
-        if let Some((reply, note)) = store.serve(asked.from, asked.request) {
+        if let Some((reply, note)) = chosen.serve(received.from, received.request) {
             note.into_iter().for_each(|note| context.note(note));
-            context.send(asked.connection, Message::ShopReply(reply));
+            context.send(received.connection, Message::ShopReply(reply));
         }
     }
 }
 
-/// The process of the store. It shares the till with the stage.
-pub struct Cashier(pub Rc<RefCell<Till>>);
+/// The simulated process of the store. It shares its state with the harness.
+pub struct StoreNode(pub Rc<RefCell<ShopStore>>);
 
-impl Machine for Cashier {
+impl Machine for StoreNode {
     fn handle(&mut self, input: Input<'_>, context: &mut Context<'_>) {
-        let mut till = self.0.borrow_mut();
+        let mut store = self.0.borrow_mut();
         match input {
-            Input::Started => context.note(Note::StockInitial { stock: till.stock }),
+            Input::Started => context.note(Note::StockInitial { stock: store.stock }),
             Input::Accepted { connection, peer } => {
-                till.peers.insert(connection, peer);
+                store.peers.insert(connection, peer);
             }
             Input::Closed { connection, .. } => {
-                till.peers.remove(&connection);
+                store.peers.remove(&connection);
             }
             Input::Message { connection, message: Message::Shop(request) } => {
-                let Some(from) = till.peers.get(&connection).copied() else { return };
+                let Some(from) = store.peers.get(&connection).copied() else { return };
                 let request = Request { from, connection, input: context.input, request: *request };
-                let is_behind = till.held.first().is_none_or(|late| late.connection == connection);
-                match till.late == Some(from) && is_behind {
-                    true => till.held.push(request),
-                    false => till.serve(&request, context),
+                let is_behind = store.held.first().is_none_or(|late| late.connection == connection);
+                match store.late == Some(from) && is_behind {
+                    true => store.held.push(request),
+                    false => store.serve(&request, context),
                 }
             }
             _ => {}

@@ -21,7 +21,7 @@ pub const ANY: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(Ipv4Addr::LOCAL
 const FIRST_FIXED_PORT: u16 = 20_300;
 
 /// The ports of all servers, copy by copy.
-pub struct Doors {
+pub struct Ports {
     addresses: Vec<SocketAddr>,
     servers: usize,
     time: Time,
@@ -29,16 +29,16 @@ pub struct Doors {
     reserved: BTreeMap<usize, Option<OwnedFd>>,
 }
 
-impl Doors {
+impl Ports {
     /// Takes the addresses of all listeners, first those of the first copy.
     pub const fn new(addresses: Vec<SocketAddr>, servers: usize, time: Time) -> Self {
         Self { addresses, servers, time, reserved: BTreeMap::new() }
     }
 
     /// Keeps the port of a listener that is closed, so that no other program gets it.
-    pub fn reserve(&mut self, door: usize) {
-        let address = self.addresses[door];
-        self.reserved.entry(door).or_insert_with(|| {
+    pub fn reserve(&mut self, listener: usize) {
+        let address = self.addresses[listener];
+        self.reserved.entry(listener).or_insert_with(|| {
             let socket = net::socket_with(
                 AddressFamily::INET,
                 SocketType::STREAM,
@@ -52,8 +52,8 @@ impl Doors {
     }
 
     /// Returns the copy and the server that a listener is for.
-    pub const fn of(&self, door: usize) -> (usize, usize) {
-        (door / self.servers, door % self.servers)
+    pub const fn of(&self, listener: usize) -> (usize, usize) {
+        (listener / self.servers, listener % self.servers)
     }
 
     /// Returns the addresses at which a copy finds the servers.
@@ -82,12 +82,12 @@ impl Doors {
     /// Makes a protocol tell a copy its own addresses. The servers know those of the first copy.
     pub fn translated(&self, copy: usize, codec: Box<dyn Codec>) -> Box<dyn Codec> {
         let digits = |address: &SocketAddr| address.port().to_string().into_bytes();
-        let pairs = self.of_copy(0).iter().zip(self.of_copy(copy));
-        let ports: Vec<_> = pairs.map(|(known, own)| (digits(known), digits(own))).collect();
+        let addresses = self.of_copy(0).iter().zip(self.of_copy(copy));
+        let pairs: Vec<_> = addresses.map(|(known, own)| (digits(known), digits(own))).collect();
         if copy == 0 || self.time == Time::Virtual {
             codec
         } else {
-            Box::new(Translated { codec, ports: ports.into() })
+            Box::new(Translated { codec, pairs: pairs.into() })
         }
     }
 }
@@ -100,7 +100,7 @@ struct Translated {
     codec: Box<dyn Codec>,
     /// The ports that servers name, each with the one that the copy has to use. Both have the same
     /// number of digits, because lengths are part of the protocol.
-    ports: Rc<[(Vec<u8>, Vec<u8>)]>,
+    pairs: Rc<[(Vec<u8>, Vec<u8>)]>,
 }
 
 impl Codec for Translated {
@@ -115,13 +115,13 @@ impl Codec for Translated {
     fn encode(&mut self, message: &Message, out: &mut Vec<u8>) -> Result<(), NoEncoding> {
         let start = out.len();
         self.codec.encode(message, out)?;
-        translate(&mut out[start..], &self.ports);
+        translate(&mut out[start..], &self.pairs);
         Ok(())
     }
 }
 
 /// Replaces the ports in a message that names an address of this host.
-fn translate(bytes: &mut [u8], ports: &[(Vec<u8>, Vec<u8>)]) {
+fn translate(bytes: &mut [u8], pairs: &[(Vec<u8>, Vec<u8>)]) {
     let host = b"127.0.0.1";
     if !bytes.windows(host.len()).any(|window| window == host) {
         return;
@@ -131,7 +131,7 @@ fn translate(bytes: &mut [u8], ports: &[(Vec<u8>, Vec<u8>)]) {
         let digits = bytes[place..].iter().take_while(|byte| byte.is_ascii_digit()).count();
         let number = &mut bytes[place..place + digits];
         if let Some((_, own)) =
-            ports.iter().find(|(known, own)| known == number && own.len() == digits)
+            pairs.iter().find(|(known, own)| known == number && own.len() == digits)
         {
             number.copy_from_slice(own);
         }
@@ -144,21 +144,28 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_copy_is_told_its_own_ports() {
-        let ports =
+    fn a_reply_has_the_ports_of_its_copy() {
+        let pairs =
             [(b"41001".to_vec(), b"52001".to_vec()), (b"41002".to_vec(), b"52002".to_vec())];
-        let told = |text: &str| {
+        let translated = |text: &str| {
             let mut bytes = text.as_bytes().to_vec();
-            translate(&mut bytes, &ports);
+            translate(&mut bytes, &pairs);
             String::from_utf8(bytes).unwrap()
         };
         assert_eq!(
-            told("*2\r\n$9\r\n127.0.0.1\r\n$5\r\n41002\r\n"),
+            translated("*2\r\n$9\r\n127.0.0.1\r\n$5\r\n41002\r\n"),
             "*2\r\n$9\r\n127.0.0.1\r\n$5\r\n52002\r\n"
         );
-        assert_eq!(told("-MOVED 12182 127.0.0.1:41001\r\n"), "-MOVED 12182 127.0.0.1:52001\r\n");
+        assert_eq!(
+            translated("-MOVED 12182 127.0.0.1:41001\r\n"),
+            "-MOVED 12182 127.0.0.1:52001\r\n"
+        );
         for other in ["$5\r\n41001\r\n", "$15\r\n127.0.0.1 14100\r\n", "127.0.0.1:410011"] {
-            assert_eq!(told(other), other, "nothing but a known port beside an address changes");
+            assert_eq!(
+                translated(other),
+                other,
+                "nothing but a known port beside an address changes"
+            );
         }
     }
 }
