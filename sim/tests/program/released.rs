@@ -31,7 +31,7 @@ fn scenarios_are_read_whole_and_run_as_they_did() {
         let scenario = Scenario::from_toml(name, &toml).unwrap_or_else(|error| panic!("{error}"));
         let written = scenario.to_toml();
         for line in toml.lines().filter(|line| line.contains(" = ") && !line.contains('{')) {
-            // What is its own default for the rest of the file is left out.
+            // The file leaves out the keys that have their default.
             let is_default =
                 ["ttl = ", "timeout_s = 0", "replicas = 2"].iter().any(|it| line.starts_with(it));
             assert!(is_default || written.contains(line), "{name} has lost: {line}\n{written}");

@@ -15,15 +15,15 @@ use crate::writing::words;
 /// Describes a run that breaks a claim. `kind` is the violation that the claim is about, if any.
 pub fn explain(scenario: &Scenario, outcome: &Outcome, kind: Option<ViolationKind>) -> String {
     let seed = outcome.run.seed;
-    let said = format!("{}\n", report::text(scenario, outcome));
+    let text = format!("{}\n", report::text(scenario, outcome));
     let shrink = |kind| Shrink::new(scenario.clone(), seed).kind(kind).carry_out().ok().flatten();
     if let Some(shrunk) = kind.and_then(shrink) {
-        return said + &smallest(&shrunk, seed);
+        return text + &smallest(&shrunk, seed);
     }
     let running = Running::here();
     let command = running.replay(seed);
     let page = Besides::of(scenario, outcome).page(scenario, outcome, Some(&command));
-    said + &look_at(kept(&running, scenario, seed, "html", &page)) + &replay(&running, seed)
+    text + &look_at(save(&running, scenario, seed, "html", &page)) + &replay(&running, seed)
 }
 
 /// Describes the smallest scenario with the same violation as the run under `seed`. The test itself
@@ -32,8 +32,8 @@ pub fn smallest(shrunk: &Shrunk, seed: u64) -> String {
     let Shrunk { scenario, outcome, mechanism, faults_before, .. } = shrunk;
     let (running, toml) = (Running::here(), scenario.to_toml());
     let page = Besides::of(scenario, outcome).page(scenario, outcome, None);
-    let page = kept(&running, scenario, seed, "html", &page);
-    let file = kept(&running, scenario, seed, "toml", &toml);
+    let page = save(&running, scenario, seed, "html", &page);
+    let file = save(&running, scenario, seed, "toml", &toml);
     let before = words::count(*faults_before as u64, "fault", "faults");
     format!(
         "The smallest run that fails in the same way ({before} → {}; cause: {mechanism}):\n\n{}\n{toml}\n{}{}{}",
@@ -47,7 +47,7 @@ pub fn smallest(shrunk: &Shrunk, seed: u64) -> String {
 
 /// Returns the line with the command that runs the test with this seed.
 pub fn replay(running: &Running, seed: u64) -> String {
-    let vagueness = running.vagueness().map(|said| format!("\n        ({said})"));
+    let vagueness = running.vagueness().map(|text| format!("\n        ({text})"));
     format!("replay: {}{}", running.replay(seed), vagueness.unwrap_or_default())
 }
 
@@ -58,7 +58,7 @@ fn look_at(page: Result<PathBuf, String>) -> String {
     }
 }
 
-/// How a scenario that was written down is run again.
+/// Returns the line that says how to run a saved scenario.
 fn run_again(scenario: &Scenario, file: &Path) -> String {
     let file = file.display();
     match scenario.has_own_code() {
@@ -69,8 +69,8 @@ fn run_again(scenario: &Scenario, file: &Path) -> String {
     }
 }
 
-/// Keeps a text in the target folder.
-fn kept(
+/// Saves a text in the target folder.
+fn save(
     running: &Running,
     scenario: &Scenario,
     seed: u64,
@@ -87,7 +87,7 @@ fn kept(
     Ok(path)
 }
 
-/// A title as a file's name.
+/// Converts a title to a file name.
 fn slug(title: &str) -> String {
     let words = title.split(|letter: char| !letter.is_ascii_alphanumeric());
     let words: Vec<String> =

@@ -15,18 +15,18 @@ pub struct Fired {
     declared: Vec<(String, AtomicU64)>,
     drawn: Vec<(FaultKind, AtomicU64)>,
     runs: AtomicU64,
-    /// Whether somebody is to hold a lock, and in how many runs somebody did.
     has_lock: bool,
+    /// The number of runs with a grant.
     granted: AtomicU64,
-    /// How many pieces were sold in all of them, and how many requests the store has refused.
+    /// The pieces sold in all runs.
     sold: AtomicU64,
     fenced_off: AtomicU64,
-    /// For each kind of violation, in how many runs it could not have been seen, and why in one.
+    /// For each kind of violation: the number of runs that could not show it, and the reason of
+    /// one.
     unjudged: Vec<(ViolationKind, AtomicU64, OnceLock<String>)>,
 }
 
 impl Fired {
-    /// Starts to count for a scenario.
     pub fn of(scenario: &Scenario) -> Self {
         let declared = scenario.faults.iter().map(|fault| (fault.to_string(), AtomicU64::new(0)));
         let kinds = scenario.random_faults.iter().filter(|random| random.max > 0);
@@ -46,12 +46,10 @@ impl Fired {
         }
     }
 
-    /// Returns the number of runs so far.
     pub fn runs(&self) -> u64 {
         self.runs.load(Ordering::Relaxed)
     }
 
-    /// Adds a run.
     pub fn note(&self, outcome: &Outcome) {
         self.runs.fetch_add(1, Ordering::Relaxed);
         let Verdict { books, max_holders, .. } = &outcome.verdict;
@@ -80,16 +78,17 @@ impl Fired {
     pub fn says_nothing(&self, about: Option<ViolationKind>, is_replay: bool) -> Option<String> {
         let never_fired = || format!("at least one fault never fired\n{self}");
         let of_range = || {
-            let unfired = self.some_never_did().then(never_fired);
+            let unfired = self.has_unfired().then(never_fired);
             unfired.or_else(|| self.never_used(about?))
         };
         let of_range = if is_replay { None } else { of_range() };
         of_range.or_else(|| self.never_judged(about?))
     }
 
-    /// Why nothing that is about a kind of violation was ever done, if so: a lock that nobody gets is never wrong.
+    /// Returns why the runs never used the lock or the store, if that is so. An unused lock never
+    /// fails.
     fn never_used(&self, kind: ViolationKind) -> Option<String> {
-        // A law of somebody's own may be about anything.
+        // A user's invariant may be about anything.
         if matches!(kind, ViolationKind::Own(_)) || !self.has_lock {
             return None;
         }
@@ -116,7 +115,7 @@ impl Fired {
     }
 
     /// Whether a declared fault, or a kind that may be drawn, has fired in no run.
-    fn some_never_did(&self) -> bool {
+    fn has_unfired(&self) -> bool {
         let declared = self.declared.iter().map(|(_, runs)| runs);
         let drawn = self.drawn.iter().map(|(_, runs)| runs);
         declared.chain(drawn).any(|runs| runs.load(Ordering::Relaxed) == 0)

@@ -280,8 +280,8 @@ impl Sweep {
         );
     }
 
-    /// `breaks` says what is wrong with a run, if anything; `about` is the kind of violation that
-    /// the claim is about, if it is about one.
+    /// `breaks` returns the problem of a run. `about` is the kind of violation that the claim
+    /// names, if any.
     #[track_caller]
     fn must_hold_of_all(
         self,
@@ -310,8 +310,8 @@ impl Sweep {
     }
 }
 
-/// The run with the lowest seed of which `find` finds something, and what. Runs on every core;
-/// whatever is to be said is said on the caller's thread, whose output the test harness keeps.
+/// Returns the run with the lowest seed for which `find` has a result. It uses every core, but
+/// prints only on the caller's thread, whose output the test harness captures.
 ///
 /// # Panics
 ///
@@ -340,7 +340,7 @@ fn first<T: Send>(
             Err(failure) => Some(Err((seed, failure))),
         })
     };
-    let first = progress::telling(so_far, run);
+    let first = progress::reporting(so_far, run);
     first.transpose().unwrap_or_else(|(seed, failure)| {
         panic!(
             "seed {seed} of \"{}\" could not be run: {failure}\n{}",
@@ -350,7 +350,7 @@ fn first<T: Send>(
     })
 }
 
-/// Who replays one seed wants to look at it.
+/// Prints the timeline if `FENCEPOST_SEED` selects one run.
 fn show_if_replayed(scenario: &Scenario, seeds: &Seeds) {
     if let Seeds::Replay(seed) = seeds
         && let Ok(outcome) = scenario.run(*seed)

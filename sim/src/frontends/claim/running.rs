@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 use super::seeds::ONE;
 use super::target::Target;
 
-/// What a program can see of who runs it.
+/// The facts from which a program can identify its test runner.
 struct Surroundings<'s> {
     program: PathBuf,
     arguments: Vec<String>,
@@ -35,7 +35,7 @@ pub struct Running {
     profile: Option<String>,
     is_nextest: bool,
     rustflags: Option<String>,
-    /// It is one of those that run only when asked for.
+    /// Whether the runner includes ignored tests.
     is_ignored: bool,
     target_folder: Option<PathBuf>,
 }
@@ -61,7 +61,7 @@ impl Running {
         let target = {
             let of_id = || Target::of_binary_id(&variable("NEXTEST_BINARY_ID")?, package.as_ref()?);
             let of_files = || Target::of_program(&crate_name, folder.as_deref()?);
-            // An example's program lies in a folder of its own, which is gone when it has ended.
+            // rustdoc builds each example in a temporary folder.
             let of_rustdoc = || (crate_name == "rust_out").then_some(Target::Doc);
             of_id().or_else(of_rustdoc).or_else(of_files)
         };
@@ -100,7 +100,7 @@ impl Running {
         format!("{ONE}={seed} {}{}", self.flags(), self.command())
     }
 
-    /// The compiler's flags, where a variable has them: without it another program would be built.
+    /// Returns the assignment of `RUSTFLAGS`. Without it, cargo would build another program.
     fn flags(&self) -> String {
         let quoted = self.rustflags.as_deref().and_then(|flags| shlex::try_quote(flags).ok());
         quoted.map(|flags| format!("RUSTFLAGS={flags} ")).unwrap_or_default()
@@ -126,7 +126,7 @@ impl Running {
         format!("cargo test{profile} -p {package}{target} --{exact}{ignored} --nocapture")
     }
 
-    /// The flag for tests that run only when asked for, where this is one.
+    /// Returns `flag` if the runner includes ignored tests.
     fn flag(&self, flag: &str) -> String {
         if self.is_ignored { format!(" {flag}") } else { String::new() }
     }
@@ -183,7 +183,7 @@ fn crate_name(program: &Path) -> String {
     }
 }
 
-/// The nearest target folder of cargo's beside a package or above it.
+/// Returns the nearest target folder in this folder or above it.
 fn target_folder_above(folder: &Path) -> Option<PathBuf> {
     let mut folders = folder.ancestors().map(|folder| folder.join("target"));
     folders.find(|folder| folder.join("CACHEDIR.TAG").is_file())

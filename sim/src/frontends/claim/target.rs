@@ -46,7 +46,7 @@ impl Target {
         }
     }
 
-    /// Those of a package that have tests as a rule, each with its name.
+    /// Returns the targets of a package that usually have tests, each with its name.
     fn all(manifest: &toml::Table, folder: &Path) -> VecSet<(Self, String)> {
         let name_in = |table: &toml::Value| Some(table.get("name")?.as_str()?.to_owned());
         let package = manifest.get("package").and_then(name_in).unwrap_or_default();
@@ -71,7 +71,7 @@ impl Target {
     }
 }
 
-/// The names of the files that cargo makes targets of by itself: `name.rs` and `name/main.rs`.
+/// Returns the names of the targets that cargo discovers: `name.rs` and `name/main.rs`.
 fn roots(folder: &Path) -> Vec<String> {
     let entries = fs::read_dir(folder).into_iter().flatten().filter_map(Result::ok);
     let root = |path: &Path| {

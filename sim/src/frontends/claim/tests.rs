@@ -25,7 +25,7 @@ fn pause(node: &str, at: Duration) -> Fault {
     Fault { start: Start::At(at), length: Some(Duration::from_millis(5)), action }
 }
 
-/// What the claim's panic says.
+/// Returns the message of the claim's panic.
 fn complaint(claim: impl FnOnce()) -> String {
     let panic = catch_unwind(AssertUnwindSafe(claim)).expect_err("the claim must fail");
     *panic.downcast::<String>().expect("with a message")
@@ -71,7 +71,7 @@ fn a_law_that_is_broken_says_by_what() {
     assert!(said.contains("breaks it: 10 are left"), "{said}");
 }
 
-/// Nobody buys more than once.
+/// No buyer buys more than once.
 fn once_each() -> Invariant {
     Invariant::new("once-each", || {
         let mut buyers = Vec::new();

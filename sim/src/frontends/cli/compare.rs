@@ -30,7 +30,7 @@ pub fn main(arguments: &CompareArguments) -> Result<Ending, Failed> {
         return Ok(Ending::Interrupted);
     };
     print(arguments, &report)?;
-    // Violations are what is measured. Runs that fail are nobody's wish.
+    // Violations are the result of a comparison. Only a run that ends with an error is a failure.
     Ok(if report.failed_seeds() == 0 { Ending::AsExpected } else { Ending::NotAsExpected })
 }
 

@@ -31,7 +31,7 @@ pub fn main(arguments: &CounterfactualArguments) -> Result<Ending, Failed> {
     Ok(Ending::AsExpected)
 }
 
-/// Which of the two failed, and what can be done about it.
+/// Names the run that failed, and adds advice.
 fn explain(file: &str, seed: u64, not_run: &NotRun) -> Report {
     let message = format!("seed {seed} of {file}: {not_run}");
     if !not_run.changed {

@@ -18,17 +18,17 @@ pub fn main(arguments: &DemoArguments) -> Result<Ending, Failed> {
     match (named.transpose()?, &arguments.out) {
         (None, None) => output::to_stdout(list)?,
         (None, Some(folder)) => write_site(folder)?,
-        (Some(lesson), None) => return tell_one(lesson, arguments.full),
+        (Some(lesson), None) => return show_lesson(lesson, arguments.full),
         (Some(lesson), Some(folder)) => write_lessons(folder, &[lesson], false)?,
     }
     Ok(Ending::AsExpected)
 }
 
-fn tell_one(lesson: &Lesson, is_full: bool) -> Result<Ending, Failed> {
+fn show_lesson(lesson: &Lesson, is_full: bool) -> Result<Ending, Failed> {
     let told: Result<Vec<Told>, GalleryError> = lesson.steps.iter().map(Told::of).collect();
     let told = told.map_err(explain)?;
     let colour = output::wants_colour(&io::stdout());
-    output::to_stdout(|out| tell(out, lesson, &told, colour, is_full))?;
+    output::to_stdout(|out| write_lesson(out, lesson, &told, colour, is_full))?;
     let all_met = told.iter().all(|one| one.scenario.is_met_by(&one.outcome.verdict));
     Ok(if all_met { Ending::AsExpected } else { Ending::NotAsExpected })
 }
@@ -40,7 +40,7 @@ fn explain(error: GalleryError) -> Report {
     }
 }
 
-/// Every lesson's page, the one that lists them, and the scenarios that they replay.
+/// Writes the pages of the lessons, their index and their scenarios.
 fn write_site(folder: &Path) -> Result<(), Report> {
     let all: Vec<&Lesson> = lessons::all().collect();
     write_lessons(folder, &all, true)?;
@@ -92,18 +92,18 @@ fn list(out: &mut Out<'_>) -> io::Result<()> {
     Ok(())
 }
 
-/// The question, each run with what to notice in it, and what to take home.
-fn tell(
+/// Prints the question, each run with its hint, and the conclusion.
+fn write_lesson(
     out: &mut Out<'_>,
     lesson: &Lesson,
     told: &[Told],
     colour: bool,
     is_full: bool,
 ) -> io::Result<()> {
-    say(out, "", lesson.question)?;
+    write_paragraph(out, "", lesson.question)?;
     if let Some(token) = class::token(lesson) {
         writeln!(out)?;
-        say(out, "", token)?;
+        write_paragraph(out, "", token)?;
     }
     let mut before = None;
     for (number, Told { step, scenario, outcome, .. }) in told.iter().enumerate() {
@@ -117,20 +117,20 @@ fn tell(
         } else {
             write!(out, "{}", report::excerpt(scenario, outcome, before, colour, width))?;
         }
-        say(out, "notice    ", step.notice)?;
+        write_paragraph(out, "notice    ", step.notice)?;
         before = Some(outcome);
     }
     writeln!(out, "\n{:─<1$}", "", width())?;
-    say(out, "", lesson.conclusion)?;
+    write_paragraph(out, "", lesson.conclusion)?;
     for check in class::checks(lesson) {
         writeln!(out)?;
-        say(out, "", check.what)?;
+        write_paragraph(out, "", check.what)?;
         write!(out, "{}", textwrap::indent(&format!("{}\n", check.sql), "    "))?;
     }
     writeln!(out)?;
     if is_full {
         for source in lesson.sources {
-            say(out, "see       ", source.what)?;
+            write_paragraph(out, "see       ", source.what)?;
             writeln!(out, "          {}", source.address)?;
         }
     } else {
@@ -141,8 +141,8 @@ fn tell(
         .map_or(Ok(()), |next| writeln!(out, "next      fencepost demo {}", next.name))
 }
 
-/// A paragraph, its first line behind a label.
-fn say(out: &mut Out<'_>, label: &str, text: &str) -> io::Result<()> {
+/// Prints a paragraph behind a label.
+fn write_paragraph(out: &mut Out<'_>, label: &str, text: &str) -> io::Result<()> {
     let indent = " ".repeat(label.len());
     let mut start = label;
     for line in textwrap::wrap(text, width().saturating_sub(label.len())) {

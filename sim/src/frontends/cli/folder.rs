@@ -1,4 +1,5 @@
-//! The folder of a hunt, or of an exhaustive search: its report so far, whole at every moment, from which a second call goes on.
+//! The folder of a hunt or of an exhaustive search. It always has a complete file with the report
+//! so far, from which a second call resumes.
 
 use std::fs::{self, File, TryLockError};
 use std::io;
@@ -11,34 +12,29 @@ use miette::{IntoDiagnostic, Report, WrapErr, miette};
 use super::output;
 use super::progress::Progress;
 
-/// What the report in a folder is called.
 pub const REPORT: &str = "report.json";
 
-/// What is locked while a hunt is at work.
+/// The file that a running hunt locks.
 const LOCK: &str = "lock";
 
-/// A hunt hears ten times a second how far it is; so often it is written down once. What came after that
-/// is all that is lost when the hunt is killed.
+/// A hunt reports its progress ten times a second, and every tenth report is saved. A killed hunt
+/// loses only the rest.
 const CHUNK_TICKS: u32 = 10;
 
-/// A report larger than this is none of ours: of failures the first hundred are kept.
+/// No real report is larger, because it keeps only the first hundred failures.
 const MAX_REPORT_BYTES: u64 = 64 * 1024 * 1024;
 
 /// A folder that this hunt alone writes to.
 pub struct Folder {
     report: PathBuf,
-    /// Held by the process: whoever kills it lets go of the folder.
+    /// The kernel releases the lock when the process dies.
     _lock: File,
     written: Option<u64>,
     ticks: u32,
 }
 
 impl Folder {
-    /// Makes the folder where there is none, and keeps others out of it.
-    ///
-    /// # Errors
-    ///
-    /// The operating system's, or another hunt is at work in it.
+    /// Creates the folder if necessary, and locks it. Fails if another hunt uses it.
     pub fn open(path: &Path) -> Result<Self, Report> {
         let cannot = || format!("cannot use {} as a hunt's folder", path.display());
         let open = || {
@@ -52,7 +48,7 @@ impl Folder {
                 let help = "use a separate folder for each hunt and for each shard";
                 return Err(miette!(help = help, "another hunt is at work in {}", path.display()));
             }
-            // Some network file systems have no locks: then nobody is kept out.
+            // Some network file systems have no locks. The hunt then runs without one.
             Err(TryLockError::Error(error)) if error.kind() == io::ErrorKind::Unsupported => {}
             Err(TryLockError::Error(error)) => {
                 return Err(error).into_diagnostic().wrap_err_with(cannot);
@@ -64,10 +60,6 @@ impl Folder {
     }
 
     /// The report that an earlier call has left.
-    ///
-    /// # Errors
-    ///
-    /// It cannot be read, or is none.
     pub fn earlier(&self) -> Result<Option<HuntReport>, Report> {
         match fs::exists(&self.report).into_diagnostic()? {
             true => read_report(&self.report).map(Some),
@@ -75,11 +67,7 @@ impl Folder {
         }
     }
 
-    /// Is told ten times a second what has been counted, and writes it down once a second.
-    ///
-    /// # Errors
-    ///
-    /// It cannot be written.
+    /// Takes a progress report, and saves it once a second.
     pub fn tick(&mut self, so_far: &HuntReport) -> Result<(), Report> {
         self.ticks += 1;
         let is_new = self.written != Some(so_far.seeds);
@@ -92,12 +80,8 @@ impl Folder {
         self.write(&report)
     }
 
-    /// Puts a report in the place of the one that is there. The pace is left out: it is about this call,
-    /// not about the hunt.
-    ///
-    /// # Errors
-    ///
-    /// It cannot be written.
+    /// Replaces the saved report. It leaves out the speed, which belongs to this call and not to
+    /// the hunt.
     pub fn write(&mut self, report: &HuntReport) -> Result<(), Report> {
         output::to_file(&self.report, |out| hunt::json(report, None, out))?;
         self.written = Some(report.seeds);
@@ -105,12 +89,8 @@ impl Folder {
     }
 }
 
-/// Runs many things and hears how far they are, and writes down once a second what there is. A disk that takes no more
-/// ends it.
-///
-/// # Errors
-///
-/// What runs them says so; inside, what the disk says.
+/// Runs a search, and saves its progress. A failure to save ends the search, and is the inner
+/// error.
 pub fn watch<T>(
     mut folder: Option<&mut Folder>,
     progress: Progress<'_>,
@@ -130,10 +110,6 @@ pub fn watch<T>(
 }
 
 /// Reads a report from a file, or from the folder of a hunt.
-///
-/// # Errors
-///
-/// It cannot be read, or is none.
 pub fn read_report(path: &Path) -> Result<HuntReport, Report> {
     let path = if path.is_dir() { path.join(REPORT) } else { path.to_owned() };
     let name = path.display().to_string();
@@ -154,7 +130,7 @@ pub fn read_report(path: &Path) -> Result<HuntReport, Report> {
     })
 }
 
-/// A hunt that was killed while it wrote leaves a file that nobody needs.
+/// Removes the temporary files of a hunt that was killed while it wrote.
 fn remove_leftovers(folder: &Path) -> io::Result<()> {
     for entry in fs::read_dir(folder)? {
         let name = entry?.file_name();

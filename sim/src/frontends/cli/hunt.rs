@@ -17,7 +17,7 @@ use super::folder::{self, Folder};
 use super::resume::resume;
 use super::{Ending, Failed, HuntArguments, HuntFormat, output, progress, source};
 
-/// More threads than this are a slip of the finger.
+/// A higher number of threads is a typing error.
 const MAX_JOBS: usize = 1024;
 
 pub fn main(arguments: &HuntArguments) -> Result<Ending, Failed> {
@@ -38,10 +38,10 @@ pub fn main(arguments: &HuntArguments) -> Result<Ending, Failed> {
     if arguments.shrink {
         report.shrink(&scenario).into_diagnostic()?;
     } else {
-        // An earlier call may have been asked to; what is printed is what this one was asked for.
+        // An earlier call may have shrunk runs that this call has not asked for.
         report.shrunk.clear();
     }
-    let are_told = tell_stories(&mut report, &scenario, hunt.threads())?;
+    let has_all_causes = find_causes(&mut report, &scenario, hunt.threads())?;
     if let Some(folder) = &mut folder {
         folder.write(&report)?;
     }
@@ -52,7 +52,7 @@ pub fn main(arguments: &HuntArguments) -> Result<Ending, Failed> {
         simulated_before: before.simulated,
     };
     print(arguments, &report, pace)?;
-    Ok(match (report.interrupted || !are_told, passes(&report, arguments.accept)) {
+    Ok(match (report.interrupted || !has_all_causes, passes(&report, arguments.accept)) {
         (true, _) => Ending::Interrupted,
         (false, true) => Ending::AsExpected,
         (false, false) => Ending::NotAsExpected,
@@ -92,8 +92,9 @@ pub fn text(report: &HuntReport, options: &TextOptions<'_>, accept: Option<Accep
     format!("{}accepted  yes: no run is worse than `overlaps`\n", hunt::text(&report, options))
 }
 
-/// Shrinks what stories are to be told of, unless the hunt was broken off; whether all are told.
-fn tell_stories(report: &mut HuntReport, scenario: &Scenario, jobs: usize) -> Result<bool, Report> {
+/// Finds the causes of the violations, unless the hunt was interrupted. Returns whether it has
+/// found all.
+fn find_causes(report: &mut HuntReport, scenario: &Scenario, jobs: usize) -> Result<bool, Report> {
     let untold = |report: &HuntReport| report.stories.as_ref().map_or(0, Stories::untold);
     if report.interrupted || untold(report) == 0 {
         return Ok(true);
@@ -140,8 +141,8 @@ fn print(arguments: &HuntArguments, report: &HuntReport, pace: Pace) -> Result<(
     })
 }
 
-/// This program: its version, and what its file hashes to. Two that differ in anything at all may simulate
-/// something else.
+/// Returns the version of this program and the hash of its file. Any difference can change a
+/// simulation.
 pub fn build() -> Result<String, Report> {
     let digest = || {
         let mut hasher = Xxh3::new();

@@ -34,7 +34,7 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
         registered.into_diagnostic().wrap_err("cannot listen for Ctrl-C")?;
     }
     let lab = Lab::open(arguments.listen, start).map_err(explain)?;
-    // Whoever reads it may have gone.
+    // Standard output may be closed.
     let _ = writeln!(io::stdout(), "{}", lab.url());
     if !arguments.no_open && open::that_detached(lab.url()).is_err() {
         eprintln!("No browser could be opened. Open this address yourself.");
@@ -55,7 +55,7 @@ fn start(named: &Path) -> Result<Start, Report> {
     let (name, text) = source::text(named)?;
     Scenario::from_toml(&name, &text)?;
     let is_known = fencepost::corpus::find(&name).is_some_and(|known| known.toml == text);
-    // The folder is not the page's business.
+    // The page must not show the user's folder.
     let file = Path::new(&name).file_name().unwrap_or_default().to_string_lossy();
     let file = if is_known { format!("{file}.toml") } else { file.into_owned() };
     let is_lesson = fencepost::lessons::find(&name).is_some();

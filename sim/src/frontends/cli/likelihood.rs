@@ -42,9 +42,9 @@ pub fn main(arguments: &LikelihoodArguments) -> Result<Ending, Failed> {
     Ok(Ending::AsExpected)
 }
 
-/// Reads `--points`: with fewer than two there is no curve, and more than there are events are too many.
+/// Reads `--points`. A curve needs at least two.
 pub fn read_points(text: &str) -> Result<usize, String> {
-    /// Each costs a hundred runs or so.
+    /// Each point costs about a hundred runs.
     const MAX: usize = 10_000;
     let points = text.parse().ok().filter(|points| (2..=MAX).contains(points));
     points.ok_or_else(|| format!("write a whole number from 2 to {MAX}"))

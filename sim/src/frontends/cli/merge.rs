@@ -36,7 +36,7 @@ pub fn main(arguments: &MergeArguments) -> Result<Ending, Failed> {
     })
 }
 
-/// What can be done about it.
+/// Adds advice to the error.
 fn explain(error: MergeError) -> Report {
     miette!(help = error.remedy(), "{error}")
 }

@@ -51,22 +51,18 @@ use self::arguments::{
     RunArguments, ServeArguments, ShrinkArguments,
 };
 
-/// How a command ended, apart from failing.
+/// The result of a command that has not failed.
 enum Ending {
-    /// As expected.
     AsExpected,
-    /// Otherwise.
     NotAsExpected,
     /// A kind of fault had no effect, so the result says nothing about it.
     NotJudged,
-    /// The user broke it off.
     Interrupted,
 }
 
-/// The exit code of what the user broke off: 128 and the number of SIGINT, as shells have it.
+/// The exit code after Ctrl-C: 128 plus the number of SIGINT, as in shells.
 const INTERRUPTED: u8 = 130;
 
-/// Why a command failed.
 enum Failed {
     /// Bad input, or a failure of our own.
     Input(Report),
@@ -117,8 +113,8 @@ pub fn main() -> ExitCode {
     ExitCode::from(conclude(result))
 }
 
-/// Logs what happens in the simulation as `RUST_LOG` asks for; nothing without it. Its lines carry
-/// simulated time: a real clock cannot be read while a simulation runs.
+/// Logs the simulation if `RUST_LOG` asks for it. The lines have simulated times, because a
+/// simulation cannot read a real clock.
 fn log_if_asked() {
     let Some(asked) = std::env::var_os(LOG) else { return };
     let wanted = asked.to_str().and_then(|asked| asked.parse::<Targets>().ok());
@@ -134,10 +130,9 @@ fn log_if_asked() {
     tracing_subscriber::registry().with(wanted).with(lines).init();
 }
 
-/// The variable that says what to log.
 const LOG: &str = "RUST_LOG";
 
-/// Says on standard error why a command failed, and gives its exit code.
+/// Prints the error of a command, and returns the exit code.
 fn conclude(result: Result<Ending, Failed>) -> u8 {
     match result {
         Ok(Ending::AsExpected) => 0,

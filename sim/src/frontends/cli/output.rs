@@ -10,14 +10,9 @@ use fencepost::report::{self, TextOptions};
 use fencepost::scenario::{Outcome, Scenario};
 use miette::{IntoDiagnostic, Report, WrapErr};
 
-/// Where to write.
 pub type Out<'a> = BufWriter<Box<dyn Write + 'a>>;
 
 /// Writes a run as a page to read.
-///
-/// # Errors
-///
-/// The writer's.
 pub fn page(
     out: &mut Out<'_>,
     scenario: &Scenario,
@@ -31,7 +26,7 @@ pub fn page(
     out.write_all(page.as_bytes())
 }
 
-/// How wide a page may be: a hundred columns, or what a narrower terminal has.
+/// Returns the width of a page: 100 columns, or less on a narrower terminal.
 pub fn width() -> usize {
     let terminal = terminal_size::terminal_size().map(|(width, _)| usize::from(width.0));
     terminal.map_or(PAGE_WIDTH, |columns| columns.min(PAGE_WIDTH))
@@ -39,23 +34,23 @@ pub fn width() -> usize {
 
 const PAGE_WIDTH: usize = 100;
 
-/// Whether to colour: on a terminal that can, unless the user says no (<https://no-color.org>).
+/// Colours need a terminal that supports them, and no `NO_COLOR` (<https://no-color.org>).
 pub fn wants_colour(stream: &impl IsTerminal) -> bool {
     let refused = std::env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty());
     let can = std::env::var_os("TERM").is_none_or(|value| value != "dumb");
     stream.is_terminal() && can && !refused
 }
 
-/// The command that runs a scenario, but for its ` --seed N`, as a shell takes it.
+/// Returns the shell command that runs a scenario, without ` --seed N`.
 pub fn replay(scenario: &Path) -> String {
     format!("fencepost run {}", quoted(scenario))
 }
 
-/// A path as a shell takes it for an argument.
+/// Quotes a path for a shell.
 pub fn quoted(path: &Path) -> String {
     let path = path.to_string_lossy();
     let path = if path.starts_with('-') { format!("./{path}") } else { path.into_owned() };
-    // What no shell can be given is shown as it is.
+    // A path with a null byte cannot be quoted.
     shlex::try_quote(&path).map_or_else(|_| path.clone(), Cow::into_owned)
 }
 
@@ -98,7 +93,7 @@ pub fn warn(scenario: &Scenario) {
     }
 }
 
-/// Writes a text to a file, or to standard output where none is named.
+/// Writes a text to a file, or to standard output without one.
 pub fn text(path: Option<&Path>, text: &str) -> Result<(), Report> {
     let write = |out: &mut Out<'_>| out.write_all(text.as_bytes());
     match path {
@@ -107,11 +102,7 @@ pub fn text(path: Option<&Path>, text: &str) -> Result<(), Report> {
     }
 }
 
-/// Writes to standard output. A reader who has closed the pipe has seen enough.
-///
-/// # Errors
-///
-/// The operating system's, and those of `write` itself.
+/// Writes to standard output. A closed pipe is no error.
 pub fn to_stdout(write: impl FnOnce(&mut Out<'_>) -> io::Result<()>) -> Result<(), Report> {
     let mut out = Out::new(Box::new(io::stdout().lock()));
     match write(&mut out).and_then(|()| out.flush()) {
@@ -122,18 +113,13 @@ pub fn to_stdout(write: impl FnOnce(&mut Out<'_>) -> io::Result<()>) -> Result<(
     }
 }
 
-/// Writes to a file. A regular one is written beside and then takes the place of the one that is
-/// asked for, with its permissions: what was there before is never lost to a half-written one.
-/// Anything else that stands there, a device or a pipe, is written to as it is.
-///
-/// # Errors
-///
-/// The operating system's, and those of `write` itself.
+/// Replaces a regular file atomically, and keeps its permissions. Writes to a device or a pipe
+/// directly.
 pub fn to_file(
     path: &Path,
     write: impl FnOnce(&mut Out<'_>) -> io::Result<()>,
 ) -> Result<(), Report> {
-    // What a link points to is replaced, not the link.
+    // A symbolic link stays, and its target is replaced.
     let target = fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
     let written = match fs::metadata(&target) {
         Ok(metadata) if metadata.is_file() => replace(&target, Some(metadata.permissions()), write),
@@ -153,7 +139,7 @@ fn replace(
 ) -> io::Result<()> {
     let beside = beside(target);
     let written = File::create(&beside).and_then(|file| {
-        // Should the machine lose its power, the new name must not stand for what never came to the disk.
+        // Without the sync, a power loss could leave an empty file under the new name.
         fill(file, write)?.sync_all()?;
         if let Some(permissions) = permissions {
             fs::set_permissions(&beside, permissions)?;
@@ -175,7 +161,7 @@ fn fill(file: File, write: impl FnOnce(&mut Out<'_>) -> io::Result<()>) -> io::R
     Ok(file)
 }
 
-/// How the name of a file ends that is still being written.
+/// The suffix of a file that is still being written.
 pub const PART: &str = ".part";
 
 fn beside(path: &Path) -> PathBuf {

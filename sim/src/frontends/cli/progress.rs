@@ -13,15 +13,10 @@ use signal_hook::consts::SIGINT;
 
 use super::INTERRUPTED;
 
-/// Told ten times a second what has been counted; breaks off when the user has pressed Ctrl-C.
+/// Gets the report ten times a second. It breaks when the user has pressed Ctrl-C.
 pub type Progress<'a> = &'a mut dyn FnMut(&HuntReport) -> ControlFlow<()>;
 
-/// Does something that runs so many things, which are called that, and shows how far it is. Says how long it
-/// took.
-///
-/// # Errors
-///
-/// The terminal's, or what was done says so.
+/// Runs a search with a progress bar, and returns its result with the time that it took.
 #[expect(
     clippy::disallowed_methods,
     reason = "real time is what a pace is measured in; no simulation runs on this thread"
@@ -50,11 +45,7 @@ where
     Ok((done.into_diagnostic()?, elapsed))
 }
 
-/// A flag that the first Ctrl-C sets. The second ends the process.
-///
-/// # Errors
-///
-/// The operating system's.
+/// Returns a flag that the first Ctrl-C sets. The second ends the process.
 pub fn listen_for_interrupts() -> Result<Arc<AtomicBool>, Report> {
     let flag = Arc::new(AtomicBool::new(false));
     let kill = || {
@@ -67,11 +58,7 @@ pub fn listen_for_interrupts() -> Result<Arc<AtomicBool>, Report> {
     Ok(flag)
 }
 
-/// How far something is, on standard error, when that is a terminal.
-///
-/// # Errors
-///
-/// The terminal's.
+/// Returns a progress bar, which is drawn if standard error is a terminal.
 pub fn bar(total: u64, what: &str) -> Result<ProgressBar, Report> {
     if !io::stderr().is_terminal() {
         return Ok(ProgressBar::hidden());

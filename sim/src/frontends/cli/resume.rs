@@ -14,7 +14,7 @@ use super::progress::{self, Progress};
 
 /// A hunt or an exhaustive search.
 pub trait Search: Clone {
-    /// What the search counts.
+    /// The plural noun for the runs of the search.
     const RUNS: &'static str;
 
     fn blank(&self) -> HuntReport;
@@ -24,7 +24,7 @@ pub trait Search: Clone {
     /// Counts the runs below `end`.
     fn repeat(self, end: u64, progress: Progress<'_>) -> Result<HuntReport, HuntError>;
 
-    /// How the user gets the remaining runs without the folder.
+    /// Returns advice on how to get the remaining runs without the folder.
     fn other_way(earlier: &HuntReport) -> String;
 }
 

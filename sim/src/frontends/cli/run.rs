@@ -35,7 +35,8 @@ pub fn main(arguments: &RunArguments) -> Result<Ending, Failed> {
         Format::Json => report::json(&scenario, &outcome, out),
         Format::Jsonl => report::jsonl(&scenario, &outcome, out),
         Format::Html => {
-            // Of another future there is neither: both begin with the seed's own run.
+            // A continuation has no second run and no likelihood, because both begin with the
+            // seed's own run.
             let besides = match arguments.from {
                 None => Besides::of(&scenario, &outcome),
                 Some(_) => Besides::default(),
@@ -58,7 +59,7 @@ pub fn main(arguments: &RunArguments) -> Result<Ending, Failed> {
     })
 }
 
-/// Runs the scenario as it is, or as it could have gone on.
+/// Runs the scenario, or a continuation of it.
 fn run(arguments: &RunArguments, scenario: &Scenario, seed: u64) -> Result<Outcome, Failure> {
     match (arguments.from, arguments.continuation) {
         (Some(from), Some(future)) => scenario.run_otherwise(seed, RecordId(from), future),
@@ -80,7 +81,7 @@ fn run_twice(arguments: &RunArguments, scenario: &Scenario, seed: u64) -> Result
     }
 }
 
-/// Which run failed, and what can be done about it.
+/// Names the run that failed, and adds advice.
 fn explain(arguments: &RunArguments, seed: u64, failure: &Failure) -> Report {
     let file = arguments.scenario.display();
     let message = format!("seed {seed} of {file} could not be run: {failure}");

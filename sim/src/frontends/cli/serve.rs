@@ -38,7 +38,7 @@ pub fn main(arguments: &ServeArguments) -> Result<Ending, Failed> {
     }
     settings.listen = arguments.listen;
     settings.control = arguments.control;
-    let stop = listen_for_the_end().into_diagnostic().wrap_err("cannot listen for Ctrl-C")?;
+    let stop = stop_signal().into_diagnostic().wrap_err("cannot listen for Ctrl-C")?;
     let mut serving = Serving::bind(settings, stop).into_diagnostic()?;
     serving.deploy(deployment);
     if let Some(program) = &arguments.with {
@@ -50,14 +50,14 @@ pub fn main(arguments: &ServeArguments) -> Result<Ending, Failed> {
     serving.add_console(console).into_diagnostic()?;
     serving
         .run(&mut |line| {
-            // Whoever reads it may have gone.
+            // Standard output may be closed.
             let _ = writeln!(io::stdout(), "{line}");
         })
         .into_diagnostic()?;
     Ok(Ending::AsExpected)
 }
 
-/// What is to be served: a backend as it is by default, or as a scenario has it.
+/// Returns the settings of the scenario, or the defaults of the backend without one.
 fn settings(arguments: &ServeArguments) -> Result<(Settings, Deployment), Report> {
     let Some(path) = &arguments.scenario else {
         let settings = Settings::new(arguments.backend.clone());
@@ -91,8 +91,8 @@ fn print(out: &mut output::Out<'_>, serving: &Serving) -> io::Result<()> {
     Ok(())
 }
 
-/// What says something when the process is told to end.
-pub fn listen_for_the_end() -> io::Result<UnixStream> {
+/// Returns a stream that becomes readable at SIGINT or SIGTERM.
+pub fn stop_signal() -> io::Result<UnixStream> {
     let (ours, theirs) = UnixStream::pair()?;
     for signal in [SIGINT, SIGTERM] {
         signal_hook::low_level::pipe::register(signal, theirs.try_clone()?)?;
@@ -100,7 +100,7 @@ pub fn listen_for_the_end() -> io::Result<UnixStream> {
     Ok(ours)
 }
 
-/// A console on which stands what comes on standard input. Answers go to standard output.
+/// Returns a console that reads standard input and answers on standard output.
 #[expect(
     clippy::disallowed_methods,
     reason = "standard input may be a file, which no poll waits for: a thread of its own reads it"

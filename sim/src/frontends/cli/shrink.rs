@@ -43,14 +43,14 @@ pub fn main(arguments: &ShrinkArguments) -> Result<Ending, Failed> {
     Ok(Ending::AsExpected)
 }
 
-/// What has become smaller: `two-holders: 7 faults → 1, after 213 runs`.
+/// Returns a line such as `two-holders: 7 faults → 1, after 213 runs`.
 pub fn summary(shrunk: &Shrunk) -> String {
     let Shrunk { scenario, kind, faults_before, runs, .. } = shrunk;
     let faults = if *faults_before == 1 { "fault" } else { "faults" };
     format!("{kind}: {faults_before} {faults} → {}, after {runs} runs", scenario.faults.len())
 }
 
-/// The scenario, which says where it comes from.
+/// Returns the smallest scenario, with its origin in its explanation.
 pub fn explained(shrunk: &Shrunk, origin: &str) -> Scenario {
     shrunk.scenario.clone().but(|s| {
         s.explain = format!("Shrunk from {origin}; {}.", summary(shrunk));

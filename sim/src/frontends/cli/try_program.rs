@@ -24,7 +24,7 @@ use miette::{IntoDiagnostic as _, Report, WrapErr as _, miette};
 use self::search::Search;
 use super::{Ending, Failed, compare, hunt, output, serve, shrink};
 
-/// How often a plan that fails runs, unless it replays or the user says otherwise.
+/// The number of runs of a failing plan, unless it replays or the user sets one.
 const REPEATS: u32 = 3;
 
 /// A run takes a second or more, so a hunt with more seeds takes days.
@@ -205,8 +205,7 @@ fn read_time(text: &str) -> Result<Time, String> {
 pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
     arguments.out.as_deref().map_or(Ok(()), check_writable)?;
     let fencepost = std::env::current_exe().into_diagnostic().wrap_err("cannot find fencepost")?;
-    let stop =
-        serve::listen_for_the_end().into_diagnostic().wrap_err("cannot listen for Ctrl-C")?;
+    let stop = serve::stop_signal().into_diagnostic().wrap_err("cannot listen for Ctrl-C")?;
     let assumed: Assumed =
         arguments.assume.join(",").parse().map_err(|why| miette!("--assume: {why}"))?;
     let limits = assumed.limits();

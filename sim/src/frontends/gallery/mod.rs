@@ -154,7 +154,7 @@ fn tasks(lesson: &Lesson) -> Markup {
     }
 }
 
-/// Each step that is no cure, with its cure beside it where the next step is one.
+/// Pairs each step with the cure that follows it, if there is one.
 fn pairs(told: &[Told]) -> Vec<(&Told, Option<Beside>)> {
     let mut pairs: Vec<(&Told, Option<Beside>)> = Vec::new();
     for one in told {
@@ -166,7 +166,7 @@ fn pairs(told: &[Told]) -> Vec<(&Told, Option<Beside>)> {
     pairs
 }
 
-/// A step as the second run beside another.
+/// Returns a cure as the second run of a page.
 fn cure(before: &Told, cure: &Told) -> Beside {
     let [one, other] = [&before.outcome.run, &cure.outcome.run];
     let is_same_world = one.seed == other.seed && one.history.nodes == other.history.nodes;
@@ -180,7 +180,7 @@ fn cure(before: &Told, cure: &Told) -> Beside {
     }
 }
 
-/// The way to the lesson before, to the list, to the next.
+/// The links to the previous lesson, the list and the next lesson.
 fn around(lesson: &Lesson) -> Markup {
     let all: Vec<&Lesson> = lessons::all().collect();
     let place = all.iter().position(|one| one.name == lesson.name).unwrap_or_default();

@@ -20,11 +20,11 @@ pub struct Shown {
     /// The time at which it begins, or the event that starts it.
     at: Option<String>,
     when: Option<String>,
-    /// How long it lasts. `None` if it has no length.
+    /// `None` if the fault has no length.
     length: Option<String>,
     /// Whether it can have a length.
     can_last: bool,
-    /// What became of it, if that is worth telling.
+    /// A remark on the fault's effect.
     fate: &'static str,
     /// Whether the seed has drawn it at random, so that the scenario does not have it.
     is_random: bool,

@@ -47,7 +47,7 @@ impl Response {
 }
 
 impl Request<'_> {
-    /// Returns whether the client has closed the connection, so that nobody waits for the answer.
+    /// Returns whether the client has closed the connection.
     pub fn is_abandoned(&self) -> bool {
         let next = self.stream.set_nonblocking(true).and_then(|()| self.stream.peek(&mut [0]));
         // If that fails, so does the answer.

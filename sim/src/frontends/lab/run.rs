@@ -39,7 +39,7 @@ pub struct Request {
     every_event: bool,
 }
 
-/// What the page shows.
+/// The data of a run for the page.
 #[derive(Serialize)]
 struct Answer<'a> {
     title: &'a str,
@@ -71,7 +71,7 @@ struct Answer<'a> {
     data: SectionData<'a>,
 }
 
-/// What the page shows of a lesson beside its tasks.
+/// The parts of a lesson besides its tasks.
 #[derive(Serialize)]
 struct Lesson {
     /// The definition of a token.

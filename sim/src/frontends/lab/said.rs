@@ -13,10 +13,10 @@ use crate::judge::ViolationKind;
 use crate::report::html::drawing::{capitalised, clause, effects, list, spaced};
 use crate::scenario::Outcome;
 
-/// A wait is news if it is so much longer or shorter than before.
+/// The sentence mentions a wait that has changed by this much.
 const NEWS: Duration = Duration::from_millis(500);
 
-/// What the sentence needs to know about the run before. The page keeps it between two requests.
+/// The facts about the previous run. The page keeps them between two requests.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Summary {
     kinds: BTreeSet<String>,

@@ -25,7 +25,7 @@ struct Seed {
     level: Level,
     /// The violations, in one line. Empty if the run shows none.
     wrong: String,
-    /// Why the seed could not be run to its end.
+    /// The error that ended the run.
     #[serde(skip_serializing_if = "Option::is_none")]
     failure: Option<String>,
     /// The longest time that a buyer waited for the lock.

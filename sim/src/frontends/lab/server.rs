@@ -41,7 +41,6 @@ struct MomentsRequest {
     fault: usize,
 }
 
-/// What all requests share.
 struct Shared {
     address: SocketAddr,
     page: String,

@@ -56,7 +56,7 @@ fn known(name: &str) -> Option<(&'static str, &'static str)> {
     lesson.or_else(|| corpus::find(name)).map(|known| (known.name, known.toml))
 }
 
-/// What each request has.
+/// The state that the page sends with each request.
 #[derive(Clone, Debug, Deserialize)]
 pub struct State {
     #[serde(flatten)]

@@ -135,7 +135,7 @@ pub fn changed<'k>(edited: &Edited, keys: &'k [String]) -> Vec<&'k str> {
     keys.filter(|key| !is_same(key)).collect()
 }
 
-/// What a document says about a key or a section, without the comments around it.
+/// Returns the text of a key or a section, without the comments around it.
 pub fn written(document: &DocumentMut, key: &str) -> Option<String> {
     let (section, key) = key.split_once('.').map_or((key, None), |(one, key)| (one, Some(key)));
     let item = document.get(section)?;

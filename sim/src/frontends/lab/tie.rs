@@ -14,7 +14,7 @@ use crate::scenario::{Backend, Scenario};
 use crate::world::Run;
 use crate::world::history::History;
 
-/// What a fault needs to stay with its event.
+/// The change that keeps a fault with its event.
 enum Tie {
     /// It waits for a step of a buyer. With `to_holder`, it hits the holder in place of the client that it has named.
     Step { trigger: Trigger, to_holder: bool },
@@ -33,7 +33,7 @@ pub fn tie(document: &mut DocumentMut, before: &Scenario) -> Option<String> {
         return None;
     }
     let run = limited(before).run_for_verdict(before.seed).ok()?.run;
-    let (mut place, mut is_said) = (before.faults.len(), false);
+    let (mut place, mut has_tied) = (before.faults.len(), false);
     // The last fault comes first.
     retain_faults(document, |table| {
         place -= 1;
@@ -43,14 +43,14 @@ pub fn tie(document: &mut DocumentMut, before: &Scenario) -> Option<String> {
                 if to_holder {
                     aim_at_holder(table, &moments::clients(&now, &now.faults[place]));
                 }
-                is_said = true;
+                has_tied = true;
             }
             Some(Tie::Time(at)) => drop(table.insert("at", value(show(at)))),
             None => {}
         }
         true
     });
-    is_said.then(|| "Each fault stays with its event.".to_owned())
+    has_tied.then(|| "Each fault stays with its event.".to_owned())
 }
 
 fn is_tied(scenario: &Scenario, fault: &Fault) -> bool {

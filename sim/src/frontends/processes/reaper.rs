@@ -27,10 +27,6 @@ pub struct Reaper {
 
 impl Reaper {
     /// Starts the reaper. `fencepost` is the path of the program.
-    ///
-    /// # Errors
-    ///
-    /// Returns the errors of the operating system.
     pub fn start(fencepost: &Path) -> io::Result<Self> {
         let mut command = Command::new(fencepost);
         command.arg(ARGUMENT).stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null());

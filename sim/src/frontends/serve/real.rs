@@ -68,10 +68,6 @@ pub struct Upstream {
 impl RealServer {
     /// Starts a server without persistence, in a folder of its own. `program` is a Redis or Valkey
     /// server, and `node` the node that stands for it.
-    ///
-    /// # Errors
-    ///
-    /// Returns the errors of the operating system.
     pub(super) fn start(
         program: &OsString,
         reaper: &Rc<RefCell<Reaper>>,

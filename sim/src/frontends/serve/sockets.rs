@@ -137,10 +137,6 @@ impl Sockets {
     }
 
     /// Takes console commands from an open stream.
-    ///
-    /// # Errors
-    ///
-    /// Returns the errors of the operating system.
     pub fn add_console(&mut self, stream: StdUnixStream) -> io::Result<()> {
         stream.set_nonblocking(true)?;
         self.open_console(Box::new(UnixStream::from_std(stream)))
@@ -155,10 +151,6 @@ impl Sockets {
     }
 
     /// Ends the wait whenever something can be read from this file.
-    ///
-    /// # Errors
-    ///
-    /// Returns the errors of the operating system.
     pub fn watch(&mut self, file: &impl AsRawFd) -> io::Result<()> {
         let token = Token(self.take_token());
         self.poll.registry().register(&mut SourceFd(&file.as_raw_fd()), token, Interest::READABLE)

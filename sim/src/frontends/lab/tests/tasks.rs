@@ -9,7 +9,7 @@ const AFTER_THE_READ: &str =
     "add=pause node=buyer-1 for=15s when={event='stock-seen',node='buyer-1'}";
 const AT_A_TIME: &str = "add=pause node=buyer-1 at=1900ms for=15s";
 
-/// What the hint of each task says, one task after the other.
+/// The changes that the hint of each task suggests, in the order of the tasks.
 pub const SOLUTIONS: [(&str, &[&[&str]]); 21] = [
     ("race", &[&["lock=set-nx"]]),
     ("jvm", &[&["backend.processes=2"]]),
