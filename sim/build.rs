@@ -1,6 +1,9 @@
 //! Puts the scenarios under `seeds/` and the folders under `drivers/` into the program, as lists of their names and
 //! texts. Also chooses the tier of the tests.
 
+#[path = "build/lessons.rs"]
+mod lessons;
+
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
@@ -8,6 +11,9 @@ use std::{env, fs, io};
 fn main() -> io::Result<()> {
     let variable = |name: &str| env::var_os(name).map(PathBuf::from).ok_or(io::ErrorKind::NotFound);
     let seeds = variable("CARGO_MANIFEST_DIR")?.join("seeds");
+    let chapters = variable("CARGO_MANIFEST_DIR")?.join("lessons");
+    println!("cargo::rerun-if-changed={}", chapters.display());
+    fs::write(variable("OUT_DIR")?.join("lessons.rs"), lessons::chapters(entries(&chapters)?)?)?;
     // An optimised build has the second tier of tests too.
     if env::var("OPT_LEVEL").is_ok_and(|level| level != "0") {
         println!("cargo::rustc-cfg=long_tests");

@@ -22,7 +22,7 @@ macro_rules! step {
     ($file:literal, $notice:literal) => {
         Step {
             file: $file,
-            toml: include_str!(concat!("../../../seeds/", $file)),
+            toml: include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/seeds/", $file)),
             notice: $notice,
             is_cure: false,
         }
@@ -36,17 +36,8 @@ macro_rules! cure {
     };
 }
 
-mod choosing;
 #[doc(hidden)]
 pub mod class;
-mod consensus;
-mod database;
-mod fencing;
-mod leases;
-mod many_redis;
-mod one_redis;
-mod read_write;
-mod the_race;
 
 /// A group of lessons on one topic.
 #[derive(Clone, Copy, Debug)]
@@ -96,20 +87,7 @@ pub struct Source {
 }
 
 /// All chapters, in the order to read them.
-pub const CHAPTERS: &[Chapter] = &[
-    Chapter { title: "The race", lessons: the_race::LESSONS },
-    Chapter { title: "One Redis", lessons: one_redis::LESSONS },
-    Chapter { title: "Leases, pauses and clocks", lessons: leases::LESSONS },
-    Chapter { title: "Fencing, and when it fails", lessons: fencing::LESSONS },
-    Chapter {
-        title: "Beyond one Redis: Sentinel, Cluster, RedLock, Redisson",
-        lessons: many_redis::LESSONS,
-    },
-    Chapter { title: "Consensus: ZooKeeper and Curator", lessons: consensus::LESSONS },
-    Chapter { title: "Read-write locks", lessons: read_write::LESSONS },
-    Chapter { title: "Locks in a database", lessons: database::LESSONS },
-    Chapter { title: "Choose a lock", lessons: choosing::LESSONS },
-];
+pub const CHAPTERS: &[Chapter] = include!(concat!(env!("OUT_DIR"), "/lessons.rs"));
 
 /// Returns all lessons, in the order to read them.
 pub fn all() -> impl Iterator<Item = &'static Lesson> {
