@@ -156,8 +156,7 @@ pub enum Command {
 
 #[derive(clap::Args)]
 pub struct ServeArguments {
-    /// The servers: redis, redis-sentinel, redis-cluster, redis-independent or zookeeper.
-    #[arg(value_parser = serve::read_backend)]
+    #[arg(value_parser = serve::read_backend, help = format!("The servers: {}", serve::backends()))]
     pub backend: Backend,
     /// The release that the simulated servers run, such as redis-8.4, valkey-9 or zookeeper-3.9.
     #[arg(long, value_name = "VERSION", conflicts_with = "with")]

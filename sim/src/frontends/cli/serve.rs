@@ -10,15 +10,15 @@ use signal_hook::consts::{SIGINT, SIGTERM};
 
 use super::{Ending, Failed, ServeArguments, output, source};
 
-/// Reads the name of a backend that can be served.
+/// Returns the names of the backends that can be served.
+pub fn backends() -> String {
+    let served = Backend::list().iter().filter(|it| it.is_served());
+    served.map(Backend::as_str).collect::<Vec<_>>().join(", ")
+}
+
 pub fn read_backend(name: &str) -> Result<Backend, String> {
-    let names = || {
-        let served = Backend::list().iter().filter(|it| it.is_served()).cloned();
-        served.map(|backend| backend.as_str()).collect::<Vec<_>>().join(", ")
-    };
-    Backend::named(name)
-        .filter(Backend::is_served)
-        .ok_or_else(|| format!("expected one of: {}", names()))
+    let backend = Backend::named(name).filter(Backend::is_served);
+    backend.ok_or_else(|| format!("expected one of: {}", backends()))
 }
 
 /// Reads the value of `--release`.

@@ -42,8 +42,7 @@ pub struct Arguments {
     /// The number of copies that run at the same time.
     #[arg(long, value_name = "N", default_value_t = usual().copies, value_parser = read_copies())]
     copies: u16,
-    /// The servers: redis, sentinel, cluster, independent or zookeeper.
-    #[arg(long, value_name = "SERVERS", default_value = usual().backend.as_str(), value_parser = serve::read_backend)]
+    #[arg(long, value_name = "SERVERS", default_value = usual().backend.as_str(), value_parser = serve::read_backend, help = format!("The servers: {}", serve::backends()))]
     on: Backend,
     /// The release that the simulated servers run, such as redis-8.4, valkey-9 or zookeeper-3.9.
     #[arg(long, value_name = "VERSION", conflicts_with = "with")]
