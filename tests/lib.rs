@@ -1,11 +1,10 @@
 //! Stories live in the test targets of this package; here is what several of them need.
 
-use std::fs;
 use std::ops::Range;
-use std::path::Path;
 use std::time::Duration;
 
 use fencepost::claim::Claims as _;
+use fencepost::corpus;
 use fencepost::judge::ViolationKind;
 use fencepost::scenario::{Backend, Recipe, Scenario};
 
@@ -45,28 +44,17 @@ pub fn must_never_go_wrong(scenario: Scenario, seeds: Range<u64>) {
 ///
 /// There is no such file, or it is no scenario.
 pub fn of_corpus(name: &str) -> Scenario {
-    read(&Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../seeds/{name}.toml")))
+    let known = corpus::find(name).unwrap_or_else(|| panic!("the corpus has no {name}"));
+    Scenario::from_toml(name, known.toml).unwrap_or_else(|error| panic!("{error:?}"))
 }
 
-/// Every scenario of the corpus by the name of its file, in the order of the names. What lies in a folder of
-/// `seeds/`, such as `seeds/hunts/`, expects something of many seeds and not of one.
+/// Every known failure and cure with its name, in the order of the names. The hunts are not among them.
 ///
 /// # Panics
 ///
-/// There is no corpus, or one of its files is no scenario.
+/// A file of the corpus is no scenario.
 pub fn corpus() -> Vec<(String, Scenario)> {
-    let seeds = Path::new(env!("CARGO_MANIFEST_DIR")).join("../seeds");
-    let entries = fs::read_dir(seeds).expect("seeds/ is there");
-    let files = entries.map(|entry| entry.expect("readable").path()).filter(|path| path.is_file());
-    let mut corpus: Vec<_> = files.map(|path| (name_of(&path), read(&path))).collect();
-    corpus.sort_by(|(one, _), (other, _)| one.cmp(other));
-    corpus
-}
-
-fn name_of(path: &Path) -> String {
-    path.file_stem().expect("a name").to_string_lossy().into_owned()
-}
-
-fn read(path: &Path) -> Scenario {
-    Scenario::read(path).unwrap_or_else(|error| panic!("{error:?}"))
+    let mut names: Vec<&str> = corpus::scenarios().iter().map(|known| known.name).collect();
+    names.sort_unstable();
+    names.into_iter().map(|name| (name.to_owned(), of_corpus(name))).collect()
 }

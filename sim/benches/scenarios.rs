@@ -40,7 +40,7 @@ struct Figure {
 }
 
 const FIGURES: [Figure; 4] = [
-    Figure { name: "one Redis, a paused holder", file: "paused-holder.toml", required: 2e6 },
+    Figure { name: "one Redis, a paused holder", file: "basics/paused-holder.toml", required: 2e6 },
     Figure {
         name: "1 master, 2 replicas, 3 Sentinels, random faults",
         file: "hunts/sentinel.toml",

@@ -1,6 +1,6 @@
 //! The corpus: every scenario under `seeds/` shows what it says it shows, and its timeline stays
-//! as it was reviewed. What lies in a folder there, such as `seeds/hunts/`, expects something of many
-//! seeds and not of one.
+//! as it was reviewed. The files in `seeds/hunts/` and `seeds/tasks/` expect nothing of a single
+//! seed, so they are left out.
 
 use fencepost::report;
 use fencepost_stories::corpus;

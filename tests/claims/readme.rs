@@ -23,7 +23,7 @@ fn blocks<'a>(text: &'a str, language: &str) -> Vec<&'a str> {
 }
 
 fn page(seed: &str) -> String {
-    let scenario = Scenario::read(&at_the_top("seeds").join(seed)).expect("a scenario");
+    let scenario = Scenario::read(&at_the_top("seeds/basics").join(seed)).expect("a scenario");
     let outcome = scenario.run(scenario.seed).expect("runs");
     report::text(&scenario, &outcome)
 }
@@ -60,7 +60,7 @@ fn the_manuals_scenario_is_one_of_the_corpus() {
     let page = fs::read_to_string(at_the_top("docs/scenarios.md")).expect("there is such a page");
     let shown = blocks(&page, "toml");
     let mut shown = Scenario::from_toml("scenarios.md", shown[0]).expect("a scenario");
-    let corpus = Scenario::read(&at_the_top("seeds/late-write.toml")).expect("a scenario");
+    let corpus = Scenario::read(&at_the_top("seeds/basics/late-write.toml")).expect("a scenario");
     shown.explain.clone_from(&corpus.explain);
     assert_eq!(shown, corpus);
 }

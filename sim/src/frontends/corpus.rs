@@ -21,6 +21,8 @@ use fencepost_faults::toml::same_name;
 pub struct Known {
     /// The name for `fencepost run`, such as `paused-holder`.
     pub name: &'static str,
+    /// The folder of the file under `seeds/`, such as `basics`, `redis/sentinel` or `hunts`.
+    pub group: &'static str,
     /// The text of the scenario file.
     pub toml: &'static str,
 }
@@ -56,6 +58,17 @@ pub fn find(name: &str) -> Option<&'static Known> {
     all().find(|known| known.name == meant)
 }
 
+/// Returns the text of the file with this name, in whichever group it is. A wrong name in a constant stops the build.
+pub(crate) const fn text_of(file: &str) -> &'static str {
+    let (name, _) = file.split_at(file.len() - ".toml".len());
+    let mut place = 0;
+    while !SCENARIOS[place].name.eq_ignore_ascii_case(name) {
+        place += 1;
+        assert!(place < SCENARIOS.len(), "`seeds/` has no file of this name");
+    }
+    SCENARIOS[place].toml
+}
+
 #[cfg(test)]
 mod tests {
     use std::collections::BTreeSet;
@@ -65,14 +78,20 @@ mod tests {
     #[test]
     fn every_file_under_seeds_is_there_under_a_name_of_its_own() {
         let seeds = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("seeds");
-        let count = |folder: &std::path::Path| {
-            let names = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().file_name());
-            names.filter(|name| name.to_string_lossy().ends_with(".toml")).count()
-        };
-        assert_eq!(
-            (scenarios().len(), hunts().len()),
-            (count(&seeds), count(&seeds.join("hunts")))
-        );
+        let (mut folders, mut files) = (vec![seeds.clone()], BTreeSet::new());
+        while let Some(folder) = folders.pop() {
+            for path in std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()) {
+                if path.is_dir() {
+                    folders.push(path);
+                } else if !path.ends_with("README.md") {
+                    files.insert(path);
+                }
+            }
+        }
+        let all = || scenarios().iter().chain(hunts()).chain(TASKS);
+        let file = |known: &Known| seeds.join(format!("{}/{}.toml", known.group, known.name));
+        assert_eq!(all().map(file).collect::<BTreeSet<_>>(), files);
+        assert_eq!(all().find(|known| known.group.is_empty()), None, "each file is in a folder");
         let names: BTreeSet<&str> = scenarios().iter().chain(hunts()).map(|one| one.name).collect();
         assert_eq!(names.len(), scenarios().len() + hunts().len());
     }

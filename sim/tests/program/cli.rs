@@ -302,9 +302,9 @@ fn one_lesson_alone_can_be_written() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_run_is_written_as_a_page_with_the_command_that_replays_it() {
-    let page = fencepost(&["run", "seeds/race.toml", "--format", "html"]);
+    let page = fencepost(&["run", "seeds/basics/race.toml", "--format", "html"]);
     assert_eq!(page.status.code(), Some(0), "{}", stderr(&page));
     let page = stdout(&page);
     assert!(page.starts_with("<!DOCTYPE html>") && page.ends_with("</html>"));
-    assert!(page.contains("fencepost run seeds/race.toml --seed"));
+    assert!(page.contains("fencepost run seeds/basics/race.toml --seed"));
 }

@@ -77,7 +77,7 @@ def play(run, server, shop, buyers, heard):
 PAUSED_HOLDER = Anomaly(
     key="paused-holder",
     name="The holder that paused",
-    file="seeds/paused-holder.toml",
+    file="seeds/basics/paused-holder.toml",
     events={
         "granted-a": "A is granted the lock",
         "read-a": "A reads that one piece is left",

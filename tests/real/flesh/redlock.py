@@ -103,7 +103,7 @@ def sleep_until(at_ns):
 REDLOCK = Anomaly(
     key="redlock",
     name="One restart, and two majorities",
-    file="seeds/redlock-restart-forgets.toml",
+    file="seeds/redis/redlock/redlock-restart-forgets.toml",
     seed=26,
     events={
         "granted-a": "A is granted the lock by redis-1, 2 and 3",

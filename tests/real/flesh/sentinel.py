@@ -15,8 +15,8 @@ REPLICAS = ("redis-2", "redis-3")
 FAILOVER_TIMEOUT_MS = 180_000
 HOW = """A master, two replicas and three Sentinels. The replicas follow the master through a relay, which is what is
 cut: connections stay, and nothing passes. The master is killed with `kill -9`. Without the cut its kernel would still
-send what it had written (`seeds/sentinel-killed.toml`), and a whole host without power
-(`seeds/sentinel-lost-lock.toml`) cannot be had on one machine. Buyers are processes with redis-py, which asks the
+send what it had written (`seeds/redis/sentinel/sentinel-killed.toml`), and a whole host without power
+(`seeds/redis/sentinel/sentinel-lost-lock.toml`) cannot be had on one machine. Buyers are processes with redis-py, which asks the
 Sentinels for the master. Put in: who asks first, what each buyer's own code takes, and that the cut is there before A
 asks. What the Sentinels do is what they publish; that no replica had heard of the lock is seen in their keyspace
 events."""
@@ -114,7 +114,7 @@ def play(run, group, shop, buyers, keys, said):
 SENTINEL = Anomaly(
     key="sentinel",
     name="The lock that was lost at a failover",
-    file="seeds/sentinel-killed-cut.toml",
+    file="seeds/redis/sentinel/sentinel-killed-cut.toml",
     events={
         "cut": "the links to the replicas are cut",
         "granted-a": "A is granted the lock",

@@ -98,7 +98,7 @@ def play(run, ensemble, shop, buyers):
 ZOOKEEPER = Anomaly(
     key="zookeeper",
     name="The holder that paused past its session",
-    file="seeds/zookeeper-paused-holder.toml",
+    file="seeds/zookeeper/recipe/zookeeper-paused-holder.toml",
     events={
         "granted-a": "A is granted the lock",
         "read-a": "A reads that one piece is left",

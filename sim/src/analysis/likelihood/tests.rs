@@ -9,7 +9,7 @@ use crate::world::Run;
 
 fn corpus(name: &str) -> Scenario {
     let path = format!("{}/seeds/{name}", env!("CARGO_MANIFEST_DIR"));
-    let text = std::fs::read_to_string(path).expect("a scenario of the corpus");
+    let text = Scenario::read_text(path.as_ref()).expect("a scenario of the corpus");
     Scenario::from_toml(name, &text).expect("a scenario")
 }
 

@@ -9,7 +9,7 @@ use crate::shrink::Shrink;
 
 fn corpus(name: &str) -> Scenario {
     let path = format!("{}/seeds/{name}.toml", env!("CARGO_MANIFEST_DIR"));
-    let text = std::fs::read_to_string(path).expect("a scenario of the corpus");
+    let text = Scenario::read_text(path.as_ref()).expect("a scenario of the corpus");
     Scenario::from_toml(name, &text).expect("a scenario")
 }
 

@@ -81,24 +81,32 @@ pub fn text(named: &Path) -> Result<(String, String), Report> {
     Err(missing(named))
 }
 
-/// The file, if there is one: of that name, or with `.toml` after it.
+/// The file, if there is one: of that name, with `.toml` after it, or in a folder of the corpus.
 fn file(named: &Path) -> Option<PathBuf> {
-    let with_ending = || {
-        let mut name = named.as_os_str().to_owned();
-        name.push(".toml");
-        Some(PathBuf::from(name)).filter(|file| file.is_file())
-    };
+    let mut with_ending = named.as_os_str().to_owned();
+    with_ending.push(".toml");
+    let with_ending = PathBuf::from(with_ending);
+    let moved = Scenario::moved_file(named).or_else(|| Scenario::moved_file(&with_ending));
     // A folder does not hide a scenario of the same name.
-    let is_there = named.exists() && !(named.is_dir() && known(named).is_some());
-    if is_there { Some(named.to_owned()) } else { with_ending() }
+    if named.exists() && !(named.is_dir() && (moved.is_some() || known(named).is_some())) {
+        return Some(named.to_owned());
+    }
+    if with_ending.is_file() { Some(with_ending) } else { moved }
 }
 
 /// The scenario that comes with fencepost, by its name or by its path in a checkout.
 fn known(named: &Path) -> Option<&'static Known> {
     let path = named.to_str()?;
-    let name = path.strip_prefix("seeds/").unwrap_or(path);
-    let name = name.strip_prefix("hunts/").unwrap_or(name);
-    corpus::find(name.strip_suffix(".toml").unwrap_or(name))
+    let path = match path.trim_start_matches("./").strip_prefix("seeds/") {
+        // The path means a file in this folder, and a missing file must not become another scenario.
+        Some(_) if Path::new("seeds").is_dir() => return None,
+        Some(below) => below,
+        None if path.trim_start_matches("hunts/").contains('/') => return None,
+        None => path,
+    };
+    let (group, name) = path.rsplit_once('/').unwrap_or(("", path));
+    let known = corpus::find(name.strip_suffix(".toml").unwrap_or(name))?;
+    (group.is_empty() || group == known.group).then_some(known)
 }
 
 fn missing(named: &Path) -> Report {
@@ -110,9 +118,11 @@ fn missing(named: &Path) -> Report {
     let names = corpus::scenarios().iter().chain(corpus::hunts()).map(|known| known.name);
     let stem = named.file_stem().and_then(|stem| stem.to_str()).unwrap_or_default();
     let meant = near_miss(stem, names);
+    let is_name = meant == Some(stem);
     let meant = meant.map(|name| format!("did you mean `{name}`? ")).unwrap_or_default();
     let help = format!(
         "{meant}name a file, or a scenario that comes with fencepost: `fencepost scenarios` lists them"
     );
-    miette!(help = help, "{unreadable}, and no scenario of that name comes with fencepost")
+    let unknown = if is_name { "" } else { ", and no scenario of that name comes with fencepost" };
+    miette!(help = help, "{unreadable}{unknown}")
 }

@@ -22,7 +22,7 @@ macro_rules! step {
     ($file:literal, $notice:literal) => {
         Step {
             file: $file,
-            toml: include_str!(concat!("../../../seeds/", $file)),
+            toml: crate::corpus::text_of($file),
             notice: $notice,
             is_cure: false,
         }
@@ -75,7 +75,7 @@ pub struct Lesson {
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct Step {
-    /// The name of the scenario file under `seeds/`.
+    /// The name of the scenario file, without its folder under `seeds/`.
     pub file: &'static str,
     /// The text of the scenario file.
     pub toml: &'static str,

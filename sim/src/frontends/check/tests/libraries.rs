@@ -77,7 +77,7 @@ fn quartz_starts_a_running_job_again_after_a_long_outage_of_its_database() {
         assert_cured("quartz", work, "long-outage", Level::LosesData, "HikariCP");
     }
     let outage =
-        Scenario::from_toml("outage", include_str!("../../../../seeds/quartz-outage.toml"))
+        Scenario::from_toml("outage", include_str!("../../../../seeds/jobs/quartz-outage.toml"))
             .unwrap();
     let twice = |scenario: &Scenario| {
         let has_two = |seed: &u64| scenario.run(*seed).unwrap().verdict.first(TwoHolders).is_some();
@@ -140,7 +140,7 @@ fn symfony_sets_the_lease_of_its_user_in_a_second_step() {
     assert_eq!(scenario.lock.lease(), Some(Duration::from_secs(10)));
     assert_eq!(scenario.shop.lock_use.initial_ttl, Some(Duration::from_secs(300)));
     // A client that is paused between the steps loses its key, and finds that out.
-    let late = include_str!("../../../../seeds/symfony-initial-ttl-cure.toml")
+    let late = include_str!("../../../../seeds/redis/set-nx/symfony-initial-ttl-cure.toml")
         .replace("kind = \"crash\"", "kind = \"pause\"\nfor = \"12s\"")
         .replace("[shop]", "[shop]\nhold = \"5s\"");
     let has_two = |file: &str| {

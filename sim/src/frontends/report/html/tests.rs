@@ -11,11 +11,8 @@ use crate::report::testing;
 
 fn seed_files() -> Vec<PathBuf> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("seeds");
-    let entries = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
-    let mut files: Vec<PathBuf> =
-        entries.filter(|path| path.extension().is_some_and(|end| end == "toml")).collect();
-    files.sort();
-    files
+    let file = |known: &crate::corpus::Known| format!("{}/{}.toml", known.group, known.name);
+    crate::corpus::scenarios().iter().map(|known| folder.join(file(known))).collect()
 }
 
 fn data(outcome: &Outcome) -> Value {
@@ -169,7 +166,7 @@ fn names_and_texts_are_text_wherever_they_stand() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_page_of_a_run_that_goes_wrong_shows_the_cure_and_the_curve() {
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("seeds/paused-holder.toml");
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("seeds/basics/paused-holder.toml");
     let scenario = Scenario::read(&file).unwrap();
     let outcome = scenario.run(scenario.seed).unwrap();
     let besides = Besides::of(&scenario, &outcome);
@@ -214,7 +211,7 @@ fn the_page_has_the_warnings_about_settings() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn what_is_left_out_of_the_list_is_counted() {
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("seeds/sentinel-minority.toml");
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("seeds/redis/sentinel/sentinel-minority.toml");
     let scenario = Scenario::read(&file).unwrap();
     let outcome = scenario.run(scenario.seed).unwrap();
     let data = data(&outcome);
@@ -232,7 +229,7 @@ fn what_is_left_out_of_the_list_is_counted() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_page_of_a_long_run_shows_the_part_around_the_violation_and_says_so() {
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("seeds/paused-holder.toml");
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("seeds/basics/paused-holder.toml");
     let busy = Scenario::read(&file).unwrap().but(|s| {
         (s.shop.stock, s.shop.buyers, s.duration) = (1_000_000, 30, Duration::from_secs(100));
     });
