@@ -22,7 +22,8 @@ fn corpus(seeds: &Path) -> io::Result<String> {
     println!("cargo::rerun-if-changed={}", seeds.display());
     let mut files = scenarios(seeds)?;
     files.sort_by(|one, other| one.file_name().cmp(&other.file_name()));
-    let mut lists = ["SCENARIOS", "HUNTS", "TASKS"].map(|it| format!("const {it}: &[Known] = &[\n"));
+    let mut lists =
+        ["SCENARIOS", "HUNTS", "TASKS"].map(|it| format!("const {it}: &[Known] = &[\n"));
     for file in files {
         let name = file.file_stem().unwrap_or_default();
         let folder = file.parent().and_then(|folder| folder.strip_prefix(seeds).ok());

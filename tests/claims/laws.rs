@@ -181,10 +181,10 @@ fn every_kind_of_violation_has_a_fault_that_brings_it_about() {
             "long-wait" => {
                 in_bad_times("set-nx").but(|s| s.max_wait = Some(Duration::from_secs(30)))
             }
-            "deadlock" => of_corpus("hunts/two-locks"),
-            "torn-read" => of_corpus("hunts/redisson-read-write"),
-            "job-ran-twice" | "job-missed" => of_corpus("hunts/scheduled-job"),
-            "too-many-holders" => of_corpus("hunts/redis-permits"),
+            "deadlock" => of_corpus("two-locks"),
+            "torn-read" => of_corpus("redisson-read-write"),
+            "job-ran-twice" | "job-missed" => of_corpus("scheduled-job"),
+            "too-many-holders" => of_corpus("redis-permits"),
             new => panic!("name a scenario that shows {new}"),
         };
         scenario.sweep(0..2_000).must_find(kind);

@@ -3,7 +3,10 @@
 use std::fs;
 use std::path::Path;
 
-use super::{command, folder, stderr, stdout};
+use fencepost::corpus;
+use fencepost::scenario::Scenario;
+
+use super::{command, folder, path, stderr, stdout};
 
 fn fencepost(folder: &Path, arguments: &[&str]) -> (Option<i32>, String, String) {
     let run = command(arguments).current_dir(folder).output().expect("starts");
@@ -27,6 +30,69 @@ fn scenarios_are_listed_shown_written_and_run_by_name() {
     }
     let (code, hunt, error) = fencepost(&empty, &["hunt", "sentinel", "--seeds", "0..3"]);
     assert!(matches!(code, Some(0 | 1)) && hunt.contains("Sentinels"), "{hunt}{error}");
+}
+
+#[test]
+fn a_group_is_listed_with_each_cure_below_its_failure() {
+    let empty = folder("names/groups");
+    let (_, all, _) = fencepost(&empty, &["scenarios"]);
+    for known in corpus::scenarios().iter().chain(corpus::hunts()) {
+        let heading = format!("{}/\n", known.group);
+        let group = all.split("\n\n").find(|group| group.starts_with(&heading)).expect("a group");
+        assert!(group.contains(&format!("  {} ", known.name)), "{}: {group}", known.name);
+    }
+    for name in ["redis/sentinel", "sentinel/", "./seeds/redis/sentinel/", "redis"] {
+        let (code, listed, error) = fencepost(&empty, &["scenarios", name]);
+        assert_eq!(code, Some(0), "{name}: {error}");
+        let mut from = listed.lines().skip_while(|it| !it.starts_with("  sentinel-lost-lock "));
+        let cure = from.nth(1).unwrap_or_default();
+        assert!(cure.starts_with("    sentinel-lost-lock-wait "), "{name}: {listed}");
+        assert!(!listed.contains("basics/"), "{name}: {listed}");
+        assert_eq!(listed.contains("redis/redlock/"), name == "redis", "{name}: {listed}");
+    }
+    let (_, hunt, hint) = fencepost(&empty, &["scenarios", "zookeeper"]);
+    assert!(hunt.contains("[random_faults]") && hint.contains("zookeeper/"), "{hunt}{hint}");
+    assert_eq!(fencepost(&empty, &["scenarios", "redis", "--out", "all.toml"]).0, Some(2));
+    assert_eq!(fencepost(&empty, &["scenarios", "nothing/"]).0, Some(2));
+}
+
+#[test]
+fn the_path_of_the_first_release_finds_a_file_in_its_folder() {
+    let (checkout, empty) = (Path::new(env!("CARGO_MANIFEST_DIR")), folder("names/moved"));
+    for known in corpus::scenarios() {
+        let old = checkout.join(format!("seeds/{}.toml", known.name));
+        assert_eq!(Scenario::read_text(&old).expect("a moved file"), known.toml);
+    }
+    let (race, absolute) = (corpus::find("race").expect("known"), checkout.join("seeds/race.toml"));
+    assert_eq!(Scenario::read(&absolute).ok(), Scenario::from_toml("race", race.toml).ok());
+    for here in [checkout, &empty] {
+        let relative =
+            ["seeds/race.toml", "./seeds/race.toml", "seeds/race", "seeds/basics/race.toml"];
+        for name in relative.into_iter().chain([path(&absolute)]) {
+            let (_, text, error) = fencepost(here, &["scenarios", name]);
+            assert_eq!(text, race.toml, "{name} in {}: {error}", here.display());
+        }
+        // `clocks` is a task, and `race` is in another folder.
+        for name in ["seeds/nothing.toml", "seeds/clocks.toml", "seeds/jobs/race.toml"] {
+            let (code, _, error) = fencepost(here, &["run", name]);
+            assert!(code == Some(2) && error.contains("no such file"), "{name}: {error}");
+        }
+    }
+}
+
+#[test]
+fn a_missing_file_in_a_users_own_seeds_stays_missing() {
+    let here = folder("names/own-seeds");
+    fs::create_dir_all(here.join("seeds/basics")).expect("a folder");
+    fs::write(here.join("seeds/README.md"), "# Our seeds\n").expect("writable");
+    fs::write(here.join("seeds/basics/race.toml"), "title = 'Mine'\nlock.recipe = 'none'\n")
+        .expect("writable");
+    let absolute = here.join("seeds/race.toml");
+    assert!(Scenario::read(&absolute).is_err());
+    for name in ["seeds/race.toml", "./seeds/race.toml", "basics/race.toml", path(&absolute)] {
+        let (code, _, error) = fencepost(&here, &["run", name]);
+        assert!(code == Some(2) && error.contains("did you mean `race`"), "{name}: {error}");
+    }
 }
 
 #[test]

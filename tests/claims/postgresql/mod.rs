@@ -54,7 +54,7 @@ fn one_transaction_is_safe_behind_a_pooler_and_with_synchronous_standbys() {
     for (replicas, pooler) in
         [(0, Some(PoolMode::Session)), (1, Some(PoolMode::Transaction)), (1, None), (2, None)]
     {
-        let scenario = on(of_corpus("hunts/pg-stock-together"), |it| {
+        let scenario = on(of_corpus("pg-stock-together"), |it| {
             (it.replicas, it.server.synchronous_standbys, it.pooler) = (replicas, replicas, pooler);
         });
         scenario.sweep(0..300).must_hold("the books are right", is_right);
@@ -65,7 +65,7 @@ fn one_transaction_is_safe_behind_a_pooler_and_with_synchronous_standbys() {
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_failover_to_a_standby_that_commits_do_not_wait_for_oversells() {
     for (replicas, synchronous) in [(1, 0), (2, 1)] {
-        let scenario = on(of_corpus("hunts/pg-stock-together"), |it| {
+        let scenario = on(of_corpus("pg-stock-together"), |it| {
             (it.replicas, it.server.synchronous_standbys) = (replicas, synchronous);
         });
         scenario

@@ -16,6 +16,7 @@ use crate::world::Digest;
 pub(super) fn scenario_digest(scenario: &Scenario) -> Digest {
     let plain = scenario.clone().but(|s| {
         s.explain.clear();
+        s.cures.clear();
         s.seed = 0;
         s.tasks.clear();
     });
@@ -110,6 +111,7 @@ mod tests {
         let digest = |change: fn(&mut Scenario)| scenario_digest(&Scenario::default().but(change));
         let plain = digest(|_| ());
         assert_eq!(plain, digest(|s| s.explain = "At length.".to_owned()));
+        assert_eq!(plain, digest(|s| s.cures = vec!["race".to_owned()]));
         assert_eq!(plain, digest(|s| s.seed = 7));
         assert_ne!(plain, digest(|s| s.title = "Another".to_owned()));
         assert_ne!(plain, digest(|s| s.duration = Duration::from_secs(61)));

@@ -46,20 +46,21 @@ impl Scenario {
             help: help.to_owned(),
         };
         let moved = Self::moved_file(path);
-        let bytes = read_bounded(moved.as_deref().unwrap_or(path)).map_err(|error| match error.kind() {
-            io::ErrorKind::NotFound => {
-                unreadable("there is no such file".to_owned(), "check the path")
-            }
-            io::ErrorKind::IsADirectory => unreadable(
-                "it is a directory".to_owned(),
-                "name one scenario file, such as `flash-sale.toml`",
-            ),
-            io::ErrorKind::FileTooLarge => unreadable(
-                format!("it is larger than {MAX_FILE_BYTES} bytes (1 MiB)"),
-                "a scenario has a few dozen lines of TOML: check the path",
-            ),
-            _ => unreadable(error.to_string(), "check the permissions of the file"),
-        })?;
+        let bytes =
+            read_bounded(moved.as_deref().unwrap_or(path)).map_err(|error| match error.kind() {
+                io::ErrorKind::NotFound => {
+                    unreadable("there is no such file".to_owned(), "check the path")
+                }
+                io::ErrorKind::IsADirectory => unreadable(
+                    "it is a directory".to_owned(),
+                    "name one scenario file, such as `flash-sale.toml`",
+                ),
+                io::ErrorKind::FileTooLarge => unreadable(
+                    format!("it is larger than {MAX_FILE_BYTES} bytes (1 MiB)"),
+                    "a scenario has a few dozen lines of TOML: check the path",
+                ),
+                _ => unreadable(error.to_string(), "check the permissions of the file"),
+            })?;
         decode(bytes).map_err(|reason| unreadable(reason, "save it as UTF-8"))
     }
 

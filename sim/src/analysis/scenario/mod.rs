@@ -77,6 +77,8 @@ pub struct Scenario {
     pub title: String,
     /// An explanation: what happens, why, how to prevent it, and where it is described.
     pub explain: String,
+    /// The names of the scenarios whose failure this one cures. They have no effect on a run.
+    pub cures: Vec<String>,
     /// The seed that the commands use if the user gives none.
     pub seed: u64,
     /// The simulated time of a run.
@@ -183,6 +185,7 @@ impl Default for Scenario {
         Self {
             title: "untitled".to_owned(),
             explain: String::new(),
+            cures: Vec::new(),
             seed: 0,
             duration: Duration::from_secs(60),
             backend: Some(Backend::Redis(RedisSettings::default())),

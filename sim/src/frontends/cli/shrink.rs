@@ -54,6 +54,7 @@ pub fn summary(shrunk: &Shrunk) -> String {
 pub fn explained(shrunk: &Shrunk, origin: &str) -> Scenario {
     shrunk.scenario.clone().but(|s| {
         s.explain = format!("Shrunk from {origin}; {}.", summary(shrunk));
+        s.cures.clear();
     })
 }
 

@@ -20,12 +20,7 @@
 /// A run of a lesson.
 macro_rules! step {
     ($file:literal, $notice:literal) => {
-        Step {
-            file: $file,
-            toml: crate::corpus::text_of($file),
-            notice: $notice,
-            is_cure: false,
-        }
+        Step { file: $file, toml: crate::corpus::text_of($file), notice: $notice, is_cure: false }
     };
 }
 

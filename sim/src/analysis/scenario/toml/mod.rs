@@ -14,7 +14,8 @@ mod shop;
 mod tasks;
 
 use fencepost_faults::toml::{
-    Document, Keys, Nodes, Problem, Row, Table, Text, Time, plan_to_toml, read_plan, written,
+    Accepts, Document, Keys, Nodes, Problem, Row, Table, Text, Time, Type, Value, plan_to_toml,
+    read_plan, string, strings, written,
 };
 
 use self::backend::{read_backend, write_backend};
@@ -182,6 +183,7 @@ fn top(keys: &mut Keys<'_, '_>, it: &mut Scenario) {
     let example = "title = \"What it shows, in one line\"";
     keys.required("title", "what the scenario shows", TITLE, &mut it.title, example);
     keys.key("explain", "what happens, why, and how to prevent it", EXPLANATION, &mut it.explain);
+    keys.key("cures", "the scenarios whose failure this one cures", Cures, &mut it.cures);
     keys.shown("seed", "decides all random choices of a run", 0..=u64::MAX, &mut it.seed);
     let duration = "how much time a run simulates";
     keys.shown("duration", duration, Time::from(MILLISECOND), &mut it.duration);
@@ -300,3 +302,27 @@ const EXPLANATION: Text<String> = Text {
     read: |value| value.text().map(str::to_owned),
     write: |text| (!text.is_empty()).then(|| text.clone()),
 };
+
+/// Accepts the name of a scenario, or a list of names.
+struct Cures;
+
+impl Type for Cures {
+    type Value = Vec<String>;
+
+    fn read(&self, value: &Value<'_>) -> Option<Vec<String>> {
+        let read = |name| read_line(name, "the name of a scenario").map(str::to_owned);
+        value.list_or_one().iter().map(read).collect()
+    }
+
+    fn write(&self, names: &Vec<String>) -> Option<String> {
+        match names.as_slice() {
+            [] => None,
+            [name] => Some(string(name)),
+            _ => Some(strings(names.iter().map(String::as_str))),
+        }
+    }
+
+    fn accepts(&self) -> Accepts {
+        Accepts::Texts("the name of a scenario, or a list of names")
+    }
+}

@@ -211,7 +211,8 @@ fn the_page_has_the_warnings_about_settings() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn what_is_left_out_of_the_list_is_counted() {
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("seeds/redis/sentinel/sentinel-minority.toml");
+    let file =
+        Path::new(env!("CARGO_MANIFEST_DIR")).join("seeds/redis/sentinel/sentinel-minority.toml");
     let scenario = Scenario::read(&file).unwrap();
     let outcome = scenario.run(scenario.seed).unwrap();
     let data = data(&outcome);
