@@ -41,7 +41,7 @@ fn is_right(outcome: &Outcome) -> Result<(), String> {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_same_faults_oversell_a_stock_elsewhere_and_none_in_the_locks_transaction() {
-    let [apart, together] = ["hunts/pg-stock-elsewhere", "hunts/pg-stock-together"].map(of_corpus);
+    let [apart, together] = ["pg-stock-elsewhere", "pg-stock-together"].map(of_corpus);
     assert!((0..300).all(|seed| apart.plan(seed) == together.plan(seed)));
     apart.sweep(0..300).must_find(Oversell);
     together.clone().sweep(0..300).must_find(TwoHolders);

@@ -277,6 +277,7 @@ prop_compose! {
             title, explain, seed, duration, backend, lock, shop, load, network,
             faults: Vec::new(), random_faults, random_on: None, random_focused: false, random_pairs: false, random_limits: Default::default(), limits, stuck_after, max_wait,
             invariants: Vec::new(), expect, tasks: Vec::new(),
+            cures: (0..count % 3).map(|number| format!("failure-{number}")).collect(),
         };
         if !scenario.has_readers() && let Some(kinds) = &mut scenario.expect {
             kinds.remove(&ViolationKind::TornRead);
