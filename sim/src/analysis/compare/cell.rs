@@ -199,19 +199,5 @@ impl Cell {
 
 /// Returns the letter that stands for a kind of violation in tables.
 pub const fn letter(kind: ViolationKind) -> char {
-    match kind {
-        ViolationKind::TwoHolders => 'T',
-        ViolationKind::Oversell => 'O',
-        ViolationKind::StaleWrite => 'S',
-        ViolationKind::TokenRegression => 'R',
-        ViolationKind::ForeignRelease => 'F',
-        ViolationKind::StuckLock => 'K',
-        ViolationKind::LongWait => 'L',
-        ViolationKind::Deadlock => 'D',
-        ViolationKind::TornRead => 'N',
-        ViolationKind::JobRanTwice => 'J',
-        ViolationKind::JobMissed => 'M',
-        ViolationKind::TooManyHolders => 'H',
-        ViolationKind::Own(_) => 'I',
-    }
+    kind.row().letter
 }

@@ -33,17 +33,7 @@ pub enum Level {
 impl Level {
     /// Returns the level of a run that shows these violations.
     pub fn of(kinds: impl IntoIterator<Item = ViolationKind>) -> Self {
-        use ViolationKind as Kind;
-        let level = |kind| match kind {
-            Kind::TwoHolders
-            | Kind::TooManyHolders
-            | Kind::StaleWrite
-            | Kind::TokenRegression
-            | Kind::ForeignRelease => Self::Overlaps,
-            Kind::StuckLock | Kind::LongWait | Kind::Deadlock | Kind::JobMissed => Self::GetsStuck,
-            Kind::Oversell | Kind::TornRead | Kind::JobRanTwice | Kind::Own(_) => Self::LosesData,
-        };
-        kinds.into_iter().map(level).max().unwrap_or(Self::Holds)
+        kinds.into_iter().map(|kind| kind.row().level).max().unwrap_or(Self::Holds)
     }
 
     /// Returns the name that reports use.

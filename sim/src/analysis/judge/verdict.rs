@@ -1,144 +1,14 @@
 //! The settings and the verdict of the judge.
 
 use std::collections::BTreeSet;
-use std::fmt;
 use std::time::Duration;
 
 use fencepost_models::machine::NodeId;
-use serde::{Serialize, Serializer};
+use serde::Serialize;
 
-use super::{Books, Invariant, Waits};
+use super::{Books, Invariant, ViolationKind, Waits};
 use crate::world::SimTime;
 use crate::world::history::RecordId;
-
-/// The kinds of violations.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
-pub enum ViolationKind {
-    /// Two clients believed at the same moment that they held the same lock, at least one of them
-    /// exclusively.
-    TwoHolders,
-    /// The books do not balance: initial ≠ remaining + sold. Usually more orders were recorded than
-    /// there was stock.
-    Oversell,
-    /// The store took a write from a client after the same lock had been granted again.
-    StaleWrite,
-    /// A later grant had a token that was not greater than an earlier one.
-    TokenRegression,
-    /// A release removed a lock that another client had been granted.
-    ForeignRelease,
-    /// All faults had ended and the last holder was gone, but no client got the lock within the
-    /// bound.
-    StuckLock,
-    /// A client waited for a lock for longer than the bound that the scenario sets
-    /// ([`Scenario::max_wait`](crate::scenario::Scenario::max_wait)).
-    LongWait,
-    /// Clients waited for each other's locks for longer than the bound of a stuck lock.
-    Deadlock,
-    /// A client read the stock and the number of orders, and saw only one half of an order.
-    TornRead,
-    /// Two runs of a scheduled job belonged to one tick
-    /// ([`LockUse::job`](crate::models::shop::LockUse::job)).
-    JobRanTwice,
-    /// No client ran a scheduled job at a tick, although a client tried and no fault was active.
-    JobMissed,
-    /// More clients believed at the same moment that they held a permit of a semaphore than it has
-    /// permits.
-    TooManyHolders,
-    /// The run broke the user's [`Invariant`] of this name.
-    Own(&'static str),
-}
-
-impl ViolationKind {
-    /// The six kinds of the first release. The array never grows, because its length is part of its type.
-    #[deprecated(note = "lacks every newer kind: use `ViolationKind::BUILT_IN`")]
-    pub const ALL: [Self; 6] = [
-        Self::TwoHolders,
-        Self::Oversell,
-        Self::StaleWrite,
-        Self::TokenRegression,
-        Self::ForeignRelease,
-        Self::StuckLock,
-    ];
-
-    /// All kinds of the judge.
-    pub const BUILT_IN: &'static [Self] = &[
-        Self::TwoHolders,
-        Self::Oversell,
-        Self::StaleWrite,
-        Self::TokenRegression,
-        Self::ForeignRelease,
-        Self::StuckLock,
-        Self::LongWait,
-        Self::Deadlock,
-        Self::TornRead,
-        Self::JobRanTwice,
-        Self::JobMissed,
-        Self::TooManyHolders,
-    ];
-
-    /// Returns the kind of the judge that has this name, or `None` if there is none.
-    pub fn built_in(name: &str) -> Option<Self> {
-        Self::BUILT_IN.iter().copied().find(|kind| kind.as_str() == name)
-    }
-
-    /// Returns whether only scheduled jobs can show the violation.
-    pub(crate) const fn is_about_jobs(self) -> bool {
-        matches!(self, Self::JobRanTwice | Self::JobMissed)
-    }
-
-    /// Returns the name that scenario files and reports use.
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::TwoHolders => "two-holders",
-            Self::Oversell => "oversell",
-            Self::StaleWrite => "stale-write",
-            Self::TokenRegression => "token-regression",
-            Self::ForeignRelease => "foreign-release",
-            Self::StuckLock => "stuck-lock",
-            Self::LongWait => "long-wait",
-            Self::Deadlock => "deadlock",
-            Self::TornRead => "torn-read",
-            Self::JobRanTwice => "job-ran-twice",
-            Self::JobMissed => "job-missed",
-            Self::TooManyHolders => "too-many-holders",
-            Self::Own(name) => name,
-        }
-    }
-}
-
-/// A breach of that invariant.
-impl From<&Invariant> for ViolationKind {
-    fn from(invariant: &Invariant) -> Self {
-        invariant.kind()
-    }
-}
-
-/// The kind of that name: one of the judge's, or a breach of an invariant.
-///
-/// ```
-/// use fencepost::judge::ViolationKind;
-///
-/// assert_eq!(ViolationKind::from("two-holders"), ViolationKind::TwoHolders);
-/// assert_eq!(ViolationKind::from("nothing-is-lost"), ViolationKind::Own("nothing-is-lost"));
-/// ```
-impl From<&'static str> for ViolationKind {
-    fn from(name: &'static str) -> Self {
-        Self::built_in(name).unwrap_or(Self::Own(name))
-    }
-}
-
-impl fmt::Display for ViolationKind {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(self.as_str())
-    }
-}
-
-impl Serialize for ViolationKind {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.serialize_str(self.as_str())
-    }
-}
 
 /// A violation that the judge found.
 #[derive(Clone, Debug, PartialEq, Eq)]

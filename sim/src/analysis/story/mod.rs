@@ -78,8 +78,7 @@ impl Mechanism {
         let cast = Cast::of(scenario);
         let had_struck = |fault: &&FaultOutcome| {
             let in_time = fault.began_at.is_some_and(|began| began <= violation.at);
-            let is_late = matches!(kind, ViolationKind::StuckLock | ViolationKind::Deadlock);
-            fault.fired && (in_time || is_late)
+            fault.fired && (in_time || kind.row().is_late)
         };
         let faults = outcome.run.faults.iter().filter(had_struck);
         let mut blows: Vec<Blow> = faults.map(|fault| Blow::of(&fault.fault, &cast)).collect();
@@ -138,15 +137,7 @@ pub(crate) fn two_grants<'h>(
             let two_holders = outcome.verdict.violations.iter().rev().find(is_its_own)?;
             two_grants(outcome, two_holders, holds)
         }
-        ViolationKind::TokenRegression
-        | ViolationKind::ForeignRelease
-        | ViolationKind::StuckLock
-        | ViolationKind::LongWait
-        | ViolationKind::Deadlock
-        | ViolationKind::JobRanTwice
-        | ViolationKind::JobMissed
-        | ViolationKind::TooManyHolders
-        | ViolationKind::Own(_) => None,
+        _ => None,
     }
 }
 

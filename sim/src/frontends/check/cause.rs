@@ -19,33 +19,18 @@ fn worst(kinds: impl IntoIterator<Item = Kind>) -> Option<Kind> {
 
 /// Returns what a fault does, as the rest of a sentence.
 pub fn result(kinds: &[Kind]) -> &'static str {
-    match worst(kinds.iter().copied()) {
-        None => "does no harm",
-        Some(Kind::TwoHolders) => "gives two holders",
-        Some(Kind::TooManyHolders) => "gives more holders than permits",
-        Some(Kind::StaleWrite) => "lets a client write without the lock",
-        Some(Kind::TokenRegression) => "makes fencing tokens go backwards",
-        Some(Kind::ForeignRelease) => "lets a client release another one's lock",
-        Some(Kind::StuckLock | Kind::Deadlock) => "leaves a lock that no client can get",
-        Some(Kind::LongWait) => "makes a client wait for too long",
-        Some(Kind::JobMissed) => "makes all nodes skip the job",
-        Some(Kind::JobRanTwice) => "makes the job run twice",
-        Some(Kind::TornRead) => "shows readers half an order",
-        Some(Kind::Oversell | Kind::Own(_)) => "loses data",
-    }
+    worst(kinds.iter().copied()).map_or("does no harm", |kind| kind.row().result)
 }
 
 /// Returns why a run shows these kinds of violations. `None` if there are none.
 pub fn cause(scenario: &Scenario, outcome: &Outcome, kinds: &[Kind]) -> Option<String> {
     let worst = worst(kinds.iter().copied())?;
     let twice = kinds.iter().copied().find(|kind| is_two_holders(*kind));
-    let words = match (worst, twice) {
-        (Kind::JobRanTwice, _) => "the lock is free again when another node starts the same tick",
-        (Kind::JobMissed, _) => "no node gets the lock at a tick",
-        (Kind::Deadlock, _) => "the clients wait for each other",
+    let row = worst.row();
+    match (worst, twice) {
         (Kind::LongWait, _) => {
             let most = about(millis(scenario.max_wait.unwrap_or_default()));
-            return Some(format!("a client waits for more than {most}"));
+            Some(format!("a client waits for more than {most}"))
         }
         (Kind::StuckLock, _) => {
             let why = match scenario.granted_lease() {
@@ -54,16 +39,13 @@ pub fn cause(scenario: &Scenario, outcome: &Outcome, kinds: &[Kind]) -> Option<S
                 Some(_) => "",
             };
             let waited = about(millis(times::stuck_after(scenario)));
-            return Some(format!("no grant within {waited}{why}"));
+            Some(format!("no grant within {waited}{why}"))
         }
-        (_, Some(twice)) => return Some(two_holders(scenario, outcome, twice)),
-        (Kind::TokenRegression, None) => "a later holder gets a token that is not higher",
-        (Kind::StaleWrite, None) => "a write arrives after its client has lost the lock",
-        (Kind::ForeignRelease, None) => "a client releases the lock of another one",
-        (Kind::Oversell, None) => "the stock and the orders do not add up",
-        (other, None) => return outcome.verdict.first(other).map(|it| it.detail.clone()),
-    };
-    Some(words.to_owned())
+        (_, Some(twice)) if !row.is_late && !row.needs_jobs => {
+            Some(two_holders(scenario, outcome, twice))
+        }
+        _ => row.cause.or_else(|| Some(&outcome.verdict.first(worst)?.detail)).map(str::to_owned),
+    }
 }
 
 fn two_holders(scenario: &Scenario, outcome: &Outcome, kind: Kind) -> String {

@@ -259,7 +259,7 @@ impl Sweep {
             self.scenario.title,
         );
         assert!(
-            !kind.is_about_jobs() || self.scenario.shop.lock_use.job.is_some(),
+            !kind.row().needs_jobs || self.scenario.shop.lock_use.job.is_some(),
             "the claim about `{kind}` proves nothing: \"{}\" has no schedule (`LockUse::job`)",
             self.scenario.title,
         );

@@ -8,7 +8,6 @@ use super::moments::{self, Moment};
 use super::run::limited;
 use super::timing;
 use crate::judge::{Level, ViolationKind};
-use crate::report::html::drawing::in_words;
 use crate::scenario::{Outcome, Scenario};
 use crate::world::Role;
 
@@ -76,7 +75,7 @@ fn not_judged(failure: impl std::fmt::Display) -> String {
 fn still_works(first: &Outcome, outcome: &Outcome) -> Result<(), String> {
     let (old, new) = (first.verdict.kinds(), outcome.verdict.kinds());
     if let Some(harm) = new.difference(&old).find(|kind| Level::of([**kind]) > Level::Overlaps) {
-        return Err(format!("Now {}", in_words(*harm)));
+        return Err(format!("Now {}", harm.sentence(|row| row.clause)));
     }
     // A full Redis refuses the next buyer too, until something makes room.
     let is_evicted = |note: &Note| matches!(note, Note::KeyEvicted { .. });
@@ -166,7 +165,7 @@ impl Others<'_> {
         self.runs += 1;
         self.records += outcome.run.history.records().len();
         match self.avoids.iter().find(|kind| outcome.verdict.first(**kind).is_some()) {
-            Some(kind) => Err(format!("{what}, {}", in_words(*kind))),
+            Some(kind) => Err(format!("{what}, {}", kind.sentence(|row| row.clause))),
             None => Ok(()),
         }
     }

@@ -5,8 +5,7 @@ use toml_edit::{DocumentMut, Item};
 
 use super::cure;
 use super::state::Edited;
-use crate::judge::ViolationKind;
-use crate::report::html::drawing::{capitalised, in_words};
+use crate::report::html::drawing::capitalised;
 use crate::scenario::{Outcome, Recipe, Scenario, Task};
 use crate::writing::words;
 
@@ -33,13 +32,16 @@ pub fn shown<'s>(edited: &'s Edited, outcome: &Outcome) -> Option<Shown<'s>> {
     let task = current(edited)?;
     let verdict = &outcome.verdict;
     let kinds = verdict.kinds();
-    let shows = task
-        .shows
-        .iter()
-        .map(|kind| Goal { text: capitalised(&in_words(*kind)), is_met: kinds.contains(kind) });
+    let shows = task.shows.iter().map(|kind| Goal {
+        text: capitalised(&kind.sentence(|row| row.clause)),
+        is_met: kinds.contains(kind),
+    });
     let avoids = task.avoids.iter().map(|kind| match verdict.why_unjudged(*kind) {
-        Some(why) => Goal { text: format!("{} (not judged: {why})", never(*kind)), is_met: false },
-        None => Goal { text: never(*kind), is_met: !kinds.contains(kind) },
+        Some(why) => Goal {
+            text: format!("{} (not judged: {why})", kind.sentence(|row| row.goal)),
+            is_met: false,
+        },
+        None => Goal { text: kind.sentence(|row| row.goal), is_met: !kinds.contains(kind) },
     });
     let number = edited.scenario.faults.len() as u64;
     let most = task.most_faults.map(|most| Goal {
@@ -73,26 +75,6 @@ fn is_cure(edited: &Edited, task: &Task, outcome: &Outcome) -> Option<Goal> {
         Ok(runs) => Goal { text: format!("Also in {runs} runs with other timing"), is_met: true },
         Err(why) => Goal { text: format!("No cure yet. {why}."), is_met: false },
     })
-}
-
-/// Says that a violation does not happen.
-fn never(kind: ViolationKind) -> String {
-    let said = match kind {
-        ViolationKind::TwoHolders => "One holder at a time",
-        ViolationKind::Oversell => "Nothing is sold twice",
-        ViolationKind::StaleWrite => "The store takes no write of an earlier holder",
-        ViolationKind::TokenRegression => "Each new holder gets a higher token",
-        ViolationKind::ForeignRelease => "Each buyer removes only its own lock",
-        ViolationKind::StuckLock => "The lock does not stay stuck",
-        ViolationKind::LongWait => "No buyer waits too long",
-        ViolationKind::Deadlock => "No buyers wait for each other for ever",
-        ViolationKind::TornRead => "No buyer sees half an order",
-        ViolationKind::JobRanTwice => "No job runs twice",
-        ViolationKind::JobMissed => "No job is missed",
-        ViolationKind::TooManyHolders => "No more holders than permits",
-        ViolationKind::Own(name) => return format!("`{name}` holds"),
-    };
-    said.to_owned()
 }
 
 /// Returns the task that the student works on.

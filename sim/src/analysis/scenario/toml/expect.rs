@@ -38,8 +38,7 @@ pub(super) fn check_in_time(
     scenario: &Scenario,
 ) {
     let bound = scenario.judge_settings().stuck_after;
-    let takes_long = [ViolationKind::StuckLock, ViolationKind::Deadlock];
-    if takes_long.iter().any(|kind| kinds.contains(kind)) && bound >= scenario.duration {
+    if kinds.iter().any(|kind| kind.row().is_late) && bound >= scenario.duration {
         let (bound, duration) = (show(bound), show(scenario.duration));
         value.problem(
             format!("a lock counts as stuck after {bound}, but `duration` is {duration}"),
@@ -49,7 +48,7 @@ pub(super) fn check_in_time(
             ),
         );
     }
-    let job = kinds.iter().find(|kind| kind.is_about_jobs());
+    let job = kinds.iter().find(|kind| kind.row().needs_jobs);
     if let Some(kind) = job.filter(|_| scenario.shop.lock_use.job.is_none()) {
         let message = format!("`{kind}` needs a schedule");
         value.problem(message, "expected a section [job] with `every`", None);

@@ -28,24 +28,13 @@ fn of_kind(kind: ViolationKind, verdict: &Verdict) -> String {
         ViolationKind::TwoHolders if verdict.max_holders > 2 => {
             format!("{} holders of one lock", verdict.max_holders)
         }
-        ViolationKind::TwoHolders => "two holders of one lock".to_owned(),
         ViolationKind::Oversell if books.sold > books.initial => {
             format!("{} sold of {}", books.sold, books.initial)
         }
-        ViolationKind::Oversell => "the books do not balance".to_owned(),
-        ViolationKind::StaleWrite => "the store took a write of an earlier holder".to_owned(),
-        ViolationKind::TokenRegression => "a token that did not grow".to_owned(),
-        ViolationKind::ForeignRelease => "another client's lock removed".to_owned(),
-        ViolationKind::StuckLock => "a lock that no client can take any more".to_owned(),
-        ViolationKind::LongWait => "a client that waited too long".to_owned(),
-        ViolationKind::Deadlock => "clients that waited for each other's locks".to_owned(),
-        ViolationKind::TornRead => "a client that saw half an order".to_owned(),
-        ViolationKind::JobRanTwice => "a job that ran twice".to_owned(),
-        ViolationKind::JobMissed => "a job that no node ran".to_owned(),
         ViolationKind::TooManyHolders => {
             format!("{} holders of one semaphore", verdict.max_holders)
         }
-        ViolationKind::Own(name) => format!("`{name}` broken"),
+        _ => kind.sentence(|row| row.title),
     }
 }
 

@@ -79,38 +79,14 @@ fn effect(kind: ViolationKind, verdict: &Verdict) -> String {
             let sold = words::count(books.sold, "piece", "pieces");
             format!("the shop sells {sold} but has only {}", books.initial)
         }
-        kind => in_words(kind),
-    }
-}
-
-/// Describes a kind of violation.
-pub fn in_words(kind: ViolationKind) -> String {
-    match kind {
-        ViolationKind::TwoHolders => "two buyers hold the lock at once".to_owned(),
-        ViolationKind::Oversell => "the shop sells more than it has".to_owned(),
-        ViolationKind::StaleWrite => {
-            "the store takes a write of a buyer that has lost the lock".to_owned()
-        }
-        ViolationKind::TokenRegression => "a new holder gets an old token".to_owned(),
-        ViolationKind::ForeignRelease => "a buyer removes another buyer's lock".to_owned(),
-        ViolationKind::StuckLock => "no buyer can take the lock any more".to_owned(),
-        ViolationKind::LongWait => "a buyer waits too long".to_owned(),
-        ViolationKind::Deadlock => "buyers wait for each other's locks for ever".to_owned(),
-        ViolationKind::TornRead => "a buyer sees only one half of an order".to_owned(),
-        ViolationKind::JobRanTwice => "a job runs twice at one tick".to_owned(),
-        ViolationKind::JobMissed => "no node runs the job at a tick".to_owned(),
-        ViolationKind::TooManyHolders => {
-            "more buyers work under the semaphore than it has permits".to_owned()
-        }
-        ViolationKind::Own(name) => format!("`{name}` does not hold"),
+        _ => kind.sentence(|row| row.clause),
     }
 }
 
 /// The faults that had an effect before the first violation. A lock is stuck long after its cause.
 fn faults(outcome: &Outcome) -> Option<String> {
     let first = outcome.verdict.violations.first();
-    let is_late = |kind| matches!(kind, ViolationKind::StuckLock | ViolationKind::Deadlock);
-    let until = first.filter(|first| !is_late(first.kind)).map(|first| first.at);
+    let until = first.filter(|first| !first.kind.row().is_late).map(|first| first.at);
     let in_time = |began| until.is_none_or(|until| began <= until);
     let struck = outcome.run.faults.iter().filter(|one| one.fired);
     let struck = struck.filter(|one| one.began_at.is_some_and(in_time));

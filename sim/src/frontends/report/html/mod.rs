@@ -56,7 +56,7 @@ const STYLE: &str = include_str!("page/page.css");
 
 /// The parts of the page that the lab has too. Both draw a run with the same script.
 pub(crate) mod drawing {
-    pub use super::headline::{capitalised, clause, effects, headline, in_words, list, spaced};
+    pub use super::headline::{capitalised, clause, effects, headline, list, spaced};
     pub use super::legend::key;
     pub use super::section::SectionData;
 

@@ -270,7 +270,7 @@ prop_compose! {
             kinds.remove(&ViolationKind::LongWait);
         }
         if shop.lock_use.job.is_none() && let Some(kinds) = &mut expect {
-            kinds.retain(|kind| !kind.is_about_jobs());
+            kinds.retain(|kind| !kind.row().needs_jobs);
         }
         let mut scenario = Scenario {
             deployment: Scenario::default().deployment,
