@@ -108,7 +108,7 @@ mod analysis;
 mod engine;
 mod frontends;
 
-use analysis::{beside, owners, run_report, writing};
+use analysis::{beside, catalogue, owners, run_report, writing};
 pub use analysis::{
     compare, counterfactual, determinism, exhaust, hunt, judge, likelihood, scenario, seeds,
     shrink, story,

@@ -2,6 +2,7 @@
 //! wrong with one run. The other modules go through many runs.
 
 pub mod beside;
+pub mod catalogue;
 pub mod compare;
 pub mod counterfactual;
 pub mod determinism;

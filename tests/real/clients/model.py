@@ -4,6 +4,7 @@ catalogue has now."""
 import dataclasses
 import json
 import os
+import pathlib
 import subprocess
 import tempfile
 import tomllib
@@ -15,7 +16,7 @@ from .asked import Request, asked, forget, in_short, kinds, pauses
 
 # The fencepost that runs models: clients.py says which.
 program = os.path.join(REPOSITORY, "target", "debug", "fencepost")
-CATALOGUE = os.path.join(REPOSITORY, "sim", "src", "frontends", "check", "catalogue", "locks.toml")
+CATALOGUES = sorted(pathlib.Path(REPOSITORY).glob("models/*/catalogue.toml"))
 SLEEPS, WAITS = "buyer-1", "buyer-2"
 SEEDS = range(10)
 # How long a client waits before what it sends then is looked at: shorter than it tries.
@@ -115,8 +116,8 @@ def sent_in_silence(name: str, lease: dict[str, str]) -> list[str]:
 
 def known(name: str) -> dict:
     """What the catalogue has of a lock."""
-    with open(CATALOGUE, "rb") as file:
-        return next(lock for lock in tomllib.load(file)["lock"] if lock["name"] == name)
+    locks = [lock for file in CATALOGUES for lock in tomllib.loads(file.read_text("utf-8"))["lock"]]
+    return min((lock for lock in locks if lock["name"] == name), key=lambda lock: lock.get("order", float("inf")))
 
 
 def scenario(name: str, changed: dict[str, str], faults: str) -> str:

@@ -5,9 +5,12 @@ use std::time::Duration;
 use fencepost_models::locks::redis::RedisLockSettings;
 use fencepost_models::shop::buyer::BuyerSettings;
 
-pub use crate::recipes::LEASE;
-use crate::recipes::{Compared, Recipe};
-use crate::scenario::{Scenario, Shop};
+use crate::catalogue::{RowEntry, catalogue};
+use crate::scenario::{Recipe, Scenario};
+
+/// The length of every lease and every session, except where the default of a product is a row of its own. Faults last up
+/// to twice as long.
+pub const LEASE: Duration = Duration::from_secs(10);
 
 /// The number of buyers in each scenario.
 pub const BUYERS: u16 = 3;
@@ -29,7 +32,10 @@ pub struct Row {
 
 /// Returns all rows. All recipes have the same shop.
 pub fn rows() -> Vec<Row> {
-    Recipe::list().iter().flat_map(Recipe::compared).map(Row::from).collect()
+    let mut rows: Vec<Row> = catalogue().rows.iter().filter_map(row).collect();
+    let place = |lock: &Recipe| Recipe::list().iter().position(|it| it.as_str() == lock.as_str());
+    rows.sort_by_key(|row| place(&row.scenario.lock));
+    rows
 }
 
 /// Returns buyers who want the lock again soon. If a lock does not let them wait, they come back as often as others
@@ -43,21 +49,14 @@ pub(super) fn buyer(lock: &Recipe) -> BuyerSettings {
     buyer
 }
 
-impl From<Compared> for Row {
-    fn from(compared: Compared) -> Self {
-        let Compared { name, title, lock, backend, lease_check } = compared;
-        let scenario = Scenario::default().but(|s| {
-            s.title = title.to_owned();
-            s.duration = lock.lease().unwrap_or(LEASE) * LEASES;
-            s.shop = Shop::for_lock(&lock);
-            s.shop.buyer.browse = buyer(&lock).browse;
-            s.lock = lock;
-            s.backend = backend;
-            // More than can be sold, and long critical sections: the lock is busy to the end.
-            (s.shop.stock, s.shop.buyers) = (1_000, BUYERS);
-            s.shop.buyer.work = (Duration::from_millis(100), Duration::from_secs(1));
-            s.shop.buyer.lease_check = lease_check;
-        });
-        Self { name, title, scenario }
-    }
+fn row(entry: &'static RowEntry) -> Option<Row> {
+    // A test of the catalogue reads every row.
+    let scenario = entry.scenario().ok()?.but(|s| {
+        s.duration = s.lock.lease().unwrap_or(LEASE) * LEASES;
+        s.shop.buyer.browse = buyer(&s.lock).browse;
+        // More than can be sold, and long critical sections: the lock is busy to the end.
+        (s.shop.stock, s.shop.buyers) = (1_000, BUYERS);
+        s.shop.buyer.work = (Duration::from_millis(100), Duration::from_secs(1));
+    });
+    Some(Row { name: &entry.name, title: &entry.title, scenario })
 }

@@ -2,15 +2,13 @@
 //!
 //! A change is a list of settings. So the user can try it with `--set`, and gets the same answer.
 
-use std::collections::BTreeMap;
-use std::sync::LazyLock;
 use std::time::Duration;
 
 use fencepost_faults::show;
-use serde::Deserialize;
 
 use super::question::Question;
 use super::times;
+use crate::catalogue::{CureEntry, Need, catalogue};
 
 /// The lease for a lock that has none: what Redisson and many others take.
 const USUAL_LEASE: Duration = Duration::from_secs(30);
@@ -26,63 +24,24 @@ pub struct Cure {
     pub question: Question,
 }
 
-/// A change as `catalogue/cures.toml` has it. That file explains the fields.
-#[derive(Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct Entry {
-    change: String,
-    #[serde(default)]
-    is_own: bool,
-    settings: Vec<String>,
-    recipes: Option<Vec<String>>,
-    locks: Option<Vec<String>>,
-    on: Option<Vec<String>>,
-    needs: Option<Need>,
-    catch: String,
-    code: BTreeMap<String, String>,
-}
-
-#[derive(Clone, Copy, Debug, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-enum Need {
-    Tokens,
-    Job,
-    Replicas,
-    Lease,
-    Watchdog,
-    OwnLease,
-}
-
-#[derive(Debug, Default, Deserialize)]
-struct File {
-    cure: Vec<Entry>,
-}
-
-// A test reads the same text.
-static FILE: LazyLock<File> =
-    LazyLock::new(|| toml::from_str(include_str!("catalogue/cures.toml")).unwrap_or_default());
-
-impl Entry {
-    fn applies_to(&self, question: &Question) -> bool {
-        let scenario = &question.scenario;
-        let allows = |names: &Option<Vec<String>>, name: Option<&str>| {
-            names.as_ref().is_none_or(|names| names.iter().any(|it| Some(it.as_str()) == name))
-        };
-        let has_watchdog =
-            scenario.lock.as_str().starts_with("redisson") && scenario.lock.is_renewed();
-        let has = |need| match need {
-            Need::Tokens => scenario.lock.gives_tokens(),
-            Need::Job => scenario.shop.lock_use.job.is_some(),
-            Need::Replicas => scenario.backend.as_ref().is_some_and(|it| it.replicas() > 0),
-            Need::Lease => scenario.lock.lease().is_some(),
-            Need::Watchdog => has_watchdog,
-            Need::OwnLease => !has_watchdog && scenario.lock.is_lock(),
-        };
-        allows(&self.recipes, Some(scenario.lock.as_str()))
-            && allows(&self.locks, question.lock.as_ref().map(|lock| lock.name.as_str()))
-            && allows(&self.on, scenario.backend.as_ref().map(|it| it.as_str()))
-            && self.needs.is_none_or(has)
-    }
+fn applies_to(entry: &CureEntry, question: &Question) -> bool {
+    let scenario = &question.scenario;
+    let allows = |names: &Option<Vec<String>>, name: Option<&str>| {
+        names.as_ref().is_none_or(|names| names.iter().any(|it| Some(it.as_str()) == name))
+    };
+    let has_watchdog = scenario.lock.as_str().starts_with("redisson") && scenario.lock.is_renewed();
+    let has = |need| match need {
+        Need::Tokens => scenario.lock.gives_tokens(),
+        Need::Job => scenario.shop.lock_use.job.is_some(),
+        Need::Replicas => scenario.backend.as_ref().is_some_and(|it| it.replicas() > 0),
+        Need::Lease => scenario.lock.lease().is_some(),
+        Need::Watchdog => has_watchdog,
+        Need::OwnLease => !has_watchdog && scenario.lock.is_lock(),
+    };
+    allows(&entry.recipes, Some(scenario.lock.as_str()))
+        && allows(&entry.locks, question.lock.as_ref().map(|lock| lock.name.as_str()))
+        && allows(&entry.on, scenario.backend.as_ref().map(|it| it.as_str()))
+        && entry.needs.is_none_or(has)
 }
 
 /// Returns the changes that are possible for a lock, in the order of the catalogue.
@@ -95,7 +54,7 @@ pub fn cures(question: &Question) -> Vec<Cure> {
     };
     let language = question.lock.as_ref().map_or("any", |lock| &lock.language);
     let known = question.scenario.misplaced_settings();
-    let cure = |entry: &Entry| {
+    let cure = |entry: &CureEntry| {
         let settings: Vec<String> = entry.settings.iter().map(filled).collect();
         // A lock that has no such key, or for which the key does nothing, cannot be cured by it.
         let cured = question.with(&settings).ok()?;
@@ -117,7 +76,7 @@ pub fn cures(question: &Question) -> Vec<Cure> {
             question: cured,
         })
     };
-    FILE.cure.iter().filter(|entry| entry.applies_to(question)).filter_map(cure).collect()
+    catalogue().cures.iter().filter(|entry| applies_to(entry, question)).filter_map(cure).collect()
 }
 
 /// Returns the values for the blanks in the catalogue's texts.
@@ -168,7 +127,6 @@ mod tests {
     #[test]
     #[cfg_attr(not(long_tests), ignore = "second tier")]
     fn every_cure_of_the_catalogue_is_offered_to_some_lock_with_code_and_a_catch() {
-        let file: File = toml::from_str(include_str!("catalogue/cures.toml")).unwrap();
         let mut questions: Vec<Question> =
             known_locks().iter().flat_map(crate::check::questions).collect();
         for (name, on, setting) in [
@@ -186,7 +144,7 @@ mod tests {
             questions.push(Question::about(name, on.as_ref(), &[setting.to_owned()]).unwrap());
         }
         let offered: Vec<Cure> = questions.iter().flat_map(cures).collect();
-        for entry in file.cure {
+        for entry in &catalogue().cures {
             let start = entry.change.split('{').next().unwrap();
             let is_it = |cure: &Cure| cure.change.starts_with(start) && cure.catch == entry.catch;
             assert!(offered.iter().any(is_it), "{}", entry.change);

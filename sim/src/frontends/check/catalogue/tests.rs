@@ -1,12 +1,14 @@
+use std::collections::BTreeMap;
+
 use super::*;
 use crate::check::Question;
-use crate::scenario::sections;
+use crate::scenario::{Backend, Recipe, sections};
 
 #[test]
 fn the_catalogue_is_valid_and_every_lock_runs_on_its_servers() {
-    let file: File = toml::from_str(include_str!("locks.toml")).unwrap();
-    assert!(file.lock.len() > 25, "{}", file.lock.len());
-    for lock in file.lock {
+    let locks = known_locks();
+    assert!(locks.len() > 25, "{}", locks.len());
+    for lock in locks {
         assert!(!lock.source.is_empty() && !lock.version.is_empty(), "{}", lock.name);
         assert_eq!(lock.recipe.is_none(), lock.missing.is_some(), "{}", lock.name);
         for on in lock.recipe.iter().flat_map(|_| &lock.on) {
