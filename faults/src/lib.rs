@@ -17,6 +17,8 @@
 mod choices;
 mod describe;
 mod draw;
+#[doc(hidden)]
+pub mod group;
 mod kind;
 mod limits;
 mod menu;

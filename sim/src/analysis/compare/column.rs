@@ -3,6 +3,7 @@
 use std::fmt;
 use std::time::Duration;
 
+use fencepost_faults::group::MIXED;
 use fencepost_faults::{Action, Fault, FaultKind, RandomFaults, Start, Trigger};
 use fencepost_models::shop::Fencing;
 use fencepost_models::shop::buyer::BuyerSettings;
@@ -106,7 +107,7 @@ impl Column {
         match self {
             Self::Calm => "calm",
             Self::Kind(kind) => kind.as_str(),
-            Self::Mixed => "mixed",
+            Self::Mixed => MIXED.name,
             Self::Fenced => "fenced",
             Self::Clients(clients) => clients.as_str(),
             Self::CrashedHolder => "crashed-holder",
@@ -144,8 +145,7 @@ impl Column {
             Self::Kind(_) => return Err("no such fault"),
             Self::Fenced if !row.scenario.lock.gives_tokens() => return Err("no token"),
             Self::Mixed | Self::Fenced => {
-                let random = RandomFaults { kinds: row.kinds(), max: FAULTS_OF_ALL_KINDS };
-                scenario.random_faults = Some(random);
+                scenario.random_faults = Some(MIXED.random(row.kinds(), FAULTS_OF_ALL_KINDS));
                 if self == Self::Fenced {
                     scenario.shop.fencing = Fencing::ReadsAndWrites;
                 }

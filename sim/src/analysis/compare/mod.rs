@@ -47,9 +47,9 @@ pub(crate) use self::quiet::{crash_cost, load_cost};
 pub use self::report::{CompareReport, Gap, RowReport};
 pub use self::rows::{Row, rows};
 pub use self::text::{TextOptions, details, text};
-use crate::hunt::{Hunt, HuntError, HuntReport, NoThreads, pool_of};
+use crate::hunt::{HuntError, HuntReport, NoThreads, Series, pool_of};
 use crate::judge::{Level, ViolationKind};
-use crate::scenario::{Failure, Scenario};
+use crate::scenario::Failure;
 
 /// The default number of seeds for each cell. The whole comparison then takes less than two minutes
 /// on two cores.
@@ -83,9 +83,6 @@ pub enum CompareError {
     #[error("interrupted: an incomplete table is not printed")]
     Interrupted,
 }
-
-/// Told ten times a second what all cells so far have counted.
-type Progress<'p> = &'p mut dyn FnMut(&HuntReport) -> ControlFlow<()>;
 
 impl Compare {
     /// Creates a comparison on as many threads as the machine has cores.
@@ -135,22 +132,22 @@ impl Compare {
         &self,
         mut progress: impl FnMut(&HuntReport) -> ControlFlow<()>,
     ) -> Result<CompareReport, CompareError> {
-        let mut tally = Tally::new(&mut progress);
+        let mut series = Series::new(self.seeds.clone(), self.jobs, &mut progress);
         let mut report = CompareReport::new(self.seeds.clone());
         let pool = self.pool()?;
         for row in &self.rows {
             let mut measured = RowReport::new(row);
             self.unjudged(row, &mut measured)?;
             for column in Column::of_faults() {
-                self.cell(row, column, &mut measured, &mut tally)?;
+                self.cell(row, column, &mut measured, &mut series)?;
             }
             let failed = |source| failed(row.name, source);
             measured.quiet = quiet::measure(row, &self.seeds, &pool).map_err(failed)?;
-            tally.runs(quiet::runs(row, &self.seeds))?;
+            add_runs(&mut series, quiet::runs(row, &self.seeds))?;
             let (start, most) = (self.seeds.start, self.seeds_to_first());
             measured.first = first::measure(row, start, most, &pool).map_err(failed)?;
             if measured.first.is_some() {
-                tally.runs(first::runs(most))?;
+                add_runs(&mut series, first::runs(most))?;
             }
             measured.level =
                 measured.cells.iter().map(|cell| cell.level).max().unwrap_or(Level::NotJudged);
@@ -167,7 +164,7 @@ impl Compare {
         row: &Row,
         column: Column,
         measured: &mut RowReport,
-        tally: &mut Tally<'_>,
+        series: &mut Series<'_>,
     ) -> Result<(), CompareError> {
         let scenario = match column.scenario(row) {
             Ok(scenario) => scenario,
@@ -177,16 +174,10 @@ impl Compare {
             }
         };
         let name = CellName { row: row.name.to_owned(), column };
-        let mut hunt = Hunt::new(scenario, self.seeds.clone());
-        if let Some(jobs) = self.jobs {
-            hunt = hunt.jobs(jobs);
-        }
-        let report = hunt.watch(|so_far| tally.with(so_far));
-        let report =
-            report.map_err(|source| CompareError::Hunt { cell: name.to_string(), source })?;
-        if report.interrupted || tally.count(&report).is_break() {
-            return Err(CompareError::Interrupted);
-        }
+        let counted = series.hunt(&scenario, None);
+        let counted =
+            counted.map_err(|source| CompareError::Hunt { cell: name.to_string(), source })?;
+        let (report, _) = counted.ok_or(CompareError::Interrupted)?;
         measured.cells.push(Cell::of(name, &report));
         Ok(())
     }
@@ -214,43 +205,10 @@ impl Compare {
     }
 }
 
-/// What all cells have counted, for whoever watches.
-struct Tally<'p> {
-    sum: HuntReport,
-    progress: Progress<'p>,
-}
-
-impl<'p> Tally<'p> {
-    fn new(progress: Progress<'p>) -> Self {
-        Self { sum: Hunt::new(Scenario::default(), 0..0).blank(), progress }
-    }
-
-    /// Says how it stands, a hunt that is under way included.
-    fn with(&mut self, hunt: &HuntReport) -> ControlFlow<()> {
-        let mut sum = self.sum.clone();
-        add(&mut sum, hunt);
-        (self.progress)(&sum)
-    }
-
-    /// Counts runs that are none of a hunt.
-    fn runs(&mut self, runs: u64) -> Result<(), CompareError> {
-        self.sum.seeds += runs;
-        if (self.progress)(&self.sum).is_break() { Err(CompareError::Interrupted) } else { Ok(()) }
-    }
-
-    /// Counts a hunt that is over.
-    fn count(&mut self, hunt: &HuntReport) -> ControlFlow<()> {
-        add(&mut self.sum, hunt);
-        (self.progress)(&self.sum)
-    }
+fn add_runs(series: &mut Series<'_>, runs: u64) -> Result<(), CompareError> {
+    series.add_runs(runs).continue_value().ok_or(CompareError::Interrupted)
 }
 
 fn failed(row: &str, failure: Failure) -> CompareError {
     CompareError::Hunt { cell: row.to_owned(), source: failure.into() }
-}
-
-fn add(sum: &mut HuntReport, hunt: &HuntReport) {
-    sum.seeds += hunt.seeds;
-    sum.violating_seeds += hunt.violating_seeds;
-    sum.failed_seeds += hunt.failed_seeds;
 }

@@ -53,7 +53,7 @@ use self::findings::Findings;
 pub use self::margin::Margin;
 pub use self::question::{NoQuestion, Question};
 pub use self::random::{RandomRun, RandomRuns};
-use self::rates::Rates;
+use self::rates::measure;
 pub use self::rates::{Trouble, TroubleReport, Worst};
 pub use self::report::{Base, CheckReport, Cost, CureReport, LockReport};
 use self::runner::Watch;
@@ -62,7 +62,7 @@ use self::show::questions;
 pub use self::show::{Overview, TextOptions, cures_text, overview, page, text};
 use self::times::millis;
 use crate::compare::{crash_cost, load_cost};
-use crate::hunt::{HuntError, HuntReport, pool_of};
+use crate::hunt::{HuntError, HuntReport, Series, pool_of};
 use crate::judge::Level;
 use crate::scenario::{Backend, Failure, Scenario};
 
@@ -165,10 +165,10 @@ impl Check {
         let found = Watch::over(&self.pool()?, scenario, progress, |watch| {
             Findings::of(&self.question, &self.assumed, self.seeds.clone(), false, watch)
         })?;
-        let mut rates = Rates::new(self.rate_seeds(), self.jobs, progress);
+        let mut series = Series::new(self.rate_seeds(), self.jobs, progress);
         let mut troubles = Vec::new();
         for trouble in Trouble::ALL.into_iter().filter(|_| self.has_rates) {
-            troubles.extend(rates.of(trouble, &self.question)?);
+            troubles.extend(measure(&mut series, trouble, &self.question)?);
         }
         let has_limits = self.assumed != Assumed::default();
         let mut level = found.level();
@@ -223,12 +223,16 @@ impl Check {
             cures.par_iter().map(of).collect()
         };
         let all: Vec<Findings> = Watch::over(&pool, scenario, progress, all)?;
-        let mut rates = Rates::new(self.rate_seeds(), self.jobs, progress);
+        let mut series = Series::new(self.rate_seeds(), self.jobs, progress);
         let mut ranked = Vec::new();
         for (Cure { change, is_own, settings, catch, code, question }, found) in
             cures.into_iter().zip(all)
         {
-            let mixed = if self.has_rates { rates.of(Trouble::Mixed, &question)? } else { None };
+            let mixed = if self.has_rates {
+                measure(&mut series, Trouble::Mixed, &question)?
+            } else {
+                None
+            };
             let (violating, harmful, runs) =
                 mixed.map(|it| (it.violating, it.harmful, it.runs)).unwrap_or_default();
             let (level, cost) = (found.level(), self.cost(&question.scenario, &pool));

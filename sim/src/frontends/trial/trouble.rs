@@ -3,6 +3,8 @@
 use std::fmt;
 use std::str::FromStr;
 
+use fencepost_faults::FaultTargets;
+use fencepost_faults::group::{self, FaultGroup};
 use fencepost_faults::toml::same_name;
 
 use crate::scenario::Backend;
@@ -65,21 +67,25 @@ impl Trouble {
         ]
     }
 
+    const fn group(self) -> FaultGroup {
+        match self {
+            Self::Pause => group::PAUSE,
+            Self::Crash => group::CRASH,
+            Self::Partition => group::PARTITION,
+            Self::Delay => group::DELAY,
+            Self::DropConnection => group::DROP_CONNECTION,
+            Self::Restart => group::RESTART,
+            Self::Failover => group::FAILOVER,
+            Self::LateWrite => group::LATE_WRITE,
+            Self::MasterDies => group::MASTER_DIES,
+            Self::MasterDiesReplicaBehind => group::REPLICA_BEHIND,
+            Self::Clock => group::CLOCK,
+        }
+    }
+
     /// Returns the name, which is that of the kind of fault if it has one.
     pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Pause => "pause",
-            Self::Crash => "crash",
-            Self::Partition => "partition",
-            Self::Delay => "delay",
-            Self::DropConnection => "drop-connection",
-            Self::Restart => "restart",
-            Self::Failover => "failover",
-            Self::LateWrite => "late-write",
-            Self::MasterDies => "master-dies",
-            Self::MasterDiesReplicaBehind => "master-dies-replica-behind",
-            Self::Clock => "clock",
-        }
+        self.group().name
     }
 
     /// Returns whether these servers can have this trouble.
@@ -96,7 +102,7 @@ impl Trouble {
 
     /// Whether the trouble hits the servers, and not a copy.
     pub(super) const fn is_of_servers(self) -> bool {
-        matches!(self, Self::Restart | Self::Failover) || self.kills_master()
+        matches!(self.group().on, Some(FaultTargets::Servers))
     }
 
     pub(super) const fn kills_master(self) -> bool {
@@ -135,7 +141,7 @@ impl FromStr for Trouble {
 
     /// Reads a name. `cut` and `network-cut` mean `partition`.
     fn from_str(text: &str) -> Result<Self, UnknownTrouble> {
-        let aliases = [("cut", Self::Partition), ("network-cut", Self::Partition)];
+        let aliases = [("cut", Self::Partition), (group::NETWORK.name, Self::Partition)];
         let named = Self::list().iter().map(|trouble| (trouble.as_str(), *trouble));
         let all = named.chain(aliases);
         let name = same_name(text.trim(), all.clone().map(|(name, _)| name));

@@ -1,17 +1,14 @@
 //! Runs one kind of trouble under many seeds and counts what went wrong.
 
 use std::collections::BTreeMap;
-use std::num::NonZeroUsize;
-use std::ops::{ControlFlow, Range};
-use std::sync::{Mutex, PoisonError};
 
 use serde::Serialize;
 
 use super::trouble::Trouble;
 use crate::check::times::millis;
-use crate::hunt::{Hunt, HuntError, HuntReport, HuntWaits, Most};
+use crate::check::{CheckError, Question};
+use crate::hunt::{HuntWaits, Most, Series};
 use crate::judge::ViolationKind;
-use crate::scenario::{Outcome, Scenario};
 
 /// The results of one kind of trouble.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -62,64 +59,16 @@ impl TroubleReport {
     }
 }
 
-/// The seeds and threads of a check.
-#[derive(Clone, Debug)]
-pub struct Runs {
-    pub seeds: Range<u64>,
-    pub jobs: Option<NonZeroUsize>,
-    /// Whether a token that goes backwards is a violation. Without tokens from the library, the
-    /// recipe's own tokens mean nothing to the user.
-    pub has_token: bool,
-}
-
-/// Which run explains a trouble best. The smallest one does.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Rank {
-    severity: usize,
-    faults: usize,
-    seed: u64,
-}
-
-/// The violations that harm the user, the worst first.
-pub(super) const HARM: [ViolationKind; 6] = [
-    ViolationKind::Oversell,
-    ViolationKind::JobRanTwice,
-    ViolationKind::TornRead,
-    ViolationKind::StuckLock,
-    ViolationKind::Deadlock,
-    ViolationKind::JobMissed,
-];
-
-/// Runs a scenario under all seeds.
-///
-/// # Errors
-///
-/// The scenario cannot be run under any seed, or the threads cannot be started.
+/// Counts the runs under one kind of trouble. `None` if the trouble cannot affect the lock.
 pub fn measure(
+    series: &mut Series<'_>,
     kind: Trouble,
-    scenario: &Scenario,
-    runs: &Runs,
-    progress: &mut dyn FnMut(&HuntReport) -> ControlFlow<()>,
-) -> Result<Option<TroubleReport>, HuntError> {
-    let mut hunt = Hunt::new(scenario.clone(), runs.seeds.clone());
-    if let Some(jobs) = runs.jobs {
-        hunt = hunt.jobs(jobs);
-    }
-    let tally = Mutex::new(Tally::default());
-    let run = |seed| {
-        let mut outcome = scenario.run_for_verdict(seed)?;
-        if !runs.has_token {
-            let violations = &mut outcome.verdict.violations;
-            violations.retain(|one| one.kind != ViolationKind::TokenRegression);
-        }
-        tally.lock().unwrap_or_else(PoisonError::into_inner).count(seed, &outcome);
-        Ok(outcome)
-    };
-    let report = hunt.carry_out(run, progress)?;
-    if report.interrupted {
-        return Ok(None);
-    }
-    let tally = tally.into_inner().unwrap_or_else(PoisonError::into_inner);
+    question: &Question,
+) -> Result<Option<TroubleReport>, CheckError> {
+    let Some(scenario) = kind.apply(&question.scenario) else { return Ok(None) };
+    // Without tokens from the library, the recipe's own tokens mean nothing to the user.
+    let ignored = (!question.has_token()).then_some(ViolationKind::TokenRegression);
+    let (report, tally) = series.hunt(&scenario, ignored)?.ok_or(CheckError::Interrupted)?;
     let waits = report.waits;
     let most = |of: fn(&HuntWaits) -> Option<Most>| Some(of(waits.as_ref()?)?.most / 1_000);
     Ok(Some(TroubleReport {
@@ -131,35 +80,10 @@ pub fn measure(
         stuck_judged: tally.stuck_judged,
         first_seed: report.first.values().min().copied(),
         violations: report.violations_by_kind,
-        worst_seed: tally.best.map(|best| best.seed),
+        worst_seed: tally.worst_seed(),
         median_wait_ms: waits.as_ref().and_then(|waits| waits.percentile(50)).map(millis),
         longest_wait_ms: most(|waits| waits.longest),
         idle_ms: most(|waits| waits.idle),
         failed: report.failed_seeds,
     }))
-}
-
-/// The counts that the report of a hunt does not have.
-#[derive(Debug, Default)]
-struct Tally {
-    hit: u64,
-    harmful: u64,
-    stuck_judged: u64,
-    best: Option<Rank>,
-}
-
-impl Tally {
-    fn count(&mut self, seed: u64, outcome: &Outcome) {
-        let kinds = outcome.verdict.kinds();
-        let worst = HARM.iter().position(|kind| kinds.contains(kind));
-        let faults = outcome.run.faults.iter().filter(|fault| fault.fired).count();
-        self.hit += u64::from(faults > 0);
-        self.harmful += u64::from(worst.is_some());
-        let unjudged = outcome.verdict.why_unjudged(ViolationKind::StuckLock);
-        self.stuck_judged += u64::from(unjudged.is_none());
-        if !kinds.is_empty() {
-            let rank = Rank { severity: worst.unwrap_or(HARM.len()), faults, seed };
-            self.best = Some(self.best.map_or(rank, |best| best.min(rank)));
-        }
-    }
 }

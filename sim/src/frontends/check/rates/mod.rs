@@ -5,54 +5,11 @@ pub(super) mod table;
 mod trouble;
 mod worst;
 
-use std::num::NonZeroUsize;
-use std::ops::Range;
-
-pub use self::measure::TroubleReport;
-use self::measure::{Runs, measure};
+pub use self::measure::{TroubleReport, measure};
 pub use self::trouble::{MOST_FAULTS, Trouble};
 pub use self::worst::Worst;
-use super::{CheckError, Progress, Question};
-use crate::hunt::{HuntError, HuntReport};
+use crate::hunt::HuntError;
 use crate::scenario::Scenario;
-
-/// Runs kinds of trouble, and counts their runs for one progress function.
-pub struct Rates<'p> {
-    seeds: Range<u64>,
-    jobs: Option<NonZeroUsize>,
-    runs: u64,
-    progress: Progress<'p>,
-}
-
-impl<'p> Rates<'p> {
-    pub const fn new(
-        seeds: Range<u64>,
-        jobs: Option<NonZeroUsize>,
-        progress: Progress<'p>,
-    ) -> Self {
-        Self { seeds, jobs, runs: 0, progress }
-    }
-
-    /// `None` if the trouble cannot affect the lock.
-    pub fn of(
-        &mut self,
-        trouble: Trouble,
-        question: &Question,
-    ) -> Result<Option<TroubleReport>, CheckError> {
-        let Some(scenario) = trouble.apply(&question.scenario) else { return Ok(None) };
-        let runs =
-            Runs { seeds: self.seeds.clone(), jobs: self.jobs, has_token: question.has_token() };
-        let mut progress = |so_far: &HuntReport| {
-            let mut all = so_far.clone();
-            all.seeds += self.runs;
-            (self.progress)(&all)
-        };
-        let measured =
-            measure(trouble, &scenario, &runs, &mut progress)?.ok_or(CheckError::Interrupted)?;
-        self.runs += measured.runs;
-        Ok(Some(measured))
-    }
-}
 
 /// Describes the run that shows best how the lock fails.
 pub fn worst(troubles: &[TroubleReport], scenario: &Scenario) -> Result<Option<Worst>, HuntError> {

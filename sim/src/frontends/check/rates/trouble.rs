@@ -3,7 +3,7 @@
 use std::fmt;
 use std::time::Duration;
 
-use fencepost_faults::{FaultKind, RandomFaults};
+use fencepost_faults::group::{self, FaultGroup};
 use serde::{Serialize, Serializer};
 
 use crate::scenario::{FaultTargets, Scenario};
@@ -39,16 +39,6 @@ pub enum Trouble {
     Mixed,
 }
 
-/// The facts about a kind of trouble.
-struct Row {
-    name: &'static str,
-    /// The name in a table.
-    label: &'static str,
-    kinds: &'static [FaultKind],
-    /// The processes that the faults hit. `None` for all.
-    on: Option<FaultTargets>,
-}
-
 impl Trouble {
     /// All kinds of trouble, in the order of reports.
     pub const ALL: [Self; 9] = [
@@ -63,91 +53,46 @@ impl Trouble {
         Self::Mixed,
     ];
 
-    const fn row(self) -> Row {
-        use FaultKind as Kind;
+    const fn group(self) -> FaultGroup {
         match self {
-            Self::None => Row { name: "none", label: "no fault", kinds: &[], on: None },
-            Self::Pause => Row {
-                name: "pause",
-                label: "process pause",
-                kinds: &[Kind::Pause],
-                on: Some(FaultTargets::Clients),
-            },
-            Self::Crash => Row {
-                name: "crash",
-                label: "client crash",
-                kinds: &[Kind::Crash, Kind::PowerLoss],
-                on: Some(FaultTargets::Clients),
-            },
-            Self::Network => Row {
-                name: "network-cut",
-                label: "network cut or delay",
-                kinds: &[
-                    Kind::Partition,
-                    Kind::OneWayPartition,
-                    Kind::Delay,
-                    Kind::HoldMessage,
-                    Kind::DropConnection,
-                ],
-                on: None,
-            },
-            Self::Failover => Row {
-                name: "failover",
-                label: "planned failover",
-                kinds: &[Kind::Failover],
-                on: Some(FaultTargets::Servers),
-            },
-            Self::Restart => Row {
-                name: "restart",
-                label: "server dies or restarts",
-                kinds: &[Kind::Crash, Kind::PowerLoss],
-                on: Some(FaultTargets::Servers),
-            },
-            Self::Clock => Row {
-                name: "clock",
-                label: "wrong clock",
-                kinds: &[Kind::ClockJump, Kind::ClockDrift],
-                on: None,
-            },
-            Self::Disk => Row {
-                name: "slow-disk",
-                label: "slow disk",
-                kinds: &[Kind::SlowDisk],
-                on: Some(FaultTargets::Servers),
-            },
-            Self::Mixed => {
-                Row { name: "mixed", label: "all together", kinds: FaultKind::list(), on: None }
-            }
+            Self::None => group::NONE,
+            Self::Pause => group::PAUSE,
+            Self::Crash => group::CRASH,
+            Self::Network => group::NETWORK,
+            Self::Failover => group::FAILOVER,
+            Self::Restart => group::RESTART,
+            Self::Clock => group::CLOCK,
+            Self::Disk => group::DISK,
+            Self::Mixed => group::MIXED,
         }
     }
 
     /// Returns the name in JSON and in commands, for example `network-cut`.
     pub const fn as_str(self) -> &'static str {
-        self.row().name
+        self.group().name
     }
 
     /// Returns the name for tables.
     pub const fn label(self) -> &'static str {
-        self.row().label
+        self.group().label
     }
 
     /// Returns a scenario under this trouble. `None` if such faults cannot affect it.
     pub fn apply(self, scenario: &Scenario) -> Option<Scenario> {
         let title = format!("{} ({})", scenario.title, self.label());
-        let row = self.row();
-        let mut kinds = scenario.fault_kinds();
-        kinds.retain(|kind| row.kinds.contains(kind));
-        if kinds.is_empty() && self != Self::None {
+        let (on, random) =
+            (self.group().on, self.group().random(scenario.fault_kinds(), MOST_FAULTS));
+        if random.kinds.is_empty() && self != Self::None {
             return None;
         }
         let no_servers =
             scenario.backend.as_ref().is_none_or(|backend| backend.server_names().is_empty());
-        if no_servers && row.on == Some(FaultTargets::Servers) {
+        if no_servers && on == Some(FaultTargets::Servers) {
             return None;
         }
         Some(scenario.clone().but(|s| {
             s.title = title;
-            let is_of_clients = self == Self::None || row.on == Some(FaultTargets::Clients);
+            let is_of_clients = self == Self::None || on == Some(FaultTargets::Clients);
             if is_of_clients && s.stuck_after.is_none() {
                 // The servers are well, so nothing but the lease can keep the lock from other
                 // clients. The usual bound leaves time for a failover, and few runs last that long.
@@ -155,8 +100,8 @@ impl Trouble {
                 s.stuck_after = Some(lease.saturating_add(STUCK_AFTER_LEASE));
             }
             if self != Self::None {
-                s.random_faults = Some(RandomFaults { kinds, max: MOST_FAULTS });
-                s.random_on = row.on;
+                s.random_faults = Some(random);
+                s.random_on = on;
                 // A failover harms the clients that come seconds later, not the one that has the lock.
                 s.random_focused = self != Self::Failover;
             }

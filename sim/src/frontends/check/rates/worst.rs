@@ -2,8 +2,8 @@
 
 use serde::Serialize;
 
-use super::measure::HARM;
 use super::trouble::Trouble;
+use crate::hunt::HARM;
 use crate::judge::{ViolationKind, holds};
 use crate::scenario::{Failure, Outcome, Scenario};
 use crate::story::{Mechanism, two_grants};
