@@ -131,6 +131,10 @@ impl Pooler {
             context.cancel_timer(LOGIN);
             let session = Session { opened: context.clock.mono, client: None, is_idle: true };
             self.sessions.insert(id, session);
+            debug_assert!(
+                self.sessions.len() <= self.settings.pool_size.into(),
+                "a pool has a limit"
+            );
         }
         let Some(session) = self.sessions.get_mut(&id) else { return };
         session.is_idle = answer.is_idle;

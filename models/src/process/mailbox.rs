@@ -255,6 +255,10 @@ impl Mailbox {
     }
 
     pub fn remove_deadline(&mut self, deadline: Mono) {
+        debug_assert!(
+            self.deadlines.contains(&deadline),
+            "a sleep keeps its deadline until it ends"
+        );
         if let Some(place) = self.deadlines.iter().position(|&one| one == deadline) {
             self.deadlines.swap_remove(place);
         }

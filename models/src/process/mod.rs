@@ -97,6 +97,8 @@ impl Machine for Process {
             self.tasks.hear(input, context.clock.mono, listeners);
         }
         self.poll_tasks();
+        debug_assert!(self.host.mailbox().daemons <= self.tasks.len(), "each daemon is a task");
+        debug_assert!(!self.host.mailbox().has_spawned(), "a new task is polled in the same turn");
         self.host.mailbox().leave(context);
     }
 

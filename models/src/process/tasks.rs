@@ -110,6 +110,10 @@ impl Tasks {
                 self.len -= usize::from(chunk.poll(place, host, &mut self.next_until));
             }
         }
+        debug_assert!(
+            self.len == self.chunks.iter().map(|it| it.live.count_ones() as usize).sum::<usize>(),
+            "each task that has not ended is counted"
+        );
         let has_ended = self.len < before;
         if has_ended {
             let last = self.chunks.last().map(|chunk| chunk.first);
@@ -124,6 +128,7 @@ impl Tasks {
             return false;
         };
         let place = chunk.live.trailing_zeros();
+        debug_assert!(chunk.live.is_power_of_two(), "the only task has the only bit");
         chunk.woken.store(0, Ordering::Relaxed);
         let task = chunk.tasks[place as usize].as_mut();
         let has_ended = task.is_some_and(|task| task.poll_alone().is_ready());
@@ -180,6 +185,7 @@ impl Chunk {
     fn end(&mut self, place: u32) {
         let bit = 1 << place;
         self.anything &= !bit;
+        debug_assert!(self.live & bit != 0, "a task ends once");
         self.live &= !bit;
         self.tasks[place as usize] = None;
     }

@@ -272,6 +272,7 @@ impl Keyspace {
 
     /// Makes a key of what belonged to another one; there must be none of that name.
     pub(crate) fn put(&mut self, key: &Bytes, item: Item) {
+        debug_assert!(!self.contains(key), "a new key replaces no other");
         self.changed(key);
         let Item { value, expires_at_ms, origin, usage } = item;
         let expiry = expires_at_ms.map(|at_ms| Expiry { at_ms, slot: self.volatile.len() });
@@ -286,6 +287,7 @@ impl Keyspace {
         let Entry { value, expiry, origin, usage } = self.entries.remove(key)?;
         self.changed(key);
         if let Some(expiry) = expiry {
+            debug_assert!(self.volatile[expiry.slot] == key, "a key with an expiry is in its slot");
             self.forget_slot(expiry.slot);
         }
         let expires_at_ms = expiry.map(|expiry| expiry.at_ms);
@@ -314,6 +316,7 @@ impl Keyspace {
             return false;
         };
         self.changed(key);
+        debug_assert!(self.volatile[expiry.slot] == key, "a key with an expiry is in its slot");
         self.forget_slot(expiry.slot);
         true
     }
@@ -365,6 +368,7 @@ impl Keyspace {
 
     /// Tells the key that stands at `slot` that it does.
     fn write_slot(&mut self, slot: usize) {
+        debug_assert!(self.expiry(&self.volatile[slot]).is_some(), "a volatile key has an expiry");
         let entry = self.entries.get_mut(&self.volatile[slot]);
         if let Some(expiry) = entry.and_then(|entry| entry.expiry.as_mut()) {
             expiry.slot = slot;

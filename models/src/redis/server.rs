@@ -127,6 +127,7 @@ impl Server {
 
     /// Takes an input while the thread for commands is free. False when it is nothing to Redis.
     fn take(&mut self, input: Input<'_>, context: &mut Context<'_>) -> bool {
+        debug_assert!(self.asleep.is_none(), "a server that sleeps takes no input");
         match input {
             Input::Message { connection, message } if self.sessions.is_masters(connection) => {
                 self.sessions.hear_master(connection, message, &mut self.engine, context.clock);
@@ -442,6 +443,8 @@ impl Machine for Server {
             };
         }
         let turn = Turn::begin(context);
+        debug_assert!(self.held_back.is_empty(), "replies that were held back leave first");
+        debug_assert!(self.waiting.is_empty(), "inputs that have waited come first");
         if self.take(input, context) {
             self.end_turn(turn, context);
         }

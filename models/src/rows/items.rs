@@ -105,6 +105,7 @@ impl Transaction<'_> {
             return false;
         }
         self.items.version += 1;
+        debug_assert!(before.is_none_or(|it| it.version < self.items.version), "versions grow");
         record::write_item(self.lock, key, after, self.items.version, self.log);
         let [old, new] = [before, after].map(|item| item?.holder);
         if key == Key::Lock && old != new {

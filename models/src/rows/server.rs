@@ -146,6 +146,10 @@ impl Server {
         let change = request.change();
         let before = self.table.get(&change.row);
         let Some(after) = request.carry_out(before, now) else { return (None, Vec::new()) };
+        debug_assert!(
+            before.is_none_or(|it| it.version <= after.version),
+            "versions never go back"
+        );
         record::write(&change.row, &after, &mut self.unwritten);
         let before = self.table.insert(change.row.clone(), after.clone());
         let notes = self.follow(&change.row, before.as_ref(), &after, change.now.or(now));
@@ -164,6 +168,10 @@ impl Server {
             notes.push(Note::Freed { lock: lock.clone(), owner, cause });
         }
         if is_taken {
+            debug_assert!(
+                self.owners.get(lock).is_none_or(|owner| *owner == after.owner),
+                "a lock is freed before it gets another owner"
+            );
             self.owners.insert(lock.clone(), after.owner.clone());
             notes.push(granted(lock, after));
         }
@@ -190,6 +198,10 @@ impl Server {
     }
 
     fn sync(&mut self, write: DiskOperation, waiting: Vec<Outcome>, context: &mut Context<'_>) {
+        debug_assert!(
+            self.syncing.as_ref().is_none_or(Vec::is_empty),
+            "each statement is answered"
+        );
         context.disk(Self::WRITTEN, write);
         context.disk(Self::SYNCED, DiskOperation::Sync { file: LOG });
         self.syncing = Some(waiting);

@@ -131,6 +131,11 @@ impl Store {
     fn commit(&self, write: Write, after: u64) -> (ShopReply, Option<Note>) {
         let Write { from, order, token } = write;
         let mut books = self.books();
+        debug_assert!(!books.ids.knows(order), "the store takes a known order only once");
+        debug_assert!(
+            self.settings.fencing == Fencing::Off || token.is_none_or(|it| it == books.mark),
+            "a store with fencing takes only the highest token"
+        );
         books.ids.remember(order);
         let before = std::mem::replace(&mut books.stock, after);
         let note = match self.settings.orders {
@@ -154,6 +159,7 @@ impl Store {
 
     fn refuse(&self, from: NodeId, token: Option<u64>, write: bool) -> (ShopReply, Option<Note>) {
         let mark = self.books().mark;
+        debug_assert!(token < Some(mark), "the store refuses only a token below its mark");
         (ShopReply::Fenced { mark }, Some(Note::Fenced { from, write, token, mark }))
     }
 

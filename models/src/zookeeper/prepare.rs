@@ -91,6 +91,7 @@ impl Outstanding {
 
     /// A transaction has been carried out: the tree is what it made of it.
     pub(super) fn applied(&mut self, zxid: Zxid) {
+        debug_assert!(self.changes.is_empty() == self.by_path.is_empty(), "each change has a path");
         while self.changes.front().is_some_and(|change| change.zxid <= zxid)
             && let Some(change) = self.changes.pop_front()
         {
@@ -233,6 +234,10 @@ impl Outstanding {
     }
 
     fn add(&mut self, change: ChangeRecord) {
+        debug_assert!(
+            self.changes.back().is_none_or(|last| last.zxid <= change.zxid),
+            "outstanding changes are in the order of their zxids"
+        );
         self.by_path.insert(change.path.clone(), change.clone());
         self.changes.push_back(change);
     }

@@ -87,6 +87,10 @@ impl Storage {
 
     /// Puts a transaction into the log; [`Done::Logged`] says when it is safe.
     pub(super) fn append(&mut self, proposal: Arc<Proposal>, context: &mut Context<'_>) {
+        debug_assert!(
+            self.queue.back().or(self.log.last()).is_none_or(|last| last.zxid < proposal.zxid),
+            "the zxids of a log grow"
+        );
         self.queue.push_back(proposal);
         self.flush(context);
     }
@@ -132,12 +136,14 @@ impl Storage {
 
     /// Source: `QuorumPeer.java`, `setAcceptedEpoch`.
     pub(super) fn set_accepted_epoch(&mut self, epoch: u32, context: &mut Context<'_>) {
+        debug_assert!(epoch > self.accepted_epoch, "a server accepts one leader in an epoch");
         self.accepted_epoch = epoch;
         self.save(ACCEPTED_EPOCH, epoch_file(epoch), true, context);
     }
 
     /// Source: `QuorumPeer.java`, `setCurrentEpoch`.
     pub(super) fn set_current_epoch(&mut self, epoch: u32, context: &mut Context<'_>) {
+        debug_assert!(epoch == self.accepted_epoch, "a server enters only its accepted epoch");
         self.current_epoch = epoch;
         self.save(CURRENT_EPOCH, epoch_file(epoch), true, context);
     }
@@ -149,12 +155,14 @@ impl Storage {
 
     /// Takes what comes after a transaction out of the log. Source: `FileTxnLog.java`, `truncate`.
     pub(super) fn truncate(&mut self, zxid: Zxid, context: &mut Context<'_>) {
+        debug_assert!(self.is_logged(), "a log is not cut while it is written");
         self.log.retain(|one| one.zxid <= zxid);
         self.save(LOG, Proposal::log(&self.log), true, context);
     }
 
     /// Writes a file anew; [`Done::Saved`] says when that is done.
     fn save(&mut self, file: &'static str, bytes: Bytes, sync: bool, context: &mut Context<'_>) {
+        debug_assert!(self.saving.is_none(), "a server saves one file at a time");
         let mut token = self.token();
         context.disk(token, DiskOperation::Replace { file, bytes });
         if sync {

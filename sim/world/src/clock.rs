@@ -101,6 +101,7 @@ impl NodeClock {
     /// Restarts the monotonic clock, because the host boots. The wall clock runs on, since it has a
     /// battery.
     pub fn boot(&mut self, now: SimTime) {
+        debug_assert!(self.suspended_at.is_none(), "a suspended host does not boot");
         self.rebase(now);
         self.mono = 0;
     }
@@ -120,6 +121,7 @@ impl NodeClock {
     }
 
     fn rebase(&mut self, now: SimTime) {
+        debug_assert!(now >= self.since, "the past of a clock never changes");
         let elapsed = self.local_nanos(now);
         self.since = now;
         self.wall += i128::from(elapsed);

@@ -115,6 +115,7 @@ impl Disk {
         for file in self.files.values_mut() {
             file.retain_mut(|content| {
                 let kept = content.synced.unwrap_or(0);
+                debug_assert!(kept <= content.bytes.len(), "a file never loses synced bytes");
                 lost += content.bytes.len().saturating_sub(kept) as u64;
                 content.bytes.truncate(kept);
                 content.synced.is_some()
@@ -156,6 +157,7 @@ impl Disk {
         for sync in syncs.extract_if(.., |sync| sync.done_at <= now) {
             let file = files.entry(sync.file).or_default();
             if let Some(content) = file.iter_mut().find(|one| one.number == sync.content) {
+                debug_assert!(sync.length <= content.bytes.len(), "an fsync covers written bytes");
                 content.synced = content.synced.max(Some(sync.length));
             }
         }
@@ -170,6 +172,7 @@ impl Disk {
                 let is_kept = place == last
                     || Some(place) == safe
                     || Some(place) > safe && is_under_way(content.number);
+                debug_assert!(is_kept || Some(place) != safe, "the last synced content stays");
                 place += 1;
                 is_kept
             });

@@ -20,6 +20,7 @@ impl Running {
         }
         let armed = &mut self.injector.faults[id.0 as usize];
         let record = self.kernel.record(None, armed.place(), Event::FaultBegan(id));
+        debug_assert!(armed.began_at.is_none(), "a fault begins once");
         armed.began_at = Some(now);
         armed.record = Some(record);
         if let Some(length) = armed.fault.length {

@@ -130,6 +130,7 @@ impl Injector {
             if armed.is_pulled_by(node, kind, is_by_holder)
                 && let Start::When(trigger) = &armed.fault.start
             {
+                debug_assert!(!armed.called_off, "a cancelled fault has no trigger");
                 armed.pulled_by = Some((node, cause));
                 self.waiting -= 1;
                 pulled.push((FaultId(place as u32), trigger.after));

@@ -28,6 +28,7 @@ impl Kernel {
 
     #[inline(always)]
     pub fn record(&mut self, cause: Option<RecordId>, node: NodeId, event: Event) -> RecordId {
+        debug_assert!(self.now >= self.history.end(), "time never goes back");
         self.history.push(self.now, cause, node, event)
     }
 

@@ -235,6 +235,7 @@ impl Running {
         while self.kernel.queue.next_at().is_some_and(|at| at <= now)
             && let Some((at, upcoming)) = self.kernel.queue.pop()
         {
+            debug_assert!(at >= self.kernel.now, "no event lies in the past");
             self.kernel.now = self.kernel.now.max(at);
             self.happen(upcoming);
             self.events += 1;

@@ -77,6 +77,7 @@ impl Running {
     /// Runs the next event.
     pub fn happen_next(&mut self) -> Result<(), LimitReached> {
         if let Some((at, upcoming)) = self.kernel.queue.pop() {
+            debug_assert!(cfg!(madsim) || at >= self.kernel.now, "no event lies in the past");
             self.kernel.now = self.kernel.now.max(at);
             self.happen(upcoming);
         }
@@ -91,6 +92,7 @@ impl Running {
 
     /// Moves the time to `end`, since no event happens before it.
     pub fn stop_at(&mut self, end: SimTime) -> Result<(), LimitReached> {
+        debug_assert!(end >= self.kernel.now, "no event happens after the end");
         self.kernel.now = end;
         self.limits.check_memory(&self.kernel, &self.network)
     }
@@ -131,6 +133,8 @@ impl Running {
         if !node.down.is_empty() || node.machine.is_some() {
             return;
         }
+        debug_assert!(node.backlog.is_empty(), "a new process gets no input of the old one");
+        debug_assert!(!node.is_paused(), "a pause ends with its process");
         let stream = Purpose::Machine.stream(u64::from(id.0), node.incarnation);
         let boot = Boot {
             node: id,
@@ -191,6 +195,10 @@ impl Running {
 
     /// Lets a process handle an input, and does what it asks for.
     fn handle(&mut self, id: NodeId, pending: Pending) {
+        debug_assert!(!self.node(id).is_paused(), "a paused process gets no input");
+        debug_assert!(self.node(id).down.is_empty(), "a dead process gets no input");
+        debug_assert!(self.network.host(id).powered, "a process runs only on a host with power");
+        debug_assert!(self.outbox.is_empty(), "all effects of the last input are carried out");
         let Self { kernel, nodes, outbox, gate, .. } = self;
         let node = &mut nodes[usize::from(id.0)];
         let (cause, event) = match pending {
@@ -326,6 +334,10 @@ pub(super) fn set_timer(
     at: Mono,
 ) {
     let due = (node.clock.get().when(at, kernel.now), kernel.queue.reserve());
+    debug_assert!(
+        due.0.as_nanos() == u64::MAX || node.clock.get().read(due.0).mono >= at,
+        "no timer fires early"
+    );
     if node.timers.set(timer, at, due) {
         let alarm = Upcoming::Alarm { node: id, incarnation: node.incarnation };
         kernel.queue.push_in_turn(due.0, due.1, alarm);

@@ -61,6 +61,7 @@ impl Timers {
     #[inline]
     pub fn take(&mut self, id: TimerId, turn: Turn) -> bool {
         let place = self.set.iter().position(|timer| timer.id == id && timer.due.1 == turn);
+        debug_assert!(place.is_none_or(|it| self.set[it].rung), "a timer fires after its alarm");
         match place {
             // Most processes have one timer, and `remove` calls `memmove` even for the last.
             Some(place) if place + 1 == self.set.len() => self.set.truncate(place),
@@ -79,6 +80,7 @@ impl Timers {
         };
         let (mut rings, mut next) = (None, None::<Due>);
         for timer in self.set.iter_mut().filter(|timer| !timer.rung) {
+            debug_assert!(timer.due >= now, "no timer is missed");
             if timer.due == now {
                 timer.rung = true;
                 rings = Some((timer.id, timer.due.1));

@@ -91,11 +91,19 @@ impl Locks {
             }
             _ => {}
         }
+        debug_assert!(
+            lock.entries.last().is_none_or(|last| last.session == entry.session),
+            "one session holds a lock"
+        );
         lock.entries.push(entry);
         true
     }
 
     pub fn join_queue(&mut self, name: &Name, entry: Entry) {
+        debug_assert!(
+            self.0.values().all(|lock| !lock.queue.contains(&entry.session)),
+            "a session waits for one lock at a time"
+        );
         self.get(name, entry.kind).queue.push_back(entry.session);
     }
 

@@ -118,6 +118,7 @@ impl Log {
         if self.syncing.is_some() || self.flushed == self.wanted {
             return;
         }
+        debug_assert!(self.flushed < self.wanted, "the disk is never ahead of the log");
         let words = self.records[self.flushed..].iter().flat_map(Record::words);
         let bytes = words.flat_map(u64::to_be_bytes).collect();
         let write = match self.flushed {
@@ -131,6 +132,7 @@ impl Log {
 
     /// An fsync is complete.
     pub fn synced(&mut self, context: &mut Context<'_>) {
+        debug_assert!(self.syncing.is_none_or(|to| to >= self.flushed), "flushed records stay");
         self.flushed = self.syncing.take().unwrap_or(self.flushed);
         if self.flushed < self.wanted {
             self.flush(context);

@@ -111,6 +111,8 @@ impl Server {
 
     /// Begins to work as a primary. Every commit in the log is visible, even one that no standby has.
     fn open(&mut self, context: &mut Context<'_>) {
+        debug_assert!(self.is_primary(), "only the primary of the timeline takes writes");
+        debug_assert!(self.committing.is_empty(), "no commit waits across a promotion");
         let pieces = self.cluster.stock.map_or(0, |stock| stock.pieces);
         (self.tables, self.durable) = (Tables::recover(pieces, self.log.records()), 0);
         self.log.flush(context);
@@ -121,11 +123,19 @@ impl Server {
     fn complete_commits(&mut self, context: &mut Context<'_>) {
         for place in self.durable..self.replicated() {
             self.durable = place + 1;
+            debug_assert!(
+                place < self.log.flushed().len(),
+                "a commit is on disk before its answer"
+            );
             let session = self.committing.remove(&place);
             let client = session.and_then(|id| self.resume(id, context));
             let record = self.log.records()[place];
             self.note_order(record, client, context);
             if let Some(id) = session {
+                debug_assert!(
+                    !matches!(record, Record::Order { before, .. } if before != self.tables.stock),
+                    "the lock of a row keeps other writes out until the commit"
+                );
                 self.tables.apply(record);
                 self.end_transaction(id, context);
                 // Each waiting session follows the row to its new version, and that is a new wait.

@@ -82,6 +82,11 @@ impl Server {
         // A promotion counts when it is on disk.
         let is_promoted = || timeline.number == 1 || flushed.contains(&Record::Promotion(timeline));
         for (id, standby) in &mut self.standbys {
+            debug_assert!(
+                standby.sent <= Some(flushed.len()),
+                "a standby gets only flushed records"
+            );
+            debug_assert!(standby.flushed <= standby.sent.unwrap_or(0), "no standby is ahead");
             if let Some(sent) = standby.sent.filter(|sent| *sent < flushed.len())
                 && (sent > 0 || is_promoted())
             {
@@ -118,6 +123,10 @@ impl Server {
                     return context.close(id);
                 }
                 records.iter().for_each(|record| _ = self.log.append(*record));
+                debug_assert!(
+                    self.log.timeline() == *timeline,
+                    "a standby has its primary's timeline"
+                );
                 self.log.flush(context);
             }
         }

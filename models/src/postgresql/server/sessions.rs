@@ -109,6 +109,7 @@ impl Server {
 
     /// Carries out the statement of a session: when it arrives, and again when its lock is free.
     pub(super) fn execute(&mut self, id: ConnectionId, context: &mut Context<'_>) {
+        debug_assert!(self.is_primary(), "a standby carries out no statement");
         context.cancel_timer(TimerId(id.0));
         self.resume(id, context);
         if let Some(reply) = self.reply(id, context) {
@@ -225,6 +226,7 @@ impl Server {
         if let Some(reason) = session.gone {
             return self.end_session(id, reason, context);
         }
+        debug_assert!(matches!(session.activity, Activity::Answering(_)), "one answer a statement");
         let is_idle = session.block == Block::None;
         if let Activity::Answering(reply) = std::mem::replace(&mut session.activity, Activity::Idle)
         {

@@ -82,6 +82,7 @@ impl Cluster {
         }
         taken = taken.union(&free);
         if !taken.is_empty() {
+            debug_assert!(taken.minus(claimed).is_empty(), "a node gets only slots that it claims");
             self.give_slots(sender, &taken);
             self.not_claimed = self.not_claimed.minus(&taken);
             self.todo.save_and_sync();

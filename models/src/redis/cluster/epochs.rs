@@ -38,6 +38,7 @@ impl Cluster {
         if other <= self.myself.name || !self.node(other).is_some_and(is_same) {
             return;
         }
+        debug_assert!(self.myself.is_master(), "only the epochs of masters collide");
         let address = self.shown(other);
         self.note(
             "epoch-collision",
@@ -54,6 +55,7 @@ impl Cluster {
 
     /// The claim of this node counts under another epoch from now on.
     pub(super) fn claim_under(&mut self, epoch: u64) {
+        debug_assert!(epoch >= self.myself.config_epoch, "a node's config epoch never goes back");
         self.myself.config_epoch = epoch;
         self.note("new-config-epoch", epoch.to_string());
     }

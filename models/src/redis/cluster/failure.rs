@@ -49,6 +49,7 @@ impl Cluster {
     /// A node is known to have failed from now on.
     pub(super) fn set_failed(&mut self, about: NodeName, turn: Turn<'_>) {
         let Some(node) = self.others.get_mut(about) else { return };
+        debug_assert!(!node.has_failed(), "a node is not marked as failed twice");
         node.flags.clear(Flags::PFAIL);
         node.flags.set(Flags::FAIL);
         node.failed_ms = turn.now_ms;
@@ -69,6 +70,7 @@ impl Cluster {
     pub(super) fn clear_failure_if_due(&mut self, about: NodeName, turn: Turn<'_>) {
         let undo_ms = self.timeout_ms * UNDO_TIMEOUTS;
         let Some(node) = self.others.get_mut(about) else { return };
+        debug_assert!(node.has_failed(), "only a failed node is taken back");
         let is_replaceable = node.is_master() && !node.slots.is_empty();
         if is_replaceable && turn.now_ms - node.failed_ms <= undo_ms {
             return;

@@ -47,6 +47,7 @@ impl Cluster {
 
     /// Removes a node, and all that hangs on it. Source: `cluster.c`, `clusterDelNode`.
     pub(super) fn remove_node(&mut self, name: NodeName) {
+        debug_assert!(name != self.myself.name, "a node never forgets itself");
         self.importing.retain(|_, node| *node != name);
         self.migrating.retain(|_, node| *node != name);
         if let Some(slots) = self.others.get(name).map(|node| node.slots.clone()) {
@@ -69,6 +70,7 @@ impl Cluster {
 
     /// A node that was to be met has told its name. Source: `cluster.c`, `clusterRenameNode`.
     pub(super) fn rename(&mut self, from: NodeName, to: NodeName) {
+        debug_assert!(self.node(to).is_none(), "no two nodes have the same name");
         let Some(mut node) = self.others.remove(from) else { return };
         node.name = to;
         if let Some(connection) = node.link.as_ref().and_then(|link| link.connection) {
@@ -112,6 +114,7 @@ impl Cluster {
 
     /// This node becomes another's replica. Source: `cluster.c`, `clusterSetMaster`.
     pub(super) fn replicate(&mut self, master: NodeName) {
+        debug_assert!(master != self.myself.name, "a node never replicates itself");
         if self.myself.is_master() {
             self.myself.flags.clear(Flags::MASTER.with(Flags::MIGRATE_TO));
             self.myself.flags.set(Flags::REPLICA);

@@ -217,6 +217,8 @@ impl Data {
 
     /// A key's time is over.
     fn expire(&mut self, key: &Bytes) {
+        debug_assert!(self.is_due(key), "no key expires early");
+        debug_assert!(!self.standing.is_read_only, "a read-only replica expires no key");
         if !self.is_constant() {
             self.keyspace.remove(key);
             self.gone(key, Change::Expired { key: key.clone() });
@@ -226,6 +228,7 @@ impl Data {
 
     /// Removes a key of a database to make room.
     pub(crate) fn evict(&mut self, database: Database, key: &Bytes) {
+        debug_assert!(!self.standing.is_replica, "a replica evicts no key");
         self.within(database, |data| {
             if data.keyspace.remove(key) {
                 data.gone(key, Change::Evicted { key: key.clone() });
@@ -236,6 +239,7 @@ impl Data {
 
     /// No command has removed the key.
     fn gone(&mut self, key: &Bytes, change: Change) {
+        debug_assert!(!self.is_loading, "no key expires or is evicted during a load");
         self.changes.push(change);
         self.propagation.add_deletion(self.keyspace.selected(), key);
         self.touch(key);

@@ -59,6 +59,7 @@ impl SortedSet {
         }
         self.scores.insert(member.clone(), score);
         self.order.insert((score, member.clone()));
+        debug_assert!(self.order.len() == self.scores.len(), "a member has one score");
     }
 
     /// Removes a member. False when there is none of that name.

@@ -35,6 +35,7 @@ impl Ledger {
                 KeyEvent::Changed(key) => self.weigh(key, keyspace),
             }
         }
+        debug_assert!(self.keys.len() == keyspace.len(), "the ledger has every key");
     }
 
     /// What all keys weigh.
@@ -74,6 +75,7 @@ impl Ledger {
         let Some(account) = self.accounts.remove(key) else {
             return;
         };
+        debug_assert!(self.keys[account.slot] == key, "a key is in its slot");
         self.bytes -= account.bytes;
         self.keys.swap_remove(account.slot);
         if account.slot < self.keys.len() {

@@ -89,6 +89,7 @@ impl Memory {
             let Some((database, key)) = self.choose(data) else {
                 return false;
             };
+            debug_assert!(data.keyspace.of(database).contains(&key), "an evicted key exists");
             data.evict(database, &key);
             self.follow(data);
         }

@@ -138,7 +138,7 @@ impl Aof {
         }
         self.buffer.clear();
         // The old offsets belong to another stream.
-        (self.sync_begun_to, self.synced_to) = (0, 0);
+        (self.offset, self.sync_begun_to, self.synced_to) = (0, 0, 0);
         self.rewrites += 1;
         self.selected = None;
         let operation = DiskOperation::Replace { file: AOF_FILE, bytes: bytes.into() };
@@ -163,6 +163,8 @@ impl Aof {
     /// Seconds are counted on the wall clock: after it was set back, nothing is synced before it has
     /// caught up.
     pub(crate) fn flush(&mut self, now_ms: i64, offset: i64, context: &mut Context<'_>) {
+        debug_assert!(offset >= self.offset, "the offset never goes back within one history");
+        debug_assert!(self.call.is_none(), "a blocked thread does not flush");
         self.offset = offset;
         if self.buffer.is_empty() {
             let is_unsynced = self.sync_begun_bytes != self.written_bytes;
@@ -205,6 +207,7 @@ impl Aof {
             }
             AppendFsync::EverySecond if now_ms - self.last_sync_ms >= 1000 => {
                 if !was_syncing_behind {
+                    debug_assert!(!self.is_syncing_behind, "one background fsync runs at a time");
                     self.is_syncing_behind = true;
                     self.sync_begun_to = self.offset;
                     self.sync_begun_bytes = self.written_bytes;
@@ -238,6 +241,10 @@ impl Aof {
                 self.call = None;
                 self.sync_begun_bytes = self.written_bytes;
                 self.last_sync_ms = began_ms;
+                debug_assert!(
+                    self.buffer.is_empty(),
+                    "`always` syncs every write before its reply"
+                );
                 self.synced_to = self.offset;
             }
             _ => return Thread::Blocked,

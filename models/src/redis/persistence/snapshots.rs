@@ -109,6 +109,10 @@ impl Snapshots {
                 [Position::MARK.to_owned(), id, offset.to_string(), database.number().to_string()];
             encode_command(&line.map(Bytes::from), &mut bytes);
         }
+        debug_assert!(
+            writer == Writer::Thread || !self.is_written_by(Writer::Child),
+            "one child process saves at a time"
+        );
         self.count += 1;
         self.is_scheduled = false;
         self.under_way.push_back(Saving { writer, dirty, bytes: Some(bytes.into()) });
@@ -125,6 +129,7 @@ impl Snapshots {
     /// The oldest snapshot under way is on disk. Returns who has written it.
     pub(crate) fn synced(&mut self, now_s: i64, context: &mut Context<'_>) -> Option<Writer> {
         let Saving { writer, dirty, .. } = self.under_way.pop_front()?;
+        debug_assert!(dirty >= self.saved_dirty, "no snapshot replaces a newer one");
         (self.last_s, self.saved_dirty) = (now_s, dirty);
         if writer == Writer::Child {
             context.note(Note::Remark { text: "has saved a snapshot".to_owned() });

@@ -23,6 +23,7 @@ impl Backlog {
     }
 
     pub(super) fn append(&mut self, arguments: Arc<[Bytes]>, length: i64) {
+        debug_assert!(length > 0, "each command moves the offset forward");
         self.length += length;
         self.commands.push_back((arguments, self.start + self.length));
     }

@@ -91,6 +91,7 @@ impl Master {
 
     /// The connection has a number now.
     pub(crate) const fn is_connecting(&mut self, connection: ConnectionId) {
+        debug_assert!(matches!(self.link, Link::Asked), "a replica has asked for each link");
         self.link = Link::Connecting(connection);
     }
 

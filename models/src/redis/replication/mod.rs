@@ -166,6 +166,10 @@ impl Replication {
         self.offset += length;
         if let Some(backlog) = &mut self.backlog {
             backlog.append(arguments.clone(), length);
+            debug_assert!(
+                backlog.first_byte() + backlog.length() == self.offset + 1,
+                "the backlog ends at the offset"
+            );
         }
     }
 
@@ -187,6 +191,7 @@ impl Replication {
         let mut last: Option<(i64, Message)> = None;
         let mut needed = self.offset;
         for replica in &mut self.replicas {
+            debug_assert!(replica.sent <= self.offset, "no replica is ahead of its master");
             if replica.phase == (Phase::Online { is_streamed: true }) && replica.sent < self.offset
             {
                 let message = match &last {
@@ -202,6 +207,7 @@ impl Replication {
             }
         }
         backlog.trim(backlog_size, needed);
+        debug_assert!(backlog.reaches(needed + 1), "the backlog keeps what a replica still needs");
     }
 
     /// Sends an empty line to each replica that waits for a copy to begin. Source: `replicationCron`, `is_presync`.
@@ -232,6 +238,7 @@ impl Replication {
     /// Opens a connection to the master. Source: `connectWithMaster`.
     pub(crate) fn connect(&mut self, now_s: i64) {
         if let Some(master) = &mut self.master {
+            debug_assert!(master.connection().is_none(), "a replica has one link to its master");
             master.begin(now_s);
             self.out.push(Out::Connect { master: master.node });
         }

@@ -28,6 +28,7 @@ impl Sentinel {
     pub(super) fn config_text(&self) -> String {
         let (name, quorum) = (self.settings.name(), self.settings.quorum);
         let group = &self.group;
+        debug_assert!(group.leader_epoch <= self.current_epoch, "no vote is for a future epoch");
         let (master, port) = (host(group.current_master()), redis_port(group.current_master()));
         let mut text = format!(
             "sentinel myid {}\nsentinel monitor {name} {master} {port} {quorum}\n\

@@ -136,6 +136,7 @@ impl Sentinel {
 
     /// A later epoch has begun. Source: `sentinelProcessHelloMessage`, `sentinelVoteLeader`.
     pub(super) fn enter_epoch(&mut self, epoch: u64, context: &mut Context<'_>) {
+        debug_assert!(epoch > self.current_epoch, "the epoch only grows");
         self.current_epoch = epoch;
         self.is_config_changed = true;
         self.event("+new-epoch", &epoch.to_string(), context);

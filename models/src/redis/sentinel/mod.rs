@@ -176,6 +176,7 @@ impl Sentinel {
     }
 
     fn take(&mut self, input: Input<'_>, context: &mut Context<'_>) {
+        debug_assert!(!self.is_writing, "a Sentinel does nothing until its state is on disk");
         self.now_ms = millis(context.clock.wall);
         match input {
             Input::Started => {

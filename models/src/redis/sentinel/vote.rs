@@ -17,6 +17,8 @@ impl Sentinel {
             self.enter_epoch(epoch, context);
         }
         if self.group.leader_epoch < epoch && self.current_epoch <= epoch {
+            debug_assert!(self.group.leader_epoch < self.current_epoch, "one vote in an epoch");
+            debug_assert!(epoch == self.current_epoch, "a vote is for the current epoch");
             self.group.leader = Some(candidate.to_owned());
             self.group.leader_epoch = self.current_epoch;
             self.is_config_changed = true;

@@ -92,6 +92,7 @@ impl Cron {
             run += skipped;
         }
         if need != Need::None {
+            debug_assert!(at >= now, "the next run does not lie in the past");
             context.set_timer_at(Self::TIMER, at);
             self.armed = Some((at, run));
         }

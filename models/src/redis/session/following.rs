@@ -298,6 +298,10 @@ impl Sessions {
             return self.give_up(connection, engine);
         };
         self.disconnect_replicas(engine);
+        debug_assert!(
+            self.replication.replicas.is_empty(),
+            "no replica follows a replaced history"
+        );
         self.replication.backlog = None;
         engine.replace_all(copy, self.clock.wall);
         self.replaced = self.keeps_file().then(|| copy.clone());
@@ -337,6 +341,8 @@ impl Sessions {
     fn obey(&mut self, connection: ConnectionId, commands: &[Arc<[Bytes]>], engine: &mut Engine) {
         let database = self.replication.master.as_ref().map(|master| master.database);
         engine.data.keyspace.select(database.unwrap_or_default());
+        debug_assert!(engine.data.standing.is_replica, "only a replica takes a master's writes");
+        debug_assert!(!self.replication.listens(), "a replica adds nothing to the stream");
         engine.data.standing.obeys = true;
         engine.set_wall(self.clock.wall);
         let mut in_transaction = false;

@@ -50,6 +50,7 @@ pub(in crate::redis) fn psync(call: &mut Call<'_>, arguments: &[Bytes]) -> Optio
 /// The replica is sent what it has missed after an offset.
 fn go_on(call: &mut Call<'_>, offset: i64) {
     let connection = call.connection();
+    debug_assert!(offset <= call.sessions.replication.offset, "no replica resumes in the future");
     call.add_replica(Phase::Online { is_streamed: true }, offset);
     let sessions = &mut *call.sessions;
     let text = format!("CONTINUE {}", sessions.replication.identity.id());
@@ -203,6 +204,7 @@ impl Sessions {
         let replication = &mut self.replication;
         let offset = replication.offset;
         let text = Bytes::from(format!("FULLRESYNC {} {offset}", replication.identity.id()));
+        debug_assert!(replication.backlog.is_some(), "a backlog keeps the writes after a copy");
         let copy: Arc<[_]> = engine.copy().into();
         let mut asked = Vec::new();
         for replica in &mut replication.replicas {

@@ -133,6 +133,7 @@ pub(in crate::redis) fn exec(call: &mut Call<'_>, _: &[Bytes]) -> Option<Reply> 
     let Some(transaction) = &mut call.session().transaction else {
         return Some(Reply::error("ERR EXEC without MULTI"));
     };
+    debug_assert!(transaction.queue.len() == transaction.queued, "a transaction runs once");
     let (queue, failed) = (std::mem::take(&mut transaction.queue), transaction.failed);
     let data = call.data();
     let is_due = |(database, key): &(_, _)| data.is_due_in(*database, key);

@@ -229,6 +229,7 @@ impl Election {
             self.tell_all(told);
         }
         self.received.insert(heard.from, heard);
+        debug_assert!(!self.own.beats(&self.proposed), "no vote is for a log behind the voter's");
         let agreed = Vote { candidate: self.proposed, round: self.round };
         if self.is_quorum(self.received.values().filter(|one| one.vote == agreed).count()) {
             self.stage = Stage::Finalising;
@@ -285,6 +286,7 @@ impl Election {
     }
 
     fn leave(&mut self, vote: Vote) -> Vote {
+        debug_assert!(vote.round == self.round, "an election ends in the round of its winner");
         self.stage = Stage::Idle;
         self.to_itself.clear();
         vote

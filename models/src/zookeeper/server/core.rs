@@ -50,6 +50,7 @@ pub(in crate::zookeeper) struct Admitted {
 impl Core {
     /// Serves clients from now on.
     pub(in crate::zookeeper) fn open(&mut self, leads: bool, context: &Context<'_>) {
+        debug_assert!(self.clients.count() == 0, "no connection of a client outlives an epoch");
         self.pipeline = Some(Pipeline::new(!leads));
         self.statistics = Statistics::default();
         self.session_ids = SessionIds::new(self.id, context.clock.mono);
@@ -144,6 +145,7 @@ impl Core {
         context: &mut Context<'_>,
     ) -> Vec<Change> {
         let mut changes = Vec::new();
+        debug_assert!(proposal.zxid > self.database.tree.last_zxid(), "committed zxids grow");
         let outcome = self.database.tree.apply(proposal, &mut changes);
         self.database.keep(proposal.clone());
         self.committed = self.committed.max(proposal.zxid);

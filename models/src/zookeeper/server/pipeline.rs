@@ -99,6 +99,7 @@ impl Pipeline {
         self.writes.pop_front();
         let mut queue = self.pending.remove(&session)?;
         let request = queue.pop_front()?;
+        debug_assert!(request.cxid == cxid, "a session's requests are answered in order");
         let mut behind = Vec::new();
         while let Some(next) = queue.pop_front() {
             if self.needs_commit(&next) {

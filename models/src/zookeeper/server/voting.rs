@@ -9,6 +9,8 @@ use crate::zookeeper::zab::{Follower, Leader};
 impl Server {
     /// Looks for a leader.
     pub(super) fn look(&mut self, context: &mut Context<'_>) {
+        debug_assert!(!self.serves(), "a server without a leader serves no client");
+        debug_assert!(self.core.storage.is_idle(), "a server votes with a log that is on disk");
         self.role = Role::Looking;
         let zxid = self.core.database.tree.last_zxid();
         note("looking", format!("last transaction {zxid}"), context);
@@ -34,6 +36,7 @@ impl Server {
     }
 
     fn elected(&mut self, vote: Vote, context: &mut Context<'_>) {
+        debug_assert!(matches!(self.role, Role::Looking), "a server has one leader at a time");
         context.cancel_timer(timer::ELECTION);
         self.vote = vote;
         let leader = vote.candidate.leader;

@@ -24,6 +24,7 @@ impl<E: Copy + Hash + Ord> ExpiryQueue<E> {
     /// The element ends with the interval in which so much time will have passed.
     pub(in crate::zookeeper) fn update(&mut self, element: E, timeout_ms: u64, now_ms: u64) {
         let end_ms = ((now_ms + timeout_ms) / self.interval_ms + 1) * self.interval_ms;
+        debug_assert!(end_ms >= self.next_ms, "nothing expires in a bucket that is over");
         let previous_ms = self.ends_ms.insert(element, end_ms);
         if previous_ms == Some(end_ms) {
             return;

@@ -195,6 +195,8 @@ impl Leader {
         if zxid.epoch() != self.epoch {
             return Err("the epoch has no numbers left");
         }
+        debug_assert!(core.storage.accepted_epoch() == self.epoch, "a leader has no newer leader");
+        debug_assert!(zxid > core.database.tree.last_zxid(), "a proposal has a new zxid");
         let time_ms = context.clock.wall.as_millis();
         let tree = &core.database.tree;
         let txn = match what {
@@ -250,11 +252,21 @@ impl Leader {
             return;
         }
         let Some(Pending { proposal, .. }) = proposals.remove(&zxid) else { return };
+        debug_assert!(zxid == self.broadcast.last_committed.next(), "commits leave no gap");
+        debug_assert!(
+            !matches!(proposal.txn, Txn::Create { ephemeral: true, .. })
+                || core.database.tree.sessions().contains_key(&proposal.session),
+            "an ephemeral node has a session"
+        );
         self.broadcast.last_committed = zxid;
         for (connection, _) in self.learners.iter().filter(|(_, one)| one.is_forwarded()) {
             say(*connection, Quorum::Commit { zxid }, context);
         }
         let changes = core.commit(&proposal, context);
+        debug_assert!(
+            changes.len() == 1 || !matches!(proposal.txn, Txn::Create { .. } | Txn::Delete { .. }),
+            "a change that has passed the leader's checks succeeds"
+        );
         note_changes(&proposal, &changes, context);
         self.broadcast.outstanding.applied(zxid);
         if matches!(proposal.txn, Txn::CloseSession { .. })

@@ -175,6 +175,7 @@ impl Follower {
         context: &mut Context<'_>,
     ) -> Result<(), GivesUp> {
         self.heard(core, context);
+        debug_assert!(self.waits.is_none(), "a follower reads nothing while it waits for its disk");
         match (self.stage, packet) {
             (Stage::Registers, Quorum::LeaderInfo { epoch }) => {
                 self.accept(epoch, core, context)?;
@@ -229,6 +230,7 @@ impl Follower {
         core: &mut Core,
         context: &mut Context<'_>,
     ) {
+        debug_assert!(proposal.zxid.epoch() <= self.epoch, "no proposal is newer than its leader");
         self.pending.push_back((proposal.zxid, proposal.clone()));
         core.storage.append(proposal, context);
     }
@@ -240,6 +242,7 @@ impl Follower {
         core: &mut Core,
         context: &mut Context<'_>,
     ) -> Result<(), GivesUp> {
+        debug_assert!(!self.pending.is_empty(), "a follower commits only what it has logged");
         let Some((next, proposal)) = self.pending.pop_front() else { return Ok(()) };
         if next != zxid {
             return Err("another transaction is committed than the next");

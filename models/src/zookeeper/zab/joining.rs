@@ -77,6 +77,7 @@ impl Follower {
     ) {
         self.stage = Stage::Synchronises;
         let last_zxid = core.database.tree.last_zxid();
+        debug_assert!(core.storage.accepted_epoch() == self.epoch, "an epoch is accepted first");
         self.say(Quorum::AckEpoch { last_zxid, current_epoch }, context);
     }
 
@@ -208,6 +209,11 @@ impl Follower {
         core: &mut Core,
         context: &mut Context<'_>,
     ) -> Result<(), GivesUp> {
+        debug_assert!(self.sync.is_whole, "a follower serves only with the leader's whole log");
+        debug_assert!(
+            core.storage.current_epoch() == self.epoch,
+            "a follower saves its epoch first"
+        );
         self.stage = Stage::Serves;
         self.say(Quorum::Ack { zxid: Zxid::new(self.epoch, 0) }, context);
         core.open(false, context);

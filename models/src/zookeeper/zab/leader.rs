@@ -257,6 +257,7 @@ impl Leader {
         for (connection, learner) in &mut self.learners {
             let Stage::WaitsForQuorum { last_zxid } = learner.stage else { continue };
             let (packets, up_to) = sync::packets(&core.database, last_zxid);
+            debug_assert!(!packets.is_empty(), "a follower gets DIFF, TRUNC or SNAP");
             note_sync(learner.server, &packets, context);
             packets.into_iter().for_each(|packet| say(*connection, packet, context));
             for (_, pending) in self.broadcast.proposals.iter().filter(|(zxid, _)| **zxid > up_to) {
@@ -297,6 +298,9 @@ impl Leader {
 
     /// The epoch begins: what the leader has is committed. Source: `startZkServer`.
     fn establish(&mut self, core: &mut Core, context: &mut Context<'_>) {
+        debug_assert!(core.settings.is_quorum(self.accepted.len()), "a quorum accepts each epoch");
+        debug_assert!(self.in_step.contains(&core.id), "a leader is part of its quorum");
+        debug_assert!(core.storage.current_epoch() == self.epoch, "a leader saves its epoch first");
         self.phase = Phase::Broadcasts;
         note("epoch-established", format!("epoch {}", self.epoch), context);
         note_recovered(core, context);
@@ -311,6 +315,7 @@ impl Leader {
     fn let_serve(&mut self, core: &Core, context: &mut Context<'_>) {
         for (connection, learner) in &mut self.learners {
             if learner.stage == Stage::WaitsForStart {
+                debug_assert!(self.phase == Phase::Broadcasts, "followers serve after the leader");
                 learner.stage = Stage::Serves;
                 learner.deadline = context.clock.mono + core.settings.sync_timeout();
                 learner.proposals.start();

@@ -131,6 +131,7 @@ impl<'h> Beliefs<'h> {
     /// which they began.
     pub fn last_begun(&self) -> Option<(&Hold, impl Iterator<Item = &Hold> + Clone)> {
         let (_, before) = self.standing.split_last()?;
+        debug_assert!(self.standing.last() == Some(&(self.holds.len() - 1)), "a new hold is open");
         Some((self.holds.last()?, before.iter().map(|place| &self.holds[*place])))
     }
 
@@ -142,6 +143,7 @@ impl<'h> Beliefs<'h> {
     /// Sets the record that completed the grant of the newest hold.
     pub fn go_back_to(&mut self, granted: RecordId) {
         if let Some(last) = self.holds.last_mut() {
+            debug_assert!(granted <= last.begin, "a grant comes before its hold");
             last.granted = granted;
         }
     }
@@ -214,6 +216,8 @@ impl<'h> Beliefs<'h> {
             let hold = &mut self.holds[*place];
             let ends = hold.node == record.node && is_one(hold);
             if ends {
+                debug_assert!(hold.ended_by == HoldEnd::Open, "a hold ends once");
+                debug_assert!(hold.begin < id, "a hold ends after it begins");
                 (hold.end, hold.until, hold.ended_by) = (id, record.at, ended_by);
                 self.ended.push(*place);
             }

@@ -190,6 +190,7 @@ impl<'h> Trial<'h> {
         let lock = self.owners.locks.number(name);
         self.owners.take_part(record.node);
         let newest = self.beliefs.holds.last();
+        debug_assert!(newest.is_some_and(|hold| hold.lock == *name), "each grant begins a hold");
         if let Some(hold) = newest {
             self.waiting.succeed(lock, record, hold.thread, hold.reentered);
         }
@@ -262,6 +263,10 @@ impl<'h> Trial<'h> {
         violations.order_by_key(|violation| (violation.record, violation.kind));
         let waits = Waits { idle, ..waits };
         let max_holders = self.two_holders.most.max(self.too_many_holders.most);
+        debug_assert!(
+            max_holders > 1 || violations.iter().all(|it| it.kind != ViolationKind::TwoHolders),
+            "the verdict counts both of two holders"
+        );
         Verdict { violations, unjudged, books, max_holders, waits }
     }
 }

@@ -32,6 +32,7 @@ impl StaleWrite {
     pub fn begin(&mut self, holds: &[Hold], lock: LockId) {
         let Some((hold, before)) = holds.split_last() else { return };
         grown(&mut self.of_node, usize::from(hold.node.0)).push(before.len());
+        debug_assert!(self.lock_of.len() == before.len(), "the check sees every hold");
         self.lock_of.push(lock);
         let succession = grown(&mut self.successions, lock.0);
         if succession.last().is_none_or(|(newest, _)| *newest < hold.granted) {
@@ -61,6 +62,8 @@ impl StaleWrite {
         let (own, newer) = self
             .written_under(holds, own, sent, token)
             .find_map(|place| Some((&holds[place], &holds[self.successor(holds, place)?])))?;
+        debug_assert!(newer.granted > own.granted, "only a later grant supersedes a hold");
+        debug_assert!(newer.lock == own.lock, "only a grant of the same lock supersedes a hold");
         let took = match note {
             Note::OrderRecorded { .. } => "the orders' own store took an order",
             _ => "the store took a write",

@@ -108,6 +108,7 @@ impl<'h> Lock<'h> {
     }
 
     const fn lose(&mut self, hold: &Hold) {
+        debug_assert!(self.holds > 0, "only a hold that has begun ends");
         self.holds -= 1;
         self.last = Some((hold.node, hold.until));
     }
@@ -279,6 +280,10 @@ impl Measure<'_> {
             return None;
         }
         let from = self.calms.long_enough(since, now)?;
+        debug_assert!(
+            lock.holds == 0 && !lock.waiting.is_empty(),
+            "a stuck lock is free and wanted"
+        );
         lock.is_told = true;
         Some(violation(self.history, lock, from, self.calms.bound))
     }

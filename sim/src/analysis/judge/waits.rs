@@ -195,6 +195,7 @@ impl<'h> Waiting<'h> {
 
     fn end(&mut self, wait: &Wait<'_>, at: SimTime, end: End) {
         let Wait { node, thread, overtaken: times, .. } = *wait;
+        debug_assert!(at >= wait.since, "a wait ends after it begins");
         let length = at.saturating_since(wait.since);
         let waits = &mut self.waits;
         waits.lengths.push(length);

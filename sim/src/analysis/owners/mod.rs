@@ -293,6 +293,10 @@ impl<'h> Owners<'h> {
                     (known.said, known.until_ms, known.is_shared) = (id, until_ms, is_shared);
                     return;
                 }
+                debug_assert!(
+                    self.of(lock).iter().all(|it| it.place != place || it.is_shared && is_shared),
+                    "a server has one exclusive owner of a lock"
+                );
                 let asked = self.ask(id, record, lock, mark);
                 self.owned[lock.0].push(Grant {
                     place,

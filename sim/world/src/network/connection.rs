@@ -196,6 +196,7 @@ impl Connections {
         let Some(connection) = self.get_mut(id) else {
             return;
         };
+        debug_assert!(connection.is_over(), "a node keeps a connection until both ends are closed");
         for node in [connection.opener, connection.listener] {
             self.live[usize::from(node.0)].remove(&id);
         }

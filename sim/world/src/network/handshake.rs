@@ -120,6 +120,7 @@ impl Network {
         if !accepted {
             return self.end(kernel, connection, opener, CloseReason::Refused);
         }
+        debug_assert!(one.end_of(listener) != End::Open, "the opener's end opens first");
         *one.end_mut(opener) = End::Open;
         self.transmit(kernel, connection, Direction::Forth, Segment::Open);
         Some((opener, Handover::Connected { connection }))

@@ -70,6 +70,8 @@ impl Stream {
     /// A segment that was under way when the link was cut goes before those that were sent since.
     pub fn wait(&mut self, segment: Segment) -> Option<Duration> {
         let trouble = self.trouble.get_or_insert_default();
+        debug_assert!(trouble.waiting.binary_search(&segment).is_err(), "a segment waits once");
+        debug_assert!(trouble.sender_gone.is_none(), "a sender that is gone retransmits nothing");
         insert(&mut trouble.waiting, segment);
         (trouble.waiting.len() == 1).then(|| trouble.timeout())
     }
@@ -77,6 +79,7 @@ impl Stream {
     /// Counts a failed retransmission. Returns the time until the next one.
     pub fn back_off(&mut self) -> Duration {
         let trouble = self.trouble.get_or_insert_default();
+        debug_assert!(trouble.attempts < MAX_RETRANSMISSIONS, "a kernel gives up in the end");
         trouble.attempts += 1;
         trouble.timeout()
     }
@@ -125,6 +128,7 @@ impl Stream {
         if in_turn {
             self.calm_down();
         } else {
+            debug_assert!(trouble.early.binary_search(&segment).is_err(), "a segment arrives once");
             insert(&mut trouble.early, segment);
         }
         in_turn

@@ -102,6 +102,7 @@ impl Network {
         let (from, to) = one.ends_of(direction);
         let answer = answer(&self.links, &self.hosts, one, direction);
         let stream = one.stream_mut(direction);
+        debug_assert!(left_at <= kernel.now, "a segment arrives after it has left");
         stream.land(segment);
         if answer == Answer::Over {
             kernel.lose_all(from, [segment], LossReason::ConnectionGone);
@@ -160,6 +161,14 @@ impl Network {
     ) -> Option<(NodeId, Handover)> {
         let one = self.connections.get_mut(connection)?;
         let (from, to) = one.ends_of(direction);
+        debug_assert!(
+            one.stream_mut(direction).segments().all(|other| other > segment),
+            "a connection delivers in order"
+        );
+        debug_assert!(
+            one.end_of(to) == if segment == Segment::Open { End::Opening } else { End::Open },
+            "a connection opens once, and delivers only while it is open"
+        );
         if self.keepalives.are_used() {
             self.keepalives.hear(kernel.now, connection, [from, to]);
         }

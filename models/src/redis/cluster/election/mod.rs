@@ -149,6 +149,8 @@ impl Cluster {
 
     /// Source: `cluster.c`, `clusterRequestFailoverAuth`.
     fn ask_for_votes(&mut self, turn: Turn<'_>) {
+        debug_assert!(self.myself.is_replica(), "only a replica asks for votes");
+        debug_assert!(!self.election.has_asked, "a replica asks once in an election");
         self.current_epoch += 1;
         self.election.epoch = self.current_epoch;
         self.election.has_asked = true;
@@ -170,6 +172,7 @@ impl Cluster {
         self.orders.push(super::Order::Lead);
         let slots = self.node(old).map(|node| node.slots.clone()).unwrap_or_default();
         self.take_slots(old, &slots);
+        debug_assert!(self.myself.master.is_none(), "a promoted replica has no master");
         self.give_slots(me, &slots);
         self.update_state(turn);
         self.save(true);

@@ -36,6 +36,11 @@ impl Cluster {
                 return;
             }
         };
+        debug_assert!(self.last_vote_epoch < self.current_epoch, "one vote in an epoch");
+        debug_assert!(
+            request.current_epoch == self.current_epoch,
+            "votes are for the current epoch"
+        );
         self.last_vote_epoch = self.current_epoch;
         if let Some(master) = self.node_mut(master) {
             master.voted_ms = turn.now_ms;

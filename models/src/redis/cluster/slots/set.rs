@@ -30,6 +30,7 @@ impl SlotSet {
     }
 
     fn of_ranges(ranges: Vec<(u16, u16)>) -> Self {
+        debug_assert!(ranges.is_sorted_by(|a, b| a.1 + 1 < b.0), "ranges are in order and apart");
         Self((!ranges.is_empty()).then(|| ranges.into()))
     }
 

@@ -68,6 +68,7 @@ impl Failover {
     }
 
     fn enter(&mut self, step: Option<Step>, now_ms: i64) {
+        debug_assert!(step.is_none() || step > self.step, "a failover never goes back a step");
         self.step = step;
         self.step_ms = now_ms;
     }
@@ -82,6 +83,7 @@ impl Sentinel {
             && !self.group.failover.is_in_progress()
             && since_last_ms >= self.settings.failover_timeout_ms().saturating_mul(2);
         if is_needed {
+            debug_assert!(self.group.master.is_down, "ODOWN needs this Sentinel's own SDOWN");
             self.start_failover(false, context);
         }
         is_needed
@@ -89,6 +91,7 @@ impl Sentinel {
 
     /// Source: `sentinelStartFailover`.
     pub(super) fn start_failover(&mut self, is_forced: bool, context: &mut Context<'_>) {
+        debug_assert!(!self.group.failover.is_in_progress(), "one failover runs at a time");
         self.current_epoch += 1;
         self.event("+new-epoch", &self.current_epoch.to_string(), context);
         self.event_about("+try-failover", Id::Master, "", context);
@@ -102,6 +105,7 @@ impl Sentinel {
 
     /// Source: `sentinelFailoverStateMachine`.
     pub(super) fn go_on_with_failover(&mut self, context: &mut Context<'_>) {
+        debug_assert!(self.tilt_since_ms.is_none(), "a Sentinel in TILT does not act");
         match self.group.failover.step {
             Some(Step::WaitStart) => self.wait_for_votes(context),
             Some(Step::SelectReplica) => self.choose_replica(context),
@@ -115,6 +119,7 @@ impl Sentinel {
     /// Source: `sentinelFailoverWaitStart`.
     fn wait_for_votes(&mut self, context: &mut Context<'_>) {
         let failover = self.group.failover;
+        debug_assert!(failover.epoch <= self.current_epoch, "no failover is in a future epoch");
         let is_elected = self.leader(failover.epoch, context).as_deref() == Some(&self.my_id);
         if !is_elected && !failover.is_forced {
             let timeout_ms = period::ELECTION.min(self.settings.failover_timeout_ms());
@@ -135,6 +140,8 @@ impl Sentinel {
             return self.abort("-failover-abort-no-good-slave", context);
         };
         self.event_about("+selected-slave", Id::Replica(at), "", context);
+        debug_assert!(self.group.promoted().is_none(), "a failover promotes one replica");
+        debug_assert!(!self.group.replicas[at].is_down, "a replica that is down is not promoted");
         self.group.replicas[at].replica.is_promoted = true;
         self.group.failover.enter(Some(Step::SendReplicaofNoOne), self.now_ms);
         self.event_about("+failover-state-send-slaveof-noone", Id::Replica(at), "", context);
@@ -264,6 +271,7 @@ impl Sentinel {
     /// `sentinelFailoverSwitchToPromotedSlave`.
     pub(super) fn switch_to_promoted(&mut self, context: &mut Context<'_>) {
         let promoted = self.group.promoted().map(|at| self.group.replicas[at].node);
+        debug_assert!(promoted.is_some(), "a failover ends with a promoted replica");
         self.switch_master(promoted.unwrap_or(self.group.master.node), context);
     }
 
@@ -309,6 +317,7 @@ impl Sentinel {
 
     /// Source: `sentinelAbortFailover`.
     fn abort(&mut self, event: &'static str, context: &mut Context<'_>) {
+        debug_assert!(!self.group.failover.is_decided(), "a promotion is never undone");
         self.event_about(event, Id::Master, "", context);
         self.group.failover.enter(None, self.now_ms);
         self.group.failover.is_forced = false;
