@@ -4,7 +4,7 @@
 
 use std::ops::RangeInclusive;
 
-use fencepost_models::random::Random;
+use fencepost_core::random::Random;
 
 /// A source of decisions. [`Random`] draws them, [`Recorded`] repeats a list, [`Enumerator`] goes
 /// through all of them.

@@ -209,7 +209,7 @@ fn scale(ttl: Duration) -> Vec<Duration> {
 mod tests {
     use std::collections::{BTreeMap, BTreeSet};
 
-    use fencepost_models::random::Random;
+    use fencepost_core::random::Random;
     use proptest::prelude::*;
 
     use super::*;

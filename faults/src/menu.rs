@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use fencepost_models::lean::Order as _;
+use fencepost_core::lean::Order as _;
 
 use crate::kind::{Aim, Detail, Details, End, FaultKind, NOTHING};
 use crate::plan::{Fault, Groups, Start};

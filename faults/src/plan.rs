@@ -46,7 +46,7 @@ pub enum Start {
 pub struct Trigger {
     /// The node that writes the note. `None` means any node.
     pub node: Option<String>,
-    /// The note's kind, one of [`fencepost_models::note::NOTE_KINDS`].
+    /// The note's kind, one of [`fencepost_core::note::NOTE_KINDS`].
     pub event: String,
     /// Which of these notes starts the fault. 1 is the first.
     pub nth: u32,

@@ -3,20 +3,10 @@
 
 #![no_main]
 
-// The rig is that of the model's own tests, and names these as the crate's own.
-use fencepost_models::{machine, message, note, random, redis, time};
 use libfuzzer_sys::fuzz_target;
-
-#[path = "../../models/src/network/mod.rs"]
-#[allow(dead_code, reason = "used by the model's own tests")]
-mod network;
-#[path = "../../models/src/redis/rig.rs"]
-#[allow(dead_code, reason = "used by the model's own tests")]
-mod rig;
-
-use self::redis::resp::{CommandDecoder, Reply, ReplyDecoder};
-use self::redis::server::{RedisSettings, Server};
-use self::rig::Rig;
+use fencepost_models::redis::resp::{CommandDecoder, Reply, ReplyDecoder};
+use fencepost_models::redis::server::{RedisSettings, Server};
+use fencepost_models::redis::rig::Rig;
 
 fuzz_target!(|bytes: &[u8]| {
     let settings = RedisSettings { enable_debug_command: true, ..RedisSettings::default() };

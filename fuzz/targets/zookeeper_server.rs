@@ -3,21 +3,11 @@
 
 #![no_main]
 
-// The rig is that of the model's own tests, and names these as the crate's own.
-use fencepost_models::{machine, message, note, process, random, time, zookeeper};
 use libfuzzer_sys::fuzz_target;
-
-#[path = "../../models/src/network/mod.rs"]
-#[allow(dead_code, reason = "used by the model's own tests")]
-mod network;
-#[path = "../../models/src/zookeeper/tests/rig.rs"]
-#[allow(dead_code, reason = "used by the model's own tests")]
-mod rig;
-
-use self::machine::ConnectionId;
-use self::rig::Rig;
-use self::zookeeper::jute::Frames;
-use self::zookeeper::jute::door::{Door, HangUp};
+use fencepost_models::machine::ConnectionId;
+use fencepost_models::zookeeper::rig::Rig;
+use fencepost_models::zookeeper::jute::Frames;
+use fencepost_models::zookeeper::jute::door::{Door, HangUp};
 
 const STRANGERS: usize = 2;
 

@@ -1,10 +1,5 @@
-//! The models of fencepost: servers as sans-IO state machines, and lock recipes as the `async` Rust
-//! that their authors would recognise.
-//!
-//! No model owns a clock, a socket, a thread or a source of entropy. A [`machine::Machine`]
-//! receives inputs and its host's local time, and puts its answers into an outbox. So the same code
-//! runs in the simulated world, behind a real port and in a unit test that compares its output. A
-//! recipe is a future, and [`process::Process`] turns it into a machine.
+//! The models of fencepost under their released paths, and ShedLock, which works on two products.
+//! A new product needs no line here.
 //!
 //! ```
 //! use bytes::Bytes;
@@ -20,41 +15,53 @@
 //! assert_eq!(redis.execute(&lock, at_ms(9_999)), Reply::Nil);
 //! assert_eq!(redis.execute(&lock, at_ms(86_400_000)), Reply::OK);
 //! ```
-//!
-//! | module | content |
-//! |---|---|
-//! | [`machine`], [`message`], [`note`], [`time`], [`random`] | the types that all models use |
-//! | [`process`] | runs futures as machines, and gives a recipe its view of the host |
-//! | [`redis`] | the Redis server: engine, scripts, keyspace |
-//! | [`zookeeper`] | the ZooKeeper ensemble: elections, log, tree, sessions |
-//! | [`rows`] | a database with a table whose rows are locks |
-//! | [`postgresql`] | PostgreSQL with its own locks, standbys and a pooler |
-//! | [`locks`] | the lock recipes |
-//! | [`shop`] | the shop that the locks protect |
-//! | [`load`] | another client that writes to the lock's Redis |
 
-#[doc(hidden)]
-pub mod lean;
-pub mod list;
-pub mod load;
-pub mod locks;
-mod lookup;
-pub mod machine;
-pub mod message;
-mod named;
-#[cfg(test)]
-mod network;
-pub mod note;
-pub mod payload;
-pub mod postgresql;
-pub mod process;
-pub mod random;
-pub mod redis;
-pub mod rows;
-pub mod shop;
-pub mod time;
-pub mod zookeeper;
+pub use fencepost_core::{lean, list, machine, note, payload, process, random, shop, time};
+pub use fencepost_databases::{postgresql, rows};
+pub use fencepost_redis::{load, model as redis};
+pub use fencepost_zookeeper::model as zookeeper;
 
-/// What servers write down beside what becomes of a lock ([`note::Note::Event`] and the notes of its kind): a list for each
-/// product.
-const EVENTS: &[&[&str]] = &[&redis::sentinel::EVENTS, postgresql::event::ALL];
+/// The locks, written like the original libraries. A lock implements [`locks::Lock`].
+pub mod locks {
+    pub mod shedlock;
+
+    pub use fencepost_core::locks::*;
+    pub use fencepost_databases::locks::{lease_row, postgresql, rows};
+    pub use fencepost_redis::locks::{
+        laravel_schedule, lock_registry, redis, redis_semaphore, redisson, redlock, scripts,
+    };
+    pub use fencepost_zookeeper::locks::{curator, zookeeper};
+}
+
+/// The messages that travel over connections.
+pub mod message {
+    pub use fencepost_core::message::*;
+
+    /// The names that messages can have.
+    pub mod names {
+        /// Returns the names of the messages between Redis servers, Sentinels and their clients.
+        pub fn of_redis() -> impl Iterator<Item = &'static str> {
+            (fencepost_redis::PRODUCT.messages)().into_iter()
+        }
+
+        /// Returns the names of the messages between ZooKeeper servers and their clients.
+        pub fn of_zookeeper() -> impl Iterator<Item = &'static str> {
+            (fencepost_zookeeper::PRODUCT.messages)().into_iter()
+        }
+
+        /// Returns the names of the messages of the shop, and of the products that this crate re-exports.
+        ///
+        /// ```
+        /// use fencepost_models::message::names;
+        ///
+        /// assert!(names::all().any(|name| name == "evalsha"));
+        /// assert!(names::all().all(|name| name != "foo"));
+        /// ```
+        pub fn all() -> impl Iterator<Item = &'static str> {
+            let shop = crate::shop::MESSAGES.iter().copied();
+            shop.chain((fencepost_databases::PRODUCT.messages)())
+                .chain(of_redis())
+                .chain(of_zookeeper())
+        }
+    }
+}

@@ -100,31 +100,32 @@
 )]
 
 pub use fencepost_faults as faults;
+#[doc(hidden)]
 pub use fencepost_models as models;
+use fencepost_report::{catalogue, writing};
+#[doc(inline)]
+pub use fencepost_report::{compare, counterfactual, exhaust, hunt, likelihood, report};
+use fencepost_scenario::{backends, owners};
+#[doc(inline)]
+pub use fencepost_scenario::{corpus, determinism, own, scenario, seeds, shrink, story};
+#[doc(hidden)]
 pub use fencepost_world as world;
+#[doc(inline)]
+pub use fencepost_world::judge;
 
-// Where things are is for those who read the code: programs have every module at the top.
-mod analysis;
-mod engine;
-mod frontends;
-
-use analysis::{beside, catalogue, owners, run_report, writing};
-pub use analysis::{
-    compare, counterfactual, determinism, exhaust, hunt, judge, likelihood, scenario, seeds,
-    shrink, story,
-};
-pub use engine::own;
-use engine::{backends, keys, quiet, recipes};
+pub mod check;
+pub mod claim;
+pub mod gallery;
 #[cfg(feature = "lab")]
-pub use frontends::lab;
+pub mod lab;
+pub mod lessons;
 #[cfg(feature = "serve")]
 #[doc(hidden)]
-pub use frontends::processes;
+pub mod processes;
 #[cfg(feature = "serve")]
-pub use frontends::serve;
+pub mod serve;
 #[cfg(feature = "try")]
-pub use frontends::trial;
-pub use frontends::{check, claim, corpus, gallery, lessons, report};
+pub mod trial;
 
 /// The allocator of the command, which makes the runs of the tests faster.
 #[cfg(all(test, feature = "cli", not(madsim)))]

@@ -262,7 +262,7 @@ impl<'a> Scene<'a> {
 mod tests {
     use std::collections::BTreeSet;
 
-    use fencepost_models::random::Random;
+    use fencepost_core::random::Random;
 
     use super::*;
     use crate::draw::RandomFaults;

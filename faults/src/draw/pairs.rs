@@ -92,7 +92,7 @@ fn lost_release(first: &Fault, stage: &Stage) -> Option<Fault> {
 
 #[cfg(test)]
 mod tests {
-    use fencepost_models::random::Random;
+    use fencepost_core::random::Random;
 
     use super::*;
     use crate::stage::testing::stage;

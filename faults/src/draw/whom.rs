@@ -115,7 +115,7 @@ fn draw_pair(choices: &mut impl Choices, node: String, stage: &Stage) -> Option<
 
 #[cfg(test)]
 mod tests {
-    use fencepost_models::random::Random;
+    use fencepost_core::random::Random;
     use proptest::prelude::*;
 
     use super::*;

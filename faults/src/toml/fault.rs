@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use fencepost_models::note::NOTE_KINDS;
+use fencepost_core::note::NOTE_KINDS;
 
 use super::document::Document;
 use super::keys::{Keys, Row, written, written_inline};
@@ -85,7 +85,7 @@ impl Draft {
             keys.key("for", length, Maybe(Time::from(INSTANT)), &mut self.length);
         }
         self.whom_keys(keys, nodes);
-        self.detail_keys(keys, nodes);
+        self.detail_keys(keys);
         if self.kind.in_files() == FaultKind::Pause {
             let machine = "whether the machine runs on, or is suspended so that its monotonic clock \
                            stands still";
@@ -131,7 +131,7 @@ impl Draft {
         }
     }
 
-    fn detail_keys(&mut self, keys: &mut Keys<'_, '_>, nodes: Nodes<'_>) {
+    fn detail_keys(&mut self, keys: &mut Keys<'_, '_>) {
         let Details { by, by_nanos, ppm, message } = &mut self.details;
         match self.kind.row().detail {
             Detail::None => {}
@@ -146,7 +146,7 @@ impl Draft {
                 keys.required("ppm", meaning, -999_999..=1_000_000, ppm, "ppm = 200");
             }
             Detail::Name(meaning) => {
-                keys.key("message", meaning, Maybe(MessageName(nodes)), message);
+                keys.key("message", meaning, Maybe(MessageName), message);
             }
         }
     }

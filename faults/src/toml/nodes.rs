@@ -2,8 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_models::message::names;
-
 use super::problem::{listing, near_miss, quoted, same_name};
 use super::types::{Accepts, Type};
 use super::value::Value;
@@ -16,24 +14,23 @@ pub struct Nodes<'n> {
     failover_targets: &'n [String],
     /// The words that can stand for a node.
     words: &'static [&'static str],
-    any_message: bool,
 }
 
 impl<'n> Nodes<'n> {
     /// Accepts only these names. `failover_targets` are those that accept a command for a failover.
     pub const fn known(names: &'n [String], failover_targets: &'n [String]) -> Self {
-        Self { known: Some(names), failover_targets, words: &[], any_message: false }
+        Self { known: Some(names), failover_targets, words: &[] }
     }
 
     /// Accepts every name. The world checks the names later.
     pub const fn unknown() -> Self {
-        Self { known: None, failover_targets: &[], words: &[], any_message: true }
+        Self { known: None, failover_targets: &[], words: &[] }
     }
 
-    /// Accepts every name of a message, for nodes that run a user's own code.
+    /// Has no effect: the reader accepts every name of a message, and the scenario warns of unknown ones.
     #[must_use]
     pub const fn with_any_message(self) -> Self {
-        Self { any_message: true, ..self }
+        self
     }
 
     /// Accepts these words too, for a place where a node may be named by what it does.
@@ -173,13 +170,13 @@ impl Type for Group<'_> {
 }
 
 /// The name of a message.
-pub(super) struct MessageName<'n>(pub(super) Nodes<'n>);
+pub(super) struct MessageName;
 
 /// Some of the names that messages have. There are too many for a list.
-const MESSAGES: &str = "`read`, `write`, `take` or `record` for the store, `reply` for any answer, a \
-                        Redis command, a packet of ZooKeeper, or `update` or `insert` for a database";
+const MESSAGES: &str = "`read`, `write`, `take` or `record` for the store, `reply` for any answer, or a \
+                        request to the lock's servers, such as `evalsha`, `create` or `update`";
 
-impl Type for MessageName<'_> {
+impl Type for MessageName {
     type Value = String;
 
     fn read(&self, value: &Value<'_>) -> Option<String> {
@@ -190,21 +187,7 @@ impl Type for MessageName<'_> {
             value.problem(message, "remove the key to mean any message", help());
             return None;
         }
-        if self.0.any_message {
-            return Some(name.to_owned());
-        }
-        let names: Vec<&str> = names::all().collect();
-        let meant = same_name(name, names.iter().copied());
-        if meant.is_none() {
-            let label = match near_miss(name, names) {
-                Some(meant) => format!("did you mean `{meant}`?"),
-                None => "no such message".to_owned(),
-            };
-            let message = format!("`{}`: there is no message {}", value.key(), quoted(name));
-            value.problem(message, label, help());
-        }
-        // Upper and lower case are the same for a message, and stay as the user has written them.
-        meant.map(|meant| if meant.eq_ignore_ascii_case(name) { name } else { meant }.to_owned())
+        Some(name.to_owned())
     }
 
     fn write(&self, name: &String) -> Option<String> {
@@ -213,8 +196,8 @@ impl Type for MessageName<'_> {
 
     fn accepts(&self) -> Accepts {
         Accepts::Text(
-            "a message's name: `read`, `write`, `take`, `record`, `reply`, a Redis command, a packet of \
-             ZooKeeper, or a request to a database, such as `update` or `put`",
+            "a message's name: `read`, `write`, `take`, `record`, `reply`, or a request to the \
+             lock's servers, such as `evalsha`, `create` or `update`",
         )
     }
 }

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::ops::Range;
 
-use fencepost_models::lean::Order as _;
+use fencepost_core::lean::Order as _;
 
 /// One error in a file, with its place.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -1,6 +1,6 @@
 use std::time::Duration;
 
-use fencepost_models::note::NOTE_KINDS;
+use fencepost_core::note::NOTE_KINDS;
 use proptest::prelude::*;
 
 use super::quantity::{QuantityError, parse_duration, parse_size};
@@ -138,22 +138,6 @@ fn a_client_can_be_named_by_what_it_does() {
     assert!(typo.contains("did you mean `holder`"), "{typo}");
     // No client has a disk.
     assert!(of("slow-disk", at, "node = 'holder'\nby = '1ms'").is_err());
-}
-
-#[test]
-fn a_message_has_a_name_that_some_message_has() {
-    let hold = |message: &str| {
-        fault_of(&format!(
-            "kind = 'hold-message'\nat = '1s'\nfrom = 'buyer-1'\nto = 'redis'\nmessage = '{message}'"
-        ))
-    };
-    let held = |name: &str| Ok(format!("hold-message buyer-1 -> redis ({name}) at 1s"));
-    for (typed, name) in [("EVALSHA", "EVALSHA"), ("write", "write"), ("evalsha-ro", "evalsha_ro")]
-    {
-        assert_eq!(hold(typed), held(name));
-    }
-    assert!(hold("foo").unwrap_err().contains("there is no message `foo`"));
-    assert!(hold("wriet").unwrap_err().contains("did you mean `write`?"));
 }
 
 #[test]

@@ -1,8 +1,8 @@
 //! Finds the node that a fault names by what the node does: [`HOLDER`], [`REQUESTER`] or `master`.
 
+use fencepost_core::machine::NodeId;
+use fencepost_core::note::{Name, Note};
 use fencepost_faults::{HOLDER, REQUESTER};
-use fencepost_models::machine::NodeId;
-use fencepost_models::note::{Name, Note};
 
 use super::history::{Event, FaultId, History, RecordId};
 use super::injector::links;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use fencepost_models::time::{LocalClock, Mono, Wall};
+use fencepost_core::time::{LocalClock, Mono, Wall};
 
 use super::time::SimTime;
 

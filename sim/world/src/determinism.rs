@@ -9,9 +9,9 @@
 
 use std::time::Duration;
 
-use fencepost_models::machine::{Context, Input, Machine};
-use fencepost_models::message::Message;
-use fencepost_models::process::Process;
+use fencepost_core::machine::{Context, Input, Machine};
+use fencepost_core::message::Message;
+use fencepost_core::process::Process;
 
 use super::{Digest, Latency, Run, World};
 

@@ -5,7 +5,7 @@ mod bus;
 
 use std::fmt;
 
-use fencepost_models::message::Message;
+use fencepost_core::message::Message;
 use postcard::ser_flavors::Flavor;
 use serde::Serialize;
 use xxhash_rust::xxh3::Xxh3;

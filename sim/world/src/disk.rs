@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use bytes::Bytes;
-use fencepost_models::machine::{DiskOperation, Files, LOST_AND_FOUND};
+use fencepost_core::machine::{DiskOperation, Files, LOST_AND_FOUND};
 
 use super::time::SimTime;
 

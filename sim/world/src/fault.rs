@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
+use fencepost_core::machine::{ConnectionId, NodeId};
 use fencepost_faults::{Action, FaultKind};
-use fencepost_models::machine::{ConnectionId, NodeId};
 
 use super::history::{Event, FaultId, LossReason, RecordId, SignedNanos};
 use super::network::{HostState, LinkId};

@@ -19,9 +19,9 @@ use std::rc::Rc;
 use std::task::{Poll, Waker};
 use std::time::Duration;
 
-use fencepost_models::machine::{Boot, ConnectionId, Context, Input, Machine, NodeId};
-use fencepost_models::process::{BoxedFuture, Host, Hosted, Outside};
-use fencepost_models::time::LocalClock;
+use fencepost_core::machine::{Boot, ConnectionId, Context, Input, Machine, NodeId};
+use fencepost_core::process::{BoxedFuture, Host, Hosted, Outside};
+use fencepost_core::time::LocalClock;
 use madsim::runtime::{Handle, NodeHandle, Runtime};
 use madsim::task::NodeId as MadsimNodeId;
 use madsim::time::TimeHandle;

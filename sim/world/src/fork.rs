@@ -10,8 +10,8 @@
 
 use std::num::NonZeroU64;
 
+use fencepost_core::random::OtherFuture;
 use fencepost_faults::{Plan, Start};
-use fencepost_models::random::OtherFuture;
 
 use super::history::RecordId;
 use super::injector::{Injector, UnknownNode};

@@ -2,6 +2,7 @@
 //! reports and the digest read nothing else.
 //!
 //! ```
+//! # use fencepost_scenario as fencepost;
 //! use fencepost::models::note::Note;
 //! use fencepost::scenario::Scenario;
 //!
@@ -19,11 +20,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use fencepost_core::list::push;
+use fencepost_core::machine::{CloseReason, ConnectionId, NodeId};
+use fencepost_core::message::Message;
+use fencepost_core::note::Note;
 use fencepost_faults::FaultKind;
-use fencepost_models::list::push;
-use fencepost_models::machine::{CloseReason, ConnectionId, NodeId};
-use fencepost_models::message::Message;
-use fencepost_models::note::Note;
 use serde::Serialize;
 
 use super::recycled::Recycled;

@@ -24,8 +24,8 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use fencepost_core::machine::NodeId;
 use fencepost_faults::{Action, Fault, HOLDER, MASTER, Plan, REQUESTER, Start};
-use fencepost_models::machine::NodeId;
 
 use super::clients::holder;
 use super::history::{FaultId, History, RecordId};

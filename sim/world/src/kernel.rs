@@ -1,8 +1,8 @@
 //! The state that all parts of the world share: the time, the queue of future events, and the
 //! history of past ones.
 
+use fencepost_core::machine::NodeId;
 use fencepost_faults::FaultKind;
-use fencepost_models::machine::NodeId;
 
 use super::history::{Event, FaultId, History, LossReason, MessageId, RecordId};
 use super::queue::{Queue, Segment};

@@ -5,6 +5,7 @@
 //! inside a madsim `Runtime` gives the processes their inputs, in simulated time:
 //!
 //! ```
+//! # use fencepost_scenario as fencepost;
 //! use std::time::Duration;
 //! use fencepost::world::{Latency, World};
 //! use fencepost::models::machine::{Context, Input, Machine};
@@ -50,12 +51,15 @@ mod foreign;
 mod fork;
 pub mod history;
 mod injector;
+pub mod judge;
 mod kernel;
 mod limits;
 pub mod live;
 mod master;
 mod network;
 mod node;
+#[doc(hidden)]
+pub mod owners;
 mod queue;
 mod recycled;
 mod rest;
@@ -64,16 +68,18 @@ mod running;
 mod streams;
 mod time;
 mod timers;
+#[doc(hidden)]
+pub mod words;
 
 use std::future::Future;
 use std::rc::Rc;
 use std::time::Duration;
 
+use fencepost_core::machine::{Boot, Context, Input, Machine, NodeId};
+use fencepost_core::message::Message;
+use fencepost_core::process::Host;
+use fencepost_core::random::Random;
 use fencepost_faults::Plan;
-use fencepost_models::machine::{Boot, Context, Input, Machine, NodeId};
-use fencepost_models::message::Message;
-use fencepost_models::process::Host;
-use fencepost_models::random::Random;
 
 use self::clock::NodeClock;
 #[doc(hidden)]
@@ -203,6 +209,7 @@ impl World {
     /// world through its [`Host`]. A run of such a world needs a build with `--cfg madsim`.
     ///
     /// ```
+    /// # use fencepost_scenario as fencepost;
     /// # #[cfg(madsim)] {
     /// use std::time::Duration;
     /// use fencepost::world::{Latency, World};
@@ -284,6 +291,7 @@ impl World {
     /// Adds faults to the plan.
     ///
     /// ```
+    /// # use fencepost_scenario as fencepost;
     /// use std::time::Duration;
     /// use fencepost::faults::{Action, Fault, Start};
     /// use fencepost::models::process::Process;

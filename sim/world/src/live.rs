@@ -6,6 +6,7 @@
 //! The world must have no async processes ([`World::add_foreign`]), since their clock is madsim's.
 //!
 //! ```
+//! # use fencepost_scenario as fencepost;
 //! use std::time::Duration;
 //! use fencepost::models::process::Process;
 //! use fencepost::world::history::{History, Record};
@@ -46,8 +47,8 @@ mod steering;
 
 use std::collections::BTreeSet;
 
+use fencepost_core::machine::{Context, NodeId};
 use fencepost_faults::{Fault, Plan, Start};
-use fencepost_models::machine::{Context, NodeId};
 
 use super::history::{FaultId, History, MessageId, Record};
 use super::injector::{Armed, Injector, UnknownNode};

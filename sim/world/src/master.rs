@@ -1,8 +1,8 @@
 //! Finds the server that a fault names as [`MASTER`](fencepost_faults::MASTER).
 
-use fencepost_models::machine::NodeId;
-use fencepost_models::note::{Name, Note};
-use fencepost_models::postgresql::event::STANDBY_PROMOTED;
+use fencepost_core::machine::NodeId;
+use fencepost_core::note::{Name, Note};
+use fencepost_core::released::postgresql::STANDBY_PROMOTED;
 
 use super::history::{History, Record};
 use super::role::Role;

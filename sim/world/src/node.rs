@@ -4,11 +4,10 @@ use std::cell::Cell;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use fencepost_models::machine::{
+use fencepost_core::machine::{
     Boot, CloseReason, ConnectionId, DiskToken, Machine, NodeId, TimerId,
 };
-
-use fencepost_models::message::Message;
+use fencepost_core::message::Message;
 
 use super::clock::NodeClock;
 use super::disk::Disk;

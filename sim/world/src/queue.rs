@@ -1,7 +1,7 @@
 //! The queue of future events. They are in order of time, and events of the same time are in the
 //! order in which they were requested.
 
-use fencepost_models::machine::{ConnectionId, DiskToken, NodeId};
+use fencepost_core::machine::{ConnectionId, DiskToken, NodeId};
 
 use super::history::{FaultId, MessageId};
 use super::limits::has_room;

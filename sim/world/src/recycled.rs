@@ -5,7 +5,7 @@
 use std::cell::RefCell;
 use std::ops::{Deref, DerefMut};
 
-use fencepost_models::note::Note;
+use fencepost_core::note::Note;
 
 use super::history::{Envelope, Record, RecordId};
 use super::limits::has_room;
@@ -116,7 +116,7 @@ mod tests {
     use super::*;
     use crate::history::Event;
     use crate::time::SimTime;
-    use fencepost_models::machine::NodeId;
+    use fencepost_core::machine::NodeId;
 
     fn filled(records: usize) -> Recycled {
         let mut lists = Recycled::new();

@@ -13,8 +13,8 @@
 
 use std::time::Duration;
 
+use fencepost_core::machine::NodeId;
 use fencepost_faults::Action;
-use fencepost_models::machine::NodeId;
 
 use super::World;
 use super::injector::Armed;

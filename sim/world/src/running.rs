@@ -3,9 +3,9 @@
 
 use std::rc::Rc;
 
-use fencepost_models::machine::{Boot, Context, Effect, Input, InputId, NodeId, TimerId};
-use fencepost_models::random::{OtherFuture, Random};
-use fencepost_models::time::Mono;
+use fencepost_core::machine::{Boot, Context, Effect, Input, InputId, NodeId, TimerId};
+use fencepost_core::random::{OtherFuture, Random};
+use fencepost_core::time::Mono;
 
 use super::disk::Disk;
 use super::foreign::Gate;

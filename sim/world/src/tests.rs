@@ -25,10 +25,10 @@ mod triggers;
 
 use std::time::Duration;
 
+use fencepost_core::machine::{Boot, ConnectionId, Context, Input, Machine, NodeId, TimerId};
+use fencepost_core::message::Message;
+use fencepost_core::note::Note;
 use fencepost_faults::{Action, Fault, Groups, Start, show};
-use fencepost_models::machine::{Boot, ConnectionId, Context, Input, Machine, NodeId, TimerId};
-use fencepost_models::message::Message;
-use fencepost_models::note::Note;
 
 use super::history::Event;
 use super::{FaultOutcome, Latency, Role, Run, World};

@@ -4,14 +4,15 @@ use std::fmt;
 use std::ops::Add;
 use std::time::Duration;
 
-use fencepost_models::time::nanos;
+use fencepost_core::time::nanos;
 use serde::Serialize;
 
 /// A moment of the simulation, in nanoseconds since its start.
 ///
-/// Models never see this time. They see their host's [`fencepost_models::time::LocalClock`].
+/// Models never see this time. They see their host's [`fencepost_core::time::LocalClock`].
 ///
 /// ```
+/// # use fencepost_scenario as fencepost;
 /// use std::time::Duration;
 /// use fencepost::world::SimTime;
 ///

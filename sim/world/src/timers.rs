@@ -6,8 +6,8 @@
 //! timer also sets the alarm for the next one. In the paused-holder run this leaves a handful of
 //! events in the queue instead of more than a thousand.
 
-use fencepost_models::machine::TimerId;
-use fencepost_models::time::Mono;
+use fencepost_core::machine::TimerId;
+use fencepost_core::time::Mono;
 
 use super::queue::Turn;
 use super::time::SimTime;
@@ -110,7 +110,7 @@ impl Timers {
 
 #[cfg(test)]
 mod tests {
-    use fencepost_models::machine::NodeId;
+    use fencepost_core::machine::NodeId;
     use proptest::prelude::*;
 
     use super::*;

@@ -7,8 +7,8 @@ use std::future::Future;
 use std::pin::Pin;
 use std::rc::Rc;
 
-use fencepost_models::machine::{Boot, Machine, NodeId};
-use fencepost_models::process::Host;
+use fencepost_core::machine::{Boot, Machine, NodeId};
+use fencepost_core::process::Host;
 
 use super::RunError;
 use super::clock::NodeClock;

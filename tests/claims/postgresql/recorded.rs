@@ -1,5 +1,5 @@
 //! The models give the answers that PostgreSQL and PgBouncer gave, at the same times. They run in a world,
-//! because keepalives and retransmissions belong to its network. `models/postgresql/FIDELITY.md` says how
+//! because keepalives and retransmissions belong to its network. `models/databases/postgresql/FIDELITY.md` says how
 //! to record a case.
 
 use std::cell::RefCell;

@@ -11,11 +11,11 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 KEY = "lock:stock"
-# As the corpus has them, `models/src/locks/redis/mod.rs`: the client waits so long, in seconds, for a connection or
+# As the corpus has them, `models/redis/src/locks/redis/mod.rs`: the client waits so long, in seconds, for a connection or
 # an answer, and polls so often.
 TIMEOUT = 2
 POLL = (0.1, 0.15)
-# And RedLock, `models/src/locks/redlock/settings.rs`.
+# And RedLock, `models/redis/src/locks/redlock/settings.rs`.
 NODE_TIMEOUT = 0.05
 RETRY_DELAY = (0.05, 0.25)
 

@@ -18,6 +18,8 @@
 //! `KeepAliveLockProvider`.
 
 mod jdbc;
+#[doc(hidden)]
+pub mod recipe;
 mod redis;
 #[cfg(test)]
 mod tests;
@@ -27,12 +29,11 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use self::jdbc::Jdbc;
-pub(super) use self::redis::DELETE_IF_OWN;
 use self::redis::Redis;
-use super::keeper::Keeper;
-use super::{Grant, Lock};
+use crate::locks::keeper::Keeper;
 use crate::locks::lease_row::Clock;
 use crate::locks::lent::Lent;
+use crate::locks::{Grant, Lock};
 use crate::machine::NodeId;
 use crate::note::{Name, ReleaseOutcome};
 use crate::process::Host;

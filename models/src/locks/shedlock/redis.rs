@@ -9,6 +9,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use fencepost_redis::locks::SHEDLOCK_RELEASE;
 
 use super::{Held, ShedLockSettings};
 use crate::locks::redis::{Renewal, Renewed, random_value};
@@ -18,14 +19,6 @@ use crate::redis::client::{
     Address, CallError, Client, ClientSettings, Discovery, Script, unless_refused,
 };
 use crate::redis::resp::Reply;
-
-/// Deletes the key if it still holds this holder's value. Source: `delLuaScript`.
-pub(in crate::locks) const DELETE_IF_OWN: &str = "\
-if redis.call('get', KEYS[1]) == ARGV[1] then
-  return redis.call('del', KEYS[1])
-else
-  return 0
-end";
 
 pub(super) struct Redis {
     host: Host,
@@ -83,7 +76,7 @@ impl Redis {
         }
         let (client, Renewed { key, value, .. }) = (&mut self.client, &self.lock);
         let deleted = if self.is_safe {
-            client.run(&Script::new(DELETE_IF_OWN).call([key.clone()], [value.clone()])).await
+            client.run(&Script::new(SHEDLOCK_RELEASE).call([key.clone()], [value.clone()])).await
         } else {
             client.call([Bytes::from_static(b"DEL"), key.clone()].into()).await
         };

@@ -27,7 +27,7 @@ pub struct Model {
 impl Model {
     pub fn new() -> Self {
         // What is said is heard at once.
-        let mut rig = Rig::empty(0..=0, 0);
+        let mut rig = Rig(crate::network::Network::empty(0..=0, 0));
         let settings = RedisSettings { enable_debug_command: true, ..RedisSettings::default() };
         rig.start(SERVER, |boot| Box::new(Server::new(boot, settings)));
         Self { rig, clients: BTreeMap::new(), paused: false }

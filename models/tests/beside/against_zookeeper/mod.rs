@@ -20,12 +20,6 @@
 //! ```
 
 // The rig is that of the model's own tests, which use all of it.
-#[path = "../../../src/zookeeper/tests/rig.rs"]
-#[allow(dead_code, clippy::unwrap_used, reason = "used by the model's own tests")]
-mod rig;
-#[path = "../../../src/zookeeper/tests/seen.rs"]
-#[allow(dead_code, reason = "used by the model's own tests")]
-mod seen;
 
 mod model;
 mod planted;
@@ -37,6 +31,7 @@ mod shown;
 mod transcript;
 
 use fencepost_models::zookeeper::Release;
+use fencepost_models::zookeeper::rig;
 
 use self::model::Model;
 use self::real::Real;

@@ -1,7 +1,7 @@
 //! Writes postcard's encoding of the pings and pongs of a cluster, which are most of its messages.
 //! Through serde, each byte of each node's name would be a call of its own.
 
-use fencepost_models::redis::cluster::{Body, BusMessage, GossipEntry};
+use fencepost_core::released::redis::{Body, BusMessage, GossipEntry};
 
 use super::{encode, encode_number};
 
@@ -51,10 +51,10 @@ pub(super) fn encode_bus(buffer: &mut Vec<u8>, message: &BusMessage) {
 
 #[cfg(test)]
 mod tests {
-    use fencepost_models::machine::NodeId;
-    use fencepost_models::message::Message;
-    use fencepost_models::random::Random;
-    use fencepost_models::redis::cluster::{Flags, NodeName, SLOTS};
+    use fencepost_core::machine::NodeId;
+    use fencepost_core::message::Message;
+    use fencepost_core::random::Random;
+    use fencepost_core::released::redis::{Flags, NodeName, SLOTS};
 
     use super::*;
 

@@ -1,8 +1,8 @@
 //! More that a participant outside the world can do during its turn: speak as any node, begin and end
 //! single faults, and give single clients outside nodes of their own.
 
+use fencepost_core::machine::{ConnectionId, Context, NodeId};
 use fencepost_faults::{Fault, Start};
-use fencepost_models::machine::{ConnectionId, Context, NodeId};
 
 use super::{Live, is_pending};
 use crate::history::{Event, FaultId, History};

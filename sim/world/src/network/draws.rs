@@ -3,7 +3,7 @@
 //! A generator of random numbers takes six lines of the processor's cache, and a cluster of 60 nodes uses 3,540 links. So a
 //! link draws several latencies at once, and keeps them in one line. They are those that single draws would give.
 
-use fencepost_models::random::Random;
+use fencepost_core::random::Random;
 
 use super::Latency;
 
@@ -54,7 +54,7 @@ mod tests {
     use std::num::NonZeroU64;
     use std::time::Duration;
 
-    use fencepost_models::random::OtherFuture;
+    use fencepost_core::random::OtherFuture;
 
     use super::*;
 

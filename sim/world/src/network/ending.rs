@@ -1,6 +1,6 @@
 //! The ends of connections: closed, reset, given up, or gone with their host.
 
-use fencepost_models::machine::{CloseReason, ConnectionId, NodeId};
+use fencepost_core::machine::{CloseReason, ConnectionId, NodeId};
 
 use super::connection::{Connection, End};
 use super::{Handover, Network};

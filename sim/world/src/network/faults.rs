@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use fencepost_models::machine::{ConnectionId, NodeId};
+use fencepost_core::machine::{ConnectionId, NodeId};
 
 use super::{LinkId, Network};
 use crate::history::{Event, FaultId, MessageId};

@@ -1,7 +1,7 @@
 //! How a connection opens: the request, the answer, and the answer to that, which is the first
 //! segment of the opener's stream.
 
-use fencepost_models::machine::{CloseReason, ConnectionId, NodeId};
+use fencepost_core::machine::{CloseReason, ConnectionId, NodeId};
 
 use super::connection::{Connection, End};
 use super::{Handover, HostState, MAX_SYN_RETRIES, Network, SYN_TIMEOUT};

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use fencepost_models::machine::{CloseReason, ConnectionId, NodeId};
+use fencepost_core::machine::{CloseReason, ConnectionId, NodeId};
 
 use super::connection::End;
 use super::transmission::hit_cuts;

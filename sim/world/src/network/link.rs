@@ -3,9 +3,9 @@
 
 use std::time::Duration;
 
-use fencepost_models::machine::NodeId;
-use fencepost_models::random::Random;
-use fencepost_models::time::nanos;
+use fencepost_core::machine::NodeId;
+use fencepost_core::random::Random;
+use fencepost_core::time::nanos;
 
 use super::draws::Draws;
 use crate::history::FaultId;

@@ -26,7 +26,7 @@ mod transmission;
 
 use std::time::Duration;
 
-use fencepost_models::machine::{CloseReason, ConnectionId, NodeId};
+use fencepost_core::machine::{CloseReason, ConnectionId, NodeId};
 
 use self::connection::Connections;
 use self::faults::Holds;

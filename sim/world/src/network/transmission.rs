@@ -1,8 +1,8 @@
 //! How segments travel: the kernel sends a segment until it gets through, and the receiver delivers
 //! segments in order.
 
-use fencepost_models::machine::{CloseReason, ConnectionId, NodeId};
-use fencepost_models::message::Message;
+use fencepost_core::machine::{CloseReason, ConnectionId, NodeId};
+use fencepost_core::message::Message;
 
 use super::connection::{Connection, End};
 use super::link::Links;

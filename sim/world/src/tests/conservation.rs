@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost_core::machine::{DiskOperation, DiskToken};
+use fencepost_core::process::{Host, Process};
 use fencepost_faults::{Plan, Trigger};
-use fencepost_models::machine::{DiskOperation, DiskToken};
-use fencepost_models::process::{Host, Process};
 use proptest::prelude::*;
 
 use super::super::SimTime;

@@ -1,6 +1,6 @@
 //! Crash: the process is gone, its kernel is not.
 
-use fencepost_models::machine::{DiskOperation, DiskToken};
+use fencepost_core::machine::{DiskOperation, DiskToken};
 
 use super::*;
 

@@ -1,7 +1,7 @@
 //! Runs that end as soon as nothing can change their verdict.
 
-use fencepost_models::machine::{DiskOperation, DiskToken};
-use fencepost_models::process::Process;
+use fencepost_core::machine::{DiskOperation, DiskToken};
+use fencepost_core::process::Process;
 
 use super::super::SimTime;
 use super::*;

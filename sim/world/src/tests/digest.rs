@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_models::process::Process;
+use fencepost_core::process::Process;
 
 use super::super::Digest;
 use super::*;

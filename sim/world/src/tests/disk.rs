@@ -1,6 +1,6 @@
 //! The disk under faults. What a power loss and a crash leave is shown with those.
 
-use fencepost_models::machine::{DiskOperation, DiskToken};
+use fencepost_core::machine::{DiskOperation, DiskToken};
 
 use super::super::DiskSpeed;
 use super::super::history::FaultId;

@@ -4,8 +4,8 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::task::Poll;
 
+use fencepost_core::process::{Host, Process};
 use fencepost_faults::Trigger;
-use fencepost_models::process::{Host, Process};
 
 use super::super::{Digest, LimitReached, Limits, RunError};
 use super::*;

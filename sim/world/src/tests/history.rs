@@ -1,7 +1,7 @@
 //! The history: what points at what.
 
+use fencepost_core::process::Process;
 use fencepost_faults::FaultKind;
-use fencepost_models::process::Process;
 
 use super::super::history::{FaultId, History, Record, RecordId};
 use super::*;

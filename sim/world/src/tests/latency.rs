@@ -1,6 +1,6 @@
 //! How long messages take, and which random streams that hangs on.
 
-use fencepost_models::process::Process;
+use fencepost_core::process::Process;
 
 use super::super::LinkId;
 use super::*;

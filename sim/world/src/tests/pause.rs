@@ -3,7 +3,7 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use fencepost_models::machine::{DiskOperation, DiskToken};
+use fencepost_core::machine::{DiskOperation, DiskToken};
 
 use super::*;
 

@@ -1,6 +1,6 @@
 //! Power loss: the host is gone, and says nothing.
 
-use fencepost_models::machine::{DiskOperation, DiskToken};
+use fencepost_core::machine::{DiskOperation, DiskToken};
 
 use super::*;
 

@@ -1,7 +1,7 @@
 //! When faults begin.
 
+use fencepost_core::note::Name;
 use fencepost_faults::{HOLDER, REQUESTER, Trigger};
-use fencepost_models::note::Name;
 
 use super::super::{RunError, UnknownNode};
 use super::*;

@@ -1,0 +1,99 @@
+//! How the code of a buyer uses its lock.
+
+use std::time::Duration;
+
+use super::schedule::Schedule;
+use crate::named::named;
+use crate::released::SessionEnd;
+use crate::released::redis::{RedissonOptions, Subscriptions};
+
+/// How the code of a buyer uses its lock. The default is the way in which the documentation of a
+/// lock shows it: wait for the lock, change the data, commit, release.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct LockUse {
+    /// How long a buyer waits for the lock before it gives up. `None` waits for ever.
+    pub try_for: Option<Duration>,
+    /// How the code configures and calls Redisson's locks.
+    pub redisson: RedissonOptions,
+    /// Whether an extension of a RedLock sets the key on a server that does not have it.
+    pub set_nx_on_extend: bool,
+    /// Whether the holder of a RedLock still believes in it after the extensions have failed.
+    pub ignores_loss: bool,
+    /// The lease with which `set-nx` takes its key, before a second step sets the real one.
+    pub initial_ttl: Option<Duration>,
+    /// What a buyer does that has given up.
+    pub without_lock: WithoutLock,
+    /// When the write of an order takes effect.
+    pub commit: Commit,
+    /// Whether an order needs a second lock.
+    pub second_lock: SecondLock,
+    /// How a buyer goes over from one lock of a read-write lock to the other. It has no effect on
+    /// other locks.
+    pub conversion: Conversion,
+    /// When the buyer's client of ZooKeeper gives up its session. It has no effect on other locks.
+    pub session_end: SessionEnd,
+    /// When the buyer's code runs, if it is a scheduled job. `None` for a buyer that comes back by
+    /// itself.
+    pub job: Option<Schedule>,
+    /// The subscriptions that Redisson's locks share with the rest of the buyer's code.
+    pub subscriptions: Subscriptions,
+    /// How long a buyer works between its read and its write: the shortest and the longest time. `None` is as long as
+    /// between any two requests.
+    pub hold: Option<(Duration, Duration)>,
+    /// How much later than the first buyer the others start. Under a semaphore, one buyer for each permit is first.
+    pub rivals_after: Duration,
+}
+
+/// What a buyer does after it has waited for the lock for too long.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum WithoutLock {
+    /// It drops this order and comes back for another one.
+    #[default]
+    Leaves,
+    /// It places the order without the lock, like code that ignores the result of `tryLock`.
+    GoesOn,
+}
+
+/// When the write of an order takes effect.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Commit {
+    /// While the buyer holds the lock.
+    #[default]
+    UnderLock,
+    /// After the buyer has released the lock. This is so if the code that takes and releases the
+    /// lock runs inside a transaction, for example in a method with Spring's `@Transactional`.
+    AfterRelease,
+}
+
+/// Whether an order needs a second lock beside that of the stock, such as the lock of the customer's account,
+/// and which of the two the buyers take first.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum SecondLock {
+    /// One lock is enough.
+    #[default]
+    None,
+    /// All buyers take the lock of the stock first.
+    SameOrder,
+    /// Every other buyer takes the second lock first, like two services that were written apart.
+    OppositeOrder,
+}
+
+/// How a buyer goes over from one lock of a read-write lock to the other, for each of its orders.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Conversion {
+    /// Not at all: it takes the write lock alone.
+    #[default]
+    None,
+    /// It looks under the read lock whether a piece is left, and takes the write lock before it
+    /// releases the read lock.
+    Upgrade,
+    /// It places its order under the write lock, and takes the read lock before it releases the write
+    /// lock. Then it reads the stock and the number of orders.
+    Downgrade,
+}
+
+named!(WithoutLock: "leaves" => Leaves, "goes-on" => GoesOn);
+named!(Commit: "under-lock" => UnderLock, "after-release" => AfterRelease);
+named!(SecondLock: "none" => None, "same-order" => SameOrder, "opposite-order" => OppositeOrder);
+named!(Conversion: "none" => None, "upgrade" => Upgrade, "downgrade" => Downgrade);

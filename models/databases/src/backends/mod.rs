@@ -1,0 +1,4 @@
+//! The backends: PostgreSQL, and a table with conditional updates.
+
+pub mod postgresql;
+pub mod rows;

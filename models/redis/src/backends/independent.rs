@@ -1,0 +1,114 @@
+//! Independent Redis masters as a backend, for RedLock.
+
+use std::any::Any;
+use std::time::Duration;
+
+use fencepost_core::note::Name;
+use fencepost_faults::toml::{Keys, Time};
+use fencepost_product::keys::ZERO;
+use fencepost_product::{Count, Protocol, Servers, Setup, System, numbered};
+use fencepost_world::World;
+
+use super::conf::{self, redis_conf};
+use super::installation;
+use crate::model::server::{RedisSettings, Server};
+use crate::model::supervised::Supervised;
+
+/// Independent Redis masters without replicas: the nodes `redis-1`, `redis-2`, …
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RedisIndependent {
+    /// The settings of every server.
+    pub redis: RedisSettings,
+    /// The number of servers.
+    pub servers: u16,
+    /// How long a server stays away after each restart, in addition to the time that its host is
+    /// down. Zero for no delay.
+    pub restart_delay: Duration,
+}
+
+impl RedisIndependent {
+    /// The largest number of servers that a scenario can have.
+    pub const MAX_NODES: u16 = 100;
+}
+
+impl Default for RedisIndependent {
+    /// Returns five servers that start again without a delay. Source: redis.io, "Distributed Locks
+    /// with Redis", "The Redlock Algorithm", where N = 5.
+    fn default() -> Self {
+        Self { redis: RedisSettings::default(), servers: 5, restart_delay: Duration::ZERO }
+    }
+}
+
+/// The backend `redis-independent`.
+pub struct Independent;
+
+impl Independent {
+    pub const fn replicas(_: &RedisIndependent) -> u16 {
+        0
+    }
+
+    /// Returns the longest time after all faults until the servers grant locks again: the delay
+    /// after a restart.
+    pub const fn recovers_after(it: &RedisIndependent) -> Duration {
+        it.restart_delay
+    }
+}
+
+impl System for Independent {
+    type Settings = RedisIndependent;
+
+    const NAME: &'static str = "redis-independent";
+    const ALSO: &'static [&'static str] = &["independent"];
+    const PRODUCT: Option<&'static str> = Some(super::PRODUCT);
+    const CURRENT: Option<&'static str> = Some(super::CURRENT);
+    const GRANTS: &'static [&'static str] = super::GRANTS;
+    const IS_MAJORITY: bool = true;
+    const PROTOCOL: Option<Protocol> = Some(Protocol::Redis);
+
+    fn servers(it: &RedisIndependent) -> Vec<String> {
+        numbered("redis", it.servers)
+    }
+
+    fn server(it: &RedisIndependent) -> &dyn Any {
+        &it.redis
+    }
+
+    fn has_disk(it: &RedisIndependent) -> bool {
+        conf::has_disk(&it.redis)
+    }
+
+    fn keys(it: &mut RedisIndependent, keys: &mut Keys<'_, '_>, _: u16) {
+        let servers = "how many independent masters there are";
+        keys.key("servers", servers, 1..=RedisIndependent::MAX_NODES, &mut it.servers);
+        let delay = "how long a server waits after a restart before it accepts clients, as \
+                     RedLock's authors advise";
+        keys.key("restart_delay", delay, Time::from(ZERO), &mut it.restart_delay);
+        redis_conf(keys, &mut it.redis);
+    }
+
+    fn counts(it: &mut RedisIndependent) -> Vec<Count<'_>> {
+        // The least of which some may be down, and a majority is left.
+        vec![Count { least: 3, number: &mut it.servers }]
+    }
+
+    fn misplaced(it: &RedisIndependent, _: Option<&Name>) -> Vec<String> {
+        conf::misplaced(&it.redis)
+    }
+
+    fn add(it: &RedisIndependent, setup: Setup<'_>, world: &mut World) -> Option<Servers> {
+        let settings = RedisSettings { replica_of: None, ..it.redis };
+        let delay = it.restart_delay;
+        let add = |name: String| {
+            let installation = installation(setup);
+            if delay.is_zero() {
+                world
+                    .add_server(&name, move |boot| Server::installed(boot, settings, &installation))
+            } else {
+                world.add_server(&name, move |boot| {
+                    Supervised::installed(boot, settings, delay, &installation)
+                })
+            }
+        };
+        super::servers(Self::servers(it).into_iter().map(add).collect(), None, setup)
+    }
+}

@@ -1,0 +1,60 @@
+//! The Redis backends: one server, a master with Sentinels, a cluster, and independent masters.
+
+mod cluster;
+mod conf;
+mod independent;
+mod replication;
+mod sentinel;
+mod single;
+
+use fencepost_core::machine::NodeId;
+use fencepost_product::{Servers, Setup};
+
+use crate::model::client::Address;
+use crate::model::{Installation, Release};
+
+pub use self::cluster::{Cluster, RedisCluster};
+pub use self::conf::save_key;
+pub use self::independent::{Independent, RedisIndependent};
+pub use self::sentinel::{RedisSentinel, Sentinel};
+pub use self::single::Single;
+
+/// What a Redis writes down when a lock is somebody's. Keys go all the time.
+const GRANTS: &[&str] = &["key-set"];
+
+/// The release that the models follow. Its source and its binary were compared with them.
+const PRODUCT: &str = Release::Redis70.product();
+const CURRENT: &str = Release::CURRENT.as_str();
+
+/// What the clients know of the servers, beside their nodes.
+pub struct Details {
+    address: Address,
+    release: Release,
+}
+
+/// Returns what each server runs.
+fn installation(setup: Setup<'_>) -> Installation {
+    let mut it = setup.release_of(Release::ALL).map(Installation::of).unwrap_or_default();
+    it.save = setup.options.and_then(|save| save.downcast_ref().cloned()).or(it.save);
+    it
+}
+
+/// Without an address, clients connect to the first node.
+fn servers(nodes: Vec<NodeId>, address: Option<Address>, setup: Setup<'_>) -> Option<Servers> {
+    let address = address.or(Some((*nodes.first()?).into()))?;
+    let release = setup.release_of(Release::ALL).unwrap_or_default();
+    Servers::with(nodes, Details { address, release })
+}
+
+fn details(servers: &Servers) -> &Details {
+    servers.details.downcast_ref().expect("a recipe of Redis fits only the backends of Redis")
+}
+
+/// Returns how clients find their server. For independent servers, this is the first one.
+pub fn address(servers: &Servers) -> Address {
+    details(servers).address.clone()
+}
+
+pub(crate) fn release(servers: &Servers) -> Release {
+    details(servers).release
+}

@@ -1,0 +1,59 @@
+//! One Redis as a backend.
+
+use std::time::Duration;
+
+use fencepost_core::note::Name;
+use fencepost_faults::toml::Keys;
+use fencepost_product::{Protocol, Servers, Setup, System};
+use fencepost_world::World;
+
+use super::conf::{self, redis_conf};
+use super::installation;
+use crate::model::server::{RedisSettings, Server};
+
+/// The backend `redis`.
+pub struct Single;
+
+impl Single {
+    pub const fn replicas(_: &RedisSettings) -> u16 {
+        0
+    }
+
+    pub const fn recovers_after(_: &RedisSettings) -> Duration {
+        Duration::ZERO
+    }
+}
+
+impl System for Single {
+    type Settings = RedisSettings;
+
+    const NAME: &'static str = "redis";
+    const PRODUCT: Option<&'static str> = Some(super::PRODUCT);
+    const CURRENT: Option<&'static str> = Some(super::CURRENT);
+    const GRANTS: &'static [&'static str] = super::GRANTS;
+    const PROTOCOL: Option<Protocol> = Some(Protocol::Redis);
+
+    fn servers(_: &RedisSettings) -> Vec<String> {
+        vec!["redis".to_owned()]
+    }
+
+    fn has_disk(it: &RedisSettings) -> bool {
+        conf::has_disk(it)
+    }
+
+    fn keys(it: &mut RedisSettings, keys: &mut Keys<'_, '_>, _: u16) {
+        redis_conf(keys, it);
+    }
+
+    fn misplaced(it: &RedisSettings, _: Option<&Name>) -> Vec<String> {
+        conf::misplaced(it)
+    }
+
+    fn add(it: &RedisSettings, setup: Setup<'_>, world: &mut World) -> Option<Servers> {
+        let settings = *it;
+        let installation = installation(setup);
+        let node =
+            world.add_server("redis", move |boot| Server::installed(boot, settings, &installation));
+        super::servers(vec![node], None, setup)
+    }
+}

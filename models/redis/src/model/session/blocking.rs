@@ -1,0 +1,399 @@
+//! Clients that wait for the end of a pause, for replicas or for an element, and how they continue.
+//!
+//! This module has no timers. Like Redis, it looks for waits that are over in each turn of the
+//! event loop: after any input, and at the latest with the next `serverCron`. The deadlines are on
+//! the wall clock.
+//!
+//! Source: `blocked.c`; `timeout.c`; `networking.c`, `pauseClients`; `server.c`, `beforeSleep`.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+
+use super::connection::{End, Session};
+use super::{Call, Sessions};
+use crate::lean::Order as _;
+use crate::model::commands::{self, NOT_NEGATIVE, integer, integer_in, not_negative};
+use crate::model::engine::Engine;
+use crate::model::resp::Reply;
+use crate::model::unix_time::millis;
+use crate::time::LocalClock;
+
+/// Why a client waits.
+#[derive(Debug)]
+pub(super) enum Blocked {
+    /// Its command is held back by a pause.
+    Postponed(Arc<[Bytes]>),
+    /// It has sent `WAIT` or `WAITAOF`.
+    ForReplicas {
+        /// Until when; for ever if it is `None`. Unix milliseconds.
+        until_ms: Option<i64>,
+        wanted: Wanted,
+        /// What they have to have: an offset of the stream.
+        offset: i64,
+    },
+    /// It has sent `BLPOP`.
+    ForElement { until_ms: Option<i64>, keys: Vec<Bytes> },
+}
+
+/// Who has to have the writes of a client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Wanted {
+    /// So many replicas, in memory.
+    Replicas(i64),
+    /// So many replicas, and this server if `local` is set, on disk.
+    Disks { local: bool, replicas: i64 },
+}
+
+impl Blocked {
+    /// True when the wait can end without a message. The thread for fsyncs does not wake the event loop.
+    fn needs_cron(&self) -> bool {
+        self.has_deadline()
+            || matches!(self, Self::ForReplicas { wanted: Wanted::Disks { local: true, .. }, .. })
+    }
+
+    /// True when it has to be looked at before long.
+    pub(super) fn has_deadline(&self) -> bool {
+        self.until_ms().is_some()
+    }
+
+    const fn until_ms(&self) -> Option<i64> {
+        match self {
+            Self::Postponed(_) => None,
+            Self::ForReplicas { until_ms, .. } | Self::ForElement { until_ms, .. } => *until_ms,
+        }
+    }
+}
+
+/// What a pause holds back.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum PauseKind {
+    /// There is none.
+    #[default]
+    Off,
+    /// Commands that may change something.
+    Write,
+    /// All commands.
+    All,
+}
+
+/// `CLIENT PAUSE`.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Pause {
+    kind: PauseKind,
+    /// The last millisecond of the pause, in Unix time.
+    until_ms: i64,
+}
+
+impl Pause {
+    /// One that lasts through a millisecond in Unix time.
+    pub(super) const fn new(kind: PauseKind, until_ms: i64) -> Self {
+        Self { kind, until_ms }
+    }
+
+    pub(super) fn kind(self) -> PauseKind {
+        self.kind
+    }
+
+    pub(super) fn is_on(self) -> bool {
+        self.kind != PauseKind::Off
+    }
+}
+
+/// `WAIT numreplicas timeout`: milliseconds, 0 is for ever. Source: `replication.c`, `waitCommand`.
+pub(in crate::model) fn wait(call: &mut Call<'_>, arguments: &[Bytes]) -> Option<Reply> {
+    const ON_REPLICA: Reply = Reply::error(
+        "ERR WAIT cannot be used with replica instances. Please also note that since Redis 4.0 if a \
+         replica is configured to be writable (which is not the default) writes to replicas are just \
+         local and are not propagated.",
+    );
+    if call.sessions.replication.master.is_some() {
+        return Some(ON_REPLICA);
+    }
+    let wanted = match integer(&arguments[1]) {
+        Ok(wanted) => wanted,
+        Err(error) => return Some(error),
+    };
+    let until_ms = match deadline(&arguments[2], call.sessions.clock) {
+        Ok(until_ms) => until_ms,
+        Err(error) => return Some(error),
+    };
+    wait_for(call, Wanted::Replicas(wanted), until_ms)
+}
+
+/// `WAITAOF numlocal numreplicas timeout`. Source: Redis 7.2.6, `replication.c`, `waitaofCommand`.
+pub(in crate::model) fn waitaof(call: &mut Call<'_>, arguments: &[Bytes]) -> Option<Reply> {
+    try_waitaof(call, arguments).unwrap_or_else(Some)
+}
+
+fn try_waitaof(call: &mut Call<'_>, arguments: &[Bytes]) -> Result<Option<Reply>, Reply> {
+    let local = integer_in(&arguments[1], 0..=1)? == 1;
+    let replicas = not_negative(&arguments[2], NOT_NEGATIVE)?;
+    let until_ms = deadline(&arguments[3], call.sessions.clock)?;
+    if call.sessions.replication.master.is_some() {
+        return Err(Reply::error(
+            "ERR WAITAOF cannot be used with replica instances. Please also note that writes to \
+             replicas are just local and are not propagated.",
+        ));
+    }
+    if local && !call.sessions.keeps_file() {
+        let text = "ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled.";
+        return Err(Reply::error(text));
+    }
+    Ok(wait_for(call, Wanted::Disks { local, replicas }, until_ms))
+}
+
+fn wait_for(call: &mut Call<'_>, wanted: Wanted, until_ms: Option<i64>) -> Option<Reply> {
+    let offset = call.session().written_to;
+    let (is_enough, reply) = call.sessions.progress(wanted, offset);
+    if is_enough || call.session().transaction.is_some() {
+        return Some(reply);
+    }
+    call.sessions.block(call.at, Blocked::ForReplicas { until_ms, wanted, offset });
+    call.sessions.replication.is_ack_wanted = true;
+    None
+}
+
+/// When a timeout in milliseconds will be over; `None` for 0. Source: `timeout.c`,
+/// `getTimeoutFromObjectOrReply`.
+pub(super) fn deadline(argument: &[u8], now: LocalClock) -> Result<Option<i64>, Reply> {
+    const NOT_AN_INTEGER: Reply = Reply::error("ERR timeout is not an integer or out of range");
+    let timeout_ms = integer(argument).map_err(|_| NOT_AN_INTEGER)?;
+    match timeout_ms {
+        0 => Ok(None),
+        1.. => Ok(Some(millis(now.wall).saturating_add(timeout_ms))),
+        _ => Err(Reply::error("ERR timeout is negative")),
+    }
+}
+
+impl Sessions {
+    /// Whether enough servers have the stream up to an offset, and the reply that says how many.
+    fn progress(&self, wanted: Wanted, offset: i64) -> (bool, Reply) {
+        match wanted {
+            Wanted::Replicas(replicas) => {
+                let count = self.replication.acknowledged(offset);
+                (count >= replicas, Reply::Int(count))
+            }
+            Wanted::Disks { local, replicas } => {
+                let is_here = self.synced_to.is_some_and(|synced| synced >= offset);
+                let count = self.replication.synced(offset);
+                let reply = Reply::Array(vec![Reply::Int(is_here.into()), Reply::Int(count)]);
+                ((is_here || !local) && count >= replicas, reply)
+            }
+        }
+    }
+
+    /// True when somebody waits whose time will be over: `serverCron` must come round.
+    pub(in crate::model) fn need_cron(&self) -> bool {
+        let waits = |session: &Session| session.blocked.as_ref().is_some_and(Blocked::needs_cron);
+        self.pause.is_on()
+            || self.blocked > 0 && self.list.iter().any(waits)
+            || self.has_idle_limit()
+            || self.replication.is_copying()
+    }
+
+    /// The event loop is about to sleep: who has waited long enough goes on, and who has been told
+    /// the last is hung up on.
+    ///
+    /// Source: `evict.c`, `startEvictionTimeProc`, whose timer is over at once; `server.c`,
+    /// `beforeSleep`: the timeouts, then the pause (which the fast expiry cycle
+    /// looks at), then those who wait no longer, then what is to be written.
+    pub(in crate::model) fn before_sleep(&mut self, engine: &mut Engine, now: LocalClock) {
+        self.clock = now;
+        self.cluster_before_sleep(engine);
+        engine.evict_if_due(now.wall);
+        self.push_published(engine);
+        if self.blocked > 0 {
+            self.end_waits();
+            self.end_satisfied_waits();
+        }
+        if self.pause.is_on() && self.pause.until_ms < millis(now.wall) {
+            self.set_pause(Pause::default(), engine);
+        }
+        while let Some(connection) = self.unblocked.pop_front() {
+            while let Ok(at) = self.find(connection)
+                && let Some(arguments) = self.next_command(at)
+            {
+                self.process(at, &arguments, engine);
+            }
+        }
+        if !(self.pause.is_on() && self.replication.is_ack_wanted) {
+            self.ask_for_acknowledgements();
+        }
+        self.broadcast_invalidations(engine);
+        self.save_if_flushed(engine);
+        self.close_ended(engine);
+        self.pass_on(engine);
+    }
+
+    /// The next command of a connection, unless it waits or has ended.
+    fn next_command(&mut self, at: usize) -> Option<Arc<[Bytes]>> {
+        let session = &mut self.list[at];
+        let goes_on = session.blocked.is_none() && session.end == End::Open;
+        if goes_on { session.waiting.pop_front() } else { None }
+    }
+
+    /// A client waits from now on.
+    pub(super) fn block(&mut self, at: usize, why: Blocked) {
+        let session = &mut self.list[at];
+        match why {
+            Blocked::Postponed(_) => self.postponed.push(session.connection),
+            Blocked::ForElement { .. } => self.popping.push(session.connection),
+            Blocked::ForReplicas { .. } => {}
+        }
+        session.blocked = Some(why);
+        self.blocked += 1;
+    }
+
+    /// A client waits no longer; it goes on before the event loop sleeps. What was held back comes
+    /// before what has arrived since.
+    pub(super) fn unblock(&mut self, at: usize) {
+        let session = &mut self.list[at];
+        match session.blocked.take() {
+            Some(Blocked::Postponed(arguments)) => {
+                session.waiting.push_front(arguments);
+                self.postponed.retain(|other| *other != session.connection);
+            }
+            Some(Blocked::ForReplicas { .. }) => session.end_command(),
+            Some(Blocked::ForElement { .. }) => {
+                session.end_command();
+                self.popping.retain(|other| *other != session.connection);
+            }
+            None => return,
+        }
+        self.blocked -= 1;
+        self.unblocked.push_back(session.connection);
+    }
+
+    /// Returns the reply to a client whose time is over. `None` if it does not wait in a command.
+    fn timeout_reply(&self, at: usize) -> Option<Reply> {
+        match self.list[at].blocked.as_ref()? {
+            Blocked::Postponed(_) => None,
+            Blocked::ForReplicas { wanted, offset, .. } => Some(self.progress(*wanted, *offset).1),
+            Blocked::ForElement { .. } => {
+                Some(self.list[at].protocol.answer("blpop", &[], Reply::NilArray))
+            }
+        }
+    }
+
+    /// Answers the clients whose time is over, the earliest first.
+    fn end_waits(&mut self) {
+        let now_ms = millis(self.clock.wall);
+        let mut over = Vec::new();
+        for (at, session) in self.list.iter().enumerate() {
+            if let Some(until_ms) = session.blocked.as_ref().and_then(Blocked::until_ms)
+                && until_ms < now_ms
+            {
+                over.push((until_ms, session.id, at));
+            }
+        }
+        over.order();
+        for (_, _, at) in over {
+            if let Some(reply) = self.timeout_reply(at) {
+                self.say(at, reply);
+            }
+            self.unblock(at);
+        }
+    }
+
+    /// Who waits for replicas and has enough of them goes on: who came last comes first. Source:
+    /// `replication.c`, `waitCommand`, which puts a client at the head of the list, and
+    /// `processClientsWaitingReplicas`.
+    fn end_satisfied_waits(&mut self) {
+        let mut satisfied = Vec::new();
+        for (at, session) in self.list.iter().enumerate() {
+            if let Some(Blocked::ForReplicas { wanted, offset, .. }) = session.blocked
+                && let (true, reply) = self.progress(wanted, offset)
+            {
+                satisfied.push((session.id, reply, at));
+            }
+        }
+        satisfied.order_by_key(|(id, ..)| *id);
+        for (_, reply, at) in satisfied.into_iter().rev() {
+            self.say(at, reply);
+            self.unblock(at);
+        }
+    }
+
+    /// Whether a connection waits for replicas or for an element.
+    pub(super) fn waits_in_command(&self, at: usize) -> bool {
+        matches!(
+            self.list[at].blocked,
+            Some(Blocked::ForReplicas { .. } | Blocked::ForElement { .. })
+        )
+    }
+
+    /// Begins, changes or ends the pause. Source: `networking.c`, `updateClientPauseTypeAndEndTime`.
+    pub(super) fn set_pause(&mut self, pause: Pause, engine: &mut Engine) {
+        let before = std::mem::replace(&mut self.pause, pause);
+        engine.data.constant_until_ms = pause.is_on().then_some(pause.until_ms);
+        if pause.kind < before.kind {
+            for connection in std::mem::take(&mut self.postponed) {
+                if let Ok(at) = self.find(connection) {
+                    self.unblock(at);
+                }
+            }
+        }
+    }
+}
+
+/// `CLIENT PAUSE timeout [WRITE | ALL]`: a pause that is there already is only made longer and
+/// stricter. Source: `networking.c`, `clientCommand` and `pauseClients`.
+pub(super) fn pause(call: &mut Call<'_>, arguments: &[Bytes]) -> Option<Reply> {
+    let kind = match &arguments[3..] {
+        [] => PauseKind::All,
+        [mode] if mode.eq_ignore_ascii_case(b"write") => PauseKind::Write,
+        [mode] if mode.eq_ignore_ascii_case(b"all") => PauseKind::All,
+        [_] => return Some(Reply::error("ERR CLIENT PAUSE mode must be WRITE or ALL")),
+        _ => return Some(commands::wrong_subcommand(arguments)),
+    };
+    let until_ms = match deadline(&arguments[2], call.sessions.clock) {
+        Ok(until_ms) => until_ms.unwrap_or(0),
+        Err(error) => return Some(error),
+    };
+    let old = call.sessions.pause;
+    let mut pause = Pause { kind: kind.max(old.kind), until_ms: until_ms.max(old.until_ms) };
+    if pause.until_ms < millis(call.sessions.clock.wall) {
+        pause = Pause::default();
+    }
+    call.sessions.set_pause(pause, call.engine);
+    Some(Reply::OK)
+}
+
+/// `CLIENT UNPAUSE`
+pub(super) fn unpause(call: &mut Call<'_>, _: &[Bytes]) -> Option<Reply> {
+    call.sessions.set_pause(Pause::default(), call.engine);
+    Some(Reply::OK)
+}
+
+/// `CLIENT UNBLOCK id [TIMEOUT | ERROR]`: only a client that has sent `WAIT` or `BLPOP` can be told to go on. A
+/// real server crashes when the client is paused.
+///
+/// Source: `networking.c`, `clientCommand`; `blocked.c`, `replyToBlockedClientTimedOut`.
+pub(super) fn unblock(call: &mut Call<'_>, arguments: &[Bytes]) -> Option<Reply> {
+    let as_error = match &arguments[3..] {
+        [] => false,
+        [reason] if reason.eq_ignore_ascii_case(b"timeout") => false,
+        [reason] if reason.eq_ignore_ascii_case(b"error") => true,
+        [_] => return Some(Reply::error("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR")),
+        _ => return Some(commands::wrong_subcommand(arguments)),
+    };
+    let id = match integer(&arguments[2]) {
+        Ok(id) => id,
+        Err(error) => return Some(error),
+    };
+    let sessions = &mut *call.sessions;
+    let is_meant = |session: &Session| session.id == id && session.end == End::Open;
+    let at = sessions.list.iter().position(is_meant);
+    let Some((at, timed_out)) = at.and_then(|at| Some((at, sessions.timeout_reply(at)?))) else {
+        return Some(Reply::Int(0));
+    };
+    let reply = if as_error {
+        Reply::error("UNBLOCKED client unblocked via CLIENT UNBLOCK")
+    } else {
+        timed_out
+    };
+    sessions.say(at, reply);
+    sessions.unblock(at);
+    Some(Reply::Int(1))
+}

@@ -1,0 +1,5 @@
+//! The messages between clients and servers.
+
+pub(crate) mod extra;
+
+pub use fencepost_core::released::zookeeper::protocol::*;

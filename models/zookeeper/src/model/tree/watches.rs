@@ -1,0 +1,176 @@
+//! Watches, and whom they tell what.
+//!
+//! A watch belongs to a connection, not to a session: a client that comes back leaves its watches anew.
+
+use std::collections::BTreeSet;
+
+use super::watchers::Watchers;
+use super::{Change, DataTree, path};
+use crate::machine::ConnectionId;
+use crate::model::Release;
+use crate::model::protocol::extra::{WatchMode, WatcherType};
+use crate::model::protocol::{EventKind, Path, SetWatches, WatchedEvent};
+
+/// An event and whom it is for.
+pub(in crate::model) type Notice = (ConnectionId, WatchedEvent);
+
+/// All watches that a server's clients have left with it.
+#[derive(Debug, Default)]
+pub(in crate::model) struct Watches {
+    release: Release,
+    data: Watchers,
+    child: Watchers,
+}
+
+impl Watches {
+    pub(in crate::model) fn new(release: Release) -> Self {
+        Self { release, data: Watchers::new(release), child: Watchers::new(release) }
+    }
+
+    /// Adds a watch that stays. Source: `DataTree.java`, `addWatch`.
+    pub(in crate::model) fn add(&mut self, path: &Path, watcher: ConnectionId, mode: WatchMode) {
+        self.data.add(path, watcher, mode);
+        if mode != WatchMode::Recursive || !self.release.keeps_watch_modes_apart() {
+            self.child.add(path, watcher, mode);
+        }
+    }
+
+    /// Returns whether there is such a watch, or `None` if the release does not know the type.
+    pub(in crate::model) fn contains(
+        &mut self,
+        path: &str,
+        watcher: ConnectionId,
+        which: WatcherType,
+    ) -> Option<bool> {
+        self.of_type(which, |watchers, mode| watchers.contains(path, watcher, mode))
+    }
+
+    /// Removes such watches. The result is that of [`Watches::contains`].
+    pub(in crate::model) fn remove(
+        &mut self,
+        path: &str,
+        watcher: ConnectionId,
+        which: WatcherType,
+    ) -> Option<bool> {
+        self.of_type(which, |watchers, mode| watchers.remove(path, watcher, mode))
+    }
+
+    /// Source: `DataTree.java`, `containsWatcher`, `removeWatch`.
+    fn of_type(
+        &mut self,
+        which: WatcherType,
+        visit: impl Fn(&mut Watchers, Option<WatchMode>) -> bool,
+    ) -> Option<bool> {
+        let mode = match which {
+            WatcherType::Children => {
+                return Some(visit(&mut self.child, Some(WatchMode::Standard)));
+            }
+            WatcherType::Data => return Some(visit(&mut self.data, Some(WatchMode::Standard))),
+            WatcherType::Any => None,
+            _ if !self.release.keeps_watch_modes_apart() => return None,
+            WatcherType::Persistent => Some(WatchMode::Persistent),
+            WatcherType::Recursive => Some(WatchMode::Recursive),
+        };
+        Some(visit(&mut self.child, mode) | visit(&mut self.data, mode))
+    }
+
+    /// Watches a node's data, its end, and its beginning where it is not there.
+    pub(in crate::model) fn watch_data(&mut self, path: &Path, watcher: ConnectionId) {
+        self.data.add(path, watcher, WatchMode::Standard);
+    }
+
+    /// Watches a node's children, and its end.
+    pub(in crate::model) fn watch_children(&mut self, path: &Path, watcher: ConnectionId) {
+        self.child.add(path, watcher, WatchMode::Standard);
+    }
+
+    /// The connection is gone.
+    pub(in crate::model) fn forget(&mut self, watcher: ConnectionId) {
+        self.data.forget(watcher);
+        self.child.forget(watcher);
+    }
+
+    /// Something has changed: who is to be told, in the order in which they are. Whoever watches both the
+    /// data and the children of a node that goes is told once.
+    ///
+    /// Source: `DataTree.java`, `createNode`, `deleteNode`, `setData`.
+    pub(in crate::model) fn fire(&mut self, change: &Change, to: &mut Vec<Notice>) {
+        match change {
+            Change::Created(path) => {
+                tell(
+                    self.data.trigger(path, EventKind::NodeCreated),
+                    EventKind::NodeCreated,
+                    path,
+                    to,
+                );
+                self.fire_parent(path, to);
+            }
+            Change::Deleted(path) => {
+                let told = self.data.trigger(path, EventKind::NodeDeleted);
+                let others = &self.child.trigger(path, EventKind::NodeDeleted) - &told;
+                tell(told, EventKind::NodeDeleted, path, to);
+                tell(others, EventKind::NodeDeleted, path, to);
+                self.fire_parent(path, to);
+            }
+            Change::DataSet(path) => {
+                tell(
+                    self.data.trigger(path, EventKind::NodeDataChanged),
+                    EventKind::NodeDataChanged,
+                    path,
+                    to,
+                );
+            }
+        }
+    }
+
+    fn fire_parent(&mut self, path: &str, to: &mut Vec<Notice>) {
+        let Some(parent) = path::parent(path) else { return };
+        let watchers = self.child.trigger(parent, EventKind::NodeChildrenChanged);
+        // Mostly nobody watches: then there is no path to make.
+        if !watchers.is_empty() {
+            tell(watchers, EventKind::NodeChildrenChanged, &Path::from(parent), to);
+        }
+    }
+
+    /// A client comes back: what it has missed fires at once, the rest is watched again.
+    ///
+    /// Source: `DataTree.java`, `setWatches`.
+    pub(in crate::model) fn set(
+        &mut self,
+        watches: &SetWatches,
+        tree: &DataTree,
+        watcher: ConnectionId,
+        to: &mut Vec<Notice>,
+    ) {
+        let mut event =
+            |kind, path: &Path| to.push((watcher, WatchedEvent { kind, path: path.clone() }));
+        for path in &watches.data {
+            match tree.node(path) {
+                None => event(EventKind::NodeDeleted, path),
+                Some(node) if node.stat.mzxid > watches.relative_zxid => {
+                    event(EventKind::NodeDataChanged, path);
+                }
+                Some(_) => self.data.add(path, watcher, WatchMode::Standard),
+            }
+        }
+        for path in &watches.exist {
+            match tree.node(path) {
+                Some(_) => event(EventKind::NodeCreated, path),
+                None => self.data.add(path, watcher, WatchMode::Standard),
+            }
+        }
+        for path in &watches.child {
+            match tree.node(path) {
+                None => event(EventKind::NodeDeleted, path),
+                Some(node) if node.stat.pzxid > watches.relative_zxid => {
+                    event(EventKind::NodeChildrenChanged, path);
+                }
+                Some(_) => self.child.add(path, watcher, WatchMode::Standard),
+            }
+        }
+    }
+}
+
+fn tell(watchers: BTreeSet<ConnectionId>, kind: EventKind, path: &Path, to: &mut Vec<Notice>) {
+    to.extend(watchers.into_iter().map(|one| (one, WatchedEvent { kind, path: path.clone() })));
+}

@@ -1,0 +1,124 @@
+//! The recipes of Curator's leader elections. Their buyers stand for a role, and only the leader buys.
+
+use std::time::Duration;
+
+use fencepost_core::machine::Boot;
+use fencepost_core::process::Process;
+use fencepost_core::shop::LockUse;
+use fencepost_core::shop::leader::Term;
+use fencepost_faults::toml::{Keys, OneOf, Switch, Time};
+use fencepost_product::keys::MILLISECOND;
+use fencepost_product::{Client, Method, Servers};
+
+use super::curator::{Curator, client_keys};
+use super::write_lock::{PATH, session_end};
+use crate::locks::curator::{
+    CuratorSettings, LatchVersion, LeaderLatch, LeaderLatchSettings, LeaderSelector,
+    LeaderSelectorSettings, Reaction,
+};
+
+/// The recipe `leader-latch`.
+pub struct Latch;
+
+/// The recipe `leader-selector`.
+pub struct Selector;
+
+impl Latch {
+    pub const fn lease(it: &LeaderLatchSettings) -> Option<Duration> {
+        Some(it.session_timeout)
+    }
+}
+
+impl Selector {
+    pub const fn lease(it: &LeaderSelectorSettings) -> Option<Duration> {
+        Some(it.mutex.session_timeout)
+    }
+}
+
+impl Method for Latch {
+    type Settings = LeaderLatchSettings;
+
+    const NAME: &'static str = "leader-latch";
+    const ON: &'static [&'static str] = Curator::ON;
+    const ADDS_TOKENS: bool = true;
+    const IS_ROLE: bool = true;
+    const KNOWS_ITS_END: bool = Curator::KNOWS_ITS_END;
+    const LEASE_KEY: &'static str = Curator::LEASE_KEY;
+
+    fn options(keys: &mut Keys<'_, '_>, lock_use: &mut LockUse) {
+        Curator::options(keys, lock_use);
+    }
+
+    fn round(it: &LeaderLatchSettings) -> Duration {
+        Curator::round(&CuratorSettings {
+            session_timeout: it.session_timeout,
+            connection_timeout: it.connection_timeout,
+            retry_base: it.retry_base,
+            max_retries: it.max_retries,
+            ..CuratorSettings::default()
+        })
+    }
+
+    fn keys(it: &mut LeaderLatchSettings, keys: &mut Keys<'_, '_>) {
+        let times = [&mut it.session_timeout, &mut it.connection_timeout, &mut it.retry_base];
+        client_keys(keys, times, &mut it.max_retries);
+        let suspended = "how the leader reacts when it loses its connection (`SUSPENDED`)";
+        keys.key("on_suspended", suspended, OneOf("reaction", Reaction::ALL), &mut it.on_suspended);
+        let version = "the release of Curator: since 5.7, a client leads only by a node of its present \
+                       session; since 5.8, it queues up again if the parent of the nodes is gone";
+        keys.key("version", version, OneOf("release", LatchVersion::ALL), &mut it.version);
+        keys.key("path", "the parent of the candidates' nodes", PATH, &mut it.path);
+    }
+
+    fn start(it: &LeaderLatchSettings, boot: Boot, client: &Client, servers: &Servers) -> Process {
+        let (nodes, settings) = (servers.nodes.clone(), it.clone());
+        let mut term = Term::default();
+        term.stays_candidate = true;
+        let end = session_end(client, servers);
+        client.leads_under(boot, term, move |host| {
+            LeaderLatch::new(host, &nodes, settings.clone(), end)
+        })
+    }
+}
+
+impl Method for Selector {
+    type Settings = LeaderSelectorSettings;
+
+    const NAME: &'static str = "leader-selector";
+    const ON: &'static [&'static str] = Curator::ON;
+    const ADDS_TOKENS: bool = true;
+    const IS_ROLE: bool = true;
+    const KNOWS_ITS_END: bool = Curator::KNOWS_ITS_END;
+    const LEASE_KEY: &'static str = Curator::LEASE_KEY;
+
+    fn options(keys: &mut Keys<'_, '_>, lock_use: &mut LockUse) {
+        Curator::options(keys, lock_use);
+    }
+
+    fn round(it: &LeaderSelectorSettings) -> Duration {
+        Curator::round(&it.mutex)
+    }
+
+    fn keys(it: &mut LeaderSelectorSettings, keys: &mut Keys<'_, '_>) {
+        Curator::keys(&mut it.mutex, keys);
+        let turn = "how long a client leads before it hands the role on (`takeLeadership`)";
+        keys.key("turn", turn, Time::from(MILLISECOND), &mut it.turn);
+        let requeue = "whether a client takes part in the next election after each of its own \
+                       (`autoRequeue`)";
+        keys.key("auto_requeue", requeue, Switch, &mut it.auto_requeue);
+    }
+
+    fn start(
+        it: &LeaderSelectorSettings,
+        boot: Boot,
+        client: &Client,
+        servers: &Servers,
+    ) -> Process {
+        let (nodes, settings) = (servers.nodes.clone(), it.clone());
+        let mut term = Term::default();
+        term.turn = Some(it.turn);
+        let end = session_end(client, servers);
+        client
+            .leads_under(boot, term, move |host| LeaderSelector::new(host, &nodes, &settings, end))
+    }
+}

@@ -1,0 +1,8 @@
+//! The recipes: each file makes a lock a part of scenarios, with its keys and its properties.
+
+pub mod curator;
+pub mod ephemeral_node;
+pub mod leader;
+pub mod read_write;
+pub mod semaphore;
+pub mod write_lock;

@@ -1,0 +1,30 @@
+//! What a product implements. A product is a lock server with its locks, in a crate of its own.
+//!
+//! | trait | one for each | describes |
+//! |---|---|---|
+//! | [`System`] | backend | the servers: their names, their keys in `[backend]`, their start |
+//! | [`Method`] | recipe | a lock: its keys in `[lock]`, its properties, the start of its clients |
+//! | [`timeline::Timeline`] | product with notes of its own | the sentences of the reports |
+//!
+//! A [`Product`] has the rest. `fencepost-scenario` lists all products, backends and recipes.
+
+mod any_lock;
+mod client;
+pub mod keys;
+mod method;
+mod system;
+pub mod timeline;
+
+pub use self::client::{Buyers, Client, second};
+pub use self::method::{Method, Topology};
+pub use self::system::{Count, Operator, Protocol, Servers, Setup, System, next_nodes, numbered};
+
+/// The parts of a product that belong to none of its backends and recipes.
+pub struct Product {
+    /// The text of its `catalogue.toml`: the locks of `check`, their cures, and the rows of `compare`.
+    pub catalogue: &'static str,
+    /// Returns the names of its messages. A fault that is to hold a message of another name would wait in vain.
+    pub messages: fn() -> Vec<&'static str>,
+    /// The sentences for its notes. A product that writes only neutral notes needs none.
+    pub timeline: Option<&'static dyn timeline::Timeline>,
+}

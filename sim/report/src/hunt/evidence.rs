@@ -1,0 +1,140 @@
+//! What runs have put to the test. Without it, a result without violations says nothing.
+
+use std::time::Duration;
+
+use fencepost_faults::{Action, Fault};
+use fencepost_models::shop::SecondLock;
+use serde::{Deserialize, Serialize};
+
+use super::untested::Untested;
+use crate::judge::{Level, ViolationKind};
+use crate::scenario::{Outcome, Recipe, Scenario};
+use crate::world::SimTime;
+use crate::writing::words::count;
+
+/// Sums over the runs of one scenario, and what holds for all of them.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Evidence {
+    /// The number of runs in which the clients did their work.
+    pub seeds_with_sales: u64,
+    /// The number of runs in which each of the scenario's own faults had an effect.
+    pub seeds_with_all_faults: u64,
+    /// The number of runs that lasted until a deadlock, or the write after a pause, could show.
+    pub seeds_long_enough: u64,
+    /// Whether too few buyers start within the run to break the lock.
+    pub lacks_rival: bool,
+    /// The number of requests that the store refused because of their token.
+    pub fenced_off: u64,
+    /// Whether the lease is at least as long as the time that the buyers have.
+    pub lease_outlasts_run: bool,
+}
+
+impl Evidence {
+    /// Returns the evidence of no run.
+    pub fn before(scenario: &Scenario) -> Self {
+        let open: Duration = scenario.duration.saturating_sub(scenario.opens_after());
+        let lease_outlasts_run = scenario.granted_lease().is_some_and(|lease| lease >= open);
+        let is_alone = u32::from(scenario.shop.buyers) <= scenario.lock.permits()
+            || scenario.shop.lock_use.rivals_after >= open;
+        // The user's own code may start several holders in one buyer.
+        let lacks_rival = is_alone && !matches!(scenario.lock, Recipe::Own(_));
+        Self { lease_outlasts_run, lacks_rival, ..Self::default() }
+    }
+
+    pub fn of(scenario: &Scenario, outcome: &Outcome) -> Self {
+        let (books, holders) = (&outcome.verdict.books, outcome.verdict.max_holders);
+        // The user's own code may keep its data outside of the shop.
+        let works_elsewhere =
+            matches!(scenario.lock, Recipe::Own(_)) && holders > 0 && books.fenced_off == 0;
+        // The plan begins with the scenario's own faults. Those that were drawn may well come to nothing.
+        let mut declared = outcome.run.faults.iter().take(scenario.faults.len());
+        let hides_write = declared.clone().any(|it| {
+            let began = it.began_at.map(|at| at.saturating_since(SimTime::default()));
+            began.is_some_and(|began| {
+                delays_beyond(&it.fault, scenario.duration.saturating_sub(began))
+            })
+        });
+        // The judge needs a long time without faults to call a wait a deadlock.
+        let hides_deadlock = scenario.shop.lock_use.second_lock == SecondLock::OppositeOrder
+            && outcome.verdict.why_unjudged(ViolationKind::Deadlock).is_some();
+        Self {
+            seeds_long_enough: u64::from(!hides_write && !hides_deadlock),
+            seeds_with_sales: u64::from(books.sold > 0 || works_elsewhere),
+            seeds_with_all_faults: u64::from(declared.all(|fault| fault.fired)),
+            fenced_off: books.fenced_off,
+            ..Self::before(scenario)
+        }
+    }
+
+    #[must_use]
+    pub const fn plus(self, more: Self) -> Self {
+        Self {
+            seeds_with_sales: self.seeds_with_sales.saturating_add(more.seeds_with_sales),
+            seeds_with_all_faults: self
+                .seeds_with_all_faults
+                .saturating_add(more.seeds_with_all_faults),
+            seeds_long_enough: self.seeds_long_enough.saturating_add(more.seeds_long_enough),
+            lacks_rival: self.lacks_rival || more.lacks_rival,
+            fenced_off: self.fenced_off.saturating_add(more.fenced_off),
+            lease_outlasts_run: self.lease_outlasts_run || more.lease_outlasts_run,
+        }
+    }
+
+    /// Returns why the runs could not have shown a failure. `idle` is the reason, if no fault had an
+    /// effect.
+    pub fn untested(self, idle: Option<Untested>) -> Option<Untested> {
+        let when = |is_so: bool, reason| is_so.then_some(reason);
+        when(self.seeds_with_sales == 0, Untested::NothingSold)
+            .or(idle)
+            .or(when(self.seeds_with_all_faults == 0, Untested::FaultNeverFired))
+            .or(when(self.lease_outlasts_run, Untested::NoLeaseCouldEnd))
+            .or(when(self.lacks_rival, Untested::NoRival))
+            .or(when(self.seeds_long_enough == 0, Untested::TooShort))
+    }
+}
+
+/// Whether a fault ends, and holds a client's write back for at least this time.
+pub(crate) fn delays_beyond(fault: &Fault, time: Duration) -> bool {
+    matches!(fault.action, Action::Pause { .. } | Action::HoldMessage { .. })
+        && fault.length.is_some_and(|length| length >= time)
+}
+
+/// The words with which the verdict on an overlap begins.
+pub(crate) fn good_news(fenced_off: u64) -> String {
+    match fenced_off {
+        0 => "no data was lost".to_owned(),
+        some => {
+            format!(
+                "no data was lost, and the store fenced off {}",
+                count(some, "request", "requests")
+            )
+        }
+    }
+}
+
+/// Returns the level of a run of a scenario.
+pub fn level_of(scenario: &Scenario, outcome: &Outcome) -> Level {
+    let untested = untested_by(scenario, outcome).map(|_| Level::NotJudged);
+    untested.unwrap_or_else(|| Level::of(outcome.verdict.kinds()))
+}
+
+/// Returns why a run without violations could not have shown one. A scenario that sets an
+/// expectation may be about a run without faults, or about one that is short or has one buyer.
+pub fn untested_by(scenario: &Scenario, outcome: &Outcome) -> Option<Untested> {
+    if !outcome.verdict.violations.is_empty() {
+        return None;
+    }
+    // So is a scenario without faults whose first task is to prevent a violation.
+    let is_task = scenario.tasks.first().is_some_and(|task| !task.avoids.is_empty());
+    let is_expected = scenario.expect.is_some() || is_task && scenario.faults.is_empty();
+    let idle = match outcome.run.faults.as_slice() {
+        [] => (!is_expected).then_some(Untested::NoFaultTried),
+        faults => faults.iter().all(|it| !it.fired).then_some(Untested::NoFaultFired),
+    };
+    let mut evidence = Evidence::of(scenario, outcome);
+    if is_expected {
+        (evidence.lease_outlasts_run, evidence.lacks_rival) = (false, false);
+        evidence.seeds_long_enough = 1;
+    }
+    evidence.untested(idle)
+}

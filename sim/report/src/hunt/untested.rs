@@ -1,0 +1,200 @@
+//! The verdict of a hunt that found nothing, and could not have found a failure.
+
+use std::fmt::{self, Write};
+
+use anstyle::{AnsiColor, Style};
+use serde::Serialize;
+
+use super::report::HuntReport;
+use crate::writing::paint::{Painter, label};
+use crate::writing::words;
+
+/// The reason why a hunt without findings says little about the lock.
+///
+/// ```
+/// # use fencepost_report as fencepost;
+/// use fencepost::hunt::{Hunt, Untested};
+/// use fencepost::scenario::{FaultKind, Scenario};
+///
+/// let sale = Scenario::default();
+/// let calm = Hunt::new(sale.clone(), 0..5).run()?;
+/// assert_eq!(calm.untested(), Some(Untested::NoFaultTried));
+/// let disturbed = Hunt::new(sale.under(&[FaultKind::Delay], 3), 0..5).run()?;
+/// assert_eq!(disturbed.untested(), None);
+/// # Ok::<(), fencepost::hunt::HuntError>(())
+/// ```
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Untested {
+    /// The scenario has no faults.
+    NoFaultTried,
+    /// The scenario has faults, but none of them had an effect in any run.
+    NoFaultFired,
+    /// No run sold anything, so no run could have lost data.
+    NothingSold,
+    /// No run had an effect from each of the scenario's own faults.
+    FaultNeverFired,
+    /// The lease is at least as long as the time that the buyers have, so no pause or cut outlasts it.
+    NoLeaseCouldEnd,
+    /// Too few buyers start within the run to break the lock.
+    NoRival,
+    /// Each run ends before a delayed write arrives, or before the judge can call a wait a deadlock.
+    TooShort,
+    /// An older fencepost wrote the report. It did not count whether the runs sold anything.
+    SalesNotCounted,
+}
+
+/// The lines that a scenario file without faults lacks.
+const DRAW: [&str; 2] = ["[random_faults]", "max = 3  # each seed draws up to 3 faults"];
+
+impl HuntReport {
+    /// Returns the reason why this hunt says little about the lock. Returns `None` if the hunt found
+    /// something, if its runs could have shown a failure, or if no seed has run.
+    pub fn untested(&self) -> Option<Untested> {
+        if self.seeds == 0 || self.has_findings() {
+            return None;
+        }
+        let idle = match self.faults.is_empty() {
+            true => Some(Untested::NoFaultTried),
+            false => {
+                self.faults.values().all(|runs| runs.fired == 0).then_some(Untested::NoFaultFired)
+            }
+        };
+        match self.evidence {
+            Some(evidence) => evidence.untested(idle),
+            None => idle.or(Some(Untested::SalesNotCounted)),
+        }
+    }
+}
+
+impl Untested {
+    pub(crate) const fn in_words(self) -> &'static str {
+        match self {
+            Self::NoFaultTried => "no fault was tried",
+            Self::NoFaultFired => "no fault had an effect",
+            Self::NothingSold => "nothing was sold",
+            Self::FaultNeverFired => "a fault of the scenario never fired",
+            Self::NoLeaseCouldEnd => "no lease could end within the time of a run",
+            Self::NoRival => "no rival asked for the lock",
+            Self::TooShort => "the time ended before a late write or a deadlock could show",
+            Self::SalesNotCounted => "the report does not say whether anything was sold",
+        }
+    }
+
+    /// Writes the verdict, and what the user can change in the scenario file.
+    pub(super) fn write<W: Write>(
+        self,
+        painter: &mut Painter<'_, W>,
+        report: &HuntReport,
+    ) -> fmt::Result {
+        let found = match self {
+            Self::NoFaultFired => {
+                let kinds: Vec<&str> = report.faults.keys().map(|kind| kind.as_str()).collect();
+                format!("{}: {}", self.in_words(), kinds.join(", "))
+            }
+            _ => self.in_words().to_owned(),
+        };
+        let expected = report.expected.iter().filter(|kinds| !kinds.is_empty());
+        let expected = expected.map(|kinds| format!(", but expected: {}", words::kinds(kinds)));
+        let colour = if report.is_as_expected() { AnsiColor::Yellow } else { AnsiColor::Red };
+        let verdict = found + &expected.collect::<String>();
+        painter.paragraph(&label("verdict"), colour.on_default().bold(), &verdict)?;
+        let advice = match self {
+            Self::NoFaultTried => "To try faults, add these lines to the scenario file:",
+            Self::NoFaultFired => {
+                "Without `kinds`, [random_faults] draws all kinds that can do something in this scenario."
+            }
+            Self::NothingSold => "`fencepost run` shows why the buyers place no order.",
+            Self::FaultNeverFired => "`fencepost run` shows which fault it is.",
+            Self::NoLeaseCouldEnd => "Set `duration` to several leases.",
+            Self::NoRival => "Raise `shop.buyers`, or lower `shop.rivals_after`.",
+            Self::TooShort => "Raise `duration`.",
+            Self::SalesNotCounted => "An older fencepost wrote it. Run the hunt again.",
+        };
+        painter.paragraph(&label(""), Style::new(), advice)?;
+        let lines: &[&str] = if self == Self::NoFaultTried { &DRAW } else { &[] };
+        // Never wrapped: they are there to be pasted.
+        lines.iter().try_for_each(|line| painter.plain(&format!("{}{line}\n", label(""))))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::{Hunt, TextOptions, json, text};
+    use super::*;
+    use crate::judge::ViolationKind::TwoHolders;
+    use crate::scenario::{FaultKind, Recipe, Scenario};
+
+    fn hunted(scenario: Scenario) -> (HuntReport, String, serde_json::Value) {
+        let report = Hunt::new(scenario, 0..20).run().unwrap();
+        let mut object = Vec::new();
+        json(&report, None, &mut object).unwrap();
+        let page = text(&report, &TextOptions::default());
+        (report, page, serde_json::from_slice(&object).unwrap())
+    }
+
+    #[test]
+    fn a_hunt_without_faults_names_the_lines_that_add_some() {
+        let (report, page, object) = hunted(Scenario::default());
+        assert!(page.contains("\nverdict   no fault was tried\n"), "{page}");
+        assert!(!page.contains("nothing was wrong"), "{page}");
+        assert_eq!(object["untested"], "no-fault-tried");
+        assert!(report.is_as_expected(), "the exit code stays");
+        let lines = page.lines().skip_while(|line| !line.contains("[random_faults]")).take(2);
+        let lines: Vec<&str> = lines.collect();
+        let with_them = format!("{}\n{}", Scenario::default().to_toml(), lines.join("\n"));
+        let scenario = Scenario::from_toml("sale.toml", &with_them).unwrap();
+        let (report, page, object) = hunted(scenario);
+        assert_eq!((report.untested(), object.get("untested")), (None, None), "{page}");
+    }
+
+    #[test]
+    fn faults_without_an_effect_are_named() {
+        let idle = Scenario::default().under(&[FaultKind::SlowDisk, FaultKind::Failover], 2);
+        let (_, page, object) = hunted(idle);
+        assert!(
+            page.contains("\nverdict   no fault had an effect: slow-disk, failover\n"),
+            "{page}"
+        );
+        assert_eq!(object["untested"], "no-fault-fired");
+    }
+
+    #[test]
+    fn runs_without_a_rival_or_an_end_of_their_pause_are_not_accepted() {
+        let toml = crate::corpus::find("paused-holder").unwrap().toml;
+        let sale = Scenario::from_toml("sale", toml).unwrap().but(|s| s.expect = None);
+        let (_, _, object) = hunted(sale.clone().but(|s| s.shop.buyers = 1));
+        assert_eq!(object["untested"], "no-rival");
+        let (report, page, _) = hunted(sale.but(|s| s.faults[0].length = Some(s.duration)));
+        assert!(page.contains("verdict   the time ended before a late write"), "{page}");
+        assert!(!report.overlaps_at_most());
+    }
+
+    #[test]
+    fn runs_that_end_before_a_deadlock_counts_are_not_judged() {
+        let toml = "title = 'Two'\nduration = '20s'\nbackend.kind = 'redis'\nlock.recipe = 'redisson'\n\
+                    shop.second_lock = 'opposite-order'\nshop.stock = 1000\nlock.watchdog_timeout = '10s'";
+        let two = Scenario::from_toml("two", toml).unwrap().under(&[FaultKind::Delay], 1);
+        assert_eq!(hunted(two).0.level(), crate::judge::Level::NotJudged);
+    }
+
+    #[test]
+    fn a_finding_without_faults_is_a_finding() {
+        let race = Scenario::default().but(|s| (s.lock, s.backend) = (Recipe::None, None));
+        let (report, page, object) = hunted(race);
+        assert!(report.has_findings() && page.contains("\nverdict   found: "), "{page}");
+        assert_eq!(object.get("untested"), None);
+    }
+
+    #[test]
+    fn an_expected_violation_that_no_fault_could_cause_is_still_missing() {
+        let expecting = Scenario::default().but(|s| s.expect = Some([TwoHolders].into()));
+        let (report, page, _) = hunted(expecting);
+        assert!(
+            page.contains("verdict   no fault was tried, but expected: two-holders\n"),
+            "{page}"
+        );
+        assert!(!report.is_as_expected());
+    }
+}

@@ -1,0 +1,249 @@
+//! What happens in a run, in plain words: the headline of its page.
+
+use std::time::Duration;
+
+use fencepost_faults::{Action, Fault, Groups, HOLDER, REQUESTER};
+
+use crate::judge::{Level, Verdict, ViolationKind};
+use crate::scenario::{Outcome, Scenario};
+use crate::writing::words;
+
+/// Of more faults than these, a headline has only the number.
+const MOST_FAULTS: usize = 2;
+
+pub const fn refuses_all(verdict: &Verdict) -> bool {
+    verdict.books.sold == 0 && verdict.books.fenced_off > 0
+}
+
+/// Returns one or two sentences, such as `After buyer-1 stops for 15 s, two buyers hold the lock at once, and the only
+/// piece is sold twice.`
+pub fn headline(scenario: &Scenario, outcome: &Outcome) -> String {
+    let verdict = &outcome.verdict;
+    let effects = effects(verdict);
+    let story = capitalised(&match (faults(outcome), effects.is_empty()) {
+        (None, true) => "nothing goes wrong.".to_owned(),
+        (None, false) => format!("{}.", list(&effects)),
+        (Some(faults), true) => format!("nothing goes wrong, although {faults}."),
+        (Some(faults), false) => format!("after {faults}, {}.", list(&effects)),
+    });
+    let refused = verdict.books.fenced_off;
+    if refuses_all(verdict) {
+        let requests = words::count(refused, "request", "requests");
+        let unsold = format!("Nothing is sold, and the store refuses {requests}.");
+        return if effects.is_empty() { unsold } else { format!("{story} {unsold}") };
+    }
+    if let Some(untested) = crate::hunt::untested_by(&scenario, outcome) {
+        return format!("Nothing goes wrong, but {}.", untested.in_words());
+    }
+    let late = words::count(refused, "late request", "late requests");
+    match (crate::hunt::level_of(&scenario, outcome), refused) {
+        (Level::Overlaps, 0) => format!("{story} This run loses no data."),
+        (Level::Overlaps, _) => {
+            format!("Nothing is sold twice, and the store refuses {late}. {story}")
+        }
+        (_, 0) => story,
+        _ => format!("{story} The store refuses {late}."),
+    }
+}
+
+/// Returns a clause for each thing that goes wrong. What follows from another one is left out.
+pub fn effects(verdict: &Verdict) -> Vec<String> {
+    let kinds = verdict.kinds();
+    let has = |kind: &ViolationKind| kinds.contains(kind);
+    let follows = |kind: &ViolationKind| match kind {
+        ViolationKind::StaleWrite => has(&ViolationKind::Oversell),
+        ViolationKind::TokenRegression => has(&ViolationKind::TwoHolders),
+        _ => false,
+    };
+    let told = kinds.iter().filter(|kind| !follows(kind));
+    told.map(|kind| effect(*kind, verdict)).collect()
+}
+
+/// Describes a violation with the numbers of the run.
+fn effect(kind: ViolationKind, verdict: &Verdict) -> String {
+    let books = &verdict.books;
+    match kind {
+        ViolationKind::TwoHolders if verdict.max_holders > 2 => {
+            format!("{} buyers hold the lock at once", verdict.max_holders)
+        }
+        ViolationKind::TooManyHolders => {
+            format!("{} buyers work under the semaphore at once", verdict.max_holders)
+        }
+        ViolationKind::Oversell if books.sold <= books.initial => {
+            "the shop loses count of its stock".to_owned()
+        }
+        ViolationKind::Oversell if books.initial == 1 && books.sold == 2 => {
+            "the only piece is sold twice".to_owned()
+        }
+        ViolationKind::Oversell => {
+            let sold = words::count(books.sold, "piece", "pieces");
+            format!("the shop sells {sold} but has only {}", books.initial)
+        }
+        _ => kind.sentence(|row| row.clause),
+    }
+}
+
+/// The faults that had an effect before the first violation. A lock is stuck long after its cause.
+fn faults(outcome: &Outcome) -> Option<String> {
+    let first = outcome.verdict.violations.first();
+    let until = first.filter(|first| !first.kind.row().is_late).map(|first| first.at);
+    let in_time = |began| until.is_none_or(|until| began <= until);
+    let struck = outcome.run.faults.iter().filter(|one| one.fired);
+    let struck = struck.filter(|one| one.began_at.is_some_and(in_time));
+    let clauses: Vec<String> = struck.map(|one| clause(&one.fault)).collect();
+    match clauses.len() {
+        0 => None,
+        number if number > MOST_FAULTS => Some(format!("{number} faults hit the system")),
+        _ => Some(list(&clauses)),
+    }
+}
+
+/// Describes a fault by its effect, such as `buyer-1 stops for 15 s`.
+pub fn clause(fault: &Fault) -> String {
+    let lasting = fault.length.map(|length| format!(" for {}", spaced(length))).unwrap_or_default();
+    let in_words = |node: &str| match node {
+        HOLDER => "the holder".to_owned(),
+        REQUESTER => "the client behind the event".to_owned(),
+        node => node.to_owned(),
+    };
+    match &fault.action.renamed(in_words) {
+        Action::Pause { node } => format!("{node} stops{lasting}"),
+        Action::Suspend { node } => format!("the machine of {node} is suspended{lasting}"),
+        Action::Crash { node } => format!("{node} crashes"),
+        Action::EmptyDisk { node } => format!("{node} crashes and comes back with an empty disk"),
+        Action::PowerLoss { node } => format!("{node} loses power"),
+        Action::Partition(groups) => {
+            let (one, other) = sides(groups);
+            format!("the network between {one} and {other} fails{lasting}")
+        }
+        Action::OneWayPartition(groups) => {
+            let (one, other) = sides(groups);
+            format!("no message gets from {one} to {other}{lasting}")
+        }
+        Action::Delay { groups, .. } => {
+            let (one, other) = sides(groups);
+            format!("messages between {one} and {other} are slow{lasting}")
+        }
+        Action::HoldMessage { from, to, .. } => {
+            format!("a message from {from} to {to} is held back{lasting}")
+        }
+        Action::DropConnection(groups) => {
+            let (one, other) = sides(groups);
+            format!("the connection between {one} and {other} breaks")
+        }
+        Action::ClockJump { node, by_nanos } => {
+            let by = spaced(Duration::from_nanos(by_nanos.unsigned_abs()));
+            let way = if *by_nanos < 0 { "back" } else { "forward" };
+            format!("the clock of {node} jumps {way} by {by}")
+        }
+        Action::ClockDrift { node, ppm } => {
+            let pace = if *ppm < 0 { "slow" } else { "fast" };
+            format!("the clock of {node} runs too {pace}{lasting}")
+        }
+        Action::SlowDisk { node, .. } => format!("the disk of {node} is slow{lasting}"),
+        Action::Failover { node } => format!("an operator starts a failover at {node}"),
+    }
+}
+
+fn sides(groups: &Groups) -> (String, String) {
+    let other =
+        if groups.other.is_empty() { "all other nodes".to_owned() } else { list(&groups.other) };
+    (list(&groups.one), other)
+}
+
+/// Formats a duration with a space before its unit: `15 s`, `1.5 s`, `200 ms`.
+pub fn spaced(duration: Duration) -> String {
+    let (nanos, second) = (duration.as_nanos(), 1_000_000_000);
+    let units = [(second, "s"), (1_000_000, "ms"), (1_000, "µs"), (1, "ns")];
+    let (size, unit) = units.into_iter().find(|(size, _)| nanos >= *size).unwrap_or(units[0]);
+    let rest = format!("{:03}", nanos % size * 1_000 / size);
+    let rest = rest.trim_end_matches('0');
+    let point = if rest.is_empty() { "" } else { "." };
+    format!("{}{point}{rest} {unit}", nanos / size)
+}
+
+/// Joins items: `one`, `one and two`, `one, two and three`. Clauses with a subject get a comma before `and`.
+pub fn list(items: &[String]) -> String {
+    let are_clauses = items.iter().any(|item| item.contains(' '));
+    let and = if are_clauses { ", and " } else { " and " };
+    match items {
+        [] => String::new(),
+        [one] => one.clone(),
+        [others @ .., last] => format!("{}{and}{last}", others.join(", ")),
+    }
+}
+
+/// Returns the text with a capital first letter, unless it begins with the name of a node.
+pub fn capitalised(text: &str) -> String {
+    let first_word = text.split(' ').next().unwrap_or_default();
+    if first_word.contains(|letter: char| !letter.is_alphabetic()) {
+        return text.to_owned();
+    }
+    let mut letters = text.chars();
+    let first = letters.next().map(|first| first.to_uppercase().to_string()).unwrap_or_default();
+    first + letters.as_str()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::corpus;
+
+    #[test]
+    fn a_headline_says_what_happened_in_plain_words() {
+        let cases = [
+            (
+                "paused-holder",
+                "After buyer-1 stops for 15 s, two buyers hold the lock at once, and the only piece is sold twice.",
+            ),
+            ("race", "The shop sells 6 pieces but has only 5."),
+            (
+                "paused-holder-reads-and-writes",
+                "Nothing is sold twice, and the store refuses 1 late request. After buyer-1 stops for 15 s, two buyers hold the lock at once.",
+            ),
+            ("crash-while-holding", "Nothing goes wrong, although buyer-1 crashes."),
+        ];
+        for (name, said) in cases {
+            let known = corpus::find(name).unwrap();
+            let scenario = Scenario::from_toml(name, known.toml).unwrap();
+            assert_eq!(headline(&scenario, &scenario.run(scenario.seed).unwrap()), said, "{name}");
+        }
+    }
+
+    fn told(name: &str, change: impl FnOnce(&mut Scenario)) -> (Level, String) {
+        let scenario = Scenario::from_toml(name, corpus::find(name).unwrap().toml).unwrap();
+        let scenario = scenario.but(change);
+        let outcome = scenario.run(scenario.seed).unwrap();
+        (crate::hunt::level_of(&scenario, &outcome), headline(&scenario, &outcome))
+    }
+
+    #[test]
+    fn a_run_that_could_not_fail_says_why() {
+        let (level, said) = told("paused-holder", |s| (s.faults, s.expect) = (Vec::new(), None));
+        assert_eq!(level, Level::NotJudged);
+        assert_eq!(said, "Nothing goes wrong, but no fault was tried.");
+    }
+
+    #[test]
+    fn an_overlap_that_the_store_has_not_stopped_begins_with_the_overlap() {
+        let (level, said) = told("paused-holder", |s| s.shop.stock = 0);
+        assert_eq!(level, Level::Overlaps);
+        assert!(said.starts_with("After buyer-1 stops for 15 s, "), "{said}");
+        assert!(said.ends_with(" at once. This run loses no data."), "{said}");
+    }
+
+    #[test]
+    fn a_store_that_refuses_every_order_is_no_good_news() {
+        let (level, said) = told("race", |s| s.shop.fencing = crate::scenario::Fencing::Writes);
+        assert_eq!(level, Level::NotJudged);
+        assert!(said.starts_with("Nothing is sold, and the store refuses "), "{said}");
+        assert!(!said.contains("goes wrong") && !said.contains("late"), "{said}");
+    }
+
+    #[test]
+    fn durations_have_a_space_before_the_unit() {
+        let millis = Duration::from_millis;
+        let said = [millis(15_000), millis(1_500), millis(20), millis(0)].map(spaced);
+        assert_eq!(said, ["15 s", "1.5 s", "20 ms", "0 s"]);
+    }
+}

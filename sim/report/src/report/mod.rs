@@ -1,0 +1,58 @@
+//! Writes a run in formats for people, tests and other programs. Each function needs only the
+//! scenario and its outcome.
+//!
+//! | function | format |
+//! |---|---|
+//! | [`text()`], [`write_text`] | a timeline for a terminal |
+//! | [`html::page`] | a page for a browser |
+//! | [`json()`] | the outcome as one JSON object |
+//! | [`jsonl()`] | every record as a JSON line |
+//! | [`trace()`] | a text for snapshots in tests |
+//! | [`perfetto()`] | a trace for Perfetto and `chrome://tracing` |
+//! | [`shiviz()`] | a log with vector clocks for ShiViz |
+//! | [`operations()`] | a history for Jepsen's checkers |
+//!
+//! ```
+//! # use fencepost_report as fencepost;
+//! use fencepost::report::{self, TextOptions};
+//! use fencepost::scenario::{Recipe, Scenario};
+//!
+//! let scenario = Scenario::default().but(|s| (s.lock, s.backend) = (Recipe::None, None));
+//! let outcome = scenario.run(1)?;
+//! assert!(report::text(&scenario, &outcome).contains("VIOLATION oversell"));
+//!
+//! let mut page = String::new();
+//! let options = TextOptions { colour: true, width: 80, ..TextOptions::default() };
+//! report::write_text(&scenario, &outcome, &options, &mut page)?;
+//!
+//! let mut trace = Vec::new();
+//! report::perfetto(&scenario, &outcome, &mut trace)?; // for ui.perfetto.dev
+//! assert!(trace.starts_with(b"{"));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+
+mod cast;
+mod excerpt;
+pub mod html;
+mod jsonl;
+mod operations;
+mod perfetto;
+mod setting;
+mod shiviz;
+mod telling;
+#[cfg(test)]
+pub(crate) mod testing;
+mod text;
+mod trace;
+
+#[doc(hidden)]
+pub use self::excerpt::excerpt;
+pub use self::jsonl::jsonl;
+pub use self::operations::operations;
+pub use self::perfetto::perfetto;
+pub use self::shiviz::{SHIVIZ_REGEX, shiviz};
+#[doc(hidden)]
+pub use self::text::parts;
+pub use self::text::{TextOptions, text, write_text};
+pub use self::trace::trace;
+pub use crate::run_report::{FaultReport, RunReport, ViolationReport, WaitsReport, json};

@@ -1,0 +1,324 @@
+//! Sentences for the records that deserve one.
+
+use std::time::Duration;
+
+use fencepost_faults::Action;
+use fencepost_models::message::{Message, Sort};
+use fencepost_models::note::{Freed, Note, ReleaseOutcome};
+use fencepost_product::timeline;
+
+use super::state::View;
+pub use fencepost_product::timeline::{Weight, sentence};
+
+use super::connection;
+use super::fault::{begin_of, end_of, resumption};
+use super::glyph::Glyph;
+use super::grants;
+use super::product;
+use super::role;
+use super::state::State;
+use crate::world::as_right_clocks_show;
+use crate::world::history::{Envelope, Event, LossReason, MessageId, Record, RecordId};
+use crate::writing::words;
+
+/// The delay from which a message counts as late. Ordinary latencies are far shorter, most leases
+/// longer.
+pub const LATE: Duration = Duration::from_millis(250);
+
+pub type Sentence = timeline::Sentence<Glyph>;
+
+/// Returns whether a sentence describes the record itself, not the judge's verdict on it.
+pub fn is_of_record(sentence: &Sentence) -> bool {
+    sentence.mark != Some(Glyph::Violation)
+}
+
+/// Describes a record. `state` is the state before the record.
+pub fn say(state: &State<'_>, id: RecordId, record: &Record) -> Option<Sentence> {
+    let name = state.name(record.node);
+    match record.event {
+        Event::Noted(note) => {
+            let said = say_note(state, record, state.history().note(note))?;
+            Some(with_lateness(state, record, said))
+        }
+        Event::FaultBegan(fault) => {
+            let text = begin_of(state, record.node, fault);
+            // A message that is held has a line of its own, if one comes.
+            let is_armed = matches!(state.action(fault), Some(Action::HoldMessage { .. }));
+            Some(match is_armed {
+                true => sentence(Weight::Turn, None, format!("armed: {text}")),
+                false => sentence(Weight::Turn, Some(Glyph::Fault), text),
+            })
+        }
+        Event::FaultEnded(fault) => {
+            let text = end_of(state, id, record, state.action(fault)?)?;
+            Some(sentence(Weight::Turn, Some(Glyph::Over), text))
+        }
+        Event::Resumed => {
+            let text = resumption(state, record);
+            Some(sentence(Weight::Turn, Some(Glyph::Over), text))
+        }
+        Event::Started { incarnation: 1.. } => {
+            let text = format!("{name} starts again");
+            Some(sentence(Weight::Turn, Some(Glyph::Over), text))
+        }
+        Event::Delivered(message) => late_delivery(state, id, record, message),
+        Event::Held(message) => {
+            let text = format!("{} is held back", route(state, message));
+            Some(sentence(Weight::Telling, Some(Glyph::Fault), text))
+        }
+        // What servers say to each other all the time is only counted.
+        Event::Blocked(message) | Event::Lost { message, .. } if is_chatter(state, message) => None,
+        Event::Blocked(message) => {
+            let text = format!("{} {}", route(state, message), obstacle(state, message));
+            Some(sentence(weight_of(state, message), None, text))
+        }
+        Event::Lost { message, reason } => {
+            let text = format!("{} is lost: {}", route(state, message), loss(reason));
+            Some(sentence(weight_of(state, message), None, text))
+        }
+        Event::Connecting { .. }
+        | Event::Connected(_)
+        | Event::Closed(_)
+        | Event::ConnectionLost { .. } => connection::say(state, record),
+        _ => None,
+    }
+}
+
+fn say_note(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence> {
+    use Weight::{Ordinary, Quiet, Telling};
+    if let Some(said) = role::say(state, record, note) {
+        return Some(said);
+    }
+    let name = &state.history().thread_name(record.node, note.thread());
+    let (weight, mark, text) = match note {
+        Note::Acquiring { lock, .. } => (Quiet, None, format!("{name} waits for {lock}")),
+        Note::GaveUp { lock, .. } => (Ordinary, None, format!("{name} waits for {lock} no longer")),
+        Note::Acquired { lock, token, .. } => {
+            let to_read = if state.shares_next(record.node) { " to read" } else { "" };
+            let permit = if state.gets_permit_next(record.node) { "a permit of " } else { "" };
+            (Ordinary, None, format!("{name} gets {permit}{lock}{to_read}{}", with_token(*token)))
+        }
+        Note::Releasing { lock, hold } => {
+            let holder = state.holder(record.node, *hold);
+            (Ordinary, None, format!("{holder} gives {lock} back"))
+        }
+        Note::Abandoned { lock, hold } => {
+            let holder = state.holder(record.node, *hold);
+            (Telling, None, format!("{holder} gives up what it did under {lock}, and keeps it"))
+        }
+        Note::Released { lock, outcome } => match outcome {
+            ReleaseOutcome::Removed => return None,
+            ReleaseOutcome::NotHeld => {
+                (Telling, None, format!("{name} learns that {lock} was no longer its own"))
+            }
+            ReleaseOutcome::Unknown => {
+                (Telling, None, format!("{name} never learns what became of its release of {lock}"))
+            }
+        },
+        Note::LockLost { lock, reason, .. } => {
+            (Telling, None, format!("{name} knows that it has lost {lock}: {reason}"))
+        }
+        Note::StockSeen { stock, .. } => {
+            (Quiet, None, format!("{name} reads that {stock} is left"))
+        }
+        Note::OrderPlaced { .. } => (Quiet, None, format!("{name} has its order confirmed")),
+        // Tokens begin at 1: no other was there, and it had none itself.
+        Note::OrderRefused { mark: 0, .. } => {
+            (Quiet, None, format!("{name} gives its order up: it has no token"))
+        }
+        Note::OrderRefused { mark, .. } => {
+            (Quiet, None, format!("{name} gives its order up: token {mark} was there before"))
+        }
+        Note::OrderUnknown { .. } => {
+            (Telling, None, format!("{name} never learns what became of its order"))
+        }
+        Note::SoldOut { .. } => (Quiet, None, format!("{name} finds nothing left, and leaves")),
+        Note::StockInitial { stock } => {
+            let pieces = words::count(*stock, "piece", "pieces");
+            (Ordinary, None, format!("{name} opens with {pieces}"))
+        }
+        Note::WriteTaken { from, before, after, .. }
+        | Note::StockWritten { from, before, after, .. }
+            if *from == record.node =>
+        {
+            let text =
+                format!("{name} finds an unconfirmed order in its log: stock {before}→{after}");
+            (Telling, None, text)
+        }
+        Note::WriteTaken { from, before, after, token, .. } => {
+            let (from, token) = (state.name(*from), with_token(*token));
+            (
+                Ordinary,
+                None,
+                format!("{name} takes an order of {from}{token}: stock {before}→{after}"),
+            )
+        }
+        Note::Fenced { from, write, token, mark } => {
+            let (what, from) = (if *write { "write" } else { "read" }, state.name(*from));
+            let why = match token {
+                Some(token) => format!("its token {token} is behind {mark}"),
+                None => "it has no token".to_owned(),
+            };
+            (Telling, Some(Glyph::Refused), format!("{name} refuses a {what} of {from}: {why}"))
+        }
+        Note::OrderRepeated { from, .. } => {
+            let from = state.name(*from);
+            (Telling, None, format!("{name} knows that order of {from} already, and takes nothing"))
+        }
+        Note::StockWritten { from, before, after, token, .. } => {
+            let (from, token) = (state.name(*from), with_token(*token));
+            let text = format!("{name} takes a write of {from}{token}: stock {before}→{after}");
+            (Ordinary, None, text)
+        }
+        Note::OrderRecorded { from, .. } => {
+            (Ordinary, None, format!("{name}: an order of {} is recorded", state.name(*from)))
+        }
+        Note::RequestResent { request, .. } => {
+            (Telling, None, format!("{name} has no answer to its {request}, and sends it again"))
+        }
+        Note::LeaseChecked { left_ms, .. } => {
+            let left = words::seconds(Duration::from_millis(*left_ms));
+            (Ordinary, None, format!("{name} looks at its clock: {left} of its lease are left"))
+        }
+        Note::LeaseOver { ended_ms_ago: 0, .. } => {
+            (Telling, None, format!("{name} sees that its lease ends, and does not order"))
+        }
+        Note::LeaseOver { ended_ms_ago, .. } => {
+            let ago = words::seconds(Duration::from_millis(*ended_ms_ago));
+            let text = format!("{name} sees that its lease ended {ago} ago, and does not order");
+            (Telling, None, text)
+        }
+        Note::BooksSeen { stock, orders, .. } => {
+            let orders = words::count(*orders, "order", "orders");
+            (Ordinary, None, format!("{name} reads that there are {stock} left and {orders}"))
+        }
+        Note::ReadDropped { .. } => {
+            let text = format!("{name} sees that its lease is over, and drops what it has read");
+            (Telling, None, text)
+        }
+        Note::Granted { lock, owner, shared, until_ms } => {
+            return grants::granted(state, record, lock, owner, *shared, *until_ms);
+        }
+        Note::Freed { lock, owner, cause } => {
+            return Some(grants::freed(state, record, lock, owner, *cause));
+        }
+        Note::SessionEnded { lock, owner, reason } => {
+            return Some(grants::session_ended(state, record, lock, owner, reason));
+        }
+        Note::JobDue { tick_ms, .. } => {
+            (Quiet, None, format!("the job of {} is due on {name}", as_right_clocks_show(*tick_ms)))
+        }
+        Note::JobStarted { tick_ms, .. } => {
+            (Ordinary, None, format!("{name} starts the job of {}", as_right_clocks_show(*tick_ms)))
+        }
+        Note::JobSkipped { tick_ms, .. } => {
+            (Ordinary, None, format!("{name} skips the job of {}", as_right_clocks_show(*tick_ms)))
+        }
+        Note::JobEnded { tick_ms, .. } => (
+            Quiet,
+            None,
+            format!("{name} has finished the job of {}", as_right_clocks_show(*tick_ms)),
+        ),
+        Note::Event { event, detail } => (Ordinary, None, format!("{name}: {event} {detail}")),
+        Note::Remark { text } => (Telling, None, format!("{name}: {text}")),
+        // The sentence about the grant says so.
+        Note::Sharing { .. } | Note::Permitted { .. } | Note::StockServed { .. } => return None,
+        note => {
+            let sign =
+                |cause| if cause == Freed::Evicted { Glyph::Evicted } else { Glyph::Expired };
+            return Some(product(note)?.say(state, record, note)?.map_mark(sign));
+        }
+    };
+    Some(sentence(weight, mark, text))
+}
+
+/// Why a message does not get through.
+fn obstacle(state: &State<'_>, message: MessageId) -> String {
+    let Envelope { from, to, .. } = state.history().message(message);
+    if state.has_no_power(*to) {
+        format!("reaches nobody: {} is without power", state.name(*to))
+    } else if state.is_cut(*from, *to) {
+        "meets the cut, and waits".to_owned()
+    } else {
+        "waits behind what has not got through yet".to_owned()
+    }
+}
+
+/// Shows `, token 7`, or nothing.
+pub fn with_token(token: Option<u64>) -> String {
+    token.map_or_else(String::new, |token| format!(", token {token}"))
+}
+
+/// Says of a sentence that a late message brought it about, if one did.
+fn with_lateness(state: &State<'_>, record: &Record, said: Sentence) -> Sentence {
+    let Some(envelope) = state.brought_by(record) else { return said };
+    let long = state.history().under_way(envelope, record.at);
+    if long < LATE {
+        return said;
+    }
+    let sent_at = state.history().sent_at(envelope);
+    let text = format!("{} (sent at {sent_at}, {} ago)", said.text, words::seconds(long));
+    let (weight, mark) = (said.weight.max(Weight::Telling), said.mark.or(Some(Glyph::Late)));
+    Sentence { weight, mark, text, ..said }
+}
+
+/// A late message of which nothing that it brought about tells.
+fn late_delivery(
+    state: &State<'_>,
+    id: RecordId,
+    record: &Record,
+    message: MessageId,
+) -> Option<Sentence> {
+    let envelope = state.history().message(message);
+    let long = state.history().under_way(envelope, record.at);
+    if long < LATE || is_chatter(state, message) {
+        return None;
+    }
+    let next = (id.0 + 1..).map_while(|next| state.history().record(RecordId(next)));
+    let mut notes = next
+        .take_while(|next| next.cause == Some(id))
+        .filter_map(|next| Some((next, state.history().note_of(next)?)));
+    if notes.any(|(next, note)| say_note(state, next, note).is_some()) {
+        return None;
+    }
+    let Envelope { message, from, .. } = envelope;
+    let text = format!(
+        "{} gets the {} that {} sent at {}, {} ago",
+        state.name(record.node),
+        message.word(),
+        state.name(*from),
+        state.history().sent_at(envelope),
+        words::seconds(long),
+    );
+    Some(sentence(Weight::Ordinary, Some(Glyph::Late), text))
+}
+
+/// Orders matter more than what else is under way.
+fn weight_of(state: &State<'_>, message: MessageId) -> Weight {
+    match &state.history().message(message).message {
+        Message::Shop(request) if request.name() != "read" => Weight::Telling,
+        _ => Weight::Quiet,
+    }
+}
+
+/// Whether servers say such a thing to each other all the time.
+fn is_chatter(state: &State<'_>, message: MessageId) -> bool {
+    state.history().message(message).message.sort() == Sort::Chatter
+}
+
+fn route(state: &State<'_>, message: MessageId) -> String {
+    let Envelope { message, from, to, .. } = state.history().message(message);
+    let (what, from, to) = (message.word(), state.name(*from), state.name(*to));
+    format!("the {what} from {from} to {to}")
+}
+
+#[deny(clippy::wildcard_enum_match_arm)]
+const fn loss(reason: LossReason) -> &'static str {
+    match reason {
+        LossReason::ConnectionGone => "its connection is gone",
+        LossReason::SenderLostPower => "its sender has lost power",
+        LossReason::GaveUp => "the kernel has given up",
+        LossReason::ReceiverGone => "nobody is there to read it",
+        _ => "it is lost",
+    }
+}

@@ -1,0 +1,268 @@
+//! The text below the timeline: the legend, the verdict, the books, the faults, the replay command.
+
+use std::fmt::{self, Write};
+use std::time::Duration;
+
+use anstyle::Style;
+use fencepost_faults::{Action, FaultKind};
+use fencepost_models::lean::VecSet;
+use fencepost_models::note::Note;
+use unicode_width::UnicodeWidthStr;
+
+use crate::hunt::{Untested, good_news};
+use crate::judge::{Books, Level, Violation};
+use crate::report::telling::Glyph;
+use crate::scenario::{Outcome, Recipe, Scenario};
+use crate::world::FaultOutcome;
+use crate::writing::paint::Styled as _;
+use crate::writing::paint::{Painter, label, printable, verdict_style};
+use crate::writing::words;
+
+/// Writes the legend of the signs in this timeline.
+pub fn legend<W: Write>(
+    painter: &mut Painter<'_, W>,
+    used: &VecSet<Glyph>,
+    hidden_buyers: usize,
+    has_threads: bool,
+) -> fmt::Result {
+    let entry = |glyph: &Glyph| glyph.symbol().width() + 1 + glyph.meaning().width();
+    let most = painter.width;
+    let mut column = most;
+    for glyph in used {
+        let width = entry(glyph);
+        if column + 3 + width > most {
+            painter.end_line()?;
+            painter.plain("  ")?;
+            column = 2;
+        } else {
+            painter.plain("   ")?;
+            column += 3;
+        }
+        painter.styled(glyph.style(), glyph.symbol())?;
+        painter.styled(Style::new().dimmed(), &format!(" {}", glyph.meaning()))?;
+        column += width;
+    }
+    painter.end_line()?;
+    let (one, many) = match has_threads {
+        true => ("process has", "processes have"),
+        false => ("buyer has", "buyers have"),
+    };
+    let mut remarks = Vec::new();
+    if has_threads {
+        remarks.push(
+            "each lane is a process: it holds the lock, or waits for it, while one of its threads does".to_owned(),
+        );
+    }
+    if hidden_buyers > 0 {
+        let buyers = words::count(hidden_buyers as u64, one, many);
+        remarks.push(format!("{buyers} no lane: there is no room"));
+    }
+    for remark in remarks {
+        painter.styled(Style::new().dimmed(), &format!("  {remark}"))?;
+        painter.end_line()?;
+    }
+    Ok(())
+}
+
+/// Writes the verdict, the books and the faults.
+pub fn verdict<W: Write>(
+    painter: &mut Painter<'_, W>,
+    scenario: &Scenario,
+    outcome: &Outcome,
+) -> fmt::Result {
+    let violations = &outcome.verdict.violations;
+    let (is_expected, level) =
+        (scenario.is_met_by(&outcome.verdict), crate::hunt::level_of(&scenario, outcome));
+    let Books { sold, fenced_off, .. } = outcome.verdict.books;
+    let found = match words::kinds(&outcome.verdict.kinds()) {
+        none if none.is_empty() => "nothing was wrong".to_owned(),
+        // Books without an order balance in any case.
+        kinds if level == Level::Overlaps && sold > 0 => {
+            format!("{}; violated: {kinds}", good_news(fenced_off))
+        }
+        kinds => format!("violated: {kinds}"),
+    };
+    let expectation = match &scenario.expect {
+        None => String::new(),
+        Some(_) if is_expected => ", as expected".to_owned(),
+        Some(kinds) if kinds.is_empty() => ", but no violation was expected".to_owned(),
+        Some(kinds) => format!(", but expected: {}", words::kinds(kinds)),
+    };
+    let idle = if is_expected { idle_faults(scenario, outcome) } else { None };
+    let remark = match crate::hunt::untested_by(&scenario, outcome) {
+        None | Some(Untested::NoFaultFired | Untested::FaultNeverFired) if idle.is_some() => idle,
+        untested => untested.map(|untested| why_untested(scenario, untested)),
+    };
+    let (remark, style) = (remark.unwrap_or_default(), verdict_style(level, is_expected));
+    painter.paragraph(&label("verdict"), style, &format!("{found}{expectation}{remark}"))?;
+    for kind in outcome.verdict.kinds() {
+        let of_kind: Vec<&Violation> = violations.iter().filter(|one| one.kind == kind).collect();
+        let Some(first) = of_kind.first() else { continue };
+        let times = match of_kind.len() {
+            1 => format!("once, at {}", first.at),
+            number => format!("{number} times, first at {}", first.at),
+        };
+        painter.paragraph(
+            &label(""),
+            Level::of([kind]).style().bold(),
+            &format!("✖ {kind}: {times}"),
+        )?;
+        painter.paragraph(&format!("{}  ", label("")), Style::new(), &first.detail)?;
+    }
+    painter.level(level)?;
+    for unjudged in &outcome.verdict.unjudged {
+        let text = format!("{}: {}", unjudged.kind, unjudged.reason);
+        painter.paragraph(&label("unjudged"), Style::new().dimmed(), &text)?;
+    }
+    painter.warnings(&scenario.misplaced_settings())?;
+    books(painter, outcome)?;
+    faults(painter, outcome)
+}
+
+/// Says that some of the scenario's own faults did nothing: what the run shows is not their doing.
+fn idle_faults(scenario: &Scenario, outcome: &Outcome) -> Option<String> {
+    // The plan begins with them; those that were drawn may well come to nothing.
+    let declared = outcome.run.faults.iter().take(scenario.faults.len());
+    let idle = declared.filter(|fault| !fault.fired).count();
+    let all = words::count(scenario.faults.len() as u64, "fault", "faults");
+    (idle > 0).then(|| format!(", but {idle} of {all} never fired"))
+}
+
+/// Says why a run without violations says nothing. A lock of the user's own has no scenario file.
+fn why_untested(scenario: &Scenario, untested: Untested) -> String {
+    let why = match (untested, &scenario.lock) {
+        (Untested::NoFaultTried, Recipe::Own(_)) => "the run had no faults",
+        (Untested::NoFaultTried, _) => "the run had no faults: [random_faults] draws some",
+        _ => untested.in_words(),
+    };
+    format!(", but {why}")
+}
+
+fn books<W: Write>(painter: &mut Painter<'_, W>, outcome: &Outcome) -> fmt::Result {
+    painter.paragraph(&label("books"), Style::new(), &books_line(outcome))?;
+    painter.paragraph(&label("holders"), Style::new(), &holders_line(outcome))?;
+    for (number, line) in waits_lines(outcome).iter().enumerate() {
+        let label = label(if number == 0 { "waits" } else { "" });
+        painter.paragraph(&label, Style::new(), line)?;
+    }
+    Ok(())
+}
+
+/// `median 0.002s, longest 0.109s (buyer-2); 2 grants`, and what else the waits show. Nothing if no
+/// client waited.
+pub(in crate::report) fn waits_lines(outcome: &Outcome) -> Vec<String> {
+    /// A client that was overtaken less often than this is no news.
+    const OFTEN: u64 = 10;
+    let (waits, history) = (&outcome.verdict.waits, &outcome.run.history);
+    let (Some(median), Some(longest)) = (waits.median(), waits.longest) else { return Vec::new() };
+    let times = format!(
+        "median {}, longest {} ({}{}); {}",
+        words::seconds(median),
+        words::seconds(longest.length),
+        history.thread_name(longest.node, longest.thread),
+        if longest.is_granted { "" } else { ", which did not get the lock" },
+        words::count(waits.grants, "grant", "grants"),
+    );
+    let idle = words::idle(waits.idle);
+    let overtaken = waits.overtaken.filter(|overtaken| overtaken.times >= OFTEN).map(|one| {
+        let client = history.thread_name(one.node, one.thread);
+        format!("{client} was overtaken {} times while it waited", one.times)
+    });
+    let rest: Vec<String> = idle.into_iter().chain(overtaken).collect();
+    let rest = Some(rest.join("; ")).filter(|rest| !rest.is_empty());
+    [times].into_iter().chain(rest).collect()
+}
+
+/// `stock 1, 0 left, 2 sold: 1 oversold; 0 requests fenced off`.
+pub(in crate::report) fn books_line(outcome: &Outcome) -> String {
+    let books = &outcome.verdict.books;
+    let missing = match books.missing() {
+        0 => String::new(),
+        pieces => format!(", {} neither left nor sold", words::count(pieces, "piece", "pieces")),
+    };
+    let doubled = match books.doubled {
+        0 => String::new(),
+        orders => {
+            let orders = words::count(orders, "order", "orders");
+            format!("; {orders} for what had been ordered already")
+        }
+    };
+    format!(
+        "stock {}, {} left, {} sold: {} oversold{missing}{doubled}; {} fenced off",
+        books.initial,
+        books.remaining,
+        books.sold,
+        books.oversold(),
+        words::count(books.fenced_off, "request", "requests"),
+    )
+}
+
+/// `up to 2 at once`.
+pub(in crate::report) fn holders_line(outcome: &Outcome) -> String {
+    // Readers exclude nobody but writers.
+    let mut notes = outcome.run.history.notes();
+    let apart = notes.find_map(|(.., note)| match note {
+        Note::Sharing { .. } => Some(", not counting readers beside readers".to_owned()),
+        Note::Permitted { permits, .. } => Some(format!(", with {permits} permits")),
+        _ => None,
+    });
+    let apart = apart.unwrap_or_default();
+    match outcome.verdict.max_holders {
+        0 => "nobody held a lock".to_owned(),
+        1 => format!("never more than 1 at once{apart}"),
+        most => format!("up to {most} at once{apart}"),
+    }
+}
+
+fn faults<W: Write>(painter: &mut Painter<'_, W>, outcome: &Outcome) -> fmt::Result {
+    if outcome.run.faults.is_empty() {
+        return painter.paragraph(&label("faults"), Style::new(), "none");
+    }
+    for (number, fault) in outcome.run.faults.iter().enumerate() {
+        let label = label(if number == 0 { "faults" } else { "" });
+        painter.paragraph(&label, Style::new(), &what_came_of(fault))?;
+    }
+    Ok(())
+}
+
+fn what_came_of(outcome: &FaultOutcome) -> String {
+    let fault = &outcome.fault;
+    match outcome.began_at {
+        None => format!("{fault}: never began"),
+        Some(began) if matches!(fault.action, Action::HoldMessage { .. }) => match outcome.fired {
+            true => format!("{fault}: armed at {began}, {}", hits(fault.kind(), outcome.hits)),
+            false => format!("{fault}: armed at {began}, no such message came"),
+        },
+        Some(began) if !outcome.fired => format!("{fault}: began at {began}, without effect"),
+        Some(began) if outcome.hits == 0 => format!("{fault}: struck at {began}"),
+        Some(began) => format!("{fault}: struck at {began}, {}", hits(fault.kind(), outcome.hits)),
+    }
+}
+
+/// What the hits of a fault were: `17 inputs waited`.
+fn hits(kind: FaultKind, number: u64) -> String {
+    let (one, many, what) = kind.hit();
+    format!("{} {what}", words::count(number, one, many))
+}
+
+/// Writes the simulated time, the digest and the command that runs this run again.
+pub fn replay<W: Write>(
+    painter: &mut Painter<'_, W>,
+    outcome: &Outcome,
+    command: Option<&str>,
+) -> fmt::Result {
+    let run = &outcome.run;
+    let line = format!(
+        "{} simulated, {}, {} delivered, seed {}",
+        // The time of a real program is no whole number of milliseconds.
+        fencepost_faults::show(Duration::from_millis(run.simulated.as_millis() as u64)),
+        words::count(run.events, "event", "events"),
+        words::count(run.history.delivered(), "message", "messages"),
+        run.seed,
+    );
+    painter.paragraph(&label("run"), Style::new(), &line)?;
+    painter.paragraph(&label("digest"), Style::new(), &run.history.digest().to_string())?;
+    let Some(command) = command else { return Ok(()) };
+    let command: String = command.chars().map(printable).collect();
+    painter.plain(&format!("{}{command}\n", label("replay")))
+}

@@ -1,0 +1,51 @@
+//! The backend of your own servers, whose behaviour is in their own code.
+
+use std::time::Duration;
+
+use fencepost_faults::toml::Keys;
+use fencepost_models::machine::NodeId;
+use fencepost_product::{Protocol, Servers, Setup, System};
+
+use crate::own::{OwnServer, OwnServers};
+use crate::world::World;
+
+/// The backend of servers that a program has added.
+pub struct Own;
+
+impl Own {
+    pub const fn replicas(_: &OwnServers) -> u16 {
+        0
+    }
+
+    pub const fn recovers_after(_: &OwnServers) -> Duration {
+        Duration::ZERO
+    }
+}
+
+impl System for Own {
+    type Settings = OwnServers;
+
+    const NAME: &'static str = "own";
+    const GRANTS: &'static [&'static str] = &["key-set", "remark"];
+    /// Those that take commands of Redis can be served.
+    const PROTOCOL: Option<Protocol> = Some(Protocol::Redis);
+
+    fn servers(it: &OwnServers) -> Vec<String> {
+        it.names()
+    }
+
+    fn has_disk(_: &OwnServers) -> bool {
+        false
+    }
+
+    fn keys(_: &mut OwnServers, _: &mut Keys<'_, '_>, _: u16) {}
+
+    fn add(it: &OwnServers, _: Setup<'_>, world: &mut World) -> Option<Servers> {
+        let add = |server: &OwnServer| {
+            let (name, server) = (server.name().to_owned(), server.clone());
+            world.add_server(&name, move |boot| server.start(boot))
+        };
+        let nodes: Vec<NodeId> = it.iter().map(add).collect();
+        Servers::of(nodes)
+    }
+}

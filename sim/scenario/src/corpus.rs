@@ -1,0 +1,101 @@
+//! The scenarios that come with fencepost.
+//!
+//! Each known failure has a scenario, with its cure beside it. Hunts look for failures under random
+//! faults. All of them are part of the program, so `fencepost run paused-holder` needs no file.
+//!
+//! ```
+//! # use fencepost_scenario as fencepost;
+//! use fencepost::corpus;
+//! use fencepost::scenario::Scenario;
+//!
+//! let known = corpus::find("paused-holder").expect("a scenario of that name");
+//! let sale = Scenario::from_toml(known.name, known.toml)?;
+//! assert!(sale.is_met_by(&sale.run(sale.seed)?.verdict));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+
+use fencepost_faults::toml::same_name;
+
+/// A scenario that comes with fencepost.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Known {
+    /// The name for `fencepost run`, such as `paused-holder`.
+    pub name: &'static str,
+    /// The folder of the file under `seeds/`, such as `basics`, `redis/sentinel` or `hunts`.
+    pub group: &'static str,
+    /// The text of the scenario file.
+    pub toml: &'static str,
+}
+
+include!(concat!(env!("OUT_DIR"), "/corpus.rs"));
+
+/// Returns the scenarios of known failures and cures, sorted by name. Each one lists the violations
+/// that its run must show.
+pub const fn scenarios() -> &'static [Known] {
+    SCENARIOS
+}
+
+/// Returns the scenarios with random faults, sorted by name. Each seed draws other faults.
+pub const fn hunts() -> &'static [Known] {
+    HUNTS
+}
+
+/// Returns the scenario with the tasks of a lesson, for `fencepost lab`. It has the name of the lesson.
+pub fn task(lesson: &str) -> Option<&'static Known> {
+    TASKS.iter().find(|known| known.name == lesson)
+}
+
+/// Returns the scenario or hunt with this name. Case, hyphens, underscores and spaces are ignored
+/// if only one name matches.
+///
+/// ```
+/// # use fencepost_scenario as fencepost;
+/// assert!(fencepost::corpus::find("sentinel").is_some_and(|hunt| hunt.toml.contains("[random_faults]")));
+/// assert_eq!(fencepost::corpus::find("no-such-scenario"), None);
+/// ```
+pub fn find(name: &str) -> Option<&'static Known> {
+    let all = || SCENARIOS.iter().chain(HUNTS);
+    let meant = same_name(name, all().map(|known| known.name))?;
+    all().find(|known| known.name == meant)
+}
+
+/// Returns the text of the file with this name, in whichever group it is. A wrong name in a constant stops the build.
+#[doc(hidden)]
+pub const fn text_of(file: &str) -> &'static str {
+    let (name, _) = file.split_at(file.len() - ".toml".len());
+    let mut place = 0;
+    while !SCENARIOS[place].name.eq_ignore_ascii_case(name) {
+        place += 1;
+        assert!(place < SCENARIOS.len(), "`seeds/` has no file of this name");
+    }
+    SCENARIOS[place].toml
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+
+    #[test]
+    fn every_file_under_seeds_is_there_under_a_name_of_its_own() {
+        let seeds = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("seeds");
+        let (mut folders, mut files) = (vec![seeds.clone()], BTreeSet::new());
+        while let Some(folder) = folders.pop() {
+            for path in std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()) {
+                if path.is_dir() {
+                    folders.push(path);
+                } else if !path.ends_with("README.md") {
+                    files.insert(path);
+                }
+            }
+        }
+        let all = || scenarios().iter().chain(hunts()).chain(TASKS);
+        let file = |known: &Known| seeds.join(format!("{}/{}.toml", known.group, known.name));
+        assert_eq!(all().map(file).collect::<BTreeSet<_>>(), files);
+        assert_eq!(all().find(|known| known.group.is_empty()), None, "each file is in a folder");
+        let names: BTreeSet<&str> = scenarios().iter().chain(hunts()).map(|one| one.name).collect();
+        assert_eq!(names.len(), scenarios().len() + hunts().len());
+    }
+}

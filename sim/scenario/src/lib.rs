@@ -1,0 +1,20 @@
+//! Scenarios: their files, their runs, and the list of all products. `fencepost` has these modules
+//! under the same names.
+
+pub use fencepost_faults as faults;
+pub use fencepost_models as models;
+use fencepost_product::keys;
+pub use fencepost_world as world;
+pub use fencepost_world::{judge, owners};
+
+pub mod backends;
+pub mod corpus;
+pub mod determinism;
+pub mod own;
+pub mod products;
+pub mod quiet;
+mod recipes;
+pub mod scenario;
+pub mod seeds;
+pub mod shrink;
+pub mod story;

@@ -1,0 +1,438 @@
+//! Builds a world from a scenario and a seed, runs the world and judges the run.
+
+use std::any::Any;
+use std::cell::RefCell;
+use std::num::NonZeroU64;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::rc::Rc;
+
+use fencepost_faults::Plan;
+use fencepost_models::load::set_keys;
+use fencepost_models::machine::NodeId;
+use fencepost_models::process::Process;
+use fencepost_models::random::OtherFuture;
+use fencepost_models::shop::buyer::ShopAddress;
+use fencepost_models::shop::ids::OrderIds;
+use fencepost_models::shop::orders::OrderStore;
+use fencepost_models::shop::store::{Books, Store, StoreSettings};
+use fencepost_product::{Buyers, Client, Servers, Setup};
+
+use super::{Backend, LinkSettings, Recipe, Scenario, Shop, Version};
+use crate::judge::{Verdict, judge};
+use crate::own::{Node, OwnRecipe};
+use crate::quiet;
+use crate::world::history::RecordId;
+use crate::world::{Fork, LinkId, Run, RunError, World};
+
+/// A run and the judge's verdict on it.
+///
+/// ```
+/// # use fencepost_scenario as fencepost;
+/// use fencepost::judge::ViolationKind::Oversell;
+/// use fencepost::scenario::{Recipe, Scenario};
+///
+/// let race = Scenario::default().but(|s| (s.lock, s.backend) = (Recipe::None, None));
+/// let outcome = race.run(3)?;
+/// let first = outcome.verdict.first(Oversell).expect("two read that one is left");
+/// println!("{}, at {}: {}", first.kind, first.at, first.detail);
+/// assert!(outcome.run.history.record(first.record).is_some_and(|record| record.at == first.at));
+/// # Ok::<(), fencepost::scenario::Failure>(())
+/// ```
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Outcome {
+    /// The faults of the run: first the scenario's own, then those drawn at random.
+    pub plan: Plan,
+    pub run: Run,
+    pub verdict: Verdict,
+}
+
+impl Outcome {
+    /// Joins a run and its verdict. The plan has the faults that the run lists.
+    #[doc(hidden)]
+    pub fn of(run: Run, verdict: Verdict) -> Self {
+        let plan = run.faults.iter().map(|outcome| outcome.fault.clone()).collect();
+        Self { plan, run, verdict }
+    }
+}
+
+/// Why a scenario could not be run.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[non_exhaustive]
+pub enum Failure {
+    /// The recipe cannot lock on the backend.
+    #[error("the recipe `{recipe}` does not fit the backend: {backend}")]
+    Unfit {
+        recipe: &'static str,
+        /// The backend's description.
+        backend: String,
+    },
+    /// The release of the servers lacks a command that the recipe needs.
+    #[error("`{recipe}` needs {command}, which `{version}` does not have (accepted: {fitting})")]
+    Release {
+        recipe: &'static str,
+        command: &'static str,
+        version: &'static str,
+        /// The names of the releases that have it.
+        fitting: String,
+    },
+    /// The shop has no buyers, or more than [`Shop::MAX_BUYERS`].
+    #[error("the shop has {buyers} buyers: 1 to {} are accepted", Shop::MAX_BUYERS)]
+    Buyers {
+        /// The number of buyers that the scenario asks for.
+        buyers: u16,
+    },
+    /// The scenario has a load, but no Redis server that could take it.
+    #[error("the load needs a backend with a Redis server")]
+    LoadWithoutBackend,
+    /// The buyers are threads, and there are no processes for them, or more processes than buyers.
+    #[error("{buyers} buyers cannot run in {processes} processes: 1 to {buyers} are accepted")]
+    Processes { processes: u16, buyers: u16 },
+    /// A link names a node that the scenario does not have.
+    #[error("there is no node `{node}` (there are: {known})")]
+    UnknownNode {
+        /// The unknown name.
+        node: String,
+        /// The names of all nodes.
+        known: String,
+    },
+    /// An invariant has a name that is not allowed.
+    #[error("`{name}` cannot be the name of an invariant: {reason}")]
+    Invariant {
+        name: &'static str,
+        /// The reason why the name is not allowed.
+        reason: &'static str,
+    },
+    /// The world did not run to its end.
+    #[error(transparent)]
+    Run(#[from] RunError),
+    /// A model or the user's own code panicked.
+    #[error("panic under seed {seed}: {message}")]
+    Panicked {
+        /// The seed that repeats the panic.
+        seed: u64,
+        /// The message of the panic.
+        message: String,
+    },
+}
+
+impl Scenario {
+    /// Runs the scenario under a seed and judges the run.
+    ///
+    /// # Errors
+    ///
+    /// The parts of the scenario do not fit together, the run reached a limit, or some code
+    /// panicked.
+    pub fn run(&self, seed: u64) -> Result<Outcome, Failure> {
+        self.attempt(seed, || self.judged(self.world(seed)?))
+    }
+
+    /// Runs the scenario under a seed for its verdict alone. The history can end before that of
+    /// [`Scenario::run`], see [`World::end_when_decided`]. For `fencepost` alone: no promise.
+    #[doc(hidden)]
+    pub fn run_for_verdict(&self, seed: u64) -> Result<Outcome, Failure> {
+        self.attempt(seed, || {
+            let (mut world, plan) = self.world(seed)?;
+            // Other servers do nothing without clients, so that there is no time to save. A user's own
+            // code has to see the whole run.
+            let watch_each_other =
+                self.backend.as_ref().is_some_and(|backend| !backend.settles_after().is_zero());
+            if watch_each_other && !self.has_own_code() {
+                world.end_when_decided();
+            }
+            self.judged((world, plan))
+        })
+    }
+
+    /// Runs the scenario under a seed for its verdict and for what its clients do. The `watchers` may rest, see
+    /// [`World::let_rest`].
+    #[doc(hidden)]
+    pub fn run_with_rest(&self, seed: u64, watchers: &[NodeId]) -> Result<Outcome, Failure> {
+        self.attempt(seed, || {
+            let (mut world, plan) = self.world(seed)?;
+            world.let_rest(watchers.to_vec());
+            self.judged((world, plan))
+        })
+    }
+
+    fn judged(&self, (world, plan): (World, Plan)) -> Result<Outcome, Failure> {
+        let run = world.run(self.duration)?;
+        let verdict = judge(&run.history, &self.judge_settings());
+        Ok(Outcome { plan, run, verdict })
+    }
+
+    /// Runs the scenario under a seed without judging the run. The history is the only result.
+    ///
+    /// ```
+    /// # use fencepost_scenario as fencepost;
+    /// use fencepost::scenario::Scenario;
+    ///
+    /// let sale = Scenario::default();
+    /// assert_eq!(sale.record(3)?.history.digest(), sale.run(3)?.run.history.digest());
+    /// # Ok::<(), fencepost::scenario::Failure>(())
+    /// ```
+    ///
+    /// # Errors
+    ///
+    /// The same as those of [`Scenario::run`].
+    pub fn record(&self, seed: u64) -> Result<Run, Failure> {
+        self.attempt(seed, || Ok(self.world(seed)?.0.run(self.duration)?))
+    }
+
+    /// Repeats the run of a seed up to a record of its history, and continues from there with other
+    /// random draws.
+    ///
+    /// The continuation has other latencies, other working times and other random faults. The
+    /// scenario's own faults stay. The plan of the outcome lists the faults drawn for the seed
+    /// first, then the faults drawn for the continuation that do not begin before `at`.
+    ///
+    /// ```
+    /// # use fencepost_scenario as fencepost;
+    /// use std::num::NonZeroU64;
+    /// use fencepost::determinism::compare;
+    /// use fencepost::scenario::Scenario;
+    /// use fencepost::world::history::RecordId;
+    ///
+    /// let sale = Scenario::default();
+    /// let (as_it_is, from) = (sale.run(3)?, RecordId(20));
+    /// let otherwise = sale.run_otherwise(3, from, NonZeroU64::MIN)?;
+    /// let parting = compare(&as_it_is.run.history, &otherwise.run.history).expect("another future");
+    /// assert!(parting.record >= from);
+    /// # Ok::<(), fencepost::scenario::Failure>(())
+    /// ```
+    ///
+    /// # Errors
+    ///
+    /// The same as those of [`Scenario::run`].
+    pub fn run_otherwise(
+        &self,
+        seed: u64,
+        at: RecordId,
+        future: NonZeroU64,
+    ) -> Result<Outcome, Failure> {
+        self.attempt(seed, || {
+            let (mut world, _) = self.world(seed)?;
+            let drawn = {
+                let _future = OtherFuture::begin(future);
+                self.plan(seed).split_off(self.faults.len())
+            };
+            world.fork(Fork { at, future, kept_faults: self.faults.len(), drawn });
+            let run = world.run(self.duration)?;
+            let verdict = judge(&run.history, &self.judge_settings());
+            Ok(Outcome::of(run, verdict))
+        })
+    }
+
+    /// What an attempt gives, or that it panicked. Somebody's own code has a thread of its own for each run: the
+    /// standard library's hash maps are gone through in an order that depends on how many the thread has had before.
+    fn attempt<T: Send>(
+        &self,
+        seed: u64,
+        attempt: impl FnOnce() -> Result<T, Failure> + Send,
+    ) -> Result<T, Failure> {
+        if !self.has_own_code() {
+            return or_panicked(seed, attempt);
+        }
+        quiet::apart(|| or_panicked(seed, attempt)).unwrap_or_else(|panic| {
+            Err(Failure::Panicked { seed, message: message_of(panic.as_ref()) })
+        })
+    }
+
+    /// Whether some of it is somebody's own code.
+    #[doc(hidden)]
+    pub const fn has_own_code(&self) -> bool {
+        matches!(self.lock, Recipe::Own(_))
+            || matches!(self.backend, Some(Backend::Own(_)))
+            || !self.invariants.is_empty()
+    }
+
+    /// Whether a run shows exactly the violations that the scenario expects. A scenario without an
+    /// expectation expects none.
+    pub fn is_met_by(&self, verdict: &Verdict) -> bool {
+        match &self.expect {
+            Some(kinds) => verdict.kinds() == *kinds,
+            None => verdict.violations.is_empty(),
+        }
+    }
+
+    /// The world of this scenario under a seed, and the plan that it will carry out.
+    fn world(&self, seed: u64) -> Result<(World, Plan), Failure> {
+        self.check()?;
+        let mut world = World::new(seed, self.network.latency);
+        let shop = self.add_shop(&mut world);
+        let servers = self.add_servers(&mut world);
+        for (name, client) in self.clients(shop) {
+            // A recipe that needs servers fits a backend with some alone.
+            let nobody = || Servers { nodes: Vec::new(), details: Rc::new(()) };
+            let servers = servers.clone().unwrap_or_else(nobody);
+            if let Recipe::Own(own) = &self.lock {
+                self.add_own(&mut world, &name, own.clone(), shop, servers.nodes.into());
+                continue;
+            }
+            let lock = self.lock.clone();
+            world.add_client(&name, move |boot| lock.start(boot, &client, &servers));
+        }
+        if let Some(load) = &self.load {
+            let takes_load = self.backend.as_ref().is_some_and(Backend::takes_load);
+            let servers = servers.as_ref().filter(|_| takes_load);
+            let server = servers.and_then(|servers| servers.nodes.first().copied());
+            let server = server.ok_or(Failure::LoadWithoutBackend)?;
+            let load = load.clone();
+            world.add_client("load", move |boot| {
+                let load = load.clone();
+                Process::new(boot, move |host| set_keys(host, server, load))
+            });
+        }
+        if let Some((operator, servers)) = self.operator().zip(servers) {
+            world.add_client("operator", move |boot| (operator.start)(boot, &servers));
+        }
+        world.set_roles(self.nodes().into_iter().map(|(_, role)| role).collect());
+        for link in &self.network.links {
+            world.set_latency(self.link(link)?, link.latency);
+        }
+        if self.names_master() {
+            let first = self.first_master();
+            let place = self.node_names().iter().position(|name| Some(name) == first.as_ref());
+            world.set_first_master(place.map(|place| NodeId(place as u16)));
+        }
+        let plan = self.plan(seed);
+        world.inject(plan.clone());
+        world.set_limits(self.limits);
+        Ok((world, plan))
+    }
+
+    /// The nodes that the buyers are on. On [`Backend::Memory`] the first buyer is on the first node,
+    /// the second on the second, and so on in turn.
+    fn clients(&self, shop: ShopAddress) -> Vec<(String, Client)> {
+        let processes = self.backend.as_ref().and_then(Backend::processes);
+        let writers = self.shop.buyers - self.readers();
+        let client = |place: u16| Client {
+            place,
+            only_reads: processes.is_none() && place >= writers,
+            buyers: match processes {
+                Some(processes) => Buyers::Threads((self.shop.buyers - place).div_ceil(processes)),
+                None => Buyers::Main,
+            },
+            opens_after: match u32::from(place) < self.lock.permits() {
+                true => self.opens_after(),
+                false => self.opens_after().saturating_add(self.shop.lock_use.rivals_after),
+            },
+            buyer: self.shop.buyer.clone(),
+            lock_use: self.shop.lock_use.clone(),
+            shop,
+        };
+        self.client_names().into_iter().zip((0..).map(client)).collect()
+    }
+
+    /// A buyer whose lock is somebody's own code: it runs on madsim's executor, beside the loop.
+    fn add_own(
+        &self,
+        world: &mut World,
+        name: &str,
+        own: OwnRecipe,
+        shop: ShopAddress,
+        servers: Rc<[NodeId]>,
+    ) {
+        let names: Rc<[String]> = self.node_names().into();
+        let (opens_after, settings) = (self.opens_after(), self.shop.buyer.clone());
+        let deployment = Rc::new(self.deployment.clone());
+        world.add_foreign(name, move |host| {
+            let node = Node::new(
+                host.clone(),
+                Rc::clone(&names),
+                Rc::clone(&servers),
+                Rc::clone(&deployment),
+            );
+            let buys = own.start(node, shop, settings.clone());
+            async move {
+                if !opens_after.is_zero() && host.incarnation() == 0 {
+                    host.sleep(opens_after).await;
+                }
+                buys.await;
+            }
+        });
+    }
+
+    fn add_servers(&self, world: &mut World) -> Option<Servers> {
+        let setup = Setup {
+            release: self.version().map(Version::as_str),
+            stock: self.lock.has_stock().then_some((self.shop.stock, self.shop.buyer.orders)),
+            ..self.deployment.setup()
+        };
+        self.backend.as_ref()?.add_as(setup, world)
+    }
+
+    fn add_shop(&self, world: &mut World) -> ShopAddress {
+        let ids = OrderIds::new(self.shop.order_id);
+        let books = Books::opened_with(self.shop.stock, ids.clone());
+        let settings = StoreSettings { fencing: self.shop.fencing, orders: self.shop.buyer.orders };
+        // The node is there in any case, so that a seed draws the same faults wherever the stock is.
+        let is_unused = self.lock.has_stock();
+        let store = world.add_server("store", move |boot| {
+            let store = Store::new(books.clone(), settings, boot.incarnation);
+            if is_unused { store.unused() } else { store }
+        });
+        if !self.shop.has_order_store() {
+            return ShopAddress { store, orders: store };
+        }
+        let ids = Rc::new(RefCell::new(ids));
+        let orders = world.add_server("orders", move |_| OrderStore::new(ids.clone()));
+        ShopAddress { store, orders }
+    }
+
+    /// Whether the parts fit together.
+    fn check(&self) -> Result<(), Failure> {
+        let buyers = self.shop.buyers;
+        if !(1..=Shop::MAX_BUYERS).contains(&buyers) {
+            return Err(Failure::Buyers { buyers });
+        }
+        if let Some(processes) = self.backend.as_ref().and_then(Backend::processes)
+            && !(1..=buyers).contains(&processes)
+        {
+            return Err(Failure::Processes { processes, buyers });
+        }
+        if !self.lock.fits(self.backend.as_ref()) {
+            let backend = self.backend.as_ref().map_or("no backend", Backend::as_str).to_owned();
+            return Err(Failure::Unfit { recipe: self.lock.as_str(), backend });
+        }
+        self.check_version()?;
+        for (place, invariant) in self.invariants.iter().enumerate() {
+            if let Some(reason) = invariant.misnamed(&self.invariants[..place]) {
+                return Err(Failure::Invariant { name: invariant.name(), reason });
+            }
+        }
+        Ok(())
+    }
+
+    fn link(&self, link: &LinkSettings) -> Result<LinkId, Failure> {
+        let names = self.node_names();
+        let find = |name: &str| {
+            let place = names.iter().position(|known| known == name);
+            place.map(|place| NodeId(place as u16)).ok_or_else(|| Failure::UnknownNode {
+                node: name.to_owned(),
+                known: names.join(", "),
+            })
+        };
+        Ok(LinkId { from: find(&link.from)?, to: find(&link.to)? })
+    }
+}
+
+/// What an attempt gives, or that it panicked. Nothing of a broken world is looked at again.
+fn or_panicked<T>(seed: u64, attempt: impl FnOnce() -> Result<T, Failure>) -> Result<T, Failure> {
+    catch_unwind(AssertUnwindSafe(attempt)).unwrap_or_else(|panic| {
+        Err(Failure::Panicked { seed, message: message_of(panic.as_ref()) })
+    })
+}
+
+fn message_of(panic: &(dyn Any + Send)) -> String {
+    let text = panic.downcast_ref::<&str>().map(|text| (*text).to_owned());
+    let text = text.or_else(|| panic.downcast_ref::<String>().cloned());
+    let text = text.unwrap_or_else(|| "?".to_owned());
+    // What tokio says outside of a runtime of its own.
+    let is_real_tokio =
+        text.contains("of a Tokio 1.x runtime") || text.contains("a `task::LocalSet`");
+    if is_real_tokio { format!("{text}\n{}", REAL_TOKIO.trim_end()) } else { text }
+}
+
+/// What to do about a lock that calls the real tokio.
+const REAL_TOKIO: &str = include_str!("../own/real_tokio.txt");

@@ -1,0 +1,167 @@
+//! What can go wrong in a scenario: the targets of faults, their kinds, and the faults of each seed.
+
+use std::time::Duration;
+
+use fencepost_faults::toml::quoted;
+use fencepost_faults::{
+    Action, FaultKind, FaultLimits, FaultTargets, Focus, Plan, RandomFaults, Stage,
+};
+use fencepost_models::locks::redis::RedisLockSettings;
+use fencepost_models::random::Random;
+use fencepost_models::shop;
+
+use super::{Backend, Scenario};
+use crate::products::PRODUCTS;
+use crate::world::Purpose;
+
+impl Scenario {
+    /// Returns the scenario with random faults: each seed draws at most `max` faults of these
+    /// kinds. If `kinds` is empty, each seed draws from all kinds that the scenario has a target
+    /// for.
+    ///
+    /// ```
+    /// # use fencepost_scenario as fencepost;
+    /// use fencepost::scenario::{FaultKind, Scenario};
+    ///
+    /// let sale = Scenario::default().under(&[FaultKind::Pause, FaultKind::Crash], 2);
+    /// assert_eq!(sale.run(1)?.plan.len().clamp(1, 2), sale.run(1)?.plan.len());
+    /// assert!(Scenario::default().under(&[], 3).random_faults.is_some_and(|drawn| drawn.kinds.len() > 5));
+    /// # Ok::<(), fencepost::scenario::Failure>(())
+    /// ```
+    #[must_use]
+    pub fn under(self, kinds: &[FaultKind], max: u32) -> Self {
+        let kinds = if kinds.is_empty() { self.stage().kinds() } else { kinds.to_vec() };
+        self.but(|s| s.random_faults = Some(RandomFaults { kinds, max }))
+    }
+
+    /// Returns the faults of a run under a seed: first the scenario's own, then those drawn at
+    /// random.
+    ///
+    /// The random faults have their own stream of random numbers. They depend only on the seed, the
+    /// nodes' names, the duration, the lock and the settings of the draw. Focused faults depend on the
+    /// timeouts of the servers and on the time at which the buyers start, too. No other change of
+    /// the scenario changes them.
+    pub fn plan(&self, seed: u64) -> Plan {
+        let mut plan = self.faults.clone();
+        if let Some(random) = &self.random_faults {
+            let mut choices = Random::new(seed, Purpose::Faults.stream(0, 0));
+            let stage = self.stage();
+            let mut drawn = match self.random_on {
+                on if self.random_focused => {
+                    random.draw_focused(&mut choices, &stage, &self.focus(), on)
+                }
+                None => random.draw(&mut choices, &stage),
+                Some(on) => random.draw_on(&mut choices, &stage, on),
+            };
+            if self.random_pairs {
+                random.add_pairs(&mut drawn, &mut choices, &stage, self.random_on);
+            }
+            self.random_limits.apply(&mut drawn, &stage);
+            plan.extend(drawn);
+        }
+        plan
+    }
+
+    /// Removes the random faults, with all their settings.
+    #[doc(hidden)]
+    pub fn draw_no_faults(&mut self) {
+        (self.random_faults, self.random_on) = (None, None);
+        (self.random_focused, self.random_pairs) = (false, false);
+        self.random_limits = FaultLimits::default();
+    }
+
+    /// Returns the kinds of faults that can affect the lock.
+    pub fn fault_kinds(&self) -> Vec<FaultKind> {
+        let has_disk = self.backend.as_ref().is_some_and(Backend::waits_for_disk);
+        let mut kinds = self.stage().kinds();
+        kinds.retain(|kind| has_disk || !kind.is_of_disks());
+        kinds
+    }
+
+    /// Returns the nodes that faults can hit and the events that faults can wait for.
+    pub fn stage(&self) -> Stage {
+        let taken = if self.shop.has_order_store() { "stock-written" } else { "write-taken" };
+        let backend = self.backend.as_ref();
+        let grants = if self.lock.is_lock() { self.grants() } else { &[] };
+        let mut server_events = if grants.is_empty() { vec![taken] } else { grants.to_vec() };
+        server_events.extend(backend.map_or(&[][..], Backend::events));
+        // Where no lease can run out, faults last as long as where the default one does.
+        let ttl = self.lock.lease().unwrap_or(RedisLockSettings::default().ttl);
+        Stage {
+            store: "store".to_owned(),
+            orders: self.orders_name(),
+            servers: self.lock_server_names(),
+            watchers: self.watcher_names(),
+            failover_targets: self.failover_targets(),
+            buyers: self.client_names(),
+            buyer_events: self.lock.events().to_vec(),
+            server_events,
+            duration: self.duration,
+            ttl,
+            grain: Duration::from_millis(1),
+        }
+    }
+
+    /// The notes with which the servers grant or free the lock.
+    fn grants(&self) -> &'static [&'static str] {
+        self.lock.grants().or(self.backend.as_ref().map(Backend::grants)).unwrap_or_default()
+    }
+
+    /// What focused faults meet at.
+    pub(super) fn focus(&self) -> Focus {
+        let (stage, backend) = (self.stage(), self.backend.as_ref());
+        let grants = self.grants();
+        let mut focus = Focus::default();
+        focus.grantors = backend.map(|it| it.grantors(self.lock.key())).unwrap_or_default();
+        focus.grants = stage.server_events.clone();
+        focus.grants.retain(|event| grants.is_empty() || grants.contains(event));
+        focus.opens = self.opens_after();
+        focus.timeouts = vec![stage.ttl];
+        focus.timeouts.extend(backend.and_then(Backend::replaces_after));
+        focus.operator = self.operator().map(|it| ("operator".to_owned(), it.events.to_vec()));
+        focus
+    }
+
+    /// The kinds that a draw without a list of kinds has: all that can affect the lock, and can hit
+    /// that group.
+    pub(super) fn kinds_to_draw(&self, on: Option<FaultTargets>) -> Vec<FaultKind> {
+        let mut kinds = self.fault_kinds();
+        if let Some(on) = on {
+            let possible = self.stage().kinds_on(on);
+            kinds.retain(|kind| possible.contains(kind));
+        }
+        kinds
+    }
+
+    /// The kinds that are named for the draw, but cannot hit the group that it is limited to.
+    pub(super) fn misplaced_kinds(&self) -> Option<String> {
+        let (random, on) = (self.random_faults.as_ref()?, self.random_on?);
+        let possible = self.stage().kinds_on(on);
+        let others = random.kinds.iter().filter(|kind| !possible.contains(kind));
+        let others: Vec<String> = others.map(|kind| format!("`{kind}`")).collect();
+        let on = on.as_str();
+        (!others.is_empty())
+            .then(|| format!("random_faults.on: {} cannot hit {on}", others.join(", ")))
+    }
+
+    /// The messages that faults wait for, although no message has that name.
+    pub(super) fn misplaced_messages(&self) -> Vec<String> {
+        let unknown = self.faults.iter().filter_map(|fault| match &fault.action {
+            Action::HoldMessage { message: Some(message), .. } => Some(message),
+            _ => None,
+        });
+        let names = message_names();
+        let unknown =
+            unknown.filter(|message| !names.iter().any(|name| name.eq_ignore_ascii_case(message)));
+        let misplaced = unknown
+            .map(|message| format!("faults.message: no message has the name {}", quoted(message)));
+        // The user's own code can send messages of any name.
+        if self.has_own_code() { Vec::new() } else { misplaced.collect() }
+    }
+}
+
+/// Returns the names of the messages of the shop and of all products.
+fn message_names() -> Vec<&'static str> {
+    let of_products = PRODUCTS.iter().flat_map(|product| (product.messages)());
+    shop::MESSAGES.iter().copied().chain(of_products).collect()
+}

@@ -1,0 +1,383 @@
+//! A scenario: a shop, its buyers, the lock that protects the shop, and the faults.
+//!
+//! Write a scenario in TOML ([`Scenario::from_toml`]) or in Rust. [`Scenario::run`] runs it under a
+//! seed.
+//!
+//! ```
+//! # use fencepost_scenario as fencepost;
+//! use std::time::Duration;
+//! use fencepost::models::locks::redis::RedisLockSettings;
+//! use fencepost::scenario::{FaultKind, Recipe, Scenario};
+//!
+//! let settings = RedisLockSettings { ttl: Duration::from_secs(2), ..Default::default() };
+//! let sale = Scenario::default().but(|s| (s.lock, s.shop.buyers) = (Recipe::SetNx(settings), 3));
+//! assert!(sale.run(1)?.verdict.violations.is_empty(), "nothing goes wrong yet");
+//! assert_eq!(Scenario::from_toml("sale.toml", &sale.to_toml())?, sale);
+//!
+//! let in_bad_times = sale.under(&[FaultKind::Pause, FaultKind::Partition], 3);
+//! let outcome = in_bad_times.run(1)?;
+//! assert!(!outcome.plan.is_empty(), "what seed 1 draws");
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
+//! The seed decides only what is random: how long messages and work take, which server wins an
+//! election, and which faults are drawn.
+
+mod build;
+mod diagnostic;
+mod faults;
+mod file;
+mod first;
+mod network;
+mod reference;
+mod release;
+mod render;
+mod task;
+#[cfg(test)]
+mod tests;
+mod toml;
+mod warnings;
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use fencepost_faults::Plan;
+use fencepost_models::load::LoadSettings;
+use fencepost_models::locks::redis::RedisLockSettings;
+use fencepost_models::machine::NodeId;
+use fencepost_models::redis::server::RedisSettings;
+use fencepost_models::shop::buyer::BuyerSettings;
+use fencepost_models::shop::{Conversion, LockUse, Orders};
+use fencepost_product::Operator;
+
+pub use fencepost_faults::{FaultKind, FaultLimits, FaultTargets, RandomFaults};
+pub use fencepost_models::shop::Fencing;
+
+pub use self::build::{Failure, Outcome};
+pub use self::diagnostic::{InvalidScenario, Located, ScenarioError};
+pub use self::file::MAX_FILE_BYTES;
+pub use self::first::{SCHEMA_FILE, first};
+pub use self::network::{LinkSettings, NetworkSettings};
+pub use self::reference::{reference, schema};
+pub use self::render::render;
+pub use self::task::Task;
+pub use self::toml::{Section, sections};
+pub use crate::backends::{Backend, Deployment, Version};
+use crate::judge::{Invariant, JudgeSettings, LockHome, ViolationKind};
+pub use crate::products::settings::*;
+pub use crate::recipes::Recipe;
+use crate::world::{Limits, Role};
+
+/// One scenario. All fields are public: start from [`Scenario::default`] and change what differs.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Scenario {
+    /// One line that says what the scenario shows.
+    pub title: String,
+    /// An explanation: what happens, why, how to prevent it, and where it is described.
+    pub explain: String,
+    /// The names of the scenarios whose failure this one cures. They have no effect on a run.
+    pub cures: Vec<String>,
+    /// The seed that the commands use if the user gives none.
+    pub seed: u64,
+    /// The simulated time of a run.
+    pub duration: Duration,
+    /// The servers that keep the lock. `None` for recipes that need no server.
+    pub backend: Option<Backend>,
+    /// The release that these servers run.
+    pub deployment: Deployment,
+    pub lock: Recipe,
+    /// The data that the lock protects, and the buyers.
+    pub shop: Shop,
+    /// Another client that writes to the lock's server: the node `load`.
+    pub load: Option<LoadSettings>,
+    /// The latencies of messages.
+    pub network: NetworkSettings,
+    /// The faults of every run.
+    pub faults: Plan,
+    /// Further faults, which each seed draws anew.
+    pub random_faults: Option<RandomFaults>,
+    /// The group of nodes that the random faults hit. `None` lets them hit any node.
+    pub random_on: Option<FaultTargets>,
+    /// Whether the random faults of a run meet around one client's turn with the lock. Otherwise each
+    /// fault is drawn on its own.
+    pub random_focused: bool,
+    /// Whether a random fault of a process can hit a second server, or the next holder, too.
+    pub random_pairs: bool,
+    /// The largest sizes of the random faults.
+    pub random_limits: FaultLimits,
+    /// The limits on events, simulated time and memory.
+    pub limits: Limits,
+    /// The judge calls a lock stuck if it stays free for longer than this while a client waits for
+    /// it. `None` computes the bound from the lock's lease ([`Recipe::stuck_after`]) and the time
+    /// that the backend needs to recover.
+    pub stuck_after: Option<Duration>,
+    /// The longest time that a client may wait for the lock. A longer wait is a violation of the
+    /// kind [`LongWait`](ViolationKind::LongWait). `None` accepts every wait.
+    pub max_wait: Option<Duration>,
+    /// The user's own laws, written in code, that every run must keep. Scenario files cannot
+    /// contain them.
+    pub invariants: Vec<Invariant>,
+    /// The exact kinds of violations that a run must show. `None` sets no expectation.
+    pub expect: Option<BTreeSet<ViolationKind>>,
+    /// Tasks for students, in order. `fencepost lab` shows them.
+    pub tasks: Vec<Task>,
+}
+
+/// The shop: the node `store`, the buyers, and the node `orders` if orders have a store of their
+/// own ([`BuyerSettings::orders`]).
+///
+/// Each buyer is a node: `buyer-1`, `buyer-2` and so on. On [`Backend::Memory`], buyers are threads
+/// of processes instead.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Shop {
+    /// The number of pieces for sale.
+    pub stock: u64,
+    /// The number of buyers, with those that only read.
+    pub buyers: u16,
+    /// How many of the buyers, the last ones, only read. `None` stands for half of them if the lock is a
+    /// read-write lock, and for none of them otherwise. See [`Scenario::readers`].
+    pub readers: Option<u16>,
+    /// The requests on which the store checks fencing tokens.
+    pub fencing: Fencing,
+    /// Whether orders carry an idempotency key, by which the store recognizes a repeated order. It
+    /// matters if buyers repeat requests ([`BuyerSettings::retries`]).
+    pub order_id: bool,
+    /// The time at which the buyers start. `None` starts them as soon as the backend is ready
+    /// ([`Backend::settles_after`]).
+    pub opens: Option<Duration>,
+    /// The behaviour of the buyers.
+    pub buyer: BuyerSettings,
+    /// How the code of the buyers uses the lock. It has no effect on a recipe that is your own code.
+    pub lock_use: LockUse,
+}
+
+impl Shop {
+    /// The highest number of buyers: every pair of nodes has a link.
+    pub const MAX_BUYERS: u16 = 1_000;
+
+    /// Returns the default shop for a lock.
+    ///
+    /// Under a read-write lock, it has five pieces, four buyers, two of which only read, and a second store
+    /// that records the orders after the stock has changed. So an order changes two values one after the
+    /// other, and readers can see the state between.
+    pub fn for_lock(lock: &Recipe) -> Self {
+        let mut shop = Self::default();
+        if lock.is_read_write() {
+            (shop.stock, shop.buyers) = (5, 4);
+            shop.buyer.orders = Orders::AfterStock;
+        }
+        shop
+    }
+
+    /// Whether a second store records the orders.
+    pub const fn has_order_store(&self) -> bool {
+        !matches!(self.buyer.orders, Orders::WithStock)
+    }
+}
+
+impl Default for Scenario {
+    /// Two buyers, one piece, one Redis, the recipe `set-nx`, no faults, and 60 s of simulated
+    /// time.
+    fn default() -> Self {
+        Self {
+            title: "untitled".to_owned(),
+            explain: String::new(),
+            cures: Vec::new(),
+            seed: 0,
+            duration: Duration::from_secs(60),
+            backend: Some(Backend::Redis(RedisSettings::default())),
+            deployment: Deployment::default(),
+            lock: Recipe::SetNx(RedisLockSettings::default()),
+            shop: Shop::default(),
+            load: None,
+            network: NetworkSettings::default(),
+            faults: Plan::new(),
+            random_faults: None,
+            random_on: None,
+            random_focused: false,
+            random_pairs: false,
+            random_limits: FaultLimits::default(),
+            limits: Limits::default(),
+            stuck_after: None,
+            max_wait: None,
+            invariants: Vec::new(),
+            expect: None,
+            tasks: Vec::new(),
+        }
+    }
+}
+
+impl Default for Shop {
+    fn default() -> Self {
+        Self {
+            stock: 1,
+            buyers: 2,
+            readers: None,
+            fencing: Fencing::Off,
+            order_id: false,
+            opens: None,
+            buyer: BuyerSettings::default(),
+            lock_use: LockUse::default(),
+        }
+    }
+}
+
+impl Scenario {
+    /// Returns the scenario with a change:
+    /// `flash_sale().but(|s| s.shop.fencing = Fencing::Writes)`.
+    #[must_use]
+    pub fn but(mut self, change: impl FnOnce(&mut Self)) -> Self {
+        change(&mut self);
+        self
+    }
+
+    /// Returns the release that the scenario names, if its servers can run that release.
+    ///
+    /// Without one, a lock that needs newer commands gets the first release that has them.
+    pub fn version(&self) -> Option<Version> {
+        let backend = self.backend.as_ref()?;
+        let named = self.deployment.version.filter(|version| backend.versions().contains(version));
+        named.or_else(|| self.needed_version())
+    }
+
+    /// Returns the time at which the buyers start.
+    pub fn opens_after(&self) -> Duration {
+        let settled = || self.backend.as_ref().map(Backend::settles_after).unwrap_or_default();
+        self.shop.opens.unwrap_or_else(settled)
+    }
+
+    /// Returns the number of buyers that only read. They are the last ones.
+    pub fn readers(&self) -> u16 {
+        let Shop { buyers, readers, .. } = self.shop;
+        let usual = if self.lock.is_read_write() { buyers / 2 } else { 0 };
+        readers.unwrap_or(usual).min(buyers)
+    }
+
+    /// Whether any client compares the stock with the number of orders. Only such a client can show a
+    /// [`TornRead`](ViolationKind::TornRead).
+    #[doc(hidden)]
+    pub fn has_readers(&self) -> bool {
+        self.readers() > 0 || self.shop.lock_use.conversion == Conversion::Downgrade
+    }
+
+    /// Returns the judge's settings for runs of this scenario.
+    pub fn judge_settings(&self) -> JudgeSettings {
+        let recovery = self.backend.as_ref().map(Backend::recovers_after).unwrap_or_default();
+        let enough = || self.lock.stuck_after().saturating_add(recovery);
+        let stuck_after = self.stuck_after.unwrap_or_else(enough);
+        let mut settings = JudgeSettings::new(stuck_after, self.lock_home());
+        settings.max_wait = self.max_wait;
+        settings.job_every = self.shop.lock_use.job.as_ref().map(|job| job.every);
+        settings.invariants = self.invariants.clone();
+        settings.judges_tokens = self.judges_tokens();
+        settings
+    }
+
+    /// A token that the real library does not hand out counts only if the scenario relies on it.
+    fn judges_tokens(&self) -> bool {
+        let mut expected = self.expect.iter().flatten();
+        !self.lock.adds_tokens()
+            || self.shop.fencing != Fencing::Off
+            || expected.any(|kind| *kind == ViolationKind::TokenRegression)
+    }
+
+    /// Returns the scenario such that the judge looks for this kind of violation.
+    #[doc(hidden)]
+    pub fn judged_for(mut self, kind: Option<ViolationKind>) -> Self {
+        if kind == Some(ViolationKind::TokenRegression) && !self.judges_tokens() {
+            self.expect.get_or_insert_default().extend(kind);
+        }
+        self
+    }
+
+    /// Returns the lease that the servers grant. ZooKeeper keeps a session within its own limits.
+    #[doc(hidden)]
+    pub fn granted_lease(&self) -> Option<Duration> {
+        let asked = self.lock.lease()?;
+        Some(self.backend.as_ref().map_or(asked, |servers| servers.granted_lease(asked)))
+    }
+
+    /// Returns the server that a fault means by `master` when a run begins. `None` if no single server
+    /// has the lock.
+    fn first_master(&self) -> Option<String> {
+        let backend = self.backend.as_ref().filter(|backend| !backend.is_majority())?;
+        backend.grantors(self.lock.key()).into_iter().next()
+    }
+
+    /// Whether one of the scenario's own faults names `master`.
+    fn names_master(&self) -> bool {
+        self.faults.iter().any(|fault| fault.action.nodes().contains(&fencepost_faults::MASTER))
+    }
+
+    /// Where the locks are, by the numbers that the nodes have.
+    fn lock_home(&self) -> LockHome {
+        let servers = self.lock_server_names();
+        let nodes = (0..).map(NodeId).zip(self.node_names());
+        let servers = nodes.filter(|(_, name)| servers.contains(name)).map(|(node, _)| node);
+        match &self.backend {
+            Some(backend) if backend.processes().is_some() => LockHome::Memory,
+            Some(backend) if backend.is_majority() => LockHome::Majority(servers.collect()),
+            _ => LockHome::Servers(servers.collect()),
+        }
+    }
+
+    /// Returns the names of all nodes, in the order of their numbers: the store, the store of the
+    /// orders, the backend's servers, the Sentinels, the buyers or their processes, the load, the
+    /// operator.
+    pub fn node_names(&self) -> Vec<String> {
+        self.nodes().into_iter().map(|(name, _)| name).collect()
+    }
+
+    /// The same, each with what it is there for.
+    #[doc(hidden)]
+    pub fn nodes(&self) -> Vec<(String, Role)> {
+        let masters = self.backend.as_ref().map_or(0, Backend::masters);
+        let keeps = |place| if place < masters { Role::Server } else { Role::Replica };
+        let stores = ["store".to_owned()].into_iter().chain(self.orders_name());
+        let stores = stores.map(|name| (name, Role::Store));
+        let servers = self.lock_server_names().into_iter().enumerate();
+        let servers = servers.map(|(place, name)| (name, keeps(place)));
+        let watchers = self.watcher_names().into_iter().map(|name| (name, Role::Sentinel));
+        let clients = self.client_names().into_iter().map(|name| (name, Role::Client));
+        let load = self.load.as_ref().map(|_| ("load".to_owned(), Role::Other));
+        let operator = self.operator().map(|_| ("operator".to_owned(), Role::Other));
+        stores.chain(servers).chain(watchers).chain(clients).chain(load).chain(operator).collect()
+    }
+
+    /// Returns the operator that changes the servers during a run, if there is one.
+    fn operator(&self) -> Option<Operator> {
+        self.backend.as_ref()?.operator(self.lock.key()?)
+    }
+
+    /// The name of the store of the orders, if there is one.
+    fn orders_name(&self) -> Option<String> {
+        self.shop.has_order_store().then(|| "orders".to_owned())
+    }
+
+    /// The names of the servers that the lock lives on.
+    fn lock_server_names(&self) -> Vec<String> {
+        self.backend.as_ref().map(Backend::server_names).unwrap_or_default()
+    }
+
+    /// The names of the servers that watch those.
+    fn watcher_names(&self) -> Vec<String> {
+        self.backend.as_ref().map(Backend::watcher_names).unwrap_or_default()
+    }
+
+    /// The names of the nodes that can be told to put a replica in its master's place.
+    fn failover_targets(&self) -> Vec<String> {
+        self.backend.as_ref().map(Backend::failover_targets).unwrap_or_default()
+    }
+
+    /// The names of the nodes that the buyers are on.
+    fn client_names(&self) -> Vec<String> {
+        let processes = self.backend.as_ref().and_then(Backend::processes);
+        let (kind, number) = match processes {
+            Some(processes) => ("jvm", processes),
+            None => ("buyer", self.shop.buyers),
+        };
+        (1..=number).map(|number| format!("{kind}-{number}")).collect()
+    }
+}

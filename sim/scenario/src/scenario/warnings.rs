@@ -1,0 +1,175 @@
+//! The warnings about settings that have no effect, or cannot work.
+
+use fencepost_faults::{MASTER, show};
+use fencepost_models::locks::redisson::Subscriptions;
+use fencepost_models::shop::buyer::LeaseCheck;
+use fencepost_models::shop::{Commit, Conversion, LockUse, Schedule, SecondLock, WithoutLock};
+
+use super::{Fencing, Recipe, Scenario};
+
+impl Scenario {
+    /// Describes the settings that have no effect or cannot work in this scenario, for example
+    /// fencing with a lock that gives no tokens.
+    ///
+    /// They are not errors, so that two scenarios can differ in a single word.
+    ///
+    /// ```
+    /// # use fencepost_scenario as fencepost;
+    /// use fencepost::scenario::{Recipe, Scenario};
+    /// use fencepost::models::shop::Fencing;
+    ///
+    /// let fenced = Scenario::default().but(|s| s.shop.fencing = Fencing::Writes);
+    /// assert!(fenced.misplaced_settings().is_empty());
+    /// let race = fenced.but(|s| s.lock = Recipe::None);
+    /// let said = "fencing: `none` gives no tokens, so the store refuses each request that it checks";
+    /// assert_eq!(race.misplaced_settings(), [said]);
+    /// ```
+    pub fn misplaced_settings(&self) -> Vec<String> {
+        let recipe = self.lock.as_str();
+        let mut misplaced = Vec::new();
+        if self.shop.fencing != Fencing::Off
+            && !self.lock.sends_tokens()
+            && !self.lock.gives_tokens()
+        {
+            let why = match self.lock {
+                Recipe::ConditionalUpdate => "and needs none",
+                _ => "so the store refuses each request that it checks",
+            };
+            misplaced.push(format!("fencing: `{recipe}` gives no tokens, {why}"));
+        }
+        if self.shop.buyer.lease_check != LeaseCheck::None {
+            if self.lock.is_lock() && self.lock.lease().is_none() {
+                misplaced.push(format!("lease_check: a grant of `{recipe}` has no lease here"));
+            } else if !self.lock.knows_its_end() {
+                misplaced.push(format!(
+                    "lease_check: a client of `{recipe}` does not know when its lease ends"
+                ));
+            }
+            if self.lock.is_renewed() {
+                misplaced.push(
+                    "lease_check: a watchdog renews the lease, so it has no fixed end".to_owned(),
+                );
+            }
+        }
+        if self.shop.buyer.reenters && !self.lock.is_reentrant() {
+            let why = match (self.lock.is_lock(), self.lock.lease()) {
+                _ if self.lock.is_role() => {
+                    "a role, and a leader has no need to stand for it again"
+                }
+                (true, Some(_)) => "not reentrant, so a buyer waits until its own lease ends",
+                (true, None) => "not reentrant, so a buyer waits for itself for ever",
+                (false, _) => "not a lock",
+            };
+            misplaced.push(format!("reenters: `{recipe}` is {why}"));
+        }
+        if self.lock.has_stock() && self.shop.fencing != Fencing::Off {
+            misplaced.push("fencing: the database with the stock checks no tokens".to_owned());
+        }
+        if self.lock.has_stock() && self.shop.buyer.retries > 0 && !self.shop.has_order_store() {
+            misplaced.push("retries: a buyer repeats no statement to the database".to_owned());
+        }
+        misplaced.extend(self.misplaced_lock_use());
+        misplaced.extend(self.misplaced_readers());
+        let backend = self.backend.as_ref();
+        misplaced.extend(self.lock.misplaced(backend));
+        misplaced.extend(self.lock.misplaced_option(&self.shop.lock_use));
+        misplaced.extend(backend.map(|it| it.misplaced(self.lock.key())).unwrap_or_default());
+        if let Some(named) = self.deployment.version.filter(|it| Some(*it) != self.version()) {
+            misplaced.push(format!("version: no server here can run `{}`", named.as_str()));
+        }
+        misplaced.extend(self.misplaced_kinds());
+        misplaced.extend(self.misplaced_messages());
+        misplaced.extend(self.misplaced_lease());
+        if self.names_master() && self.first_master().is_none() {
+            let why = "no single server has this lock, so the fault never begins";
+            misplaced.push(format!("faults: `{MASTER}`: {why}"));
+        }
+        misplaced
+    }
+
+    /// A lease that the user has chosen, and that the servers do not grant.
+    fn misplaced_lease(&self) -> Option<String> {
+        let (asked, granted) = self.lock.lease().zip(self.granted_lease())?;
+        let is_chosen =
+            || Recipe::named(self.lock.as_str()).and_then(|it| it.lease()) != Some(asked);
+        (asked != granted && is_chosen()).then(|| {
+            let key = self.lock.lease_key();
+            format!("{key}: the servers grant {}, not {}", show(granted), show(asked))
+        })
+    }
+
+    /// Why nobody only reads, although the scenario says so.
+    fn misplaced_readers(&self) -> Option<String> {
+        let has_threads = self.backend.as_ref().is_some_and(|it| it.processes().is_some());
+        let who = match self.lock {
+            Recipe::Own(_) => "your own code decides what a buyer does",
+            _ if has_threads => "the threads of a process all buy",
+            _ if self.lock.is_role() => "every candidate buys while it leads",
+            _ => return None,
+        };
+        (self.readers() > 0).then(|| format!("readers: {who}"))
+    }
+
+    /// The settings of [`LockUse`] that have no effect here.
+    fn misplaced_lock_use(&self) -> Vec<String> {
+        let LockUse {
+            try_for,
+            without_lock,
+            commit,
+            second_lock,
+            conversion,
+            job,
+            subscriptions,
+            ..
+        } = &self.shop.lock_use;
+        let (recipe, mut misplaced) = (self.lock.as_str(), Vec::new());
+        if matches!(self.lock, Recipe::Own(_)) && self.shop.lock_use != LockUse::default() {
+            let why = "your own code decides when it runs, how long it tries and when it commits";
+            return vec![format!("try_for, without_lock, commit, job, hold, rivals_after: {why}")];
+        }
+        if !self.lock.waits() && try_for.is_some() {
+            misplaced.push(format!("try_for: a buyer never waits for `{recipe}`"));
+        }
+        if !self.lock.is_lock() && *commit != Commit::default() {
+            misplaced.push(format!("commit: `{recipe}` is not a lock, so nothing is released"));
+        }
+        if self.lock.is_role() && *commit != Commit::default() {
+            misplaced.push("commit: a leader commits each order while it leads".to_owned());
+        }
+        if let Some(why) = job.as_ref().and_then(|job| self.misplaced_job(job)) {
+            misplaced.push(format!("job: {why}"));
+        }
+        if *without_lock != WithoutLock::default() {
+            if !self.lock.is_lock() || !self.lock.gives_up() {
+                misplaced.push(format!("without_lock: a buyer of `{recipe}` never gives up"));
+            } else if try_for.is_none() && self.lock.waits() {
+                misplaced
+                    .push("without_lock: without `try_for`, a buyer never gives up".to_owned());
+            }
+        }
+        if *second_lock != SecondLock::None && !self.lock.can_be_two() {
+            misplaced.push(format!("second_lock: a buyer of `{recipe}` takes one lock only"));
+        }
+        if *conversion != Conversion::default() && !self.lock.is_read_write() {
+            misplaced.push(format!("conversion: `{recipe}` is not a read-write lock"));
+        }
+
+        if !self.lock.needs_subscription() && *subscriptions != Subscriptions::default() {
+            misplaced.push(format!("other_subscriptions: `{recipe}` needs no subscription"));
+        }
+        misplaced
+    }
+
+    /// Why a schedule has no effect, or another one than users of the lock expect.
+    fn misplaced_job(&self, job: &Schedule) -> Option<&'static str> {
+        match self.lock {
+            Recipe::ConditionalUpdate => Some("buyers without a lock have no schedule"),
+            _ if self.lock.is_role() => Some("a leader works for as long as it leads"),
+            _ if self.lock.is_read_write() => Some("readers and writers have no schedule"),
+            _ if self.shop.lock_use.second_lock != SecondLock::None => {
+                Some("buyers with two locks have no schedule")
+            }
+            _ => self.lock.misplaced_job(job),
+        }
+    }
+}

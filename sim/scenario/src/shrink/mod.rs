@@ -1,0 +1,177 @@
+//! Shrinking turns a run with a violation into the smallest run that still shows it.
+//!
+//! ```
+//! # use fencepost_scenario as fencepost;
+//! use fencepost::judge::ViolationKind::Oversell;
+//! use fencepost::scenario::{Recipe, Scenario};
+//! use fencepost::shrink::Shrink;
+//! use fencepost::faults::{FaultKind, RandomFaults};
+//!
+//! let sale = Scenario::default().but(|s| {
+//!     (s.lock, s.backend) = (Recipe::None, None);
+//!     (s.shop.buyers, s.shop.stock) = (5, 50);
+//!     s.random_faults = Some(RandomFaults { kinds: vec![FaultKind::Pause, FaultKind::Crash], max: 6 });
+//! });
+//! let shrunk = Shrink::new(sale, 0).carry_out()?.expect("the race oversells");
+//! assert!(shrunk.outcome.verdict.kinds().contains(&Oversell));
+//! assert_eq!((shrunk.scenario.faults.len(), shrunk.scenario.shop.buyers), (0, 2));
+//! # Ok::<(), fencepost::scenario::Failure>(())
+//! ```
+//!
+//! 1. The random faults of the seed become ordinary faults of the scenario.
+//! 2. Shrinking removes faults, buyers, servers, stock and time, and makes the remaining faults
+//!    simpler and shorter. It keeps a change if the run under the same seed still shows the same
+//!    kind of violation by the same mechanism ([`crate::story`]). Each purpose and each node has
+//!    its own stream of random numbers, so that removing one fault does not change the rest of the
+//!    run.
+//! 3. Some faults only help others to happen at the right time. So shrinking also tries to remove a
+//!    fault under a few other seeds. If one of them shows the same violation, it becomes the
+//!    scenario's seed, and shrinking starts again.
+//!
+//! The same scenario and seed always give the same result, on any machine.
+
+mod cast;
+mod faults;
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeSet;
+
+use crate::judge::ViolationKind;
+use crate::scenario::{Failure, Outcome, Scenario};
+use crate::story::Mechanism;
+
+/// A scenario, and a seed under which it shows a violation.
+#[derive(Clone, Debug)]
+#[must_use = "nothing runs until you call `carry_out`"]
+pub struct Shrink {
+    scenario: Scenario,
+    seed: u64,
+    kind: Option<ViolationKind>,
+    most_runs: u32,
+}
+
+/// The smallest run that shrinking found.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Shrunk {
+    /// The scenario. It has no random faults, its `seed` repeats the run, and its `expect` has the
+    /// kinds of violations that the run shows.
+    pub scenario: Scenario,
+    /// The run of the scenario and its verdict.
+    pub outcome: Outcome,
+    /// The kind of violation that shrinking kept.
+    pub kind: ViolationKind,
+    /// The mechanism of the violation.
+    pub mechanism: Mechanism,
+    /// The number of faults before shrinking.
+    pub faults_before: usize,
+    /// The number of runs that shrinking took.
+    pub runs: u32,
+}
+
+impl Shrink {
+    /// Prepares to shrink a run. By default, shrinking keeps the kind of the run's first violation
+    /// and takes at most 5000 runs.
+    pub const fn new(scenario: Scenario, seed: u64) -> Self {
+        // Hundreds are usual. A run takes milliseconds.
+        Self { scenario, seed, kind: None, most_runs: 5_000 }
+    }
+
+    /// Sets the kind of violation to keep.
+    pub const fn kind(mut self, kind: ViolationKind) -> Self {
+        self.kind = Some(kind);
+        self
+    }
+
+    /// Sets the highest number of runs. After that, shrinking returns the smallest run so far.
+    pub const fn most_runs(mut self, runs: u32) -> Self {
+        self.most_runs = runs;
+        self
+    }
+
+    /// Shrinks the run. Returns `None` if the run does not show the violation.
+    ///
+    /// # Errors
+    ///
+    /// The scenario cannot be run under that seed.
+    pub fn carry_out(self) -> Result<Option<Shrunk>, Failure> {
+        let first = self.scenario.run(self.seed)?;
+        let shown = first.verdict.violations.iter().map(|violation| violation.kind);
+        let mut wanted = shown.filter(|kind| self.kind.is_none_or(|wanted| wanted == *kind));
+        let Some(kind) = wanted.next() else { return Ok(None) };
+        let Some(mechanism) = Mechanism::of(&self.scenario, &first, kind) else { return Ok(None) };
+        let faults_before = first.plan.len();
+        let scenario = self.scenario.but(|s| {
+            s.faults.clone_from(&first.plan);
+            s.draw_no_faults();
+            s.seed = self.seed;
+        });
+        let mut smallest = Smallest {
+            scenario,
+            outcome: first,
+            kind,
+            original: mechanism.clone(),
+            mechanism,
+            runs: 1,
+            most_runs: self.most_runs,
+        };
+        while smallest.get_smaller() {}
+        Ok(Some(smallest.conclude(faults_before)))
+    }
+}
+
+/// The smallest run so far.
+struct Smallest {
+    scenario: Scenario,
+    outcome: Outcome,
+    kind: ViolationKind,
+    /// The mechanism of the run that it all began with.
+    original: Mechanism,
+    /// That of the smallest.
+    mechanism: Mechanism,
+    runs: u32,
+    most_runs: u32,
+}
+
+impl Smallest {
+    /// One round of everything; false when nothing came of it.
+    fn get_smaller(&mut self) -> bool {
+        // What costs most goes first: the fewer faults and nodes, the shorter every run that follows.
+        let is_fewer = faults::fewer(self);
+        let is_smaller = cast::smaller(self);
+        let is_simpler = faults::simpler(self);
+        // Last, when there is little left: this is a search, and the other seed stays.
+        is_fewer || is_smaller || is_simpler || faults::fewer_otherwise(self)
+    }
+
+    /// Takes a scenario in place of the smallest one, if its run still shows the violation, and comes to it in
+    /// the same way.
+    fn try_out(&mut self, scenario: Scenario) -> bool {
+        if self.runs >= self.most_runs {
+            return false;
+        }
+        self.runs += 1;
+        // What cannot be run, for it names a node that is gone, say, is no smaller run.
+        let Ok(outcome) = scenario.run(scenario.seed) else { return false };
+        let mechanism = Mechanism::of(&scenario, &outcome, self.kind);
+        let Some(mechanism) = mechanism.filter(|one| one.may_come_of(&self.original)) else {
+            return false;
+        };
+        (self.scenario, self.outcome, self.mechanism) = (scenario, outcome, mechanism);
+        true
+    }
+
+    fn conclude(self, faults_before: usize) -> Shrunk {
+        let Self { scenario, outcome, kind, mechanism, runs, .. } = self;
+        let shown: BTreeSet<ViolationKind> = outcome.verdict.kinds();
+        Shrunk {
+            scenario: scenario.but(|s| s.expect = Some(shown)),
+            outcome,
+            kind,
+            mechanism,
+            faults_before,
+            runs,
+        }
+    }
+}

@@ -1,0 +1,342 @@
+//! Finds the smallest size of a fault that breaks a lock.
+
+mod attempt;
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use fencepost_faults::FaultLimits;
+use serde::Serialize;
+
+use self::attempt::{Attempt, Target, attempts};
+use super::cause;
+use super::probe::{Moment, Probe, only_overlaps};
+use super::runner::Runner;
+use super::times::{self, TEN_MINUTES, about, millis};
+use crate::judge::{Level, ViolationKind};
+use crate::scenario::{Outcome, Scenario};
+
+/// A margin is tried under further seeds until its runs have taken so many events. Seeds matter little on Redis,
+/// where a key expires at a known time. They matter where servers work in ticks or rivals poll.
+const EVENTS_ON_REDIS: u64 = 5_000;
+const EVENTS_ELSEWHERE: u64 = 60_000;
+const MOST_SEEDS: u64 = 40;
+
+/// A rival has read the stock this long after its grant.
+const AFTER_RIVAL: Duration = Duration::from_secs(1);
+
+/// The faults that have a size.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SizedFault {
+    Pause,
+    Cut,
+    Clock,
+    LateWrite,
+}
+
+impl SizedFault {
+    pub const ALL: [Self; 4] = [Self::Pause, Self::Cut, Self::Clock, Self::LateWrite];
+
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Pause => "pause",
+            Self::Cut => "cut",
+            Self::Clock => "clock",
+            Self::LateWrite => "late-write",
+        }
+    }
+
+    pub const fn limit_in(self, limits: &mut FaultLimits) -> &mut Option<Duration> {
+        match self {
+            Self::Pause => &mut limits.pause,
+            Self::Cut => &mut limits.cut,
+            Self::Clock => &mut limits.clock,
+            Self::LateWrite => &mut limits.late_write,
+        }
+    }
+}
+
+/// The smallest sizes of a fault that break a lock, at the worst moment.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Margin {
+    /// `pause`, `cut`, `clock` or `late-write`.
+    pub fault: &'static str,
+    /// How long a client works under the lock.
+    pub hold_ms: u64,
+    /// The smallest size that gives two holders, or more holders than permits. `None` if no size does.
+    pub two_holders_ms: Option<u64>,
+    /// The smallest size that loses data. `None` if no size does.
+    pub lost_data_ms: Option<u64>,
+    /// The limit of the search.
+    pub tried_up_to_ms: u64,
+    /// The user's limit for this fault.
+    pub assumed_ms: Option<u64>,
+    /// The worst result within the user's limit. Without a limit, the worst result at any size.
+    pub level: Level,
+    /// The smallest fault with that result, and the result, as the two halves of a sentence.
+    #[serde(skip)]
+    pub(super) sentence: Option<(String, &'static str)>,
+    #[serde(skip)]
+    pub(super) run: Option<Box<Scenario>>,
+}
+
+impl Margin {
+    /// Returns the margin of a lock that was not tried under the fault.
+    pub(crate) fn untried(kind: SizedFault, hold: Duration, assumed: Option<Duration>) -> Self {
+        Self {
+            fault: kind.as_str(),
+            hold_ms: millis(hold),
+            two_holders_ms: None,
+            lost_data_ms: None,
+            tried_up_to_ms: 0,
+            assumed_ms: assumed.map(millis),
+            level: Level::NotJudged,
+            sentence: None,
+            run: None,
+        }
+    }
+
+    /// Returns the smallest size that gives two holders or loses data.
+    pub(crate) fn breaks_from(&self) -> Option<u64> {
+        self.two_holders_ms.into_iter().chain(self.lost_data_ms).min()
+    }
+}
+
+/// The two results that have a margin.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Goal {
+    TwoHolders,
+    LostData,
+}
+
+impl Goal {
+    pub fn is_shown_by(self, kind: ViolationKind) -> bool {
+        match self {
+            Self::TwoHolders => cause::is_two_holders(kind),
+            Self::LostData => Level::of([kind]) == Level::LosesData,
+        }
+    }
+}
+
+/// A run of the search.
+#[derive(Clone, Debug)]
+struct Tried {
+    size: Duration,
+    target: Target,
+    kinds: Vec<ViolationKind>,
+    scenario: Scenario,
+}
+
+impl Tried {
+    fn shows(&self, goal: Goal) -> bool {
+        self.kinds.iter().any(|kind| goal.is_shown_by(*kind))
+    }
+}
+
+struct Search<'r, 'w> {
+    runner: &'r mut Runner<'w>,
+    kind: SizedFault,
+    limit: Duration,
+    assumed: Option<Duration>,
+    tried: Vec<Tried>,
+}
+
+/// Returns the margin of a fault for the holder of a probe.
+pub fn margin(
+    base: &Scenario,
+    probe: &Probe,
+    kind: SizedFault,
+    assumed: Option<Duration>,
+    runner: &mut Runner<'_>,
+) -> Margin {
+    let reach = times::lease_in_reach(base).max(times::semaphore(base));
+    let reach = reach.map(|lease| 2 * (lease + times::every(base)));
+    let limit = TEN_MINUTES.max(reach.unwrap_or_default()).max(assumed.unwrap_or_default());
+    let mut search = Search { runner, kind, limit, assumed, tried: Vec::new() };
+    search.at_worst_moments(base, probe, probe.latest_renewal(), None);
+
+    let budget = if probe.rival_waits() { EVENTS_ELSEWHERE } else { EVENTS_ON_REDIS };
+    for seed in 1..MOST_SEEDS {
+        let goals = [Goal::TwoHolders, Goal::LostData];
+        let target = goals.into_iter().find_map(|goal| Some(search.least(goal)?.target));
+        if search.runner.events > budget || search.runner.is_over() || target.is_none() {
+            break;
+        }
+        let Some(probe) = Probe::new(base, probe.hold, seed, search.runner) else { continue };
+        let renewal = probe.renewals.iter().cycle().nth(seed as usize).copied();
+        search.at_worst_moments(base, &probe, renewal, target);
+    }
+    search.close(probe)
+}
+
+impl Search<'_, '_> {
+    /// Tries the fault just before a renewal and just before the write.
+    fn at_worst_moments(
+        &mut self,
+        base: &Scenario,
+        probe: &Probe,
+        renewal: Option<Moment>,
+        only: Option<Target>,
+    ) {
+        let at = |search: &mut Self, probe, moment| {
+            for attempt in attempts(search.kind, probe, moment) {
+                if only.is_none_or(|target| target == attempt.target) {
+                    search.attempt(&attempt, only.is_none());
+                }
+            }
+        };
+        let shorter = renewal.and_then(|renewal| probe.ending_before(base, renewal, self.runner));
+        let medium;
+        if let Some(moment) = renewal {
+            // The worst holder writes just after a rival has taken the lease that this renewal would have saved.
+            let lease = times::lease_in_reach(base).unwrap_or(probe.hold);
+            let hold = moment.renewed.saturating_sub(probe.granted) + lease;
+            // Without data to lose, the rival's first try shows all. Its further polls only cost time.
+            let round = if only_overlaps(base) { Duration::ZERO } else { times::round(base) };
+            let hold = hold + round + 3 * probe.lead() + AFTER_RIVAL;
+            medium = probe.shortened(base, hold, self.runner);
+            at(self, medium.as_ref().unwrap_or(probe), moment);
+        }
+        if let Some(shorter) = &shorter {
+            at(self, shorter, shorter.write);
+        }
+        if self.kind == SizedFault::Cut {
+            probe.before_keepalives().into_iter().for_each(|moment| at(self, probe, moment));
+        }
+        at(self, probe, probe.write);
+    }
+
+    fn least(&self, goal: Goal) -> Option<&Tried> {
+        self.tried.iter().filter(|it| it.shows(goal)).min_by_key(|it| it.size)
+    }
+
+    /// Looks for smaller sizes than those that are known. `is_first` also looks for results that no size has shown.
+    fn attempt(&mut self, attempt: &Attempt<'_>, is_first: bool) {
+        let mut seen = BTreeMap::new();
+        for goal in [Goal::TwoHolders, Goal::LostData] {
+            let mut sizes = attempt.sizes(self.limit);
+            match self.least(goal).map(|it| it.size.saturating_sub(tolerance(it.size))) {
+                Some(below) => {
+                    sizes.retain(|size| *size < below && attempt.target == Target::CutGrant);
+                    sizes.push(below);
+                }
+                None if is_first => {}
+                None => continue,
+            }
+            let mut survived = None;
+            for size in sizes {
+                let mut shows = |size| self.shows(attempt, size, goal, &mut seen);
+                if shows(size) {
+                    narrow(survived, size, shows);
+                    break;
+                }
+                survived = Some(size);
+            }
+        }
+        if let Some(assumed) = self.assumed.filter(|_| is_first) {
+            self.shows(attempt, assumed, Goal::TwoHolders, &mut seen);
+        }
+    }
+
+    /// Runs a size, unless `seen` has its place in the list of runs.
+    fn shows(
+        &mut self,
+        attempt: &Attempt<'_>,
+        size: Duration,
+        goal: Goal,
+        seen: &mut BTreeMap<u64, usize>,
+    ) -> bool {
+        let size = Duration::from_millis(millis(size));
+        if size.is_zero() {
+            return false;
+        }
+        // That a larger fault loses data too is no news.
+        let seeks_harm = self.least(Goal::LostData).is_none_or(|least| size < least.size);
+        let place = *seen.entry(millis(size)).or_insert_with(|| {
+            let (mut tried, outcome) = self.run(attempt, size, seeks_harm);
+            let harmless = outcome.filter(|_| !tried.shows(Goal::LostData));
+            if let Some(other) = harmless.and_then(|it| attempt.with_rival_at_grant(&it)) {
+                let (other, _) = self.run(&other, size, seeks_harm);
+                if other.shows(Goal::TwoHolders) || other.shows(Goal::LostData) {
+                    tried = other;
+                }
+            }
+            self.tried.push(tried);
+            self.tried.len() - 1
+        });
+        self.tried[place].shows(goal)
+    }
+
+    fn run(
+        &mut self,
+        attempt: &Attempt<'_>,
+        size: Duration,
+        seeks_harm: bool,
+    ) -> (Tried, Option<Outcome>) {
+        let scenario = attempt.scenario(size);
+        let ran = attempt.probe.run(scenario.clone(), seeks_harm, self.runner);
+        let (scenario, outcome) = ran.map_or((scenario, None), |(it, outcome)| (it, Some(outcome)));
+        let kinds = outcome.iter().flat_map(|it| it.verdict.kinds());
+        // Every long fault makes clients wait. The cases say for how long.
+        let kinds = kinds.filter(|kind| Level::of([*kind]) != Level::GetsStuck).collect();
+        (Tried { size, target: attempt.target, kinds, scenario }, outcome)
+    }
+
+    fn close(self, probe: &Probe) -> Margin {
+        let level = |it: &Tried| Level::of(it.kinds.iter().copied());
+        let worst = |most: Duration| {
+            let within = self.tried.iter().filter(|it| it.size <= most && !it.kinds.is_empty());
+            within.min_by_key(|it| (std::cmp::Reverse(level(it)), it.size))
+        };
+        let within = worst(self.assumed.unwrap_or(Duration::MAX));
+        let largest = self.tried.iter().max_by_key(|it| it.size);
+        let shown = within.or_else(|| worst(Duration::MAX)).or(largest);
+        let is_lease_longer =
+            probe.scenario.granted_lease().is_some_and(|lease| lease > self.limit);
+        let ends_lease = matches!(self.kind, SizedFault::Pause | SizedFault::Clock);
+        let is_open = self.assumed.is_none() && is_lease_longer && ends_lease;
+        let has_failed = self.runner.failure.is_some();
+        let least = if has_failed || is_open { Level::NotJudged } else { Level::Holds };
+        let sentence = |it: &Tried| {
+            let fault = format!("{} {}", it.target.in_words(), about(millis(it.size)));
+            (fault, cause::result(&it.kinds))
+        };
+        Margin {
+            two_holders_ms: self.least(Goal::TwoHolders).map(|it| millis(it.size)),
+            lost_data_ms: self.least(Goal::LostData).map(|it| millis(it.size)),
+            tried_up_to_ms: if has_failed { 0 } else { millis(self.limit) },
+            level: within.map_or(least, level),
+            sentence: within.map(sentence),
+            run: shown.map(|it| Box::new(it.scenario.clone())),
+            ..Margin::untried(self.kind, probe.hold, self.assumed)
+        }
+    }
+}
+
+/// Returns by how much a margin may be too large.
+pub fn tolerance(size: Duration) -> Duration {
+    (size / 200).max(Duration::from_millis(10))
+}
+
+/// Finds the least size that `shows` between a size that the lock survives and one that breaks it.
+pub fn narrow(
+    survived: Option<Duration>,
+    mut broke: Duration,
+    mut shows: impl FnMut(Duration) -> bool,
+) {
+    // The first size is mostly the right one, so the steps down begin small.
+    let mut step = tolerance(broke);
+    let mut survived = loop {
+        let size = broke.saturating_sub(step);
+        match survived {
+            Some(survived) => break survived,
+            None if !shows(size) => break size,
+            None => (broke, step) = (size, step * 6),
+        }
+    };
+    while broke - survived > tolerance(broke) {
+        let middle = (survived + broke) / 2;
+        if shows(middle) { broke = middle } else { survived = middle }
+    }
+}

@@ -1,0 +1,119 @@
+//! Shows a check as one HTML page without scripts and external files.
+
+use maud::{Markup, html};
+
+use super::effect::{self, Effect};
+use super::rows::{self, CASE_COLUMNS, CURE_COLUMNS, MARGIN_COLUMNS};
+use crate::check::margin::Margin;
+use crate::check::rates::table as rates;
+use crate::check::report::CheckReport;
+use crate::check::times::about;
+use crate::judge::Level;
+use crate::writing::web;
+
+const STYLE: &str = include_str!("page.css");
+
+/// Returns a check as an HTML page.
+pub fn page(report: &CheckReport) -> String {
+    let verdict = match report.level {
+        Level::Holds => "safe",
+        Level::NotJudged | Level::Overlaps => "open",
+        _ => "unsafe",
+    };
+    let margins = rows::margins(report);
+    let is_bad = |level| level > Level::NotJudged;
+    let body = html! {
+        h1 { "Is this lock safe?" }
+        p { (rows::title(report)) }
+        @for warning in &report.warnings { p class="open" { "Warning: " (warning) } }
+        p class={ "answer " (verdict) } { (report.answer()) }
+        h2 { "Margins" }
+        (bars(report, &margins))
+        (table(&MARGIN_COLUMNS, margins.iter().map(|(name, it)| (rows::margin_cells(name, it), is_bad(it.level)))))
+        h2 { "Cases" }
+        (table(&CASE_COLUMNS, rows::cases(report).iter().map(|(name, it)| (rows::case_cells(name, it), is_bad(it.level)))))
+        @for line in rows::random(report) { p class="dim" { (line) } }
+        @if !report.cures.is_empty() && report.level != Level::Holds { (cures(report)) }
+        @if !report.troubles.is_empty() {
+            h2 { "Rates under random faults" }
+            (table(&[vec!["trouble"], rates::columns(report)].concat(), report.troubles.iter().map(|it| {
+                ([vec![it.kind.label().to_owned()], rates::cells(report, it)].concat(), it.violating > 0)
+            })))
+            p class="dim" { (rates::base(report)) }
+        }
+        @if !report.lock.differs.is_empty() {
+            h2 { "Differences between the library and its model" }
+            ul { @for difference in &report.lock.differs { li { (difference) } } }
+        }
+    };
+    let name = format!("fencepost: is {} safe?", report.lock.name);
+    web::page(&name, STYLE, &body, &Markup::default())
+}
+
+/// Draws each margin as a bar, with marks for the lease and for the user's limit.
+fn bars(report: &CheckReport, margins: &[(String, &Margin)]) -> Markup {
+    let lease = report.lock.granted_lease_ms;
+    let sizes =
+        margins.iter().flat_map(|(_, it)| [it.two_holders_ms, it.lost_data_ms, it.assumed_ms]);
+    let most = sizes.chain([lease]).flatten().max().unwrap_or_default().max(1_000) / 4 * 5;
+    let percent = |size: u64| format!("{}%", size.min(most) * 100 / most);
+    html! {
+        figure class="bars" {
+            @for (name, it) in margins {
+                span { (name) }
+                svg role="img" aria-label=(rows::margin_cells(name, it).join(", ")) {
+                    rect class="untried" width="100%" height="100%" {}
+                    rect class="holds" width=(percent(it.tried_up_to_ms)) height="100%" {}
+                    @for (class, size) in [("twice", it.two_holders_ms), ("lost", it.lost_data_ms)] {
+                        @if let Some(size) = size { rect class=(class) x=(percent(size)) width="100%" height="100%" {} }
+                    }
+                    @for (class, size) in [("lease", lease), ("limit", it.assumed_ms)] {
+                        @if let Some(size) = size { line class=(class) x1=(percent(size)) x2=(percent(size)) y2="100%" {} }
+                    }
+                }
+            }
+            figcaption class="dim" {
+                "Each bar goes from 0 to " (about(most)) ". Green: the lock holds. Yellow: two holders. Red: lost data. "
+                "Grey: not tried. The solid line is the lease, and the dashed line is your limit."
+            }
+        }
+    }
+}
+
+fn cures(report: &CheckReport) -> Markup {
+    let effects: Vec<Effect<'_>> =
+        report.cures.iter().map(|cure| effect::effect(report, cure)).collect();
+    let helping = || effects.iter().filter(|it| it.helps());
+    let cures = [None].into_iter().chain(helping().map(|it| Some(it.cure)));
+    html! {
+        h2 { "What would help" }
+        (table(&CURE_COLUMNS, cures.map(|cure| (rows::cure_cells(report, cure), false))))
+        p class="dim" {
+            "Latency: the time to get a free lock. Messages: for each grant. "
+            "Blocked: how long a killed holder keeps the lock from other clients."
+        }
+        @for line in effect::useless(&effects) { p class="dim" { (line) } }
+        @for effect in helping() {
+            h3 { (effect.cure.change) }
+            p { (effect.sentences()) }
+            pre { code { (effect.cure.code) } }
+        }
+    }
+}
+
+/// A table that becomes a list of cards on a phone: each cell carries the name of its column.
+fn table(columns: &[&str], rows: impl Iterator<Item = (Vec<String>, bool)>) -> Markup {
+    html! {
+        table {
+            thead { tr { @for column in columns { th scope="col" { (column) } } } }
+            tbody {
+                @for (cells, is_bad) in rows {
+                    tr class=[is_bad.then_some("bad")] {
+                        @for name in cells.iter().take(1) { th scope="row" { (name) } }
+                        @for (cell, column) in cells.iter().zip(columns).skip(1) { td data-column=(column) { (cell) } }
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,198 @@
+//! Shows a check on one screen of a terminal.
+
+use std::fmt;
+
+use anstyle::{AnsiColor, Style};
+use unicode_width::UnicodeWidthStr;
+
+use super::effect::{self, Effect};
+use super::rows::{self, CASE_COLUMNS, CURE_COLUMNS, MARGIN_COLUMNS};
+use super::short;
+use crate::check::rates::table;
+use crate::check::report::CheckReport;
+use crate::check::{Case, Margin};
+use crate::judge::Level;
+use crate::writing::paint::Styled as _;
+use crate::writing::paint::{PAGE_WIDTH, Painter};
+use crate::writing::words::in_shell;
+
+type Screen<'s> = Painter<'s, String>;
+
+const DIM: Style = Style::new().dimmed();
+
+/// The way in which the text is shown.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct TextOptions<'a> {
+    /// Whether to use terminal colours.
+    pub colour: bool,
+    /// The command of this check, such as `fencepost check redis-py`. The text proposes it with
+    /// further arguments.
+    pub command: Option<&'a str>,
+}
+
+/// Shows the answer, the margins, the cases, and the rates if the report has them. The cures are not part of it:
+/// [`cures_text`] shows them.
+pub fn text(report: &CheckReport, options: &TextOptions<'_>) -> String {
+    painted(options, |screen| {
+        screen.paragraph("", DIM, &rows::title(report))?;
+        for warning in &report.warnings {
+            screen.paragraph("warning: ", AnsiColor::Yellow.on_default(), warning)?;
+        }
+        screen.paragraph("", report.level.style().bold(), &report.answer())?;
+        results(screen, report)?;
+        if report.troubles.is_empty() { Ok(()) } else { rates(screen, report) }
+    })
+}
+
+/// Shows the effect of each change, and the next commands.
+pub fn cures_text(report: &CheckReport, options: &TextOptions<'_>) -> String {
+    painted(options, |screen| {
+        let effects: Vec<Effect<'_>> =
+            report.cures.iter().map(|cure| effect::effect(report, cure)).collect();
+        cures(screen, report, &effects)?;
+        let best = effects.iter().filter(|it| it.helps()).min_by_key(|it| it.cure.level);
+        let first = effects.iter().find(|it| it.helps() && it.cure.level < report.level).or(best);
+        commands(screen, report, first, options.command)
+    })
+}
+
+fn painted(
+    options: &TextOptions<'_>,
+    write: impl FnOnce(&mut Screen<'_>) -> fmt::Result,
+) -> String {
+    let mut page = String::new();
+    // Writing into a string cannot fail.
+    let _ = write(&mut Painter { out: &mut page, colour: options.colour, width: PAGE_WIDTH });
+    page
+}
+
+/// A row of a table, and a paragraph below it.
+struct Row {
+    cells: Vec<String>,
+    style: Style,
+    below: Option<String>,
+}
+
+fn row((cells, level): (Vec<String>, Level)) -> Row {
+    Row { cells, style: level.style(), below: None }
+}
+
+/// Writes a table after an empty line. The last column wraps.
+fn table(screen: &mut Screen<'_>, head: &[&str], rows: Vec<Row>) -> fmt::Result {
+    screen.end_line()?;
+    let head =
+        Row { cells: head.iter().map(|it| (*it).to_owned()).collect(), style: DIM, below: None };
+    let rows: Vec<Row> = [head].into_iter().chain(rows).collect();
+    let width = |column: usize| {
+        rows.iter().map(|row| row.cells[column].width()).max().unwrap_or_default() + 2
+    };
+    for Row { cells, style, below } in &rows {
+        let Some((last, others)) = cells.split_last() else { continue };
+        let padded =
+            others.iter().enumerate().map(|(column, cell)| format!("{cell:<0$}", width(column)));
+        let padded: String = padded.collect();
+        let lines = crate::writing::paint::wrap(last, PAGE_WIDTH.saturating_sub(padded.width()));
+        for (number, line) in lines.iter().enumerate() {
+            let first = if number == 0 { padded.clone() } else { " ".repeat(padded.width()) };
+            screen.styled(*style, (first + line).trim_end())?;
+            screen.end_line()?;
+        }
+        if let Some(below) = below {
+            screen.paragraph("  ", DIM, below)?;
+        }
+    }
+    Ok(())
+}
+
+fn results(screen: &mut Screen<'_>, report: &CheckReport) -> fmt::Result {
+    let (head, margins) = short::margins(report);
+    let head: Vec<&str> = head.iter().map(String::as_str).collect();
+    table(screen, &head, margins.into_iter().map(row).collect())?;
+    table(screen, &short::CASE_COLUMNS, short::cases(report).into_iter().map(row).collect())?;
+    rows::random(report).iter().try_for_each(|line| screen.paragraph("", DIM, line))
+}
+
+/// Writes the margins and cases of one hold. Without `judges_data`, no run could have shown lost data.
+pub fn tables(
+    screen: &mut Screen<'_>,
+    margins: &[Margin],
+    cases: &[Case],
+    judges_data: bool,
+) -> fmt::Result {
+    let columns =
+        MARGIN_COLUMNS.len() - usize::from(margins.iter().all(|it| it.assumed_ms.is_none()));
+    let margin = |it: &Margin| {
+        let mut cells = rows::margin_cells(it.fault, it);
+        if !judges_data {
+            cells[2] = "not judged".to_owned();
+        }
+        cells.truncate(columns);
+        Row { cells, style: it.level.style(), below: None }
+    };
+    table(screen, &MARGIN_COLUMNS[..columns], margins.iter().map(margin).collect())?;
+    let case = |it: &Case| Row {
+        cells: rows::case_cells(it.name, it),
+        style: it.level.style(),
+        below: None,
+    };
+    table(screen, &CASE_COLUMNS, cases.iter().map(case).collect())
+}
+
+fn rates(screen: &mut Screen<'_>, report: &CheckReport) -> fmt::Result {
+    let trouble = |it| {
+        let cells = table::cells(report, it);
+        let style = if it.violating > 0 { Level::LosesData.style() } else { Style::new() };
+        Row {
+            cells: [vec![it.kind.label().to_owned()], cells].concat(),
+            style,
+            below: table::failed(it),
+        }
+    };
+    let head = [vec!["trouble"], table::columns(report)].concat();
+    table(screen, &head, report.troubles.iter().map(trouble).collect())?;
+    screen.paragraph("", DIM, &table::base(report))?;
+    let Some(worst) = &report.worst else { return Ok(()) };
+    let first = format!("Worst run ({}:{}): ", worst.trouble, worst.seed);
+    screen.paragraph("", Style::new(), &(first + &worst.sentences.join(" ")))
+}
+
+fn cures(screen: &mut Screen<'_>, report: &CheckReport, effects: &[Effect<'_>]) -> fmt::Result {
+    if effects.is_empty() || report.level == Level::Holds {
+        return Ok(());
+    }
+    let plain =
+        |cure, below| Row { cells: rows::cure_cells(report, cure), style: Style::new(), below };
+    let helping =
+        effects.iter().filter(|it| it.helps()).map(|it| plain(Some(it.cure), Some(it.sentences())));
+    table(screen, &CURE_COLUMNS, [plain(None, None)].into_iter().chain(helping).collect())?;
+    effect::useless(effects).iter().try_for_each(|line| screen.paragraph("", DIM, line))
+}
+
+fn commands(
+    screen: &mut Screen<'_>,
+    report: &CheckReport,
+    first: Option<&Effect<'_>>,
+    command: Option<&str>,
+) -> fmt::Result {
+    let first = first.map(|it| it.cure);
+    if let Some(cure) = first {
+        screen.plain(&format!(
+            "\nThe code for \"{}\" (--about has that of the others):\n",
+            cure.change
+        ))?;
+        cure.code.lines().try_for_each(|line| screen.plain(&format!("  {line}\n")))?;
+    }
+    let Some(command) = command else { return Ok(()) };
+    let mut lines = Vec::new();
+    lines.extend(report.worst_run().map(|name| format!("--run {name}")));
+    let settings = |settings: &[String]| {
+        settings.iter().map(|it| format!("--set {}", in_shell(it))).collect::<Vec<_>>()
+    };
+    lines.extend(first.map(|cure| settings(&cure.settings).join(" ")));
+    if !lines.is_empty() {
+        let more = if first.is_some() { ", and the check with that cure" } else { "" };
+        let gap = if first.is_some() { "" } else { "\n" };
+        screen.plain(&format!("{gap}A run as a timeline (--format html gives a page){more}:\n"))?;
+    }
+    lines.iter().try_for_each(|line| screen.plain(&format!("  {command} {line}\n")))
+}

@@ -1,0 +1,152 @@
+//! `fencepost demo`.
+
+use std::io::{self, Write as _};
+use std::path::Path;
+
+use fencepost::gallery::{self, GalleryError, Told};
+use fencepost::lessons::{self, CHAPTERS, Lesson, class};
+use fencepost::report;
+use miette::{IntoDiagnostic, Report, WrapErr, miette};
+
+use super::output::{self, Out, width};
+use super::{DemoArguments, Ending, Failed};
+
+pub fn main(arguments: &DemoArguments) -> Result<Ending, Failed> {
+    let named =
+        arguments.name.as_deref().map(|name| lessons::find(name).ok_or_else(|| unknown(name)));
+    match (named.transpose()?, &arguments.out) {
+        (None, None) => output::to_stdout(list)?,
+        (None, Some(folder)) => write_site(folder)?,
+        (Some(lesson), None) => return tell_one(lesson, arguments.full),
+        (Some(lesson), Some(folder)) => write_lessons(folder, &[lesson], false)?,
+    }
+    Ok(Ending::AsExpected)
+}
+
+fn tell_one(lesson: &Lesson, is_full: bool) -> Result<Ending, Failed> {
+    let told: Result<Vec<Told>, GalleryError> = lesson.steps.iter().map(Told::of).collect();
+    let told = told.map_err(explain)?;
+    let colour = output::wants_colour(&io::stdout());
+    output::to_stdout(|out| tell(out, lesson, &told, colour, is_full))?;
+    let all_met = told.iter().all(|one| one.scenario.is_met_by(&one.outcome.verdict));
+    Ok(if all_met { Ending::AsExpected } else { Ending::NotAsExpected })
+}
+
+fn explain(error: GalleryError) -> Report {
+    match error {
+        GalleryError::Scenario(invalid) => Report::from(invalid),
+        not_run => miette!("{not_run}"),
+    }
+}
+
+/// Every lesson's page, the one that lists them, and the scenarios that they replay.
+fn write_site(folder: &Path) -> Result<(), Report> {
+    let all: Vec<&Lesson> = lessons::all().collect();
+    write_lessons(folder, &all, true)?;
+    write(&folder.join("index.html"), &gallery::index())?;
+    eprintln!("{} lessons are written. Open {}", all.len(), folder.join("index.html").display());
+    Ok(())
+}
+
+fn write_lessons(folder: &Path, lessons: &[&Lesson], of_site: bool) -> Result<(), Report> {
+    for lesson in lessons {
+        let path = folder.join(gallery::file_name(lesson));
+        write(&path, &gallery::lesson(lesson, of_site).map_err(explain)?)?;
+        for step in lesson.steps {
+            write(&folder.join("seeds").join(step.file), step.toml)?;
+        }
+        eprintln!("{}", path.display());
+    }
+    Ok(())
+}
+
+fn write(path: &Path, text: &str) -> Result<(), Report> {
+    let folder = path.parent().unwrap_or(Path::new("."));
+    let made = std::fs::create_dir_all(folder).into_diagnostic();
+    made.wrap_err_with(|| format!("cannot create the folder {}", folder.display()))?;
+    output::to_file(path, |out| out.write_all(text.as_bytes()))
+}
+
+fn unknown(name: &str) -> Report {
+    let names: Vec<&str> = lessons::all().map(|lesson| lesson.name).collect();
+    miette!(help = format!("the lessons are: {}", names.join(", ")), "there is no lesson `{name}`")
+}
+
+fn list(out: &mut Out<'_>) -> io::Result<()> {
+    writeln!(out, "`fencepost demo NAME` shows one of these lessons, with its timelines.")?;
+    let first: Vec<&str> = class::lessons().map(|lesson| lesson.name).collect();
+    writeln!(out, "Start here: {}.\n", first.join(", then "))?;
+    for chapter in CHAPTERS {
+        writeln!(out, "{}", chapter.title)?;
+        for lesson in chapter.lessons {
+            writeln!(out, "  {:<16} {}", lesson.name, lesson.question)?;
+        }
+        writeln!(out)?;
+    }
+    writeln!(
+        out,
+        "`fencepost lab NAME` opens a lesson's task in the browser, where you change the run."
+    )?;
+    writeln!(out, "`fencepost demo --out DIR` writes all lessons as pages for a browser.")?;
+    Ok(())
+}
+
+/// The question, each run with what to notice in it, and what to take home.
+fn tell(
+    out: &mut Out<'_>,
+    lesson: &Lesson,
+    told: &[Told],
+    colour: bool,
+    is_full: bool,
+) -> io::Result<()> {
+    say(out, "", lesson.question)?;
+    if let Some(token) = class::token(lesson) {
+        writeln!(out)?;
+        say(out, "", token)?;
+    }
+    let mut before = None;
+    for (number, Told { step, scenario, outcome, .. }) in told.iter().enumerate() {
+        let title = if is_full { String::new() } else { format!("· {} ", scenario.title) };
+        let (rule, width) = (format!("── {} of {} {title}", number + 1, told.len()), width());
+        writeln!(out, "\n{rule:─<width$}\n")?;
+        if is_full {
+            let replay = output::replay(Path::new(step.file.trim_end_matches(".toml")));
+            output::page(out, scenario, outcome, colour, Some(&replay))?;
+            writeln!(out)?;
+        } else {
+            write!(out, "{}", report::excerpt(scenario, outcome, before, colour, width))?;
+        }
+        say(out, "notice    ", step.notice)?;
+        before = Some(outcome);
+    }
+    writeln!(out, "\n{:─<1$}", "", width())?;
+    say(out, "", lesson.conclusion)?;
+    for check in class::checks(lesson) {
+        writeln!(out)?;
+        say(out, "", check.what)?;
+        write!(out, "{}", textwrap::indent(&format!("{}\n", check.sql), "    "))?;
+    }
+    writeln!(out)?;
+    if is_full {
+        for source in lesson.sources {
+            say(out, "see       ", source.what)?;
+            writeln!(out, "          {}", source.address)?;
+        }
+    } else {
+        writeln!(out, "more      fencepost demo {} --full", lesson.name)?;
+    }
+    writeln!(out, "task      fencepost lab {}", lesson.name)?;
+    class::next(lesson)
+        .map_or(Ok(()), |next| writeln!(out, "next      fencepost demo {}", next.name))
+}
+
+/// A paragraph, its first line behind a label.
+fn say(out: &mut Out<'_>, label: &str, text: &str) -> io::Result<()> {
+    let indent = " ".repeat(label.len());
+    let mut start = label;
+    for line in textwrap::wrap(text, width().saturating_sub(label.len())) {
+        writeln!(out, "{start}{line}")?;
+        start = &indent;
+    }
+    Ok(())
+}

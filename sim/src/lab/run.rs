@@ -1,0 +1,184 @@
+//! Runs a state of the page, and collects what the page shows of it.
+
+use serde::{Deserialize, Serialize};
+
+use super::controls::{self, Control, Slider};
+use super::faults::{self, Offer};
+use super::moments;
+use super::said::{Summary, said};
+use super::state::{Edited, State};
+use super::task;
+use crate::judge::Level;
+use crate::lessons::class;
+use crate::report::html::Besides;
+use crate::report::html::drawing::{SectionData, headline};
+use crate::scenario::{Outcome, Scenario};
+use crate::writing::words::in_shell;
+
+/// The highest number of events of a run on the page: about a second of a slow machine.
+const MOST_EVENTS: u64 = 2_000_000;
+/// The memory that a run on the page can take, in bytes.
+const MOST_MEMORY: u64 = 1 << 30;
+/// The highest number of events times nodes: the chart has the state of each node after each event.
+const MOST_STATES: u64 = 40_000_000;
+
+/// A new fault can begin at so many moments of the run.
+const MOMENTS_TO_ADD: usize = 16;
+/// A dragged fault snaps to so many.
+const MOMENTS_TO_SNAP: usize = 200;
+
+/// A request to run a state.
+#[derive(Debug, Deserialize)]
+pub struct Request {
+    #[serde(flatten)]
+    pub state: State,
+    /// The run that the page has shown before.
+    before: Option<Summary>,
+    /// Whether the chart has everything that happened, which takes long for some runs.
+    #[serde(default)]
+    every_event: bool,
+}
+
+/// What the page shows.
+#[derive(Serialize)]
+struct Answer<'a> {
+    title: &'a str,
+    headline: String,
+    level: Level,
+    /// Whether the run shows a violation.
+    is_wrong: bool,
+    /// The settings that have no effect or cannot work.
+    warnings: Vec<String>,
+    said: Option<String>,
+    explain: &'a str,
+    /// The name for the file that the page saves.
+    file: &'a str,
+    command: String,
+    text: String,
+    controls: Vec<Control>,
+    sliders: Vec<Slider>,
+    faults: Vec<faults::Shown>,
+    /// Whether the task forbids to change faults.
+    keeps_faults: bool,
+    offers: Vec<Offer>,
+    /// The moments at which a new fault can begin.
+    moments: Vec<moments::Shown>,
+    task: Option<task::Shown<'a>>,
+    lesson: Option<Lesson>,
+    summary: Summary,
+    /// Says which part of a long run the chart shows.
+    left_out: Option<String>,
+    data: SectionData<'a>,
+}
+
+/// What the page shows of a lesson beside its tasks.
+#[derive(Serialize)]
+struct Lesson {
+    /// The definition of a token.
+    token: Option<&'static str>,
+    /// The checks of a token: a sentence and a statement for each.
+    checks: Vec<[&'static str; 2]>,
+    /// The name of the next lesson.
+    next: Option<&'static str>,
+}
+
+/// Runs a state. Returns JSON, or a refusal for the user.
+pub fn run(request: &Request) -> Result<String, String> {
+    let edited = Edited::new(&request.state)?;
+    let scenario = &edited.scenario;
+    let outcome = outcome(scenario)?;
+    let keeps = &task::kept(&edited);
+    // Without a change, the text is new.
+    let last = request.state.changes.last().map_or("text=", String::as_str);
+    // A new task has the same run.
+    let before = request.before.as_ref().filter(|_| !last.starts_with("task="));
+    let sentence = before.map(|before| {
+        let notes = edited.notes.iter().map(|note| format!(" {note}"));
+        said(last, &edited, &outcome, before) + &notes.collect::<String>()
+    });
+    let (data, part) = match request.every_event {
+        true => SectionData::alone(&outcome),
+        false => SectionData::brief(&outcome),
+    };
+    let answer = Answer {
+        title: &scenario.title,
+        headline: headline(scenario, &outcome),
+        level: crate::hunt::level_of(&scenario, &outcome),
+        is_wrong: !outcome.verdict.violations.is_empty(),
+        warnings: scenario.misplaced_settings(),
+        said: sentence,
+        explain: &scenario.explain,
+        file: &edited.file,
+        command: command(&edited),
+        text: edited.document.to_string(),
+        controls: controls::controls(scenario, &edited.document, keeps),
+        sliders: controls::sliders(scenario, keeps),
+        faults: faults::shown(scenario, &outcome),
+        keeps_faults: controls::is_kept(keeps, "faults"),
+        offers: faults::offers(scenario),
+        moments: moments::of(&outcome.run.history)
+            .filter(|moment| moment.own.event != "acquiring")
+            .take(MOMENTS_TO_ADD)
+            .map(|moment| moment.shown())
+            .collect(),
+        task: task::shown(&edited, &outcome),
+        lesson: request.state.lesson().map(|lesson| Lesson {
+            token: class::token(lesson),
+            checks: class::checks(lesson).iter().map(|check| [check.what, check.sql]).collect(),
+            next: class::next(lesson).map(|next| next.name),
+        }),
+        summary: Summary::of(&outcome),
+        left_out: data.left_out(part),
+        data,
+    };
+    serde_json::to_string(&answer).map_err(|error| error.to_string())
+}
+
+/// Returns the moments to which the fault with this number snaps, as JSON. They are those of the run without the fault,
+/// because a run is the same until its fault begins.
+pub fn snaps(state: &State, number: usize) -> Result<String, String> {
+    let mut scenario = Edited::new(state)?.scenario;
+    let place = number.checked_sub(1).filter(|place| *place < scenario.faults.len());
+    let place = place.ok_or_else(|| format!("the scenario has no fault {number}"))?;
+    let fault = scenario.faults.remove(place);
+    let (clients, names) = (moments::clients(&scenario, &fault), scenario.node_names());
+    let named: Vec<&String> =
+        names.iter().filter(|name| clients.contains(&name.as_str())).collect();
+    let history = outcome(&scenario)?.run.history;
+    let all = moments::of(&history).filter(|it| named.is_empty() || named.contains(&&it.client));
+    let shown: Vec<_> = all.take(MOMENTS_TO_SNAP).map(|moment| moment.shown()).collect();
+    serde_json::to_string(&shown).map_err(|error| error.to_string())
+}
+
+/// Returns the static page of a state.
+pub fn page(request: &Request) -> Result<String, String> {
+    let edited = Edited::new(&request.state)?;
+    let outcome = outcome(&edited.scenario)?;
+    let besides = Besides::of(&limited(&edited.scenario), &outcome);
+    Ok(besides.page(&edited.scenario, &outcome, Some(&command(&edited))))
+}
+
+/// Returns the scenario of a state, within the limits of a page.
+pub fn limited(scenario: &Scenario) -> Scenario {
+    let nodes = scenario.nodes().len().max(1) as u64;
+    scenario.clone().but(|s| {
+        s.limits.events = s.limits.events.min(MOST_EVENTS).min(MOST_STATES / nodes);
+        s.limits.memory = s.limits.memory.min(MOST_MEMORY);
+    })
+}
+
+fn outcome(scenario: &Scenario) -> Result<Outcome, String> {
+    let limited = limited(scenario);
+    limited.run(scenario.seed).map_err(|failure| {
+        let most = limited.limits.events;
+        format!("{failure}\nThe lab runs at most {most} events of this scenario. `fencepost run` has the limits of the file.")
+    })
+}
+
+/// The command that runs the saved file.
+fn command(edited: &Edited) -> String {
+    // A shell takes a name that begins with `-` for an option.
+    let here = if edited.file.starts_with('-') { "./" } else { "" };
+    let file = in_shell(&format!("{here}{}", edited.file));
+    format!("fencepost run {file} --seed {}", edited.scenario.seed)
+}

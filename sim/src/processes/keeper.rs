@@ -1,0 +1,100 @@
+//! A small process that kills the processes of fencepost if fencepost itself is killed.
+//!
+//! It reads from a pipe the first process of each program. Only fencepost has the other end of the pipe.
+//! So the pipe ends when fencepost is gone, however that came about. The keeper also removes the
+//! temporary folders of these processes.
+
+use std::collections::BTreeSet;
+use std::io::{self, BufRead as _, Write as _};
+use std::os::unix::process::CommandExt as _;
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, Stdio};
+
+use rustix::process::Pid;
+
+use super::family;
+
+/// The first argument with which the program `fencepost` is this process.
+pub const ARGUMENT: &str = "keep-no-process";
+
+/// The keeper, as fencepost sees it.
+#[derive(Debug)]
+pub struct Keeper {
+    child: Child,
+    fencepost: PathBuf,
+}
+
+impl Keeper {
+    /// Starts the keeper. `fencepost` is the path of the program.
+    ///
+    /// # Errors
+    ///
+    /// Returns the errors of the operating system.
+    pub fn start(fencepost: &Path) -> io::Result<Self> {
+        let mut command = Command::new(fencepost);
+        command.arg(ARGUMENT).stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null());
+        // What ends the process group of fencepost does not end the keeper.
+        let child = command.process_group(0).spawn()?;
+        Ok(Self { child, fencepost: fencepost.to_owned() })
+    }
+
+    /// Returns the path of the program `fencepost`.
+    pub(super) fn fencepost(&self) -> &Path {
+        &self.fencepost
+    }
+
+    /// Has a process and its descendants killed when fencepost is gone.
+    pub(super) fn add(&mut self, group: Pid) -> io::Result<()> {
+        self.tell('+', group)
+    }
+
+    /// Leaves a process alone from now on, because it has been killed with its descendants.
+    pub(super) fn forget(&mut self, group: Pid) -> io::Result<()> {
+        self.tell('-', group)
+    }
+
+    /// Has a temporary folder removed when fencepost is gone.
+    pub(crate) fn add_folder(&mut self, folder: &Path) -> io::Result<()> {
+        match &mut self.child.stdin {
+            Some(pipe) => writeln!(pipe, "{}", folder.display()),
+            None => Ok(()),
+        }
+    }
+
+    fn tell(&mut self, sign: char, group: Pid) -> io::Result<()> {
+        match &mut self.child.stdin {
+            Some(pipe) => writeln!(pipe, "{sign}{}", group.as_raw_nonzero()),
+            None => Ok(()),
+        }
+    }
+}
+
+impl Drop for Keeper {
+    fn drop(&mut self) {
+        drop(self.child.stdin.take());
+        let _ = self.child.wait();
+    }
+}
+
+/// The work of the keeper's process. It returns when the pipe ends and the groups are killed.
+pub fn keep() {
+    let (mut groups, mut folders) = (BTreeSet::new(), Vec::new());
+    for line in io::stdin().lock().lines().map_while(Result::ok) {
+        if line.starts_with('/') {
+            folders.push(line);
+            continue;
+        }
+        match line.split_at_checked(1).map(|(sign, group)| (sign, group.parse::<i32>())) {
+            Some(("+", Ok(group))) => groups.insert(group),
+            Some(("-", Ok(group))) => groups.remove(&group),
+            _ => false,
+        };
+    }
+    // 1 would stand for every process, and 0 is no group.
+    for group in groups.into_iter().filter(|group| *group > 1).filter_map(Pid::from_raw) {
+        family::kill(group);
+    }
+    for folder in folders {
+        let _ = std::fs::remove_dir_all(folder);
+    }
+}

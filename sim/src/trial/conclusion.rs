@@ -1,0 +1,99 @@
+//! Judges a run that is over.
+
+use std::time::Duration;
+
+use fencepost_models::shop::Fencing;
+
+use super::beliefs::Beliefs;
+use super::bounds::Bounds;
+use super::copies::Copy;
+use super::doubts::Evidence;
+use super::stage::Remains;
+use super::{End, Settings, Trial, Verification};
+use crate::judge::{Unjudged, Violation, ViolationKind, judge};
+use crate::own::OwnRecipe;
+use crate::scenario::Outcome;
+use crate::world::Run;
+use crate::world::history::RecordId;
+
+/// The violation of a run after which [`Settings::verify`] fails.
+pub const VERIFY: ViolationKind = ViolationKind::Own("verify");
+
+pub fn conclude(
+    settings: &Settings,
+    mut run: Run,
+    beliefs: &Beliefs,
+    remains: Remains,
+    verification: Option<Verification>,
+) -> Trial {
+    let Remains { copies, director, conduct, end, time, unrepeatable } = remains;
+    director.complete(&mut run);
+    let (bounds, now) = (Bounds::of(settings), run.history.end());
+    let lease = beliefs.lease().map(in_tenths);
+    let max_wait = bounds.max_wait(director.kept(lease, now));
+    let mut scenario = settings.scenario().but(|s| {
+        let has_tokens = beliefs.has_tokens || conduct.has_token_on_order;
+        s.lock = OwnRecipe::outside(beliefs.lock(), lease, has_tokens).into();
+        s.stuck_after = Some(bounds.stuck_after(lease));
+        // A shorter run could not show such a wait, which goes without saying.
+        s.max_wait = max_wait.filter(|most| now.elapsed() > *most);
+        s.shop.fencing = match (conduct.has_token_on_order, conduct.has_token_on_read) {
+            (true, true) => Fencing::ReadsAndWrites,
+            (true, false) => Fencing::Writes,
+            (false, _) => Fencing::Off,
+        };
+    });
+    let mut verdict = judge(&run.history, &scenario.judge_settings());
+    if !conduct.has_visits {
+        let reason = "the shop was never used".to_owned();
+        verdict.unjudged.push(Unjudged::new(ViolationKind::Oversell, reason));
+    }
+    if let Some(failed) = verification.as_ref().filter(|it| !it.passed) {
+        let record = RecordId(run.history.records().len().saturating_sub(1) as u32);
+        let detail =
+            format!("after the run, the command of `--verify` ended with {}", failed.ended);
+        verdict.violations.push(Violation::new(VERIFY, now, record, detail));
+    }
+    if !settings.accept.is_empty() {
+        // The reports then call these violations expected.
+        let (found, accepted) = (verdict.kinds(), settings.accept.iter().copied().collect());
+        scenario.expect = Some(if found.is_subset(&accepted) { found } else { accepted });
+    }
+    let end = end.unwrap_or(End::Interrupted);
+    let mut trial = Trial {
+        copies: copies.into_iter().map(Copy::report).collect(),
+        never_began: director.never_began().collect(),
+        inconclusive: director.inconclusive(&run, end, beliefs.expiry()),
+        end,
+        misspelt: conduct.misspelt.clone(),
+        doubts: Vec::new(),
+        warnings: Vec::new(),
+        verification,
+        time,
+        time_reason: None,
+        replays: None,
+        unrepeatable,
+        computed: conduct.computing.most,
+        home: beliefs.home().map(|node| run.history.name(node).to_owned()),
+        expiry: beliefs.expiry(),
+        is_exposed: beliefs.is_exposed,
+        form: beliefs.form(),
+        strikes: director.describe(&run),
+        length: now.elapsed().saturating_sub(scenario.opens_after()),
+        refusal: conduct.refusal.clone(),
+        has_grants: conduct.first_grant.is_some(),
+        has_visits: conduct.has_visits,
+        scenario,
+        outcome: Outcome::of(run, verdict),
+    };
+    let evidence =
+        Evidence { settings, trial: &trial, conduct: &conduct, beliefs, director: &director };
+    (trial.doubts, trial.warnings) = (evidence.doubts(), evidence.warnings());
+    trial
+}
+
+/// A lease was a little longer when the client asked for it.
+fn in_tenths(lease: Duration) -> Duration {
+    let tenths = lease.as_millis().div_ceil(100);
+    Duration::from_millis(u64::try_from(tenths).unwrap_or(u64::MAX).saturating_mul(100))
+}
