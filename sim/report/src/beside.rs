@@ -33,7 +33,6 @@ pub struct Beside {
 /// Additional results for the page of a run.
 ///
 /// ```
-/// # use fencepost_report as fencepost;
 /// use fencepost::report::html::Besides;
 /// use fencepost::scenario::{Recipe, Scenario};
 ///

@@ -4,7 +4,6 @@
 //! faults. All of them are part of the program, so `fencepost run paused-holder` needs no file.
 //!
 //! ```
-//! # use fencepost_scenario as fencepost;
 //! use fencepost::corpus;
 //! use fencepost::scenario::Scenario;
 //!
@@ -50,7 +49,6 @@ pub fn task(lesson: &str) -> Option<&'static Known> {
 /// if only one name matches.
 ///
 /// ```
-/// # use fencepost_scenario as fencepost;
 /// assert!(fencepost::corpus::find("sentinel").is_some_and(|hunt| hunt.toml.contains("[random_faults]")));
 /// assert_eq!(fencepost::corpus::find("no-such-scenario"), None);
 /// ```

@@ -5,7 +5,6 @@
 //! that reads a real clock does not pass.
 //!
 //! ```
-//! # use fencepost_scenario as fencepost;
 //! use fencepost::determinism::{check, compare};
 //! use fencepost::scenario::Scenario;
 //!

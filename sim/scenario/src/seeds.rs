@@ -1,7 +1,6 @@
 //! Ranges of seeds, written as `A..B`: from A up to B, without B.
 //!
 //! ```
-//! # use fencepost_scenario as fencepost;
 //! use fencepost::seeds::{parse_range, show_range};
 //!
 //! assert_eq!(parse_range("0..1000").map(|seeds| show_range(&seeds)), Some("0..1000".to_owned()));
@@ -12,7 +11,6 @@ use std::ops::Range;
 /// Reads `A..B`. Returns `None` unless both are whole numbers and A is below B.
 ///
 /// ```
-/// # use fencepost_scenario as fencepost;
 /// assert_eq!(fencepost::seeds::parse_range("5..900"), Some(5..900));
 /// assert_eq!(fencepost::seeds::parse_range("9..5"), None);
 /// ```

@@ -67,7 +67,6 @@ pub fn find_row<'r>(rows: &'r [Row], name: &str) -> Result<&'r Row, NoCell> {
 /// Returns the scenario of a cell, by the cell's name.
 ///
 /// ```
-/// # use fencepost_report as fencepost;
 /// use fencepost::compare::{rows, scenario_of};
 ///
 /// let cell = scenario_of(&rows(), "set-nx:pause")?;

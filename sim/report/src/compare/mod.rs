@@ -1,7 +1,6 @@
 //! The comparison runs every lock under every kind of fault and counts the violations.
 //!
 //! ```
-//! # use fencepost_report as fencepost;
 //! use fencepost::compare::{Column, Compare, rows};
 //! use fencepost::judge::ViolationKind::Oversell;
 //!

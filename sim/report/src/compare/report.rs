@@ -18,7 +18,6 @@ use crate::seeds::show_range;
 /// The results of a comparison.
 ///
 /// ```
-/// # use fencepost_report as fencepost;
 /// use fencepost::compare::{self, Clients, Compare, TextOptions, rows};
 ///
 /// let set_nx = rows().into_iter().filter(|row| row.name == "set-nx");

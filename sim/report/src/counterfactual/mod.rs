@@ -2,7 +2,6 @@
 //! to differ, and how each of them ends.
 //!
 //! ```
-//! # use fencepost_report as fencepost;
 //! use fencepost::counterfactual::Counterfactual;
 //! use fencepost::judge::ViolationKind::Oversell;
 //! use fencepost::scenario::{Recipe, Scenario};
@@ -81,7 +80,6 @@ const fn which(changed: &bool) -> &'static str {
 /// Two runs under the same seed.
 ///
 /// ```
-/// # use fencepost_report as fencepost;
 /// use fencepost::counterfactual::{self, Counterfactual, TextOptions};
 /// use fencepost::lessons;
 ///

@@ -2,7 +2,6 @@
 //! with random ones.
 //!
 //! ```
-//! # use fencepost_report as fencepost;
 //! use fencepost::exhaust::Exhaust;
 //! use fencepost::judge::ViolationKind::{Oversell, TwoHolders};
 //! use fencepost::scenario::{Recipe, Scenario};

@@ -116,7 +116,6 @@ impl fmt::Display for Seeds {
 /// matter, and the parts may come from different splits.
 ///
 /// ```
-/// # use fencepost_report as fencepost;
 /// use fencepost::hunt::{Hunt, Shard, merge};
 /// use fencepost::scenario::{Recipe, Scenario};
 ///

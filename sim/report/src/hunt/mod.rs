@@ -1,7 +1,6 @@
 //! A hunt runs a scenario under many seeds, on many threads, and counts the violations.
 //!
 //! ```
-//! # use fencepost_report as fencepost;
 //! use std::time::Duration;
 //! use fencepost::hunt::Hunt;
 //! use fencepost::judge::ViolationKind::Oversell;
@@ -193,7 +192,6 @@ impl Hunt {
     /// [`HuntReport::tell_stories`] can find their causes.
     ///
     /// ```
-    /// # use fencepost_report as fencepost;
     /// use fencepost::hunt::Hunt;
     /// use fencepost::judge::ViolationKind::TwoHolders;
     /// use fencepost::scenario::{FaultKind, Scenario};

@@ -33,7 +33,6 @@ pub(super) const NANOS_PER_MILLI: u32 = 1_000_000;
 /// duration of the hunt and its number of threads.
 ///
 /// ```
-/// # use fencepost_report as fencepost;
 /// use fencepost::hunt::{self, Hunt, HuntReport, TextOptions};
 /// use fencepost::scenario::{Recipe, Scenario};
 ///

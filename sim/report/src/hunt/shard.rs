@@ -12,7 +12,6 @@ use crate::seeds::show_range;
 /// seeds without overlap, and their lengths differ by at most one.
 ///
 /// ```
-/// # use fencepost_report as fencepost;
 /// use fencepost::hunt::Shard;
 ///
 /// let shards: Vec<Shard> = ["1/3", "2/3", "3/3"].map(|text| Shard::parse(text).unwrap()).into();

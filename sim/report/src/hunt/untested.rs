@@ -12,7 +12,6 @@ use crate::writing::words;
 /// The reason why a hunt without findings says little about the lock.
 ///
 /// ```
-/// # use fencepost_report as fencepost;
 /// use fencepost::hunt::{Hunt, Untested};
 /// use fencepost::scenario::{FaultKind, Scenario};
 ///

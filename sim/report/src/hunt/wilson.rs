@@ -29,7 +29,6 @@ impl Interval {
 /// Returns the interval for `count` events in `of` trials. Without any trials, it is 0 to 1.
 ///
 /// ```
-/// # use fencepost_report as fencepost;
 /// let interval = fencepost::hunt::wilson(0, 1_000);
 /// assert_eq!((interval.rate, interval.low), (0.0, 0.0));
 /// assert!(interval.high < 0.004);

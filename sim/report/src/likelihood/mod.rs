@@ -4,7 +4,6 @@
 //! share of continuations that show the violation forms a curve.
 //!
 //! ```
-//! # use fencepost_report as fencepost;
 //! use fencepost::likelihood::Likelihood;
 //! use fencepost::scenario::{Recipe, Scenario};
 //!
@@ -73,7 +72,6 @@ pub enum LikelihoodError {
 /// The likelihood of a violation at several points of a run that shows it.
 ///
 /// ```
-/// # use fencepost_report as fencepost;
 /// use fencepost::likelihood::{self, Likelihood, TextOptions};
 /// use fencepost::scenario::{Recipe, Scenario};
 ///

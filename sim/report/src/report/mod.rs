@@ -13,7 +13,6 @@
 //! | [`operations()`] | a history for Jepsen's checkers |
 //!
 //! ```
-//! # use fencepost_report as fencepost;
 //! use fencepost::report::{self, TextOptions};
 //! use fencepost::scenario::{Recipe, Scenario};
 //!

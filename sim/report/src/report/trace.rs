@@ -46,7 +46,6 @@ use crate::writing::words;
 /// The last lines name each fault that took no effect.
 ///
 /// ```
-/// # use fencepost_report as fencepost;
 /// use fencepost::report;
 /// use fencepost::scenario::{Recipe, Scenario};
 ///

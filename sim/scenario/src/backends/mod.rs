@@ -28,7 +28,6 @@ macro_rules! backends {
         /// The servers that keep the lock.
         ///
         /// ```
-        /// # use fencepost_scenario as fencepost;
         /// use fencepost::scenario::{Backend, RedisSentinel, Scenario};
         ///
         /// let group = RedisSentinel { replicas: 1, ..RedisSentinel::default() };
@@ -94,7 +93,6 @@ impl Backend {
     /// too. Upper and lower case are the same.
     ///
     /// ```
-    /// # use fencepost_scenario as fencepost;
     /// use fencepost::scenario::Backend;
     ///
     /// assert_eq!(Backend::named("sentinel"), Backend::named("redis-sentinel"));

@@ -10,7 +10,6 @@ macro_rules! versions {
         /// A release of a product: `[backend] version`.
         ///
         /// ```
-        /// # use fencepost_scenario as fencepost;
         /// use fencepost::scenario::{Backend, Scenario, Version};
         ///
         /// let sale = Scenario::default().but(|s| s.deployment.version = Version::named("valkey-9"));

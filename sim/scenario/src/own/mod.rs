@@ -5,7 +5,6 @@
 //! random numbers. This lock uses a Redis, and forgets that a lease can end:
 //!
 //! ```
-//! # use fencepost_scenario as fencepost;
 //! # if cfg!(not(madsim)) { return; } // a user's own async code needs the cfg
 //! use std::time::Duration;
 //! use fencepost::claim::Claims as _;
@@ -121,7 +120,6 @@ pub use bytes::Bytes;
 /// before each write:
 ///
 /// ```
-/// # use fencepost_scenario as fencepost;
 /// # if cfg!(not(madsim)) { return; } // a user's own async code needs the cfg
 /// use std::time::Duration;
 /// use fencepost::claim::Claims as _;
@@ -204,7 +202,6 @@ pub use fencepost_models::locks::own::OwnLock;
 /// history once a second. The count never goes back, whatever faults hit the server:
 ///
 /// ```
-/// # use fencepost_scenario as fencepost;
 /// # if cfg!(not(madsim)) { return; } // a user's own async code needs the cfg
 /// use std::time::Duration;
 /// use fencepost::claim::Claims as _;

@@ -35,7 +35,6 @@ pub struct OwnRecipe {
 /// time drawn from [`BuyerSettings::browse`].
 ///
 /// ```
-/// # use fencepost_scenario as fencepost;
 /// # if cfg!(not(madsim)) { return; } // a user's own async code needs the cfg
 /// use std::time::Duration;
 /// use fencepost::claim::Claims as _;

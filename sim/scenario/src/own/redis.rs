@@ -9,7 +9,6 @@
 //! [`Node::connect`] and exchange the messages yourself.
 //!
 //! ```
-//! # use fencepost_scenario as fencepost;
 //! # if cfg!(not(madsim)) { return; } // a user's own async code needs the cfg
 //! use std::time::Duration;
 //! use fencepost::claim::Claims as _;

@@ -14,7 +14,6 @@
 //! the fencing token.
 //!
 //! ```
-//! # use fencepost_scenario as fencepost;
 //! # if cfg!(not(madsim)) { return; } // a user's own async code needs the cfg
 //! use std::cell::RefCell;
 //! use std::time::Duration;

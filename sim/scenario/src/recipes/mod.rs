@@ -35,7 +35,6 @@ macro_rules! recipes {
         /// How the buyers lock.
         ///
         /// ```
-        /// # use fencepost_scenario as fencepost;
         /// use std::time::Duration;
         /// use fencepost::models::locks::redlock::RedlockSettings;
         /// use fencepost::scenario::{Backend, Recipe, RedisIndependent, Scenario};
@@ -98,7 +97,6 @@ impl Recipe {
     /// unknown. Upper and lower case are the same.
     ///
     /// ```
-    /// # use fencepost_scenario as fencepost;
     /// use fencepost::scenario::Recipe;
     ///
     /// assert_eq!(Recipe::named("SET_NX"), Recipe::named("set-nx"));

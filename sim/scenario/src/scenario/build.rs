@@ -27,7 +27,6 @@ use crate::world::{Fork, LinkId, Run, RunError, World};
 /// A run and the judge's verdict on it.
 ///
 /// ```
-/// # use fencepost_scenario as fencepost;
 /// use fencepost::judge::ViolationKind::Oversell;
 /// use fencepost::scenario::{Recipe, Scenario};
 ///
@@ -164,7 +163,6 @@ impl Scenario {
     /// Runs the scenario under a seed without judging the run. The history is the only result.
     ///
     /// ```
-    /// # use fencepost_scenario as fencepost;
     /// use fencepost::scenario::Scenario;
     ///
     /// let sale = Scenario::default();
@@ -187,7 +185,6 @@ impl Scenario {
     /// first, then the faults drawn for the continuation that do not begin before `at`.
     ///
     /// ```
-    /// # use fencepost_scenario as fencepost;
     /// use std::num::NonZeroU64;
     /// use fencepost::determinism::compare;
     /// use fencepost::scenario::Scenario;

@@ -20,7 +20,6 @@ impl Scenario {
     /// for.
     ///
     /// ```
-    /// # use fencepost_scenario as fencepost;
     /// use fencepost::scenario::{FaultKind, Scenario};
     ///
     /// let sale = Scenario::default().under(&[FaultKind::Pause, FaultKind::Crash], 2);

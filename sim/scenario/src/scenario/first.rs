@@ -11,7 +11,6 @@ use super::{Backend, Recipe};
 /// `file` is the file's name, as the comments show it in shell commands.
 ///
 /// ```
-/// # use fencepost_scenario as fencepost;
 /// use fencepost::scenario::{Backend, Recipe, Scenario, first};
 ///
 /// let (lock, backend) = (Recipe::named("set-nx").unwrap(), Backend::named("sentinel"));

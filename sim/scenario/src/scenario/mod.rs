@@ -4,7 +4,6 @@
 //! seed.
 //!
 //! ```
-//! # use fencepost_scenario as fencepost;
 //! use std::time::Duration;
 //! use fencepost::models::locks::redis::RedisLockSettings;
 //! use fencepost::scenario::{FaultKind, Recipe, Scenario};

@@ -166,7 +166,7 @@ mod tests {
     #[test]
     fn the_page_in_the_manual_is_this_one() {
         let page =
-            std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/scenario-keys.md");
+            std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/scenario-keys.md");
         let written = std::fs::read_to_string(page).unwrap();
         assert!(
             written == reference(),

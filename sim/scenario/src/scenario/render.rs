@@ -10,7 +10,6 @@ const INDENT: usize = 12;
 /// Formats an error with the lines of the file that it is about, `width` columns wide.
 ///
 /// ```
-/// # use fencepost_scenario as fencepost;
 /// use fencepost::scenario::{Scenario, render};
 ///
 /// let wrong = Scenario::from_toml("sale.toml", "title = 'A sale'\nlock.recipe = 'set-xn'").unwrap_err();

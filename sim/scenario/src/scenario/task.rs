@@ -5,7 +5,6 @@ use crate::judge::ViolationKind;
 /// A task for students, which `fencepost lab` shows with the scenario. The lab notices when the task is solved.
 ///
 /// ```
-/// # use fencepost_scenario as fencepost;
 /// use fencepost::judge::ViolationKind::Oversell;
 /// use fencepost::scenario::Scenario;
 ///

@@ -14,7 +14,6 @@ impl Scenario {
     /// They are not errors, so that two scenarios can differ in a single word.
     ///
     /// ```
-    /// # use fencepost_scenario as fencepost;
     /// use fencepost::scenario::{Recipe, Scenario};
     /// use fencepost::models::shop::Fencing;
     ///

@@ -1,7 +1,6 @@
 //! Shrinking turns a run with a violation into the smallest run that still shows it.
 //!
 //! ```
-//! # use fencepost_scenario as fencepost;
 //! use fencepost::judge::ViolationKind::Oversell;
 //! use fencepost::scenario::{Recipe, Scenario};
 //! use fencepost::shrink::Shrink;

@@ -5,7 +5,6 @@
 //! without the names of nodes, so that runs with the same cause can be counted together.
 //!
 //! ```
-//! # use fencepost_scenario as fencepost;
 //! use fencepost::judge::ViolationKind::TwoHolders;
 //! use fencepost::lessons;
 //! use fencepost::scenario::Scenario;

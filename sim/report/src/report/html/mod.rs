@@ -13,7 +13,6 @@
 //! ```
 //!
 //! ```
-//! # use fencepost_report as fencepost;
 //! use fencepost::report::html;
 //! use fencepost::scenario::Scenario;
 //!

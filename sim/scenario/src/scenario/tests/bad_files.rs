@@ -431,7 +431,7 @@ fn values_may_be_typed_as_people_do() {
 /// What Windows and macOS make of a file when they save it.
 #[test]
 fn files_may_be_saved_as_people_do() {
-    let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../target/tmp/saved");
+    let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../target/tmp/saved");
     std::fs::create_dir_all(&folder).unwrap();
     let read = |name: &str, bytes: &[u8]| {
         std::fs::write(folder.join(name), bytes).unwrap();

@@ -49,7 +49,6 @@ impl Scenario {
     /// file name.
     ///
     /// ```
-    /// # use fencepost_scenario as fencepost;
     /// use fencepost::scenario::Scenario;
     ///
     /// let scenario = Scenario::from_toml(
@@ -76,7 +75,6 @@ impl Scenario {
     /// scenario. The invariants come from this scenario too. All other settings come from the text.
     ///
     /// ```
-    /// # use fencepost_scenario as fencepost;
     /// # if cfg!(not(madsim)) { return; } // a user's own async code needs the cfg
     /// use std::time::Duration;
     /// use fencepost::own::{Node, OwnLock, ReleaseOutcome, recipe};
@@ -140,7 +138,6 @@ impl Scenario {
     /// back from this text unchanged.
     ///
     /// ```
-    /// # use fencepost_scenario as fencepost;
     /// use fencepost::scenario::Scenario;
     ///
     /// let scenario = Scenario::default().but(|s| s.title = "Two buyers".to_owned());

@@ -30,7 +30,6 @@ pub struct Section {
 /// Returns all sections, in the order in which files have them.
 ///
 /// ```
-/// # use fencepost_scenario as fencepost;
 /// use fencepost::scenario::sections;
 ///
 /// let shop = sections().into_iter().find(|section| section.path == "shop").unwrap();

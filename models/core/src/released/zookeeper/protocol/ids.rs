@@ -57,7 +57,7 @@ impl fmt::Display for Zxid {
 /// As it is written: `0x100000004`.
 ///
 /// ```
-/// use fencepost_core::zookeeper::protocol::Zxid;
+/// use fencepost_core::released::zookeeper::protocol::Zxid;
 ///
 /// let zxid = Zxid::new(1, 4);
 /// assert_eq!(zxid.to_string().parse(), Ok(zxid));
