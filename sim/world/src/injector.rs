@@ -24,8 +24,8 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use fencepost_core::machine::NodeId;
 use fencepost_faults::{Action, Fault, HOLDER, MASTER, Plan, REQUESTER, Start};
-use fencepost_models::machine::NodeId;
 
 use super::clients::holder;
 use super::history::{FaultId, History, RecordId};
@@ -130,6 +130,7 @@ impl Injector {
             if armed.is_pulled_by(node, kind, is_by_holder)
                 && let Start::When(trigger) = &armed.fault.start
             {
+                debug_assert!(!armed.called_off, "a cancelled fault has no trigger");
                 armed.pulled_by = Some((node, cause));
                 self.waiting -= 1;
                 pulled.push((FaultId(place as u32), trigger.after));

@@ -1,0 +1,159 @@
+//! Finds the changes of the catalogue that are possible for a lock.
+//!
+//! A change is a list of settings. So the user can try it with `--set`, and gets the same answer.
+
+use std::time::Duration;
+
+use fencepost_faults::show;
+
+use super::question::Question;
+use super::times;
+use crate::catalogue::{CureEntry, Need, catalogue};
+
+/// The lease for a lock that has none: what Redisson and many others take.
+const USUAL_LEASE: Duration = Duration::from_secs(30);
+
+/// A change of the lock, of its servers or of the store.
+#[derive(Clone, Debug)]
+pub struct Cure {
+    pub change: String,
+    pub is_own: bool,
+    pub settings: Vec<String>,
+    pub catch: String,
+    pub code: String,
+    pub question: Question,
+}
+
+fn applies_to(entry: &CureEntry, question: &Question) -> bool {
+    let scenario = &question.scenario;
+    let allows = |names: &Option<Vec<String>>, name: Option<&str>| {
+        names.as_ref().is_none_or(|names| names.iter().any(|it| Some(it.as_str()) == name))
+    };
+    let has_watchdog = scenario.lock.as_str().starts_with("redisson") && scenario.lock.is_renewed();
+    let has = |need| match need {
+        Need::Tokens => scenario.lock.gives_tokens(),
+        Need::Job => scenario.shop.lock_use.job.is_some(),
+        Need::Replicas => scenario.backend.as_ref().is_some_and(|it| it.replicas() > 0),
+        Need::Lease => scenario.lock.lease().is_some(),
+        Need::Watchdog => has_watchdog,
+        Need::OwnLease => !has_watchdog && scenario.lock.is_lock(),
+    };
+    allows(&entry.recipes, Some(scenario.lock.as_str()))
+        && allows(&entry.locks, question.lock.as_ref().map(|lock| lock.name.as_str()))
+        && allows(&entry.on, scenario.backend.as_ref().map(|it| it.as_str()))
+        && entry.needs.is_none_or(has)
+}
+
+/// Returns the changes that are possible for a lock, in the order of the catalogue.
+pub fn cures(question: &Question) -> Vec<Cure> {
+    let blanks = blanks(question);
+    let filled = |text: &String| {
+        blanks
+            .iter()
+            .fold(text.clone(), |text, (name, value)| text.replace(&format!("{{{name}}}"), value))
+    };
+    let language = question.lock.as_ref().map_or("any", |lock| &lock.language);
+    let known = question.scenario.misplaced_settings();
+    let cure = |entry: &CureEntry| {
+        let settings: Vec<String> = entry.settings.iter().map(filled).collect();
+        // A lock that has no such key, or for which the key does nothing, cannot be cured by it.
+        let cured = question.with(&settings).ok()?;
+        let changed = &cured.scenario;
+        let is_possible = changed.misplaced_settings().iter().all(|it| known.contains(it));
+        let is_other_lease = changed.lock.lease() != question.scenario.lock.lease();
+        let is_granted = !is_other_lease || changed.granted_lease() == changed.lock.lease();
+        (*changed != question.scenario && is_possible && is_granted).then(|| Cure {
+            change: filled(&entry.change),
+            is_own: entry.is_own,
+            settings,
+            catch: entry.catch.clone(),
+            code: entry
+                .code
+                .get(language)
+                .or_else(|| entry.code.get("any"))
+                .map(filled)
+                .unwrap_or_default(),
+            question: cured,
+        })
+    };
+    catalogue().cures.iter().filter(|entry| applies_to(entry, question)).filter_map(cure).collect()
+}
+
+/// Returns the values for the blanks in the catalogue's texts.
+fn blanks(question: &Question) -> Vec<(String, String)> {
+    let scenario = &question.scenario;
+    let (lease, key) = (scenario.granted_lease(), scenario.lock.lease_key());
+    let holds = 2 * question.hold().unwrap_or_default();
+    let wanted = lease.map_or(USUAL_LEASE, |lease| 3 * lease).max(holds);
+    let longer = scenario.backend.as_ref().map_or(wanted, |servers| servers.granted_lease(wanted));
+    // The servers grant no more. So the lease stays as it is, which is no change.
+    let longer =
+        if Some(longer) == lease { scenario.lock.lease().unwrap_or(longer) } else { longer };
+    let lease = lease.unwrap_or_default();
+    let times = [
+        ("longer", longer),
+        ("safe", lease / 4 * 3),
+        ("third", lease / 3),
+        ("two_thirds", lease / 3 * 2),
+        ("half_tick", lease.min(times::every(scenario) / 2)),
+    ];
+    let mut blanks = vec![("lease_key".to_owned(), key.to_owned())];
+    for (name, time) in times {
+        let millis = times::millis(time);
+        blanks.push((name.to_owned(), show(Duration::from_millis(millis))));
+        blanks.push((format!("{name}_ms"), millis.to_string()));
+    }
+    let lock = question.lock.as_ref();
+    let option = lock.and_then(|lock| lock.options.iter().rfind(|(_, sets)| *sets == key));
+    let option = option.map_or(key, |(option, _)| option);
+    let value = match lock.and_then(|lock| lock.unit(option)) {
+        Some("s") => longer.as_secs().to_string(),
+        Some("ms") => longer.as_millis().to_string(),
+        _ => show(longer),
+    };
+    blanks.extend([
+        ("lease_option".to_owned(), option.to_owned()),
+        ("longer_value".to_owned(), value),
+    ]);
+    blanks
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::check::known_locks;
+    use crate::scenario::Backend;
+
+    #[test]
+    #[cfg_attr(not(long_tests), ignore = "second tier")]
+    fn every_cure_of_the_catalogue_is_offered_to_some_lock_with_code_and_a_catch() {
+        let mut questions: Vec<Question> =
+            known_locks().iter().flat_map(crate::check::questions).collect();
+        for (name, on, setting) in [
+            ("shedlock", None, "job.every=1m"),
+            ("laravel-schedule", None, "job.every=1m"),
+            ("python-redis-lock", None, "expire=60"),
+            ("leaderlatch", None, "version=5.4.0"),
+            ("dynamodb", None, "version=1.2.0"),
+            ("client-go", None, "lock.stops_after=9s"),
+            ("django-pglock", None, "backend.pooler=transaction"),
+            ("django-pglock", None, "backend.replicas=1"),
+            ("redis-py", Some("redis"), "backend.maxmemory_policy=allkeys-lru"),
+        ] {
+            let on = on.and_then(Backend::named);
+            questions.push(Question::about(name, on.as_ref(), &[setting.to_owned()]).unwrap());
+        }
+        let offered: Vec<Cure> = questions.iter().flat_map(cures).collect();
+        for entry in &catalogue().cures {
+            let start = entry.change.split('{').next().unwrap();
+            let is_it = |cure: &Cure| cure.change.starts_with(start) && cure.catch == entry.catch;
+            assert!(offered.iter().any(is_it), "{}", entry.change);
+        }
+        for cure in offered {
+            let has_blank = blanks(&cure.question)
+                .iter()
+                .any(|(name, _)| cure.code.contains(&format!("{{{name}}}")));
+            assert!(!cure.code.is_empty() && !has_blank && cure.catch.ends_with('.'), "{cure:?}");
+        }
+    }
+}

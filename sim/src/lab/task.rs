@@ -1,0 +1,130 @@
+//! Checks the goals of a task.
+
+use serde::Serialize;
+use toml_edit::{DocumentMut, Item};
+
+use super::cure;
+use super::state::Edited;
+use crate::report::html::drawing::capitalised;
+use crate::scenario::{Outcome, Recipe, Scenario, Task};
+use crate::writing::words;
+
+/// The current task for the page.
+#[derive(Debug, Serialize)]
+pub struct Shown<'s> {
+    number: usize,
+    /// The number of tasks.
+    of: usize,
+    text: &'s str,
+    hint: &'s str,
+    goals: Vec<Goal>,
+    pub is_solved: bool,
+}
+
+#[derive(Debug, Serialize)]
+struct Goal {
+    text: String,
+    is_met: bool,
+}
+
+/// Returns the current task, if the scenario has tasks.
+pub fn shown<'s>(edited: &'s Edited, outcome: &Outcome) -> Option<Shown<'s>> {
+    let task = current(edited)?;
+    let verdict = &outcome.verdict;
+    let kinds = verdict.kinds();
+    let shows = task.shows.iter().map(|kind| Goal {
+        text: capitalised(&kind.sentence(|row| row.clause)),
+        is_met: kinds.contains(kind),
+    });
+    let avoids = task.avoids.iter().map(|kind| match verdict.why_unjudged(*kind) {
+        Some(why) => Goal {
+            text: format!("{} (not judged: {why})", kind.sentence(|row| row.goal)),
+            is_met: false,
+        },
+        None => Goal { text: kind.sentence(|row| row.goal), is_met: !kinds.contains(kind) },
+    });
+    let number = edited.scenario.faults.len() as u64;
+    let most = task.most_faults.map(|most| Goal {
+        text: match most {
+            0 => "No fault".to_owned(),
+            most => format!("At most {}", words::count(u64::from(most), "fault", "faults")),
+        },
+        is_met: number <= u64::from(most),
+    });
+    // The page locks what the task keeps, so this is news only if it fails.
+    let changed = changed(edited, &task.keeps);
+    let keeps = (!changed.is_empty())
+        .then(|| Goal { text: format!("Unchanged: {}", changed.join(", ")), is_met: false });
+    let mut goals: Vec<Goal> = shows.chain(avoids).chain(most).chain(keeps).collect();
+    if goals.iter().all(|goal| goal.is_met) {
+        goals.extend(is_cure(edited, task, outcome));
+    }
+    let is_solved = goals.iter().all(|goal| goal.is_met);
+    let of = edited.scenario.tasks.len();
+    Some(Shown { number: edited.task, of, text: &task.text, hint: &task.hint, goals, is_solved })
+}
+
+/// The last goal of a task that has to prevent something.
+fn is_cure(edited: &Edited, task: &Task, outcome: &Outcome) -> Option<Goal> {
+    // A task that has to show a violation asks for one run with these properties.
+    if task.avoids.is_empty() || !task.shows.is_empty() {
+        return None;
+    }
+    let (scenario, began) = (&edited.scenario, edited.began.as_ref());
+    Some(match cure::check(began.unwrap_or(scenario), scenario, outcome, &task.avoids) {
+        Ok(runs) => Goal { text: format!("Also in {runs} runs with other timing"), is_met: true },
+        Err(why) => Goal { text: format!("No cure yet. {why}."), is_met: false },
+    })
+}
+
+/// Returns the task that the student works on.
+pub fn current(edited: &Edited) -> Option<&Task> {
+    edited.scenario.tasks.get(edited.task.checked_sub(1)?)
+}
+
+/// Returns the keys and sections that the current task keeps. The lease has the name that the current lock gives it.
+pub fn kept(edited: &Edited) -> Vec<String> {
+    let keeps = current(edited).map_or(&[][..], |task| &task.keeps);
+    let lease = edited.began.as_ref().map(lease_key);
+    let now = |key: &String| match lease.as_ref() {
+        Some(lease) if lease == key => lease_key(&edited.scenario),
+        _ => key.clone(),
+    };
+    keeps.iter().map(now).collect()
+}
+
+fn lease_key(scenario: &Scenario) -> String {
+    format!("lock.{}", scenario.lock.lease_key())
+}
+
+/// Returns those of the keys and sections that do not mean the same as at the beginning of the task.
+pub fn changed<'k>(edited: &Edited, keys: &'k [String]) -> Vec<&'k str> {
+    let keys = keys.iter().map(String::as_str);
+    let Some(began) = &edited.began else { return keys.collect() };
+    let now = &edited.scenario;
+    // This text has one form for each meaning: it leaves out the defaults, for example.
+    let plain = |scenario: &Scenario| scenario.to_toml().parse::<DocumentMut>().unwrap_or_default();
+    let (old_text, new_text) = (plain(began), plain(now));
+    let is_same = |key: &str| match key {
+        // Other locks have other names for it, and a conditional update needs none.
+        key if key == lease_key(began) => {
+            began.lock.lease() == now.lock.lease() || now.lock == Recipe::ConditionalUpdate
+        }
+        // Other servers have other names too, so that the lab has adapted the faults.
+        "faults" if !edited.are_faults_edited => began.faults.len() == now.faults.len(),
+        key => written(&old_text, key) == written(&new_text, key),
+    };
+    keys.filter(|key| !is_same(key)).collect()
+}
+
+/// Returns the text of a key or a section, without the comments around it.
+pub fn written(document: &DocumentMut, key: &str) -> Option<String> {
+    let (section, key) = key.split_once('.').map_or((key, None), |(one, key)| (one, Some(key)));
+    let item = document.get(section)?;
+    let item = match key {
+        Some(key) => item.as_table_like()?.get(key)?,
+        None => item,
+    };
+    let plain: Item = item.clone().into_value().map(Item::Value).ok()?;
+    Some(plain.to_string().split_whitespace().collect())
+}
