@@ -5,6 +5,7 @@ pub mod backends;
 pub mod load;
 pub mod locks;
 pub mod model;
+pub mod protocol;
 pub mod recipes;
 mod timeline;
 

@@ -6,11 +6,13 @@ use fencepost_core::machine::NodeId;
 use fencepost_core::note::Name;
 use fencepost_faults::toml::{Keys, Switch, Time, Unit};
 use fencepost_product::keys::MILLISECOND;
-use fencepost_product::{Count, Protocol, Servers, Setup, System, next_nodes, numbered};
+use fencepost_product::protocol::ClientProtocol;
+use fencepost_product::{Count, Servers, Setup, System, next_nodes, numbered};
 use fencepost_world::World;
 
 use crate::model::server::Server;
 use crate::model::{EnsembleSettings, Release};
+use crate::protocol::Jute;
 
 /// A ZooKeeper ensemble: the nodes `zk-1`, `zk-2`, …
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -88,6 +90,7 @@ impl System for Ensemble {
     type Settings = ZooKeeper;
 
     const NAME: &'static str = "zookeeper";
+    const HEADING: &'static str = "ZooKeeper";
     const ALSO: &'static [&'static str] = &["zk"];
     const PRODUCT: Option<&'static str> = Some(Release::ZooKeeper38.product());
     const CURRENT: Option<&'static str> = Some(Release::CURRENT.as_str());
@@ -97,7 +100,7 @@ impl System for Ensemble {
     const GRANTS: &'static [&'static str] = &["znode-created", "znode-deleted"];
     const EVENTS: &'static [&'static str] =
         &["elected", "epoch-established", "follows", "session-expired"];
-    const PROTOCOL: Option<Protocol> = Some(Protocol::ZooKeeper);
+    const PROTOCOL: Option<&'static dyn ClientProtocol> = Some(&Jute);
 
     /// Source: `ZooKeeperServer.java`, `setMinSessionTimeout`, `setMaxSessionTimeout`.
     fn granted_lease(it: &ZooKeeper, asked: Duration) -> Duration {

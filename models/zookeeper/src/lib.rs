@@ -4,6 +4,7 @@
 pub mod backend;
 pub mod locks;
 pub mod model;
+mod protocol;
 pub mod recipes;
 mod timeline;
 

@@ -4,6 +4,7 @@
 //! |---|---|---|
 //! | [`System`] | backend | the servers: their names, their keys in `[backend]`, their start |
 //! | [`Method`] | recipe | a lock: its keys in `[lock]`, its properties, the start of its clients |
+//! | [`protocol::ClientProtocol`] | product with real clients | the wire format and the meaning of requests, for `serve` and `try` |
 //! | [`timeline::Timeline`] | product with notes of its own | the sentences of the reports |
 //!
 //! A [`Product`] has the rest. `fencepost-scenario` lists all products, backends and recipes.
@@ -12,12 +13,13 @@ mod any_lock;
 mod client;
 pub mod keys;
 mod method;
+pub mod protocol;
 mod system;
 pub mod timeline;
 
 pub use self::client::{Buyers, Client, second};
 pub use self::method::{Method, Topology};
-pub use self::system::{Count, Operator, Protocol, Servers, Setup, System, next_nodes, numbered};
+pub use self::system::{Count, Operator, Servers, Setup, System, next_nodes, numbered};
 
 /// The parts of a product that belong to none of its backends and recipes.
 pub struct Product {

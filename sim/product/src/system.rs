@@ -11,6 +11,8 @@ use fencepost_core::shop::Orders;
 use fencepost_faults::toml::Keys;
 use fencepost_world::World;
 
+use crate::protocol::ClientProtocol;
+
 /// Everything that distinguishes one backend from another.
 ///
 /// Rust has no `const` functions in traits. So each type has two functions in an `impl` of its own:
@@ -24,6 +26,8 @@ pub trait System {
 
     /// The name of the backend in scenario files.
     const NAME: &'static str;
+    /// The heading in menus for the locks that mostly run on this backend.
+    const HEADING: &'static str = "Databases and other stores";
     /// Other names that users type.
     const ALSO: &'static [&'static str] = &[];
     /// The product and release that the servers are modelled on.
@@ -41,7 +45,7 @@ pub trait System {
     const IS_MAJORITY: bool = false;
     /// The protocol in which clients outside speak to the servers, or `None` if `fencepost serve`
     /// cannot serve them.
-    const PROTOCOL: Option<Protocol> = None;
+    const PROTOCOL: Option<&'static dyn ClientProtocol> = None;
     /// Lines for a new scenario file, with comments.
     const FIRST_KEYS: &'static str = "";
 
@@ -159,15 +163,6 @@ pub struct Count<'a> {
     pub least: u16,
     /// The present value.
     pub number: &'a mut u16,
-}
-
-/// A client protocol that `fencepost serve` speaks.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Protocol {
-    /// RESP, the protocol of Redis and its Sentinels.
-    Redis,
-    /// Jute, the protocol of ZooKeeper.
-    ZooKeeper,
 }
 
 /// The servers of a backend in a world.

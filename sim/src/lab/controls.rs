@@ -133,15 +133,10 @@ pub fn controls(scenario: &Scenario, document: &DocumentMut, keeps: &[String]) -
 
 /// The group of a lock in the menu.
 fn family(recipe: &Recipe) -> &'static str {
-    let servers = recipe.backends().first().map(|servers| servers.as_str());
-    match servers.filter(|_| recipe.is_lock()) {
+    match recipe.backends().first().filter(|_| recipe.is_lock()) {
         None => "No lock",
-        Some("memory") => "In one process",
-        Some("redis") if recipe.redisson().is_some() => "Redisson",
-        Some("redis") => "Redis",
-        Some("redis-independent") => "Several Redis servers",
-        Some("zookeeper") => "ZooKeeper",
-        Some(_) => "Databases and other stores",
+        Some(servers) if servers.as_str() == "redis" && recipe.redisson().is_some() => "Redisson",
+        Some(servers) => servers.heading(),
     }
 }
 

@@ -3,13 +3,12 @@
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::str::FromStr;
 
-use super::protocol;
 use crate::scenario::Backend;
 
 /// Returns the default port of each node of a backend, in the order of the node numbers. The list
 /// is empty if programs outside cannot use the backend.
 pub fn default_ports(backend: &Backend) -> Vec<u16> {
-    let Some(protocol) = protocol::of(backend) else { return Vec::new() };
+    let Some(protocol) = backend.protocol() else { return Vec::new() };
     let servers = backend.server_names().into_iter().map(|_| protocol.port(false));
     servers.chain(backend.watcher_names().into_iter().map(|_| protocol.port(true))).collect()
 }

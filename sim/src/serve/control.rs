@@ -19,7 +19,7 @@ use fencepost_faults::{Action, Fault, HOLDER, MASTER, Plan, REQUESTER, Start};
 use fencepost_models::note::SHOP_KINDS;
 
 use super::named_clients::PREFIX;
-use super::{CLIENT, protocol, protocols};
+use super::{CLIENT, protocols};
 use crate::scenario::Backend;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -73,7 +73,7 @@ fn read_faults(text: &str, nodes: Nodes<'_>) -> Result<Plan, Vec<Problem>> {
 
 /// Returns the reason why `serve` cannot run a valid fault, if there is one.
 pub fn refusal(fault: &Fault, backend: &Backend) -> Option<String> {
-    let protocol = protocol::of(backend);
+    let protocol = backend.protocol();
     let mut named = fault.action.nodes();
     if let Start::When(trigger) = &fault.start {
         named.extend(trigger.node.as_deref());

@@ -14,15 +14,14 @@ use std::net::SocketAddr;
 use std::rc::Rc;
 use std::time::Duration;
 
-use bytes::Bytes;
 use fencepost_models::machine::{
     CloseReason, ConnectionId, Context, Input, Machine, NodeId, TimerId,
 };
 use fencepost_models::message::Message;
 
 use self::output::{ENOUGH_OUTPUT_BYTES, Output};
-use super::protocol::{ClientProtocol, Codec, Decoded};
 use super::queue::Queue;
+use crate::backends::protocol::{ClientProtocol, Codec, Decoded};
 use crate::world::history::{Event, History, Record};
 
 /// The most bytes of a client that can be on their way to the server. Linux keeps up to 6 MiB for a
@@ -62,7 +61,7 @@ struct Client {
     codec: Box<dyn Codec>,
     address: SocketAddr,
     /// The name that the client has given itself.
-    name: Option<Bytes>,
+    name: Option<String>,
     /// The simulated connection. `None` until the gateway opens it.
     connection: Option<ConnectionId>,
     is_open: bool,
@@ -262,7 +261,7 @@ impl Gateway {
                     client.in_flight_bytes += MESSAGE_BYTES + self.protocol.size(&message);
                     client.unanswered += 1;
                     if let Some(name) = self.protocol.client_name(&message) {
-                        client.name = Some(name.clone());
+                        client.name = Some(name);
                         self.renamed.push(id);
                     }
                     if let Some(observer) = &mut self.observer {

@@ -79,7 +79,6 @@ mod error;
 pub(super) mod gateway;
 mod monitor;
 mod named_clients;
-pub(super) mod protocol;
 mod queue;
 pub(super) mod real;
 mod settings;
@@ -102,11 +101,11 @@ pub use self::addresses::{Listen, NoAddress, NoListen};
 use self::bridge::Bridge;
 pub use self::error::ServeError;
 use self::named_clients::NamedClients;
-use self::protocol::ClientProtocol;
 use self::real::RealServer;
 use self::settings::set_latencies;
 pub use self::settings::{Settings, read_scenario};
 use self::sockets::Sockets;
+use crate::backends::protocol::ClientProtocol;
 use crate::processes::reaper::Reaper;
 use crate::processes::{Launcher, Process};
 use crate::scenario::{Backend, Deployment};
@@ -135,7 +134,7 @@ impl Serving {
     pub fn bind(settings: Settings, stop: UnixStream) -> Result<Self, ServeError> {
         let names = settings.names();
         let ports = default_ports(&settings.backend);
-        let protocol = protocol::of(&settings.backend).filter(|_| !ports.is_empty());
+        let protocol = settings.backend.protocol().filter(|_| !ports.is_empty());
         let protocol = protocol.ok_or(ServeError::NoServers(settings.backend.as_str()))?;
         let addresses = settings.listen.addresses(&ports)?;
         raise_descriptor_limit();
@@ -238,7 +237,7 @@ impl Serving {
 
 /// Returns the protocol of each backend that has one.
 pub(super) fn protocols() -> impl Iterator<Item = &'static dyn ClientProtocol> {
-    Backend::list().iter().filter_map(protocol::of)
+    Backend::list().iter().filter_map(Backend::protocol)
 }
 
 /// Starts a real server, and adds the node `redis` that stands for it.

@@ -2,12 +2,12 @@
 
 use proptest::prelude::*;
 
-use super::protocol::{self, Decoded};
+use crate::backends::protocol::Decoded;
 use crate::scenario::Backend;
 
 /// Feeds the bytes in pieces of the size `cut`. Returns the messages and the immediate answers.
 fn decoded(backend: &str, bytes: &[u8], cut: usize) -> (Vec<Decoded>, Vec<u8>) {
-    let mut codec = protocol::of(&Backend::named(backend).unwrap()).unwrap().codec();
+    let mut codec = Backend::named(backend).unwrap().protocol().unwrap().codec();
     let (mut seen, mut out) = (Vec::new(), Vec::new());
     for piece in bytes.chunks(cut) {
         codec.feed(piece);

@@ -10,8 +10,8 @@ use fencepost_models::note::{Freed, Name, Note};
 
 use super::bounds::Expiry;
 use super::protocol::Belief;
+use crate::backends::protocol::{ClientProtocol, LockRequest, RequestForm};
 use crate::owners::Deed;
-use crate::serve::protocol::{ClientProtocol, LockRequest, RequestForm};
 use crate::world::SimTime;
 use crate::world::history::{History, Record, RecordId};
 

@@ -97,10 +97,10 @@ pub use self::time::Time;
 pub use self::trouble::{Trouble, UnknownTrouble};
 #[doc(hidden)]
 pub use self::workers::Workers;
+use crate::backends::protocol::RequestForm;
 use crate::judge::Level;
 use crate::processes::reaper::Reaper;
 use crate::scenario::{Backend, Outcome, Scenario};
-use crate::serve::protocol::RequestForm;
 use crate::serve::{self, ServeError};
 
 /// The reason why a run ended.

@@ -11,7 +11,7 @@ use fencepost_models::message::Message;
 use rustix::net::{self, AddressFamily, SocketFlags, SocketType};
 
 use super::Time;
-use crate::serve::protocol::{Codec, Decoded, NoEncoding};
+use crate::backends::protocol::{Codec, Decoded, NoEncoding};
 
 /// Any free port.
 pub const ANY: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(Ipv4Addr::LOCALHOST), 0);

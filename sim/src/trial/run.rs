@@ -36,7 +36,7 @@ impl Trials {
         stop: &UnixStream,
         on_progress: &mut dyn FnMut(&str),
     ) -> Result<(Run, Beliefs, Ended), TrialError> {
-        let protocol = serve::protocol::of(&settings.backend);
+        let protocol = settings.backend.protocol();
         let protocol = protocol.ok_or(TrialError::NoServers(settings.backend.as_str()))?;
         let scenario = settings.scenario();
         let settled = scenario.opens_after();

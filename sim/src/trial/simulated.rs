@@ -11,9 +11,9 @@ use fencepost_models::locks::redlock::RedlockSettings;
 use super::Trial;
 use super::bounds::is_stopped;
 use super::conclusion::VERIFY;
+use crate::backends::protocol::RequestForm;
 use crate::judge::{Level, ViolationKind};
 use crate::scenario::{Backend, FaultKind, Recipe, Scenario};
-use crate::serve::protocol::RequestForm;
 
 /// The number of seeds to try.
 const SEEDS: u64 = 100;

@@ -7,8 +7,8 @@ use fencepost_models::machine::NodeId;
 
 use super::beliefs::Beliefs;
 use super::shop_client::{CopyNode, ShopClient};
+use crate::backends::protocol::ClientProtocol;
 use crate::serve::gateway::{Gateway, GatewayNode};
-use crate::serve::protocol::ClientProtocol;
 
 /// The parts that the simulated processes of the copies share with the harness.
 #[derive(Clone)]

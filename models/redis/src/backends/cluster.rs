@@ -10,7 +10,8 @@ use fencepost_core::note::Name;
 use fencepost_core::process::Process;
 use fencepost_faults::toml::{Keys, Maybe, Switch, Time};
 use fencepost_product::keys::{MILLISECOND, ZERO};
-use fencepost_product::{Count, Operator, Protocol, Servers, Setup, System, next_nodes, numbered};
+use fencepost_product::protocol::ClientProtocol;
+use fencepost_product::{Count, Operator, Servers, Setup, System, next_nodes, numbered};
 use fencepost_world::World;
 
 use super::conf::{self, INT_MAX, redis_conf};
@@ -20,6 +21,7 @@ use crate::model::client::Address;
 use crate::model::client::reshard::move_slot;
 use crate::model::cluster::{ClusterSettings, SlotSet, key_slot};
 use crate::model::server::{RedisSettings, Server};
+use crate::protocol::Resp;
 
 /// A Redis Cluster.
 ///
@@ -93,6 +95,7 @@ impl System for Cluster {
     type Settings = RedisCluster;
 
     const NAME: &'static str = "redis-cluster";
+    const HEADING: &'static str = "Redis";
     const ALSO: &'static [&'static str] = &["cluster"];
     const PRODUCT: Option<&'static str> = Some(super::PRODUCT);
     const CURRENT: Option<&'static str> = Some(super::CURRENT);
@@ -100,7 +103,7 @@ impl System for Cluster {
     const SETTLES_AFTER: Duration = Duration::from_secs(10);
     const GRANTS: &'static [&'static str] = super::GRANTS;
     const EVENTS: &'static [&'static str] = &["fail", "election-won", "promoted", "cluster-down"];
-    const PROTOCOL: Option<Protocol> = Some(Protocol::Redis);
+    const PROTOCOL: Option<&'static dyn ClientProtocol> = Some(&Resp);
 
     fn servers(it: &RedisCluster) -> Vec<String> {
         numbered("redis", it.servers())

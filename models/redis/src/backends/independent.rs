@@ -6,13 +6,15 @@ use std::time::Duration;
 use fencepost_core::note::Name;
 use fencepost_faults::toml::{Keys, Time};
 use fencepost_product::keys::ZERO;
-use fencepost_product::{Count, Protocol, Servers, Setup, System, numbered};
+use fencepost_product::protocol::ClientProtocol;
+use fencepost_product::{Count, Servers, Setup, System, numbered};
 use fencepost_world::World;
 
 use super::conf::{self, redis_conf};
 use super::installation;
 use crate::model::server::{RedisSettings, Server};
 use crate::model::supervised::Supervised;
+use crate::protocol::Resp;
 
 /// Independent Redis masters without replicas: the nodes `redis-1`, `redis-2`, …
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -58,12 +60,13 @@ impl System for Independent {
     type Settings = RedisIndependent;
 
     const NAME: &'static str = "redis-independent";
+    const HEADING: &'static str = "Several Redis servers";
     const ALSO: &'static [&'static str] = &["independent"];
     const PRODUCT: Option<&'static str> = Some(super::PRODUCT);
     const CURRENT: Option<&'static str> = Some(super::CURRENT);
     const GRANTS: &'static [&'static str] = super::GRANTS;
     const IS_MAJORITY: bool = true;
-    const PROTOCOL: Option<Protocol> = Some(Protocol::Redis);
+    const PROTOCOL: Option<&'static dyn ClientProtocol> = Some(&Resp);
 
     fn servers(it: &RedisIndependent) -> Vec<String> {
         numbered("redis", it.servers)

@@ -9,7 +9,8 @@ use fencepost_core::message::Message;
 use fencepost_core::note::Name;
 use fencepost_faults::toml::{Keys, Time};
 use fencepost_product::keys::MILLISECOND;
-use fencepost_product::{Count, Protocol, Servers, Setup, System, numbered};
+use fencepost_product::protocol::ClientProtocol;
+use fencepost_product::{Count, Servers, Setup, System, numbered};
 use fencepost_world::World;
 
 use super::conf::{self, redis_conf};
@@ -18,6 +19,7 @@ use super::replication::replication;
 use crate::model::client::Address;
 use crate::model::sentinel::{Sentinel as Watcher, SentinelSettings};
 use crate::model::server::{RedisSettings, Server};
+use crate::protocol::Resp;
 
 /// A Redis master with replicas, and the Sentinels that watch them.
 ///
@@ -108,6 +110,7 @@ impl System for Sentinel {
     type Settings = RedisSentinel;
 
     const NAME: &'static str = "redis-sentinel";
+    const HEADING: &'static str = "Redis";
     const ALSO: &'static [&'static str] = &["sentinel"];
     const PRODUCT: Option<&'static str> = Some(super::PRODUCT);
     const CURRENT: Option<&'static str> = Some(super::CURRENT);
@@ -118,7 +121,7 @@ impl System for Sentinel {
     const GRANTS: &'static [&'static str] = super::GRANTS;
     const EVENTS: &'static [&'static str] =
         &["+odown", "+elected-leader", "promoted", "+switch-master"];
-    const PROTOCOL: Option<Protocol> = Some(Protocol::Redis);
+    const PROTOCOL: Option<&'static dyn ClientProtocol> = Some(&Resp);
     /// With the default of 30 s, a run would be over before the failover.
     const FIRST_KEYS: &'static str =
         "down_after = \"5s\"       # Sentinel's down-after-milliseconds; its default is 30s\n";

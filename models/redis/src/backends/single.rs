@@ -4,12 +4,14 @@ use std::time::Duration;
 
 use fencepost_core::note::Name;
 use fencepost_faults::toml::Keys;
-use fencepost_product::{Protocol, Servers, Setup, System};
+use fencepost_product::protocol::ClientProtocol;
+use fencepost_product::{Servers, Setup, System};
 use fencepost_world::World;
 
 use super::conf::{self, redis_conf};
 use super::installation;
 use crate::model::server::{RedisSettings, Server};
+use crate::protocol::Resp;
 
 /// The backend `redis`.
 pub struct Single;
@@ -28,10 +30,11 @@ impl System for Single {
     type Settings = RedisSettings;
 
     const NAME: &'static str = "redis";
+    const HEADING: &'static str = "Redis";
     const PRODUCT: Option<&'static str> = Some(super::PRODUCT);
     const CURRENT: Option<&'static str> = Some(super::CURRENT);
     const GRANTS: &'static [&'static str] = super::GRANTS;
-    const PROTOCOL: Option<Protocol> = Some(Protocol::Redis);
+    const PROTOCOL: Option<&'static dyn ClientProtocol> = Some(&Resp);
 
     fn servers(_: &RedisSettings) -> Vec<String> {
         vec!["redis".to_owned()]

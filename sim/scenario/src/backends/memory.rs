@@ -24,6 +24,7 @@ impl System for Memory {
     type Settings = u16;
 
     const NAME: &'static str = "memory";
+    const HEADING: &'static str = "In one process";
     const GRANTS: &'static [&'static str] = &[];
 
     fn servers(_: &u16) -> Vec<String> {

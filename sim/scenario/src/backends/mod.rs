@@ -12,7 +12,8 @@ use std::time::Duration;
 use fencepost_faults::toml::{Keys, Row, same_name};
 use fencepost_models::note::Name;
 use fencepost_models::redis::server::RedisSettings;
-pub use fencepost_product::Protocol;
+#[doc(hidden)]
+pub use fencepost_product::protocol;
 use fencepost_product::{Count, Operator, Servers, Setup, System, Topology};
 
 pub use self::deployment::Deployment;
@@ -237,9 +238,15 @@ impl Backend {
         }
     }
 
+    /// See [`System::HEADING`].
+    #[doc(hidden)]
+    pub const fn heading(&self) -> &'static str {
+        each!(self, S, _it => S::HEADING)
+    }
+
     /// See [`System::PROTOCOL`].
     #[doc(hidden)]
-    pub const fn protocol(&self) -> Option<Protocol> {
+    pub const fn protocol(&self) -> Option<&'static dyn protocol::ClientProtocol> {
         each!(self, S, _it => S::PROTOCOL)
     }
 

@@ -4,7 +4,9 @@ use std::time::Duration;
 
 use fencepost_faults::toml::Keys;
 use fencepost_models::machine::NodeId;
-use fencepost_product::{Protocol, Servers, Setup, System};
+use fencepost_product::protocol::ClientProtocol;
+use fencepost_product::{Servers, Setup, System};
+use fencepost_redis::protocol::Resp;
 
 use crate::own::{OwnServer, OwnServers};
 use crate::world::World;
@@ -28,7 +30,7 @@ impl System for Own {
     const NAME: &'static str = "own";
     const GRANTS: &'static [&'static str] = &["key-set", "remark"];
     /// Those that take commands of Redis can be served.
-    const PROTOCOL: Option<Protocol> = Some(Protocol::Redis);
+    const PROTOCOL: Option<&'static dyn ClientProtocol> = Some(&Resp);
 
     fn servers(it: &OwnServers) -> Vec<String> {
         it.names()

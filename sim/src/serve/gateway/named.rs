@@ -23,9 +23,8 @@ impl Gateway {
     /// Returns the names and the addresses of all clients.
     pub fn names(&self) -> BTreeSet<String> {
         let names = self.clients.values().flat_map(|client| {
-            let name = client.name.as_ref().map(|name| String::from_utf8_lossy(name).into_owned());
             let address = client.address;
-            name.into_iter().chain([address.to_string(), address.ip().to_string()])
+            client.name.clone().into_iter().chain([address.to_string(), address.ip().to_string()])
         });
         names.collect()
     }

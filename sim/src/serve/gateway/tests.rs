@@ -5,8 +5,8 @@ use fencepost_models::machine::Effect;
 use fencepost_models::redis::resp::Reply;
 use fencepost_models::time::LocalClock;
 
-use super::super::protocol::redis::Resp;
 use super::*;
+use crate::scenario::Backend;
 use crate::world::SimTime;
 
 const CLIENT: ClientId = ClientId(1);
@@ -24,14 +24,15 @@ struct Bench {
 
 impl Bench {
     fn new() -> Self {
+        let protocol = Backend::named("redis").unwrap().protocol().unwrap();
         let mut bench = Self {
-            gateway: Gateway::new(&Resp),
+            gateway: Gateway::new(protocol),
             history: History::new(vec!["redis".to_owned(), "client".to_owned()], Vec::new()),
             outbox: Vec::new(),
             next_connection: CONNECTION.0,
         };
         let address = ([127, 0, 0, 1], 7000).into();
-        bench.gateway.accept(CLIENT, address, [GATEWAY, SERVER], Resp.codec());
+        bench.gateway.accept(CLIENT, address, [GATEWAY, SERVER], protocol.codec());
         bench.forward();
         bench.handle(Input::Connected { connection: CONNECTION });
         bench.outbox.clear();

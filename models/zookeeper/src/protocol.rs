@@ -3,12 +3,14 @@
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use fencepost_models::message::{Message, names};
-use fencepost_models::note::{Name, Note};
-use fencepost_models::zookeeper::jute::door::{Door, HangUp};
-use fencepost_models::zookeeper::protocol::{Op, Packet};
+use fencepost_core::message::Message;
+use fencepost_core::note::{Name, Note};
+use fencepost_product::protocol::{
+    ClientProtocol, Codec, Decoded, LockRequest, NoEncoding, RequestForm, joined,
+};
 
-use super::{ClientProtocol, Codec, Decoded, LockRequest, NoEncoding, RequestForm, joined};
+use crate::model::jute::door::{Door, HangUp};
+use crate::model::protocol::{Op, Packet};
 
 /// Source: `conf/zoo_sample.cfg`, `clientPort`.
 const PORT: u16 = 2181;
@@ -50,7 +52,7 @@ impl ClientProtocol for Jute {
     }
 
     fn message_names(&self) -> Vec<&'static str> {
-        names::of_zookeeper().collect()
+        (crate::PRODUCT.messages)()
     }
 
     fn events(&self) -> Option<&'static [&'static str]> {
@@ -149,11 +151,9 @@ impl Codec for JuteCodec {
 mod tests {
     use std::sync::Arc;
 
-    use fencepost_models::zookeeper::jute::door::MOST_EXPECTED;
-    use fencepost_models::zookeeper::jute::{Frames, UNIMPLEMENTED, client};
-    use fencepost_models::zookeeper::protocol::{
-        Answer, Connect, ErrorCode, Password, SessionId, Stat, Zxid,
-    };
+    use crate::model::jute::door::MOST_EXPECTED;
+    use crate::model::jute::{Frames, UNIMPLEMENTED, client};
+    use crate::model::protocol::{Answer, Connect, ErrorCode, Password, SessionId, Stat, Zxid};
 
     use super::*;
 

@@ -5,14 +5,16 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use bytes::Bytes;
-use fencepost_models::machine::NodeId;
-use fencepost_models::message::{Message, names};
-use fencepost_models::note::Name;
-use fencepost_models::redis::address::{REDIS_PORT, SENTINEL_PORT};
-use fencepost_models::redis::resp::{CommandDecoder, Reply};
-use fencepost_models::redis::sentinel::SentinelSettings;
+use fencepost_core::machine::NodeId;
+use fencepost_core::message::Message;
+use fencepost_core::note::Name;
+use fencepost_product::protocol::{
+    ClientProtocol, Codec, Decoded, LockRequest, NoEncoding, RequestForm, joined,
+};
 
-use super::{ClientProtocol, Codec, Decoded, LockRequest, NoEncoding, RequestForm, joined};
+use crate::model::address::{REDIS_PORT, SENTINEL_PORT};
+use crate::model::resp::{CommandDecoder, Reply};
+use crate::model::sentinel::SentinelSettings;
 
 /// The most bytes of incomplete commands that a client may have sent. Source: `config.c`,
 /// `client-query-buffer-limit`, 1 GB.
@@ -62,7 +64,7 @@ impl ClientProtocol for Resp {
     }
 
     fn message_names(&self) -> Vec<&'static str> {
-        names::of_redis().collect()
+        (crate::PRODUCT.messages)()
     }
 
     fn size(&self, request: &Message) -> usize {
@@ -73,14 +75,15 @@ impl ClientProtocol for Resp {
         }
     }
 
-    fn client_name<'m>(&self, request: &'m Message) -> Option<&'m Bytes> {
+    fn client_name(&self, request: &Message) -> Option<String> {
         let name = match words(request) {
             [client, set, name] if is(client, "CLIENT") && is(set, "SETNAME") => Some(name),
             [hello, rest @ ..] if is(hello, "HELLO") => after(rest, "SETNAME"),
             _ => None,
         };
         // Redis refuses a name with spaces or control characters.
-        name.filter(|name| name.iter().all(u8::is_ascii_graphic))
+        let name = name.filter(|name| name.iter().all(u8::is_ascii_graphic))?;
+        Some(String::from_utf8_lossy(name).into_owned())
     }
 
     fn lock_request(&self, request: &Message) -> Option<LockRequest> {
@@ -250,7 +253,7 @@ mod tests {
 
     #[test]
     fn a_client_names_itself_in_two_ways() {
-        let named = |command: &str| Resp.client_name(&request(command)).cloned();
+        let named = |command: &str| Resp.client_name(&request(command));
         assert_eq!(named("CLIENT SETNAME one"), Some("one".into()));
         assert_eq!(named("hello 3 AUTH a b setname one"), Some("one".into()));
         assert_eq!(named("CLIENT SETNAME o\u{7}ne"), None);

@@ -1,25 +1,11 @@
 //! The interface of a client protocol: all that `fencepost serve` and `fencepost try` know about a
 //! product.
 
-pub mod redis;
-mod zookeeper;
-
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use bytes::Bytes;
-use fencepost_models::message::Message;
-use fencepost_models::note::{Name, Note};
-
-use crate::backends::{Backend, Protocol};
-
-/// Returns the protocol of a backend.
-pub fn of(backend: &Backend) -> Option<&'static dyn ClientProtocol> {
-    Some(match backend.protocol()? {
-        Protocol::Redis => &redis::Resp,
-        Protocol::ZooKeeper => &zookeeper::Jute,
-    })
-}
+use fencepost_core::message::Message;
+use fencepost_core::note::{Name, Note};
 
 /// The protocol in which real programs talk to the servers of a product.
 pub trait ClientProtocol {
@@ -51,7 +37,7 @@ pub trait ClientProtocol {
     fn size(&self, request: &Message) -> usize;
 
     /// Returns the name that a client gives itself in a request.
-    fn client_name<'m>(&self, _request: &'m Message) -> Option<&'m Bytes> {
+    fn client_name(&self, _request: &Message) -> Option<String> {
         None
     }
 
