@@ -25,9 +25,12 @@ mod menu;
 mod plan;
 mod shrink;
 mod stage;
+#[doc(hidden)]
 pub mod toml;
 
+#[doc(hidden)]
 pub use crate::choices::{Choices, Enumerator, Recorded, Recorder};
+#[doc(hidden)]
 pub use crate::describe::{show, show_signed};
 pub use crate::draw::{Focus, RandomFaults, draw_fault};
 pub use crate::kind::FaultKind;

@@ -26,27 +26,19 @@
 //! | task | module |
 //! |---|---|
 //! | describe the lock, its servers, the clients and the network, in Rust or TOML | [`scenario`] |
+//! | change the settings of a lock | [`models`] |
 //! | say which faults happen, and when | [`faults`] |
+//! | load a scenario that comes with fencepost | [`corpus`] |
 //! | state in a test which violations must or must never occur | [`claim`] |
 //! | test **your own lock**, server or store | [`own`] |
-//! | look up what a verdict means, or add a law of your own | [`judge`] |
-//! | read a run as a timeline, **a page for a browser**, JSON, or traces for other tools | [`report`], [`report::html`] |
-//! | **hunt** for violations over many seeds, on many threads, machines or days | [`hunt`] |
-//! | try every placement of a few faults | [`exhaust`] |
-//! | reduce a failing run to the smallest one | [`shrink`] |
-//! | group violations by their cause | [`story`] |
-//! | change a setting and run the same seed again | [`counterfactual`] |
-//! | find the moment at which a violation became likely | [`likelihood`] |
-//! | compare all locks under each kind of fault | [`compare`] |
-//! | check that a run repeats exactly | [`determinism`] |
-//! | load a scenario that comes with fencepost | [`corpus`] |
-//! | learn how locks fail, step by step | [`lessons`], [`gallery`] |
-//! | change a run in a browser, and see the result at once | [`lab`] |
-//! | **serve** the models on real sockets, to programs in any language | [`mod@serve`] |
+//! | ask whether a **lock library** is safe | [`check`] |
 //! | judge a **real program** in any language | [`trial`] |
-//! | simulate something other than a shop | [`world`] |
-//! | read the models of the servers and the locks | [`models`] |
-//! | parse a range of seeds | [`seeds`] |
+//! | look up what a verdict means, or add a law of your own | [`judge`], [`world`] |
+//! | read a run as a timeline, a page for a browser, JSON, or traces for other tools | [`report`] |
+//! | check that a run repeats exactly | [`determinism`] |
+//!
+//! These pages leave out the internals. Those of earlier releases keep compiling. A new item that
+//! is not on these pages can change in any release.
 //!
 //! The command `fencepost` does the same from a shell: see `fencepost --help`.
 //!
@@ -99,30 +91,51 @@
     allow(dead_code, unused_imports, reason = "some helpers serve only the parts that are off")
 )]
 
-pub use fencepost_faults as faults;
-#[doc(hidden)]
-pub use fencepost_models as models;
-use fencepost_report::{catalogue, writing};
 #[doc(inline)]
-pub use fencepost_report::{compare, counterfactual, exhaust, hunt, likelihood, report};
+pub use fencepost_faults as faults;
+#[doc(inline)]
+pub use fencepost_report::report;
+use fencepost_report::{catalogue, writing};
+#[doc(hidden)]
+pub use fencepost_report::{compare, counterfactual, exhaust, hunt, likelihood};
 use fencepost_scenario::{backends, owners};
 #[doc(inline)]
-pub use fencepost_scenario::{corpus, determinism, own, scenario, seeds, shrink, story};
+pub use fencepost_scenario::{corpus, determinism, own, scenario};
 #[doc(hidden)]
-pub use fencepost_world as world;
+pub use fencepost_scenario::{seeds, shrink, story};
 #[doc(inline)]
 pub use fencepost_world::judge;
 
+/// The settings of the locks and the shop, and the types that your own locks and invariants see.
+pub mod models {
+    #[doc(hidden)]
+    pub use fencepost_models::*;
+    #[doc(inline)]
+    pub use fencepost_models::{locks, machine, note, process, shop, time};
+}
+
+/// The record of a run, and the settings of the simulated world.
+pub mod world {
+    #[doc(hidden)]
+    pub use fencepost_world::*;
+    #[doc(inline)]
+    pub use fencepost_world::{Digest, Latency, Limits, Run, SimTime, history};
+}
+
 pub mod check;
 pub mod claim;
+#[doc(hidden)]
 pub mod gallery;
 #[cfg(feature = "lab")]
+#[doc(hidden)]
 pub mod lab;
+#[doc(hidden)]
 pub mod lessons;
 #[cfg(feature = "serve")]
 #[doc(hidden)]
 pub mod processes;
 #[cfg(feature = "serve")]
+#[doc(hidden)]
 pub mod serve;
 #[cfg(feature = "try")]
 pub mod trial;

@@ -114,7 +114,8 @@ pub enum Input<'a> {
     Timer(TimerId),
     /// A disk request is complete.
     DiskDone(DiskToken),
-    /// An operator gives a command at the host's console. No client waits for the answer.
+    /// An operator gives a command at the host's console. No client waits for the answer, so the fault
+    /// `failover` has fired even if the server refuses the command.
     Operator {
         /// The command, in the form in which a client would send it.
         message: &'a Message,
@@ -209,7 +210,8 @@ pub trait Machine {
 
     /// Returns true if the process reads its sockets before its clock after a pause. It then
     /// handles the messages that came during the pause before its overdue timers. An event loop
-    /// over `epoll` works like this. A runtime with threads need not.
+    /// over `epoll` works like this. A runtime with threads need not. The order decides whether a master
+    /// that wakes up grants one more lock, or first learns that another server has replaced it.
     fn takes_sockets_first(&self) -> bool {
         false
     }

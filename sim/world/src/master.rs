@@ -5,6 +5,7 @@ use fencepost_core::note::{Name, Note};
 use fencepost_core::released::postgresql::STANDBY_PROMOTED;
 
 use super::history::{History, Record};
+use super::owners;
 use super::role::Role;
 
 /// Returns the server that granted a lock last, or the one that has replaced it since. `first` has the
@@ -34,8 +35,7 @@ pub fn master(history: &History, first: NodeId) -> NodeId {
             }
             Note::Granted { .. } => true,
             Note::PostgreSql { event, .. } => *event == STANDBY_PROMOTED,
-            Note::ZooKeeper { event, .. } => *event == "epoch-established",
-            _ => false,
+            note => owners::has_new_leader(note),
         };
         if has_lock {
             master = node;

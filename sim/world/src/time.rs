@@ -1,4 +1,7 @@
 //! The true time of a simulation.
+//!
+//! The clocks of a host have other types, `Wall` and `Mono`. No model gets a `SimTime`, so no model can
+//! read the true time.
 
 use std::fmt;
 use std::ops::Add;

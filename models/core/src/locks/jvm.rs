@@ -61,6 +61,7 @@ pub struct JvmLock {
 }
 
 /// The view that one thread has of the lock.
+#[doc(hidden)]
 pub struct JvmThread {
     host: Host,
     lock: JvmLock,

@@ -15,19 +15,28 @@
 
 pub mod buyer;
 mod client;
+#[doc(hidden)]
 pub mod conversion;
 mod database;
+#[doc(hidden)]
 pub mod ids;
+#[doc(hidden)]
 pub mod job;
+#[doc(hidden)]
 pub mod leader;
 mod lock_use;
+#[doc(hidden)]
 pub mod orders;
 mod peers;
+#[doc(hidden)]
 pub mod protocol;
+#[doc(hidden)]
 pub mod reader;
 mod schedule;
+#[doc(hidden)]
 pub mod store;
 
+#[doc(hidden)]
 pub use self::database::{Answered, Database, Statements};
 pub use self::lock_use::{Commit, Conversion, LockUse, SecondLock, WithoutLock};
 pub use self::protocol::{Fencing, Orders, ShopReply, ShopRequest};

@@ -1,4 +1,7 @@
 //! The store, with the stock, the orders and the highest fencing token that it has seen.
+//!
+//! The store keeps its books through every fault, like the committed data of a database. fencepost tests
+//! locks, not stores that lose data.
 
 use std::cell::{RefCell, RefMut};
 use std::rc::Rc;

@@ -80,6 +80,7 @@ impl Default for LeaseRowSettings {
 }
 
 /// A client of a lock in a row.
+#[doc(hidden)]
 pub struct LeaseRow {
     host: Host,
     server: NodeId,

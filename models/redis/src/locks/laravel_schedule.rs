@@ -102,6 +102,7 @@ else
 end";
 
 /// One server's scheduler of a command.
+#[doc(hidden)]
 pub struct LaravelSchedule {
     host: Host,
     address: Address,

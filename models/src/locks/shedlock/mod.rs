@@ -86,6 +86,7 @@ impl Default for ShedLockSettings {
 }
 
 /// One node's ShedLock.
+#[doc(hidden)]
 pub struct ShedLock {
     host: Host,
     settings: ShedLockSettings,

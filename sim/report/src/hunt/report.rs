@@ -1,4 +1,7 @@
 //! The results of a hunt as plain data.
+//!
+//! A report holds all that a hunt has to remember, so a hunt can continue from a saved one. It leaves out
+//! how long the hunt took, so that the reports of the parts add up exactly.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;

@@ -1,4 +1,7 @@
 //! The recipes without a lock: the race, and the store's own conditional update.
+//!
+//! They talk to no lock server and fit every backend. So a user can run one scenario with and without a
+//! lock.
 
 use std::time::Duration;
 

@@ -1,4 +1,7 @@
 //! The periods in which clients believed that they held a lock.
+//!
+//! Each hold names the message that granted it. So the judge orders grants by the time at which the server
+//! made them, not by the time at which the clients learned of them.
 
 use fencepost_core::machine::NodeId;
 use fencepost_core::note::{Name, Note};

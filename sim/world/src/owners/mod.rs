@@ -33,6 +33,7 @@ pub use self::deed::Deed;
 pub use self::locks::{LockId, Locks, grown};
 use self::marks::{Asked, Marks};
 pub use self::origin::original;
+pub(crate) use self::zookeeper::has_new_leader;
 use self::zookeeper::{Change, Queues, SessionId, Sessions};
 use crate::history::{History, Record, RecordId};
 

@@ -254,6 +254,11 @@ impl<'h> Queues<'h> {
     }
 }
 
+/// Whether the server that writes a note leads the ensemble from now on.
+pub fn has_new_leader(note: &Note) -> bool {
+    matches!(note, Note::ZooKeeper { event: "epoch-established", .. })
+}
+
 /// Whether a note can be about a queue.
 #[inline]
 pub const fn is_of_queue(note: &Note) -> bool {

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::released::zookeeper::Release;
+use super::Release;
 
 /// When a client that reaches no server treats its session as over.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -91,6 +91,7 @@ impl DynamoDbLockSettings {
 }
 
 /// A lock client with one lock.
+#[doc(hidden)]
 pub struct DynamoDbLock {
     host: Host,
     table: Caller,

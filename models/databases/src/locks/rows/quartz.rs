@@ -74,6 +74,7 @@ impl Default for QuartzSettings {
 }
 
 /// One thread's handle to a node.
+#[doc(hidden)]
 pub struct Quartz {
     node: Rc<Node>,
     database: Caller,

@@ -84,6 +84,7 @@ impl SolidQueueSettings {
 }
 
 /// The worker of a host.
+#[doc(hidden)]
 pub struct SolidQueue {
     processes: Rc<Processes>,
     database: Caller,

@@ -71,6 +71,7 @@ impl Needs {
 }
 
 /// One thread's lock on several servers.
+#[doc(hidden)]
 pub struct RedissonMultiLock {
     host: Host,
     settings: RedissonSettings,

@@ -99,6 +99,7 @@ pub(super) const SCRIPTS: [(&str, &str); 3] = [
 ];
 
 /// One client's RedLock.
+#[doc(hidden)]
 pub struct Redlock {
     host: Host,
     settings: RedlockSettings,

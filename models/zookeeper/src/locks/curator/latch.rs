@@ -105,6 +105,7 @@ impl Default for LeaderLatchSettings {
 /// tells it.
 ///
 /// Source: Curator 5.4.0, and its changes until 5.9.0.
+#[doc(hidden)]
 pub struct LeaderLatch(Latch);
 
 #[derive(Clone)]

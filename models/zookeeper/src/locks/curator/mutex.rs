@@ -23,6 +23,7 @@ use crate::process::Host;
 use crate::time::Wall;
 
 /// A mutex for one thread, with its own client.
+#[doc(hidden)]
 pub struct InterProcessMutex {
     settings: CuratorSettings,
     base: Path,

@@ -24,9 +24,9 @@ const BARS: [(&str, &str); 8] = [
     ),
     ("span reads", "has read the stock, and is not done with it"),
     ("span owner stranger", "the lock belongs to a client that is not known"),
-    ("span leads", "a ZooKeeper server that leads"),
-    ("span follows", "a ZooKeeper server that follows a leader"),
-    ("span looks", "a ZooKeeper server that looks for a leader"),
+    ("span leads", "a server that leads"),
+    ("span follows", "a server that follows a leader"),
+    ("span looks", "a server that looks for a leader"),
     ("span books oversold", "the store has sold more than it had"),
     ("span holds c1", "each client has a colour. A server's bar has the colour of the holder"),
 ];

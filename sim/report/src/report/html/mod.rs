@@ -4,6 +4,10 @@
 //! events. It loads nothing from elsewhere. The list has the most important events of the run, for
 //! screen readers and for browsers without scripts.
 //!
+//! The script decides nothing: its data say who holds a lock, who owns it, and what is a violation. Names
+//! reach the page only as text. The distance between two events grows with the logarithm of the time
+//! between them, so a pause of 15 s and a round trip of 1 ms are both visible.
+//!
 //! ```text
 //! section    one run as part of the page    lanes, spans, marks, books, faults, messages: the script's data
 //! data       collects the script's data     part       the part of a long run that a page shows

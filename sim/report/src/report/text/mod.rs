@@ -8,6 +8,7 @@
 
 mod closing;
 mod lanes;
+#[doc(hidden)]
 pub mod parts;
 #[cfg(test)]
 mod tests;

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
+use super::super::tree::DataTree;
+use super::super::txn::Proposal;
+use super::super::vote::Notification;
 use super::{Answer, ErrorCode, Op, Password, ServerId, SessionId, WatchedEvent, Zxid};
 use crate::message::Sort;
-use crate::released::zookeeper::tree::DataTree;
-use crate::released::zookeeper::txn::Proposal;
-use crate::released::zookeeper::vote::Notification;
 
 /// A message of ZooKeeper's protocols.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

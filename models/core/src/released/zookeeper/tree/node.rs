@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use crate::released::zookeeper::protocol::{Path, SessionId, Stat, Zxid};
+use super::super::protocol::{Path, SessionId, Stat, Zxid};
 
 /// A znode. Source: `DataNode.java`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -5,10 +5,10 @@
 
 use bytes::Bytes;
 
+use super::super::codec::{Reader, Writer};
+use super::super::protocol::{Path, SessionId, Zxid};
 use super::{DataTree, Node, Persisted, path};
 use crate::lookup::Lookup;
-use crate::released::zookeeper::codec::{Reader, Writer};
-use crate::released::zookeeper::protocol::{Path, SessionId, Zxid};
 
 impl DataTree {
     /// All of it, and the last transaction that it holds.

@@ -96,6 +96,7 @@ impl KubernetesLeaseSettings {
 }
 
 /// A candidate for a Lease.
+#[doc(hidden)]
 pub struct KubernetesLease {
     host: Host,
     server: NodeId,

@@ -46,6 +46,7 @@ end
 return 0";
 
 /// One client's lock.
+#[doc(hidden)]
 pub struct RedisPyLock {
     host: Host,
     lock: SetNx,
