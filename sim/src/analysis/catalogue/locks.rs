@@ -186,11 +186,11 @@ pub fn find(name: &str, on: Option<&Backend>) -> Result<Found, UnknownLock> {
     };
     let runs_on =
         |servers: &str| found.iter().find(|lock| lock.on.iter().any(|one| one == servers));
-    // RedLock also works with one server.
-    let is_one = servers == "redis" && runs_on(servers).is_none();
-    let servers = if is_one { "redis-independent" } else { servers };
+    let fallback =
+        catalogue().backend_fallbacks.get(servers).filter(|_| runs_on(servers).is_none());
+    let servers = fallback.map_or(servers, String::as_str);
     let lock = runs_on(servers);
-    let backend = on.filter(|_| !is_one).cloned().or_else(|| Backend::named(servers));
+    let backend = on.filter(|_| fallback.is_none()).cloned().or_else(|| Backend::named(servers));
     let recipe = lock.and_then(|lock| Recipe::named(lock.recipe.as_deref()?));
     let complete = lock.zip(recipe).zip(backend);
     complete.map(|((lock, recipe), backend)| ((*lock).clone(), recipe, backend)).ok_or_else(|| {
@@ -205,8 +205,9 @@ pub fn find(name: &str, on: Option<&Backend>) -> Result<Found, UnknownLock> {
 
 /// A recipe is a lock too, with fencepost's own defaults.
 fn recipe(name: &str, on: Option<&Backend>) -> Option<Result<Found, UnknownLock>> {
-    let is_advisory = same_name(name, ["pg_advisory_lock", "pg_try_advisory_lock"]).is_some();
-    let recipe = Recipe::named(if is_advisory { "pg-advisory" } else { name })?;
+    let aliases = &catalogue().recipe_aliases;
+    let meant = same_name(name, aliases.keys().map(String::as_str)).and_then(|it| aliases.get(it));
+    let recipe = Recipe::named(meant.map_or(name, String::as_str))?;
     let known = recipe.backends();
     let backend = match on {
         None => known.first().cloned(),

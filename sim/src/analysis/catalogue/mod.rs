@@ -1,5 +1,5 @@
-//! The catalogue of `check` and `compare`: the locks of libraries, their cures, and the rows of the
-//! comparison.
+//! The catalogue of `check` and `compare`: the locks of libraries, their cures, and the rows and the
+//! advice of the comparison.
 //!
 //! Each product has its own file. `common.toml` has the rest, and explains the fields.
 
@@ -32,6 +32,9 @@ pub struct Catalogue {
     pub cures: Vec<CureEntry>,
     #[serde(rename = "row")]
     pub rows: Vec<RowEntry>,
+    pub advice: Vec<AdviceEntry>,
+    recipe_aliases: BTreeMap<String, String>,
+    backend_fallbacks: BTreeMap<String, String>,
 }
 
 /// Returns the entries of all files. Locks and cures are in the order of the reports.
@@ -44,6 +47,9 @@ pub fn catalogue() -> &'static Catalogue {
             all.absent.extend(file.absent);
             all.cures.extend(file.cures);
             all.rows.extend(file.rows);
+            all.advice.extend(file.advice);
+            all.recipe_aliases.extend(file.recipe_aliases);
+            all.backend_fallbacks.extend(file.backend_fallbacks);
         }
         all.cures.sort_by_key(|cure| cure.order);
         all.locks.sort_by_key(|lock| lock.order);
@@ -73,6 +79,7 @@ pub struct CureEntry {
     pub locks: Option<Vec<String>>,
     pub on: Option<Vec<String>>,
     pub needs: Option<Need>,
+    pub replaces: Option<String>,
     pub catch: String,
     pub code: BTreeMap<String, String>,
 }
@@ -85,8 +92,29 @@ pub enum Need {
     Job,
     Replicas,
     Lease,
-    Watchdog,
-    OwnLease,
+    Renewal,
+    Lock,
+}
+
+/// A sentence that `compare` prints if the cells of one or two rows support it.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct AdviceEntry {
+    pub order: u32,
+    pub without: String,
+    pub with: Option<String>,
+    pub columns: Option<Vec<String>>,
+    pub violation: String,
+    pub text: String,
+    pub brief: Option<BriefAdvice>,
+}
+
+/// The form of a sentence in the short guide.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct BriefAdvice {
+    pub order: u32,
+    pub text: String,
 }
 
 /// A row of `compare`.

@@ -67,6 +67,9 @@ pub struct RowReport {
     pub is_lock: bool,
     /// Whether grants carry increasing tokens.
     pub gives_tokens: bool,
+    /// Whether the stock is in the lock's own database.
+    #[serde(skip)]
+    pub(super) has_stock: bool,
     /// The kinds of violations that the row's runs cannot show, with the reasons.
     pub unjudged: Vec<Gap<ViolationKind>>,
     /// The cells, in the order of the columns.
@@ -126,6 +129,7 @@ impl RowReport {
             level: Level::NotJudged,
             is_lock: scenario.lock.is_lock(),
             gives_tokens: scenario.lock.gives_tokens(),
+            has_stock: scenario.lock.has_stock(),
             unjudged: Vec::new(),
             cells: Vec::new(),
             empty: Vec::new(),

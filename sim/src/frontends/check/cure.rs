@@ -29,14 +29,13 @@ fn applies_to(entry: &CureEntry, question: &Question) -> bool {
     let allows = |names: &Option<Vec<String>>, name: Option<&str>| {
         names.as_ref().is_none_or(|names| names.iter().any(|it| Some(it.as_str()) == name))
     };
-    let has_watchdog = scenario.lock.as_str().starts_with("redisson") && scenario.lock.is_renewed();
     let has = |need| match need {
         Need::Tokens => scenario.lock.gives_tokens(),
         Need::Job => scenario.shop.lock_use.job.is_some(),
         Need::Replicas => scenario.backend.as_ref().is_some_and(|it| it.replicas() > 0),
         Need::Lease => scenario.lock.lease().is_some(),
-        Need::Watchdog => has_watchdog,
-        Need::OwnLease => !has_watchdog && scenario.lock.is_lock(),
+        Need::Renewal => scenario.lock.is_renewed(),
+        Need::Lock => scenario.lock.is_lock(),
     };
     allows(&entry.recipes, Some(scenario.lock.as_str()))
         && allows(&entry.locks, question.lock.as_ref().map(|lock| lock.name.as_str()))
@@ -76,7 +75,9 @@ pub fn cures(question: &Question) -> Vec<Cure> {
             question: cured,
         })
     };
-    catalogue().cures.iter().filter(|entry| applies_to(entry, question)).filter_map(cure).collect()
+    let entries = catalogue().cures.iter().filter(|entry| applies_to(entry, question));
+    let replaced: Vec<&String> = entries.clone().filter_map(|it| it.replaces.as_ref()).collect();
+    entries.filter(|entry| !replaced.contains(&&entry.change)).filter_map(cure).collect()
 }
 
 /// Returns the values for the blanks in the catalogue's texts.

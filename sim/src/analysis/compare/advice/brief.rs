@@ -4,11 +4,12 @@
 
 use fencepost_models::lean::Order as _;
 
-use super::{Rule, Sentence, costs, faults, is_rarer, listed};
+use super::{Rule, Sentence, costs, faults, in_order, is_rarer, listed, products};
+use crate::catalogue::catalogue;
 use crate::compare::cell::Cell;
 use crate::compare::column::Column;
 use crate::compare::report::CompareReport;
-use crate::judge::ViolationKind::{self, ForeignRelease, Oversell, StuckLock, TwoHolders};
+use crate::judge::ViolationKind::{self, Oversell, TwoHolders};
 use crate::writing::words::count;
 
 /// The highest number of sentences.
@@ -20,31 +21,33 @@ const NAMED: usize = 3;
 /// Says in one sentence what a rule has found.
 type Say = fn(&Found<'_>) -> String;
 
-/// The rules in the order of their use to a reader who has to choose a lock.
-const GUIDE: &[(Rule, Say)] = &[
-    (faults::no_lock, no_lock),
-    (fewest, text),
-    (faults::fencing, fencing),
-    (faults::no_tokens, no_tokens),
-    (faults::pauses, pauses),
-    (faults::failovers, failovers),
-    (faults::waiting_for_replicas, waiting_for_replicas),
-    (faults::clocks, clocks),
-    (faults::bare_del, bare_del),
-    (faults::two_commands, two_commands),
-    (faults::syncing, syncing),
-    (faults::disconnected, disconnected),
-    (faults::not_shared, not_shared),
-    (costs::in_turn, in_turn),
-    (costs::many_clients, text),
-    (costs::latency, text),
-    (costs::busy_waiting, text),
+/// The rules, each with its place among the catalogue's advice. The most useful to a reader who has to choose a lock
+/// come first.
+const GUIDE: &[(u32, Rule, Say)] = &[
+    (10, faults::no_lock, no_lock),
+    (20, fewest, text),
+    (30, faults::fencing, fencing),
+    (40, faults::no_tokens, no_tokens),
+    (50, faults::pauses, pauses),
+    (60, faults::failovers, failovers),
+    (80, faults::clocks, clocks),
+    (1_000, faults::not_shared, not_shared),
+    (1_010, costs::in_turn, in_turn),
+    (1_020, costs::many_clients, text),
+    (1_030, costs::latency, text),
+    (1_040, costs::busy_waiting, text),
 ];
 
 /// Returns the short guide.
 pub fn guide(report: &CompareReport) -> Vec<String> {
-    let said = GUIDE.iter().filter_map(|(rule, say)| Some(say(&Found::new(report, rule(report)?))));
-    said.take(MOST).collect()
+    let of_rules = GUIDE.iter().map(|(order, rule, say)| {
+        (*order, rule(report).map(|sentence| say(&Found::new(report, sentence))))
+    });
+    let of_entries = catalogue().advice.iter().filter_map(|entry| {
+        let brief = entry.brief.as_ref()?;
+        Some((brief.order, products::sentence(report, entry, &brief.text).map(|it| it.text)))
+    });
+    in_order(of_rules.chain(of_entries).collect()).take(MOST).collect()
 }
 
 /// What a rule has found.
@@ -63,13 +66,6 @@ impl<'r> Found<'r> {
     /// The rows with a kind of violation.
     fn broken(&self, kind: ViolationKind) -> String {
         few(self.cells.iter().filter(|cell| cell.count(kind) > 0))
-    }
-
-    /// The runs with a kind of violation, in the row of the first cell and in that of the second.
-    /// The rules that compare two rows take their cells in turn.
-    fn pair(&self, kind: ViolationKind) -> [u64; 2] {
-        let runs = |first| self.cells.iter().skip(first).step_by(2).map(|c| c.count(kind)).sum();
-        [runs(0), runs(1)]
     }
 }
 
@@ -93,7 +89,7 @@ fn few<'c>(cells: impl Iterator<Item = &'c &'c Cell>) -> String {
 
 /// The locks that had two holders clearly less often than the lock with the most such runs.
 fn fewest(report: &CompareReport) -> Option<Sentence> {
-    let mut cells = report.told(Column::Mixed, TwoHolders);
+    let mut cells = report.conclusive(Column::Mixed, TwoHolders);
     cells.retain(|cell| report.row(&cell.cell.row).is_some_and(|row| row.is_on_servers()));
     cells.order_by_key(|cell| cell.count(TwoHolders));
     let worst = cells.pop()?;
@@ -148,38 +144,6 @@ fn failovers(found: &Found<'_>) -> String {
 
 fn clocks(found: &Found<'_>) -> String {
     format!("Keep clocks from jumping: jumps led to two holders with {}.", found.broken(TwoHolders))
-}
-
-fn waiting_for_replicas(found: &Found<'_>) -> String {
-    instead_of(found, "With replicas, let one acknowledge each grant (WAIT)")
-}
-
-fn syncing(found: &Found<'_>) -> String {
-    instead_of(found, "If a Redis may restart, let it sync every write to disk")
-}
-
-fn disconnected(found: &Found<'_>) -> String {
-    instead_of(found, "With ZooKeeper, stop work as soon as the client is disconnected")
-}
-
-/// What a setting has changed.
-fn instead_of(found: &Found<'_>, begin: &str) -> String {
-    let [without, with] = found.pair(TwoHolders);
-    format!("{begin}: {} had two holders instead of {without}.", count(with, "run", "runs"))
-}
-
-fn bare_del(found: &Found<'_>) -> String {
-    format!(
-        "Release with compare-and-delete: a bare DEL removed another client's lock in {}.",
-        count(found.pair(ForeignRelease)[0], "run", "runs"),
-    )
-}
-
-fn two_commands(found: &Found<'_>) -> String {
-    format!(
-        "Set the key and its expiry in one command: with SETNX and then EXPIRE, the lock got stuck in {}.",
-        count(found.pair(StuckLock)[0], "run", "runs"),
-    )
 }
 
 fn not_shared(found: &Found<'_>) -> String {

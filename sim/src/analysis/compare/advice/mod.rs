@@ -10,6 +10,7 @@
 mod brief;
 mod costs;
 mod faults;
+mod products;
 
 use serde::Serialize;
 
@@ -17,6 +18,7 @@ pub use self::brief::guide;
 use super::cell::{Cell, CellName};
 use super::column::Column;
 use super::report::{CompareReport, RowReport};
+use crate::catalogue::{AdviceEntry, catalogue};
 use crate::hunt::wilson;
 use crate::judge::ViolationKind;
 
@@ -48,8 +50,21 @@ type Rule = fn(&CompareReport) -> Option<Sentence>;
 
 /// Returns the advice that follows from a comparison.
 pub fn advise(report: &CompareReport) -> Vec<Sentence> {
-    let rules = faults::RULES.iter().chain(costs::RULES);
-    rules.filter_map(|rule: &Rule| rule(report)).collect()
+    let of_rules = faults::RULES.iter().map(|(order, rule)| (*order, rule(report)));
+    let of_entry =
+        |entry: &AdviceEntry| (entry.order, products::sentence(report, entry, &entry.text));
+    let of_faults = in_order(of_rules.chain(catalogue().advice.iter().map(of_entry)).collect());
+    of_faults.chain(costs::RULES.iter().filter_map(|rule| rule(report))).collect()
+}
+
+fn in_order<T>(mut all: Vec<(u32, Option<T>)>) -> impl Iterator<Item = T> {
+    all.sort_by_key(|(order, _)| *order);
+    all.into_iter().filter_map(|(_, advice)| advice)
+}
+
+/// Whether a fault had an effect in the cell, and every seed was judged.
+fn is_conclusive(cell: &Cell) -> bool {
+    cell.is_telling() && cell.failed_seeds == 0
 }
 
 impl Sentence {
@@ -94,13 +109,12 @@ impl CompareReport {
         self.rows.iter().filter(|row| row.is_lock)
     }
 
-    /// The locks' cells of a column that say something about a kind: a fault has hit somebody, every seed was
-    /// judged, and the lock does not show the kind without any fault.
-    fn told(&self, column: Column, kind: ViolationKind) -> Vec<&Cell> {
-        let stands =
+    /// Returns the conclusive cells of a column, without the locks that show `kind` even without faults.
+    fn conclusive(&self, column: Column, kind: ViolationKind) -> Vec<&Cell> {
+        let is_sound =
             |row: &&RowReport| row.cell(Column::Calm).is_some_and(|cell| cell.count(kind) == 0);
-        let cells = self.locks().filter(stands).filter_map(|row| row.cell(column));
-        cells.filter(|cell| cell.is_telling() && cell.failed_seeds == 0).collect()
+        let cells = self.locks().filter(is_sound).filter_map(|row| row.cell(column));
+        cells.filter(|cell| is_conclusive(cell)).collect()
     }
 }
 

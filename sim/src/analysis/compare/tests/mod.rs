@@ -9,7 +9,9 @@ use std::sync::LazyLock;
 use fencepost_models::locks::redisson::RedissonSettings;
 
 use super::*;
+use crate::hunt::Hunt;
 use crate::judge::ViolationKind::{Oversell, TwoHolders};
+use crate::scenario::Scenario;
 use crate::scenario::{Backend, Recipe};
 
 /// A few rows over three seeds.
