@@ -149,7 +149,6 @@ pub struct Cell {
 }
 
 impl Cell {
-    /// What a hunt in it has counted.
     pub(super) fn of(cell: CellName, hunt: &HuntReport) -> Self {
         let fired = hunt.faults.iter().map(|(kind, runs)| (kind.as_str(), runs.fired));
         let first_failure = hunt.failures.first();

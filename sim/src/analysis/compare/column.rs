@@ -11,10 +11,10 @@ use fencepost_models::shop::buyer::BuyerSettings;
 use super::rows::{Row, buyer};
 use crate::scenario::{Backend, Scenario};
 
-/// At most so many faults in a run of a cell of one kind.
+/// The most faults in a run with one kind of fault.
 const FAULTS_OF_ONE_KIND: u32 = 3;
 
-/// At most so many in a run of a cell of all kinds, as in the hunts of `seeds/hunts`.
+/// The most faults in a run with all kinds, as in the hunts of the corpus.
 const FAULTS_OF_ALL_KINDS: u32 = 6;
 
 /// The fault or the load of a cell.
@@ -62,7 +62,7 @@ impl Clients {
         }
     }
 
-    /// For how long they contend. What many are told, a herd above all, takes much memory.
+    /// Returns how long the clients contend. The messages to many clients take much memory, above all in a herd.
     const fn contend_for(self) -> Duration {
         match self {
             Self::OneHundredTwentyEight => Duration::from_secs(2),
@@ -84,7 +84,7 @@ impl Clients {
 /// A crash that comes so shortly before the end does not show how long the lock is blocked.
 pub(super) const AFTERMATH: Duration = Duration::from_secs(60);
 
-/// How long after it has the lock the holder crashes that is to.
+/// The holder crashes this long after its grant.
 const CRASHES_AFTER: Duration = Duration::from_millis(100);
 
 impl Column {
@@ -156,7 +156,7 @@ impl Column {
             }
             Self::CrashedHolder => {
                 scenario.faults = vec![crash_of_a_holder()];
-                // Some come to hold it late, and others have to see what is left of the lock.
+                // The first buyer may get the lock late, and the others need time to take it over.
                 scenario.duration += AFTERMATH;
             }
         }
@@ -164,7 +164,7 @@ impl Column {
     }
 }
 
-/// So many clients, who want the lock again soon after they have had it, and never for long.
+/// Sets the number of clients. Each holds the lock briefly, and soon asks for it again.
 fn contend(scenario: &mut Scenario, clients: Clients) {
     let lease_check = scenario.shop.buyer.lease_check;
     scenario.shop.buyers = clients.count();

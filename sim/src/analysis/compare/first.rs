@@ -13,7 +13,7 @@ use super::rows::Row;
 use crate::judge::ViolationKind;
 use crate::scenario::{Failure, Scenario};
 
-/// So many hunts, in seeds that they do not share.
+/// The number of hunts. Each has its own seeds.
 const HUNTS: u64 = 20;
 
 /// The results of several hunts in the cell `mixed`. Each hunt has its own seeds and ends at its
@@ -102,7 +102,7 @@ fn seeds_to_first(scenario: &Scenario, seeds: Range<u64>) -> Result<Option<u64>,
     Ok(None)
 }
 
-/// Of an even number the mean of the two in the middle, rounded up.
+/// The median of an even number of values is the mean of the middle two, rounded up.
 fn median(sorted: &[Option<u64>]) -> Option<u64> {
     let (low, high) = (sorted.len().checked_sub(1)? / 2, sorted.len() / 2);
     Some((sorted[low]? + sorted[high]?).div_ceil(2))

@@ -51,11 +51,11 @@ use crate::hunt::{HuntError, HuntReport, NoThreads, Series, pool_of};
 use crate::judge::{Level, ViolationKind};
 use crate::scenario::Failure;
 
-/// The default number of seeds for each cell. The whole comparison then takes less than two minutes
+/// The default number of seeds for each cell. The whole comparison then takes about five minutes
 /// on two cores.
 pub const DEFAULT_SEEDS: u64 = 100;
 
-/// A hunt for the first `two-holders` ends after so many seeds, or after as many as a cell has.
+/// A hunt for the first `two-holders` ends after this many seeds, or sooner if a cell has fewer.
 const SEEDS_TO_FIRST: u64 = 50;
 
 /// The rows of a comparison, and the seeds for each of their cells.
@@ -182,14 +182,14 @@ impl Compare {
         Ok(())
     }
 
-    /// The threads of what is no hunt.
+    /// Returns the threads for the runs outside of hunts.
     fn pool(&self) -> Result<ThreadPool, CompareError> {
         let wrong =
             |none: NoThreads| CompareError::Hunt { cell: "all".to_owned(), source: none.into() };
         pool_of(self.jobs).map_err(wrong)
     }
 
-    /// What the row's runs are too short to show, faults or not.
+    /// Notes the kinds of violations that the row's runs are too short to show.
     fn unjudged(&self, row: &Row, measured: &mut RowReport) -> Result<(), CompareError> {
         let outcome = row.scenario.run(self.seeds.start);
         let outcome = outcome.map_err(|source| CompareError::Hunt {

@@ -8,10 +8,10 @@ use serde_json::{Value, json};
 use crate::world::history::{Event, History, MessageId};
 use crate::writing::words::cut;
 
-/// What a message or a note says is cut after so many characters.
+/// The most characters in the text of a message or a note.
 const MAX_CONTENT: usize = 400;
 
-/// One word of it is cut after so many. The text of a script is one word.
+/// The most characters in one word. A whole script counts as one word.
 const MAX_WORD: usize = 48;
 
 /// Returns what the node of an event did, without its name.

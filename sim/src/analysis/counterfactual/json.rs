@@ -9,13 +9,13 @@ use super::{Change, Compared, Parting};
 use crate::judge::{Level, ViolationKind};
 use crate::run_report::RunReport;
 
-/// What `fencepost counterfactual --format json` prints.
+/// The output of `fencepost counterfactual --format json`.
 #[derive(Serialize)]
 struct Object<'a> {
     scenario: &'a str,
     seed: u64,
     settings: &'a [Change],
-    /// Of the changed run. `as_is` and `changed` have the level of each.
+    /// The level of the changed run. `as_is` and `changed` each have their own level too.
     level: Level,
     warnings: Vec<String>,
     gone: BTreeSet<ViolationKind>,

@@ -201,7 +201,7 @@ fn read_value(text: &str) -> Result<Value, SettingError> {
     }
 }
 
-/// What a table or a list has under a name; a section that is not there yet is made, if it may be.
+/// Returns the entry `name` of a table or a list. Creates a missing section if `may_make` is set.
 fn below<'a>(
     place: &'a mut Item,
     name: &str,

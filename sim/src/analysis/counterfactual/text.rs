@@ -13,10 +13,10 @@ use crate::scenario::Outcome;
 use crate::writing::paint::{PAGE_WIDTH, Painter, label};
 use crate::writing::words::{self, count};
 
-/// What a row of the table is about.
+/// The width of the table's first column.
 const NAME_WIDTH: usize = 18;
 
-/// One run's column of it.
+/// The width of one run's column.
 const COLUMN_WIDTH: usize = 32;
 
 /// The options of [`text`].
@@ -46,7 +46,7 @@ fn write(compared: &Compared, options: &TextOptions<'_>, page: &mut String) -> f
         let label = label(if number == 0 { "settings" } else { "" });
         painter.paragraph(&label, Style::new(), &change.to_string())?;
     }
-    parting(&mut painter, compared)?;
+    divergence(&mut painter, compared)?;
     table(&mut painter, compared)?;
     details(&mut painter, compared)?;
     painter.end_line()?;
@@ -58,7 +58,7 @@ fn write(compared: &Compared, options: &TextOptions<'_>, page: &mut String) -> f
     }
 }
 
-fn parting<W: Write>(painter: &mut Painter<'_, W>, compared: &Compared) -> fmt::Result {
+fn divergence<W: Write>(painter: &mut Painter<'_, W>, compared: &Compared) -> fmt::Result {
     painter.end_line()?;
     let Some(Parting { event, as_is, changed }) = &compared.parting else {
         let all = compared.as_is.1.run.history.records().len() as u64;
@@ -91,7 +91,7 @@ fn parting<W: Write>(painter: &mut Painter<'_, W>, compared: &Compared) -> fmt::
     Ok(())
 }
 
-/// How the two end, side by side.
+/// Writes the results of both runs side by side.
 fn table<W: Write>(painter: &mut Painter<'_, W>, compared: &Compared) -> fmt::Result {
     let outcomes = [&compared.as_is.1, &compared.changed.1];
     painter.end_line()?;
@@ -104,8 +104,8 @@ fn table<W: Write>(painter: &mut Painter<'_, W>, compared: &Compared) -> fmt::Re
     painter.end_line()?;
     let kinds = |outcome: &Outcome| outcome.verdict.kinds();
     for kind in &kinds(outcomes[0]) | &kinds(outcomes[1]) {
-        let told = outcomes.map(|outcome| times(outcome, kind));
-        row(painter, Level::of([kind]).style(), kind.as_str(), &told)?;
+        let cells = outcomes.map(|outcome| times(outcome, kind));
+        row(painter, Level::of([kind]).style(), kind.as_str(), &cells)?;
     }
     type Figure = fn(&Outcome) -> String;
     let figures: [(&str, Figure); 10] = [
@@ -138,7 +138,7 @@ fn wait(length: Option<Duration>) -> String {
     length.map_or_else(|| "-".to_owned(), words::seconds)
 }
 
-/// How often a kind of violation is there: `3 times, first at 2.013 s`.
+/// Returns a text such as `3 times, first at 2.013 s`.
 fn times(outcome: &Outcome, kind: ViolationKind) -> String {
     let of_kind = || outcome.verdict.violations.iter().filter(|one| one.kind == kind);
     match (of_kind().count(), of_kind().next()) {

@@ -54,10 +54,10 @@ use crate::world::history::{Event, Record};
 pub struct Exhaust {
     /// Without any fault.
     scenario: Scenario,
-    menu: Vec<Fault>,
+    candidates: Vec<Fault>,
     kinds: BTreeSet<FaultKind>,
     moments: Vec<Duration>,
-    /// Those of the moments at which somebody wrote something down.
+    /// The moments at which a node wrote a note.
     changes: Vec<Duration>,
     max_faults: u32,
     /// Over the placements: a seed there is the number of one.
@@ -122,10 +122,10 @@ impl Exhaust {
         };
         let moments = right_after(|_| true);
         let changes = right_after(|record| matches!(record.event, Event::Noted(_)));
-        let menu = scenario.stage().menu();
-        let kinds = menu.iter().map(Fault::kind).collect();
+        let candidates = scenario.stage().menu();
+        let kinds = candidates.iter().map(Fault::kind).collect();
         let hunt = Hunt::new(scenario.clone(), 0..0);
-        let exhaust = Self { scenario, menu, kinds, moments, changes, max_faults, hunt };
+        let exhaust = Self { scenario, candidates, kinds, moments, changes, max_faults, hunt };
         Ok(exhaust.counted())
     }
 
@@ -133,8 +133,8 @@ impl Exhaust {
     /// and `go_on_from`.
     pub fn only(mut self, kinds: &BTreeSet<FaultKind>) -> Self {
         let kinds: Vec<FaultKind> = kinds.iter().copied().collect();
-        self.menu = self.scenario.stage().menu_of(&kinds);
-        self.kinds = self.menu.iter().map(Fault::kind).collect();
+        self.candidates = self.scenario.stage().menu_of(&kinds);
+        self.kinds = self.candidates.iter().map(Fault::kind).collect();
         self.counted()
     }
 
@@ -193,9 +193,9 @@ impl Exhaust {
         self
     }
 
-    /// How many faults in how many places: a single one.
+    /// Returns the number of placements of a single fault.
     const fn single(&self) -> u64 {
-        self.menu.len() as u64 * self.moments.len() as u64
+        self.candidates.len() as u64 * self.moments.len() as u64
     }
 
     /// Returns the number of placements. It includes the one without faults.
@@ -206,10 +206,10 @@ impl Exhaust {
     /// Returns the faults of a placement. Two placements never have the same faults in another
     /// order.
     pub fn plan(&self, number: u64) -> Plan {
-        let faults = self.menu.len() as u64;
+        let faults = self.candidates.len() as u64;
         let fault = |place: u64| {
             let index = |number: u64| usize::try_from(number).ok();
-            let fault = self.menu.get(index(place % faults)?)?.clone();
+            let fault = self.candidates.get(index(place % faults)?)?.clone();
             let at = *self.moments.get(index(place / faults)?)?;
             Some(Fault { start: Start::At(at), ..fault })
         };
@@ -245,14 +245,14 @@ impl Exhaust {
         let mut counts = self.hunt.carry_out(run, progress)?;
         // The pause that outlasts the lease has to end within the run.
         let is_too_long = |fault| crate::hunt::delays_beyond(fault, self.scenario.duration);
-        if self.scenario.granted_lease().is_some() && self.menu.iter().any(is_too_long) {
+        if self.scenario.granted_lease().is_some() && self.candidates.iter().any(is_too_long) {
             counts.evidence.iter_mut().for_each(|evidence| evidence.seeds_long_enough = 0);
         }
         let first = counts.first.iter().map(|(kind, number)| (*kind, self.placed(*number)));
         Ok(ExhaustReport {
             seed,
             max_faults: self.max_faults,
-            faults: self.menu.len(),
+            faults: self.candidates.len(),
             kinds: self.kinds.iter().map(|kind| kind.as_str()).collect(),
             moments: self.moments.len(),
             placements: self.placements(),

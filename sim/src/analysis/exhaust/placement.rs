@@ -1,7 +1,7 @@
 //! Numbers the placements: first the one without faults, then those with one fault, and so on. So
 //! any range of numbers can run by itself.
 
-/// How many ways there are to choose so many of `places`; as many as fit where it is more.
+/// Returns the binomial coefficient, or `u64::MAX` if it is larger.
 fn choose(places: u64, of: u32) -> u64 {
     let mut ways: u128 = 1;
     for step in 0..u128::from(of) {

@@ -8,14 +8,15 @@ use super::report::HuntReport;
 use crate::world::Digest;
 
 impl HuntReport {
-    /// Adds the digest of a run, or of other seeds. Without one of the two there is none of both.
+    /// Adds the digest of a run, or of other seeds. The sum has no digest if a part has none.
     pub(super) fn add_digest(&mut self, more: Option<Digest>) {
         let sum = self.digest.zip(more).map(|(one, more)| Digest(one.0.wrapping_add(more.0)));
         self.digest = sum;
     }
 }
 
-/// What a run adds to the digest of its hunt. The seed is part of it: two seeds that change places are another hunt.
+/// Returns a run's share of the hunt's digest. It includes the seed, so the digest changes if two seeds swap their
+/// runs.
 pub(super) fn of_run(seed: u64, run: Digest) -> Digest {
     let mut bytes = [0; 24];
     bytes[..8].copy_from_slice(&seed.to_le_bytes());

@@ -10,9 +10,8 @@ use crate::scenario::Scenario;
 use crate::seeds::show_range;
 use crate::world::Digest;
 
-/// A scenario in 128 bits, as a hunt sees it: its file, written anew, so that neither comments nor the
-/// order of the keys matter. What it says of itself does not count either, nor the seed that a hunt
-/// does not use.
+/// Returns the digest of a scenario's file. The file is written anew, so comments and the order of keys do not count.
+/// Neither do the scenario's descriptions and its seed, which a hunt does not use.
 pub(super) fn scenario_digest(scenario: &Scenario) -> Digest {
     let plain = scenario.clone().but(|s| {
         s.explain.clear();
@@ -62,7 +61,7 @@ impl HuntReport {
         differences
     }
 
-    /// What makes it the hunt that it is, each in words.
+    /// Returns the properties that identify the hunt, as texts.
     fn identity(&self) -> [(&'static str, String); 5] {
         let ending = if self.stop_at_first { "at the first finding" } else { "at the last seed" };
         let stories = self.stories.as_ref().map_or_else(

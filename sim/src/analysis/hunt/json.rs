@@ -11,7 +11,7 @@ use super::untested::Untested;
 use super::wilson::{Interval, wilson};
 use crate::judge::{Level, ViolationKind};
 
-/// What `fencepost hunt --format json` prints.
+/// The output of `fencepost hunt --format json`.
 #[derive(Serialize)]
 struct Object<'a> {
     #[serde(flatten)]
@@ -21,18 +21,18 @@ struct Object<'a> {
     /// Why a hunt without findings says little; not there where it says something.
     #[serde(skip_serializing_if = "Option::is_none")]
     untested: Option<Untested>,
-    /// Of each kind that was found, and of `any` kind.
+    /// The rate of each kind that was found, and of `any` kind.
     rates: BTreeMap<&'static str, Rate>,
-    /// What the seeds that were told have in common; not there where none were to be.
+    /// The causes of the violations. Absent if the hunt did not look for causes.
     #[serde(skip_serializing_if = "Option::is_none")]
-    stories: Option<Vec<StoryObject<'a>>>,
+    stories: Option<Vec<CauseObject<'a>>>,
     #[serde(flatten)]
     pace: Option<PaceObject>,
 }
 
-/// A story and how many of the seeds that were told have it.
+/// A cause, with the number of examined seeds that have it.
 #[derive(Serialize)]
-struct StoryObject<'a> {
+struct CauseObject<'a> {
     kind: ViolationKind,
     #[serde(flatten)]
     story: &'a Story,
@@ -43,7 +43,7 @@ struct StoryObject<'a> {
     rate: Rate,
 }
 
-/// What is not about the result.
+/// The figures that differ between two hunts with the same result.
 #[derive(Serialize)]
 struct PaceObject {
     jobs: usize,
@@ -52,7 +52,7 @@ struct PaceObject {
     simulated_seconds_per_second: f64,
 }
 
-/// So many seeds in a million, and the 95 % interval around it.
+/// A rate in seeds per million, with its 95 % interval.
 #[derive(Serialize)]
 pub(crate) struct Rate {
     ppm: f64,
@@ -93,11 +93,11 @@ pub fn json(
     out.write_all(b"\n")
 }
 
-fn stories(stories: &Stories) -> Vec<StoryObject<'_>> {
+fn stories(stories: &Stories) -> Vec<CauseObject<'_>> {
     let of_kind = |kind: &ViolationKind| {
         let (kind, of) = (*kind, stories.told(*kind));
         let counts = stories.of(kind).into_iter();
-        let counts = counts.map(move |StoryCount { story, seeds, first }| StoryObject {
+        let counts = counts.map(move |StoryCount { story, seeds, first }| CauseObject {
             kind,
             story,
             seeds,
@@ -117,7 +117,7 @@ pub(crate) fn rate(count: u64, of: u64) -> Rate {
     Rate { ppm, low_ppm, high_ppm }
 }
 
-/// Rounded to so many places: more would say more than is known.
+/// Rounds a number, because more digits would suggest a precision that it lacks.
 #[expect(clippy::float_arithmetic, reason = "statistics to print: no run depends on them")]
 fn places(number: f64, places: i32) -> f64 {
     let scale = 10_f64.powi(places);

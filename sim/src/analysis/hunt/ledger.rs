@@ -83,7 +83,7 @@ pub struct Ledger {
     next: u64,
     end: u64,
     interrupted: bool,
-    /// What came back before a lower seed did.
+    /// The seeds that finished before a lower seed.
     waiting: BTreeMap<u64, Seen>,
     failure: Option<Failure>,
 }

@@ -196,9 +196,9 @@ fn check_seeds(sorted: &[(String, HuntReport)], whole: &Range<u64>) -> Result<()
     Err(MergeError::Missing { seeds: gaps, shards: missing_shards(sorted) })
 }
 
-/// What the shards that are not there are called; nothing, where not all are of one split.
+/// Returns the names of the missing shards. Returns none if the reports come from different splits.
 fn missing_shards(sorted: &[(String, HuntReport)]) -> Vec<String> {
-    /// More would not be read.
+    /// A longer list would not help.
     const MAX_NAMED: usize = 10;
     let shards = sorted.iter().map(|(_, report)| report.part.as_ref().map(|part| part.shard));
     let Some(shards) = shards.collect::<Option<Vec<_>>>() else { return Vec::new() };

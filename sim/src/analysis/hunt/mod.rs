@@ -71,7 +71,7 @@ pub use self::wilson::{Interval, wilson};
 use crate::quiet;
 use crate::scenario::{Failure, Outcome, Scenario};
 
-/// How often whoever watches a hunt hears of it.
+/// The time between two calls of the progress function.
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(100);
 
 /// A scenario, the seeds to run it under, and the options of the hunt.
@@ -248,7 +248,7 @@ impl Hunt {
         quiet::install();
         let pool = self.pool()?;
         let ledger = Mutex::new(Ledger::new(self.beginning()));
-        // Nothing is ever sent: when the last thread has dropped its end, the hunt is over.
+        // No thread sends. The hunt is over when the last thread has dropped its sender.
         let (working, all_work) = mpsc::channel::<()>();
         pool.in_place_scope(|scope| {
             for _ in 0..pool.current_num_threads() {
@@ -283,7 +283,7 @@ impl Hunt {
         }
     }
 
-    /// What has been counted when it begins.
+    /// Returns the report that the hunt starts from.
     fn beginning(&self) -> HuntReport {
         self.earlier.clone().unwrap_or_else(|| self.blank())
     }
@@ -293,13 +293,13 @@ impl Hunt {
     }
 }
 
-/// As many as were asked for, or as the machine has cores.
+/// Returns `jobs`, or the number of cores.
 fn threads_for(jobs: Option<NonZeroUsize>) -> usize {
     let cores = || std::thread::available_parallelism().ok();
     jobs.or_else(cores).map_or(1, NonZeroUsize::get)
 }
 
-/// So many threads, or as many as the machine has cores.
+/// Starts `jobs` threads, or one for each core.
 pub(crate) fn pool_of(jobs: Option<NonZeroUsize>) -> Result<ThreadPool, NoThreads> {
     let jobs = threads_for(jobs);
     let builder = ThreadPoolBuilder::new().num_threads(jobs);
@@ -323,7 +323,7 @@ fn work(
     }
 }
 
-/// A thread that panicked inside left the ledger whole: each of its methods does one thing.
+/// A poisoned ledger is still consistent, because each of its methods makes one change.
 fn lock(ledger: &Mutex<Ledger>) -> MutexGuard<'_, Ledger> {
     ledger.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -27,7 +27,7 @@ pub struct UnreadableReport {
     pub reason: String,
 }
 
-/// What is read of an object: what follows from the rest, and the pace, is passed over.
+/// The fields that are read from a report. The derived fields and the pace are skipped.
 #[derive(Deserialize)]
 struct Stored {
     scenario: String,
@@ -92,7 +92,7 @@ impl HuntReport {
         }
     }
 
-    /// What cannot be true of any hunt.
+    /// Returns the reason why no hunt can have written this report.
     fn contradiction(&self) -> Option<&'static str> {
         let part_is_wrong = |part: &Part| part.shard.seeds(&part.of) != self.asked;
         let (counted, all) = (self.range.end.checked_sub(self.range.start), self.asked.end);

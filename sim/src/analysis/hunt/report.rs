@@ -23,7 +23,7 @@ use crate::world::{Digest, LimitReached, RunError};
 /// the others.
 pub const MAX_FAILURES: usize = 100;
 
-/// What a failure says is cut after so many characters.
+/// The most characters in the message of a failure.
 const MAX_MESSAGE: usize = 500;
 
 /// Nanoseconds in a millisecond.
@@ -305,11 +305,11 @@ impl Pace {
 }
 
 impl FailedSeed {
-    /// Why a run did not come to its end.
+    /// Describes a run that did not finish.
     ///
     /// # Errors
     ///
-    /// The failure itself, when it is none of this seed's but one of the scenario.
+    /// The failure itself, if the scenario causes it under every seed.
     pub(super) fn new(seed: u64, failure: Failure, at: Option<String>) -> Result<Self, Failure> {
         let (kind, message) = match failure {
             Failure::Panicked { message, .. } => (FailureKind::Panic, message),

@@ -20,7 +20,7 @@ use crate::scenario::{Failure, Scenario};
 use crate::shrink::Shrink;
 use crate::story::{Blow, Ending, Mechanism};
 
-/// A run that is not small after so many runs is told as it is then.
+/// Shrinking stops after this many runs. The smallest run until then gives the cause.
 const MOST_RUNS: u32 = 1_000;
 
 /// The seeds whose violations have their causes determined.
@@ -147,13 +147,13 @@ impl HuntReport {
         progress: impl Fn() -> ControlFlow<()> + Sync,
     ) -> Result<(), HuntError> {
         let Some(stories) = &mut self.stories else { return Ok(()) };
-        let mut untold = Vec::new();
+        let mut pending = Vec::new();
         for (kind, seeds) in &mut stories.seeds {
             let seeds = seeds.iter_mut().filter(|one| one.story.is_none());
-            untold.extend(seeds.map(|one| (*kind, one)));
+            pending.extend(seeds.map(|one| (*kind, one)));
         }
         let is_over = AtomicBool::new(false);
-        let tell = |(kind, one): (ViolationKind, &mut StorySeed)| -> Result<(), Failure> {
+        let find_cause = |(kind, one): (ViolationKind, &mut StorySeed)| -> Result<(), Failure> {
             if is_over.load(Ordering::Relaxed) {
                 return Ok(());
             }
@@ -163,7 +163,7 @@ impl HuntReport {
             Ok(())
         };
         let pool = pool_of(Some(jobs))?;
-        Ok(pool.install(|| untold.into_par_iter().try_for_each(tell))?)
+        Ok(pool.install(|| pending.into_par_iter().try_for_each(find_cause))?)
     }
 }
 

@@ -17,11 +17,11 @@ use crate::seeds::show_range;
 use crate::writing::paint::{PAGE_WIDTH, Painter, label, verdict_style};
 use crate::writing::words::{self, count};
 
-/// So many failures are shown one by one.
+/// The most failures that the text lists.
 const MAX_SHOWN: usize = 5;
 
-/// So many stories of a kind are shown: those that most seeds have.
-const MAX_STORIES: usize = 12;
+/// The most causes that the text lists for a kind. It takes the most frequent ones.
+const MAX_CAUSES: usize = 12;
 
 /// The options of [`text`].
 #[derive(Clone, Copy, Debug, Default)]
@@ -51,7 +51,7 @@ fn write(report: &HuntReport, options: &TextOptions<'_>, page: &mut String) -> f
     painter.paragraph(&label("seeds"), Style::new(), &seeds(report))?;
     violations(&mut painter, report)?;
     faults(&mut painter, report)?;
-    stories(&mut painter, report)?;
+    causes(&mut painter, report)?;
     shrunk(&mut painter, report)?;
     failures(&mut painter, report)?;
     painter.end_line()?;
@@ -126,8 +126,8 @@ fn faults<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::R
     Ok(())
 }
 
-/// What the first seeds of each kind have in common.
-fn stories<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::Result {
+/// Writes the causes of the first seeds of each kind.
+fn causes<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::Result {
     let Some(stories) = &report.stories else { return Ok(()) };
     let mut kinds = stories.seeds.keys().filter(|kind| stories.told(**kind) > 0).peekable();
     if kinds.peek().is_some() {
@@ -138,16 +138,16 @@ fn stories<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::
         painter.styled(Style::new().dimmed(), &head)?;
     }
     for kind in kinds {
-        let told = stories.told(*kind);
+        let examined = stories.told(*kind);
         let which = match report.violations_by_kind.get(kind) {
-            Some(all) if *all > told => format!("{told} of {all} seeds"),
-            _ => count(told, "seed", "seeds"),
+            Some(all) if *all > examined => format!("{examined} of {all} seeds"),
+            _ => count(examined, "seed", "seeds"),
         };
         painter.paragraph("", Style::new(), &format!("{kind}, {which}, each shrunk:"))?;
         let counts = stories.of(*kind);
-        let (shown, others) = counts.split_at(counts.len().min(MAX_STORIES));
+        let (shown, others) = counts.split_at(counts.len().min(MAX_CAUSES));
         for StoryCount { story, seeds, first } in shown {
-            let [share, low, high] = wilson(*seeds, told).percents();
+            let [share, low, high] = wilson(*seeds, examined).percents();
             let interval = format!("{low} to {high}");
             painter.plain(&format!("{seeds:>28}  {share:>10}  {interval:^23}  {first}\n"))?;
             painter.paragraph("  ", Level::of([*kind]).style(), &story.in_words())?;

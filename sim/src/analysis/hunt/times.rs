@@ -101,7 +101,7 @@ const fn start(class: usize) -> u64 {
     (CLASSES_PER_DOUBLING + class % CLASSES_PER_DOUBLING) * width(class as usize)
 }
 
-/// How many microseconds a class covers.
+/// Returns the width of a class in microseconds.
 const fn width(class: usize) -> u64 {
     1 << (class as u64 / CLASSES_PER_DOUBLING).saturating_sub(1)
 }

@@ -121,7 +121,7 @@ fn raise(most: &mut Option<Most>, next: Option<Most>) {
 }
 
 impl HuntReport {
-    /// Adds the waits of other seeds. Without one of the two there is none of both.
+    /// Adds the waits of other seeds. The sum has no waits if a part has none.
     pub(super) fn add_waits(&mut self, more: Option<&HuntWaits>) {
         self.waits = self.waits.take().zip(more).map(|(mut waits, more)| {
             waits.add(more);

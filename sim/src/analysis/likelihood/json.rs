@@ -12,7 +12,7 @@ use crate::judge::ViolationKind;
 use crate::world::SimTime;
 use crate::world::history::RecordId;
 
-/// What `fencepost likelihood --format json` prints.
+/// The output of `fencepost likelihood --format json`.
 #[derive(Serialize)]
 struct Object<'a> {
     scenario: &'a str,

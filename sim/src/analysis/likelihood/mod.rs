@@ -209,7 +209,7 @@ impl Likelihood {
         Ok(Some(Curve { scenario, seed, violation, futures, points, lost, sealed, warnings }))
     }
 
-    /// What comes of the futures from there.
+    /// Runs the continuations from an event, and counts their results.
     fn try_futures(&self, event: RecordId, at: SimTime, kind: ViolationKind) -> Point {
         let futures = (1..=u64::from(self.futures)).into_par_iter().filter_map(NonZeroU64::new);
         let tried = futures.map(|future| {
@@ -252,14 +252,14 @@ fn shows(outcome: &Outcome, kind: ViolationKind) -> bool {
     outcome.verdict.first(kind).is_some()
 }
 
-/// The first point at which, and at all later ones, at least so many futures violate.
+/// Returns the first point from which at least `least` continuations violate at every point.
 fn turn(points: &[Point], least: u32, cuts: &Cuts, history: &History) -> Option<Turn> {
     let fewer = points.iter().rposition(|point| point.violating < least);
     let from = *points.get(fewer.map_or(0, |place| place + 1))?;
     let before = fewer.map(|place| points[place]);
     let first = before.map_or(from.event, |before| before.event);
     let is_exact = before.is_none_or(|before| cuts.are_neighbours(before.event, from.event));
-    let between = points::worth_telling(history, first..from.event);
+    let between = points::important_events(history, first..from.event);
     Some(Turn { from, before, is_exact, between })
 }
 

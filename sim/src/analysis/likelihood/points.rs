@@ -8,8 +8,8 @@ use super::Point;
 use crate::counterfactual::Moment;
 use crate::world::history::{Event, History, Record, RecordId};
 
-/// More moments than this are too many to be told.
-const MAX_TOLD: usize = 3;
+/// The most events that the description of a turn lists.
+const MAX_EVENTS: usize = 3;
 
 /// The places at which a run can be divided: between two moments, and before a fault begins or
 /// ends. The events of one moment can all come from a single input, so they stay together.
@@ -71,20 +71,20 @@ fn widest(seen: &VecMap<usize, Point>) -> Option<usize> {
 
 /// Returns the last few important events of these records: the effects of faults and the notes. If
 /// there are none, it returns the sent messages, or else the first record.
-pub fn worth_telling(history: &History, records: Range<RecordId>) -> Vec<Moment> {
+pub fn important_events(history: &History, records: Range<RecordId>) -> Vec<Moment> {
     let places = || (records.start.0..records.end.0).map(RecordId);
-    let those = |tells: fn(&Record) -> bool| -> Vec<RecordId> {
-        places().filter(|id| history.record(*id).is_some_and(tells)).collect()
+    let those = |is_wanted: fn(&Record) -> bool| -> Vec<RecordId> {
+        places().filter(|id| history.record(*id).is_some_and(is_wanted)).collect()
     };
     let tiers: [fn(&Record) -> bool; 2] =
-        [is_telling, |record| matches!(record.event, Event::Sent(_))];
-    let told = tiers.into_iter().map(those).find(|told| !told.is_empty());
-    let told = told.unwrap_or_else(|| places().take(1).collect());
-    let too_many = told.len().saturating_sub(MAX_TOLD);
-    told[too_many..].iter().filter_map(|id| Moment::of(history, *id)).collect()
+        [is_important, |record| matches!(record.event, Event::Sent(_))];
+    let events = tiers.into_iter().map(those).find(|events| !events.is_empty());
+    let events = events.unwrap_or_else(|| places().take(1).collect());
+    let too_many = events.len().saturating_sub(MAX_EVENTS);
+    events[too_many..].iter().filter_map(|id| Moment::of(history, *id)).collect()
 }
 
-const fn is_telling(record: &Record) -> bool {
+const fn is_important(record: &Record) -> bool {
     matches!(
         record.event,
         Event::FaultBegan(_)
@@ -151,8 +151,8 @@ mod tests {
             history.record(RecordId(began.0 - 1)).unwrap().at,
             history.record(began).unwrap().at
         );
-        let told = worth_telling(history, RecordId(began.0)..RecordId(began.0 + 1));
-        assert_eq!(told[0].did, "is struck by fault 1, pause");
+        let events = important_events(history, RecordId(began.0)..RecordId(began.0 + 1));
+        assert_eq!(events[0].did, "is struck by fault 1, pause");
     }
 
     #[test]

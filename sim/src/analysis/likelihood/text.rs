@@ -58,10 +58,10 @@ fn write(curve: &Curve, options: &TextOptions<'_>, page: &mut String) -> fmt::Re
         line(&mut painter, point, *futures)?;
     }
     painter.end_line()?;
-    tell(&mut painter, "lost", "half of the continuations or more violate", lost.as_ref())?;
-    // Where it was lost and sealed in one, that has been told.
+    write_turn(&mut painter, "lost", "half of the continuations or more violate", lost.as_ref())?;
+    // One paragraph is enough if both turns are the same.
     if sealed != lost {
-        tell(&mut painter, "sealed", "all continuations violate", sealed.as_ref())?;
+        write_turn(&mut painter, "sealed", "all continuations violate", sealed.as_ref())?;
     }
     options.replay.map_or(Ok(()), |command| replay(&mut painter, command, curve))
 }
@@ -108,8 +108,8 @@ fn line<W: Write>(painter: &mut Painter<'_, W>, point: &Point, futures: u32) -> 
     painter.end_line()
 }
 
-/// From when on so many violate, and what happened right before.
-fn tell<W: Write>(
+/// Writes the point from which a share of the continuations violates, and the events just before it.
+fn write_turn<W: Write>(
     painter: &mut Painter<'_, W>,
     name: &str,
     share: &str,

@@ -215,8 +215,8 @@ impl Scenario {
         })
     }
 
-    /// What an attempt gives, or that it panicked. Somebody's own code has a thread of its own for each run: the
-    /// standard library's hash maps are gone through in an order that depends on how many the thread has had before.
+    /// Runs a function and catches its panic. A user's own code gets a new thread for each run, because the order of a
+    /// standard hash map depends on how many maps the thread has created before.
     fn attempt<T: Send>(
         &self,
         seed: u64,
@@ -230,7 +230,7 @@ impl Scenario {
         })
     }
 
-    /// Whether some of it is somebody's own code.
+    /// Whether the scenario contains a user's own code.
     pub(crate) const fn has_own_code(&self) -> bool {
         matches!(self.lock, Recipe::Own(_))
             || matches!(self.backend, Some(Backend::Own(_)))
@@ -321,7 +321,7 @@ impl Scenario {
         self.client_names().into_iter().zip((0..).map(client)).collect()
     }
 
-    /// A buyer whose lock is somebody's own code: it runs on madsim's executor, beside the loop.
+    /// Adds a buyer whose lock is a user's own code. It runs on madsim's executor, outside of the event loop.
     fn add_own(
         &self,
         world: &mut World,
@@ -410,7 +410,7 @@ impl Scenario {
     }
 }
 
-/// What an attempt gives, or that it panicked. Nothing of a broken world is looked at again.
+/// Turns a panic into a failure. The broken world is never used again.
 fn or_panicked<T>(seed: u64, attempt: impl FnOnce() -> Result<T, Failure>) -> Result<T, Failure> {
     catch_unwind(AssertUnwindSafe(attempt)).unwrap_or_else(|panic| {
         Err(Failure::Panicked { seed, message: message_of(panic.as_ref()) })
@@ -421,11 +421,11 @@ fn message_of(panic: &(dyn Any + Send)) -> String {
     let text = panic.downcast_ref::<&str>().map(|text| (*text).to_owned());
     let text = text.or_else(|| panic.downcast_ref::<String>().cloned());
     let text = text.unwrap_or_else(|| "?".to_owned());
-    // What tokio says outside of a runtime of its own.
+    // tokio panics with these messages outside of its own runtime.
     let is_real_tokio =
         text.contains("of a Tokio 1.x runtime") || text.contains("a `task::LocalSet`");
     if is_real_tokio { format!("{text}\n{}", REAL_TOKIO.trim_end()) } else { text }
 }
 
-/// What to do about a lock that calls the real tokio.
+/// The help for a lock that calls the real tokio.
 const REAL_TOKIO: &str = include_str!("../../engine/own/real_tokio.txt");

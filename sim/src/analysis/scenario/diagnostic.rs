@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use fencepost_faults::toml::Problem;
 use miette::{Diagnostic, LabeledSpan, NamedSource, SourceCode};
 
-/// Of more problems than these the rest is only counted: a file of another kind has thousands.
+/// Further problems are only counted, because a file of another format has thousands.
 const SHOWN: usize = 20;
 
 /// Longer lines are not shown: a file of another kind may have but one.
@@ -67,7 +67,7 @@ impl Diagnostic for ScenarioError {
 pub struct InvalidScenario {
     source: NamedSource<String>,
     problems: Vec<Located>,
-    /// How many more there are.
+    /// The number of problems that are not shown.
     more: usize,
 }
 
@@ -79,7 +79,7 @@ pub struct Located {
     pub line: usize,
     /// The column in characters, counted from 1.
     pub column: usize,
-    /// Its line and those beside it are short enough to be shown.
+    /// Whether the problem's line and its neighbours are short enough to show.
     is_shown: bool,
 }
 

@@ -82,7 +82,7 @@ impl Scenario {
         let grants = if self.lock.is_lock() { self.grants() } else { &[] };
         let mut server_events = if grants.is_empty() { vec![taken] } else { grants.to_vec() };
         server_events.extend(backend.map_or(&[][..], Backend::events));
-        // Where no lease can run out, faults last as long as where the default one does.
+        // A lock without a lease gets faults as long as those for the default lease.
         let ttl = self.lock.lease().unwrap_or(RedisLockSettings::default().ttl);
         Stage {
             store: "store".to_owned(),
@@ -104,9 +104,9 @@ impl Scenario {
         self.lock.grants().or(self.backend.as_ref().map(Backend::grants)).unwrap_or_default()
     }
 
-    /// What focused faults meet at.
+    /// Returns the events at which focused faults begin.
     pub(super) fn focus(&self) -> Focus {
-        /// What the masters note when an operator begins to move a slot.
+        /// The masters write these notes when an operator begins to move a slot.
         const MOVES: [&str; 2] = ["slot-importing", "slot-migrating"];
         let (stage, backend) = (self.stage(), self.backend.as_ref());
         let grants = self.grants();

@@ -308,7 +308,7 @@ impl Scenario {
         self.faults.iter().any(|fault| fault.action.nodes().contains(&fencepost_faults::MASTER))
     }
 
-    /// Where the locks are, by the numbers that the nodes have.
+    /// Returns the servers that keep the locks, by their node ids.
     fn lock_home(&self) -> LockHome {
         let servers = self.lock_server_names();
         let nodes = (0..).map(NodeId).zip(self.node_names());
@@ -366,7 +366,7 @@ impl Scenario {
         self.backend.as_ref().map(Backend::watcher_names).unwrap_or_default()
     }
 
-    /// The names of the nodes that can be told to put a replica in its master's place.
+    /// Returns the names of the nodes that take the command for a failover.
     fn failover_targets(&self) -> Vec<String> {
         self.backend.as_ref().map(Backend::failover_targets).unwrap_or_default()
     }

@@ -4,7 +4,7 @@ use annotate_snippets::renderer::DecorStyle;
 use annotate_snippets::{AnnotationKind, Element, Group, Level, Renderer, Snippet};
 use miette::{Diagnostic, LabeledSpan, SourceCode};
 
-/// How many columns "  = help: " takes in front of a help text, with room for line numbers of three digits.
+/// The width of "  = help: " before a help text, with room for line numbers of three digits.
 const INDENT: usize = 12;
 
 /// Formats an error with the lines of the file that it is about, `width` columns wide.

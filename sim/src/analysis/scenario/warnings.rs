@@ -99,7 +99,7 @@ impl Scenario {
         })
     }
 
-    /// Why nobody only reads, although the scenario says so.
+    /// Returns a warning if the scenario asks for readers and gets none.
     fn misplaced_readers(&self) -> Option<String> {
         let has_threads = self.backend.as_ref().is_some_and(|it| it.processes().is_some());
         let who = match self.lock {

@@ -21,7 +21,7 @@ pub fn smaller(smallest: &mut Smallest) -> bool {
 /// A number of a scenario.
 #[derive(Clone, Copy)]
 enum Number {
-    /// How much time it simulates.
+    /// The duration of the run.
     Seconds,
     Buyers,
     /// One of the numbers of the backend's nodes, by its place among them.
@@ -37,7 +37,7 @@ fn counts(scenario: &Scenario) -> Vec<(u16, u16)> {
 }
 
 impl Number {
-    /// The least that makes sense, and what it is now.
+    /// Returns the lowest useful value and the present one.
     fn of(self, scenario: &Scenario) -> (u64, u64) {
         match self {
             Self::Seconds => (1, scenario.duration.as_secs()),
@@ -51,7 +51,7 @@ impl Number {
     }
 
     fn set(self, scenario: &mut Scenario, number: u64) {
-        // What is tried first is smaller than what it replaces.
+        // The new number is smaller than the old one, so it fits.
         let small = u16::try_from(number).unwrap_or(u16::MAX);
         let Scenario { backend, shop, duration, .. } = scenario;
         match (self, backend) {

@@ -30,7 +30,7 @@ fn leave_out(smallest: &mut Smallest, mut is_out: impl FnMut(usize) -> bool) -> 
     scenario.faults.len() < smallest.scenario.faults.len() && smallest.try_out(scenario)
 }
 
-/// So many seeds are tried in the place of one.
+/// The number of other seeds to try.
 const OTHER_SEEDS: u64 = 50;
 
 /// Removes a fault and, to make up for it, lengthens another one or uses one of the next seeds.

@@ -125,9 +125,9 @@ struct Smallest {
     scenario: Scenario,
     outcome: Outcome,
     kind: ViolationKind,
-    /// The mechanism of the run that it all began with.
+    /// The mechanism of the run before shrinking.
     original: Mechanism,
-    /// That of the smallest.
+    /// The mechanism of the smallest run.
     mechanism: Mechanism,
     runs: u32,
     most_runs: u32,
@@ -136,7 +136,7 @@ struct Smallest {
 impl Smallest {
     /// One round of everything; false when nothing came of it.
     fn get_smaller(&mut self) -> bool {
-        // What costs most goes first: the fewer faults and nodes, the shorter every run that follows.
+        // Faults and nodes go first, because every later run is shorter without them.
         let is_fewer = faults::fewer(self);
         let is_smaller = cast::smaller(self);
         let is_simpler = faults::simpler(self);
@@ -151,7 +151,7 @@ impl Smallest {
             return false;
         }
         self.runs += 1;
-        // What cannot be run, for it names a node that is gone, say, is no smaller run.
+        // A scenario may not run at all, for example if a fault names a node that is gone.
         let Ok(outcome) = scenario.run(scenario.seed) else { return false };
         let mechanism = Mechanism::of(&scenario, &outcome, self.kind);
         let Some(mechanism) = mechanism.filter(|one| one.may_come_of(&self.original)) else {

@@ -112,7 +112,7 @@ pub fn ending(history: &History, one: &Hold, other: &Hold, lease: Option<Duratio
 /// A key takes a moment to expire where times are rounded to milliseconds.
 const ROUNDING: Duration = Duration::from_millis(1);
 
-/// What becomes of two grants of one lock, followed record by record.
+/// Follows two grants of one lock through the records.
 struct Watch<'h> {
     history: &'h History,
     owners: Owners<'h>,
@@ -122,13 +122,13 @@ struct Watch<'h> {
     lease: Option<Duration>,
     /// The mark of the earlier grant. Its client may have had the lock before, under another one.
     mark: Option<&'h [u8]>,
-    /// When a client asked for the last time for what is had under a mark, or to have it for longer.
+    /// The last time at which a client took or renewed the grant with a mark.
     asked: BTreeMap<&'h [u8], SimTime>,
-    /// The same for what is had somewhere: what a server has from another one is as old as it is there.
+    /// The same for each server. A replicated grant is as old as its original.
     since: BTreeMap<(Place, &'h [u8]), SimTime>,
-    /// How the earlier grant ended, wherever it was and is no more.
+    /// The end of the earlier grant on each server that has lost it.
     ended: BTreeMap<Place, Ending>,
-    /// What had become of the earlier grant wherever the later one was made, when it was.
+    /// For each server that made the later grant: the end of the earlier grant at that moment.
     granted: BTreeMap<Place, Option<Ending>>,
 }
 
@@ -156,12 +156,12 @@ impl<'h> Watch<'h> {
         }
     }
 
-    /// Takes in what the owners have lost and got by a record.
+    /// Applies the grants and losses of a record.
     fn follow(&mut self, id: RecordId, record: &Record) {
         for lost in self.owners.lost() {
             let is_meant = self.mark.is_none_or(|mark| mark == lost.grant.mark);
             if is_meant && self.is_of(&lost.grant, self.earlier) {
-                let ending = self.how(record, lost);
+                let ending = self.end_of(record, lost);
                 self.ended.insert(lost.grant.place, ending);
             }
         }
@@ -176,7 +176,7 @@ impl<'h> Watch<'h> {
             if self.is_of(grant, self.earlier) {
                 self.ended.remove(&place);
                 if is_asked && id <= self.earlier.granted {
-                    // Whatever was granted or had ended before has nothing to do with it.
+                    // Earlier grants and ends belong to another hold.
                     self.mark = Some(mark);
                     self.ended.clear();
                     self.granted.clear();
@@ -193,28 +193,28 @@ impl<'h> Watch<'h> {
         self.owners.owner(grant) == Some(hold.node)
     }
 
-    /// How the earlier holder has lost what it had.
-    fn how(&self, record: &Record, lost: &Lost<'h>) -> Ending {
+    /// Returns how the earlier holder has lost its grant.
+    fn end_of(&self, record: &Record, lost: &Lost<'h>) -> Ending {
         match lost.end {
             End::Expired => self.expiry(record, &lost.grant),
             End::Evicted => Ending::Evicted,
             End::SessionExpired => Ending::SessionExpired,
             End::Forgotten => Ending::Forgotten,
             End::Removed { by: Some(_) } => Ending::Deleted,
-            // What another server tells it to remove, that one has lost before.
-            End::Removed { by: None } => self.teller(record).map_or(Ending::Deleted, |server| {
+            // A server that passes a removal on has lost the grant before, so its reason counts.
+            End::Removed { by: None } => self.sender(record).map_or(Ending::Deleted, |server| {
                 self.ended.get(&server).copied().unwrap_or(Ending::Forgotten)
             }),
         }
     }
 
-    /// The server whose message brought a record about, if one's did.
-    fn teller(&self, record: &Record) -> Option<Place> {
+    /// Returns the server whose message caused a record.
+    fn sender(&self, record: &Record) -> Option<Place> {
         let from = self.history.message(self.history.brought_by(record)?).from;
         self.owners.request(record).is_none().then_some(Place::Server(from))
     }
 
-    /// Whether what has expired now has lasted for its whole lease.
+    /// Returns whether an expired grant has lasted for its whole lease.
     fn expiry(&self, record: &Record, had: &Grant<'h>) -> Ending {
         let since = self.since.get(&(had.place, had.mark));
         let Some((since, lease)) = since.zip(self.lease) else { return Ending::Expired };
@@ -222,7 +222,7 @@ impl<'h> Watch<'h> {
         if lasted + ROUNDING < lease { Ending::ExpiredEarly } else { Ending::Expired }
     }
 
-    /// What had become of it where the later grant was made: what most of those servers say that had it.
+    /// Returns the most frequent end of the earlier grant on the servers that made the later one.
     fn ending(&self) -> Ending {
         let mut counted: VecMap<Ending, usize> = VecMap::new();
         for ending in self.granted.values().copied().flatten() {

@@ -52,7 +52,7 @@ pub use self::ending::Ending;
 use fencepost_models::lean::Order as _;
 
 use self::ending::ending;
-use self::role::Cast;
+use self::role::Roles;
 pub use self::role::{Blow, Target};
 use crate::judge::{Hold, Violation, ViolationKind, holds};
 use crate::scenario::{Outcome, Scenario};
@@ -75,14 +75,14 @@ impl Mechanism {
     /// kind.
     pub fn of(scenario: &Scenario, outcome: &Outcome, kind: ViolationKind) -> Option<Self> {
         let violation = outcome.verdict.first(kind)?;
-        let cast = Cast::of(scenario);
+        let roles = Roles::of(scenario);
         let had_struck = |fault: &&FaultOutcome| {
             let in_time = fault.began_at.is_some_and(|began| began <= violation.at);
             let is_late = matches!(kind, ViolationKind::StuckLock | ViolationKind::Deadlock);
             fault.fired && (in_time || is_late)
         };
         let faults = outcome.run.faults.iter().filter(had_struck);
-        let mut blows: Vec<Blow> = faults.map(|fault| Blow::of(&fault.fault, &cast)).collect();
+        let mut blows: Vec<Blow> = faults.map(|fault| Blow::of(&fault.fault, &roles)).collect();
         blows.order();
         let history = &outcome.run.history;
         let holds = holds(history);

@@ -9,9 +9,9 @@ use crate::scenario::Scenario;
 use crate::world::Role;
 
 /// The roles of a scenario's nodes.
-pub struct Cast(Vec<(String, Role)>);
+pub struct Roles(Vec<(String, Role)>);
 
-impl Cast {
+impl Roles {
     /// Returns the roles of a scenario's nodes.
     pub fn of(scenario: &Scenario) -> Self {
         Self(scenario.nodes())
@@ -51,10 +51,10 @@ pub struct Blow {
 
 impl Blow {
     /// Describes a fault by the roles of the nodes.
-    pub fn of(fault: &Fault, cast: &Cast) -> Self {
+    pub fn of(fault: &Fault, roles: &Roles) -> Self {
         let target = match fault.action.sides() {
-            ([node], []) if !fault.kind().is_of_links() => Target::Node(cast.role(node)),
-            (one, other) => Target::Link(cast.side(one), cast.side(other)),
+            ([node], []) if !fault.kind().is_of_links() => Target::Node(roles.role(node)),
+            (one, other) => Target::Link(roles.side(one), roles.side(other)),
         };
         Self { kind: fault.kind(), target }
     }
@@ -95,7 +95,7 @@ mod tests {
 
     fn blow(scenario: &Scenario, action: Action) -> Blow {
         let fault = Fault { start: Start::At(Duration::ZERO), length: None, action };
-        Blow::of(&fault, &Cast::of(scenario))
+        Blow::of(&fault, &Roles::of(scenario))
     }
 
     fn pause(node: &str) -> Action {

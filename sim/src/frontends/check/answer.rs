@@ -38,7 +38,7 @@ impl CheckReport {
     fn sentences(&self, level: Level) -> Vec<(String, &'static str)> {
         let mut margins: Vec<&Margin> =
             self.margins.iter().filter(|it| it.level == level).collect();
-        // Of two holds, the one that breaks sooner.
+        // Keep the hold that breaks sooner.
         margins.retain(|it| {
             let same =
                 self.margins.iter().filter(|other| other.fault == it.fault && other.level == level);

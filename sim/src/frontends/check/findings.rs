@@ -19,7 +19,7 @@ use super::times;
 use crate::judge::{Level, ViolationKind};
 use crate::scenario::{Backend, Fencing, Scenario};
 
-/// All that a check finds out about one lock.
+/// The results of a check of one lock.
 #[derive(Clone, Debug, Default)]
 pub struct Findings {
     pub is_renewed: bool,
@@ -62,7 +62,7 @@ impl Findings {
 
         let is_broken =
             |it: &Case| it.name == CaseName::NoFault.as_str() && it.level != Level::Holds;
-        // Of a cure's random faults, the report has only the level. No level is worse than lost data.
+        // The report takes only the level from a cure's random faults, and no level is worse than lost data.
         let is_known = is_cure && all.level() == Level::LosesData;
         if !is_known && !all.cases.iter().any(is_broken) {
             let known = Known { level: all.level(), kinds: all.kinds.clone(), assumed, seeds };

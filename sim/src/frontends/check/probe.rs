@@ -59,7 +59,7 @@ impl Moment {
     }
 }
 
-/// What one holder does without faults.
+/// The run of one holder without faults.
 #[derive(Clone, Debug)]
 pub struct Probe {
     /// Each client buys once, and the rivals never come.

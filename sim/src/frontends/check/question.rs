@@ -32,7 +32,7 @@ pub struct Question {
     pub(super) has_faults: bool,
 }
 
-/// What a question was made from. A cure is the same with more settings.
+/// The inputs of a question. A cure adds settings to them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Origin {
     /// The scenario before the settings.

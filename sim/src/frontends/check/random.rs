@@ -18,7 +18,7 @@ use super::times::{self, TEN_MINUTES};
 use crate::judge::{Level, ViolationKind};
 use crate::scenario::Scenario;
 
-/// The runs end when they have taken so many events. A lock that has passed so far gets more of them.
+/// The runs end when they have taken this many events. A lock that has passed so far gets more.
 const EVENTS_AFTER_FAILURE: u64 = 40_000;
 const EVENTS_AFTER_PASS: u64 = 400_000;
 const LEAST_SEEDS: u64 = 4;
@@ -26,7 +26,7 @@ const LEAST_SEEDS: u64 = 4;
 const LEAST_SEEDS_IF_IT_HOLDS: u64 = 200;
 const MOST_SEEDS: u64 = 400;
 
-/// Clients that poll all the time make long holds dear. The margins and cases have the whole hold.
+/// Long holds are slow to simulate if clients poll all the time. The margins and cases have the whole hold.
 const LONGEST_HOLD: Duration = Duration::from_secs(5);
 
 /// The results of the random faults.
@@ -52,7 +52,7 @@ pub struct RandomRun {
     pub(super) run: Box<Scenario>,
 }
 
-/// What the check knows before the random faults.
+/// The results of the check before the random faults.
 pub struct Known<'k> {
     pub level: Level,
     /// The kinds of violations within the user's limits.

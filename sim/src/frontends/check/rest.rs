@@ -51,7 +51,7 @@ pub fn watchers(scenario: &Scenario) -> Vec<NodeId> {
     nodes.filter(|(name, _)| names.contains(name)).map(|(_, node)| node).collect()
 }
 
-/// What the clients of a run could have noticed of the rest.
+/// The effect that the rest may have had on the clients of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Noticed {
     Nothing,

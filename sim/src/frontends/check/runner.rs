@@ -17,7 +17,7 @@ use crate::scenario::{Failure, Outcome, Scenario};
 /// The time between two calls of the progress function.
 const REPORT_EVERY: Duration = Duration::from_millis(100);
 
-/// What the threads of a check share with the progress function.
+/// The state that the threads of a check share with the progress function.
 #[derive(Debug, Default)]
 pub struct Watch {
     is_stopped: AtomicBool,

@@ -15,10 +15,10 @@ use crate::writing::words::count;
 /// The highest number of sentences.
 const MOST: usize = 12;
 
-/// So many rows are named, and the others are counted.
+/// A sentence names this many rows, and counts the others.
 const NAMED: usize = 3;
 
-/// Says in one sentence what a rule has found.
+/// Shortens the result of a rule to one sentence.
 type Say = fn(&Found<'_>) -> String;
 
 /// The rules, each with its place among the catalogue's advice. The most useful to a reader who has to choose a lock
@@ -50,7 +50,7 @@ pub fn guide(report: &CompareReport) -> Vec<String> {
     in_order(of_rules.chain(of_entries).collect()).take(MOST).collect()
 }
 
-/// What a rule has found.
+/// The result of a rule.
 struct Found<'r> {
     sentence: Sentence,
     /// The cells of the table of faults.

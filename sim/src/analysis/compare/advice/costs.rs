@@ -10,7 +10,7 @@ use crate::judge::ViolationKind::TwoHolders;
 pub const RULES: &[Rule] =
     &[latency, busy_waiting, herds, messages, many_clients, in_turn, crashes];
 
-/// Whose lock lives on servers: others cost no messages, and say nothing to other processes.
+/// Returns the loads of the locks on servers. Other locks cost no messages, and exclude no other process.
 fn loads(report: &CompareReport, clients: Clients) -> Vec<&Load> {
     let rows = report.locks().filter(|row| row.is_on_servers());
     // A lock that excludes no client is fast for the wrong reason.
@@ -28,7 +28,7 @@ const fn differ(least: u64, most: u64) -> bool {
 fn extremes(loads: Vec<&Load>, figure: fn(&Load) -> Option<u64>) -> Option<[(&Load, u64); 2]> {
     let figures = loads.into_iter().filter_map(|load| Some((load, figure(load)?)));
     let figures: Vec<(&Load, u64)> = figures.collect();
-    // Of several the first one.
+    // The first row wins a tie.
     let least = *figures.iter().min_by_key(|(_, figure)| *figure)?;
     let most = *figures.iter().rev().max_by_key(|(_, figure)| *figure)?;
     differ(least.1, most.1).then_some([least, most])
@@ -51,7 +51,7 @@ pub fn latency(report: &CompareReport) -> Option<Sentence> {
     Some(of_both(text, both))
 }
 
-/// What waiting costs while the lock stands, which no grant is the measure of.
+/// Compares the requests while the lock is taken. The figures for each grant do not show them.
 pub fn busy_waiting(report: &CompareReport) -> Option<Sentence> {
     let crashes = report.locks().filter_map(|row| row.quiet.crash.as_ref());
     let asks = crashes.filter_map(|crash| Some((crash, crash.asks_per_1000_s?)));
@@ -72,7 +72,7 @@ pub fn busy_waiting(report: &CompareReport) -> Option<Sentence> {
     Some(Sentence::new(text, [calm.cell.clone(), busy.cell.clone()]))
 }
 
-/// Who is woken although it is not its turn.
+/// Compares how often clients wake up before their turn.
 fn herds(report: &CompareReport) -> Option<Sentence> {
     let both = extremes(loads(report, Clients::ThirtyTwo), |load| load.wake_ups_per_1000_grants)?;
     let [(calm, least), (busy, most)] = both;
@@ -101,7 +101,7 @@ fn messages(report: &CompareReport) -> Option<Sentence> {
     Some(of_both(text, both))
 }
 
-/// Who gets more done with many clients, and who collapses.
+/// Compares the throughput with many clients, and names the locks whose throughput collapses.
 pub fn many_clients(report: &CompareReport) -> Option<Sentence> {
     let many = loads(report, Clients::OneHundredTwentyEight);
     let [(slow, least), (quick, most)] =

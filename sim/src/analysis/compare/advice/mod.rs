@@ -30,7 +30,7 @@ pub struct Sentence {
     pub cells: Vec<CellName>,
 }
 
-/// What a reader of the advice has to know.
+/// The note below the advice.
 pub const CAUTION: &str = "The advice leaves out differences that chance could explain. A lock that it does \
                            not name may fail too: `fencepost check NAME` looks for the smallest fault that \
                            breaks a lock.";
@@ -104,7 +104,7 @@ impl CompareReport {
         self.row(row)?.cell(column)
     }
 
-    /// The rows whose locks somebody can hold.
+    /// The rows whose recipes lock.
     fn locks(&self) -> impl Iterator<Item = &RowReport> {
         self.rows.iter().filter(|row| row.is_lock)
     }

@@ -17,8 +17,8 @@ struct Shown {
     words: Option<String>,
 }
 
-/// A table with a row for each lock. Its elements have their roles written down, because browsers
-/// take a table for plain text once a style shows its rows as cards.
+/// A table with a row for each lock. The elements name their roles, because browsers treat a table as plain text once
+/// a style shows its rows as cards.
 fn table(
     report: &CompareReport,
     caption: &str,

@@ -41,10 +41,10 @@ use super::rows::Row;
 use crate::scenario::{Failure, Scenario};
 use crate::world::SimTime;
 
-/// So many seeds are enough where nothing is drawn but latencies and thoughts.
+/// Two seeds are enough, because only latencies and the buyers' waits are random.
 const SEEDS: u64 = 2;
 
-/// So many crashed holders.
+/// The number of runs with a crashed holder.
 const CRASHES: u64 = 20;
 
 /// The node of the store comes first.
@@ -136,7 +136,7 @@ pub fn measure(row: &Row, seeds: &Range<u64>, pool: &ThreadPool) -> Result<Quiet
     Ok(Quiet { loads: loads?, crash: crash(row, &first(seeds, CRASHES), pool)? })
 }
 
-/// The first so many of them.
+/// Returns the first `count` seeds.
 fn first(seeds: &Range<u64>, count: u64) -> Range<u64> {
     seeds.start..seeds.end.min(seeds.start.saturating_add(count))
 }
@@ -191,7 +191,7 @@ fn longest_us(cost: &Cost) -> u64 {
     u64::try_from(cost.longest_wait.as_micros()).unwrap_or(u64::MAX)
 }
 
-/// What a run costs, less what its servers say to each other in the same time when nobody comes.
+/// Returns the cost of a run, without the messages that idle servers exchange in the same time.
 fn run(scenario: &Scenario, seed: u64) -> Result<Cost, Failure> {
     let opens = SimTime::after(scenario.opens_after());
     let cost_of = |scenario: &Scenario| {

@@ -10,7 +10,7 @@ use fencepost_models::note::Note;
 use crate::world::SimTime;
 use crate::world::history::{Envelope, Event, History, Record, RecordId};
 
-/// Who waits or holds: a thread of a node's process.
+/// A node and a thread of its process.
 type Client = (NodeId, u32);
 
 /// The costs of a run.
@@ -38,7 +38,7 @@ pub struct Cost {
 #[derive(Clone, Copy)]
 struct Wait {
     since: SimTime,
-    /// What had it begin: the messages which that brings about are the first look, no second one.
+    /// The input that began the wait. Its messages are the first try, and count as no wake-up.
     cause: Option<RecordId>,
     /// The last input that woke it.
     woken_by: Option<RecordId>,
@@ -103,9 +103,8 @@ impl Watch<'_> {
         }
     }
 
-    /// A client that waits has said something. That counts once for each timer and each message that came
-    /// unasked; an answer that is answered is part of the look that asked, and who says that it is still
-    /// there has not looked.
+    /// Counts a wake-up if a waiting client sends a message after a timer or a notification. A message after an answer
+    /// belongs to the same try, and a ping is no try.
     fn sent(&mut self, record: &Record, message: &Envelope) {
         if self.is_shops(message) || message.message.name().eq_ignore_ascii_case("ping") {
             return;

@@ -52,7 +52,7 @@ fn other_leases(report: &CompareReport) -> String {
     if others.is_empty() { String::new() } else { format!(" ({})", others.join(", ")) }
 }
 
-/// How many of all seeds may show what none of so many has shown.
+/// Returns the highest rate that is compatible with no violation in these seeds.
 #[expect(clippy::float_arithmetic, reason = "statistics to print: no run depends on them")]
 fn at_most(seeds: u64) -> String {
     format!("up to {:.1} %", wilson(0, seeds).high * 100.0)
@@ -105,7 +105,7 @@ fn table<W: Write>(
     Ok(is_cut)
 }
 
-/// At most so many characters of a cell. A plus stands for the letters that are missing.
+/// Cuts a cell to `most` characters. A plus stands for the missing letters.
 fn cut(shown: &str, most: usize) -> String {
     if shown.chars().count() <= most {
         return shown.to_owned();
@@ -115,7 +115,7 @@ fn cut(shown: &str, most: usize) -> String {
     letters.chain(end.chars()).collect()
 }
 
-/// What stands in a cell of the table of letters.
+/// Returns the text of a cell in the table of letters.
 pub fn shown(row: &RowReport, column: Column) -> String {
     let Some(cell) = row.cell(column) else { return "–".to_owned() };
     let mut letters = cell.letters();

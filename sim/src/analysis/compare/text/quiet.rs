@@ -9,8 +9,7 @@ use crate::compare::report::{CompareReport, RowReport};
 use crate::writing::paint::Painter;
 use crate::writing::words::count;
 
-/// What the figures of a row are called, with the widths of their columns. Two lines: what they are figures of,
-/// and the figures.
+/// The two lines of the table's head: the groups of columns, and the columns. They set the widths.
 const HEAD: [&str; 2] = [
     "alone     8 clients                     orders per second with  crashed holder",
     "p50  msgs p50  p99  msgs wake turn even 2    8    32   128  free max  asks",
@@ -49,7 +48,7 @@ fn line(row: &RowReport) -> String {
     figures.map(|figure| format!("{figure:<4}")).join(" ")
 }
 
-/// How soon hunts find two holders.
+/// Writes how many seeds a hunt needs to find two holders.
 fn first<W: Write>(
     painter: &mut Painter<'_, W>,
     report: &CompareReport,

@@ -7,8 +7,8 @@ use crate::scenario::{Backend, Deployment, Shop};
 /// The keys that say how many nodes there are.
 const NODES: [&str; 4] = ["replicas", "sentinels", "masters", "servers"];
 
-/// `Some(None)` where there is no backend, `None` where it is wrong. There are `buyers` to run in
-/// processes. `own` is the backend that is meant where somebody's own is named.
+/// Returns `Some(None)` if the file has no backend, and `None` if the backend is invalid. `buyers` limits the number
+/// of processes. `own` is the backend that the kind `own` stands for.
 pub(super) fn read_backend<'a>(
     section: Option<&Value<'a>>,
     buyers: u16,
@@ -23,7 +23,7 @@ pub(super) fn read_backend<'a>(
     let own = own.filter(|backend| matches!(backend, Backend::Own(_))).cloned();
     let backends = Backend::list().iter().cloned().chain(own);
     let backends: Vec<_> = backends.map(|backend| (backend.as_str(), backend)).collect();
-    // What else an unknown backend may be given, nobody knows.
+    // The keys of an unknown backend cannot be checked.
     let named = kind.as_str().and_then(Backend::named);
     let mut backend = named.or_else(|| kind.one_of("backend", &backends))?;
     let mut keys = Keys::reading(&mut table);
@@ -31,7 +31,7 @@ pub(super) fn read_backend<'a>(
     backend.keys(&mut keys, buyers);
     let is_clear = !keys.has_refused(&NODES);
     table.finish();
-    // Which nodes there are is not known else.
+    // The names of the nodes are unknown if their number is invalid.
     is_clear.then_some(Some((kind, backend)))
 }
 

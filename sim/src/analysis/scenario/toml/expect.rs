@@ -31,7 +31,7 @@ pub(super) fn read_expect<'a>(
     Some((value.filter(|_| is_read)?, kinds.into_iter().collect()))
 }
 
-/// What the run has no time to show cannot be expected of it.
+/// Refuses an expected violation that the run is too short to show.
 pub(super) fn check_in_time(
     value: &Value<'_>,
     kinds: &BTreeSet<ViolationKind>,

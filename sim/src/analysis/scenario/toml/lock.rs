@@ -37,7 +37,7 @@ fn subscriptions(keys: &mut Keys<'_, '_>, it: &mut Subscriptions) {
     keys.key("other_subscriptions", others, 0..=MAX_SUBSCRIPTIONS, &mut it.others);
 }
 
-/// `own` is the recipe that is meant where somebody's own is named.
+/// `own` is the recipe that the name `own` stands for.
 pub(super) fn read_lock<'a>(
     root: &mut Table<'a>,
     own: Option<&Recipe>,

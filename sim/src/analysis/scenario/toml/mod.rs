@@ -192,7 +192,7 @@ fn rows(scenario: &Scenario) -> Vec<Row> {
 }
 
 impl Scenario {
-    /// What of it no file holds, in words.
+    /// Describes the parts that are code, which no file can hold.
     fn own_parts(&self) -> Vec<String> {
         let recipe = match &self.lock {
             Recipe::Own(own) => Some(format!("the recipe of {:?}", own.name)),
@@ -219,8 +219,8 @@ fn too_long(text: &str) -> Problem {
     }
 }
 
-/// Reads the whole of it. What was wrong has been reported, and is its default here. What is somebody's own code is
-/// taken from `code`. `others` are nodes that the scenario itself does not have.
+/// Reads a whole file. An invalid value is reported and replaced by its default. A user's own code comes from `code`.
+/// `others` are nodes that the scenario itself does not have.
 fn read(mut root: Table<'_>, code: Option<&Scenario>, others: &[String]) -> Scenario {
     let invariants = code.map(|code| code.invariants.clone()).unwrap_or_default();
     let mut scenario = Scenario { invariants, ..Scenario::default() };
@@ -257,11 +257,11 @@ fn read(mut root: Table<'_>, code: Option<&Scenario>, others: &[String]) -> Scen
     let load = read_load(&mut root, takes_load, &mut scenario.load);
     let mut names = scenario.node_names();
     names.extend_from_slice(others);
-    // Where buyers or servers could not be made out, whoever names one is not told off for it.
+    // If the buyers or servers are invalid, any name of a node is accepted.
     let all_known = shop.is_some() && load.is_some() && backend.is_some();
     let targets = scenario.failover_targets();
     let nodes = if all_known { Nodes::known(&names, &targets) } else { Nodes::unknown() };
-    // Files of the first release can have any name there. `misplaced_settings` tells of unknown ones.
+    // Files of the first release can name any message. `misplaced_settings` warns of unknown ones.
     let nodes = nodes.with_any_message();
 
     read_network(&mut root, nodes, &mut scenario.network);

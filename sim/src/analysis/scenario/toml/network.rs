@@ -8,7 +8,7 @@ use crate::keys::{INSTANT, ZERO};
 use crate::scenario::{LinkSettings, NetworkSettings};
 use crate::world::Latency;
 
-/// How latencies are written.
+/// The help for an invalid latency.
 pub const LATENCIES: &str = "a latency is fixed (\"1ms\"), uniform ({ min = \"1ms\", max = \"3ms\" }), \
                          uniform with a spike in one of 1000 messages ({ min = \"1ms\", max = \
                          \"3ms\", spike = \"50ms..200ms\", one_in = 1000 }), or a minimum plus an \
@@ -131,7 +131,7 @@ pub(super) fn write_network(it: &NetworkSettings) -> String {
     section + &it.links.iter().map(link).collect::<String>()
 }
 
-/// What `read_latency` reads.
+/// The inverse of `read_latency`.
 fn latency(latency: Latency) -> String {
     match latency {
         Latency::Fixed(fixed) => duration(fixed),

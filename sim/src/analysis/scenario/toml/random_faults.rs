@@ -26,7 +26,7 @@ struct Draw {
     limits: FaultLimits,
 }
 
-/// An empty section. Three faults are enough for most failures, and few enough to tell which of them did it.
+/// An empty section. Three faults are enough for most failures, and few enough to see which one was the cause.
 fn empty() -> Draw {
     Draw {
         kinds: None,

@@ -19,7 +19,7 @@ const OVERLAP: Duration = Duration::from_micros(50);
 /// TCP sends a lost message again after this time, so no shorter cut differs from it.
 const SHORTEST_CUT: Duration = Duration::from_millis(200);
 
-/// The case has further seeds until its runs have taken so many events.
+/// The case tries further seeds until its runs have taken this many events.
 const MOST_EVENTS: u64 = 300_000;
 const MOST_SEEDS: u64 = 40;
 

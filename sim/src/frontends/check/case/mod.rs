@@ -56,7 +56,7 @@ pub struct Case {
     pub blocked_ms: u64,
     /// Whether no grant followed, so that clients are blocked for longer than `blocked_ms`.
     pub stays_blocked: bool,
-    /// The cause without the words that tell the worst run from the others, such as `down for 5 s`.
+    /// The cause without the details of the worst run, such as `down for 5 s`.
     #[serde(skip)]
     pub(super) short_cause: Option<String>,
     /// The case and its result, as the two halves of a sentence.
@@ -110,7 +110,7 @@ impl Case {
     }
 }
 
-/// How long clients waited in one run.
+/// The wait of the clients in one run.
 #[derive(Clone, Copy, Debug, Default)]
 struct Blocked {
     time: Duration,

@@ -60,7 +60,7 @@ pub struct Variant {
     pub has_more_rivals: bool,
     /// The least and the most time for which a client waits before its next order, if not as long as usual.
     pub idle: Option<(Duration, Duration)>,
-    /// What tells this variant from the others of its case. It may be empty.
+    /// The difference from the other variants of the case. It may be empty.
     pub detail: String,
 }
 

@@ -59,7 +59,7 @@ pub struct Run {
 
 #[derive(Debug, Default, Deserialize)]
 pub struct Recorded {
-    /// Of the edited program and the cure's code.
+    /// The checksum of the edited program and the cure's code.
     #[cfg(test)]
     pub sha1: String,
     pub margins: Vec<RecordedMargin>,

@@ -15,7 +15,6 @@ const ABOVE: Duration = Duration::from_millis(15);
 
 const SECOND: Duration = Duration::from_secs(1);
 
-/// What the fault hits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Target {
     PausedHolder,

@@ -255,7 +255,7 @@ impl Search<'_, '_> {
         if size.is_zero() {
             return false;
         }
-        // That a larger fault loses data too is no news.
+        // A larger fault that loses data too would not change the margin.
         let seeks_harm = self.least(Goal::LostData).is_none_or(|least| size < least.size);
         let place = *seen.entry(millis(size)).or_insert_with(|| {
             let (mut tried, outcome) = self.run(attempt, size, seeks_harm);

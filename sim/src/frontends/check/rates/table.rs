@@ -13,7 +13,7 @@ use crate::judge::ViolationKind::{
 };
 use crate::seeds::show_range;
 
-/// Says what the rates are about.
+/// Describes the runs behind the rates.
 pub fn base(report: &CheckReport) -> String {
     let (base, seeds) = (&report.base, report.seeds.end.saturating_sub(report.seeds.start));
     format!(
@@ -27,8 +27,7 @@ pub fn base(report: &CheckReport) -> String {
     )
 }
 
-/// The highest rate that is compatible with no event in so many trials: the one-sided 95 %
-/// confidence bound.
+/// The highest rate that is compatible with no event in these trials: the one-sided 95 % confidence bound.
 #[expect(clippy::float_arithmetic, reason = "statistics to print: no run depends on them")]
 fn at_most(trials: u64) -> String {
     if trials == 0 {

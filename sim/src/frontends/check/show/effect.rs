@@ -15,16 +15,16 @@ const MOST_NAMES: usize = 3;
 /// All cases whose names begin with one of these words can stand as one name, such as `server-*`.
 const FAMILIES: [&str; 3] = ["holder-", "master-", "server-"];
 
-/// What a change does to a lock.
+/// The effect of a change on a lock.
 pub struct Effect<'r> {
     pub cure: &'r CureReport,
     /// The level without the change.
     was: Level,
-    /// What holds now, or breaks only from a far larger size.
+    /// The margins and cases that hold now, or break only from a far larger size.
     repairs: Vec<String>,
-    /// What has a lower level now.
+    /// The margins and cases that have a lower level now.
     lessens: Vec<String>,
-    /// What has the cure's level.
+    /// The margins and cases that have the cure's level.
     remains: Vec<String>,
     /// Those of `remains` that had a lower level before.
     adds: Vec<String>,

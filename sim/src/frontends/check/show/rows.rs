@@ -51,7 +51,7 @@ pub fn lease(report: &CheckReport) -> String {
     format!("lease {}{asked}, {}renewed", shown(granted), if lock.is_renewed { "" } else { "not " })
 }
 
-/// Returns the results that differ by hold, each with its name. Of results that are alike, the worst one stands.
+/// Returns the results that differ by hold, each with its name. The worst one stands for similar results.
 fn by_hold<'r, T>(
     all: &'r [T],
     name: impl Fn(&T) -> (&'static str, u64),
