@@ -174,7 +174,7 @@ fn contend(scenario: &mut Scenario, clients: Clients) {
     scenario.backend.iter_mut().for_each(|backend| backend.fit_buyers(clients.count()));
 }
 
-/// The first buyer is gone while it holds the lock for the first time.
+/// Returns a crash of the first buyer during its first hold.
 fn crash_of_a_holder() -> Fault {
     let node = "buyer-1".to_owned();
     let (event, after) = ("acquired".to_owned(), CRASHES_AFTER);

@@ -71,7 +71,7 @@ pub fn measure(
         (0..HUNTS).into_par_iter().map(|hunt| seeds_to_first(&scenario, range(hunt))).collect()
     });
     let mut hunts = hunts?;
-    // Those that found nothing come last.
+    // Hunts without a finding come last.
     hunts.order_by_key(|found| found.unwrap_or(u64::MAX));
     let cell = CellName { row: row.name.to_owned(), column };
     let Range { start, end } = range(0);

@@ -117,7 +117,7 @@ impl CompareReport {
 }
 
 impl RowReport {
-    /// A row of which nothing has been measured yet.
+    /// Returns a report without measurements.
     pub(super) fn new(row: &Row) -> Self {
         let scenario = &row.scenario;
         Self {

@@ -48,7 +48,7 @@ fn fault(history: &History, place: u32) -> &'static str {
     history.faults.get(place as usize).map_or("?", |kind| kind.as_str())
 }
 
-/// A message with whom it is from and whom it is for: `write of buyer-1 to store`.
+/// Names a message with its sender and receiver: `write of buyer-1 to store`.
 fn route(history: &History, id: MessageId) -> String {
     let envelope = history.message(id);
     let (from, to) = (history.name(envelope.from), history.name(envelope.to));

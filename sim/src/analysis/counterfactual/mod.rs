@@ -196,7 +196,7 @@ fn document(name: &str, text: &str) -> Result<DocumentMut, SettingError> {
 /// The same as those of [`Counterfactual::of_toml`].
 #[doc(hidden)]
 pub fn read_with(name: &str, text: &str, settings: &[Setting]) -> Result<Scenario, Unsettable> {
-    // The reader of scenarios says best what is wrong with a text that is no TOML.
+    // The reader of scenarios has the best errors for invalid TOML.
     let (Ok(mut document), [_, ..]) = (document(name, text), settings) else {
         let scenario = Scenario::from_toml(name, text)?;
         return if settings.is_empty() {

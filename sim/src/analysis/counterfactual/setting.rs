@@ -135,7 +135,7 @@ impl Setting {
         Ok(before)
     }
 
-    /// The same of an item of a list. One is changed or taken away; none is added.
+    /// Changes or removes an item of a list. It never adds one.
     fn replace_item(
         &self,
         list: &mut Item,
@@ -246,7 +246,7 @@ fn dotted(key: &[String]) -> String {
     names.collect::<Vec<_>>().join(".")
 }
 
-/// An item as TOML has it in one line, without what stands around it.
+/// Returns an item as one line of TOML, without comments and spaces around it.
 fn shown(item: &Item) -> String {
     let value = item.clone().into_value();
     let text = value.map(|value| value.decorated("", "").to_string()).unwrap_or_default();

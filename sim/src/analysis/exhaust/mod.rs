@@ -60,7 +60,7 @@ pub struct Exhaust {
     /// The moments at which a node wrote a note.
     changes: Vec<Duration>,
     max_faults: u32,
-    /// Over the placements: a seed there is the number of one.
+    /// The hunt through the placements. Its seeds are their numbers.
     hunt: Hunt,
 }
 

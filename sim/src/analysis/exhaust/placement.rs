@@ -34,7 +34,7 @@ pub fn places(number: u64, of: u64) -> Vec<u64> {
     places
 }
 
-/// The greatest number below a bound for which something holds that holds up to some number; 0 is one.
+/// Returns the greatest number below `bound` for which `holds` is true. It must be true from 0 up to that number.
 fn greatest(bound: u64, holds: impl Fn(u64) -> bool) -> u64 {
     let (mut low, mut high) = (0, bound);
     while high - low > 1 {

@@ -46,7 +46,7 @@ impl Evidence {
         // The user's own code may keep its data outside of the shop.
         let works_elsewhere =
             matches!(scenario.lock, Recipe::Own(_)) && holders > 0 && books.fenced_off == 0;
-        // The plan begins with the scenario's own faults. Those that were drawn may well come to nothing.
+        // The plan begins with the scenario's own faults. Random faults are allowed to have no effect.
         let mut declared = outcome.run.faults.iter().take(scenario.faults.len());
         let hides_write = declared.clone().any(|it| {
             let began = it.began_at.map(|at| at.saturating_since(SimTime::default()));

@@ -84,7 +84,6 @@ impl HuntReport {
     }
 }
 
-/// Items in words, in one line.
 pub(super) fn join<T: fmt::Display>(items: &[T], between: &str) -> String {
     items.iter().map(T::to_string).collect::<Vec<_>>().join(between)
 }

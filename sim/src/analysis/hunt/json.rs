@@ -18,7 +18,7 @@ struct Object<'a> {
     report: &'a HuntReport,
     as_expected: bool,
     level: Level,
-    /// Why a hunt without findings says little; not there where it says something.
+    /// The reason why a hunt without findings proves little. Absent if there is no such reason.
     #[serde(skip_serializing_if = "Option::is_none")]
     untested: Option<Untested>,
     /// The rate of each kind that was found, and of `any` kind.

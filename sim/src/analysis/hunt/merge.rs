@@ -211,7 +211,7 @@ fn missing_shards(sorted: &[(String, HuntReport)]) -> Vec<String> {
     missing.take(MAX_NAMED).map(|number| format!("{number}/{of}")).collect()
 }
 
-/// Either all first runs have been shrunk or none.
+/// Checks that the first runs were shrunk in all reports or in none.
 fn check_shrunk(merged: &HuntReport, counted: &[(String, HuntReport)]) -> Result<(), MergeError> {
     if counted.iter().all(|(_, report)| report.shrunk.is_empty()) {
         return Ok(());
@@ -250,7 +250,7 @@ fn emptied(report: HuntReport) -> HuntReport {
 }
 
 impl HuntReport {
-    /// Counts what a report about the seeds after these has counted.
+    /// Adds the report of the following seeds.
     fn add(&mut self, next: &Self) {
         self.range.end = self.range.end.max(next.range.end);
         self.seeds = self.seeds.saturating_add(next.seeds);

@@ -227,7 +227,7 @@ fn part(stored: StoredPart) -> Result<Part, String> {
     Ok(Part { shard, of: range(&stored.of)? })
 }
 
-/// As [`show_range`](crate::seeds::show_range) writes it; an empty one too.
+/// Reads the format of [`show_range`](crate::seeds::show_range). The range may be empty.
 fn range(text: &str) -> Result<Range<u64>, String> {
     let read = || {
         let (start, end) = text.split_once("..")?;

@@ -179,7 +179,7 @@ pub struct Pace {
 }
 
 impl HuntReport {
-    /// A report that has counted nothing yet.
+    /// Returns an empty report.
     pub(crate) fn new(scenario: &Scenario, asked: Range<u64>) -> Self {
         let declared = scenario.faults.iter().map(|fault| fault.kind());
         let random = scenario.random_faults.iter().filter(|random| random.max > 0);

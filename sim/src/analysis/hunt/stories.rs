@@ -68,7 +68,6 @@ pub struct StoryCount<'a> {
 }
 
 impl Stories {
-    /// Stories of which none has been found.
     pub(super) const fn new(sample: u32) -> Self {
         Self { sample, seeds: BTreeMap::new() }
     }
@@ -78,7 +77,7 @@ impl Stories {
         self.add(kind, [StorySeed { seed, story: None }]);
     }
 
-    /// Takes what comes next of a kind, as far as there is room.
+    /// Adds the next seeds of a kind, until the sample is full.
     pub(super) fn add(&mut self, kind: ViolationKind, next: impl IntoIterator<Item = StorySeed>) {
         let seeds = self.seeds.entry(kind).or_default();
         let room = usize::try_from(self.sample).unwrap_or(usize::MAX).saturating_sub(seeds.len());

@@ -162,7 +162,7 @@ fn causes<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::R
     Ok(())
 }
 
-/// Each kind's first run as small as it can be: how many faults are left of how many, and which.
+/// Writes the faults that remain of each kind's first run after shrinking.
 fn shrunk<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::Result {
     if report.shrunk.is_empty() {
         return Ok(());
@@ -269,7 +269,7 @@ fn totals<W: Write>(
     painter.paragraph(&label("pace"), Style::new(), &pace)
 }
 
-/// One command for each seed that is the first of something.
+/// Writes a command that replays the first seed of each finding.
 fn replay<W: Write>(
     painter: &mut Painter<'_, W>,
     report: &HuntReport,
@@ -284,7 +284,7 @@ fn replay<W: Write>(
     }
     let mut before = label("replay");
     for (seed, kinds) in firsts {
-        // Never broken: it is there to be pasted.
+        // The line is never wrapped, so that the user can paste it.
         painter.plain(&format!("{before}{command} --seed {seed}"))?;
         before = label("");
         let kinds = format!("  # {}", kinds.into_iter().collect::<Vec<_>>().join(", "));

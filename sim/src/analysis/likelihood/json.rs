@@ -39,7 +39,8 @@ struct PointObject {
     at_ns: SimTime,
     violating: u32,
     failed: u32,
-    /// The number of a future that shows it, for `fencepost run … --from EVENT --future N`; `null` when none does.
+    /// The number of a continuation that shows the violation, for `fencepost run … --from EVENT --continuation N`.
+    /// `null` if none does.
     first_violating: Option<NonZeroU64>,
     first_harmless: Option<NonZeroU64>,
     #[serde(flatten)]
@@ -50,7 +51,7 @@ struct PointObject {
 struct TurnObject<'a> {
     event: RecordId,
     at_ns: SimTime,
-    /// The last point at which fewer violate; `null` when there is none.
+    /// The last point at which fewer continuations violate. `null` if there is none.
     before: Option<RecordId>,
     exact: bool,
     between: &'a [Moment],

@@ -21,7 +21,7 @@
 //! The first point is the beginning of the run, so its share is the rate that a hunt finds. The
 //! last point is right after the violation, so all its continuations show the violation. Every
 //! point uses the same continuations. Each continuation has a number, and
-//! `fencepost run … --from EVENT --future N` repeats it.
+//! `fencepost run … --from EVENT --continuation N` repeats it.
 //!
 //! Half of the points are evenly spaced. Each other point halves the gap in which the curve changes
 //! most. So if the curve jumps, the search finds the exact event ([`Curve::lost`]).

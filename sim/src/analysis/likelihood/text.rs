@@ -66,8 +66,8 @@ fn write(curve: &Curve, options: &TextOptions<'_>, page: &mut String) -> fmt::Re
     options.replay.map_or(Ok(()), |command| replay(&mut painter, command, curve))
 }
 
-/// The commands that show the run, and a future of each kind from where it was lost: one that violates from there on,
-/// and one from right before that does not.
+/// Writes the commands that show the run and two continuations. One starts at the turn `lost` and violates. The other
+/// starts just before it and does not.
 fn replay<W: Write>(painter: &mut Painter<'_, W>, command: &str, curve: &Curve) -> fmt::Result {
     let seed = curve.seed;
     painter.plain(&format!("{}{command} --seed {seed}\n", label("replay")))?;

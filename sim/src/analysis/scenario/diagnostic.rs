@@ -11,7 +11,7 @@ use miette::{Diagnostic, LabeledSpan, NamedSource, SourceCode};
 /// Further problems are only counted, because a file of another format has thousands.
 const SHOWN: usize = 20;
 
-/// Longer lines are not shown: a file of another kind may have but one.
+/// Longer lines are not shown, because a file of another format may be a single line.
 const LONGEST_LINE_SHOWN: usize = 400;
 
 /// Why a scenario file could not be used.
@@ -119,8 +119,7 @@ impl Located {
     }
 }
 
-/// Whatever a parser said of a place, made one that can be pointed at: within the text, no longer
-/// than its line, and not behind the last line.
+/// Limits a parser's span to one line of the text, so that a label can point at it.
 fn on_one_line(span: &Range<usize>, text: &str) -> Range<usize> {
     let last = text.trim_end().char_indices().next_back().map_or(0, |(last, _)| last);
     let start = floor_boundary(text, span.start);
@@ -131,7 +130,7 @@ fn on_one_line(span: &Range<usize>, text: &str) -> Range<usize> {
     start..floor_boundary(text, span.end).clamp(start, line_end)
 }
 
-/// The place itself, or the begin of the character that it lies in.
+/// Returns the start of the character that contains a byte.
 fn floor_boundary(text: &str, at: usize) -> usize {
     let at = at.min(text.len());
     (0..=at).rev().find(|at| text.is_char_boundary(*at)).unwrap_or(0)

@@ -80,8 +80,7 @@ fn decode(bytes: Vec<u8>) -> Result<String, String> {
     })
 }
 
-/// The bytes of a file, of which no more than the bound are ever held: a size that is asked for
-/// first says nothing about a pipe or a device.
+/// Reads a file up to the limit of size. It counts while it reads, because a pipe or a device reports no size.
 fn read_bounded(path: &Path) -> io::Result<Vec<u8>> {
     let file = File::open(path)?;
     let metadata = file.metadata()?;

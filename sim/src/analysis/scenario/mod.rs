@@ -327,7 +327,7 @@ impl Scenario {
         self.nodes().into_iter().map(|(name, _)| name).collect()
     }
 
-    /// The same, each with what it is there for.
+    /// Returns the names of the nodes with their roles.
     pub(crate) fn nodes(&self) -> Vec<(String, Role)> {
         let masters = self.backend.as_ref().map_or(0, Backend::masters);
         let keeps = |place| if place < masters { Role::Server } else { Role::Replica };
@@ -342,7 +342,7 @@ impl Scenario {
         stores.chain(servers).chain(watchers).chain(clients).chain(load).chain(operator).collect()
     }
 
-    /// The key whose slot an operator moves, and when, if one does.
+    /// Returns the key whose slot an operator moves, and the time of the move.
     fn moves_slot(&self) -> Option<(&Name, Duration)> {
         let Some(Backend::RedisCluster(RedisCluster { moves_slot_after, .. })) = &self.backend
         else {

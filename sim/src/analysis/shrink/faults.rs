@@ -22,7 +22,7 @@ pub fn fewer(smallest: &mut Smallest) -> bool {
     smallest.scenario.faults.len() < before
 }
 
-/// Tries the plan without the faults at some places; false when nothing is to be left out, or none of it can.
+/// Tries the plan without the faults that `is_out` selects. Returns whether the run got smaller.
 fn leave_out(smallest: &mut Smallest, mut is_out: impl FnMut(usize) -> bool) -> bool {
     let mut scenario = smallest.scenario.clone();
     let mut places = 0..;

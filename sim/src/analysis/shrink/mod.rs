@@ -134,7 +134,7 @@ struct Smallest {
 }
 
 impl Smallest {
-    /// One round of everything; false when nothing came of it.
+    /// Tries each kind of reduction once. Returns whether the run got smaller.
     fn get_smaller(&mut self) -> bool {
         // Faults and nodes go first, because every later run is shorter without them.
         let is_fewer = faults::fewer(self);
@@ -144,8 +144,7 @@ impl Smallest {
         is_fewer || is_smaller || is_simpler || faults::fewer_otherwise(self)
     }
 
-    /// Takes a scenario in place of the smallest one, if its run still shows the violation, and comes to it in
-    /// the same way.
+    /// Takes a scenario as the smallest one if its run shows the same violation by the same mechanism.
     fn try_out(&mut self, scenario: Scenario) -> bool {
         if self.runs >= self.most_runs {
             return false;

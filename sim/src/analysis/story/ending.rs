@@ -167,7 +167,7 @@ impl<'h> Watch<'h> {
         }
         for grant in self.owners.of(self.lock).iter().filter(|grant| grant.said == id) {
             let Grant { place, mark, .. } = *grant;
-            // A server may have it from its disk, or from another one.
+            // A server may also get a grant from its disk or from another server.
             let is_asked = place == Place::Ensemble || self.owners.request(record).is_some();
             if is_asked {
                 self.asked.insert(mark, record.at);

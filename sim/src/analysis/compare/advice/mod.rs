@@ -45,7 +45,7 @@ fn is_rarer(one: &Cell, other: &Cell, kind: ViolationKind) -> bool {
     is_clearly_less((one.count(kind), one.seeds), (other.count(kind), other.seeds))
 }
 
-/// A rule: what there is to say, if there is anything.
+/// A rule returns a sentence if the cells support it.
 type Rule = fn(&CompareReport) -> Option<Sentence>;
 
 /// Returns the advice that follows from a comparison.

@@ -150,8 +150,8 @@ fn load(
     let column = Column::Clients(clients);
     let Ok(scenario) = column.scenario(row) else { unreachable!("any row can be waited for") };
     let costs: Result<Vec<Cost>, Failure> = match clients {
-        // One after the other, and on this thread: the histories of many fill the memory that a comparison may
-        // take, and what one thread has given back another does not use again.
+        // These run one by one on this thread. Their histories need much memory, and the allocator does not pass freed
+        // memory between threads.
         Clients::ThirtyTwo | Clients::OneHundredTwentyEight => {
             seeds.clone().map(|seed| run(&scenario, seed)).collect()
         }

@@ -79,7 +79,7 @@ fn numbers_of<W: Write>(
     Ok(())
 }
 
-/// Cells with the same numbers together, in the order of the first of them.
+/// Groups the cells with equal numbers, in the order of their first cells.
 fn grouped(cells: Vec<&Cell>) -> Vec<(String, Vec<&'static str>)> {
     let mut groups: Vec<(String, Vec<&'static str>)> = Vec::new();
     for cell in cells {

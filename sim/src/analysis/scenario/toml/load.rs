@@ -3,7 +3,7 @@
 use fencepost_faults::toml::{Keys, Row, Table, written};
 use fencepost_models::load::LoadSettings;
 
-/// More than one client can ask of a Redis.
+/// One client cannot write more keys to a Redis.
 const MAX_KEYS_PER_SECOND: u32 = 100_000;
 /// Redis, `redis.conf`: `proto-max-bulk-len 512mb`. Values this long would be all that a run does.
 const MAX_VALUE_BYTES: u32 = 16 << 20;

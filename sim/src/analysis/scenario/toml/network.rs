@@ -119,7 +119,7 @@ pub(super) fn link_rows(it: &LinkSettings) -> Vec<Row> {
     Row::list(|keys| link(keys, &mut it.clone(), Nodes::unknown()))
 }
 
-/// The keys of a link that says nothing yet.
+/// Returns the keys of a link with default values.
 pub(super) fn blank_link_rows() -> Vec<Row> {
     link_rows(&blank_link())
 }

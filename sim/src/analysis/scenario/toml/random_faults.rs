@@ -6,7 +6,7 @@ use fencepost_faults::{FaultKind, FaultLimits, FaultTargets, RandomFaults};
 use crate::keys::ZERO;
 use crate::scenario::Scenario;
 
-/// More than hunts can use: a plan in which everything fails shows nothing.
+/// A hunt has no use for more faults: a run in which everything fails shows nothing.
 const MAX_RANDOM_FAULTS: u32 = 100;
 
 const GROUPS: [(&str, FaultTargets); 2] = [

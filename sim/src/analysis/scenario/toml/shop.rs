@@ -84,7 +84,7 @@ fn buyer(keys: &mut Keys<'_, '_>, it: &mut BuyerSettings) {
     keys.key("reenters", reenters, Switch, &mut it.reenters);
 }
 
-/// Reads the shop; `None` when it is not known then which buyers and stores there are.
+/// Reads the shop. Returns `None` if an error leaves its buyers and stores unknown.
 pub(super) fn read_shop(root: &mut Table<'_>, it: &mut Shop) -> Option<()> {
     let Some(section) = root.get("shop") else {
         return Some(());
