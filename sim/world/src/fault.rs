@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
+use fencepost_core::machine::{ConnectionId, NodeId};
 use fencepost_faults::{Action, FaultKind};
-use fencepost_models::machine::{ConnectionId, NodeId};
 
 use super::history::{Event, FaultId, LossReason, RecordId, SignedNanos};
 use super::network::{HostState, LinkId};
@@ -20,6 +20,7 @@ impl Running {
         }
         let armed = &mut self.injector.faults[id.0 as usize];
         let record = self.kernel.record(None, armed.place(), Event::FaultBegan(id));
+        debug_assert!(armed.began_at.is_none(), "a fault begins once");
         armed.began_at = Some(now);
         armed.record = Some(record);
         if let Some(length) = armed.fault.length {

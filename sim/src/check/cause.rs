@@ -1,0 +1,67 @@
+//! Says in a few words what went wrong in a run, and why.
+
+use fencepost_faults::show;
+use fencepost_models::note::Note;
+
+use super::times::{self, about, millis};
+use crate::judge::{Level, ViolationKind as Kind};
+use crate::scenario::{Outcome, Scenario};
+use crate::story::{Ending, Mechanism};
+
+pub const fn is_two_holders(kind: Kind) -> bool {
+    matches!(kind, Kind::TwoHolders | Kind::TooManyHolders)
+}
+
+/// Returns the kind that a sentence names: the worst one, and two holders before their consequences.
+fn worst(kinds: impl IntoIterator<Item = Kind>) -> Option<Kind> {
+    kinds.into_iter().max_by_key(|kind| (Level::of([*kind]), is_two_holders(*kind)))
+}
+
+/// Returns what a fault does, as the rest of a sentence.
+pub fn result(kinds: &[Kind]) -> &'static str {
+    worst(kinds.iter().copied()).map_or("does no harm", |kind| kind.row().result)
+}
+
+/// Returns why a run shows these kinds of violations. `None` if there are none.
+pub fn cause(scenario: &Scenario, outcome: &Outcome, kinds: &[Kind]) -> Option<String> {
+    let worst = worst(kinds.iter().copied())?;
+    let twice = kinds.iter().copied().find(|kind| is_two_holders(*kind));
+    let row = worst.row();
+    match (worst, twice) {
+        (Kind::LongWait, _) => {
+            let most = about(millis(scenario.max_wait.unwrap_or_default()));
+            Some(format!("a client waits for more than {most}"))
+        }
+        (Kind::StuckLock, _) => {
+            let why = match scenario.granted_lease() {
+                _ if !scenario.misplaced_settings().is_empty() => "; see the warning",
+                None => " (no lease)",
+                Some(_) => "",
+            };
+            let waited = about(millis(times::stuck_after(scenario)));
+            Some(format!("no grant within {waited}{why}"))
+        }
+        (_, Some(twice)) if !row.is_late && !row.needs_jobs => {
+            Some(two_holders(scenario, outcome, twice))
+        }
+        _ => row.cause.or_else(|| Some(&outcome.verdict.first(worst)?.detail)).map(str::to_owned),
+    }
+}
+
+fn two_holders(scenario: &Scenario, outcome: &Outcome, kind: Kind) -> String {
+    let history = &outcome.run.history;
+    let is_shared = |note: &Note| matches!(note, Note::PostgreSql { event: "session-shared", .. });
+    if history.notes().any(|(.., note)| is_shared(note)) {
+        return "the pooler gives the session that has the lock to a second client".to_owned();
+    }
+    let hold = scenario.shop.lock_use.hold.map(|(_, most)| most).unwrap_or_default();
+    let outlasted =
+        scenario.granted_lease().filter(|lease| *lease <= hold && outcome.plan.is_empty());
+    match (Mechanism::of(scenario, outcome, kind).and_then(|it| it.ending), outlasted) {
+        (Some(Ending::Expired), Some(lease)) => {
+            format!("the work of {} outlasts the lease of {}", show(hold), show(lease))
+        }
+        (Some(ending), _) => ending.in_words().to_owned(),
+        (None, _) => "two clients hold the lock".to_owned(),
+    }
+}
