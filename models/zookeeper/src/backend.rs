@@ -6,7 +6,7 @@ use fencepost_core::machine::NodeId;
 use fencepost_core::note::Name;
 use fencepost_faults::toml::{Keys, Switch, Time, Unit};
 use fencepost_product::keys::MILLISECOND;
-use fencepost_product::{Count, Protocol, Servers, Setup, System, next_nodes, numbered};
+use fencepost_product::{Behaviour, Count, Protocol, Servers, Setup, System, next_nodes, numbered};
 use fencepost_world::World;
 
 use crate::model::server::Server;
@@ -102,6 +102,10 @@ impl System for Ensemble {
     /// Source: `ZooKeeperServer.java`, `setMinSessionTimeout`, `setMaxSessionTimeout`.
     fn granted_lease(it: &ZooKeeper, asked: Duration) -> Duration {
         asked.clamp(it.tick.saturating_mul(2), it.tick.saturating_mul(20))
+    }
+
+    fn behaviour(_: &ZooKeeper) -> Behaviour {
+        Behaviour { leader_event: Some("epoch-established"), ..Behaviour::default() }
     }
 
     fn servers(it: &ZooKeeper) -> Vec<String> {

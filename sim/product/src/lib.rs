@@ -9,12 +9,14 @@
 //! A [`Product`] has the rest. `fencepost-scenario` lists all products, backends and recipes.
 
 mod any_lock;
+mod behaviour;
 mod client;
 pub mod keys;
 mod method;
 mod system;
 pub mod timeline;
 
+pub use self::behaviour::{Behaviour, Eviction, Request};
 pub use self::client::{Buyers, Client, second};
 pub use self::method::{Method, Topology};
 pub use self::system::{Count, Operator, Protocol, Servers, Setup, System, next_nodes, numbered};

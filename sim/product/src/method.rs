@@ -44,6 +44,10 @@ pub trait Method {
     const IS_READ_WRITE: bool = false;
     /// Whether a client can wait for the lock. Otherwise there is no lock, or the client asks only once.
     const WAITS: bool = true;
+    /// Whether a request that has waited through an outage can bring an expired permit, or delete the next holder's lock.
+    const LATE_REQUEST_HARMS: bool = false;
+    /// Whether the client that is back first after an outage declares the others dead.
+    const JUDGES_OTHERS: bool = false;
     /// The notes of the clients that faults can wait for.
     const EVENTS: &'static [&'static str] = &["acquired", "stock-seen", "releasing"];
     /// The notes with which a server grants this lock, if they are not the usual ones of the backend.
@@ -107,6 +111,11 @@ pub trait Method {
     /// end.
     fn is_renewed(_: &Self::Settings) -> bool {
         false
+    }
+
+    /// Returns the length of a second lease that nothing renews, if the lock has one.
+    fn second_lease(_: &Self::Settings) -> Option<Duration> {
+        None
     }
 
     /// Returns the command that the recipe needs and a release lacks, if there is one.

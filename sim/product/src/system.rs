@@ -11,6 +11,8 @@ use fencepost_core::shop::Orders;
 use fencepost_faults::toml::Keys;
 use fencepost_world::World;
 
+use crate::Behaviour;
+
 /// Everything that distinguishes one backend from another.
 ///
 /// Rust has no `const` functions in traits. So each type has two functions in an `impl` of its own:
@@ -81,6 +83,11 @@ pub trait System {
     /// Returns the names of the nodes that can be told to promote a replica.
     fn failover_targets(it: &Self::Settings) -> Vec<String> {
         Self::watchers(it)
+    }
+
+    /// Returns the facts from which `check` and `try` choose their faults.
+    fn behaviour(_: &Self::Settings) -> Behaviour {
+        Behaviour::default()
     }
 
     /// Returns whether a server of the lock waits for a disk.

@@ -1,8 +1,8 @@
 //! Says in a few words what went wrong in a run, and why.
 
 use fencepost_faults::show;
-use fencepost_models::note::Note;
 
+use super::probe::behaviour;
 use super::times::{self, about, millis};
 use crate::judge::{Level, ViolationKind as Kind};
 use crate::scenario::{Outcome, Scenario};
@@ -50,9 +50,9 @@ pub fn cause(scenario: &Scenario, outcome: &Outcome, kinds: &[Kind]) -> Option<S
 
 fn two_holders(scenario: &Scenario, outcome: &Outcome, kind: Kind) -> String {
     let history = &outcome.run.history;
-    let is_shared = |note: &Note| matches!(note, Note::PostgreSql { event: "session-shared", .. });
-    if history.notes().any(|(.., note)| is_shared(note)) {
-        return "the pooler gives the session that has the lock to a second client".to_owned();
+    let is_noted = |event: &str| history.notes().any(|(.., note)| note.kind() == event);
+    if let Some((_, cause)) = behaviour(scenario).causes.iter().find(|(event, _)| is_noted(event)) {
+        return (*cause).to_owned();
     }
     let hold = scenario.shop.lock_use.hold.map(|(_, most)| most).unwrap_or_default();
     let outlasted =

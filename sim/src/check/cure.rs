@@ -10,7 +10,7 @@ use super::question::Question;
 use super::times;
 use crate::catalogue::{CureEntry, Need, catalogue};
 
-/// The lease for a lock that has none: what Redisson and many others take.
+/// The lease for a lock that has none: the default of many libraries.
 const USUAL_LEASE: Duration = Duration::from_secs(30);
 
 /// A change of the lock, of its servers or of the store.

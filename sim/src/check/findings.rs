@@ -157,7 +157,7 @@ impl Findings {
 /// each new client would wait for its time-out, and that would hide the failures of a failover.
 fn off_the_first_node(scenario: &Scenario) -> Scenario {
     let is_on_first = |it: &Scenario| match &it.backend {
-        Some(backend @ Backend::RedisCluster(_)) => {
+        Some(backend) if backend.behaviour().is_sharded => {
             backend.grantors(it.lock.key()).first() == backend.server_names().first()
         }
         _ => false,

@@ -9,6 +9,7 @@ use std::time::Duration;
 use fencepost_faults::{Action, Fault, Groups, Start};
 use fencepost_models::note::Note;
 use fencepost_models::shop::LockUse;
+use fencepost_product::Behaviour;
 
 use super::runner::Runner;
 use super::times::{self, TEN_MINUTES};
@@ -41,7 +42,7 @@ const SLOW_ORDER: Duration = Duration::from_secs(60);
 /// A shorter hold costs less than a second run would.
 const DEAR_HOLD: Duration = Duration::from_secs(2);
 
-/// A client of ZooKeeper chooses its server by chance. One of this many seeds gives it the leader.
+/// A client of an ensemble chooses its server by chance. One of this many seeds gives it the leader.
 const SEEDS_FOR_SERVER: u64 = 100;
 
 /// A time at which a fault can begin.
@@ -119,7 +120,8 @@ impl Probe {
         let is_store = |it: &Sent<'_>| it.2 == Some(Role::Store) || scenario.lock.has_stock();
         let (to_store, to_servers): (Vec<Sent<'_>>, Vec<Sent<'_>>) = sent.partition(is_store);
         let asked = to_servers.iter().map(|it| it.0).rfind(|at| *at <= granted).unwrap_or(granted);
-        let renewals = renewals(&to_servers, asked, granted..until);
+        let watchers = scenario.backend.as_ref().map(Backend::watcher_names).unwrap_or_default();
+        let renewals = renewals(&to_servers, &watchers, asked, granted..until);
         let before = |at: Duration| {
             let renewed = renewals.iter().map(|it| it.at + BEFORE_RENEWAL).rfind(|it| *it < at);
             Moment { at: at.saturating_sub(BEFORE_WRITE), renewed: renewed.unwrap_or(asked) }
@@ -167,19 +169,19 @@ impl Probe {
         self.renewals.iter().copied().find(|it| it.used() >= most)
     }
 
-    /// Returns the moments for a cut on PostgreSQL, where no client renews: the begin of the work, and just before the
+    /// Returns the moments for a cut if the servers send keepalives: the start of the work, and just before the
     /// first keepalive. A server that gets no answer to its keepalives ends the session.
     pub fn before_keepalives(&self) -> Vec<Moment> {
-        let Some(Backend::PostgreSql(servers)) = &self.scenario.backend else { return Vec::new() };
-        let idle = [servers.keepalive.idle, servers.pooler_keepalive.idle];
-        let times = idle.map(|idle| idle.saturating_sub(BURST)).into_iter().chain([self.lead()]);
+        let idle = behaviour(&self.scenario).keepalives;
+        let begin = (!idle.is_empty()).then(|| self.lead());
+        let times = idle.into_iter().map(|idle| idle.saturating_sub(BURST)).chain(begin);
         let times = times.map(|time| self.granted + time).filter(|at| *at < self.write.at);
         times.map(|at| Moment { at, renewed: self.granted }).collect()
     }
 
     /// Returns the time that a rival needs to connect and to get a free lock.
     pub fn lead(&self) -> Duration {
-        // The rivals for a semaphore in ZooKeeper get their permits one after the other.
+        // The rivals for a semaphore with a queue get their permits one after the other.
         let turns = if self.rival_waits() && self.scenario.lock.permits() > 1 { 10 } else { 1 };
         let link = self.write.at.saturating_sub(self.granted + self.hold).min(self.hold);
         turns * Duration::from_millis(20).max(4 * link)
@@ -237,10 +239,10 @@ impl Probe {
         is_alike.then(|| Self::new(base, hold, self.scenario.seed, runner)).flatten()
     }
 
-    /// Returns the probe of a holder whose session is on ZooKeeper's leader if this one's is not, and the other way round.
+    /// Returns the probe of a holder whose session is on the leader if this one's is not, and the other way round.
     pub fn on_other_server(&self, base: &Scenario, runner: &mut Runner<'_>) -> Option<Self> {
-        let zookeeper = base.backend.as_ref().filter(|it| matches!(it, Backend::ZooKeeper(_)));
-        zookeeper.filter(|it| it.server_names().len() > 1)?;
+        behaviour(base).leader_event?;
+        base.backend.as_ref().filter(|it| it.server_names().len() > 1)?;
         let mut with = |hold, seed| Self::new(base, hold, seed, runner);
         // The holder chooses its server before its work, so a short run shows the choice.
         let is_other = |it: Self| it.is_on_master != self.is_on_master;
@@ -248,7 +250,7 @@ impl Probe {
         with(self.hold, seed)
     }
 
-    /// Whether clients take a lock on Redis for one order each.
+    /// Whether clients take a lock with an expiry for one order each.
     fn is_plain(&self) -> bool {
         let lock = &self.scenario.lock;
         !self.rival_waits() && lock.is_lock() && !lock.is_role()
@@ -303,10 +305,9 @@ impl Probe {
         self.scenario.stage().buyers.into_iter().skip(first).collect()
     }
 
-    /// Whether a rival has to wait from the start. Redis alone decides when a key expires. With other servers, a
-    /// rival may have to watch the holder for a whole lease, or to stand in a queue.
+    /// Whether a rival has to wait from the start. See [`Behaviour::expires_locks`].
     pub fn rival_waits(&self) -> bool {
-        !is_on_redis(&self.scenario) || self.scenario.shop.lock_use.job.is_some()
+        !behaviour(&self.scenario).expires_locks || self.scenario.shop.lock_use.job.is_some()
     }
 
     /// Returns the holder and the servers.
@@ -369,8 +370,9 @@ pub fn only_overlaps(scenario: &Scenario) -> bool {
         && scenario.invariants.is_empty()
 }
 
-fn is_on_redis(scenario: &Scenario) -> bool {
-    scenario.backend.as_ref().is_some_and(|it| it.redis().is_some())
+/// Returns how the scenario's servers behave.
+pub fn behaviour(scenario: &Scenario) -> Behaviour {
+    scenario.backend.as_ref().map(Backend::behaviour).unwrap_or_default()
 }
 
 pub fn time(at: SimTime) -> Duration {
@@ -404,16 +406,24 @@ fn alone(base: &Scenario, hold: Duration, seed: u64, spare: Duration) -> Scenari
         let leading = if s.lock.is_role() { s.granted_lease() } else { None };
         let leading = (2 * leading.unwrap_or_default()).min(TEN_MINUTES);
         let begins = s.opens_after() + times::every(s) + Duration::from_secs(5);
-        let waits =
-            if s.lock.is_lock() && !is_on_redis(s) { times::round(s) } else { Duration::ZERO };
+        let waits = if s.lock.is_lock() && !behaviour(s).expires_locks {
+            times::round(s)
+        } else {
+            Duration::ZERO
+        };
         last_until(s, begins + waits + hold + leading + spare);
         s.shop.lock_use.rivals_after = s.duration;
     })
 }
 
-fn renewals(sent: &[Sent<'_>], asked: Duration, hold: std::ops::Range<Duration>) -> Vec<Moment> {
+fn renewals(
+    sent: &[Sent<'_>],
+    watchers: &[String],
+    asked: Duration,
+    hold: std::ops::Range<Duration>,
+) -> Vec<Moment> {
     let (mut moments, mut renewed, mut last) = (Vec::new(), asked, hold.start);
-    let to_servers = sent.iter().filter(|it| it.2 != Some(Role::Sentinel));
+    let to_servers = sent.iter().filter(|it| !watchers.iter().any(|watcher| watcher == it.1));
     for at in to_servers.map(|it| it.0).filter(|at| hold.contains(at)) {
         if at > last + BURST {
             moments.push(Moment { at: at - BEFORE_RENEWAL, renewed });
@@ -435,8 +445,8 @@ fn writes<'s, 'h>(
 }
 
 fn master(scenario: &Scenario, history: &History) -> Option<String> {
-    let leads = |note: &Note| matches!(note, Note::ZooKeeper { event: "epoch-established", .. });
-    let leader = history.notes().find(|(.., note)| leads(note));
+    let event = behaviour(scenario).leader_event;
+    let leader = event.and_then(|event| history.notes().find(|(.., note)| note.kind() == event));
     let leader = leader.map(|(_, record, _)| history.name(record.node).to_owned());
     leader.or_else(|| scenario.backend.as_ref()?.grantors(scenario.lock.key()).into_iter().next())
 }

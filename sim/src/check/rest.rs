@@ -5,37 +5,34 @@
 use std::time::Duration;
 
 use fencepost_models::machine::NodeId;
-use fencepost_models::message::Message;
+use fencepost_product::{Behaviour, Request};
 
+use super::probe::behaviour;
 use crate::judge::holds;
-use crate::scenario::{Backend, NetworkSettings, Scenario};
-use crate::world::Role;
+use crate::scenario::{NetworkSettings, Scenario};
 use crate::world::history::{Envelope, Event, History};
 
 /// With a shorter time-out, a server that is well may look down.
 const PATIENT: Duration = Duration::from_secs(3);
 
-/// A `WAIT` has its answer within this time, since all servers are well before a rest.
+/// A client that waits for replicas has its answer within this time, since all servers are well before a rest.
 const WAITED: Duration = Duration::from_secs(1);
 
-/// Whether the scenario has Redis servers that watch each other, and only a fault can give them work.
+/// Whether the scenario has servers that watch each other, and only a fault can give them work.
 pub fn is_steady(scenario: &Scenario) -> bool {
     scenario.backend.as_ref().is_some_and(|backend| {
         backend.replaces_after().is_some_and(|after| after >= PATIENT)
-            && backend.redis().is_some_and(|redis| redis.timeout_s == 0)
+            && backend.behaviour().rest.is_some()
             && scenario.network == NetworkSettings::default()
             && scenario.load.is_none()
             && !scenario.has_own_code()
     })
 }
 
-/// Returns the nodes that may rest: the Sentinels, or the shards of a cluster that do not have the lock.
+/// Returns the nodes that may rest: the watchers, or the shards of a cluster that do not have the lock.
 pub fn watchers(scenario: &Scenario) -> Vec<NodeId> {
     let names = match scenario.backend.as_ref().filter(|_| is_steady(scenario)) {
-        // With more replicas, one may move to the lock's shard.
-        Some(backend @ Backend::RedisCluster(cluster))
-            if cluster.replicas <= 1 && cluster.moves_slot_after.is_none() =>
-        {
+        Some(backend) if backend.behaviour().other_shards_rest => {
             let (servers, grantors) =
                 (backend.server_names(), backend.grantors(scenario.lock.key()));
             // The replicas follow the masters in turn.
@@ -62,26 +59,23 @@ pub enum Noticed {
     Much,
 }
 
-pub fn noticed(history: &History, watchers: &[NodeId]) -> Noticed {
+pub fn noticed(scenario: &Scenario, history: &History, watchers: &[NodeId]) -> Noticed {
     let mut timers = history.records().iter().filter(|it| it.event == Event::TimerFired);
     let rested = timers.rfind(|it| watchers.contains(&it.node)).map(|it| it.at).unwrap_or_default();
     if history.notes().any(|(_, it, _)| it.at > rested && watchers.contains(&it.node)) {
         return Noticed::Much;
     }
-    // The nodes of a cluster tell each other what is published.
-    let is_cluster = watchers.iter().any(|node| history.role(*node) != Some(Role::Sentinel));
+    let Behaviour { rest: Some(request), is_sharded, .. } = behaviour(scenario) else {
+        return Noticed::Much;
+    };
     let holder = holds(history).first().map(|hold| hold.node);
-    let of_message = |sent: &Envelope| {
-        let Message::Redis(words) = &sent.message else { return Noticed::Nothing };
-        match words.first().map(|command| &command[..]) {
-            Some(b"SUBSCRIBE" | b"PSUBSCRIBE" | b"SSUBSCRIBE") if is_cluster => Noticed::Much,
-            Some(b"WAIT" | b"WAITAOF") if history.sent_at(sent) + WAITED < rested => {
-                Noticed::Nothing
-            }
-            Some(b"WAIT" | b"WAITAOF") if Some(sent.from) == holder => Noticed::Much,
-            Some(b"WAIT" | b"WAITAOF") => Noticed::RivalShifted,
-            _ => Noticed::Nothing,
-        }
+    let of_message = |sent: &Envelope| match request(&sent.message) {
+        // Shards pass published messages on to each other.
+        Request::Subscribes if is_sharded => Noticed::Much,
+        Request::WaitsForReplicas if history.sent_at(sent) + WAITED < rested => Noticed::Nothing,
+        Request::WaitsForReplicas if Some(sent.from) == holder => Noticed::Much,
+        Request::WaitsForReplicas => Noticed::RivalShifted,
+        Request::Subscribes | Request::Local => Noticed::Nothing,
     };
     history.messages().iter().map(of_message).max().unwrap_or(Noticed::Nothing)
 }

@@ -102,7 +102,8 @@ impl<'w> Runner<'w> {
         let watchers = rest::watchers(scenario);
         if !self.is_over() && !self.notices_rest && !watchers.is_empty() {
             let outcome = scenario.run_with_rest(scenario.seed, &watchers);
-            let noticed = outcome.as_ref().ok().map(|it| rest::noticed(&it.run.history, &watchers));
+            let noticed =
+                outcome.as_ref().ok().map(|it| rest::noticed(scenario, &it.run.history, &watchers));
             self.notices_rest = noticed == Some(Noticed::Much);
             self.has_shifted |= noticed == Some(Noticed::RivalShifted);
             if !self.notices_rest {

@@ -6,7 +6,7 @@ use super::catalogue::UsedFor;
 use super::probe::Probe;
 use super::question::Question;
 use super::runner::Runner;
-use crate::scenario::{Recipe, Scenario, Shop};
+use crate::scenario::{Scenario, Shop};
 
 /// The hold of a request.
 const SHORT_HOLD: Duration = Duration::from_millis(200);
@@ -34,10 +34,9 @@ pub fn lease_in_reach(scenario: &Scenario) -> Option<Duration> {
     scenario.granted_lease().filter(|lease| *lease <= LONGEST_LEASE)
 }
 
-/// Returns the second lease of Solid Queue. Its worker renews a heartbeat, and nothing renews the job's semaphore.
-pub fn semaphore(scenario: &Scenario) -> Option<Duration> {
-    let Recipe::SolidQueue(queue) = &scenario.lock else { return None };
-    Some(queue.duration.min(LONGEST_LEASE))
+/// Returns the lock's second lease, as far as runs can last.
+pub fn second_lease(scenario: &Scenario) -> Option<Duration> {
+    scenario.lock.second_lease().map(|lease| lease.min(LONGEST_LEASE))
 }
 
 /// Returns the time between two ticks of the job. It is zero without a schedule.

@@ -29,7 +29,7 @@ pub enum Trouble {
     Failover,
     /// The copy's order reaches the shop when another copy has worked with the lock.
     LateWrite,
-    /// The master that has the lock, or ZooKeeper's leader, goes silent for good.
+    /// The master that has the lock, or the leader of an ensemble, goes silent for good.
     MasterDies,
     /// The same just after a grant, while the replicas are behind.
     MasterDiesReplicaBehind,
@@ -90,11 +90,9 @@ impl Trouble {
 
     /// Returns whether these servers can have this trouble.
     pub fn fits(self, backend: &Backend) -> bool {
-        let has_leader =
-            matches!(backend, Backend::ZooKeeper(_)) && backend.server_names().len() > 2;
         match self {
             Self::Failover => !backend.failover_targets().is_empty(),
-            Self::MasterDies => backend.replicas() > 0 || has_leader,
+            Self::MasterDies => backend.can_replace_master(),
             Self::MasterDiesReplicaBehind => backend.replicas() > 0,
             _ => true,
         }

@@ -6,7 +6,7 @@ use fencepost_core::machine::NodeId;
 use fencepost_core::note::Name;
 use fencepost_faults::toml::{Keys, OneOf, Time, Unit};
 use fencepost_product::keys::{MILLISECOND, SECOND, ZERO};
-use fencepost_product::{Count, Servers, Setup, System, next_nodes, numbered};
+use fencepost_product::{Behaviour, Count, Servers, Setup, System, next_nodes, numbered};
 use fencepost_world::{Keepalive, World};
 
 use crate::postgresql::{
@@ -121,6 +121,12 @@ impl System for Database {
     const NAME: &'static str = "postgresql";
     const ALSO: &'static [&'static str] = &["postgres", "pg"];
     const PRODUCT: Option<&'static str> = Some("PostgreSQL 15");
+
+    fn behaviour(it: &PostgreSql) -> Behaviour {
+        const SHARED: &str = "the pooler gives the session that has the lock to a second client";
+        let keepalives = vec![it.keepalive.idle, it.pooler_keepalive.idle];
+        Behaviour { keepalives, causes: &[("session-shared", SHARED)], ..Behaviour::default() }
+    }
 
     fn servers(it: &PostgreSql) -> Vec<String> {
         let mut servers = numbered("postgres", it.replicas.saturating_add(1));

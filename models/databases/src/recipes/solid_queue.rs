@@ -38,6 +38,11 @@ impl Method for SolidQueue {
         it.alive_threshold.saturating_add(it.polling_interval)
     }
 
+    /// A worker renews its heartbeat, and nothing renews the job's semaphore.
+    fn second_lease(it: &SolidQueueSettings) -> Option<Duration> {
+        Some(it.duration)
+    }
+
     fn keys(it: &mut SolidQueueSettings, keys: &mut Keys<'_, '_>) {
         let time = || Time::from(MILLISECOND);
         let alive = "after how long without a heartbeat a worker counts as dead \

@@ -10,7 +10,9 @@ use fencepost_core::note::Name;
 use fencepost_core::process::Process;
 use fencepost_faults::toml::{Keys, Maybe, Switch, Time};
 use fencepost_product::keys::{MILLISECOND, ZERO};
-use fencepost_product::{Count, Operator, Protocol, Servers, Setup, System, next_nodes, numbered};
+use fencepost_product::{
+    Behaviour, Count, Operator, Protocol, Servers, Setup, System, next_nodes, numbered,
+};
 use fencepost_world::World;
 
 use super::conf::{self, INT_MAX, redis_conf};
@@ -101,6 +103,12 @@ impl System for Cluster {
     const GRANTS: &'static [&'static str] = super::GRANTS;
     const EVENTS: &'static [&'static str] = &["fail", "election-won", "promoted", "cluster-down"];
     const PROTOCOL: Option<Protocol> = Some(Protocol::Redis);
+
+    fn behaviour(it: &RedisCluster) -> Behaviour {
+        // With more replicas, one may move to the lock's shard.
+        let other_shards_rest = it.replicas <= 1 && it.moves_slot_after.is_none();
+        Behaviour { is_sharded: true, other_shards_rest, ..super::behaviour(&it.redis) }
+    }
 
     fn servers(it: &RedisCluster) -> Vec<String> {
         numbered("redis", it.servers())

@@ -6,7 +6,7 @@ use std::time::Duration;
 use fencepost_core::note::Name;
 use fencepost_faults::toml::{Keys, Time};
 use fencepost_product::keys::ZERO;
-use fencepost_product::{Count, Protocol, Servers, Setup, System, numbered};
+use fencepost_product::{Behaviour, Count, Protocol, Servers, Setup, System, numbered};
 use fencepost_world::World;
 
 use super::conf::{self, redis_conf};
@@ -64,6 +64,10 @@ impl System for Independent {
     const GRANTS: &'static [&'static str] = super::GRANTS;
     const IS_MAJORITY: bool = true;
     const PROTOCOL: Option<Protocol> = Some(Protocol::Redis);
+
+    fn behaviour(it: &RedisIndependent) -> Behaviour {
+        super::behaviour(&it.redis)
+    }
 
     fn servers(it: &RedisIndependent) -> Vec<String> {
         numbered("redis", it.servers)

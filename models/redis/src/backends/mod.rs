@@ -8,9 +8,11 @@ mod sentinel;
 mod single;
 
 use fencepost_core::machine::NodeId;
-use fencepost_product::{Servers, Setup};
+use fencepost_core::message::Message;
+use fencepost_product::{Behaviour, Eviction, Request, Servers, Setup};
 
 use crate::model::client::Address;
+use crate::model::server::RedisSettings;
 use crate::model::{Installation, Release};
 
 pub use self::cluster::{Cluster, RedisCluster};
@@ -30,6 +32,27 @@ const CURRENT: &str = Release::CURRENT.as_str();
 pub struct Details {
     address: Address,
     release: Release,
+}
+
+fn behaviour(redis: &RedisSettings) -> Behaviour {
+    // A larger memory only takes longer to fill.
+    let fill = &["backend.maxmemory=1MiB", "load.keys_per_second=40", "load.value_bytes=16384"];
+    Behaviour {
+        expires_locks: true,
+        eviction: Some(Eviction { off: "backend.maxmemory_policy=noeviction", fill }),
+        // With a time-out, a server closes idle connections.
+        rest: (redis.timeout_s == 0).then_some(request),
+        ..Behaviour::default()
+    }
+}
+
+fn request(message: &Message) -> Request {
+    let Message::Redis(words) = message else { return Request::Local };
+    match words.first().map(|command| &command[..]) {
+        Some(b"SUBSCRIBE" | b"PSUBSCRIBE" | b"SSUBSCRIBE") => Request::Subscribes,
+        Some(b"WAIT" | b"WAITAOF") => Request::WaitsForReplicas,
+        _ => Request::Local,
+    }
 }
 
 /// Returns what each server runs.

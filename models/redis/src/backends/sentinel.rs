@@ -9,7 +9,7 @@ use fencepost_core::message::Message;
 use fencepost_core::note::Name;
 use fencepost_faults::toml::{Keys, Time};
 use fencepost_product::keys::MILLISECOND;
-use fencepost_product::{Count, Protocol, Servers, Setup, System, numbered};
+use fencepost_product::{Behaviour, Count, Protocol, Servers, Setup, System, numbered};
 use fencepost_world::World;
 
 use super::conf::{self, redis_conf};
@@ -122,6 +122,10 @@ impl System for Sentinel {
     /// With the default of 30 s, a run would be over before the failover.
     const FIRST_KEYS: &'static str =
         "down_after = \"5s\"       # Sentinel's down-after-milliseconds; its default is 30s\n";
+
+    fn behaviour(it: &RedisSentinel) -> Behaviour {
+        super::behaviour(&it.redis)
+    }
 
     fn servers(it: &RedisSentinel) -> Vec<String> {
         numbered("redis", it.replicas.saturating_add(1))

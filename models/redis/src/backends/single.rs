@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use fencepost_core::note::Name;
 use fencepost_faults::toml::Keys;
-use fencepost_product::{Protocol, Servers, Setup, System};
+use fencepost_product::{Behaviour, Protocol, Servers, Setup, System};
 use fencepost_world::World;
 
 use super::conf::{self, redis_conf};
@@ -32,6 +32,10 @@ impl System for Single {
     const CURRENT: Option<&'static str> = Some(super::CURRENT);
     const GRANTS: &'static [&'static str] = super::GRANTS;
     const PROTOCOL: Option<Protocol> = Some(Protocol::Redis);
+
+    fn behaviour(it: &RedisSettings) -> Behaviour {
+        super::behaviour(it)
+    }
 
     fn servers(_: &RedisSettings) -> Vec<String> {
         vec!["redis".to_owned()]

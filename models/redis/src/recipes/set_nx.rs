@@ -123,7 +123,13 @@ polls_a_key! {
     }
 }
 
-polls_a_key!(SetNxPlainDel, "set-nx-plain-del", PlainDelLock, LEASE_OF_PX);
+polls_a_key! {
+    SetNxPlainDel,
+    "set-nx-plain-del",
+    PlainDelLock,
+    LEASE_OF_PX,
+    const LATE_REQUEST_HARMS: bool = true;
+}
 
 polls_a_key!(SetNxGetDel, "set-nx-get-del", GetDelLock, LEASE_OF_PX);
 

@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use fencepost_models::locks::redis::RedisLockSettings;
 use fencepost_models::shop::buyer::BuyerSettings;
 
 use crate::catalogue::{RowEntry, catalogue};
@@ -17,6 +16,9 @@ pub const BUYERS: u16 = 3;
 
 /// The length of a run in leases. A run has to be long enough for a lease to end in it.
 const LEASES: u32 = 6;
+
+/// The least and the most time between two tries of most clients that poll.
+const POLL: (Duration, Duration) = (Duration::from_millis(100), Duration::from_millis(150));
 
 /// A lock on a backend, with a scenario that keeps the lock busy.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -43,8 +45,7 @@ pub fn rows() -> Vec<Row> {
 pub(super) fn buyer(lock: &Recipe) -> BuyerSettings {
     let mut buyer = BuyerSettings::default();
     if lock.is_lock() && !lock.waits() {
-        let RedisLockSettings { poll, poll_jitter, .. } = RedisLockSettings::default();
-        buyer.browse = (poll, poll + poll_jitter);
+        buyer.browse = POLL;
     }
     buyer
 }

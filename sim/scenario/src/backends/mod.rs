@@ -13,7 +13,7 @@ use fencepost_faults::toml::{Keys, Row, same_name};
 use fencepost_models::note::Name;
 use fencepost_models::redis::server::RedisSettings;
 pub use fencepost_product::Protocol;
-use fencepost_product::{Count, Operator, Servers, Setup, System, Topology};
+use fencepost_product::{Behaviour, Count, Operator, Servers, Setup, System, Topology};
 
 pub use self::deployment::Deployment;
 pub(crate) use self::version::versions;
@@ -208,6 +208,19 @@ impl Backend {
     #[doc(hidden)]
     pub fn granted_lease(&self, asked: Duration) -> Duration {
         each!(self, S, it => S::granted_lease(it, asked))
+    }
+
+    /// See [`System::behaviour`].
+    #[doc(hidden)]
+    pub fn behaviour(&self) -> Behaviour {
+        each!(self, S, it => S::behaviour(it))
+    }
+
+    /// Returns whether another server can take the place of a dead master or leader.
+    #[doc(hidden)]
+    pub fn can_replace_master(&self) -> bool {
+        let is_ensemble = self.behaviour().leader_event.is_some() && self.server_names().len() > 2;
+        self.replicas() > 0 || is_ensemble
     }
 
     /// See [`System::grantors`].

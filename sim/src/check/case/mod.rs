@@ -35,9 +35,6 @@ const CALM_SEEDS: u64 = 4;
 /// Clients that poll all the time hold the lock for this time at most. A run with one rival has the whole hold.
 const LONGEST_BUSY_HOLD: Duration = Duration::from_secs(2);
 
-/// Another client fills the memory within 2 s, and replaces all keys as often. A larger memory only takes longer.
-const FULL_MEMORY: [&str; 3] =
-    ["backend.maxmemory=1MiB", "load.keys_per_second=40", "load.value_bytes=16384"];
 const FILLED_AFTER: Duration = Duration::from_secs(3);
 const LONGEST_HOLD_UNDER_LOAD: Duration = Duration::from_secs(60);
 
@@ -342,13 +339,15 @@ fn blocked(
 
 /// Fills the server's memory, if the user has set a policy that evicts keys.
 fn eviction(base: &Scenario, hold: Duration, runner: &mut Runner<'_>) -> Option<Case> {
-    let backend = base.backend.as_ref().filter(|it| it.redis().is_some())?;
-    let unevicted = changed(base, &["backend.maxmemory_policy=noeviction".to_owned()]).ok()?;
+    let backend = base.backend.as_ref()?;
+    let eviction = backend.behaviour().eviction?;
+    let unevicted = changed(base, &[eviction.off.to_owned()]).ok()?;
     if unevicted.backend.as_ref() == Some(backend) {
         return None;
     }
     let mut case = Case::new(CaseName::Eviction, hold);
-    let full = changed(base, &FULL_MEMORY.map(str::to_owned)).ok();
+    let fill: Vec<String> = eviction.fill.iter().copied().map(str::to_owned).collect();
+    let full = changed(base, &fill).ok();
     let full = full.filter(|_| backend.takes_load() && backend.masters() == 1);
     let Some(full) =
         full.map(|full| full.but(|s| s.shop.opens = Some(s.opens_after() + FILLED_AFTER)))

@@ -6,9 +6,9 @@ use fencepost_faults::{Action, Fault, Groups, Start, Trigger};
 
 use super::CaseName;
 use crate::check::assume::Assumed;
-use crate::check::probe::{Probe, fault};
+use crate::check::probe::{Probe, behaviour, fault};
 use crate::check::times::{self, about, millis};
-use crate::scenario::{Backend, Fencing, Recipe, Shop};
+use crate::scenario::{Backend, Fencing, Shop};
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -33,10 +33,10 @@ const USUAL_OUTAGE: Duration = Duration::from_secs(60);
 /// A master takes writes again this long after its restart. A node of a cluster needs 2 s.
 const MASTER_BACK: Duration = Duration::from_secs(3);
 
-/// Sentinels and clusters grant locks again within this time after an outage.
+/// Servers that replace each other grant locks again within this time after an outage.
 const SETTLED: Duration = Duration::from_secs(15);
 
-/// A rival asks a dead Redis for this long at most. Its library has used up its retries by then, and more requests
+/// A rival asks a dead server for this long at most. Its library has used up its retries by then, and more requests
 /// only cost time.
 const LONGEST_ASKING: Duration = Duration::from_secs(120);
 
@@ -69,14 +69,15 @@ pub fn variants(case: CaseName, probe: &Probe, assumed: &Assumed) -> Vec<Variant
     let after_grant = probe.granted + probe.lead().min(probe.hold / 2);
     let worst = probe.latest_renewal().map_or(after_grant, |moment| moment.at);
     let has_two_writes = probe.scenario.shop.buyer.orders != Shop::default().buyer.orders;
-    let is_postgresql = matches!(probe.scenario.backend, Some(Backend::PostgreSql(_)));
+    let behaviour = behaviour(&probe.scenario);
+    let has_keepalives = !behaviour.keepalives.is_empty();
     let moments = match case {
         // An order with two writes is half done.
         CaseName::HolderKilled | CaseName::HolderHostLost if has_two_writes => {
             vec![after_grant, probe.write.at + AFTER_WRITE]
         }
         // A server that sends its grant again sends no keepalives.
-        CaseName::HolderHostLost if is_postgresql => {
+        CaseName::HolderHostLost if has_keepalives => {
             probe.reply.iter().map(|reply| reply.at).chain([after_grant]).collect()
         }
         // The most of the lease is left.
@@ -106,16 +107,15 @@ pub fn variants(case: CaseName, probe: &Probe, assumed: &Assumed) -> Vec<Variant
     };
     let mut all: Vec<Variant> = moments.into_iter().flat_map(at_moment).collect();
     // A rival that has met the dead server may wait for a time-out. One that comes later gets through at once.
-    let can_be_late = !probe.rival_waits() || is_postgresql;
+    let can_be_late = !probe.rival_waits() || has_keepalives;
     let is_held = |it: &&Variant| it.over > it.at && (it.is_busy || it.back < probe.write.at);
     let late = all.iter().filter(|_| can_be_late).filter(is_held);
     let late: Vec<Variant> =
         late.map(|it| Variant { rivals: it.back, is_late: true, ..it.clone() }).collect();
     // A cluster may notice the loss of a master half a time-out later. Until then it sends the rival to that master.
-    let is_cluster = matches!(probe.scenario.backend, Some(Backend::RedisCluster(_)));
     let is_replaced =
         matches!(case, CaseName::MasterDies | CaseName::ReplicaBehind | CaseName::MasterCutOff);
-    let later = late.iter().filter(|_| is_cluster && is_replaced);
+    let later = late.iter().filter(|_| behaviour.is_sharded && is_replaced);
     let later = later.map(|it| Variant { rivals: it.back + (it.back - it.at) / 3, ..it.clone() });
     let later: Vec<Variant> = later.filter(|it| it.is_busy || it.rivals < probe.write.at).collect();
     // Servers that replace each other need some seconds after an outage. A rival that asks seldom would miss the rest of
@@ -175,14 +175,14 @@ struct Servers<'p> {
 impl Servers<'_> {
     fn variants(&self, case: CaseName) -> Vec<Variant> {
         let has_replicas = self.backend.replicas() > 0;
-        let has_leader = matches!(self.backend, Backend::ZooKeeper(_)) && self.others().len() > 1;
+        let is_replaceable = self.backend.can_replace_master();
         match case {
             CaseName::PlannedFailover => self.planned_failover(),
-            CaseName::MasterDies if has_replicas || has_leader => {
+            CaseName::MasterDies if is_replaceable => {
                 vec![self.replaced(vec![fault(self.at, None, death(false, self.master))])]
             }
             CaseName::ReplicaBehind if has_replicas => LAGS.map(|lag| self.behind(lag)).to_vec(),
-            CaseName::MasterCutOff if has_replicas || has_leader => self.cut_off(),
+            CaseName::MasterCutOff if is_replaceable => self.cut_off(),
             CaseName::ServerKilled | CaseName::ServerPowerLoss => {
                 let mut groups = vec![vec![self.master.clone()], self.probe.quorum()];
                 groups.extend(self.backend.is_majority().then(|| self.backend.server_names()));
@@ -204,14 +204,12 @@ impl Servers<'_> {
                 let is_busy = self.probe.rival_waits();
                 let down = |length| Variant { is_busy, ..self.down(&group, true, length) };
                 let mut all = [lease + lease / 2, 2 * lease + 10 * SECOND].map(down).to_vec();
-                // A request that has waited for the server can bring an expired permit, or delete the next holder's
-                // lock. Only one more rival shows that.
                 let lock = &self.probe.scenario.lock;
-                if matches!(lock, Recipe::RedisSemaphore(_) | Recipe::SetNxPlainDel(_)) {
+                // Only one more rival shows the harm.
+                if lock.late_request_harms() {
                     all.push(Variant { has_more_rivals: true, ..down(lease + lease / 2) });
                 }
-                // The node that is back first judges the others.
-                if matches!(self.probe.scenario.lock, Recipe::Quartz(_)) {
+                if lock.judges_others() {
                     all.push(self.with_slow_holder(down(2 * lease + 10 * SECOND)));
                 }
                 // A client that doubles its waits is late only if the outage ends just after one of its tries.
@@ -234,7 +232,7 @@ impl Servers<'_> {
         outage
     }
 
-    /// Returns the servers and Sentinels besides the master.
+    /// Returns the servers and watchers besides the master.
     fn others(&self) -> Vec<String> {
         let all = self.backend.server_names().into_iter().chain(self.backend.watcher_names());
         all.filter(|server| server != self.master).collect()
@@ -249,14 +247,14 @@ impl Servers<'_> {
 
     fn planned_failover(&self) -> Vec<Variant> {
         let Some(failover) = self.failover(self.at) else { return Vec::new() };
-        // Sentinel's old master grants locks for 10 s more. A client that starts then finds the new one.
+        // The old master may grant locks for 10 s more. A client that starts then finds the new one.
         let early =
             Variant { is_busy: true, ..variant(self.probe, self.at, 12 * SECOND, vec![failover]) };
         if self.at < self.probe.released {
             return vec![Variant { back: self.at + 2 * SECOND, ..early }];
         }
         // The lock is free while the replica takes over. Then the holder comes back to the old master, and a
-        // rival starts when the Sentinels name the new one.
+        // rival starts when the watchers name the new one.
         let (idle, back) = (Some((SECOND * 4 / 10, SECOND * 8 / 10)), self.at + 8 * SECOND);
         vec![Variant { idle, back, ..early }]
     }
@@ -290,9 +288,10 @@ impl Servers<'_> {
 
     fn cut_off(&self) -> Vec<Variant> {
         let replaced = self.replaced(Vec::new());
-        // A new leader of ZooKeeper gives each session its whole time-out again.
-        let is_zookeeper = matches!(self.backend, Backend::ZooKeeper(_));
-        let session = self.probe.scenario.granted_lease().filter(|_| is_zookeeper);
+        // A new leader gives each session its whole time-out again.
+        let behaviour = self.backend.behaviour();
+        let session =
+            self.probe.scenario.granted_lease().filter(|_| behaviour.leader_event.is_some());
         let length = replaced.over - self.at + 10 * SECOND + session.unwrap_or_default();
         let (master, holder) = (self.master.clone(), self.probe.holder.clone());
         let rest = [self.others(), self.probe.rivals()].concat();
@@ -310,9 +309,8 @@ impl Servers<'_> {
         }
         // A cluster's master grants locks until its node time-out. A brief hold reaches into the time of the new master
         // only if it begins just then.
-        let is_cluster = matches!(self.backend, Backend::RedisCluster(_));
         let is_brief = |time_out: &Duration| (SECOND..2 * *time_out).contains(&self.probe.hold);
-        let last = self.backend.replaces_after().filter(|_| is_cluster).filter(is_brief);
+        let last = self.backend.replaces_after().filter(|_| behaviour.is_sharded).filter(is_brief);
         let idle = last.map(|time_out| time_out - time_out / 10);
         let last = idle.map(|idle| Variant { idle: Some((idle, idle)), ..with_holder.clone() });
         let same_token = self.with_same_token(&with_holder);
@@ -323,14 +321,16 @@ impl Servers<'_> {
     /// so a store that checks tokens takes both writes.
     fn with_same_token(&self, cut: &Variant) -> Option<Variant> {
         let has_tokens = self.probe.scenario.shop.fencing != Fencing::Off;
-        self.backend.redis().filter(|_| has_tokens && self.backend.replicas() > 0)?;
+        if !has_tokens || !self.backend.behaviour().expires_locks || self.backend.replicas() == 0 {
+            return None;
+        }
         let at = self.probe.scenario.opens_after().checked_sub(MASTER_BACK)?;
         let (node, length) = (self.probe.holder.clone(), cut.over - at + MASTER_BACK);
         let (event, after) = ("stock-seen".to_owned(), Duration::ZERO);
         let start = Start::When(Trigger { node: Some(node.clone()), event, nth: 1, after });
         let stop = length.min(self.assumed.limits.pause.unwrap_or(Duration::MAX));
         let pause = Fault { start, length: Some(stop), action: Action::Pause { node } };
-        // A master that has just started knows no replica, so a new client of Redisson waits for none.
+        // A master that has just started knows no replica, so a new client may wait for none.
         let restart = fault(at + RESTARTS[0], Some(RESTARTS[0]), death(true, self.master));
         let restarts = !self.assumed.never.contains(&CaseName::ServerKilled);
         let mut faults = vec![fault(at, Some(length), cut.faults.first()?.action.clone())];

@@ -16,9 +16,9 @@ use super::times::{self, TEN_MINUTES, about, millis};
 use crate::judge::{Level, ViolationKind};
 use crate::scenario::{Outcome, Scenario};
 
-/// A margin is tried under further seeds until its runs have taken so many events. Seeds matter little on Redis,
-/// where a key expires at a known time. They matter where servers work in ticks or rivals poll.
-const EVENTS_ON_REDIS: u64 = 5_000;
+/// A margin is tried under further seeds until its runs have taken this many events. Seeds matter little
+/// where a lock expires at a known time. They matter where servers work in ticks or rivals poll.
+const EVENTS_WITH_EXPIRY: u64 = 5_000;
 const EVENTS_ELSEWHERE: u64 = 60_000;
 const MOST_SEEDS: u64 = 40;
 
@@ -150,13 +150,13 @@ pub fn margin(
     assumed: Option<Duration>,
     runner: &mut Runner<'_>,
 ) -> Margin {
-    let reach = times::lease_in_reach(base).max(times::semaphore(base));
+    let reach = times::lease_in_reach(base).max(times::second_lease(base));
     let reach = reach.map(|lease| 2 * (lease + times::every(base)));
     let limit = TEN_MINUTES.max(reach.unwrap_or_default()).max(assumed.unwrap_or_default());
     let mut search = Search { runner, kind, limit, assumed, tried: Vec::new() };
     search.at_worst_moments(base, probe, probe.latest_renewal(), None);
 
-    let budget = if probe.rival_waits() { EVENTS_ELSEWHERE } else { EVENTS_ON_REDIS };
+    let budget = if probe.rival_waits() { EVENTS_ELSEWHERE } else { EVENTS_WITH_EXPIRY };
     for seed in 1..MOST_SEEDS {
         let goals = [Goal::TwoHolders, Goal::LostData];
         let target = goals.into_iter().find_map(|goal| Some(search.least(goal)?.target));

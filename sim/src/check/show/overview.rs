@@ -67,6 +67,11 @@ pub fn questions(lock: &KnownLock) -> impl Iterator<Item = Question> {
         .filter_map(|on| Question::about(&lock.name, Backend::named(on).as_ref(), &[]).ok())
 }
 
+/// Drops the product from a name such as `PRODUCT-cluster`.
+fn short_name(servers: &str) -> &str {
+    servers.split_once('-').map_or(servers, |(_, rest)| rest)
+}
+
 impl Overview {
     /// Returns the report as a page in Markdown.
     pub fn to_markdown(&self) -> String {
@@ -95,8 +100,7 @@ impl Overview {
                 let version = check.lock.version.as_deref().unwrap_or_default();
                 let margins = SizedFault::ALL.map(|fault| margin(check, fault)).join(" | ");
                 let (name, servers, lease) = (&check.lock.name, check.servers, rows::lease(check));
-                let (servers, lease) =
-                    (servers.trim_start_matches("redis-"), lease.trim_start_matches("lease "));
+                let (servers, lease) = (short_name(servers), lease.trim_start_matches("lease "));
                 let _ = writeln!(
                     page,
                     "| `{name}` {version} | {} | {servers} | {lease} | {margins} | {} |",
