@@ -17,7 +17,7 @@ use super::random::{Known, RandomRuns, random_runs};
 use super::runner::{Runner, Watch};
 use super::times;
 use crate::judge::{Level, ViolationKind};
-use crate::scenario::{Backend, Fencing, Scenario};
+use crate::scenario::{Fencing, Scenario};
 
 /// The results of a check of one lock.
 #[derive(Clone, Debug, Default)]

@@ -37,7 +37,7 @@ pub struct SeedsToFirst {
 
 impl SeedsToFirst {
     /// Formats the median: `14`, or `>50` if half of the hunts found nothing.
-    pub(super) fn shown(&self) -> String {
+    pub(crate) fn shown(&self) -> String {
         self.median.map_or_else(|| format!(">{}", self.seeds_at_most), |median| median.to_string())
     }
 }

@@ -23,15 +23,13 @@
 mod advice;
 mod cell;
 mod column;
-mod figures;
+pub(crate) mod figures;
 mod first;
-mod html;
 mod quiet;
 mod report;
 mod rows;
 #[cfg(test)]
 mod tests;
-mod text;
 
 use std::num::NonZeroUsize;
 use std::ops::{ControlFlow, Range};
@@ -39,18 +37,18 @@ use std::ops::{ControlFlow, Range};
 use rayon::ThreadPool;
 
 pub use self::advice::Sentence;
+pub(crate) use self::advice::{CAUTION, guide};
 pub use self::cell::{Cell, CellName, NoCell, find_row, letter, scenario_of};
 pub use self::column::{Clients, Column};
 pub use self::first::SeedsToFirst;
-pub use self::html::html;
 pub use self::quiet::{Crash, Load, Quiet};
 #[doc(hidden)]
 pub use self::quiet::{crash_cost, load_cost};
 pub use self::report::{CompareReport, Gap, RowReport};
 pub use self::rows::{Row, rows};
-pub use self::text::{TextOptions, details, text};
 use crate::hunt::{HuntError, HuntReport, NoThreads, Series, pool_of};
 use crate::judge::{Level, ViolationKind};
+pub use crate::report::compare::{TextOptions, details, html, text};
 use crate::scenario::Failure;
 
 /// The default number of seeds for each cell. The whole comparison then takes about five minutes

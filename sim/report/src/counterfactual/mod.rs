@@ -28,7 +28,6 @@ mod doing;
 mod json;
 mod parting;
 mod setting;
-mod text;
 
 use std::collections::BTreeSet;
 
@@ -37,8 +36,8 @@ use toml_edit::{DocumentMut, Item};
 pub use self::json::json;
 pub use self::parting::{Moment, Parting};
 pub use self::setting::{Change, Setting, SettingError};
-pub use self::text::{TextOptions, text};
 use crate::judge::ViolationKind;
+pub use crate::report::counterfactual::{TextOptions, text};
 use crate::scenario::{Failure, InvalidScenario, Outcome, Scenario};
 
 /// A scenario, a changed version of it, and the seed for both.
@@ -215,7 +214,7 @@ pub fn read_with(name: &str, text: &str, settings: &[Setting]) -> Result<Scenari
 
 impl Compared {
     /// Returns the warnings about the settings of both scenarios. Each says if it is of only one.
-    fn warnings(&self) -> Vec<String> {
+    pub(crate) fn warnings(&self) -> Vec<String> {
         let [as_is, changed] = [&self.as_is.0, &self.changed.0].map(Scenario::misplaced_settings);
         let before = as_is.iter().map(|warning| match changed.contains(warning) {
             true => warning.clone(),

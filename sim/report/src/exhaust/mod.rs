@@ -29,7 +29,6 @@
 mod placement;
 #[cfg(test)]
 mod tests;
-mod text;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroUsize;
@@ -40,11 +39,11 @@ use fencepost_faults::{Fault, FaultKind, Plan, Start};
 use serde::Serialize;
 
 use self::placement::places;
-pub use self::text::text;
-#[doc(hidden)]
-pub use self::text::text_for_terminal;
 use crate::hunt::{AnotherHunt, Hunt, HuntError, HuntReport, Shard};
 use crate::judge::{Level, ViolationKind};
+pub use crate::report::exhaust::text;
+#[doc(hidden)]
+pub use crate::report::exhaust::text_for_terminal;
 use crate::scenario::{Failure, Scenario};
 use crate::world::SimTime;
 use crate::world::history::{Event, Record};

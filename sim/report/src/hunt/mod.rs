@@ -37,7 +37,6 @@ mod series;
 mod shard;
 mod shrunk;
 mod stories;
-mod text;
 mod times;
 mod untested;
 mod waits;
@@ -67,12 +66,12 @@ pub use self::series::{HARM, Series};
 pub use self::shard::{Part, Shard};
 pub use self::shrunk::ShrunkRun;
 pub use self::stories::{Stories, Story, StoryCount, StorySeed};
-pub use self::text::{TextOptions, text};
 pub use self::times::WaitTimes;
 pub use self::untested::Untested;
 pub use self::waits::{HuntWaits, Most};
 pub use self::wilson::{Interval, wilson};
 use crate::quiet;
+pub use crate::report::hunt::{TextOptions, text};
 use crate::scenario::{Failure, Outcome, Scenario};
 
 /// The time between two calls of the progress function.

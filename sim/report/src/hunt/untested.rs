@@ -1,13 +1,8 @@
 //! The verdict of a hunt that found nothing, and could not have found a failure.
 
-use std::fmt::{self, Write};
-
-use anstyle::{AnsiColor, Style};
 use serde::Serialize;
 
 use super::report::HuntReport;
-use crate::writing::paint::{Painter, label};
-use crate::writing::words;
 
 /// The reason why a hunt without findings says little about the lock.
 ///
@@ -45,9 +40,6 @@ pub enum Untested {
     SalesNotCounted,
 }
 
-/// The lines that a scenario file without faults lacks.
-const DRAW: [&str; 2] = ["[random_faults]", "max = 3  # each seed draws up to 3 faults"];
-
 impl HuntReport {
     /// Returns the reason why this hunt says little about the lock. Returns `None` if the hunt found
     /// something, if its runs could have shown a failure, or if no seed has run.
@@ -80,42 +72,6 @@ impl Untested {
             Self::TooShort => "the time ended before a late write or a deadlock could show",
             Self::SalesNotCounted => "the report does not say whether anything was sold",
         }
-    }
-
-    /// Writes the verdict, and what the user can change in the scenario file.
-    pub(super) fn write<W: Write>(
-        self,
-        painter: &mut Painter<'_, W>,
-        report: &HuntReport,
-    ) -> fmt::Result {
-        let found = match self {
-            Self::NoFaultFired => {
-                let kinds: Vec<&str> = report.faults.keys().map(|kind| kind.as_str()).collect();
-                format!("{}: {}", self.in_words(), kinds.join(", "))
-            }
-            _ => self.in_words().to_owned(),
-        };
-        let expected = report.expected.iter().filter(|kinds| !kinds.is_empty());
-        let expected = expected.map(|kinds| format!(", but expected: {}", words::kinds(kinds)));
-        let colour = if report.is_as_expected() { AnsiColor::Yellow } else { AnsiColor::Red };
-        let verdict = found + &expected.collect::<String>();
-        painter.paragraph(&label("verdict"), colour.on_default().bold(), &verdict)?;
-        let advice = match self {
-            Self::NoFaultTried => "To try faults, add these lines to the scenario file:",
-            Self::NoFaultFired => {
-                "Without `kinds`, [random_faults] draws all kinds that can do something in this scenario."
-            }
-            Self::NothingSold => "`fencepost run` shows why the buyers place no order.",
-            Self::FaultNeverFired => "`fencepost run` shows which fault it is.",
-            Self::NoLeaseCouldEnd => "Set `duration` to several leases.",
-            Self::NoRival => "Raise `shop.buyers`, or lower `shop.rivals_after`.",
-            Self::TooShort => "Raise `duration`.",
-            Self::SalesNotCounted => "An older fencepost wrote it. Run the hunt again.",
-        };
-        painter.paragraph(&label(""), Style::new(), advice)?;
-        let lines: &[&str] = if self == Self::NoFaultTried { &DRAW } else { &[] };
-        // Never wrapped: they are there to be pasted.
-        lines.iter().try_for_each(|line| painter.plain(&format!("{}{line}\n", label(""))))
     }
 }
 

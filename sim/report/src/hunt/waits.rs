@@ -78,7 +78,7 @@ impl HuntWaits {
     }
 
     /// Describes the waits in one or two lines. There is none if no client waited.
-    pub(super) fn lines(&self) -> Vec<String> {
+    pub(crate) fn lines(&self) -> Vec<String> {
         let (Some(longest), Some(median)) = (self.longest, self.percentile(50)) else {
             return Vec::new();
         };

@@ -29,7 +29,6 @@
 
 mod json;
 mod points;
-mod text;
 
 use std::num::{NonZeroU64, NonZeroUsize};
 
@@ -37,11 +36,11 @@ use rayon::prelude::*;
 
 pub use self::json::json;
 use self::points::Cuts;
-pub use self::text::{TextOptions, text};
 use crate::counterfactual::Moment;
 use crate::hunt::{NoThreads, pool_of};
 use crate::judge::{Violation, ViolationKind};
 use crate::quiet;
+pub use crate::report::likelihood::{TextOptions, text};
 use crate::scenario::{Failure, Outcome, Scenario};
 use crate::world::SimTime;
 use crate::world::history::{History, RecordId};

@@ -32,9 +32,14 @@
 //! ```
 
 mod cast;
+pub(crate) mod compare;
+pub(crate) mod counterfactual;
 mod excerpt;
+pub(crate) mod exhaust;
 pub mod html;
+pub(crate) mod hunt;
 mod jsonl;
+pub(crate) mod likelihood;
 mod operations;
 mod perfetto;
 mod setting;

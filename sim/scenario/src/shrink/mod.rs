@@ -30,8 +30,8 @@
 //!
 //! The same scenario and seed always give the same result, on any machine.
 
-mod cast;
 mod faults;
+mod sizes;
 #[cfg(test)]
 mod tests;
 
@@ -139,7 +139,7 @@ impl Smallest {
     fn get_smaller(&mut self) -> bool {
         // Faults and nodes go first, because every later run is shorter without them.
         let is_fewer = faults::fewer(self);
-        let is_smaller = cast::smaller(self);
+        let is_smaller = sizes::smaller(self);
         let is_simpler = faults::simpler(self);
         // Last, when there is little left: this is a search, and the other seed stays.
         is_fewer || is_smaller || is_simpler || faults::fewer_otherwise(self)

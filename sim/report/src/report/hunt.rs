@@ -5,13 +5,7 @@ use std::fmt::{self, Write};
 use anstyle::{AnsiColor, Style};
 use fencepost_models::lean::{VecMap, VecSet};
 
-use super::evidence::good_news;
-use super::report::{HuntReport, Pace};
-use super::shard::Part;
-use super::stories::StoryCount;
-use super::untested::Untested;
-use super::waits::HuntWaits;
-use super::wilson::wilson;
+use crate::hunt::{HuntReport, HuntWaits, Pace, Part, StoryCount, Untested, good_news, wilson};
 use crate::judge::{Level, ViolationKind};
 use crate::seeds::show_range;
 use crate::writing::paint::Styled as _;
@@ -23,6 +17,9 @@ const MAX_SHOWN: usize = 5;
 
 /// The most causes that the text lists for a kind. It takes the most frequent ones.
 const MAX_CAUSES: usize = 12;
+
+/// The lines that a scenario file without faults lacks.
+const DRAW: [&str; 2] = ["[random_faults]", "max = 3  # each seed draws up to 3 faults"];
 
 /// The options of [`text`].
 #[derive(Clone, Copy, Debug, Default)]
@@ -201,8 +198,8 @@ fn failures<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt:
 }
 
 fn verdict<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::Result {
-    if let Some(untested) = report.untested() {
-        return untested.write(painter, report);
+    if let Some(why) = report.untested() {
+        return untested(why, painter, report);
     }
     let mut found = match words::kinds(report.violations_by_kind.keys()) {
         none if none.is_empty() => "nothing was wrong".to_owned(),
@@ -293,4 +290,40 @@ fn replay<W: Write>(
         painter.end_line()?;
     }
     Ok(())
+}
+
+/// Writes the verdict, and what the user can change in the scenario file.
+fn untested<W: Write>(
+    why: Untested,
+    painter: &mut Painter<'_, W>,
+    report: &HuntReport,
+) -> fmt::Result {
+    let found = match why {
+        Untested::NoFaultFired => {
+            let kinds: Vec<&str> = report.faults.keys().map(|kind| kind.as_str()).collect();
+            format!("{}: {}", why.in_words(), kinds.join(", "))
+        }
+        _ => why.in_words().to_owned(),
+    };
+    let expected = report.expected.iter().filter(|kinds| !kinds.is_empty());
+    let expected = expected.map(|kinds| format!(", but expected: {}", words::kinds(kinds)));
+    let colour = if report.is_as_expected() { AnsiColor::Yellow } else { AnsiColor::Red };
+    let verdict = found + &expected.collect::<String>();
+    painter.paragraph(&label("verdict"), colour.on_default().bold(), &verdict)?;
+    let advice = match why {
+        Untested::NoFaultTried => "To try faults, add these lines to the scenario file:",
+        Untested::NoFaultFired => {
+            "Without `kinds`, [random_faults] draws all kinds that can do something in this scenario."
+        }
+        Untested::NothingSold => "`fencepost run` shows why the buyers place no order.",
+        Untested::FaultNeverFired => "`fencepost run` shows which fault it is.",
+        Untested::NoLeaseCouldEnd => "Set `duration` to several leases.",
+        Untested::NoRival => "Raise `shop.buyers`, or lower `shop.rivals_after`.",
+        Untested::TooShort => "Raise `duration`.",
+        Untested::SalesNotCounted => "An older fencepost wrote it. Run the hunt again.",
+    };
+    painter.paragraph(&label(""), Style::new(), advice)?;
+    let lines: &[&str] = if why == Untested::NoFaultTried { &DRAW } else { &[] };
+    // The lines are never wrapped, so that the user can paste them.
+    lines.iter().try_for_each(|line| painter.plain(&format!("{}{line}\n", label(""))))
 }

@@ -4,9 +4,7 @@ use std::fmt::{self, Write};
 
 use anstyle::Style;
 
-use crate::compare::cell::letter;
-use crate::compare::column::Column;
-use crate::compare::report::{CompareReport, RowReport};
+use crate::compare::{Column, CompareReport, RowReport, letter};
 use crate::hunt::wilson;
 use crate::judge::{Level, ViolationKind};
 use crate::seeds::show_range;

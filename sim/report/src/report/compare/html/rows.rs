@@ -2,10 +2,8 @@
 
 use maud::{Markup, html};
 
-use crate::compare::cell::Cell;
-use crate::compare::first::SeedsToFirst;
-use crate::compare::report::RowReport;
-use crate::compare::text::numbers;
+use crate::compare::{Cell, RowReport, SeedsToFirst};
+use crate::report::compare::text::numbers;
 
 /// Returns the numbers of a row. The link to them is inside of the fold, so that browsers open it.
 pub fn details(row: &RowReport) -> Markup {

@@ -4,8 +4,8 @@ use std::fmt::{self, Write};
 
 use anstyle::Style;
 
+use crate::compare::CompareReport;
 use crate::compare::figures::main_figures;
-use crate::compare::report::CompareReport;
 use crate::writing::paint::Painter;
 
 /// The names of the figures, one for each column of five characters.

@@ -8,10 +8,8 @@ mod tables;
 
 use maud::{Markup, html};
 
-use super::advice;
-use super::cell::letter;
-use super::report::CompareReport;
 use super::text::{about_costs, about_faults, kinds_by_level};
+use crate::compare::{CAUTION, CompareReport, guide, letter};
 use crate::writing::web;
 
 const STYLE: &str = include_str!("page.css");
@@ -19,13 +17,13 @@ const STYLE: &str = include_str!("page.css");
 /// Returns a comparison as an HTML page.
 pub fn html(report: &CompareReport) -> String {
     let title = "fencepost: which fault breaks which lock";
-    let guide = advice::guide(report);
+    let guide = guide(report);
     let body = html! {
         h1 { "Locks compared" }
         @if !guide.is_empty() {
             h2 { "Which lock to choose" }
             ul { @for sentence in guide { li { (sentence) } } }
-            p class="dim" { (advice::CAUTION) }
+            p class="dim" { (CAUTION) }
         }
         h2 { "Which fault breaks which lock" }
         p { (with_code(&about_faults(report))) }

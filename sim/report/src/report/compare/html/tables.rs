@@ -2,11 +2,9 @@
 
 use maud::{Markup, html};
 
-use crate::compare::column::Column;
 use crate::compare::figures::{NONE, figures};
-use crate::compare::first::SeedsToFirst;
-use crate::compare::report::{CompareReport, RowReport};
-use crate::compare::text::{numbers, shown};
+use crate::compare::{Column, CompareReport, RowReport, SeedsToFirst};
+use crate::report::compare::text::{numbers, shown};
 
 /// A cell of a table.
 struct Shown {

@@ -13,8 +13,7 @@ use anstyle::Style;
 pub(super) use self::details::numbers;
 pub(super) use self::letters::{about as about_faults, kinds_by_level, shown};
 pub(super) use self::quiet::about as about_costs;
-use crate::compare::advice::{CAUTION, guide};
-use crate::compare::report::CompareReport;
+use crate::compare::{CAUTION, CompareReport, guide};
 use crate::writing::paint::{PAGE_WIDTH, Painter};
 
 /// The options of [`text`] and [`details`].

@@ -5,9 +5,7 @@ use std::fmt::{self, Write};
 use anstyle::Style;
 
 use super::quiet;
-use crate::compare::cell::Cell;
-use crate::compare::column::Column;
-use crate::compare::report::{CompareReport, RowReport};
+use crate::compare::{Cell, Column, CompareReport, RowReport};
 use crate::writing::paint::Painter;
 use crate::writing::words::count;
 

@@ -5,7 +5,7 @@ use std::fmt::{self, Write};
 use anstyle::Style;
 
 use crate::compare::figures::figures;
-use crate::compare::report::{CompareReport, RowReport};
+use crate::compare::{CompareReport, RowReport};
 use crate::writing::paint::Painter;
 use crate::writing::words::count;
 

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use anstyle::{AnsiColor, Style};
 
-use super::{Compared, Moment, Parting};
+use crate::counterfactual::{Compared, Moment, Parting};
 use crate::hunt::{Untested, good_news};
 use crate::judge::{Level, ViolationKind};
 use crate::scenario::Outcome;

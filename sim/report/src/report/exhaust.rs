@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use anstyle::Style;
 
-use super::ExhaustReport;
+use crate::exhaust::ExhaustReport;
 use crate::writing::paint::{PAGE_WIDTH, Painter, label, verdict_style, wrap};
 use crate::writing::words::count;
 

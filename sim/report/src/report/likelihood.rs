@@ -6,8 +6,8 @@ use std::num::NonZeroU64;
 
 use anstyle::{AnsiColor, Style};
 
-use super::{Curve, Point, Turn};
 use crate::hunt::wilson;
+use crate::likelihood::{Curve, Point, Turn};
 use crate::writing::paint::{PAGE_WIDTH, Painter, label};
 use crate::writing::words::count;
 
