@@ -1,4 +1,7 @@
 //! The results of a hunt as plain data.
+//!
+//! A report holds all that a hunt has to remember, so a hunt can continue from a saved one. It leaves out
+//! how long the hunt took, so that the reports of the parts add up exactly.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -33,7 +36,6 @@ pub(super) const NANOS_PER_MILLI: u32 = 1_000_000;
 /// duration of the hunt and its number of threads.
 ///
 /// ```
-/// # use fencepost_report as fencepost;
 /// use fencepost::hunt::{self, Hunt, HuntReport, TextOptions};
 /// use fencepost::scenario::{Recipe, Scenario};
 ///

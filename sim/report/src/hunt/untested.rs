@@ -7,7 +7,6 @@ use super::report::HuntReport;
 /// The reason why a hunt without findings says little about the lock.
 ///
 /// ```
-/// # use fencepost_report as fencepost;
 /// use fencepost::hunt::{Hunt, Untested};
 /// use fencepost::scenario::{FaultKind, Scenario};
 ///
