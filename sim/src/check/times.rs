@@ -88,7 +88,7 @@ pub fn holds(question: &Question, is_renewed: bool) -> Vec<Duration> {
         Some(lease) if !is_renewed => lease / 2,
         lease => LONG_HOLD.max(2 * lease.unwrap_or_default()),
     };
-    long = semaphore(scenario).map_or(long, |semaphore| long.min(semaphore / 2));
+    long = second_lease(scenario).map_or(long, |semaphore| long.min(semaphore / 2));
     if !every(scenario).is_zero() {
         long = long.min(every(scenario) / 2);
     }
