@@ -7,7 +7,7 @@ use fencepost_core::note::Name;
 use fencepost_faults::toml::{Keys, Switch, Time, Unit};
 use fencepost_product::keys::MILLISECOND;
 use fencepost_product::protocol::ClientProtocol;
-use fencepost_product::{Count, Servers, Setup, System, next_nodes, numbered};
+use fencepost_product::{Behaviour, Count, Servers, Setup, System, next_nodes, numbered};
 use fencepost_world::World;
 
 use crate::model::server::Server;
@@ -105,6 +105,10 @@ impl System for Ensemble {
     /// Source: `ZooKeeperServer.java`, `setMinSessionTimeout`, `setMaxSessionTimeout`.
     fn granted_lease(it: &ZooKeeper, asked: Duration) -> Duration {
         asked.clamp(it.tick.saturating_mul(2), it.tick.saturating_mul(20))
+    }
+
+    fn behaviour(_: &ZooKeeper) -> Behaviour {
+        Behaviour { leader_event: Some("epoch-established"), ..Behaviour::default() }
     }
 
     fn servers(it: &ZooKeeper) -> Vec<String> {

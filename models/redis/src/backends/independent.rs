@@ -7,7 +7,7 @@ use fencepost_core::note::Name;
 use fencepost_faults::toml::{Keys, Time};
 use fencepost_product::keys::ZERO;
 use fencepost_product::protocol::ClientProtocol;
-use fencepost_product::{Count, Servers, Setup, System, numbered};
+use fencepost_product::{Behaviour, Count, Servers, Setup, System, numbered};
 use fencepost_world::World;
 
 use super::conf::{self, redis_conf};
@@ -67,6 +67,10 @@ impl System for Independent {
     const GRANTS: &'static [&'static str] = super::GRANTS;
     const IS_MAJORITY: bool = true;
     const PROTOCOL: Option<&'static dyn ClientProtocol> = Some(&Resp);
+
+    fn behaviour(it: &RedisIndependent) -> Behaviour {
+        super::behaviour(&it.redis)
+    }
 
     fn servers(it: &RedisIndependent) -> Vec<String> {
         numbered("redis", it.servers)

@@ -5,7 +5,7 @@ use std::time::Duration;
 use fencepost_core::note::Name;
 use fencepost_faults::toml::Keys;
 use fencepost_product::protocol::ClientProtocol;
-use fencepost_product::{Servers, Setup, System};
+use fencepost_product::{Behaviour, Servers, Setup, System};
 use fencepost_world::World;
 
 use super::conf::{self, redis_conf};
@@ -35,6 +35,10 @@ impl System for Single {
     const CURRENT: Option<&'static str> = Some(super::CURRENT);
     const GRANTS: &'static [&'static str] = super::GRANTS;
     const PROTOCOL: Option<&'static dyn ClientProtocol> = Some(&Resp);
+
+    fn behaviour(it: &RedisSettings) -> Behaviour {
+        super::behaviour(it)
+    }
 
     fn servers(_: &RedisSettings) -> Vec<String> {
         vec!["redis".to_owned()]

@@ -35,9 +35,6 @@ const CALM_SEEDS: u64 = 4;
 /// Clients that poll all the time hold the lock for this time at most. A run with one rival has the whole hold.
 const LONGEST_BUSY_HOLD: Duration = Duration::from_secs(2);
 
-/// Another client fills the memory within 2 s, and replaces all keys as often. A larger memory only takes longer.
-const FULL_MEMORY: [&str; 3] =
-    ["backend.maxmemory=1MiB", "load.keys_per_second=40", "load.value_bytes=16384"];
 const FILLED_AFTER: Duration = Duration::from_secs(3);
 const LONGEST_HOLD_UNDER_LOAD: Duration = Duration::from_secs(60);
 
@@ -56,7 +53,7 @@ pub struct Case {
     pub blocked_ms: u64,
     /// Whether no grant followed, so that clients are blocked for longer than `blocked_ms`.
     pub stays_blocked: bool,
-    /// The cause without the words that tell the worst run from the others, such as `down for 5 s`.
+    /// The cause without the details of the worst run, such as `down for 5 s`.
     #[serde(skip)]
     pub(super) short_cause: Option<String>,
     /// The case and its result, as the two halves of a sentence.
@@ -110,7 +107,7 @@ impl Case {
     }
 }
 
-/// How long clients waited in one run.
+/// The wait of the clients in one run.
 #[derive(Clone, Copy, Debug, Default)]
 struct Blocked {
     time: Duration,
@@ -342,13 +339,15 @@ fn blocked(
 
 /// Fills the server's memory, if the user has set a policy that evicts keys.
 fn eviction(base: &Scenario, hold: Duration, runner: &mut Runner<'_>) -> Option<Case> {
-    let backend = base.backend.as_ref().filter(|it| it.redis().is_some())?;
-    let unevicted = changed(base, &["backend.maxmemory_policy=noeviction".to_owned()]).ok()?;
+    let backend = base.backend.as_ref()?;
+    let eviction = backend.behaviour().eviction?;
+    let unevicted = changed(base, &[eviction.off.to_owned()]).ok()?;
     if unevicted.backend.as_ref() == Some(backend) {
         return None;
     }
     let mut case = Case::new(CaseName::Eviction, hold);
-    let full = changed(base, &FULL_MEMORY.map(str::to_owned)).ok();
+    let fill: Vec<String> = eviction.fill.iter().copied().map(str::to_owned).collect();
+    let full = changed(base, &fill).ok();
     let full = full.filter(|_| backend.takes_load() && backend.masters() == 1);
     let Some(full) =
         full.map(|full| full.but(|s| s.shop.opens = Some(s.opens_after() + FILLED_AFTER)))

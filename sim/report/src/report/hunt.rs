@@ -5,24 +5,21 @@ use std::fmt::{self, Write};
 use anstyle::{AnsiColor, Style};
 use fencepost_models::lean::{VecMap, VecSet};
 
-use super::evidence::good_news;
-use super::report::{HuntReport, Pace};
-use super::shard::Part;
-use super::stories::StoryCount;
-use super::untested::Untested;
-use super::waits::HuntWaits;
-use super::wilson::wilson;
+use crate::hunt::{HuntReport, HuntWaits, Pace, Part, StoryCount, Untested, good_news, wilson};
 use crate::judge::{Level, ViolationKind};
 use crate::seeds::show_range;
 use crate::writing::paint::Styled as _;
 use crate::writing::paint::{PAGE_WIDTH, Painter, label, verdict_style};
 use crate::writing::words::{self, count};
 
-/// So many failures are shown one by one.
+/// The most failures that the text lists.
 const MAX_SHOWN: usize = 5;
 
-/// So many stories of a kind are shown: those that most seeds have.
-const MAX_STORIES: usize = 12;
+/// The most causes that the text lists for a kind. It takes the most frequent ones.
+const MAX_CAUSES: usize = 12;
+
+/// The lines that a scenario file without faults lacks.
+const DRAW: [&str; 2] = ["[random_faults]", "max = 3  # each seed draws up to 3 faults"];
 
 /// The options of [`text`].
 #[derive(Clone, Copy, Debug, Default)]
@@ -52,7 +49,7 @@ fn write(report: &HuntReport, options: &TextOptions<'_>, page: &mut String) -> f
     painter.paragraph(&label("seeds"), Style::new(), &seeds(report))?;
     violations(&mut painter, report)?;
     faults(&mut painter, report)?;
-    stories(&mut painter, report)?;
+    causes(&mut painter, report)?;
     shrunk(&mut painter, report)?;
     failures(&mut painter, report)?;
     painter.end_line()?;
@@ -127,8 +124,8 @@ fn faults<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::R
     Ok(())
 }
 
-/// What the first seeds of each kind have in common.
-fn stories<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::Result {
+/// Writes the causes of the first seeds of each kind.
+fn causes<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::Result {
     let Some(stories) = &report.stories else { return Ok(()) };
     let mut kinds = stories.seeds.keys().filter(|kind| stories.told(**kind) > 0).peekable();
     if kinds.peek().is_some() {
@@ -139,16 +136,16 @@ fn stories<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::
         painter.styled(Style::new().dimmed(), &head)?;
     }
     for kind in kinds {
-        let told = stories.told(*kind);
+        let examined = stories.told(*kind);
         let which = match report.violations_by_kind.get(kind) {
-            Some(all) if *all > told => format!("{told} of {all} seeds"),
-            _ => count(told, "seed", "seeds"),
+            Some(all) if *all > examined => format!("{examined} of {all} seeds"),
+            _ => count(examined, "seed", "seeds"),
         };
         painter.paragraph("", Style::new(), &format!("{kind}, {which}, each shrunk:"))?;
         let counts = stories.of(*kind);
-        let (shown, others) = counts.split_at(counts.len().min(MAX_STORIES));
+        let (shown, others) = counts.split_at(counts.len().min(MAX_CAUSES));
         for StoryCount { story, seeds, first } in shown {
-            let [share, low, high] = wilson(*seeds, told).percents();
+            let [share, low, high] = wilson(*seeds, examined).percents();
             let interval = format!("{low} to {high}");
             painter.plain(&format!("{seeds:>28}  {share:>10}  {interval:^23}  {first}\n"))?;
             painter.paragraph("  ", Level::of([*kind]).style(), &story.in_words())?;
@@ -163,7 +160,7 @@ fn stories<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::
     Ok(())
 }
 
-/// Each kind's first run as small as it can be: how many faults are left of how many, and which.
+/// Writes the faults that remain of each kind's first run after shrinking.
 fn shrunk<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::Result {
     if report.shrunk.is_empty() {
         return Ok(());
@@ -201,8 +198,8 @@ fn failures<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt:
 }
 
 fn verdict<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::Result {
-    if let Some(untested) = report.untested() {
-        return untested.write(painter, report);
+    if let Some(why) = report.untested() {
+        return untested(why, painter, report);
     }
     let mut found = match words::kinds(report.violations_by_kind.keys()) {
         none if none.is_empty() => "nothing was wrong".to_owned(),
@@ -270,7 +267,7 @@ fn totals<W: Write>(
     painter.paragraph(&label("pace"), Style::new(), &pace)
 }
 
-/// One command for each seed that is the first of something.
+/// Writes a command that replays the first seed of each finding.
 fn replay<W: Write>(
     painter: &mut Painter<'_, W>,
     report: &HuntReport,
@@ -285,7 +282,7 @@ fn replay<W: Write>(
     }
     let mut before = label("replay");
     for (seed, kinds) in firsts {
-        // Never broken: it is there to be pasted.
+        // The line is never wrapped, so that the user can paste it.
         painter.plain(&format!("{before}{command} --seed {seed}"))?;
         before = label("");
         let kinds = format!("  # {}", kinds.into_iter().collect::<Vec<_>>().join(", "));
@@ -293,4 +290,40 @@ fn replay<W: Write>(
         painter.end_line()?;
     }
     Ok(())
+}
+
+/// Writes the verdict, and what the user can change in the scenario file.
+fn untested<W: Write>(
+    why: Untested,
+    painter: &mut Painter<'_, W>,
+    report: &HuntReport,
+) -> fmt::Result {
+    let found = match why {
+        Untested::NoFaultFired => {
+            let kinds: Vec<&str> = report.faults.keys().map(|kind| kind.as_str()).collect();
+            format!("{}: {}", why.in_words(), kinds.join(", "))
+        }
+        _ => why.in_words().to_owned(),
+    };
+    let expected = report.expected.iter().filter(|kinds| !kinds.is_empty());
+    let expected = expected.map(|kinds| format!(", but expected: {}", words::kinds(kinds)));
+    let colour = if report.is_as_expected() { AnsiColor::Yellow } else { AnsiColor::Red };
+    let verdict = found + &expected.collect::<String>();
+    painter.paragraph(&label("verdict"), colour.on_default().bold(), &verdict)?;
+    let advice = match why {
+        Untested::NoFaultTried => "To try faults, add these lines to the scenario file:",
+        Untested::NoFaultFired => {
+            "Without `kinds`, [random_faults] draws all kinds that can do something in this scenario."
+        }
+        Untested::NothingSold => "`fencepost run` shows why the buyers place no order.",
+        Untested::FaultNeverFired => "`fencepost run` shows which fault it is.",
+        Untested::NoLeaseCouldEnd => "Set `duration` to several leases.",
+        Untested::NoRival => "Raise `shop.buyers`, or lower `shop.rivals_after`.",
+        Untested::TooShort => "Raise `duration`.",
+        Untested::SalesNotCounted => "An older fencepost wrote it. Run the hunt again.",
+    };
+    painter.paragraph(&label(""), Style::new(), advice)?;
+    let lines: &[&str] = if why == Untested::NoFaultTried { &DRAW } else { &[] };
+    // The lines are never wrapped, so that the user can paste them.
+    lines.iter().try_for_each(|line| painter.plain(&format!("{}{line}\n", label(""))))
 }

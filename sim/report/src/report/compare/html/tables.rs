@@ -2,11 +2,9 @@
 
 use maud::{Markup, html};
 
-use crate::compare::column::Column;
 use crate::compare::figures::{NONE, figures};
-use crate::compare::first::SeedsToFirst;
-use crate::compare::report::{CompareReport, RowReport};
-use crate::compare::text::{numbers, shown};
+use crate::compare::{Column, CompareReport, RowReport, SeedsToFirst};
+use crate::report::compare::text::{numbers, shown};
 
 /// A cell of a table.
 struct Shown {
@@ -17,8 +15,8 @@ struct Shown {
     words: Option<String>,
 }
 
-/// A table with a row for each lock. Its elements have their roles written down, because browsers
-/// take a table for plain text once a style shows its rows as cards.
+/// A table with a row for each lock. The elements name their roles, because browsers treat a table as plain text once
+/// a style shows its rows as cards.
 fn table(
     report: &CompareReport,
     caption: &str,

@@ -5,9 +5,7 @@ use std::fmt::{self, Write};
 use anstyle::Style;
 
 use super::quiet;
-use crate::compare::cell::Cell;
-use crate::compare::column::Column;
-use crate::compare::report::{CompareReport, RowReport};
+use crate::compare::{Cell, Column, CompareReport, RowReport};
 use crate::writing::paint::Painter;
 use crate::writing::words::count;
 
@@ -79,7 +77,7 @@ fn numbers_of<W: Write>(
     Ok(())
 }
 
-/// Cells with the same numbers together, in the order of the first of them.
+/// Groups the cells with equal numbers, in the order of their first cells.
 fn grouped(cells: Vec<&Cell>) -> Vec<(String, Vec<&'static str>)> {
     let mut groups: Vec<(String, Vec<&'static str>)> = Vec::new();
     for cell in cells {

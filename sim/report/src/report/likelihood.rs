@@ -6,8 +6,8 @@ use std::num::NonZeroU64;
 
 use anstyle::{AnsiColor, Style};
 
-use super::{Curve, Point, Turn};
 use crate::hunt::wilson;
+use crate::likelihood::{Curve, Point, Turn};
 use crate::writing::paint::{PAGE_WIDTH, Painter, label};
 use crate::writing::words::count;
 
@@ -58,16 +58,16 @@ fn write(curve: &Curve, options: &TextOptions<'_>, page: &mut String) -> fmt::Re
         line(&mut painter, point, *futures)?;
     }
     painter.end_line()?;
-    tell(&mut painter, "lost", "half of the continuations or more violate", lost.as_ref())?;
-    // Where it was lost and sealed in one, that has been told.
+    write_turn(&mut painter, "lost", "half of the continuations or more violate", lost.as_ref())?;
+    // One paragraph is enough if both turns are the same.
     if sealed != lost {
-        tell(&mut painter, "sealed", "all continuations violate", sealed.as_ref())?;
+        write_turn(&mut painter, "sealed", "all continuations violate", sealed.as_ref())?;
     }
     options.replay.map_or(Ok(()), |command| replay(&mut painter, command, curve))
 }
 
-/// The commands that show the run, and a future of each kind from where it was lost: one that violates from there on,
-/// and one from right before that does not.
+/// Writes the commands that show the run and two continuations. One starts at the turn `lost` and violates. The other
+/// starts just before it and does not.
 fn replay<W: Write>(painter: &mut Painter<'_, W>, command: &str, curve: &Curve) -> fmt::Result {
     let seed = curve.seed;
     painter.plain(&format!("{}{command} --seed {seed}\n", label("replay")))?;
@@ -108,8 +108,8 @@ fn line<W: Write>(painter: &mut Painter<'_, W>, point: &Point, futures: u32) -> 
     painter.end_line()
 }
 
-/// From when on so many violate, and what happened right before.
-fn tell<W: Write>(
+/// Writes the point from which a share of the continuations violates, and the events just before it.
+fn write_turn<W: Write>(
     painter: &mut Painter<'_, W>,
     name: &str,
     share: &str,
