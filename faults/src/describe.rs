@@ -65,11 +65,8 @@ impl fmt::Display for Trigger {
 impl fmt::Display for Action {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} {}", self.kind().in_files(), self.target())?;
-        if let Self::EmptyDisk { .. } = self {
-            return f.write_str(" (empty disk)");
-        }
-        if let Self::Suspend { .. } = self {
-            return f.write_str(" (machine suspended)");
+        if let Some(variant) = self.kind().row().variant {
+            write!(f, " ({})", variant.remark)?;
         }
         let (_, details) = self.parts();
         match (self.kind().row().detail, details.message) {
@@ -96,5 +93,31 @@ impl Action {
         };
         let other = if other.is_empty() { "everybody else".to_owned() } else { other.join(" ") };
         format!("{one} {sign} {other}")
+    }
+
+    /// Describes the action by its effect, such as `buyer-1 stops for 15 s`. The caller has the words for the two
+    /// sides and for the length. No promise.
+    #[doc(hidden)]
+    pub fn clause(
+        &self,
+        one: &str,
+        other: &str,
+        lasting: &str,
+        show: fn(Duration) -> String,
+    ) -> String {
+        let (_, details) = self.parts();
+        let step = show(Duration::from_nanos(details.by_nanos.unsigned_abs()));
+        // The parts between the braces are at the odd places.
+        let parts = self.kind().row().clause.split(['{', '}']).enumerate();
+        let filled = parts.map(|(place, part)| match (place % 2, part) {
+            (1, "one") => one,
+            (1, "other") => other,
+            (1, "lasting") => lasting,
+            (1, "step") => &step,
+            (1, "forward") if details.by_nanos < 0 => "back",
+            (1, "fast") if details.ppm < 0 => "slow",
+            _ => part,
+        });
+        filled.collect()
     }
 }

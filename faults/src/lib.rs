@@ -28,6 +28,8 @@ pub mod toml;
 pub use crate::choices::{Choices, Enumerator, Recorded, Recorder};
 pub use crate::describe::{show, show_signed};
 pub use crate::draw::{Focus, RandomFaults, draw_fault};
+#[doc(hidden)]
+pub use crate::kind::FaultClass;
 pub use crate::kind::FaultKind;
 pub use crate::limits::FaultLimits;
 pub use crate::plan::{Action, Fault, Groups, HOLDER, MASTER, Plan, REQUESTER, Start, Trigger};

@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use crate::plan::{Action, Fault, Plan};
+use crate::kind::{Details, FaultClass};
+use crate::plan::{Fault, Groups, Plan};
 use crate::stage::Stage;
 
 /// Upper limits for the faults of one run. `None` is no limit. All faults of one kind share its limit: two pauses
@@ -35,37 +36,34 @@ impl FaultLimits {
     /// Takes a fault's size from what is left. Returns whether anything of the fault remains.
     fn shorten(&mut self, fault: &mut Fault, stage: &Stage) -> bool {
         let is_store = |node: &str| node == stage.store || stage.orders.as_deref() == Some(node);
-        let (one, other) = fault.action.sides();
+        let ((one, other), mut details) = fault.action.parts();
         let is_against_all = fault.kind().is_of_links() && other.is_empty();
         let hits_store = is_against_all || fault.action.nodes().into_iter().any(is_store);
         let only_store =
             [one, other].iter().any(|side| !side.is_empty() && side.iter().all(|it| is_store(it)));
-        let length = &mut fault.length;
-        match &mut fault.action {
-            Action::Pause { .. } | Action::Suspend { .. } | Action::HoldMessage { .. }
-                if hits_store =>
-            {
+        let nodes = Groups { one: one.to_vec(), other: other.to_vec() };
+        let (length, Details { by, by_nanos, ppm, .. }) = (&mut fault.length, &mut details);
+        let remains = match fault.action.kind().class() {
+            FaultClass::Stops | FaultClass::Holds if hits_store => {
                 take_length(&mut self.late_write, length, 1)
             }
-            Action::Pause { .. } | Action::Suspend { .. } => {
-                take_length(&mut self.pause, length, 1)
-            }
-            Action::HoldMessage { .. } => take_length(&mut self.cut, length, 1),
-            Action::Partition(_) | Action::OneWayPartition(_) => {
+            FaultClass::Stops => take_length(&mut self.pause, length, 1),
+            FaultClass::Holds => take_length(&mut self.cut, length, 1),
+            FaultClass::CutsLinks => {
                 (only_store || take_length(&mut self.cut, length, 1))
                     && (!hits_store || take_length(&mut self.late_write, length, BACKOFF))
             }
-            Action::Delay { by, .. } | Action::SlowDisk { by, .. } => {
+            FaultClass::Slows => {
                 (only_store || take(&mut self.cut, by, MESSAGES_PER_ORDER))
                     && (!hits_store || take(&mut self.late_write, by, MESSAGES_PER_ORDER))
             }
-            Action::ClockJump { by_nanos, .. } => {
+            FaultClass::StepsClock => {
                 let mut step = Duration::from_nanos(by_nanos.unsigned_abs());
                 let remains = take(&mut self.clock, &mut step, 1);
                 *by_nanos = by_nanos.signum() * i64::try_from(step.as_nanos()).unwrap_or(i64::MAX);
                 remains
             }
-            Action::ClockDrift { ppm, .. } if self.clock.is_some() => {
+            FaultClass::DriftsClock if self.clock.is_some() => {
                 let (ppm, million) = (ppm.unsigned_abs().max(1), 1_000_000);
                 let mut error = length.unwrap_or(stage.duration).saturating_mul(ppm) / million;
                 let remains = take(&mut self.clock, &mut error, 1);
@@ -73,11 +71,11 @@ impl FaultLimits {
                 remains
             }
             // A buyer waits for a store that is down until its own timeout ends.
-            Action::Crash { .. } | Action::PowerLoss { .. } | Action::EmptyDisk { .. } => {
-                !hits_store || self.late_write.is_none()
-            }
-            Action::ClockDrift { .. } | Action::DropConnection(_) | Action::Failover { .. } => true,
-        }
+            FaultClass::Kills | FaultClass::CutsPower => !hits_store || self.late_write.is_none(),
+            FaultClass::DriftsClock | FaultClass::Other => true,
+        };
+        fault.action = fault.kind().action(nodes, details);
+        remains
     }
 }
 

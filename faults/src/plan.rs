@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+pub use crate::kind::Action;
 use crate::kind::{End, FaultKind};
 
 /// In the place of a node's name: the client that believes that it holds a lock when the fault begins.
@@ -60,76 +61,6 @@ pub struct Trigger {
 pub struct Groups {
     pub one: Vec<String>,
     pub other: Vec<String>,
-}
-
-/// The kind of a fault, with its target and its values.
-///
-/// [`HOLDER`] and [`REQUESTER`] can stand for the name of a client, and [`MASTER`] for that of a server.
-/// The world finds the node when the fault begins. If there is none at that time, the fault does not begin.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Action {
-    /// The process is not scheduled, as in a stop-the-world collection or under `SIGSTOP`. Its
-    /// kernel still accepts messages.
-    Pause { node: String },
-    /// The process dies. Its kernel still delivers the messages that the process has written, and
-    /// keeps its files.
-    Crash { node: String },
-    /// The host loses power. Unsent messages and unsynced writes are lost, and its peers get no
-    /// sign of it.
-    PowerLoss { node: String },
-    /// No packet passes between the groups.
-    Partition(Groups),
-    /// No packet passes from the first group to the second.
-    OneWayPartition(Groups),
-    /// Every message between the groups takes longer.
-    Delay {
-        groups: Groups,
-        /// The additional time.
-        by: Duration,
-    },
-    /// The next message from one node to another is held for as long as the fault lasts. With a
-    /// name, it is the next message of that name. Later messages on the same connection wait behind
-    /// it. Other connections are not affected.
-    HoldMessage {
-        /// The sender.
-        from: String,
-        /// The receiver.
-        to: String,
-        /// The message's name. `None` means any message.
-        message: Option<String>,
-    },
-    /// The connections between the groups are reset, and the messages under way on them are lost.
-    DropConnection(Groups),
-    /// The wall clock jumps forwards or backwards. If the fault has a length, it jumps back at the
-    /// end.
-    ClockJump {
-        node: String,
-        /// The size of the jump in nanoseconds.
-        by_nanos: i64,
-    },
-    /// The wall clock and the monotonic clock run too fast or too slow.
-    ClockDrift {
-        node: String,
-        /// The error in parts per million.
-        ppm: i32,
-    },
-    /// Every fsync takes longer. Writes to the page cache do not.
-    SlowDisk {
-        node: String,
-        /// The additional time.
-        by: Duration,
-    },
-    /// An operator starts a failover at a server, with the backend's own command for it.
-    Failover {
-        /// The server that gets the command.
-        node: String,
-    },
-    /// The process dies as in [`Action::Crash`], and finds an empty disk when it starts again. This
-    /// happens to a container whose data have no volume, or after an operator has replaced the disk.
-    EmptyDisk { node: String },
-    /// The machine is suspended. The process stops as in [`Action::Pause`], and the monotonic clock
-    /// stands still. The wall clock is right again when the machine wakes up.
-    Suspend { node: String },
 }
 
 impl Action {

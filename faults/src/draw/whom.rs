@@ -152,9 +152,9 @@ mod tests {
                 true => node.starts_with("buyer"),
                 false => node.starts_with("redis") || node.starts_with("sentinel"),
             };
-            let can_hit = |kind: &FaultKind| match kind {
-                FaultKind::SlowDisk | FaultKind::EmptyDisk => !on_clients && servers > 0,
-                FaultKind::Failover => !on_clients && !stage.watchers.is_empty(),
+            let can_hit = |kind: &FaultKind| match kind.row().aim {
+                Aim::Disk(_) | Aim::Server(_) => !on_clients && servers > 0,
+                Aim::FailoverTarget(_) => !on_clients && !stage.watchers.is_empty(),
                 _ => on_clients || servers > 0,
             };
             let is_possible = max > 0 && kinds.iter().any(can_hit);

@@ -1,11 +1,40 @@
-//! What kinds of faults have in common: whom a fault hits, what it says besides, and how it ends.
+//! The values that the row of a kind of fault can have.
 
 use std::slice;
 use std::time::Duration;
 
+use super::FaultKind;
 use crate::plan::Groups;
+use crate::toml::OneOf;
 
-/// Whom a fault is aimed at. A text is the meaning of the key that names the node.
+/// The class decides which limit shortens a fault, and how the reports draw its nodes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FaultClass {
+    Stops,
+    Kills,
+    CutsPower,
+    CutsLinks,
+    /// Each message or fsync takes longer.
+    Slows,
+    /// One message waits until the fault ends.
+    Holds,
+    StepsClock,
+    DriftsClock,
+    /// No limit applies, and no node changes its state.
+    Other,
+}
+
+/// Scenario files write a kind as the kind `of`, and `key` chooses between the two.
+pub struct Variant {
+    pub of: FaultKind,
+    pub key: &'static str,
+    pub meaning: &'static str,
+    pub values: OneOf<FaultKind>,
+    /// Reports add this in parentheses.
+    pub remark: &'static str,
+}
+
+/// The target of a fault. A text is the meaning of the key that names the node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Aim {
     /// A process or its host.
@@ -16,7 +45,7 @@ pub enum Aim {
     Clock(&'static str),
     /// The disk of a node.
     Disk(&'static str),
-    /// Somebody who can be told to have a replica take its master's place.
+    /// A server that accepts the command for a failover.
     FailoverTarget(&'static str),
     /// All that is sent between two groups.
     Between,
@@ -26,7 +55,7 @@ pub enum Aim {
     Message,
 }
 
-/// What a fault says besides. The text is the meaning of its key.
+/// The value that a fault has in addition to its target. The text is the meaning of its key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Detail {
     /// Nothing.
@@ -41,7 +70,7 @@ pub enum Detail {
     Name(&'static str),
 }
 
-/// The values of all details that there are. A fault has that of its kind's [`Detail`]; the others say nothing.
+/// The values of all details. A fault uses only the one that its kind's [`Detail`] names.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Details {
     pub by: Duration,
@@ -62,14 +91,14 @@ pub enum End {
     Later,
     /// The node is down and starts again after its length; without one it never does.
     Restart,
-    /// What was set is set back after its length; without one the fault is over as soon as it has begun.
+    /// The change is undone after its length. Without a length, the fault is over at once.
     SetBack,
 }
 
-/// The nodes on one side of what a fault hits, and on the other.
+/// The nodes on the two sides of a fault.
 pub type Sides<'a> = (&'a [String], &'a [String]);
 
-/// A node that is hit itself: nobody is on the other side.
+/// A node that is itself the target, so the other side is empty.
 pub const fn alone(node: &String) -> Sides<'_> {
     (slice::from_ref(node), &[])
 }
@@ -84,7 +113,7 @@ pub fn sides(groups: &Groups) -> Sides<'_> {
     (&groups.one, &groups.other)
 }
 
-/// The only node on a side; one without a name where there is none yet.
+/// Returns the only node of a side, or an empty name if the side is empty.
 pub fn only(side: Vec<String>) -> String {
     side.into_iter().next().unwrap_or_default()
 }

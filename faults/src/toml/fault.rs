@@ -10,19 +10,12 @@ use super::keys::{Keys, Row, written, written_inline};
 use super::nodes::{FailoverTarget, Group, MessageName, Node, Nodes};
 use super::problem::{Problem, quoted};
 use super::table::Table;
-use super::types::{Accepts, Maybe, OneOf, Time, Type};
+use super::types::{Accepts, Maybe, Time, Type};
 use super::value::Value;
 use super::write::string;
 use crate::describe::show_signed;
 use crate::kind::{Aim, Detail, Details, FaultKind, NOTHING};
 use crate::plan::{Fault, Groups, HOLDER, MASTER, Plan, REQUESTER, Start, Trigger};
-
-/// The state of a server's disk after a crash. The key decides between two kinds of faults.
-const DISKS: [(&str, FaultKind); 2] = [("kept", FaultKind::Crash), ("empty", FaultKind::EmptyDisk)];
-
-/// The state of the machine during a pause. This key decides between two kinds too.
-const MACHINES: [(&str, FaultKind); 2] =
-    [("running", FaultKind::Pause), ("suspended", FaultKind::Suspend)];
 
 /// The shortest time that is one.
 const INSTANT: Duration = Duration::from_nanos(1);
@@ -86,15 +79,10 @@ impl Draft {
         }
         self.whom_keys(keys, nodes);
         self.detail_keys(keys, nodes);
-        if self.kind.in_files() == FaultKind::Pause {
-            let machine = "whether the machine runs on, or is suspended so that its monotonic clock \
-                           stands still";
-            keys.key("machine", machine, OneOf("state of a machine", &MACHINES), &mut self.kind);
-        }
-        if self.kind.in_files() == FaultKind::Crash {
-            let disk = "what the process finds on its disk when it starts again: its files, or \
-                        nothing";
-            keys.key("disk", disk, OneOf("state of a disk", &DISKS), &mut self.kind);
+        let of = self.kind.in_files();
+        let variants = FaultKind::list().iter().filter_map(|kind| kind.row().variant);
+        for variant in variants.filter(|variant| variant.of == of) {
+            keys.key(variant.key, variant.meaning, variant.values, &mut self.kind);
         }
     }
 

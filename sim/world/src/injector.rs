@@ -176,10 +176,7 @@ impl Armed {
         let is_finished = |node: NodeId| finished.get(usize::from(node.0)) == Some(&true);
         // Whom an open fault will hit is not known.
         let is_of_clients = self.is_open || is_finished(self.place());
-        let restarts = matches!(
-            self.fault.action,
-            Action::Crash { .. } | Action::PowerLoss { .. } | Action::EmptyDisk { .. }
-        );
+        let restarts = self.fault.kind().restarts();
         let Some(length) = self.fault.length.filter(|_| restarts && is_of_clients) else {
             return false;
         };

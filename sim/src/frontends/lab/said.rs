@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use fencepost_faults::{Action, Fault, Start};
+use fencepost_faults::{Fault, Start};
 use serde::{Deserialize, Serialize};
 
 use super::moments;
@@ -126,10 +126,7 @@ fn with_times(fault: &Fault) -> String {
         Start::At(at) => format!(" at {}", spaced(*at)),
         Start::When(_) => String::new(),
     };
-    let is_down = matches!(
-        fault.action,
-        Action::Crash { .. } | Action::PowerLoss { .. } | Action::EmptyDisk { .. }
-    );
+    let is_down = fault.kind().restarts();
     let end = match fault.length {
         Some(length) if is_down => format!(" and restarts after {}", spaced(length)),
         Some(length) => format!(" for {}", spaced(length)),

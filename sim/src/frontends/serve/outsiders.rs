@@ -9,7 +9,7 @@
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
-use fencepost_faults::{Action, Fault, Plan};
+use fencepost_faults::{Fault, Plan};
 use fencepost_models::machine::NodeId;
 use fencepost_models::message::Message;
 
@@ -145,23 +145,12 @@ impl Outsiders {
 
 /// Returns a fault with the prefix before each name of a client.
 fn in_full(fault: &Fault, known: &[String]) -> Fault {
-    let complete = |name: &mut String| {
-        if !known.contains(name) && !name.starts_with(PREFIX) {
-            name.insert_str(0, PREFIX);
-        }
+    let complete = |name: &str| {
+        let is_complete = known.iter().any(|it| it == name) || name.starts_with(PREFIX);
+        let prefix = if is_complete || !fault.kind().is_of_links() { "" } else { PREFIX };
+        format!("{prefix}{name}")
     };
-    let mut fault = fault.clone();
-    match &mut fault.action {
-        Action::Partition(groups)
-        | Action::OneWayPartition(groups)
-        | Action::DropConnection(groups)
-        | Action::Delay { groups, .. } => {
-            groups.one.iter_mut().chain(&mut groups.other).for_each(complete);
-        }
-        Action::HoldMessage { from, to, .. } => [from, to].into_iter().for_each(complete),
-        _ => {}
-    }
-    fault
+    Fault { action: fault.action.renamed(complete), ..fault.clone() }
 }
 
 /// Returns the name that a client of Redis gives itself with this command. Redis refuses a name with

@@ -16,7 +16,7 @@ use std::process::Command;
 use std::rc::Rc;
 
 use bytes::Bytes;
-use fencepost_faults::{Fault, FaultKind, Start};
+use fencepost_faults::{Fault, Start};
 use fencepost_models::machine::{ConnectionId, Context, Input, Machine, NodeId};
 use fencepost_models::message::Message;
 use fencepost_models::redis::resp::encode_command;
@@ -276,15 +276,7 @@ impl Machine for Relay {
 /// Returns the reason why a real server cannot have a fault, if there is one.
 pub fn refusal(fault: &Fault) -> Option<String> {
     let kind = fault.kind();
-    let is_impossible = matches!(
-        kind,
-        FaultKind::ClockJump
-            | FaultKind::ClockDrift
-            | FaultKind::Suspend
-            | FaultKind::SlowDisk
-            | FaultKind::Failover
-    );
-    if is_impossible {
+    if !kind.fits_real_servers() {
         return Some(format!("a real server cannot have the fault `{kind}`"));
     }
     matches!(fault.start, Start::When(_))

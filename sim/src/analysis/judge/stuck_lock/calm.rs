@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use fencepost_faults::{FaultKind, show};
+use fencepost_faults::show;
 use fencepost_models::lean::VecMap;
 use fencepost_models::machine::NodeId;
 
@@ -108,9 +108,7 @@ fn disturbances(history: &History, servers: &[NodeId]) -> Vec<Disturbance> {
     const FOR_EVER: SimTime = SimTime::from_nanos(u64::MAX);
     let lasts = |fault: FaultId, node: NodeId| match history.faults.get(fault.0 as usize) {
         Some(kind) if kind.is_instant() => false,
-        Some(FaultKind::Crash | FaultKind::PowerLoss | FaultKind::EmptyDisk) => {
-            servers.contains(&node)
-        }
+        Some(kind) if kind.restarts() => servers.contains(&node),
         _ => true,
     };
     let mut all: Vec<Disturbance> = Vec::new();

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use fencepost_faults::{Action, Fault, Groups, HOLDER, REQUESTER};
+use fencepost_faults::{Fault, HOLDER, REQUESTER};
 
 use crate::judge::{Level, Verdict, ViolationKind};
 use crate::scenario::{Outcome, Scenario};
@@ -106,49 +106,10 @@ pub fn clause(fault: &Fault) -> String {
         REQUESTER => "the client behind the event".to_owned(),
         node => node.to_owned(),
     };
-    match &fault.action.renamed(in_words) {
-        Action::Pause { node } => format!("{node} stops{lasting}"),
-        Action::Suspend { node } => format!("the machine of {node} is suspended{lasting}"),
-        Action::Crash { node } => format!("{node} crashes"),
-        Action::EmptyDisk { node } => format!("{node} crashes and comes back with an empty disk"),
-        Action::PowerLoss { node } => format!("{node} loses power"),
-        Action::Partition(groups) => {
-            let (one, other) = sides(groups);
-            format!("the network between {one} and {other} fails{lasting}")
-        }
-        Action::OneWayPartition(groups) => {
-            let (one, other) = sides(groups);
-            format!("no message gets from {one} to {other}{lasting}")
-        }
-        Action::Delay { groups, .. } => {
-            let (one, other) = sides(groups);
-            format!("messages between {one} and {other} are slow{lasting}")
-        }
-        Action::HoldMessage { from, to, .. } => {
-            format!("a message from {from} to {to} is held back{lasting}")
-        }
-        Action::DropConnection(groups) => {
-            let (one, other) = sides(groups);
-            format!("the connection between {one} and {other} breaks")
-        }
-        Action::ClockJump { node, by_nanos } => {
-            let by = spaced(Duration::from_nanos(by_nanos.unsigned_abs()));
-            let way = if *by_nanos < 0 { "back" } else { "forward" };
-            format!("the clock of {node} jumps {way} by {by}")
-        }
-        Action::ClockDrift { node, ppm } => {
-            let pace = if *ppm < 0 { "slow" } else { "fast" };
-            format!("the clock of {node} runs too {pace}{lasting}")
-        }
-        Action::SlowDisk { node, .. } => format!("the disk of {node} is slow{lasting}"),
-        Action::Failover { node } => format!("an operator starts a failover at {node}"),
-    }
-}
-
-fn sides(groups: &Groups) -> (String, String) {
-    let other =
-        if groups.other.is_empty() { "all other nodes".to_owned() } else { list(&groups.other) };
-    (list(&groups.one), other)
+    let action = fault.action.renamed(in_words);
+    let (one, other) = action.sides();
+    let other = if other.is_empty() { "all other nodes".to_owned() } else { list(other) };
+    action.clause(&list(one), &other, &lasting, spaced)
 }
 
 /// Formats a duration with a space before its unit: `15 s`, `1.5 s`, `200 ms`.

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use fencepost_faults::{Action, show_signed};
+use fencepost_faults::{Action, FaultClass, show_signed};
 use fencepost_models::lean::{Order as _, VecMap};
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
@@ -291,27 +291,25 @@ fn clock_is((offset_nanos, ppm): (i64, i32)) -> Option<String> {
 
 /// Whom a fault cuts off, and from whom, if it cuts.
 fn cut_off(state: &State<'_>, action: &Action) -> Option<Vec<(NodeId, String)>> {
-    let (Action::Partition(groups) | Action::OneWayPartition(groups)) = action else { return None };
+    let (first, second) =
+        (action.kind().class() == FaultClass::CutsLinks).then(|| action.sides())?;
     let node = |name: &String| {
         let place = state.history().nodes.iter().position(|known| known == name)?;
         u16::try_from(place).ok().map(NodeId)
     };
-    let everybody =
-        || state.history().nodes.iter().filter(|name| !groups.one.contains(name)).cloned();
+    let everybody = || state.history().nodes.iter().filter(|name| !first.contains(name)).cloned();
     let other: Vec<String> =
-        if groups.other.is_empty() { everybody().collect() } else { groups.other.clone() };
+        if second.is_empty() { everybody().collect() } else { second.to_vec() };
     let named = |names: &[String], given: &[String]| match given {
         [] => "all other nodes".to_owned(),
         _ => names.join(", "),
     };
-    let (to_one, to_other) = (groups.one.join(", "), named(&other, &groups.other));
-    let (said_of_one, said_of_other) = match action {
-        Action::OneWayPartition(_) => {
-            (format!("cannot send to {to_other}"), format!("receives nothing from {to_one}"))
-        }
-        _ => (format!("cut off from {to_other}"), format!("cut off from {to_one}")),
+    let (to_one, to_other) = (first.join(", "), named(&other, second));
+    let (said_of_one, said_of_other) = match action.kind().is_one_way() {
+        true => (format!("cannot send to {to_other}"), format!("receives nothing from {to_one}")),
+        false => (format!("cut off from {to_other}"), format!("cut off from {to_one}")),
     };
-    let ones = groups.one.iter().filter_map(node).map(|node| (node, said_of_one.clone()));
+    let ones = first.iter().filter_map(node).map(|node| (node, said_of_one.clone()));
     let others = other.iter().filter_map(node).map(|node| (node, said_of_other.clone()));
     Some(ones.chain(others).collect())
 }

@@ -1,6 +1,6 @@
 //! The state and the belief of each node at one moment of a run, updated record by record.
 
-use fencepost_faults::{Action, Groups};
+use fencepost_faults::{Action, FaultClass};
 use fencepost_models::lean::{VecMap, VecSet};
 use fencepost_models::machine::{ConnectionId, NodeId};
 use fencepost_models::note::{Name, Note};
@@ -141,11 +141,9 @@ impl<'a> State<'a> {
 
     /// Returns whether an action cuts the link between two nodes in either direction.
     pub fn cuts(&self, action: &Action, one: NodeId, other: NodeId) -> bool {
-        let (Action::Partition(groups) | Action::OneWayPartition(groups)) = action else {
-            return false;
-        };
         let (one, other) = (self.name(one), self.name(other));
-        joins(groups, one, other) || joins(groups, other, one)
+        action.kind().class() == FaultClass::CutsLinks
+            && (joins(action, one, other) || joins(action, other, one))
     }
 
     /// Returns the time of the request for a connection, if the request is still open.
@@ -247,12 +245,10 @@ impl<'a> State<'a> {
         match record.event {
             Event::FaultBegan(fault) => {
                 self.active.insert(fault);
-                match self.action(fault) {
-                    Some(Action::Pause { .. } | Action::Suspend { .. }) => {
-                        self.pause(node, record.at)
-                    }
-                    Some(Action::Crash { .. } | Action::EmptyDisk { .. }) => self.go_down(node),
-                    Some(Action::PowerLoss { .. }) => self.lose_power(node),
+                match self.action(fault).map(|action| action.kind().class()) {
+                    Some(FaultClass::Stops) => self.pause(node, record.at),
+                    Some(FaultClass::Kills) => self.go_down(node),
+                    Some(FaultClass::CutsPower) => self.lose_power(node),
                     _ => {}
                 }
             }
@@ -410,11 +406,8 @@ impl<'a> State<'a> {
 
 /// Whether a cut between the groups lies between two nodes: the first in the one group, the second
 /// in the other, which is everybody else when it is empty.
-fn joins(groups: &Groups, one: &str, other: &str) -> bool {
+fn joins(action: &Action, one: &str, other: &str) -> bool {
     let is_in = |names: &[String], name: &str| names.iter().any(|known| known == name);
-    let is_other = match groups.other.as_slice() {
-        [] => !is_in(&groups.one, other),
-        names => is_in(names, other),
-    };
-    is_in(&groups.one, one) && is_other
+    let (first, second) = action.sides();
+    is_in(first, one) && if second.is_empty() { !is_in(first, other) } else { is_in(second, other) }
 }
