@@ -17,15 +17,20 @@
 mod choices;
 mod describe;
 mod draw;
+#[doc(hidden)]
+pub mod group;
 mod kind;
 mod limits;
 mod menu;
 mod plan;
 mod shrink;
 mod stage;
+#[doc(hidden)]
 pub mod toml;
 
+#[doc(hidden)]
 pub use crate::choices::{Choices, Enumerator, Recorded, Recorder};
+#[doc(hidden)]
 pub use crate::describe::{show, show_signed};
 pub use crate::draw::{Focus, RandomFaults, draw_fault};
 #[doc(hidden)]

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use fencepost_models::note::NOTE_KINDS;
+use fencepost_core::note::NOTE_KINDS;
 
 use super::document::Document;
 use super::keys::{Keys, Row, written, written_inline};
@@ -78,7 +78,7 @@ impl Draft {
             keys.key("for", length, Maybe(Time::from(INSTANT)), &mut self.length);
         }
         self.whom_keys(keys, nodes);
-        self.detail_keys(keys, nodes);
+        self.detail_keys(keys);
         let of = self.kind.in_files();
         let variants = FaultKind::list().iter().filter_map(|kind| kind.row().variant);
         for variant in variants.filter(|variant| variant.of == of) {
@@ -119,7 +119,7 @@ impl Draft {
         }
     }
 
-    fn detail_keys(&mut self, keys: &mut Keys<'_, '_>, nodes: Nodes<'_>) {
+    fn detail_keys(&mut self, keys: &mut Keys<'_, '_>) {
         let Details { by, by_nanos, ppm, message } = &mut self.details;
         match self.kind.row().detail {
             Detail::None => {}
@@ -134,7 +134,7 @@ impl Draft {
                 keys.required("ppm", meaning, -999_999..=1_000_000, ppm, "ppm = 200");
             }
             Detail::Name(meaning) => {
-                keys.key("message", meaning, Maybe(MessageName(nodes)), message);
+                keys.key("message", meaning, Maybe(MessageName), message);
             }
         }
     }

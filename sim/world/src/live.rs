@@ -6,6 +6,7 @@
 //! The world must have no async processes ([`World::add_foreign`]), since their clock is madsim's.
 //!
 //! ```
+//! # use fencepost_scenario as fencepost;
 //! use std::time::Duration;
 //! use fencepost::models::process::Process;
 //! use fencepost::world::history::{History, Record};
@@ -46,8 +47,8 @@ mod steering;
 
 use std::collections::BTreeSet;
 
+use fencepost_core::machine::{Context, NodeId};
 use fencepost_faults::{Fault, Plan, Start};
-use fencepost_models::machine::{Context, NodeId};
 
 use super::history::{FaultId, History, MessageId, Record};
 use super::injector::{Armed, Injector, UnknownNode};
@@ -235,6 +236,7 @@ impl Running {
         while self.kernel.queue.next_at().is_some_and(|at| at <= now)
             && let Some((at, upcoming)) = self.kernel.queue.pop()
         {
+            debug_assert!(at >= self.kernel.now, "no event lies in the past");
             self.kernel.now = self.kernel.now.max(at);
             self.happen(upcoming);
             self.events += 1;

@@ -1,17 +1,21 @@
 //! The true time of a simulation.
+//!
+//! The clocks of a host have other types, `Wall` and `Mono`. No model gets a `SimTime`, so no model can
+//! read the true time.
 
 use std::fmt;
 use std::ops::Add;
 use std::time::Duration;
 
-use fencepost_models::time::nanos;
+use fencepost_core::time::nanos;
 use serde::Serialize;
 
 /// A moment of the simulation, in nanoseconds since its start.
 ///
-/// Models never see this time. They see their host's [`fencepost_models::time::LocalClock`].
+/// Models never see this time. They see their host's [`fencepost_core::time::LocalClock`].
 ///
 /// ```
+/// # use fencepost_scenario as fencepost;
 /// use std::time::Duration;
 /// use fencepost::world::SimTime;
 ///

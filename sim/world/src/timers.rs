@@ -6,8 +6,8 @@
 //! timer also sets the alarm for the next one. In the paused-holder run this leaves a handful of
 //! events in the queue instead of more than a thousand.
 
-use fencepost_models::machine::TimerId;
-use fencepost_models::time::Mono;
+use fencepost_core::machine::TimerId;
+use fencepost_core::time::Mono;
 
 use super::queue::Turn;
 use super::time::SimTime;
@@ -61,6 +61,7 @@ impl Timers {
     #[inline]
     pub fn take(&mut self, id: TimerId, turn: Turn) -> bool {
         let place = self.set.iter().position(|timer| timer.id == id && timer.due.1 == turn);
+        debug_assert!(place.is_none_or(|it| self.set[it].rung), "a timer fires after its alarm");
         match place {
             // Most processes have one timer, and `remove` calls `memmove` even for the last.
             Some(place) if place + 1 == self.set.len() => self.set.truncate(place),
@@ -79,6 +80,7 @@ impl Timers {
         };
         let (mut rings, mut next) = (None, None::<Due>);
         for timer in self.set.iter_mut().filter(|timer| !timer.rung) {
+            debug_assert!(timer.due >= now, "no timer is missed");
             if timer.due == now {
                 timer.rung = true;
                 rings = Some((timer.id, timer.due.1));
@@ -108,7 +110,7 @@ impl Timers {
 
 #[cfg(test)]
 mod tests {
-    use fencepost_models::machine::NodeId;
+    use fencepost_core::machine::NodeId;
     use proptest::prelude::*;
 
     use super::*;

@@ -1,0 +1,207 @@
+//! The store, with the stock, the orders and the highest fencing token that it has seen.
+//!
+//! The store keeps its books through every fault, like the committed data of a database. fencepost tests
+//! locks, not stores that lose data.
+
+use std::cell::{RefCell, RefMut};
+use std::rc::Rc;
+
+use super::ids::OrderIds;
+use super::peers::{Peers, Request};
+use super::protocol::{Fencing, OrderCount, Orders, ShopReply, ShopRequest};
+use crate::machine::{Context, Input, Machine, NodeId};
+use crate::message::Message;
+use crate::note::Note;
+
+/// The settings of the store.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct StoreSettings {
+    /// How the store checks fencing tokens.
+    pub fencing: Fencing,
+    /// Whether the store also keeps the orders, or only the stock.
+    pub orders: Orders,
+}
+
+/// The server of the store. Its [`Books`] survive a restart, like the committed transactions of a
+/// database.
+pub struct Store {
+    books: Rc<RefCell<Books>>,
+    settings: StoreSettings,
+    first_start: bool,
+    peers: Peers,
+}
+
+/// The committed data of the store.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Books {
+    pub stock: u64,
+    /// The highest fencing token that the store has seen.
+    pub mark: u64,
+    /// The ids of the orders that the store recognises.
+    pub ids: OrderIds,
+}
+
+impl Books {
+    /// Creates the books of a shop that has not sold anything yet.
+    pub fn opened_with(stock: u64, ids: OrderIds) -> Rc<RefCell<Self>> {
+        Rc::new(RefCell::new(Self { stock, mark: 0, ids }))
+    }
+}
+
+/// A write, with everything that decides whether it is taken.
+struct Write {
+    from: NodeId,
+    order: u64,
+    token: Option<u64>,
+}
+
+impl Store {
+    /// Creates a store with these books. `incarnation` is the number of its restarts.
+    pub fn new(books: Rc<RefCell<Books>>, settings: StoreSettings, incarnation: u32) -> Self {
+        Self { books, settings, first_start: incarnation == 0, peers: Peers::default() }
+    }
+
+    /// Returns a store that does not note its stock at the start, because the shop keeps the stock
+    /// elsewhere.
+    #[must_use]
+    pub fn unused(self) -> Self {
+        Self { first_start: false, ..self }
+    }
+
+    /// Handles one request, and returns the answer and a note about it. Returns `None` for a
+    /// request that only the store of the orders can handle.
+    pub fn serve(
+        &mut self,
+        from: NodeId,
+        request: ShopRequest,
+    ) -> Option<(ShopReply, Option<Note>)> {
+        Some(match request {
+            ShopRequest::Read { token } => self.read(from, token),
+            ShopRequest::Write { order, stock, token } => {
+                self.write(Write { from, order, token }, stock)
+            }
+            ShopRequest::Take { order } => self.take(Write { from, order, token: None }),
+            ShopRequest::Record { .. } => return None,
+        })
+    }
+
+    fn read(&self, to: NodeId, token: Option<u64>) -> (ShopReply, Option<Note>) {
+        if !self.may_read(token) {
+            return self.refuse(to, token, false);
+        }
+        let stock = self.books().stock;
+        (ShopReply::Stock { stock }, Some(Note::StockServed { to, stock, token }))
+    }
+
+    /// The number of orders, for whoever may read.
+    fn count_orders(&self, to: NodeId, token: Option<u64>) -> (Message, Option<Note>) {
+        if !self.may_read(token) {
+            let (reply, note) = self.refuse(to, token, false);
+            return (Message::ShopReply(reply), note);
+        }
+        (OrderCount { orders: self.books().ids.count() }.into(), None)
+    }
+
+    /// Whether the token lets its bearer read.
+    fn may_read(&self, token: Option<u64>) -> bool {
+        self.settings.fencing != Fencing::ReadsAndWrites || self.raise_mark(token)
+    }
+
+    fn write(&self, write: Write, stock: u64) -> (ShopReply, Option<Note>) {
+        // Before the token: what has been taken has been taken, and the writer is to hear so even
+        // when its token is behind by now.
+        if self.books().ids.knows(write.order) {
+            return taken_before(&write);
+        }
+        if self.settings.fencing != Fencing::Off && !self.raise_mark(write.token) {
+            return self.refuse(write.from, write.token, true);
+        }
+        self.commit(write, stock)
+    }
+
+    fn take(&self, write: Write) -> (ShopReply, Option<Note>) {
+        if self.books().ids.knows(write.order) {
+            return taken_before(&write);
+        }
+        let left = self.books().stock;
+        match left.checked_sub(1) {
+            Some(stock) => self.commit(write, stock),
+            None => (ShopReply::SoldOut, None),
+        }
+    }
+
+    /// One transaction: the new stock and, if it is kept here, the order.
+    fn commit(&self, write: Write, after: u64) -> (ShopReply, Option<Note>) {
+        let Write { from, order, token } = write;
+        let mut books = self.books();
+        debug_assert!(!books.ids.knows(order), "the store takes a known order only once");
+        debug_assert!(
+            self.settings.fencing == Fencing::Off || token.is_none_or(|it| it == books.mark),
+            "a store with fencing takes only the highest token"
+        );
+        books.ids.remember(order);
+        let before = std::mem::replace(&mut books.stock, after);
+        let note = match self.settings.orders {
+            Orders::WithStock => Note::WriteTaken { from, order, before, after, token },
+            Orders::AfterStock | Orders::BeforeStock => {
+                Note::StockWritten { from, order, before, after, token }
+            }
+        };
+        (ShopReply::Taken, Some(note))
+    }
+
+    /// Raises the mark to the token; false when the token is below it. No token is below all.
+    fn raise_mark(&self, token: Option<u64>) -> bool {
+        let mut books = self.books();
+        let Some(mark) = token.filter(|token| *token >= books.mark) else {
+            return false;
+        };
+        books.mark = mark;
+        true
+    }
+
+    fn refuse(&self, from: NodeId, token: Option<u64>, write: bool) -> (ShopReply, Option<Note>) {
+        let mark = self.books().mark;
+        debug_assert!(token < Some(mark), "the store refuses only a token below its mark");
+        (ShopReply::Fenced { mark }, Some(Note::Fenced { from, write, token, mark }))
+    }
+
+    fn books(&self) -> RefMut<'_, Books> {
+        self.books.borrow_mut()
+    }
+}
+
+const fn taken_before(write: &Write) -> (ShopReply, Option<Note>) {
+    let Write { from, order, .. } = *write;
+    (ShopReply::TakenBefore, Some(Note::OrderRepeated { from, order }))
+}
+
+impl Machine for Store {
+    fn handle(&mut self, input: Input<'_>, context: &mut Context<'_>) {
+        if matches!(input, Input::Started) && self.first_start {
+            context.note(Note::StockInitial { stock: self.books().stock });
+        }
+        let Some(asked) = self.peers.follow(input) else {
+            return;
+        };
+        let served = match asked.request {
+            Request::Shop(request) => self
+                .serve(asked.from, request)
+                .map(|(reply, note)| (Message::ShopReply(reply), note)),
+            Request::CountOrders(count) => Some(self.count_orders(asked.from, count.token)),
+        };
+        match served {
+            Some((reply, note)) => {
+                if let Some(note) = note {
+                    context.note(note);
+                }
+                context.send(asked.connection, reply);
+            }
+            // Nobody who knows the protocol asks that here.
+            None => context.close(asked.connection),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

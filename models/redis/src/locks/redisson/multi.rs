@@ -1,0 +1,280 @@
+//! `RedissonMultiLock` and `RedissonRedLock`: one lock made of an `RLock` on each of several
+//! independent servers. All of them have to be granted, or a majority.
+//!
+//! * **Acquire**: the client asks for the locks one after the other. Each request may take as long
+//!   as the whole try (in `RedLock`, an equal share of that). A try takes at most 1.5 s for each
+//!   lock. `lock()` repeats the try until one succeeds.
+//! * **One lock is not granted**: the client releases all locks that were granted, and begins again
+//!   with the first. `RedLock` tolerates as many refusals as a majority allows.
+//! * **One server does not answer**: the client releases its lock without waiting for an answer,
+//!   and counts it as not granted.
+//! * **The time of a try is over**: the client releases all locks that were granted.
+//! * **The caller sets a lease**: the client asks for each lock with a lease of twice the try's
+//!   time. When all are granted, it sets the caller's lease on each of them. It does not subtract
+//!   the time that the requests took, and makes no allowance for clock drift. If one server cannot
+//!   be reached for this, `lock()` throws, and the granted locks stay until twice the try's time is
+//!   over.
+//! * **The lease is not in milliseconds**: since 3.25.1, `lock(lease, unit)` converts the lease again
+//!   for each try. With seconds, each failed try makes the lease 1,000 times longer.
+//! * **The caller sets no lease**: each of the locks has its own watchdog, which does not report
+//!   the loss of its lock. The other locks are renewed, and the holder continues without a
+//!   majority.
+//! * **Release**: a MultiLock leaves its locks one after the other, and stops at the first
+//!   exception. The others stay held, and are renewed for as long as the process runs. A RedLock
+//!   leaves all locks at once and ignores errors. It also tries to leave the locks that it does not
+//!   hold.
+//! * **The holder crashes**: each lock is free when its lease is over.
+//!
+//! These locks have no fencing token.
+//!
+//! Source: `RedissonMultiLock` (`lockInterruptibly`, `tryLock`, `unlockInner`), `RedissonRedLock`
+//! (`failedLocksLimit`, `calcLockWaitTime`, `unlock`).
+
+use std::cell::Cell;
+use std::future::poll_fn;
+use std::pin::Pin;
+use std::task::Poll;
+use std::time::Duration;
+
+use super::commands::Failure;
+use super::rlock::RLock;
+use super::{LeaseUnit, RedissonSettings, Retries, Subscriptions};
+use crate::locks::{Grant, Lock};
+use crate::machine::NodeId;
+use crate::note::{Name, ReleaseOutcome};
+use crate::process::Host;
+
+/// For how long a try waits for each lock. Source: `lockInterruptibly`: `locks.size() * 1500`.
+const WAIT_FOR_EACH: Duration = Duration::from_millis(1_500);
+
+/// How many of the locks have to be granted.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Needs {
+    /// All locks: `RedissonMultiLock`.
+    #[default]
+    All,
+    /// More than half of the locks: `RedissonRedLock`.
+    Majority,
+}
+
+impl Needs {
+    /// Both values with their names in scenario files.
+    pub const ALL: [(&'static str, Self); 2] = [("all", Self::All), ("majority", Self::Majority)];
+
+    /// How many of so many locks need not be granted.
+    const fn spares(self, locks: usize) -> usize {
+        match self {
+            Self::All => 0,
+            Self::Majority => locks - (locks / 2 + 1),
+        }
+    }
+}
+
+/// One thread's lock on several servers.
+#[doc(hidden)]
+pub struct RedissonMultiLock {
+    host: Host,
+    settings: RedissonSettings,
+    needs: Needs,
+    lease_unit: LeaseUnit,
+    locks: Vec<RLock>,
+    /// How often this thread believes to hold all of it.
+    entered: u32,
+}
+
+impl RedissonMultiLock {
+    /// Creates a lock on each of these servers, each with its own Redisson object.
+    pub fn new(host: &Host, servers: &[NodeId], settings: RedissonSettings, needs: Needs) -> Self {
+        let lock = |server: &NodeId| RLock::plain(host, *server, settings.clone());
+        let locks = servers.iter().map(lock).collect();
+        Self {
+            host: host.clone(),
+            settings,
+            needs,
+            lease_unit: LeaseUnit::default(),
+            locks,
+            entered: 0,
+        }
+    }
+
+    /// Has each lock share the subscriptions of its Redisson object with the rest of the application.
+    #[must_use]
+    pub fn sharing(mut self, subscriptions: Subscriptions) -> Self {
+        self.locks = self.locks.into_iter().map(|lock| lock.sharing(subscriptions)).collect();
+        self
+    }
+
+    /// Sets how Redisson repeats commands.
+    #[must_use]
+    pub fn retrying(mut self, retries: Retries) -> Self {
+        self.locks = self.locks.into_iter().map(|lock| lock.retrying(retries)).collect();
+        self
+    }
+
+    /// Sets the unit in which the caller passes its lease, if the lease is a whole number in it.
+    #[must_use]
+    pub fn with_lease_in(mut self, unit: LeaseUnit) -> Self {
+        if self.settings.lease.is_some_and(|lease| unit.can_express(lease)) {
+            self.lease_unit = unit;
+        }
+        self
+    }
+
+    /// Source: `lockInterruptibly`, which assigns `unit.toMillis(leaseTime)` to `leaseTime` in its loop.
+    async fn lock(&mut self, unit: LeaseUnit) -> Grant {
+        let mut lease = self.settings.lease;
+        loop {
+            let wait = self.time_for_a_try(lease);
+            match self.try_lock(wait, lease).await {
+                Ok(Some(grant)) => {
+                    self.entered += 1;
+                    return grant;
+                }
+                Ok(None) => lease = lease.map(|lease| unit.convert_again(lease)),
+                Err(_) => {
+                    self.host.sleep(self.settings.retry).await;
+                    lease = self.settings.lease;
+                }
+            }
+        }
+    }
+
+    /// How long the next try may take, in whole milliseconds. Source: `lockInterruptibly`.
+    fn time_for_a_try(&self, lease: Option<Duration>) -> Duration {
+        let base =
+            WAIT_FOR_EACH.saturating_mul(u32::try_from(self.locks.len()).unwrap_or(u32::MAX));
+        let Some(lease) = lease else { return base };
+        let (least, most) = if lease <= base { (lease / 2, lease) } else { (base, lease) };
+        let (least, most) = (least.as_millis() as u64, most.as_millis() as u64);
+        // `ThreadLocalRandom.nextLong` does not give its second bound.
+        let most = most.saturating_sub(1).max(least);
+        Duration::from_millis(self.host.random(|random| random.range(least..=most)))
+    }
+
+    /// A try: the grant of the lock that completed it, if it was in time. Source: `tryLock`.
+    async fn try_lock(
+        &mut self,
+        wait: Duration,
+        lease: Option<Duration>,
+    ) -> Result<Option<Grant>, Failure> {
+        let end = self.host.wall() + wait;
+        let number = self.locks.len();
+        let wait_for_each = match self.needs {
+            Needs::All => wait,
+            Needs::Majority => share(wait, number),
+        };
+        let spares = self.needs.spares(number);
+        let (mut to_spare, mut granted, mut place) = (spares, Vec::new(), 0);
+        let mut last = None;
+        while place < number {
+            let left = end.saturating_since(self.host.wall());
+            match self.ask(place, wait_for_each.min(left), wait).await {
+                Some(grant) => {
+                    granted.push(place);
+                    last = Some(grant);
+                    place += 1;
+                }
+                None if number - granted.len() == spares => break,
+                None if to_spare > 0 => {
+                    to_spare -= 1;
+                    place += 1;
+                }
+                None => {
+                    self.give_back(&std::mem::take(&mut granted)).await;
+                    (to_spare, place) = (spares, 0);
+                }
+            }
+            if self.host.wall() >= end {
+                self.give_back(&granted).await;
+                return Ok(None);
+            }
+        }
+        let Some(grant) = last else { return Ok(None) };
+        let grant = Grant { reentered: self.entered > 0, ..grant };
+        // The caller knows only the lease that it has passed.
+        let Some((lease, passed)) = lease.zip(self.settings.lease) else { return Ok(Some(grant)) };
+        let set_at = self.host.mono();
+        let asked = self.locks.iter().enumerate().filter(|(place, _)| granted.contains(place));
+        let all_are_told = Cell::new(Ok(()));
+        let tell = async |lock: &RLock| {
+            if let Err(failure) = lock.expire(lease).await {
+                all_are_told.set(Err(failure));
+            }
+        };
+        all(asked.map(|(_, lock)| tell(lock))).await;
+        all_are_told.get().map(|()| Some(grant.valid_until(set_at + passed)))
+    }
+
+    /// Asks for one of the locks; one that does not answer is given back.
+    async fn ask(&mut self, place: usize, wait: Duration, of_try: Duration) -> Option<Grant> {
+        let lock = &mut self.locks[place];
+        lock.ask_for(self.settings.lease.map(|_| of_try.saturating_mul(2)));
+        match lock.try_lock(wait).await {
+            Ok(grant) => grant,
+            Err(Failure::NoAnswer) => {
+                lock.leave_unheard().await;
+                None
+            }
+            Err(_) => None,
+        }
+    }
+
+    /// Gives some of the locks back, all at once, whatever comes of it. Source: `unlockInner`.
+    async fn give_back(&mut self, places: &[usize]) {
+        let locks = self.locks.iter_mut().enumerate();
+        let some = locks.filter(|(place, _)| places.contains(place));
+        // Whatever they throw is skipped.
+        let release = async |lock: &mut RLock| {
+            lock.give_back().await;
+        };
+        all(some.map(|(_, lock)| release(lock))).await;
+    }
+}
+
+impl Lock for RedissonMultiLock {
+    fn name(&self) -> Option<Name> {
+        Some(self.settings.key.clone())
+    }
+
+    async fn acquire(&mut self) -> Grant {
+        self.lock(self.lease_unit).await
+    }
+
+    /// A caller with a time limit uses `tryLock`, which converts its lease only once.
+    async fn try_acquire(&mut self, host: &Host, limit: Duration) -> Option<Grant> {
+        host.timeout(limit, self.lock(LeaseUnit::Milliseconds)).await.ok()
+    }
+
+    async fn release(&mut self, _grant: Grant) -> ReleaseOutcome {
+        self.entered = self.entered.saturating_sub(1);
+        if self.needs == Needs::Majority {
+            let every: Vec<usize> = (0..self.locks.len()).collect();
+            self.give_back(&every).await;
+            // What the locks have thrown is not looked at.
+            return ReleaseOutcome::Removed;
+        }
+        for lock in &mut self.locks {
+            let outcome = lock.give_back().await;
+            if outcome != ReleaseOutcome::Removed {
+                return outcome;
+            }
+        }
+        ReleaseOutcome::Removed
+    }
+}
+
+/// Source: `RedissonRedLock.calcLockWaitTime`: `Math.max(remainTime / locks.size(), 1)`.
+fn share(wait: Duration, locks: usize) -> Duration {
+    let locks = u32::try_from(locks).unwrap_or(u32::MAX).max(1);
+    Duration::from_millis((wait / locks).as_millis() as u64).max(Duration::from_millis(1))
+}
+
+/// Waits for several futures at once.
+async fn all<F: Future<Output = ()>>(futures: impl Iterator<Item = F>) {
+    let mut futures: Vec<Pin<Box<F>>> = futures.map(Box::pin).collect();
+    poll_fn(|context| {
+        futures.retain_mut(|one| one.as_mut().poll(context).is_pending());
+        if futures.is_empty() { Poll::Ready(()) } else { Poll::Pending }
+    })
+    .await;
+}

@@ -1,0 +1,324 @@
+//! Answers the question "is my lock safe?" for a lock that people know by the name of its library.
+//!
+//! ```
+//! use fencepost::check::{Check, Question};
+//! use fencepost::judge::Level;
+//!
+//! let question = Question::about("redis-py", None, &["timeout=15".to_owned(), "work=2s".to_owned()])?;
+//! let limits = "pause=4s,cut=4s,clock=1s,late-write=2s,\
+//!               server-killed=never,server-power-loss=never,long-outage=never";
+//! let check = Check::new(question).assume(limits.parse()?).seeds(0..2).rates(false);
+//! let report = check.troubles(&mut |_| std::ops::ControlFlow::Continue(()))?;
+//! assert_eq!(report.level, Level::Holds, "{}", report.answer());
+//! // The lease less the work.
+//! assert_eq!(report.margins[0].two_holders_ms.map(|ms| ms / 100), Some(130));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
+//! A check watches one holder to learn the worst moments. At these it finds a margin for each fault with a size, and
+//! runs a case for each fault without one. Random faults follow. Then it does the same for each cure.
+
+mod answer;
+mod assume;
+mod case;
+mod catalogue;
+mod cause;
+mod cure;
+mod findings;
+mod margin;
+pub(super) mod parts;
+mod probe;
+mod question;
+mod random;
+mod rates;
+mod report;
+mod rest;
+mod runner;
+mod show;
+mod times;
+
+use std::num::NonZeroUsize;
+use std::ops::{ControlFlow, Range};
+use std::time::Duration;
+
+use rayon::ThreadPool;
+use rayon::prelude::*;
+
+pub use self::assume::Assumed;
+pub use self::case::Case;
+pub use self::catalogue::drivers::Driver;
+pub use self::catalogue::{KnownLock, UnknownLock, known_locks};
+use self::cure::{Cure, cures};
+use self::findings::Findings;
+pub use self::margin::Margin;
+pub use self::question::{NoQuestion, Question};
+pub use self::random::{RandomRun, RandomRuns};
+use self::rates::measure;
+pub use self::rates::{Trouble, TroubleReport, Worst};
+pub use self::report::{Base, CheckReport, Cost, CureReport, LockReport};
+use self::runner::Watch;
+#[cfg(test)]
+use self::show::questions;
+pub use self::show::{Overview, TextOptions, cures_text, overview, page, text};
+use self::times::millis;
+use crate::compare::{crash_cost, load_cost};
+use crate::hunt::{HuntError, HuntReport, Series, pool_of};
+use crate::judge::Level;
+use crate::scenario::{Backend, Failure, Scenario};
+
+/// A check of one lock.
+#[derive(Clone, Debug)]
+#[must_use = "a check runs nothing until you call `run`"]
+pub struct Check {
+    question: Question,
+    assumed: Assumed,
+    /// The seeds that the user has asked for.
+    seeds: Option<Range<u64>>,
+    jobs: Option<NonZeroUsize>,
+    has_rates: bool,
+}
+
+/// The reasons why a check has no answer.
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum CheckError {
+    #[error(transparent)]
+    Hunt(#[from] HuntError),
+    /// The progress function stopped the check.
+    #[error("interrupted: the check has no complete answer")]
+    Interrupted,
+}
+
+/// Called about ten times a second. It can stop the check.
+pub type Progress<'p> = &'p mut dyn FnMut(&HuntReport) -> ControlFlow<()>;
+
+impl Check {
+    /// Prepares a check with the usual number of seeds.
+    pub fn new(question: Question) -> Self {
+        Self { question, assumed: Assumed::default(), seeds: None, jobs: None, has_rates: true }
+    }
+
+    /// Draws the random faults under these seeds.
+    pub const fn seeds(mut self, seeds: Range<u64>) -> Self {
+        self.seeds = Some(seeds);
+        self
+    }
+
+    /// Runs this number of seeds at the same time. The result does not depend on it.
+    pub const fn jobs(mut self, jobs: NonZeroUsize) -> Self {
+        self.jobs = Some(jobs);
+        self
+    }
+
+    /// Judges the lock within the user's own limits.
+    pub fn assume(mut self, assumed: Assumed) -> Self {
+        self.assumed = assumed;
+        self
+    }
+
+    /// Sets whether the check also counts rates under each kind of trouble. It does by default, and that takes
+    /// most of its time.
+    pub const fn rates(mut self, has_rates: bool) -> Self {
+        self.has_rates = has_rates;
+        self
+    }
+
+    /// Returns the number of runs that count rates: for the troubles, and for the cures after them.
+    pub fn runs(&self) -> (u64, u64) {
+        let seeds = self.rate_seeds();
+        let seeds = if self.has_rates { seeds.end.saturating_sub(seeds.start) } else { 0 };
+        let scenario = &self.question.scenario;
+        let troubles = Trouble::ALL.iter().filter(|trouble| trouble.apply(scenario).is_some());
+        let runs = |kinds: usize| seeds.saturating_mul(kinds as u64);
+        (runs(troubles.count()), runs(cures(&self.question).len()))
+    }
+
+    /// Returns each change that the check tries, with its code.
+    #[doc(hidden)]
+    pub fn cure_codes(&self) -> Vec<(String, String)> {
+        cures(&self.question).into_iter().map(|cure| (cure.change, cure.code)).collect()
+    }
+
+    /// Runs the whole check.
+    ///
+    /// # Errors
+    ///
+    /// The lock cannot be run, or the threads cannot be started.
+    pub fn run(&self) -> Result<CheckReport, CheckError> {
+        let mut progress = |_: &HuntReport| ControlFlow::Continue(());
+        let mut report = self.troubles(&mut progress)?;
+        self.add_cures(&mut report, &mut progress)?;
+        Ok(report)
+    }
+
+    /// Finds the margins, runs the cases and counts the rates. The report has no cures yet.
+    ///
+    /// # Errors
+    ///
+    /// The same as those of [`Check::run`], or `progress` stopped the check.
+    pub fn troubles(&self, progress: Progress<'_>) -> Result<CheckReport, CheckError> {
+        let scenario = &self.question.scenario;
+        match scenario.clone().but(|s| s.duration = Duration::from_millis(1)).run(0) {
+            Ok(_) | Err(Failure::Run(_)) => {}
+            Err(unfit) => return Err(HuntError::from(unfit).into()),
+        }
+        let found = Watch::over(&self.pool()?, scenario, progress, |watch| {
+            Findings::of(&self.question, &self.assumed, self.seeds.clone(), false, watch)
+        })?;
+        let mut series = Series::new(self.rate_seeds(), self.jobs, progress);
+        let mut troubles = Vec::new();
+        for trouble in Trouble::ALL.into_iter().filter(|_| self.has_rates) {
+            troubles.extend(measure(&mut series, trouble, &self.question)?);
+        }
+        let has_limits = self.assumed != Assumed::default();
+        let mut level = found.level();
+        // The runs that count rates know no limits. Without limits, none of their violations may pass.
+        if level <= Level::NotJudged && !has_limits {
+            level =
+                level.max(Level::of(troubles.iter().flat_map(|it| it.violations.keys().copied())));
+        }
+        let unused = self.question.has_faults.then(|| {
+            "faults: the check tries its own, and not those of the file; --assume sets their limits".to_owned()
+        });
+        Ok(CheckReport {
+            lock: self.lock(&found),
+            servers: scenario.backend.as_ref().map_or("none", Backend::as_str),
+            safe: (level != Level::NotJudged).then_some(level == Level::Holds),
+            level,
+            margins: found.margins,
+            cases: found.cases,
+            random: found.random,
+            warnings: [warnings(scenario), self.question.warnings(), unused.into_iter().collect()]
+                .concat(),
+            has_limits,
+            failure: found.failure,
+            worst: rates::worst(&troubles, scenario)?,
+            troubles,
+            cures: Vec::new(),
+            cost: None,
+            base: Base::new(scenario),
+            seeds: self.rate_seeds(),
+            elapsed_ms: 0,
+        })
+    }
+
+    /// Adds the effect and the cost of each change to a report. The library's own fixes come first.
+    ///
+    /// # Errors
+    ///
+    /// The same as those of [`Check::troubles`].
+    pub fn add_cures(
+        &self,
+        report: &mut CheckReport,
+        progress: Progress<'_>,
+    ) -> Result<(), CheckError> {
+        let (pool, scenario) = (self.pool()?, &self.question.scenario);
+        // A lock that holds needs no cure. The rates have one line for each change in any case.
+        let is_wanted = self.has_rates || report.level != Level::Holds;
+        let cures = if is_wanted { cures(&self.question) } else { Vec::new() };
+        let all = |watch: &Watch| {
+            let of = |cure: &Cure| {
+                Findings::of(&cure.question, &self.assumed, self.seeds.clone(), true, watch)
+            };
+            cures.par_iter().map(of).collect()
+        };
+        let all: Vec<Findings> = Watch::over(&pool, scenario, progress, all)?;
+        let mut series = Series::new(self.rate_seeds(), self.jobs, progress);
+        let mut ranked = Vec::new();
+        for (Cure { change, is_own, settings, catch, code, question }, found) in
+            cures.into_iter().zip(all)
+        {
+            let mixed = if self.has_rates {
+                measure(&mut series, Trouble::Mixed, &question)?
+            } else {
+                None
+            };
+            let (violating, harmful, runs) =
+                mixed.map(|it| (it.violating, it.harmful, it.runs)).unwrap_or_default();
+            let (level, cost) = (found.level(), self.cost(&question.scenario, &pool));
+            let Findings { margins, cases, finishes_work, .. } = found;
+            let cure = CureReport {
+                change,
+                settings,
+                code,
+                catch,
+                level,
+                margins,
+                cases,
+                finishes_work,
+                violating,
+                harmful,
+                runs,
+                cost,
+            };
+            ranked.push((
+                (!finishes_work, !is_own, level == Level::NotJudged, level.max(Level::Overlaps)),
+                cure,
+            ));
+        }
+        ranked.sort_by_key(|(rank, _)| *rank);
+        report.cures.extend(ranked.into_iter().map(|(_, cure)| cure));
+        report.cost = Some(self.cost(scenario, &pool));
+        Ok(())
+    }
+
+    fn pool(&self) -> Result<ThreadPool, HuntError> {
+        Ok(pool_of(self.jobs)?)
+    }
+
+    fn rate_seeds(&self) -> Range<u64> {
+        self.seeds.clone().unwrap_or_else(|| 0..rates::usual_seeds(&self.question.scenario))
+    }
+
+    /// A cost stays unknown if its runs fail. The level says why they do.
+    fn cost(&self, scenario: &Scenario, pool: &ThreadPool) -> Cost {
+        let quick =
+            scenario.clone().but(|s| (s.shop.lock_use.hold, s.shop.lock_use.job) = (None, None));
+        let load = load_cost(&quick, pool).ok();
+        let crash = self.has_rates.then(|| crash_cost(scenario, pool).ok()).flatten().flatten();
+        Cost {
+            latency_us: load.as_ref().and_then(|load| load.wait_p50_us),
+            messages_per_1000_grants: load.and_then(|load| load.messages_per_1000_grants),
+            blocked_ms: crash.as_ref().and_then(|crash| crash.free_p50_ms),
+            crashes: crash.as_ref().map_or(0, |crash| crash.crashes),
+            freed: crash.as_ref().map_or(0, |crash| crash.freed),
+        }
+    }
+
+    fn lock(&self, found: &Findings) -> LockReport {
+        let (known, scenario) = (self.question.lock.as_ref(), &self.question.scenario);
+        let usual = scenario.backend.as_ref().and_then(Backend::product);
+        LockReport {
+            name: self.question.name().to_owned(),
+            class: known.map(|lock| lock.lock.clone()),
+            library: known.map(|lock| lock.library.clone()),
+            version: self.question.library_version(),
+            language: known.map(|lock| lock.language.clone()),
+            server: scenario.version().map(|it| it.product()).or(usual),
+            recipe: scenario.lock.as_str(),
+            has_token: self.question.has_token(),
+            lease_ms: scenario.lock.lease().map(millis),
+            granted_lease_ms: scenario.granted_lease().map(millis),
+            is_renewed: found.is_renewed,
+            hold_ms: found.holds.first().copied().map_or(0, millis),
+            is_role: scenario.lock.is_role(),
+            run_version: self.question.run_version().map(str::to_owned),
+            differs: self.question.differences(),
+        }
+    }
+}
+
+/// Returns the settings that have no effect in a check.
+fn warnings(scenario: &Scenario) -> Vec<String> {
+    let mut warnings = scenario.misplaced_settings();
+    // The case `eviction` sets a limit for the memory itself.
+    warnings.retain(|warning| !warning.starts_with("maxmemory_policy:"));
+    // The catalogue sets the unit for a lease that the user may add.
+    warnings.retain(|warning| warning != "lease_unit: has no effect without `lease`");
+    // And it says what Rails does with a stock that the user may move into the database.
+    warnings.retain(|warning| !warning.starts_with("reconnects:"));
+    warnings
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,166 @@
+//! The faults that a trial knows, with their names on the command line.
+
+use std::fmt;
+use std::str::FromStr;
+
+use fencepost_faults::FaultTargets;
+use fencepost_faults::group::{self, FaultGroup};
+use fencepost_faults::toml::same_name;
+
+use crate::scenario::Backend;
+
+/// A fault for a copy of the program, or for its servers. It begins while a copy has the lock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Trouble {
+    /// The process stops for a while.
+    Pause,
+    /// The process is killed, and starts again.
+    Crash,
+    /// The copy and the servers cannot reach each other. The copy can reach the shop.
+    Partition,
+    /// All messages between the copy and the servers take longer.
+    Delay,
+    /// The copy's connections to the servers are reset.
+    DropConnection,
+    /// The server that has the lock restarts.
+    Restart,
+    /// A replica takes the place of the master that has the lock.
+    Failover,
+    /// The copy's order reaches the shop when another copy has worked with the lock.
+    LateWrite,
+    /// The master that has the lock, or ZooKeeper's leader, goes silent for good.
+    MasterDies,
+    /// The same just after a grant, while the replicas are behind.
+    MasterDiesReplicaBehind,
+    /// The clock of a copy or of the lock server steps, or runs at a wrong rate. It needs virtual time.
+    Clock,
+}
+
+impl Trouble {
+    /// The seven troubles of the first release. The array never grows, because its length is part of its type.
+    #[deprecated(note = "lacks every newer trouble: use `Trouble::list`")]
+    pub const ALL: [Self; 7] = [
+        Self::Pause,
+        Self::Crash,
+        Self::Partition,
+        Self::Delay,
+        Self::DropConnection,
+        Self::Restart,
+        Self::Failover,
+    ];
+
+    /// Returns all troubles.
+    pub const fn list() -> &'static [Self] {
+        &[
+            Self::Pause,
+            Self::Crash,
+            Self::Partition,
+            Self::Delay,
+            Self::DropConnection,
+            Self::Restart,
+            Self::Failover,
+            Self::LateWrite,
+            Self::MasterDies,
+            Self::MasterDiesReplicaBehind,
+            Self::Clock,
+        ]
+    }
+
+    const fn group(self) -> FaultGroup {
+        match self {
+            Self::Pause => group::PAUSE,
+            Self::Crash => group::CRASH,
+            Self::Partition => group::PARTITION,
+            Self::Delay => group::DELAY,
+            Self::DropConnection => group::DROP_CONNECTION,
+            Self::Restart => group::RESTART,
+            Self::Failover => group::FAILOVER,
+            Self::LateWrite => group::LATE_WRITE,
+            Self::MasterDies => group::MASTER_DIES,
+            Self::MasterDiesReplicaBehind => group::REPLICA_BEHIND,
+            Self::Clock => group::CLOCK,
+        }
+    }
+
+    /// Returns the name, which is that of the kind of fault if it has one.
+    pub const fn as_str(self) -> &'static str {
+        self.group().name
+    }
+
+    /// Returns whether these servers can have this trouble.
+    pub fn fits(self, backend: &Backend) -> bool {
+        let has_leader =
+            matches!(backend, Backend::ZooKeeper(_)) && backend.server_names().len() > 2;
+        match self {
+            Self::Failover => !backend.failover_targets().is_empty(),
+            Self::MasterDies => backend.replicas() > 0 || has_leader,
+            Self::MasterDiesReplicaBehind => backend.replicas() > 0,
+            _ => true,
+        }
+    }
+
+    /// Whether the trouble hits the servers, and not a copy.
+    pub(super) const fn is_of_servers(self) -> bool {
+        matches!(self.group().on, Some(FaultTargets::Servers))
+    }
+
+    pub(super) const fn kills_master(self) -> bool {
+        matches!(self, Self::MasterDies | Self::MasterDiesReplicaBehind)
+    }
+
+    /// Whether its harm depends on the point of the copy's work at which it begins.
+    pub(super) const fn interrupts_work(self) -> bool {
+        matches!(self, Self::Pause | Self::LateWrite | Self::Crash)
+    }
+
+    /// Whether the trouble ends when another copy has had the lock.
+    pub(super) const fn ends_by_event(self) -> bool {
+        matches!(self, Self::Pause | Self::Partition | Self::Delay | Self::LateWrite)
+            || self.kills_master()
+    }
+}
+
+impl fmt::Display for Trouble {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(self.as_str())
+    }
+}
+
+/// The text names no trouble.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("`{0}` is no fault for a program (accepted are {names})", names = names())]
+pub struct UnknownTrouble(String);
+
+fn names() -> String {
+    Trouble::list().iter().map(|trouble| trouble.as_str()).collect::<Vec<_>>().join(", ")
+}
+
+impl FromStr for Trouble {
+    type Err = UnknownTrouble;
+
+    /// Reads a name. `cut` and `network-cut` mean `partition`.
+    fn from_str(text: &str) -> Result<Self, UnknownTrouble> {
+        let aliases = [("cut", Self::Partition), (group::NETWORK.name, Self::Partition)];
+        let named = Self::list().iter().map(|trouble| (trouble.as_str(), *trouble));
+        let all = named.chain(aliases);
+        let name = same_name(text.trim(), all.clone().map(|(name, _)| name));
+        let meant = all.into_iter().find(|(known, _)| Some(*known) == name);
+        meant.map(|(_, trouble)| trouble).ok_or_else(|| UnknownTrouble(text.to_owned()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_are_read_as_people_type_them() {
+        for trouble in Trouble::list().iter().copied() {
+            assert_eq!(trouble.as_str().parse(), Ok(trouble));
+        }
+        assert_eq!("Network_Cut".parse(), Ok(Trouble::Partition));
+        let error = "clock-jump".parse::<Trouble>().unwrap_err().to_string();
+        assert!(error.contains("clock-jump") && error.contains("drop-connection"), "{error}");
+    }
+}
