@@ -1,6 +1,5 @@
-//! Decisions, asked for one by one. Whatever generates a fault plan asks [`Choices`], so that the
-//! same generator is driven by a random stream (hunt), by a recorded list (replay, shrink) or by
-//! an enumerator (exhaust).
+//! A source of decisions. Each generator of fault plans asks [`Choices`]. So a random stream (hunt), a recorded list
+//! (replay, shrink) or an enumerator (exhaust) can drive the same generator.
 
 use std::ops::RangeInclusive;
 

@@ -1,11 +1,10 @@
 //! Random plans: what `[random_faults]` allows, and a plan drawn from it.
 //!
-//! The generator is biased to where locks break. It draws in *swarm* style (Groce and others,
-//! "Swarm Testing", ISSTA 2012): first which kinds are on at all, then how many faults, then each;
-//! so some plans have pauses alone, which a mix of everything would hide. Half of the faults wait
-//! for a moment that matters (somebody has just acquired, has just read the stock), and their
-//! lengths lie on a scale that is even in orders of magnitude, from a millisecond to twice the
-//! lock's time to live, with a few values close to it.
+//! The generator prefers the places where locks break. It draws in *swarm* style (Groce and others, "Swarm Testing",
+//! ISSTA 2012): first the enabled kinds, then the number of faults, then each fault. So some plans have only pauses,
+//! which a mix of all kinds would hide. Half of the faults wait for an event, such as a grant or a read of the stock.
+//! Their lengths lie on a logarithmic scale from a millisecond to twice the lock's time to live, with a few values
+//! close to that time.
 //!
 //! The module `focused` draws faults that meet instead.
 
@@ -164,8 +163,8 @@ fn draw_details(
     }
 }
 
-/// How far a clock jumps: as long as other faults last, or as far as when somebody takes summer
-/// time for winter time, or has a battery that is empty.
+/// Draws the size of a clock jump: the length of another fault, the hour of summer time, or the error after an empty
+/// battery.
 fn draw_jump(choices: &mut impl Choices, stage: &Stage) -> Duration {
     const FAR: [Duration; 2] = [Duration::from_secs(3_600), Duration::from_secs(86_400)];
     if choices.ratio(1, 2) {
@@ -198,7 +197,7 @@ fn scale(ttl: Duration) -> Vec<Duration> {
     let decades = (0..12).map(|exponent| 10_u64.pow(exponent));
     let steps = decades.flat_map(|decade| [decade, 2 * decade, 5 * decade]);
     let below = steps.map(Duration::from_millis).take_while(|step| *step < ttl / 2);
-    // Of the time to live, in tenths.
+    // These are tenths of the time to live.
     let around = [5, 9, 10, 11, 15, 20].map(|tenths| ttl / 10 * tenths);
     let mut scale: Vec<Duration> = below.chain(around).collect();
     scale.retain(|time| !time.is_zero());

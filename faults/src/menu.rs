@@ -1,5 +1,5 @@
-//! A menu of faults: each kind at each target, once, with a length that matters. What an exhaustive search
-//! goes through, at every moment of a run.
+//! The candidates of an exhaustive search: each kind of fault once at each target, with a length that can have an
+//! effect. The search tries them at every moment of a run.
 
 use std::time::Duration;
 
@@ -9,7 +9,7 @@ use crate::kind::{Aim, Detail, Details, End, FaultKind, NOTHING};
 use crate::plan::{Fault, Groups, Start};
 use crate::stage::Stage;
 
-/// Whoever restarts does so soon: before anybody has given up on it, with most timeouts.
+/// A process restarts soon, before most timeouts of its peers end.
 const RESTART: Duration = Duration::from_millis(100);
 
 /// As far as a broken hypervisor lets a clock drift, in parts in a million.
@@ -87,7 +87,7 @@ impl Stage {
         lengths.into_iter().flat_map(each).collect()
     }
 
-    /// Whom faults with that aim name when they hit a node.
+    /// Returns the groups that faults with this aim can name when they hit a node.
     fn targets(&self, aim: Aim, node: &str) -> Vec<Groups> {
         let groups = |one, other| Groups { one, other };
         let this = || vec![node.to_owned()];

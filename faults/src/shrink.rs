@@ -73,7 +73,7 @@ fn simpler_details(detail: Detail, details: &Details) -> Vec<Details> {
 }
 
 impl Groups {
-    /// Everybody else on the other side, or a name less on one of them.
+    /// Returns simpler groups: all other nodes as the second side, or one name less on a side.
     fn simpler(&self) -> impl Iterator<Item = Self> + '_ {
         let everybody =
             (!self.other.is_empty()).then(|| Self { one: self.one.clone(), other: Vec::new() });
@@ -214,7 +214,7 @@ mod tests {
         );
     }
 
-    /// Whoever always takes the first form, or the last, or any, is done some time.
+    /// Simplifying ends, whether the caller always takes the first form, the last one, or another.
     #[test]
     fn simpler_and_simpler_comes_to_an_end() {
         let jump = Action::ClockJump { node: "redis".to_owned(), by_nanos: -3_601_234_567_891 };

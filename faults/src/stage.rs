@@ -1,4 +1,4 @@
-//! What faults can hit.
+//! The nodes that faults can hit.
 
 use std::time::Duration;
 
@@ -71,13 +71,13 @@ impl Stage {
         let mut members = self.group(on);
         match aim {
             Aim::Process(_) => {}
-            // Either all of them have somebody to talk to, or there is a single server and no buyer.
+            // Either all members have a peer, or there is a single server and no buyer.
             Aim::Between | Aim::FromTo | Aim::Message => {
                 if members.first().is_some_and(|node| self.peers(node).is_empty()) {
                     members.clear();
                 }
             }
-            // The clocks that nobody asks for the time are those of the watchers.
+            // A wrong clock is never drawn for a watcher.
             Aim::Clock(_) => members.retain(|node| !self.watchers.contains(node)),
             // Buyers have nothing on disk.
             Aim::Disk(_) | Aim::Server(_) => members.retain(|_| on != FaultTargets::Clients),
@@ -114,7 +114,7 @@ impl Stage {
         everybody.filter(|name| name != node).collect()
     }
 
-    /// Whom a node talks to: a buyer to every server, a store to buyers, and the lock's servers
+    /// Returns the peers of a node. A buyer talks to every server, and a store to the buyers. The lock's servers talk
     /// to the buyers and to each other.
     pub(crate) fn peers(&self, node: &str) -> Vec<String> {
         let is_store = |name: &str| self.stores().any(|store| store == name);

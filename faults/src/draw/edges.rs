@@ -69,7 +69,7 @@ impl Edges {
         }
     }
 
-    /// Just above a timeout, or so long that everybody has noticed.
+    /// Draws a length just above a timeout, or one that every node notices.
     pub fn above(&self, choices: &mut impl Choices) -> Duration {
         self.tenths(choices, &[11, 15, 20, 50])
     }

@@ -13,7 +13,7 @@ use crate::kind::{Aim, Detail, Details, End, FaultKind, NOTHING, Row};
 use crate::plan::{Fault, Groups, Plan, Start, Trigger};
 use crate::stage::{FaultTargets, Stage};
 
-/// What a focused draw has to know of a scenario beside its [`Stage`].
+/// The facts of a scenario that a focused draw needs in addition to its [`Stage`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Focus {
@@ -30,7 +30,7 @@ pub struct Focus {
     pub operator: Option<(String, Vec<&'static str>)>,
 }
 
-/// What the faults of one plan have in common.
+/// The values that the faults of one plan share.
 struct Scene<'a> {
     stage: &'a Stage,
     focus: &'a Focus,
@@ -43,7 +43,7 @@ struct Scene<'a> {
     operator: Option<&'a (String, Vec<&'static str>)>,
 }
 
-/// Whom one fault is about.
+/// The target of one fault.
 struct Victim {
     client: String,
     server: String,

@@ -1,4 +1,4 @@
-//! Whom a drawn fault hits.
+//! Draws the targets of a fault.
 
 use crate::choices::Choices;
 use crate::kind::Aim;
@@ -56,8 +56,8 @@ fn draw_anyone(
     }
 }
 
-/// Whom the fault is about: half of the time the one whose moment it is, else a buyer or a server,
-/// each group as likely as the other however large it is.
+/// Draws the main target. Half of the time it is the node of the fault's trigger. Otherwise buyers and servers are
+/// equally likely, whatever their numbers.
 fn draw_subject(choices: &mut impl Choices, start: &Start, stage: &Stage) -> String {
     if let Start::When(Trigger { node: Some(node), .. }) = start
         && !choices.ratio(1, 2)
@@ -69,8 +69,8 @@ fn draw_subject(choices: &mut impl Choices, start: &Start, stage: &Stage) -> Str
     choices.pick(group).unwrap_or(&stage.store).clone()
 }
 
-/// Whose clock is wrong: a buyer's, or that of a lock server, which measures the leases. Nobody
-/// ever asks a store's.
+/// Draws the node with the wrong clock: a buyer, or a lock server, which measures the leases. A store never reads its
+/// clock.
 fn whose_clock(choices: &mut impl Choices, node: String, stage: &Stage) -> String {
     if stage.buyers.contains(&node) && choices.ratio(1, 2) {
         return node;
@@ -78,7 +78,7 @@ fn whose_clock(choices: &mut impl Choices, node: String, stage: &Stage) -> Strin
     choices.pick(&stage.servers).cloned().unwrap_or(node)
 }
 
-/// The subject against everybody, against one it talks to, or with others against the rest.
+/// Draws two groups: the target against all nodes, against one peer, or with some nodes against the rest.
 fn draw_groups(choices: &mut impl Choices, node: String, stage: &Stage) -> Option<Groups> {
     let others = stage.others(&node);
     if others.is_empty() {
@@ -97,7 +97,7 @@ fn draw_groups(choices: &mut impl Choices, node: String, stage: &Stage) -> Optio
             for name in others {
                 if choices.ratio(1, 2) { one.push(name) } else { other.push(name) }
             }
-            // Nobody else is on the other side then: leave the subject alone against all.
+            // All nodes are in the first group, so leave the target alone against the others.
             if other.is_empty() {
                 other = one.split_off(1);
             }
@@ -106,7 +106,7 @@ fn draw_groups(choices: &mut impl Choices, node: String, stage: &Stage) -> Optio
     }
 }
 
-/// Who writes to whom: mostly the subject to one it talks to.
+/// Draws a sender and a receiver. The target is usually the sender, and one of its peers the receiver.
 fn draw_pair(choices: &mut impl Choices, node: String, stage: &Stage) -> Option<Groups> {
     let peer = choices.pick(&stage.peers(&node))?.clone();
     let (from, to) = if choices.ratio(1, 4) { (peer, node) } else { (node, peer) };

@@ -8,8 +8,7 @@ use ::toml::de::DeTable;
 use super::problem::{Problem, Problems, quoted, shortened};
 use super::table::Table;
 
-/// Of a longer text only the first error is looked at: it is no scenario but a file of another
-/// kind, and there are as many errors as lines in it.
+/// A longer text gets only its first error. It is probably a file of another kind, with an error in each line.
 const LONGEST_RECOVERED: usize = 64 * 1024;
 
 /// A text that is valid TOML. Its keys and values are not checked yet.
@@ -41,7 +40,7 @@ impl<'i> Document<'i> {
             0..=LONGEST_RECOVERED => DeTable::parse_recoverable(text).1,
             _ => vec![first_error],
         };
-        // What is nested too deep is skipped, and all that follows from that is noise.
+        // The parser skips a value that is nested too deep, and its other errors follow from that.
         let too_deep = errors.iter().position(|error| NESTED_TOO_DEEP.contains(&error.message()));
         let errors = match too_deep {
             Some(place) => &errors[place..=place],
@@ -105,7 +104,7 @@ fn look_alike(text: &str, stop: usize) -> Option<Problem> {
     Some(problem(start..start + found.len_utf8(), message, "this one", help))
 }
 
-/// What such a character is called, and what belongs in its place.
+/// Returns the name of such a character, and its replacement.
 fn kind_of(character: char) -> Option<(&'static str, &'static str)> {
     match character {
         '“' | '”' | '„' | '‟' | '‘' | '’' | '‚' | '‛' | '«' | '»' => {
@@ -123,7 +122,7 @@ fn problem(span: Range<usize>, message: String, label: &str, help: String) -> Pr
     Problem { span, key: String::new(), message, label: label.to_owned(), help: Some(help) }
 }
 
-/// What the parser says of keys and of values.
+/// The parser's messages for keys and for values.
 const NESTED_TOO_DEEP: [&str; 2] =
     ["recursion limit", "cannot recurse further; max recursion depth met"];
 

@@ -139,7 +139,7 @@ impl Draft {
         }
     }
 
-    /// What one key alone cannot say.
+    /// Checks the rules that concern several keys.
     fn check(&self, table: &mut Table<'_>, nodes: Nodes<'_>) -> bool {
         let row = self.kind.row();
         let is_aimed = match row.aim {

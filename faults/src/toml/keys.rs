@@ -1,5 +1,5 @@
-//! One row for each key of a table: its name, its meaning, what it accepts, and the place of its value. What reads the
-//! table, what writes it, and what describes it go through the same rows.
+//! Each key of a table is one row with its name, its meaning, its type, and the place of its value. The reader, the
+//! writer and the manual use the same rows.
 //!
 //! ```
 //! use fencepost_faults::toml::{Document, Keys, Row, Switch, written};

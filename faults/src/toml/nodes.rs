@@ -78,7 +78,8 @@ impl<'n> Nodes<'n> {
 
     /// Reads one name, or a list of at least one without repetition.
     fn read_group(self, value: &Value<'_>) -> Option<Vec<String>> {
-        // A text is one name if a node is called that, or if nobody knows; else there may be commas in it.
+        // A text is one name if a node has that name, or if the nodes are unknown. Otherwise commas can separate names
+        // in it.
         let items = match value.as_str() {
             Some(text) if !self.accepts(text) => value.names().unwrap_or_default(),
             _ => value.list_or_one(),

@@ -1,4 +1,4 @@
-//! What is wrong with a file, for a person to put right.
+//! The problems of a file, with advice for its author.
 
 use std::cell::RefCell;
 use std::ops::Range;
@@ -104,7 +104,7 @@ fn only_alike<'a>(name: &str, names: &mut dyn Iterator<Item = &'a str>) -> Optio
     alike.next().is_none().then_some(known)
 }
 
-/// What a name has in common with other spellings of it.
+/// Returns the letters that all spellings of a name share.
 fn letters(name: &str) -> impl Iterator<Item = char> {
     name.trim().chars().filter(|c| !matches!(c, '-' | '_' | ' ')).flat_map(char::to_lowercase)
 }

@@ -57,7 +57,7 @@ const SIZE_UNITS: &[Unit] = &[
     unit("B", &["byte", "bytes"], 1),
 ];
 
-/// What the units of `redis.conf` mean. Source: `util.c`, `memtoull`.
+/// The units of `redis.conf`. Source: `util.c`, `memtoull`.
 const REDIS_SIZE_UNITS: &[Unit] = &[
     unit("GiB", &["gb"], 1 << 30),
     unit("g", &[], 1_000_000_000),

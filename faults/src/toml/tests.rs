@@ -255,7 +255,7 @@ fn some_start() -> impl Strategy<Value = Start> {
     prop_oneof![Just(Start::At(Duration::ZERO)), some_duration().prop_map(Start::At), trigger]
 }
 
-/// Of any kind, also of one that comes later: what its row asks for is taken, and the rest is left.
+/// Generates an action of any kind, also of a new one. The kind's row picks the values that it needs.
 fn some_action() -> impl Strategy<Value = Action> {
     let signed = (some_duration(), any::<bool>()).prop_map(|(size, back)| {
         let nanos = size.as_nanos() as i64;

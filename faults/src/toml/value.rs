@@ -13,21 +13,21 @@ use super::quantity::{
 use super::table::Table;
 use crate::describe::show;
 
-/// More tables of a kind than anybody writes, or than a run could make use of.
+/// No user writes more tables of one kind, and no run could use them.
 const MAX_TABLES: usize = 1_000;
 
-/// What a duration looks like.
+/// The help for a wrong duration.
 const DURATION: &str = "a duration is a number with its unit in quotes: \"10s\", \"1500ms\", \
                         \"250us\", \"7ns\", \"2m\", \"1h\", \"1.5s\"";
 
-/// What a size looks like.
+/// The help for a wrong size.
 const SIZE: &str = "a size is a number with its unit in quotes: \"2GiB\", \"512MiB\", \"64KiB\"; GB and \
                     MB are not taken, since they have two meanings";
 
-/// What a size looks like in `redis.conf`.
+/// The help for a wrong size in the notation of `redis.conf`.
 const REDIS_SIZE: &str = "a size is a number of bytes, or one with its unit as in redis.conf: \"100mb\", \"2gb\", \"64KiB\"";
 
-/// What separates the ends of a range. The longer ones come first.
+/// The marks between the ends of a range. The longer ones come first.
 const RANGE_MARKS: [&str; 7] = ["...", "..", "…", "–", "—", " to ", "-"];
 
 /// The value of a key, or an item of a list. The methods that return an `Option` answer `None` if
@@ -36,7 +36,7 @@ const RANGE_MARKS: [&str; 7] = ["...", "..", "…", "–", "—", " to ", "-"];
 pub struct Value<'a> {
     key: String,
     value: &'a Spanned<DeValue<'a>>,
-    /// What stands there, where the value is one of several names in one text.
+    /// The name, if the value is one of several names in one text.
     part: Option<&'a str>,
     problems: &'a Problems,
 }

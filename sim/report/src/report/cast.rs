@@ -62,7 +62,7 @@ impl Cast {
     }
 }
 
-/// What each node is there for: as the world says, or else by what the nodes write down.
+/// Returns the role of each node. It comes from the world, or else from the node's notes.
 fn parts(history: &History) -> Vec<Role> {
     let nodes = (0..history.nodes.len() as u16).map(NodeId);
     if let Some(said) = nodes.map(|node| history.role(node)).collect() {

@@ -84,7 +84,7 @@ pub fn operations(
     run.history.records().iter().try_for_each(|record| told.enter(record))
 }
 
-/// What somebody is about.
+/// An operation that has begun and not ended.
 struct Open {
     f: &'static str,
     value: Value,
@@ -97,7 +97,7 @@ struct Open {
 /// How an operation ends.
 struct End {
     kind: &'static str,
-    /// What the value says then and did not say before.
+    /// The key and value that the end of the operation adds.
     learned: Option<(&'static str, Value)>,
     error: Option<Value>,
     remark: Option<&'static str>,
@@ -125,7 +125,7 @@ struct Operations<'a, W: ?Sized> {
     /// How many processes each thread has been before the one that it is; an entry once it has done anything as that.
     lives: BTreeMap<Who, Life>,
     open: BTreeMap<Who, Open>,
-    /// Whose each hold is, and its token.
+    /// The client and the token of each hold.
     holds: BTreeMap<(NodeId, u32), (Who, Option<u64>)>,
     /// The writes to a database that are under way, by their orders.
     in_database: BTreeMap<(NodeId, u64), Who>,
@@ -235,7 +235,7 @@ impl<W: io::Write + ?Sized> Operations<'_, W> {
         self.invoke(record.at, who, Open { f, value, releases: None, connection })
     }
 
-    /// What a request that changes the stock does: whether it puts the order in the books.
+    /// Returns the name of a request that changes the stock. It is `order` if the request also records the order.
     fn books(&self) -> &'static str {
         match self.orders {
             Orders::WithStock => "order",
@@ -293,7 +293,7 @@ impl<W: io::Write + ?Sized> Operations<'_, W> {
     }
 
     fn invoke(&mut self, at: SimTime, who: Who, open: Open) -> io::Result<()> {
-        // Whoever does something else has dropped what it was about.
+        // A client that begins another operation has dropped its open one.
         self.complete(at, who, End::info("dropped"))?;
         self.lives.entry(who).or_default().has_begun = true;
         let (process, name) = self.process(who);
@@ -302,7 +302,7 @@ impl<W: io::Write + ?Sized> Operations<'_, W> {
         self.write(Line { time: at, process, kind: "invoke", f, value, name, ..Line::default() })
     }
 
-    /// Ends what somebody is about, if anything.
+    /// Ends the open operation of a client, if it has one.
     fn complete(&mut self, at: SimTime, who: Who, end: End) -> io::Result<()> {
         let Some(Open { f, mut value, .. }) = self.open.remove(&who) else { return Ok(()) };
         let (process, name) = self.process(who);

@@ -25,7 +25,7 @@ pub fn setting(scenario: &Scenario, seed: u64) -> String {
     )
 }
 
-/// What the shop and its buyers do beyond the usual, and who else is there.
+/// Describes the unusual settings of the shop and its buyers, and the other nodes.
 fn habits(scenario: &Scenario) -> String {
     let Shop { order_id, buyer: BuyerSettings { retries, lease_check, orders, .. }, .. } =
         &scenario.shop;

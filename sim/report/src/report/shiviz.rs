@@ -104,7 +104,7 @@ fn write(
     writeln!(out, "{at} {text}\n{} {}", history.name(node), Value::Object(clock))
 }
 
-/// What is an event.
+/// The records and messages that become events.
 struct Told {
     /// The sentences, by their records.
     sentences: VecMap<RecordId, Vec<String>>,
@@ -152,7 +152,7 @@ const fn is_of_node(event: Event) -> bool {
 /// How many events of each node lie behind a moment of one.
 type Clock = VecMap<NodeId, u32>;
 
-/// Everybody's clocks, and those that are under way.
+/// The vector clocks of all nodes, and of the messages under way.
 #[derive(Default)]
 struct Clocks {
     nodes: VecMap<NodeId, Clock>,

@@ -26,7 +26,7 @@ type Client = (NodeId, u32);
 /// The check for `deadlock`.
 pub struct Deadlock<'h> {
     are_in_memory: bool,
-    /// Those that stand now. There is hardly ever one.
+    /// The cycles that exist now. There is hardly ever one.
     cycles: Vec<Cycle<'h>>,
 }
 

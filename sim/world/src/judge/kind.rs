@@ -195,7 +195,7 @@ impl ViolationKind {
         self.row().name
     }
 
-    /// Returns a sentence of the row. That of an invariant begins with the invariant's name.
+    /// Returns a sentence of the row. An invariant's sentence begins with its name.
     #[doc(hidden)]
     pub fn sentence(self, pick: fn(Row) -> &'static str) -> String {
         let text = pick(self.row());

@@ -106,7 +106,7 @@ fn never_whole(history: &History, half: Half, end: RecordId) -> Option<Violation
     Some(Violation { kind, at: *at, record: end, nodes, detail })
 }
 
-/// What a store did, in words.
+/// Describes a write of a store.
 fn describe_write(name: &str, note: &Note, is_doubled: bool) -> String {
     let again = if is_doubled { ", for an order that was recorded before," } else { "" };
     match note {

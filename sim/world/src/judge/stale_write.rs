@@ -22,9 +22,8 @@ pub struct StaleWrite {
     successions: Vec<Succession>,
 }
 
-/// The holds of one lock that were granted after all that had begun before them, in order, each with
-/// its grant. The first that anybody came to believe of those granted after some other one is
-/// always among these.
+/// The holds of one lock whose grant is newer than the grants of all earlier holds, in order, each with its grant. For
+/// any hold, the list has the first hold with a newer grant.
 type Succession = Vec<(RecordId, usize)>;
 
 impl StaleWrite {
@@ -78,9 +77,8 @@ impl StaleWrite {
         })
     }
 
-    /// The first hold that anybody came to believe, so far, of those granted after this one. A client
-    /// that gave the lock back and got it again has superseded its own earlier hold; one that entered
-    /// it once more has not, for that is the same grant.
+    /// Returns the first hold so far whose grant is newer than that of this hold. A client that releases the lock and
+    /// gets it again supersedes its own hold. A reentrant hold does not, because it has the same grant.
     fn successor(&self, holds: &[Hold], place: usize) -> Option<usize> {
         let granted = holds[place].granted;
         let succession = &self.successions[self.lock_of[place].0];
@@ -88,7 +86,7 @@ impl StaleWrite {
         succession.last().filter(|(newest, _)| *newest > granted)?;
         let first = succession.partition_point(|(earlier, _)| *earlier <= granted);
         let mut later = succession[first..].iter().map(|(_, successor)| *successor);
-        // Who shares the lock is not superseded by others who share it.
+        // A shared hold does not supersede another shared hold.
         later.find(|successor| holds[*successor].excludes(&holds[place]))
     }
 
@@ -353,8 +351,7 @@ mod tests {
         assert_eq!(found.len(), 2);
         insta::assert_snapshot!(found[1].detail, @"the orders' own store took an order of buyer-1, under the lock:stock that it got at 0.000s; buyer-2 had got it at 0.002s, by then");
     }
-    /// Of several servers that have to grant a lock the last one makes the grant, in whatever order
-    /// their answers arrive.
+    /// If several servers have to grant a lock, the last one makes the grant, in whatever order their answers arrive.
     #[test]
     fn on_a_majority_the_grant_that_was_complete_last_is_the_newest() {
         use crate::judge::LockHome;

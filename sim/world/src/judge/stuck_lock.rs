@@ -6,8 +6,8 @@
 //! * A client waited for the lock, no client believed that it held the lock, and no client got it.
 //! * No fault was active, and none began or ended.
 //!
-//! A client can give up and try again, as with `tryLock`. If the lock is nobody's meanwhile and the next try begins
-//! within a tenth of the bound, it is one wait.
+//! A client can give up and try again, as with `tryLock`. The tries count as one wait if no client holds the lock
+//! meanwhile and the next try begins within a tenth of the bound.
 //!
 //! There is no verdict in these cases:
 //!
@@ -51,22 +51,22 @@ pub struct StuckLock<'h> {
 
 type Key = (LockId, Option<NodeId>);
 
-/// What a lock is measured by.
+/// The history and its periods without faults, in which a lock's idle time counts.
 struct Measure<'h> {
     history: &'h History,
     calms: Calms,
 }
 
-/// What becomes of a lock.
+/// The state of a lock.
 struct Lock<'h> {
     name: &'h Name,
     /// It is in the memory of a process.
     is_own: bool,
-    /// Who waits, as often as it does.
+    /// The waiting clients, with one entry for each wait.
     waiting: Vec<NodeId>,
     /// How many believe that they hold it, each as often as it acquired it.
     holds: usize,
-    /// Since when somebody waits for it though nobody holds it.
+    /// The time since which a client waits for the lock although no client holds it.
     wanted_since: Option<SimTime>,
     /// The longest such time before, as far as no fault was in force.
     idle: Duration,
@@ -74,7 +74,7 @@ struct Lock<'h> {
     is_told: bool,
     /// The last client that waited has given up.
     given_up: Option<GivenUp>,
-    /// Whose hold ended last, and when.
+    /// The client whose hold ended last, and the time of that end.
     last: Option<(NodeId, SimTime)>,
 }
 
@@ -194,7 +194,7 @@ impl<'h> StuckLock<'h> {
         self.measure.calms.long_enough(since, now)
     }
 
-    /// Returns the reason why the run could not show a lock that nobody gets, if there is one.
+    /// Returns the reason why the run could not show a stuck lock, if there is one.
     pub fn unjudged(&self) -> Option<String> {
         self.measure.calms.unjudged()
     }
@@ -261,7 +261,7 @@ impl Measure<'_> {
         found
     }
 
-    /// How long a lock was idle at most until now: wanted, held by nobody, and without a fault.
+    /// Returns the longest time so far in which a lock was wanted, not held, and without a fault.
     fn idle(&self, lock: &Lock<'_>, now: SimTime) -> Duration {
         match lock.wanted_since {
             // Nearly always, and cheaper than a look at what was calm.

@@ -29,25 +29,24 @@ pub const C: NodeId = NodeId(4);
 /// The lock that [`Story::acquire`] and [`Story::release`] are about.
 pub const LOCK: &str = "lock:stock";
 
-/// What the judge says of a story whose locks are on Redis.
+/// Judges a history whose locks are on Redis.
 pub fn verdict(story: &Story) -> Verdict {
     verdict_where(story, LockHome::Servers(vec![REDIS]))
 }
 
-/// What the judge says of a story whose locks are there, and stuck after 30 s.
+/// Judges a history with this place for the locks. They count as stuck after 30 s.
 pub fn verdict_where(story: &Story, locks: LockHome) -> Verdict {
     judge(&story.history, &JudgeSettings::new(Duration::from_secs(30), locks))
 }
 
-/// What the judge finds of one kind.
+/// Returns the violations of one kind.
 pub fn found_of_kind(story: &Story, kind: ViolationKind) -> Vec<Violation> {
     let found = verdict(story).violations.into_iter();
     found.filter(|violation| violation.kind == kind).collect()
 }
 
-/// A history in the making. What a node writes down is caused by what was last delivered to it at
-/// the same moment; what it acquires was granted by what was last delivered to it since it did
-/// the last time. It releases what it acquired last.
+/// Builds a history for a test. The cause of a node's note is the last message that it got at the same moment. The
+/// grant of a hold is the last message that the node got since its previous hold. A node releases its latest hold.
 pub struct Story {
     pub history: History,
     now: SimTime,
@@ -57,7 +56,7 @@ pub struct Story {
     acquired: u32,
 }
 
-/// What a node of a story is there for.
+/// Returns the role of the node with this name.
 fn role(name: &str) -> Role {
     match name.split('-').next() {
         Some("buyer" | "jvm") => Role::Client,
@@ -296,7 +295,7 @@ impl Story {
         self.note(node, Note::Releasing { lock: Name::from(LOCK), hold })
     }
 
-    /// What the node did under that hold is dropped.
+    /// The node drops its work under that hold.
     pub fn abandon(&mut self, node: NodeId, hold: u32) -> &mut Self {
         self.held.retain(|held| *held != (node, hold));
         self.note(node, Note::Abandoned { lock: Name::from(LOCK), hold })
@@ -327,7 +326,7 @@ impl Story {
         self.deliver(sent)
     }
 
-    /// The store takes a write, whoever may have sent it when.
+    /// The store takes a write, without a message that carries it.
     pub fn taken(&mut self, from: NodeId, order: u64, before: u64, after: u64) -> &mut Self {
         self.note(STORE, Note::WriteTaken { from, order, before, after, token: None })
     }

@@ -66,12 +66,12 @@ pub fn check(history: &History, reads: &[RecordId], left: &[(Half, RecordId)]) -
     let mut open = Open::default();
     let mut done = 0;
     let torn = reads.iter().filter_map(|read| {
-        // What both answers show.
+        // Both answers show these changes.
         while let Some(change) = changes.get(done).filter(|change| change.record < read.begin()) {
             open.enter(change);
             done += 1;
         }
-        // What one of them can show.
+        // Only one of the answers can show these changes.
         let between = changes[done..]
             .iter()
             .take_while(|change| change.record < read.answers[0].max(read.answers[1]));

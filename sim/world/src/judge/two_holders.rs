@@ -39,8 +39,7 @@ impl TwoHolders {
     }
 }
 
-/// Of the holds that stood when another began those of other clients on the same lock, of each client
-/// the first.
+/// Returns the first hold of each other client on the same lock, among the holds that were active when `later` began.
 fn others<'a>(later: &Hold, standing: impl Iterator<Item = &'a Hold>) -> Vec<&'a Hold> {
     let mut others: Vec<&Hold> = Vec::new();
     for hold in standing {

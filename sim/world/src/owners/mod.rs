@@ -125,22 +125,22 @@ pub struct Owners<'h> {
     pub locks: Locks<'h>,
     /// Every node that has waited for a lock or got one, so far.
     clients: Vec<bool>,
-    /// Whose each lock is, and where.
+    /// The grants of each lock, with their owners and servers.
     owned: Vec<Vec<Grant<'h>>>,
-    /// What the last note or death has taken from its owner.
+    /// The locks that their owners lost by the last note or crash.
     lost: Vec<Lost<'h>>,
     marks: Marks<'h>,
-    /// On how many servers a lock has to be somebody's, so that it is his.
+    /// The number of servers that must have granted a lock to its owner.
     quorum: usize,
     /// To whom each lock has been granted by so many, and by which record the last time; empty where one
     /// is enough.
     completed: Vec<Vec<(NodeId, RecordId)>>,
     queues: Queues<'h>,
-    /// What the last note has changed of them.
+    /// The changes of the queues by the last note.
     changes: Vec<Change<'h>>,
     /// The record by which an ensemble granted a lock, by the token that its owner may have.
     by_token: BTreeMap<(LockId, u64), RecordId>,
-    /// Found when somebody asks whose a session is.
+    /// The clients of the sessions. They are computed at the first use.
     sessions: OnceCell<Sessions>,
 }
 
@@ -336,8 +336,8 @@ impl<'h> Owners<'h> {
         });
     }
 
-    /// Who is granted a lock under a mark: the client who asks for it, or else the last who was granted it under
-    /// the same mark.
+    /// Returns the client that gets a lock under a mark: the client that asks for it, or else the last client that got
+    /// it under the same mark.
     fn ask(
         &mut self,
         id: RecordId,
@@ -354,8 +354,8 @@ impl<'h> Owners<'h> {
         Some(asked)
     }
 
-    /// A client has been granted a lock, by that record: a majority may be complete now. What a server has
-    /// from its disk makes none: that was granted before.
+    /// Notes a grant to a client, which may complete a majority. A grant that a server loads from its disk completes
+    /// none, because it was made before.
     fn complete(&mut self, id: RecordId, lock: LockId, mark: &[u8], client: NodeId) {
         if self.quorum == 1 || self.count(lock, mark) != self.quorum {
             return;
@@ -367,7 +367,7 @@ impl<'h> Owners<'h> {
         }
     }
 
-    /// On how many servers a lock is his who goes by that mark.
+    /// Returns the number of servers on which a lock has this mark.
     fn count(&self, lock: LockId, mark: &[u8]) -> usize {
         self.of(lock).iter().filter(|grant| grant.mark == mark).count()
     }
@@ -429,7 +429,7 @@ mod tests {
 
     type Owner = Option<NodeId>;
 
-    /// Who has the lock in the end, who lost it last, and how.
+    /// Returns the final owners of the lock, and the last owner that lost it with the reason.
     fn owners(story: &Story) -> (Vec<Owner>, Option<(Owner, End)>) {
         let (history, lock) = (&story.history, Name::from(LOCK));
         let mut owners = Owners::new(history, 1);

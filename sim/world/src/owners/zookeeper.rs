@@ -82,12 +82,12 @@ type Place<'h> = (u64, bool, &'h [u8]);
 #[derive(Clone, Debug, Default)]
 struct Queue<'h> {
     nodes: BTreeMap<Place<'h>, Znode<'h>>,
-    /// Those that held the lock when this was last looked at.
+    /// The holders of the lock at the last update.
     holders: Vec<Znode<'h>>,
 }
 
 impl<'h> Queue<'h> {
-    /// Looks who holds the lock now. Whoever has lost it did so in this way.
+    /// Updates the holders of the lock. A holder that has lost it gets the reason `end`.
     fn look(&mut self, lock: &'h [u8], end: End, changes: &mut Vec<Change<'h>>) {
         let is_shared = self.nodes.first_key_value().is_some_and(|(_, first)| first.is_shared());
         let nodes = self.nodes.values().copied().enumerate();
@@ -106,7 +106,7 @@ impl<'h> Queue<'h> {
     }
 }
 
-/// What a transaction did to a queue.
+/// The changes that a transaction made to a queue.
 #[derive(Clone, Copy, Debug)]
 struct Step<'h> {
     zxid: Zxid,
@@ -125,7 +125,7 @@ pub struct Queues<'h> {
     queues: BTreeMap<&'h [u8], Queue<'h>>,
     /// The last transaction in the log of each server, when it last looked for a leader.
     logs: VecMap<NodeId, Zxid>,
-    /// Those whose log was empty then, although others had written something down.
+    /// The servers whose log was empty then, although others had logged transactions.
     emptied: VecSet<NodeId>,
     /// The sessions that the ensemble has ended, since nothing was heard of them.
     expired: BTreeSet<SessionId>,
@@ -182,7 +182,7 @@ impl<'h> Queues<'h> {
             }
             "session-expired" => self.expired.extend(session(detail)),
             "epoch-established" => match self.logs.get(&server) {
-                // Who leads with an empty log has a majority without a log, and counts epochs anew.
+                // A leader with an empty log has a majority without a log, and counts epochs anew.
                 Some(zxid)
                     if *zxid < self.last
                         && (self.is_new(detail) || self.emptied.contains(&server)) =>
@@ -265,7 +265,7 @@ pub const fn is_of_queue(note: &Note) -> bool {
     matches!(note, Note::ZnodeCreated { .. } | Note::ZnodeDeleted { .. } | Note::ZooKeeper { .. })
 }
 
-/// What a server says of its log when it looks for a leader: `last transaction 0x100000004`.
+/// Reads the end of a server's log from its note in an election: `last transaction 0x100000004`.
 fn last_transaction(detail: &str) -> Option<Zxid> {
     detail.strip_prefix("last transaction ")?.parse().ok()
 }
@@ -359,7 +359,7 @@ mod tests {
         Note::ZooKeeper { event, detail: detail.into() }
     }
 
-    /// Whose session has got the lock by these changes, and whose has lost it.
+    /// Returns the session that got the lock by these changes, and the session that lost it.
     fn who(changes: Vec<Change<'_>>) -> [Option<u64>; 2] {
         let session = |is_lost| {
             let mut of_kind = changes.iter().filter(|change| change.end.is_some() == is_lost);
@@ -428,7 +428,7 @@ mod tests {
             (OTHER, says("epoch-established", "epoch 2"), [Some(7), Some(8)]),
             // It has long been replaced.
             (LEADER, says("epoch-established", "epoch 1"), [None; 2]),
-            // The number is given once more, and the node that comes is no grant to anybody.
+            // The number is used again, and the new node grants the lock to no client.
             (OTHER, created(0x2_0000_0001, "/l/a-0000000001", 9), [None; 2]),
         ];
         let mut queues = Queues::default();

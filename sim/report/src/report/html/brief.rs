@@ -8,7 +8,7 @@ use crate::report::cast::Cast;
 use crate::report::telling::{Sentence, Weight};
 use crate::world::history::{Event, History, MessageId, Record};
 
-/// Clients that wait can ask thousands of times. Of their messages, a chart has no more than these.
+/// Clients that wait can ask thousands of times. A chart shows at most this many of their messages.
 const MOST_MESSAGES: usize = 1_500;
 /// The same in a busy run, whose holds take time to draw too.
 const MOST_BUSY_MESSAGES: usize = 1_000;

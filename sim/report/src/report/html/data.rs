@@ -26,9 +26,9 @@ const MAX_LINES: usize = 160;
 /// The data of one run.
 #[derive(Debug, Serialize)]
 pub struct RunData<'o> {
-    /// What this run is called beside another.
+    /// The name of this run in a comparison.
     heading: String,
-    /// What the diagram shows, for who cannot see it.
+    /// A description of the diagram, for screen readers.
     summary: String,
     /// The level of the violations, which gives them their colour.
     pub level: Level,
@@ -50,7 +50,7 @@ pub struct RunData<'o> {
     about: Vec<i64>,
     events: Vec<&'static str>,
     messages: Messages,
-    /// What messages are called and say, each text once.
+    /// The names and contents of the messages, each text once.
     words: Vec<String>,
     /// Whether clients said more than what `messages` has.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
@@ -125,7 +125,7 @@ impl<'o> RunData<'o> {
                 spans.follow(state, id, record);
                 Ok(())
             });
-        // What comes after the part changes nothing in it.
+        // Later records do not change the part.
         let (Ok(()) | Err(PartIsOver)) = walked;
         let records = &history.records()[part.from as usize..][..part.len() as usize];
         let at = |place: RecordId| records[place.0 as usize].at;

@@ -1,4 +1,4 @@
-//! What happens in a run, in plain words: the headline of its page.
+//! The headline of a run's page, in plain words.
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ use crate::judge::{Level, Verdict, ViolationKind};
 use crate::scenario::{Outcome, Scenario};
 use crate::writing::words;
 
-/// Of more faults than these, a headline has only the number.
+/// A headline with more faults than this gives only their number.
 const MOST_FAULTS: usize = 2;
 
 pub const fn refuses_all(verdict: &Verdict) -> bool {
@@ -46,7 +46,7 @@ pub fn headline(scenario: &Scenario, outcome: &Outcome) -> String {
     }
 }
 
-/// Returns a clause for each thing that goes wrong. What follows from another one is left out.
+/// Returns a clause for each kind of violation, except those that follow from another one.
 pub fn effects(verdict: &Verdict) -> Vec<String> {
     let kinds = verdict.kinds();
     let has = |kind: &ViolationKind| kinds.contains(kind);

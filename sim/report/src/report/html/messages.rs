@@ -9,7 +9,7 @@ use super::part::Part;
 use crate::world::history::{Event, History, MessageId, RecordId};
 use crate::writing::words;
 
-/// What a message says is cut after so many characters: gossip and snapshots are long, and many.
+/// The content of a message is cut after this many characters, because gossip and snapshots are long and frequent.
 const MAX_CONTENT: usize = 240;
 
 /// A message, the record that says that it met something, and what.
@@ -36,7 +36,7 @@ pub struct Messages {
 #[derive(Debug, Default)]
 pub struct Collected {
     pub messages: Messages,
-    /// What messages are called and say, each text once.
+    /// The names and contents of the messages, each text once.
     pub words: Vec<String>,
     /// Each meeting of a message with what was in its way.
     pub hindered: Vec<Hindrance>,

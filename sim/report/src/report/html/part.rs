@@ -42,7 +42,7 @@ impl Part {
         Self::sized(focus, "the same time", MOST_RECORDS, count(history))
     }
 
-    /// What comes before a moment explains it, so that two thirds of the records do.
+    /// Two thirds of the records come before the moment, because they explain it.
     fn sized(focus: u32, about: &'static str, most: u32, all: u32) -> Self {
         let from = focus.saturating_sub(most / 3 * 2).min(all.saturating_sub(most));
         Self { focus, about, from, to: from.saturating_add(most).min(all), all }

@@ -26,7 +26,7 @@ const MOST_BYTES: usize = 4_500_000;
 /// A run with this number of events is never cut.
 const FEW_RECORDS: u32 = 2_000;
 
-/// What the script of a section is given.
+/// The data for the script of a section.
 #[derive(Serialize)]
 pub struct SectionData<'a> {
     runs: Vec<RunData<'a>>,
@@ -38,7 +38,7 @@ pub struct SectionData<'a> {
 #[derive(Serialize)]
 struct PartingData {
     at: SimTime,
-    /// What the second run has there, in words.
+    /// A description of the second run's event at that place.
     what: String,
 }
 

@@ -47,7 +47,7 @@ pub struct Span {
 }
 
 impl Span {
-    /// What a part of the run has of it.
+    /// Returns the piece of the span that lies in a part of the run.
     pub fn within(self, part: Part) -> Option<Self> {
         let (from, to) = part.span(self.from, self.to)?;
         (to != Some(from)).then_some(Self { from, to, ..self })
@@ -82,7 +82,7 @@ impl Serialize for Overlap {
     }
 }
 
-/// What is on a line at a moment: sign, owner, words.
+/// The state of a line at a moment: sign, owner and label.
 type Now<'h> = (&'static str, usize, Label<'h>);
 
 /// The words for a state. They become text when the state is over, because most states are looked at often before that.
@@ -221,13 +221,13 @@ impl<'l, 'h> Spans<'l, 'h> {
 
     fn close(&mut self, key: (usize, Track), open: (RecordId, Now<'h>), to: Option<RecordId>) {
         let ((lane, track), (from, (sign, owner, label))) = (key, open);
-        // What is over at the record at which it began never was.
+        // A span that ends at the record at which it began is left out.
         if to != Some(from) {
             self.spans.push(Span { lane, track, sign, from, to, owner, label: label.to_string() });
         }
     }
 
-    /// What a client believes, or whose the lock is on a server.
+    /// Returns a client's belief, or the owner of the lock on a server.
     fn lock(&self, state: &State<'h>, lane: &Lane) -> Option<Now<'h>> {
         match lane.part {
             Role::Client => self.belief(state, lane),
@@ -262,7 +262,7 @@ impl<'l, 'h> Spans<'l, 'h> {
         }
     }
 
-    /// What ails a node, all of it.
+    /// Returns all faults that affect a node now.
     fn trouble(&self, node: NodeId) -> Option<Now<'h>> {
         let cuts = self.cuts.values().flatten().filter(|(cut, _)| *cut == node);
         let mut said: Vec<String> = cuts.map(|(_, how)| how.clone()).collect();
@@ -290,7 +290,7 @@ fn clock_is((offset_nanos, ppm): (i64, i32)) -> Option<String> {
     }
 }
 
-/// Whom a fault cuts off, and from whom, if it cuts.
+/// Returns each node that a fault cuts off, with a label. Returns `None` for other faults.
 fn cut_off(state: &State<'_>, action: &Action) -> Option<Vec<(NodeId, String)>> {
     let (first, second) =
         (action.kind().class() == FaultClass::CutsLinks).then(|| action.sides())?;

@@ -115,7 +115,7 @@ fn threads_are_processes_of_their_own() {
         story.note(A, Note::Acquiring { lock: LOCK.into(), thread });
     }
     story.at(1).acquire_on_thread(A, 2, None);
-    // Nobody says whose connection that is.
+    // The history does not name the client of this connection.
     read(&mut story, A);
     let outcome = testing::outcome(story, &[], 1);
     assert_eq!(

@@ -84,7 +84,7 @@ pub fn session_ended(
     sentence(Weight::Telling, Some(Glyph::Expired), text)
 }
 
-/// What a server has granted of a lock under a mark.
+/// Returns a server's grant of a lock under a mark.
 fn known<'a>(state: &State<'a>, record: &Record, lock: &Name, mark: &Name) -> Option<Grant<'a>> {
     state.grants(record.node, lock).into_iter().find(|grant| grant.mark == mark.as_bytes())
 }

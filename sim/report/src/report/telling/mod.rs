@@ -46,8 +46,8 @@ pub fn product(note: &Note) -> Option<&'static dyn Timeline> {
     timelines().find(|timeline| timeline.knows(note))
 }
 
-/// Calls `visit` for each record, with the state after the record and its sentences. Leaves out the
-/// changes that nobody can see, because the server makes another one in the same step.
+/// Calls `visit` for each record, with the state after the record and its sentences. Leaves out the changes that no
+/// client can see, because the server makes another one in the same step.
 ///
 /// # Errors
 ///

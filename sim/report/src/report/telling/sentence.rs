@@ -66,7 +66,7 @@ pub fn say(state: &State<'_>, id: RecordId, record: &Record) -> Option<Sentence>
             let text = format!("{} is held back", route(state, message));
             Some(sentence(Weight::Telling, Some(Glyph::Fault), text))
         }
-        // What servers say to each other all the time is only counted.
+        // The regular messages between servers are only counted.
         Event::Blocked(message) | Event::Lost { message, .. } if is_chatter(state, message) => None,
         Event::Blocked(message) => {
             let text = format!("{} {}", route(state, message), obstacle(state, message));

@@ -47,11 +47,12 @@ pub struct State<'a> {
     clients: VecMap<NodeId, Client>,
     processes: VecMap<NodeId, Process>,
     pub owners: Owners<'a>,
-    /// What each server is that is up, if there is a leader among them.
+    /// The standing of each running server, if the servers have a leader.
     standings: VecMap<NodeId, Standing>,
     peers: VecMap<ConnectionId, (NodeId, NodeId)>,
     requests: VecMap<ConnectionId, Request>,
-    /// Who has asked whom for a connection and got none at once, since it last had one.
+    /// The pairs of nodes in which the first has asked the second for a connection and got none at once, since its last
+    /// connection.
     unanswered: VecSet<(NodeId, NodeId)>,
     /// The faults that have begun and are not over.
     active: VecSet<FaultId>,
@@ -358,8 +359,8 @@ impl<'a> State<'a> {
     }
 }
 
-/// Whether a cut between the groups lies between two nodes: the first in the one group, the second
-/// in the other, which is everybody else when it is empty.
+/// Returns whether `one` is in the first group of an action and `other` in the second. An empty second group means all
+/// other nodes.
 fn joins(action: &Action, one: &str, other: &str) -> bool {
     let is_in = |names: &[String], name: &str| names.iter().any(|known| known == name);
     let (first, second) = action.sides();

@@ -199,7 +199,7 @@ pub(in crate::report) fn books_line(outcome: &Outcome) -> String {
 
 /// `up to 2 at once`.
 pub(in crate::report) fn holders_line(outcome: &Outcome) -> String {
-    // Readers exclude nobody but writers.
+    // Readers exclude only writers.
     let mut notes = outcome.run.history.notes();
     let apart = notes.find_map(|(.., note)| match note {
         Note::Sharing { .. } => Some(", not counting readers beside readers".to_owned()),
@@ -239,7 +239,7 @@ fn what_came_of(outcome: &FaultOutcome) -> String {
     }
 }
 
-/// What the hits of a fault were: `17 inputs waited`.
+/// Counts the hits of a fault: `17 inputs waited`.
 fn hits(kind: FaultKind, number: u64) -> String {
     let (one, many, what) = kind.hit();
     format!("{} {what}", words::count(number, one, many))

@@ -39,9 +39,9 @@ pub struct Columns {
     buyers: Vec<(usize, NodeId)>,
     /// The number of buyers without a lane.
     pub hidden_buyers: usize,
-    /// What stands over the servers' lanes.
+    /// The heading of the servers' lanes.
     server_title: String,
-    /// What stands over the buyers' lanes.
+    /// The heading of the buyers' lanes.
     buyer_title: &'static str,
     /// The store, if it ever fails: it has a sign then.
     failing_store: Option<NodeId>,
@@ -67,7 +67,7 @@ impl Columns {
         let named: VecSet<&str> =
             outcome.run.faults.iter().flat_map(|one| one.fault.action.nodes()).collect();
         let hit = cast.clients.iter().copied().filter(|one| named.contains(&history.name(*one)));
-        // Where nobody locks, the servers have nothing to show.
+        // Without a lock, the servers have nothing to show.
         let most_servers = if cast.locks.is_empty() { 0 } else { MOST_SERVERS };
         let servers: Vec<_> = cast.servers.iter().copied().take(most_servers).collect();
         let server_title: String = match servers.as_slice() {

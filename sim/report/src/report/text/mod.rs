@@ -166,7 +166,7 @@ struct Rows<'p, 'a, W> {
 impl<W: Write> Rows<'_, '_, W> {
     /// Goes past a record.
     fn follow(&mut self, state: &State<'_>, record: &Record) {
-        // The commonest events, which change nobody's lane.
+        // These are the most frequent events, and they change no lane.
         if !matches!(record.event, Event::Sent(_) | Event::Delivered(_) | Event::TimerFired) {
             self.lanes = self.columns.now(state);
         }
@@ -188,7 +188,7 @@ impl<W: Write> Rows<'_, '_, W> {
         Ok(())
     }
 
-    /// What lies between the last row and the next, if that is worth a row.
+    /// Writes a row for the gap before the next row, if the gap is long or hides sentences.
     fn gap(&mut self, until: SimTime, unsaid: &Unsaid) -> fmt::Result {
         let passed = until.saturating_since(self.last.0);
         if !unsaid.has_sentences() && passed < SILENCE {

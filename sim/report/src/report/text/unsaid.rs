@@ -88,8 +88,8 @@ impl Unsaid {
     }
 }
 
-/// What a record counts as. What belongs to another one that is counted counts as nothing: a
-/// message is counted when it arrives; timers and disks, which run all the time, are not counted.
+/// Returns the unit in which a record is counted. A message counts once, when it arrives. Timers and disks run all the
+/// time, and are not counted.
 fn unit(state: &State<'_>, record: &Record) -> Option<Unit> {
     Some(match record.event {
         Event::Noted(note) => {
@@ -126,7 +126,7 @@ fn unit(state: &State<'_>, record: &Record) -> Option<Unit> {
     })
 }
 
-/// What a neutral note counts as.
+/// Returns the unit in which a neutral note is counted.
 fn unit_of_note(note: &Note) -> Option<Unit> {
     Some(match note {
         Note::Acquired { .. } => (10, "grant", "grants"),

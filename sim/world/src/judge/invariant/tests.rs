@@ -1,4 +1,4 @@
-//! What an invariant is told, and what becomes of what it says.
+//! The records that an invariant sees, and the violations that its errors become.
 
 use std::time::Duration;
 
@@ -14,7 +14,7 @@ fn remark(text: &str) -> Note {
     Note::Remark { text: text.to_owned() }
 }
 
-/// Whoever counts counts one more than the last.
+/// Returns an invariant: each count is one more than the last.
 fn one_more() -> Invariant {
     Invariant::new("one-more", || {
         let mut last = 0;

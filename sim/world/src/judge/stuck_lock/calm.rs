@@ -14,7 +14,7 @@ pub struct Calms {
     /// The time after which a lock counts as stuck.
     pub bound: Duration,
     all: Vec<Calm>,
-    /// Those that are longer than the bound.
+    /// The periods that are longer than the bound.
     long: Vec<Calm>,
 }
 
@@ -30,7 +30,7 @@ impl Calm {
         self.until.saturating_since(self.from)
     }
 
-    /// What of it lies between two moments.
+    /// Returns the part of the period between two moments.
     fn within(&self, since: SimTime, now: SimTime) -> Self {
         Self { from: self.from.max(since), until: self.until.min(now) }
     }
@@ -74,7 +74,7 @@ impl Calms {
     }
 }
 
-/// What of these periods lies between two moments.
+/// Returns the parts of these periods between two moments.
 fn between(calms: &[Calm], since: SimTime, now: SimTime) -> impl Iterator<Item = Calm> {
     let first = calms.partition_point(|calm| calm.until <= since);
     let within = calms[first..].iter().take_while(move |calm| calm.from < now);
@@ -103,7 +103,7 @@ struct Disturbance {
     until: SimTime,
 }
 
-/// What faults did, in the order in which it began.
+/// Returns the disturbances by faults, in the order of their beginnings.
 fn disturbances(history: &History, servers: &[NodeId]) -> Vec<Disturbance> {
     const FOR_EVER: SimTime = SimTime::from_nanos(u64::MAX);
     let lasts = |fault: FaultId, node: NodeId| match history.faults.get(fault.0 as usize) {

@@ -1,4 +1,4 @@
-//! Locks that are stuck, and locks that are not, or of which nobody can say.
+//! Locks that are stuck, locks that are not, and runs without a verdict.
 
 use fencepost_faults::FaultKind;
 

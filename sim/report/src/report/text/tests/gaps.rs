@@ -4,13 +4,13 @@ use super::*;
 use crate::judge::testing::{A, B};
 use crate::world::history::FaultId;
 
-/// What each row of a page stands for: a line, or the records and lines between two lines.
+/// A row of a page stands for a line, or for the records and lines between two lines.
 struct Between {
     records: Vec<Record>,
     lines: usize,
 }
 
-/// What lies before the first chosen line, between each and the next, and after the last.
+/// Returns the gaps before the first chosen line, between the lines, and after the last one.
 fn betweens(outcome: &Outcome, max_rows: usize) -> Vec<Between> {
     let cast = Cast::of(&outcome.run.history);
     // Every line and every record without one, in order.

@@ -1,4 +1,4 @@
-//! What stands over and under the timeline: the lock, the widths, the remarks of the verdict.
+//! The text above and below the timeline: the lock, the widths, the remarks of the verdict.
 
 use super::*;
 
