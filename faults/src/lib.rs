@@ -14,6 +14,7 @@
 //! assert_eq!(fault.to_string(), "pause buyer-1 at 2s for 15s");
 //! ```
 
+mod candidates;
 mod choices;
 mod describe;
 mod draw;
@@ -21,7 +22,6 @@ mod draw;
 pub mod group;
 mod kind;
 mod limits;
-mod menu;
 mod plan;
 mod shrink;
 mod stage;

@@ -49,7 +49,7 @@ fn draw_anyone(
     let node = draw_subject(choices, start, stage);
     match aim {
         Aim::Between | Aim::FromTo | Aim::Message | Aim::Process(_) => Some(node),
-        Aim::Clock(_) => Some(whose_clock(choices, node, stage)),
+        Aim::Clock(_) => Some(draw_clock(choices, node, stage)),
         // Buyers have nothing on disk.
         Aim::Disk(_) | Aim::Server(_) => choices.pick(&stage.all_servers()).cloned(),
         Aim::FailoverTarget(_) => choices.pick(&stage.failover_targets).cloned(),
@@ -71,7 +71,7 @@ fn draw_subject(choices: &mut impl Choices, start: &Start, stage: &Stage) -> Str
 
 /// Draws the node with the wrong clock: a buyer, or a lock server, which measures the leases. A store never reads its
 /// clock.
-fn whose_clock(choices: &mut impl Choices, node: String, stage: &Stage) -> String {
+fn draw_clock(choices: &mut impl Choices, node: String, stage: &Stage) -> String {
     if stage.buyers.contains(&node) && choices.ratio(1, 2) {
         return node;
     }

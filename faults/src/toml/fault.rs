@@ -77,7 +77,7 @@ impl Draft {
             let length = "how long the fault lasts; for ever without this key";
             keys.key("for", length, Maybe(Time::from(INSTANT)), &mut self.length);
         }
-        self.whom_keys(keys, nodes);
+        self.target_keys(keys, nodes);
         self.detail_keys(keys);
         let of = self.kind.in_files();
         let variants = FaultKind::list().iter().filter_map(|kind| kind.row().variant);
@@ -86,7 +86,7 @@ impl Draft {
         }
     }
 
-    fn whom_keys(&mut self, keys: &mut Keys<'_, '_>, servers: Nodes<'_>) {
+    fn target_keys(&mut self, keys: &mut Keys<'_, '_>, servers: Nodes<'_>) {
         let nodes = servers.or(&[HOLDER, REQUESTER, MASTER]);
         let Groups { one, other } = &mut self.whom;
         match self.kind.row().aim {

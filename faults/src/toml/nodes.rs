@@ -38,7 +38,7 @@ impl<'n> Nodes<'n> {
         Self { words, ..self }
     }
 
-    /// Reads the name of a node that can be told to put a replica in its master's place.
+    /// Reads the name of a node that accepts the command for a failover.
     fn read_failover_target(self, value: &Value<'_>) -> Option<String> {
         let name = self.read(value)?;
         if self.known.is_some() && !self.failover_targets.contains(&name) {
@@ -132,7 +132,7 @@ impl Type for Node<'_> {
     }
 }
 
-/// The name of a node that can be told to fail over.
+/// The name of a node that accepts the command for a failover.
 pub(super) struct FailoverTarget<'n>(pub(super) Nodes<'n>);
 
 impl Type for FailoverTarget<'_> {

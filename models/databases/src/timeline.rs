@@ -42,7 +42,7 @@ impl Timeline for PostgreSql {
             },
             _ => return None,
         };
-        let weight = if *event == event::LOCK_TIMEOUT { Weight::Quiet } else { Weight::Telling };
+        let weight = if *event == event::LOCK_TIMEOUT { Weight::Quiet } else { Weight::Notable };
         Some(sentence(weight, None, text))
     }
 

@@ -101,14 +101,14 @@ fn event_line(state: &dyn View<'_>, name: &str, event: &str, detail: &str) -> Se
             let whose = whose
                 .map_or_else(|| format!("session {detail}"), |it| format!("the session of {it}"));
             let text = format!("{name} ends {whose}: nothing was heard of it");
-            return sentence(Weight::Telling, Some(Freed::Expired), text);
+            return sentence(Weight::Notable, Some(Freed::Expired), text);
         }
         "looking" => (Weight::Quiet, format!("{name} looks for a leader; {detail}")),
         "elected" => (Weight::Quiet, format!("{name} knows that it is elected")),
-        "epoch-established" => (Weight::Telling, format!("{name} leads {detail}")),
+        "epoch-established" => (Weight::Notable, format!("{name} leads {detail}")),
         "follows" => (Weight::Ordinary, format!("{name} follows, {detail}")),
-        "steps-down" => (Weight::Telling, format!("{name} leads no longer: {detail}")),
-        "leaves" => (Weight::Telling, format!("{name} follows no longer: {detail}")),
+        "steps-down" => (Weight::Notable, format!("{name} leads no longer: {detail}")),
+        "leaves" => (Weight::Notable, format!("{name} follows no longer: {detail}")),
         "sync-diff" => (Weight::Quiet, format!("{name} sends what is missing to {detail}")),
         "sync-trunc" => (Weight::Ordinary, format!("{name} has transactions taken back: {detail}")),
         "sync-snap" => (Weight::Ordinary, format!("{name} sends everything to {detail}")),

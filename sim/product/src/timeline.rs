@@ -116,7 +116,7 @@ pub enum Weight {
     /// A normal change.
     Ordinary,
     /// An unusual event.
-    Telling,
+    Notable,
     /// The begin or the end of a fault.
     Turn,
     /// The first violation of its kind.

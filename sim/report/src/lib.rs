@@ -8,9 +8,9 @@ pub use fencepost_scenario::{
     world,
 };
 
-mod beside;
 pub mod catalogue;
 pub mod compare;
+mod comparison;
 pub mod counterfactual;
 pub mod exhaust;
 pub mod hunt;

@@ -13,7 +13,7 @@ use fencepost_models::zookeeper::protocol::Packet;
 use super::asks::{Ask, Form, leaves_queue, names};
 use super::bounds::Expiry;
 use super::protocol::Belief;
-use crate::owners::Deed;
+use crate::owners::LockChange;
 use crate::world::SimTime;
 use crate::world::history::{History, Record, RecordId};
 
@@ -371,13 +371,13 @@ impl Beliefs {
             // Leaders write that.
             self.leader = Some(record.node);
         }
-        let (name, deed) = Deed::of(note)?;
+        let (name, lock_change) = LockChange::of(note)?;
         let name = Name::from(bytes::Bytes::copy_from_slice(name));
         let asker = history.brought_by(record).map(|message| history.message(message).from);
         // A real server does not say which client has deleted the key.
         let by = asker.map_or(self.last, |asker| self.copy(asker));
-        match deed {
-            Deed::Granted { until_ms, .. } => {
+        match lock_change {
+            LockChange::Granted { until_ms, .. } => {
                 let key = self.asked.get_mut(&name)?;
                 // Replicas note it too, because of a message from their master.
                 if let Some(copy) = asker.and(by) {
@@ -393,7 +393,7 @@ impl Beliefs {
                 key.lease = key.lease.max(left);
                 None
             }
-            Deed::Freed { cause: Freed::Released, .. } => {
+            LockChange::Freed { cause: Freed::Released, .. } => {
                 let client = &mut self.copies[by?];
                 // RedLock gives back the grants of a minority.
                 if client.unsaid == Unsaid::Grant {
@@ -404,13 +404,13 @@ impl Beliefs {
                 }
                 client.hold.as_ref().filter(|(lock, _)| *lock == name).and(by).map(Change::Released)
             }
-            Deed::Freed { .. } => {
+            LockChange::Freed { .. } => {
                 if self.asked.get(&name).is_some_and(|key| key.home == Some(record.node)) {
                     self.expire(&name);
                 }
                 self.keys.contains(&name).then_some(Change::Expired)
             }
-            Deed::Shared => None,
+            LockChange::Shared => None,
         }
     }
 

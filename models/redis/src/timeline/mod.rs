@@ -9,7 +9,7 @@ use fencepost_core::machine::NodeId;
 use fencepost_core::note::{Freed, Name, Note};
 use fencepost_product::timeline::{Sentence, Timeline, Unit, View, Weight, sentence};
 use fencepost_world::history::{Event, History, Record, RecordId};
-use fencepost_world::owners::Deed;
+use fencepost_world::owners::LockChange;
 
 use crate::model::address;
 
@@ -34,32 +34,34 @@ impl Timeline for Redis {
     }
 
     fn say(&self, state: &dyn View<'_>, record: &Record, note: &Note) -> Option<Sentence> {
-        use Weight::{Ordinary, Quiet, Telling};
+        use Weight::{Notable, Ordinary, Quiet};
         let name = state.name(record.node);
         let (weight, text) = match note {
             Note::KeySet { .. }
             | Note::KeyDeleted { .. }
             | Note::KeyExpired { .. }
             | Note::KeyEvicted { .. } => {
-                let (lock, deed) = deed(state, note)?;
-                return match deed {
-                    Deed::Granted { mark, is_shared, until_ms } => {
+                let (lock, lock_change) = lock_change(state, note)?;
+                return match lock_change {
+                    LockChange::Granted { mark, is_shared, until_ms } => {
                         set(state, record, lock, (mark, is_shared), until_ms)
                     }
-                    Deed::Freed { mark, cause: Freed::Released } => {
+                    LockChange::Freed { mark, cause: Freed::Released } => {
                         Some(deletion(state, record, lock, mark))
                     }
-                    Deed::Freed { mark, cause } => Some(removal(state, record, lock, mark, cause)),
-                    Deed::Shared => None,
+                    LockChange::Freed { mark, cause } => {
+                        Some(removal(state, record, lock, mark, cause))
+                    }
+                    LockChange::Shared => None,
                 };
             }
             Note::MemberSet { .. } | Note::MemberRemoved { .. } => {
                 return permits::say(state, record, note);
             }
             Note::ReplicaOf { master } => {
-                (Telling, format!("{name} follows {}", state.name(*master)))
+                (Notable, format!("{name} follows {}", state.name(*master)))
             }
-            Note::Promoted => (Telling, format!("{name} is a master now")),
+            Note::Promoted => (Notable, format!("{name} is a master now")),
             Note::Synced { master, full, offset } => {
                 let how = if *full { "a full copy" } else { "the rest" };
                 let master = state.name(*master);
@@ -68,9 +70,9 @@ impl Timeline for Redis {
             }
             Note::Sentinel { event, detail } => {
                 let weight = match *event {
-                    "+odown" | "+elected-leader" | "+switch-master" | "+tilt" | "-tilt" => Telling,
+                    "+odown" | "+elected-leader" | "+switch-master" | "+tilt" | "-tilt" => Notable,
                     "+sdown" | "-sdown" if detail.starts_with("master") => Ordinary,
-                    event if event.starts_with("-failover-abort") => Telling,
+                    event if event.starts_with("-failover-abort") => Notable,
                     _ => Quiet,
                 };
                 (weight, format!("{name}: {event} {}", with_names(state, detail)))
@@ -109,7 +111,7 @@ impl Timeline for Redis {
             Note::MemberRemoved { by_score: true, .. } => "loses an expired permit",
             _ => return None,
         };
-        let (lock, _) = deed(state, note)?;
+        let (lock, _) = lock_change(state, note)?;
         Some(("expired", format!("{lock} {what}")))
     }
 
@@ -123,9 +125,12 @@ impl Timeline for Redis {
 }
 
 /// The lock that a note is about, and the change to it.
-pub fn deed<'s, 'n>(state: &dyn View<'s>, note: &'n Note) -> Option<(&'s Name, Deed<'n>)> {
-    let (lock, deed) = Deed::of(note)?;
-    Some((state.lock(lock)?, deed))
+pub fn lock_change<'s, 'n>(
+    state: &dyn View<'s>,
+    note: &'n Note,
+) -> Option<(&'s Name, LockChange<'n>)> {
+    let (lock, lock_change) = LockChange::of(note)?;
+    Some((state.lock(lock)?, lock_change))
 }
 
 fn set(
@@ -162,7 +167,7 @@ fn set(
         Some(whose) if is_shared => (Weight::Quiet, format!("{name} lets {whose} share {key}")),
         Some(whose) if let Some(robbed) = robbed => {
             let robbed = state.name(robbed);
-            (Weight::Telling, format!("{name} sets {key} for {whose}, though it is {robbed}'s"))
+            (Weight::Notable, format!("{name} sets {key} for {whose}, though it is {robbed}'s"))
         }
         Some(whose) => {
             let rest = if expires_at_ms.is_none() { ", without an expiry" } else { "" };
@@ -194,7 +199,7 @@ fn deletion(state: &dyn View<'_>, record: &Record, key: &Name, mark: Option<&[u8
                     let asker = state.name(asker);
                     let text =
                         format!("{server} removes {key}, which is {whose}'s, because {asker} asks");
-                    (Weight::Telling, text)
+                    (Weight::Notable, text)
                 }
             }
         }
@@ -221,7 +226,7 @@ fn removal(
             format!("{key} of {} {what}{}", state.name(owner), state.yet_believes(owner, key))
         }
     };
-    sentence(Weight::Telling, Some(sign), text)
+    sentence(Weight::Notable, Some(sign), text)
 }
 
 /// A text with the nodes' names in place of their addresses and ports.

@@ -3,17 +3,17 @@
 use fencepost_core::note::{Freed, Name, Note};
 use fencepost_product::timeline::{Sentence, View, Weight, sentence};
 use fencepost_world::history::Record;
-use fencepost_world::owners::Deed;
+use fencepost_world::owners::LockChange;
 
-use super::deed;
+use super::lock_change;
 
 /// Describes a change to a member of a sorted set, if the set is a semaphore. `state` is the state
 /// before the note.
 pub fn say(state: &dyn View<'_>, record: &Record, note: &Note) -> Option<Sentence> {
-    let (lock, deed) = deed(state, note)?;
-    match deed {
-        Deed::Granted { mark, .. } => granted(state, record, lock, mark),
-        Deed::Freed { mark: Some(mark), .. } => {
+    let (lock, lock_change) = lock_change(state, note)?;
+    match lock_change {
+        LockChange::Granted { mark, .. } => granted(state, record, lock, mark),
+        LockChange::Freed { mark: Some(mark), .. } => {
             let is_expired = matches!(note, Note::MemberRemoved { by_score: true, .. });
             Some(removed(state, record, lock, mark, is_expired))
         }
@@ -50,5 +50,5 @@ fn removed(
     });
     let belief = owner.map_or_else(String::new, |owner| state.yet_believes(owner, lock));
     let text = format!("{server} removes the permit of {whose} for {lock}{clock}{belief}");
-    sentence(Weight::Telling, Some(Freed::Expired), text)
+    sentence(Weight::Notable, Some(Freed::Expired), text)
 }

@@ -35,49 +35,49 @@ pub fn replaced(history: &History) -> BTreeSet<RecordId> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use fencepost_world::judge::testing::{A, LOCK, REDIS, Story};
+    use fencepost_world::judge::testing::{A, LOCK, REDIS, TestRun};
 
     /// The places of the notes that are replaced, among all notes.
-    fn places(story: &Story) -> Vec<usize> {
-        let replaced = replaced(&story.history);
-        let notes = story.history.notes().enumerate();
+    fn places(run: &TestRun) -> Vec<usize> {
+        let replaced = replaced(&run.history);
+        let notes = run.history.notes().enumerate();
         notes.filter(|(_, (id, ..))| replaced.contains(id)).map(|(place, _)| place).collect()
     }
 
-    fn command(story: &mut Story) -> &mut Story {
-        let sent = story.send_command(A, REDIS, "EVALSHA");
-        story.deliver(sent)
+    fn command(run: &mut TestRun) -> &mut TestRun {
+        let sent = run.send_command(A, REDIS, "EVALSHA");
+        run.deliver(sent)
     }
 
     #[test]
     fn of_several_changes_in_one_step_the_last_counts() {
-        let mut story = Story::new();
-        command(&mut story)
+        let mut run = TestRun::new();
+        command(&mut run)
             .key_set(REDIS, LOCK, "a")
             .key_set(REDIS, "other", "b")
             .key_set(REDIS, LOCK, "a");
-        assert_eq!(places(&story), [0]);
+        assert_eq!(places(&run), [0]);
     }
 
     #[test]
     fn two_commands_are_two_steps() {
-        let mut story = Story::new();
-        command(&mut story).key_set(REDIS, LOCK, "a");
-        command(&mut story).key_set(REDIS, LOCK, "a");
-        assert_eq!(places(&story), [0; 0]);
+        let mut run = TestRun::new();
+        command(&mut run).key_set(REDIS, LOCK, "a");
+        command(&mut run).key_set(REDIS, LOCK, "a");
+        assert_eq!(places(&run), [0; 0]);
     }
 
     #[test]
     fn a_lock_that_is_left_and_removed_is_only_removed() {
-        let mut story = Story::new();
-        command(&mut story).key_set(REDIS, LOCK, "a").key_deleted(REDIS, LOCK);
-        assert_eq!(places(&story), [0]);
+        let mut run = TestRun::new();
+        command(&mut run).key_set(REDIS, LOCK, "a").key_deleted(REDIS, LOCK);
+        assert_eq!(places(&run), [0]);
     }
 
     #[test]
     fn a_key_that_expires_before_it_is_set_again_has_expired() {
-        let mut story = Story::new();
-        command(&mut story).key_expired(REDIS, LOCK).key_set(REDIS, LOCK, "b");
-        assert_eq!(places(&story), [0; 0]);
+        let mut run = TestRun::new();
+        command(&mut run).key_expired(REDIS, LOCK).key_set(REDIS, LOCK, "b");
+        assert_eq!(places(&run), [0; 0]);
     }
 }

@@ -6,10 +6,10 @@ use std::fmt::{self, Write};
 use anstyle::Style;
 use fencepost_models::note::Note;
 
-use super::cast::Cast;
+use super::describe::{Sentence, Weight, select, walk};
 use super::html::drawing::headline;
-use super::telling::{Sentence, Weight, select, walk};
-use crate::report::telling::is_of_record;
+use super::roles::Roles;
+use crate::report::describe::is_of_record;
 use crate::scenario::{Outcome, Scenario};
 use crate::world::SimTime;
 use crate::writing::paint::Painter;
@@ -55,7 +55,7 @@ fn write<W: Write>(
         }
         let (at, said) = &events[place];
         let sign = said.mark.map_or(" ", |mark| mark.symbol());
-        let style = if said.weight >= Weight::Telling { Style::new().bold() } else { Style::new() };
+        let style = if said.weight >= Weight::Notable { Style::new().bold() } else { Style::new() };
         painter.paragraph(&format!("{:>9}  {sign} ", at.to_string()), style, &said.text)?;
         next = place + 1;
     }
@@ -71,17 +71,17 @@ type Event = (SimTime, Sentence);
 fn events(outcome: &Outcome) -> Vec<Event> {
     let history = &outcome.run.history;
     let mut events: Vec<Event> = Vec::new();
-    let Ok(()) = walk::<Infallible>(outcome, &Cast::of(history), |_, _, record, sentences| {
+    let Ok(()) = walk::<Infallible>(outcome, &Roles::of(history), |_, _, record, sentences| {
         let is_step = matches!(
             history.note_of(record),
             Some(Note::Acquired { .. } | Note::StockSeen { .. } | Note::WriteTaken { .. })
         );
-        let tells =
-            |said: &&Sentence| said.weight >= Weight::Telling || is_step && is_of_record(said);
-        events.extend(sentences.iter().filter(tells).map(|said| (record.at, said.clone())));
+        let is_shown =
+            |said: &&Sentence| said.weight >= Weight::Notable || is_step && is_of_record(said);
+        events.extend(sentences.iter().filter(is_shown).map(|said| (record.at, said.clone())));
         Ok(())
     });
-    let last = events.iter().rposition(|(_, said)| said.weight >= Weight::Telling);
+    let last = events.iter().rposition(|(_, said)| said.weight >= Weight::Notable);
     events.truncate(last.map_or(events.len(), |last| last + 1));
     events
 }

@@ -30,15 +30,15 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
-mod cast;
+mod describe;
 mod excerpt;
 pub mod html;
 mod jsonl;
 mod operations;
 mod perfetto;
+mod roles;
 mod setting;
 mod shiviz;
-mod telling;
 #[cfg(test)]
 pub(crate) mod testing;
 mod text;

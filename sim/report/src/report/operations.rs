@@ -70,7 +70,7 @@ pub fn operations(
     out: &mut (impl io::Write + ?Sized),
 ) -> io::Result<()> {
     let run = &outcome.run;
-    let mut told = Operations {
+    let mut operations = Operations {
         run,
         orders: scenario.shop.buyer.orders,
         threads: Threads::of(&run.history),
@@ -81,7 +81,7 @@ pub fn operations(
         holds: BTreeMap::new(),
         in_database: BTreeMap::new(),
     };
-    run.history.records().iter().try_for_each(|record| told.enter(record))
+    run.history.records().iter().try_for_each(|record| operations.enter(record))
 }
 
 /// An operation that has begun and not ended.
@@ -347,8 +347,8 @@ impl<W: io::Write + ?Sized> Operations<'_, W> {
         (json!(place + number * self.threads.all.len() as u64), name)
     }
 
-    fn write(&mut self, told: Line<'_>) -> io::Result<()> {
-        line(self.out, &Line { index: self.index, ..told })?;
+    fn write(&mut self, entry: Line<'_>) -> io::Result<()> {
+        line(self.out, &Line { index: self.index, ..entry })?;
         self.index += 1;
         Ok(())
     }

@@ -8,9 +8,9 @@ use fencepost_models::lean::VecMap;
 use fencepost_models::machine::NodeId;
 use serde_json::{Map, Value};
 
-use super::cast::Cast;
-use super::telling::walk;
-use crate::report::telling::is_of_record;
+use super::describe::walk;
+use super::roles::Roles;
+use crate::report::describe::is_of_record;
 use crate::scenario::Outcome;
 use crate::world::SimTime;
 use crate::world::history::{Envelope, Event, History, MessageId, RecordId};
@@ -56,7 +56,7 @@ pub const SHIVIZ_REGEX: &str = r"(?<time>\d+\.\d+s) (?<event>.*)\n(?<host>\S*) (
 pub fn shiviz(outcome: &Outcome, out: &mut (impl io::Write + ?Sized)) -> io::Result<()> {
     writeln!(out, "{SHIVIZ_REGEX}\n")?;
     let history = &outcome.run.history;
-    let told = Told::of(outcome);
+    let shown = Events::of(outcome);
     let mut clocks = Clocks::default();
     for (id, record) in (0..).map(RecordId).zip(history.records()) {
         let mut event = |clocks: &mut Clocks, text: &str| {
@@ -65,7 +65,7 @@ pub fn shiviz(outcome: &Outcome, out: &mut (impl io::Write + ?Sized)) -> io::Res
         };
         match record.event {
             Event::Sent(message) => {
-                if told.messages.contains(&message) {
+                if shown.messages.contains(&message) {
                     let Envelope { to, message, .. } = history.message(message);
                     let (what, to) = (message.word(), history.name(*to));
                     event(&mut clocks, &format!("sends {what} to {to}"))?;
@@ -74,7 +74,7 @@ pub fn shiviz(outcome: &Outcome, out: &mut (impl io::Write + ?Sized)) -> io::Res
             }
             Event::Delivered(message) => {
                 clocks.deliver(record.node, message);
-                if told.messages.contains(&message) {
+                if shown.messages.contains(&message) {
                     let Envelope { from, message, .. } = history.message(message);
                     let (what, from) = (message.word(), history.name(*from));
                     event(&mut clocks, &format!("gets {what} from {from}"))?;
@@ -82,7 +82,7 @@ pub fn shiviz(outcome: &Outcome, out: &mut (impl io::Write + ?Sized)) -> io::Res
             }
             _ => {}
         }
-        for sentence in told.sentences.get(&id).into_iter().flatten() {
+        for sentence in shown.sentences.get(&id).into_iter().flatten() {
             event(&mut clocks, sentence)?;
         }
     }
@@ -105,31 +105,31 @@ fn write(
 }
 
 /// The records and messages that become events.
-struct Told {
+struct Events {
     /// The sentences, by their records.
     sentences: VecMap<RecordId, Vec<String>>,
     messages: BTreeSet<MessageId>,
 }
 
-impl Told {
+impl Events {
     fn of(outcome: &Outcome) -> Self {
         let history = &outcome.run.history;
-        let cast = Cast::of(history);
+        let roles = Roles::of(history);
         let mut sentences: VecMap<RecordId, Vec<String>> = VecMap::new();
         // The messages whose delivery brought an event about.
         let mut messages = BTreeSet::new();
-        let Ok(()) = walk(outcome, &cast, |_, id, record, said| {
+        let Ok(()) = walk(outcome, &roles, |_, id, record, said| {
             let is_of_node = is_of_node(record.event);
-            let told = said.iter().filter(|said| is_of_node || !is_of_record(said));
-            let told: Vec<String> = told.map(|said| said.text.clone()).collect();
-            if told.is_empty() {
+            let shown = said.iter().filter(|said| is_of_node || !is_of_record(said));
+            let shown: Vec<String> = shown.map(|said| said.text.clone()).collect();
+            if shown.is_empty() {
                 return Ok(());
             }
-            sentences.insert(id, told);
+            sentences.insert(id, shown);
             messages.extend(history.brought_by(record));
             Ok::<(), Infallible>(())
         });
-        let has_part = |node: &NodeId| cast.clients.contains(node) || cast.store == Some(*node);
+        let has_part = |node: &NodeId| roles.clients.contains(node) || roles.store == Some(*node);
         let theirs = (0..).map(MessageId).zip(history.messages());
         let theirs = theirs.filter(|(_, sent)| has_part(&sent.from) || has_part(&sent.to));
         messages.extend(theirs.map(|(message, _)| message));
@@ -185,7 +185,7 @@ mod tests {
     use fencepost_models::note::Note;
 
     use super::*;
-    use crate::judge::testing::{A, B, REDIS, Story};
+    use crate::judge::testing::{A, B, REDIS, TestRun};
     use crate::report::testing;
 
     fn log(outcome: &Outcome) -> String {
@@ -202,14 +202,14 @@ mod tests {
     #[test]
     fn a_message_that_is_left_out_carries_its_clock_all_the_same() {
         let other = NodeId(5);
-        let mut story = Story::of(&["store", "redis", "buyer-1", "buyer-2", "buyer-3", "redis-2"]);
-        story.wait(A);
-        let ask = story.send_command(A, REDIS, "SET");
-        story.at_ms(1).deliver(ask);
-        let heartbeat = story.send_command(REDIS, other, "PING");
-        story.at_ms(2).deliver(heartbeat);
-        story.at_ms(3).note(other, Note::Promoted);
-        let log = log(&testing::outcome(story, &[], 1));
+        let mut run = TestRun::of(&["store", "redis", "buyer-1", "buyer-2", "buyer-3", "redis-2"]);
+        run.wait(A);
+        let ask = run.send_command(A, REDIS, "SET");
+        run.at_ms(1).deliver(ask);
+        let heartbeat = run.send_command(REDIS, other, "PING");
+        run.at_ms(2).deliver(heartbeat);
+        run.at_ms(3).note(other, Note::Promoted);
+        let log = log(&testing::outcome(run, &[], 1));
         assert!(!log.contains("PING"), "{log}");
         let last =
             "0.003s redis-2 is a master now\nredis-2 {\"buyer-1\":2,\"redis\":1,\"redis-2\":1}\n";
@@ -219,11 +219,11 @@ mod tests {
     #[test]
     fn a_message_between_servers_that_brings_something_about_is_told() {
         let other = NodeId(5);
-        let mut story = Story::of(&["store", "redis", "buyer-1", "buyer-2", "buyer-3", "redis-2"]);
-        story.wait(B);
-        let stream = story.send_command(REDIS, other, "SET");
-        story.at_ms(2).deliver(stream).note(other, Note::Promoted);
-        let log = log(&testing::outcome(story, &[], 1));
+        let mut run = TestRun::of(&["store", "redis", "buyer-1", "buyer-2", "buyer-3", "redis-2"]);
+        run.wait(B);
+        let stream = run.send_command(REDIS, other, "SET");
+        run.at_ms(2).deliver(stream).note(other, Note::Promoted);
+        let log = log(&testing::outcome(run, &[], 1));
         assert!(log.contains("0.000s sends SET to redis-2\nredis {\"redis\":1}\n"), "{log}");
         assert!(
             log.contains("gets SET from redis\nredis-2 {\"redis\":1,\"redis-2\":1}\n"),
@@ -233,9 +233,9 @@ mod tests {
 
     #[test]
     fn an_event_is_two_lines_whatever_it_says() {
-        let mut story = Story::new();
-        story.note(A, Note::Remark { text: "one\ntwo {\"buyer-1\":1}".into() });
-        let log = log(&testing::outcome(story, &[], 1));
+        let mut run = TestRun::new();
+        run.note(A, Note::Remark { text: "one\ntwo {\"buyer-1\":1}".into() });
+        let log = log(&testing::outcome(run, &[], 1));
         assert_eq!(log.lines().count(), 4, "{log}");
     }
 }

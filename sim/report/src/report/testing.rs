@@ -1,4 +1,4 @@
-//! Runs by hand: a story with its scenario and its faults.
+//! Runs for tests: a history with its scenario and its faults.
 
 use std::time::Duration;
 
@@ -7,7 +7,7 @@ use fencepost_models::machine::NodeId;
 use fencepost_models::note::{Name, Note, ReleaseOutcome};
 
 use crate::judge::judge;
-use crate::judge::testing::{A, B, LOCK, REDIS, STORE, Story};
+use crate::judge::testing::{A, B, LOCK, REDIS, STORE, TestRun};
 use crate::scenario::{Outcome, Scenario};
 use crate::world::SimTime;
 use crate::world::history::{Event, FaultId, SignedNanos};
@@ -36,8 +36,8 @@ pub fn faults_without_redis() -> Vec<Fault> {
     ]
 }
 
-/// Closes a story: every fault began when it was to begin, and hit something.
-pub fn outcome(mut story: Story, faults: &[Fault], seconds: u64) -> Outcome {
+/// Ends a run in which every fault began as planned and hit something.
+pub fn outcome(mut run: TestRun, faults: &[Fault], seconds: u64) -> Outcome {
     // Only a world makes these types.
     let mut run = Scenario::default()
         .under(&[], 1)
@@ -54,10 +54,10 @@ pub fn outcome(mut story: Story, faults: &[Fault], seconds: u64) -> Outcome {
         (outcome.fault, outcome.fired, outcome.hits) = (fault.clone(), true, 3);
         outcome
     };
-    story.history.faults = faults.iter().map(Fault::kind).collect();
-    story.end_ms(seconds * 1_000);
-    let verdict = judge(&story.history, &Scenario::default().judge_settings());
-    (run.history, run.faults) = (story.history, faults.iter().map(came_of).collect());
+    run.history.faults = faults.iter().map(Fault::kind).collect();
+    run.end_ms(seconds * 1_000);
+    let verdict = judge(&run.history, &Scenario::default().judge_settings());
+    (run.history, run.faults) = (run.history, faults.iter().map(came_of).collect());
     (run.simulated, run.events) = (Duration::from_secs(seconds), 100);
     Outcome::of(run, verdict)
 }
@@ -67,22 +67,21 @@ pub fn scenario(title: &str) -> Scenario {
 }
 
 /// A buyer asks Redis for the lock, and Redis sets the key.
-pub fn granted(story: &mut Story, node: NodeId, ms: u64, token: u64) {
-    let ask = story.at_ms(ms).send(node, REDIS, command("EVALSHA"));
+pub fn granted(run: &mut TestRun, node: NodeId, ms: u64, token: u64) {
+    let ask = run.at_ms(ms).send(node, REDIS, command("EVALSHA"));
     let value = Name::from(format!("value-{}-{token}", node.0).as_str());
     let set = Note::KeySet { key: Name::from(LOCK), value, expires_at_ms: Some(10_000) };
-    story.at_ms(ms + 1).deliver(ask).note(REDIS, set);
-    let answer = story.send_grant(node);
-    story.at_ms(ms + 2).deliver(answer).acquire(node, Some(token));
+    run.at_ms(ms + 1).deliver(ask).note(REDIS, set);
+    let answer = run.send_grant(node);
+    run.at_ms(ms + 2).deliver(answer).acquire(node, Some(token));
 }
 
 pub fn command(name: &'static str) -> fencepost_models::message::Message {
     fencepost_models::message::Message::Redis([bytes::Bytes::from_static(name.as_bytes())].into())
 }
 
-fn reads(story: &mut Story, node: NodeId, ms: u64, stock: u64) {
-    story
-        .at_ms(ms)
+fn reads(run: &mut TestRun, node: NodeId, ms: u64, stock: u64) {
+    run.at_ms(ms)
         .served(node, stock)
         .at_ms(ms + 1)
         .note(node, Note::StockSeen { thread: 0, stock });
@@ -91,33 +90,33 @@ fn reads(story: &mut Story, node: NodeId, ms: u64, stock: u64) {
 /// The holder is paused past its lease, another gets the lock, both sell the last piece.
 pub fn paused_holder() -> Outcome {
     let pause = fault(Action::Pause { node: "buyer-1".into() }, 2_000, 15_000);
-    let mut story = Story::of(&["store", "redis", "buyer-1", "buyer-2"]);
-    story.stock(1);
-    story.wait(A);
-    story.wait(B);
-    granted(&mut story, A, 2, 1);
-    reads(&mut story, A, 1_999, 1);
-    story.at_ms(2_000).event(A, Event::FaultBegan(FaultId(0))).event(A, Event::Paused);
+    let mut run = TestRun::of(&["store", "redis", "buyer-1", "buyer-2"]);
+    run.stock(1);
+    run.wait(A);
+    run.wait(B);
+    granted(&mut run, A, 2, 1);
+    reads(&mut run, A, 1_999, 1);
+    run.at_ms(2_000).event(A, Event::FaultBegan(FaultId(0))).event(A, Event::Paused);
     for poll in 1..80 {
-        let ask = story.at_ms(2_000 + poll * 100).send(B, REDIS, command("EVALSHA"));
-        story.deliver(ask);
+        let ask = run.at_ms(2_000 + poll * 100).send(B, REDIS, command("EVALSHA"));
+        run.deliver(ask);
     }
-    story.at_ms(10_004).note(REDIS, Note::KeyExpired { key: Name::from(LOCK) });
-    granted(&mut story, B, 10_091, 2);
-    reads(&mut story, B, 10_095, 1);
-    let write = story.at_ms(10_098).send_write(B, 1, 0);
-    story.at_ms(10_099).deliver(write).taken(B, 1, 1, 0);
-    story.at_ms(10_102).release(B);
-    let delete = story.send(B, REDIS, command("EVALSHA"));
-    story.at_ms(10_103).deliver(delete).note(REDIS, Note::KeyDeleted { key: Name::from(LOCK) });
-    story.at_ms(10_104).released(B, ReleaseOutcome::Removed);
-    story.note(B, Note::OrderPlaced { thread: 0, order: 1 });
-    story.at_ms(17_000).event(A, Event::FaultEnded(FaultId(0))).event(A, Event::Resumed);
-    let write = story.at_ms(17_001).send_write(A, 2, 0);
-    story.at_ms(17_002).deliver(write).taken(A, 2, 0, 0);
-    story.at_ms(17_004).release(A).at_ms(17_006).released(A, ReleaseOutcome::NotHeld);
-    story.note(A, Note::OrderPlaced { thread: 0, order: 2 });
-    outcome(story, &[pause], 60)
+    run.at_ms(10_004).note(REDIS, Note::KeyExpired { key: Name::from(LOCK) });
+    granted(&mut run, B, 10_091, 2);
+    reads(&mut run, B, 10_095, 1);
+    let write = run.at_ms(10_098).send_write(B, 1, 0);
+    run.at_ms(10_099).deliver(write).taken(B, 1, 1, 0);
+    run.at_ms(10_102).release(B);
+    let delete = run.send(B, REDIS, command("EVALSHA"));
+    run.at_ms(10_103).deliver(delete).note(REDIS, Note::KeyDeleted { key: Name::from(LOCK) });
+    run.at_ms(10_104).released(B, ReleaseOutcome::Removed);
+    run.note(B, Note::OrderPlaced { thread: 0, order: 1 });
+    run.at_ms(17_000).event(A, Event::FaultEnded(FaultId(0))).event(A, Event::Resumed);
+    let write = run.at_ms(17_001).send_write(A, 2, 0);
+    run.at_ms(17_002).deliver(write).taken(A, 2, 0, 0);
+    run.at_ms(17_004).release(A).at_ms(17_006).released(A, ReleaseOutcome::NotHeld);
+    run.note(A, Note::OrderPlaced { thread: 0, order: 2 });
+    outcome(run, &[pause], 60)
 }
 
 /// One of everything: a late write that is refused, a crash, a cut, a clock, a foreign delete.
@@ -136,35 +135,35 @@ pub fn medley() -> Outcome {
         fault(Action::Partition(groups("buyer-3", "redis")), 23_000, 1_000),
         fault(Action::ClockJump { node: "redis".into(), by_nanos: 5_000_000_000 }, 25_000, 1_000),
     ];
-    let mut story = Story::new();
-    story.stock(3);
-    story.wait(A);
-    story.wait(B);
-    granted(&mut story, A, 2, 1);
-    story.at_ms(5).event(A, Event::FaultBegan(FaultId(0)));
-    let held = story.at_ms(6).send_write(A, 1, 2);
-    story.event(A, Event::Held(held));
-    story.at_ms(5_000).note(REDIS, Note::KeyExpired { key: Name::from(LOCK) });
-    granted(&mut story, B, 5_010, 2);
-    let delete = story.at_ms(6_000).send(A, REDIS, command("DEL"));
-    story.at_ms(6_001).deliver(delete).note(REDIS, Note::KeyDeleted { key: Name::from(LOCK) });
-    story.at_ms(12_005).event(A, Event::FaultEnded(FaultId(0))).deliver(held);
-    story.note(STORE, Note::Fenced { from: A, write: true, token: Some(1), mark: 2 });
-    story.at_ms(12_007).lose(A).note(A, Note::OrderRefused { thread: 0, order: 1, mark: 2 });
-    story.at_ms(20_000).event(B, Event::FaultBegan(FaultId(1))).event(B, Event::Crashed);
-    story.at_ms(22_000).event(B, Event::FaultEnded(FaultId(1)));
-    story.event(B, Event::Started { incarnation: 1 });
-    story.at_ms(23_000).event(NodeId(4), Event::FaultBegan(FaultId(2)));
-    story.wait(NodeId(4));
-    let cut = story.at_ms(23_010).send(NodeId(4), REDIS, command("EVALSHA"));
-    story.event(NodeId(4), Event::Blocked(cut));
-    story.at_ms(24_000).event(NodeId(4), Event::FaultEnded(FaultId(2)));
-    story.at_ms(24_300).deliver(cut);
-    story.at_ms(25_000).event(REDIS, Event::FaultBegan(FaultId(3)));
-    story.event(REDIS, Event::ClockJumped { by_nanos: SignedNanos(5_000_000_000) });
-    story.at_ms(26_000).event(REDIS, Event::FaultEnded(FaultId(3)));
-    let lost = story.at_ms(27_000).send_write(NodeId(4), 9, 1);
+    let mut run = TestRun::new();
+    run.stock(3);
+    run.wait(A);
+    run.wait(B);
+    granted(&mut run, A, 2, 1);
+    run.at_ms(5).event(A, Event::FaultBegan(FaultId(0)));
+    let held = run.at_ms(6).send_write(A, 1, 2);
+    run.event(A, Event::Held(held));
+    run.at_ms(5_000).note(REDIS, Note::KeyExpired { key: Name::from(LOCK) });
+    granted(&mut run, B, 5_010, 2);
+    let delete = run.at_ms(6_000).send(A, REDIS, command("DEL"));
+    run.at_ms(6_001).deliver(delete).note(REDIS, Note::KeyDeleted { key: Name::from(LOCK) });
+    run.at_ms(12_005).event(A, Event::FaultEnded(FaultId(0))).deliver(held);
+    run.note(STORE, Note::Fenced { from: A, write: true, token: Some(1), mark: 2 });
+    run.at_ms(12_007).lose(A).note(A, Note::OrderRefused { thread: 0, order: 1, mark: 2 });
+    run.at_ms(20_000).event(B, Event::FaultBegan(FaultId(1))).event(B, Event::Crashed);
+    run.at_ms(22_000).event(B, Event::FaultEnded(FaultId(1)));
+    run.event(B, Event::Started { incarnation: 1 });
+    run.at_ms(23_000).event(NodeId(4), Event::FaultBegan(FaultId(2)));
+    run.wait(NodeId(4));
+    let cut = run.at_ms(23_010).send(NodeId(4), REDIS, command("EVALSHA"));
+    run.event(NodeId(4), Event::Blocked(cut));
+    run.at_ms(24_000).event(NodeId(4), Event::FaultEnded(FaultId(2)));
+    run.at_ms(24_300).deliver(cut);
+    run.at_ms(25_000).event(REDIS, Event::FaultBegan(FaultId(3)));
+    run.event(REDIS, Event::ClockJumped { by_nanos: SignedNanos(5_000_000_000) });
+    run.at_ms(26_000).event(REDIS, Event::FaultEnded(FaultId(3)));
+    let lost = run.at_ms(27_000).send_write(NodeId(4), 9, 1);
     let reason = crate::world::history::LossReason::ConnectionGone;
-    story.event(STORE, Event::Lost { message: lost, reason });
-    outcome(story, &faults, 30)
+    run.event(STORE, Event::Lost { message: lost, reason });
+    outcome(run, &faults, 30)
 }

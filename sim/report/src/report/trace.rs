@@ -3,10 +3,10 @@
 use std::convert::Infallible;
 use std::fmt::Write as _;
 
-use super::cast::Cast;
-use super::telling::{Sentence, State, Weight, walk};
+use super::describe::{Sentence, State, Weight, walk};
+use super::roles::Roles;
 use super::text::{books_line, holders_line};
-use crate::report::telling::is_of_record;
+use crate::report::describe::is_of_record;
 use crate::scenario::{Outcome, Scenario};
 use crate::world::SimTime;
 use crate::world::history::{Event, Record};
@@ -59,7 +59,7 @@ pub fn trace(scenario: &Scenario, outcome: &Outcome) -> String {
     lines.push(&scenario.title);
     lines.push(&format!("seed {}", outcome.run.seed));
     lines.push("");
-    tell(outcome, &mut lines);
+    describe_run(outcome, &mut lines);
     lines.push("");
     close(outcome, &mut lines);
     lines.text
@@ -76,26 +76,30 @@ impl Lines {
         self.text.push('\n');
     }
 
-    fn tell(&mut self, at: SimTime, sign: &str, sentence: &str) {
+    fn write_line(&mut self, at: SimTime, sign: &str, sentence: &str) {
         self.push(&format!("{at} {sign} {sentence}"));
     }
 }
 
-fn tell(outcome: &Outcome, lines: &mut Lines) {
+fn describe_run(outcome: &Outcome, lines: &mut Lines) {
     let history = &outcome.run.history;
     let mut violations = outcome.verdict.violations.iter().peekable();
-    let Ok(()) = walk(outcome, &Cast::of(history), |state, id, record, sentences| {
-        let told = sentences.iter().filter(|said| is_of_record(said));
-        for said in told.filter(|said| !is_repetition(state, record, said)) {
-            lines.tell(record.at, sign(said), said.lasting());
+    let Ok(()) = walk(outcome, &Roles::of(history), |state, id, record, sentences| {
+        let of_record = sentences.iter().filter(|said| is_of_record(said));
+        for said in of_record.filter(|said| !is_repetition(state, record, said)) {
+            lines.write_line(record.at, sign(said), said.lasting());
         }
         // The page counts those of a kind after the first: one more would change all that follow.
         while let Some(found) = violations.next_if(|found| found.record <= id) {
-            lines.tell(record.at, "✖", &format!("VIOLATION {}: {}", found.kind, found.detail));
+            lines.write_line(
+                record.at,
+                "✖",
+                &format!("VIOLATION {}: {}", found.kind, found.detail),
+            );
         }
         Ok::<(), Infallible>(())
     });
-    lines.tell(SimTime::after(outcome.run.simulated).max(history.end()), " ", "the end");
+    lines.write_line(SimTime::after(outcome.run.simulated).max(history.end()), " ", "the end");
 }
 
 fn sign(said: &Sentence) -> &'static str {
@@ -144,7 +148,7 @@ mod tests {
     use fencepost_models::note::{Freed, Note};
 
     use super::*;
-    use crate::judge::testing::{A, B, REDIS, Story};
+    use crate::judge::testing::{A, B, REDIS, TestRun};
     use crate::report::testing;
 
     #[test]
@@ -161,14 +165,14 @@ mod tests {
     #[test]
     fn what_unrelated_messages_change_is_no_part_of_it() {
         let with_offset = |offset: u64, polls: u64| {
-            let mut story = Story::new();
-            story.stock(1).wait(A);
+            let mut run = TestRun::new();
+            run.stock(1).wait(A);
             for _ in 0..polls {
-                let ask = story.send_command(A, REDIS, "EVALSHA");
-                story.deliver(ask);
+                let ask = run.send_command(A, REDIS, "EVALSHA");
+                run.deliver(ask);
             }
-            story.at_ms(5).note(REDIS, Note::Synced { master: A, full: false, offset });
-            let outcome = testing::outcome(story, &[], 1);
+            run.at_ms(5).note(REDIS, Note::Synced { master: A, full: false, offset });
+            let outcome = testing::outcome(run, &[], 1);
             trace(&testing::scenario("Two offsets"), &outcome)
         };
         assert_eq!(with_offset(14, 0), with_offset(1_400, 7));
@@ -180,21 +184,21 @@ mod tests {
     fn servers_of_any_product_are_told_by_their_neutral_notes() {
         const DB: NodeId = NodeId(1);
         let until = |seconds: u64| Some((1_767_225_600 + seconds) * 1_000);
-        let mut story = Story::of(&["store", "db", "buyer-1", "buyer-2"]);
-        story.stock(1).wait(A).wait(B);
-        let ask = story.send(A, DB, Message::Number(1));
-        story.at_ms(1).deliver(ask).granted_until(DB, "lease-7", false, until(10)).acquire(A, None);
-        let renew = story.at_ms(4_000).send(A, DB, Message::Number(2));
-        story.deliver(renew).granted_until(DB, "lease-7", false, until(14));
-        story.at_ms(14_000).freed(DB, "lease-7", Freed::Expired);
-        let ask = story.send(B, DB, Message::Number(1));
-        story.deliver(ask).granted_until(DB, "lease-8", true, until(24));
-        let release = story.at_ms(15_000).release(A).send(A, DB, Message::Number(3));
-        story.deliver(release).freed(DB, "lease-8", Freed::Released);
-        story.at_ms(16_000).granted(DB, "somebody", false).freed(DB, "somebody", Freed::Released);
+        let mut run = TestRun::of(&["store", "db", "buyer-1", "buyer-2"]);
+        run.stock(1).wait(A).wait(B);
+        let ask = run.send(A, DB, Message::Number(1));
+        run.at_ms(1).deliver(ask).granted_until(DB, "lease-7", false, until(10)).acquire(A, None);
+        let renew = run.at_ms(4_000).send(A, DB, Message::Number(2));
+        run.deliver(renew).granted_until(DB, "lease-7", false, until(14));
+        run.at_ms(14_000).freed(DB, "lease-7", Freed::Expired);
+        let ask = run.send(B, DB, Message::Number(1));
+        run.deliver(ask).granted_until(DB, "lease-8", true, until(24));
+        let release = run.at_ms(15_000).release(A).send(A, DB, Message::Number(3));
+        run.deliver(release).freed(DB, "lease-8", Freed::Released);
+        run.at_ms(16_000).granted(DB, "somebody", false).freed(DB, "somebody", Freed::Released);
         let event = Note::Event { event: "compacted", detail: "up to revision 7".into() };
-        story.note(DB, event);
-        let outcome = testing::outcome(story, &[], 20);
+        run.note(DB, event);
+        let outcome = testing::outcome(run, &[], 20);
         insta::assert_snapshot!(trace(&testing::scenario("Any database"), &outcome), @r"
         Any database
         seed 7
@@ -224,9 +228,9 @@ mod tests {
 
     #[test]
     fn a_control_character_does_not_break_a_line() {
-        let mut story = Story::new();
-        story.note(A, Note::Remark { text: "one\ntwo\u{1b}[31m".into() });
-        let outcome = testing::outcome(story, &[], 1);
+        let mut run = TestRun::new();
+        run.note(A, Note::Remark { text: "one\ntwo\u{1b}[31m".into() });
+        let outcome = testing::outcome(run, &[], 1);
         let trace = trace(&testing::scenario("Three\nlines"), &outcome);
         assert!(trace.starts_with("Three\u{fffd}lines\nseed 7\n\n"), "{trace}");
         assert!(trace.contains("0.000s   buyer-1: one\u{fffd}two\u{fffd}[31m\n"), "{trace}");

@@ -146,27 +146,27 @@ mod tests {
     use super::*;
     use crate::history::Event;
     use crate::judge::LockHome;
-    use crate::judge::testing::{A, B, C, Story, found_of_kind, verdict_where};
+    use crate::judge::testing::{A, B, C, TestRun, found_of_kind, verdict_where};
 
-    fn deadlocks(story: &Story) -> Vec<Violation> {
-        found_of_kind(story, ViolationKind::Deadlock)
+    fn deadlocks(run: &TestRun) -> Vec<Violation> {
+        found_of_kind(run, ViolationKind::Deadlock)
     }
 
     /// A has one lock and waits for the other, and so has B.
-    fn crossed() -> Story {
-        let mut story = Story::new();
-        story.at_ms(1).acquire_named(A, "one", None).acquire_named(B, "two", None);
-        story.at_ms(2).wait_for(A, "two").wait_for(B, "one");
-        story
+    fn crossed() -> TestRun {
+        let mut run = TestRun::new();
+        run.at_ms(1).acquire_named(A, "one", None).acquire_named(B, "two", None);
+        run.at_ms(2).wait_for(A, "two").wait_for(B, "one");
+        run
     }
 
     #[test]
     fn two_clients_that_wait_for_each_other_are_in_a_deadlock() {
-        let mut story = crossed();
-        story.end_ms(30_001);
-        assert!(deadlocks(&story).is_empty(), "29.999 s are not more than the bound");
-        story.end_ms(40_000);
-        let found = deadlocks(&story);
+        let mut run = crossed();
+        run.end_ms(30_001);
+        assert!(deadlocks(&run).is_empty(), "29.999 s are not more than the bound");
+        run.end_ms(40_000);
+        let found = deadlocks(&run);
         assert_eq!(found.len(), 1);
         assert_eq!((found[0].at.as_millis(), &found[0].nodes[..]), (30_002, &[B, A][..]));
         let said = "buyer-2 waited for one, which buyer-1 held, and buyer-1 waited for two, which buyer-2 held";
@@ -175,10 +175,10 @@ mod tests {
 
     #[test]
     fn a_client_that_gives_up_or_dies_ends_it() {
-        let mut story = crossed();
-        story.at_ms(30_000).give_up_on(A, "two").at_ms(50_000).event(B, Event::Crashed);
-        story.end_ms(90_000);
-        assert!(deadlocks(&story).is_empty());
+        let mut run = crossed();
+        run.at_ms(30_000).give_up_on(A, "two").at_ms(50_000).event(B, Event::Crashed);
+        run.end_ms(90_000);
+        assert!(deadlocks(&run).is_empty());
         let mut late = crossed();
         late.at_ms(40_000).give_up_on(A, "two").end_ms(50_000);
         assert_eq!(deadlocks(&late).len(), 1, "it had lasted too long by then");
@@ -187,12 +187,12 @@ mod tests {
     #[test]
     fn a_chain_of_waits_is_no_deadlock_and_a_cycle_of_three_is_one() {
         let chain = || {
-            let mut story = Story::new();
+            let mut run = TestRun::new();
             for (client, lock) in [(A, "one"), (B, "two"), (C, "three")] {
-                story.acquire_named(client, lock, None);
+                run.acquire_named(client, lock, None);
             }
-            story.wait_for(A, "two").wait_for(B, "three").at_ms(50_000);
-            story
+            run.wait_for(A, "two").wait_for(B, "three").at_ms(50_000);
+            run
         };
         assert!(deadlocks(chain().end_ms(90_000)).is_empty());
         let found = deadlocks(chain().wait_for(C, "one").end_ms(90_000));
@@ -201,9 +201,9 @@ mod tests {
 
     #[test]
     fn processes_do_not_wait_for_each_others_memory() {
-        let mut story = crossed();
-        story.end_ms(90_000);
-        let found = verdict_where(&story, LockHome::Memory);
+        let mut run = crossed();
+        run.end_ms(90_000);
+        let found = verdict_where(&run, LockHome::Memory);
         assert!(!found.kinds().contains(&ViolationKind::Deadlock));
     }
 }

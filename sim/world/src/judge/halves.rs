@@ -32,9 +32,9 @@ pub fn left_behind(history: &History, halves: impl Iterator<Item = Half>) -> Vec
 /// The records at which buyers had nothing more to do for an order.
 #[derive(Default)]
 struct Ends {
-    /// Where a buyer wrote down what had become of an order.
-    told: BTreeMap<(NodeId, u64), RecordId>,
-    /// Where the store had told a buyer that nothing was left to take, in order.
+    /// The record at which a buyer noted the result of an order.
+    noted: BTreeMap<(NodeId, u64), RecordId>,
+    /// The records at which the store answered a buyer that nothing was left, in order.
     sold_out: VecMap<NodeId, Vec<RecordId>>,
     /// Where its process was gone, in order.
     deaths: VecMap<NodeId, Vec<RecordId>>,
@@ -48,7 +48,7 @@ impl Ends {
                 Note::OrderPlaced { order, .. }
                 | Note::OrderRefused { order, .. }
                 | Note::OrderUnknown { order, .. } => {
-                    ends.told.entry((record.node, order)).or_insert(id);
+                    ends.noted.entry((record.node, order)).or_insert(id);
                 }
                 Note::SoldOut { .. } if is_answer(history, record) => {
                     ends.sold_out.entry(record.node).or_default().push(id);
@@ -65,7 +65,7 @@ impl Ends {
     /// The end of the order that a half is of, which was sent at `sent`.
     fn of_half(&self, half: &Half, sent: RecordId) -> Option<RecordId> {
         let buyer = half.from;
-        let told = self.told.get(&(buyer, half.order)).copied();
+        let noted = self.noted.get(&(buyer, half.order)).copied();
         // It does not say of which order, for a process may have several buyers. But where one finds
         // nothing left to take, so does every other that has an order and wants its piece.
         let sold_out = match half.part {
@@ -73,7 +73,7 @@ impl Ends {
             Part::Piece => None,
         };
         let death = first_after(self.deaths.get(&buyer), sent);
-        [told, sold_out, death].into_iter().flatten().min()
+        [noted, sold_out, death].into_iter().flatten().min()
     }
 }
 

@@ -6,7 +6,7 @@
 use fencepost_core::machine::NodeId;
 use fencepost_core::note::{Name, Note};
 
-use super::listen::{Listener, tell};
+use super::listen::{Listener, replay};
 use crate::SimTime;
 use crate::history::{Event, History, Record, RecordId};
 
@@ -98,7 +98,7 @@ impl Hold {
 /// Returns every hold of a history, in the order in which they began.
 pub fn holds(history: &History) -> Vec<Hold> {
     let mut beliefs = Beliefs::new(history);
-    tell(history, &mut beliefs);
+    replay(history, &mut beliefs);
     beliefs.holds
 }
 
@@ -266,24 +266,24 @@ pub fn sent_by(history: &History, delivery: RecordId) -> Option<RecordId> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::judge::testing::{A, B, LOCK, Story};
+    use crate::judge::testing::{A, B, LOCK, TestRun};
 
-    fn ends(story: &Story) -> Vec<(NodeId, u64, u64, HoldEnd)> {
+    fn ends(run: &TestRun) -> Vec<(NodeId, u64, u64, HoldEnd)> {
         let end =
             |hold: &Hold| (hold.node, hold.from.as_nanos(), hold.until.as_nanos(), hold.ended_by);
-        holds(&story.history).iter().map(end).collect()
+        holds(&run.history).iter().map(end).collect()
     }
 
     #[test]
     fn a_hold_ends_by_release_by_loss_by_death_or_not_at_all() {
-        let mut story = Story::new();
-        story.at(1).acquire(A, None).at(2).release(A);
-        story.at(3).acquire(A, None).at(4).lose(A);
-        story.at(5).acquire(A, None).at(6).event(A, Event::Crashed);
-        story.at(7).acquire(A, None).at(8).event(A, Event::PowerLost);
-        story.at(9).acquire(B, None).at(10).event(A, Event::Started { incarnation: 2 });
+        let mut run = TestRun::new();
+        run.at(1).acquire(A, None).at(2).release(A);
+        run.at(3).acquire(A, None).at(4).lose(A);
+        run.at(5).acquire(A, None).at(6).event(A, Event::Crashed);
+        run.at(7).acquire(A, None).at(8).event(A, Event::PowerLost);
+        run.at(9).acquire(B, None).at(10).event(A, Event::Started { incarnation: 2 });
         assert_eq!(
-            ends(&story),
+            ends(&run),
             [
                 (A, 1, 2, HoldEnd::Released),
                 (A, 3, 4, HoldEnd::Lost),
@@ -296,64 +296,64 @@ mod tests {
 
     #[test]
     fn each_acquire_is_a_hold_that_only_its_own_release_ends() {
-        let mut story = Story::new();
-        let first = story.at(1).acquire_numbered(A, None);
-        let second = story.at(2).acquire_numbered(A, None);
-        story.at(3).release_numbered(A, first).at(4).release_numbered(A, first);
-        story.at(5).release_numbered(A, second);
-        assert_eq!(ends(&story), [(A, 1, 3, HoldEnd::Released), (A, 2, 5, HoldEnd::Released)]);
+        let mut run = TestRun::new();
+        let first = run.at(1).acquire_numbered(A, None);
+        let second = run.at(2).acquire_numbered(A, None);
+        run.at(3).release_numbered(A, first).at(4).release_numbered(A, first);
+        run.at(5).release_numbered(A, second);
+        assert_eq!(ends(&run), [(A, 1, 3, HoldEnd::Released), (A, 2, 5, HoldEnd::Released)]);
     }
 
     #[test]
     fn what_nobody_is_left_to_believe_ends_there() {
-        let mut story = Story::new();
-        let first = story.at(1).acquire_numbered(A, None);
-        story.at(2).abandon(A, first).at(3).acquire(A, None).at(4).release(A);
-        assert_eq!(ends(&story), [(A, 1, 2, HoldEnd::Abandoned), (A, 3, 4, HoldEnd::Released)]);
+        let mut run = TestRun::new();
+        let first = run.at(1).acquire_numbered(A, None);
+        run.at(2).abandon(A, first).at(3).acquire(A, None).at(4).release(A);
+        assert_eq!(ends(&run), [(A, 1, 2, HoldEnd::Abandoned), (A, 3, 4, HoldEnd::Released)]);
     }
 
     #[test]
     fn who_enters_once_more_has_no_other_grant() {
-        let mut story = Story::new();
-        let grant = story.at(1).send_grant(A);
-        story.at(2).deliver(grant).acquire(A, None).at(3).reenter(A).at(4).release(A);
-        story.release(A).at(5).reenter(A);
-        let holds = holds(&story.history);
-        assert_eq!(holds[0].granted, story.history.message(grant).sent);
+        let mut run = TestRun::new();
+        let grant = run.at(1).send_grant(A);
+        run.at(2).deliver(grant).acquire(A, None).at(3).reenter(A).at(4).release(A);
+        run.release(A).at(5).reenter(A);
+        let holds = holds(&run.history);
+        assert_eq!(holds[0].granted, run.history.message(grant).sent);
         assert_eq!(holds[1].granted, holds[0].granted);
         assert_eq!(holds[2].granted, holds[2].begin, "it held nothing that it could enter");
     }
 
     #[test]
     fn what_is_lost_is_lost_at_every_depth() {
-        let mut story = Story::new();
-        story.at(1).acquire(A, None).at(2).acquire(A, None).at(3).lose(A);
-        story.at(4).release(A).at(5).release(A).at(6).acquire(A, None).at(7).release(A);
+        let mut run = TestRun::new();
+        run.at(1).acquire(A, None).at(2).acquire(A, None).at(3).lose(A);
+        run.at(4).release(A).at(5).release(A).at(6).acquire(A, None).at(7).release(A);
         assert_eq!(
-            ends(&story),
+            ends(&run),
             [(A, 1, 3, HoldEnd::Lost), (A, 2, 3, HoldEnd::Lost), (A, 6, 7, HoldEnd::Released)]
         );
     }
 
     #[test]
     fn releasing_one_lock_leaves_the_other_held_and_death_ends_both() {
-        let mut story = Story::new();
-        story.at(1).acquire(A, None).at(2).acquire_named(A, "other", None);
-        story.at(3).release(A).at(4).acquire(A, None).at(5).event(A, Event::Crashed);
+        let mut run = TestRun::new();
+        run.at(1).acquire(A, None).at(2).acquire_named(A, "other", None);
+        run.at(3).release(A).at(4).acquire(A, None).at(5).event(A, Event::Crashed);
         assert_eq!(
-            ends(&story),
+            ends(&run),
             [(A, 1, 3, HoldEnd::Released), (A, 2, 5, HoldEnd::Died), (A, 4, 5, HoldEnd::Died)]
         );
     }
 
     #[test]
     fn a_grant_goes_back_to_the_message_that_brought_it() {
-        let mut story = Story::new();
-        let slow = story.at(1).send_grant(A);
-        let fast = story.at(2).send_grant(B);
-        story.at(3).deliver(fast).acquire(B, Some(2));
-        story.at(9).deliver(slow).at(10).acquire(A, Some(1));
-        let holds = holds(&story.history);
+        let mut run = TestRun::new();
+        let slow = run.at(1).send_grant(A);
+        let fast = run.at(2).send_grant(B);
+        run.at(3).deliver(fast).acquire(B, Some(2));
+        run.at(9).deliver(slow).at(10).acquire(A, Some(1));
+        let holds = holds(&run.history);
         assert_eq!((holds[0].node, holds[1].node), (B, A));
         assert!(holds[1].granted < holds[0].granted, "A was granted it first");
         assert_eq!(holds[0].lock, Name::from(LOCK));

@@ -14,7 +14,7 @@ pub trait Listener<'h> {
 }
 
 /// Passes every note and every death to the listener, in order.
-pub fn tell<'h>(history: &'h History, listener: &mut impl Listener<'h>) {
+pub fn replay<'h>(history: &'h History, listener: &mut impl Listener<'h>) {
     let mut deaths = history.deaths();
     let mut next_death = deaths.next();
     for (id, record, note) in history.notes() {

@@ -41,7 +41,7 @@ pub use self::invariant::{Breach, Invariant, Moment, Watch};
 use self::jobs::Jobs;
 pub use self::kind::ViolationKind;
 pub use self::level::Level;
-use self::listen::{Listener, tell};
+use self::listen::{Listener, replay};
 use self::oversell::Oversell;
 use self::stale_write::StaleWrite;
 use self::stuck_lock::StuckLock;
@@ -82,13 +82,13 @@ use crate::owners::Owners;
 /// # Ok::<(), fencepost::scenario::Failure>(())
 /// ```
 pub fn judge(history: &History, settings: &JudgeSettings) -> Verdict {
-    let mut trial = Trial::new(history, settings);
-    tell(history, &mut trial);
-    trial.verdict(settings)
+    let mut checks = Checks::new(history, settings);
+    replay(history, &mut checks);
+    checks.verdict(settings)
 }
 
-/// The checks, on their way through a history.
-struct Trial<'h> {
+/// The state of all checks during their pass through a history.
+struct Checks<'h> {
     history: &'h History,
     owners: Owners<'h>,
     beliefs: Beliefs<'h>,
@@ -105,7 +105,7 @@ struct Trial<'h> {
     violations: Vec<Violation>,
 }
 
-impl<'h> Listener<'h> for Trial<'h> {
+impl<'h> Listener<'h> for Checks<'h> {
     // Once for each note: the call alone would cost as much as most of them do.
     #[inline(always)]
     fn noted(&mut self, id: RecordId, record: &'h Record, note: &'h Note) {
@@ -147,7 +147,7 @@ impl<'h> Listener<'h> for Trial<'h> {
     }
 }
 
-impl<'h> Trial<'h> {
+impl<'h> Checks<'h> {
     fn new(history: &'h History, settings: &'h JudgeSettings) -> Self {
         Self {
             history,
@@ -306,25 +306,25 @@ mod tests {
 
     use fencepost_faults::FaultKind;
 
-    use super::testing::{A, B, LOCK, REDIS, Story, verdict};
+    use super::testing::{A, B, LOCK, REDIS, TestRun, verdict};
     use super::*;
     use crate::history::Event;
 
     #[test]
     fn the_verdict_lists_violations_as_they_happened_with_the_books_beside() {
-        let mut story = Story::new();
-        story.stock(1).wait(A).wait(B);
-        let ask = story.send_command(A, REDIS, "SET");
-        story.deliver(ask).key_set(REDIS, LOCK, "a");
-        story.at_ms(1).acquire(A, Some(1)).served(A, 1).at_ms(2).key_expired(REDIS, LOCK);
-        let ask = story.send_command(B, REDIS, "SET");
-        story.deliver(ask).key_set(REDIS, LOCK, "b");
-        story.at_ms(3).acquire(B, Some(1)).served(B, 1).at_ms(4).taken(B, 1, 1, 0);
-        story.at_ms(5).taken(A, 2, 0, 0).at_ms(6).release(A);
-        let release = story.send_command(A, REDIS, "DEL");
-        story.at_ms(7).deliver(release).key_deleted(REDIS, LOCK);
-        story.at_ms(8).release(B).wait(A).end_ms(60_000);
-        let verdict = verdict(&story);
+        let mut run = TestRun::new();
+        run.stock(1).wait(A).wait(B);
+        let ask = run.send_command(A, REDIS, "SET");
+        run.deliver(ask).key_set(REDIS, LOCK, "a");
+        run.at_ms(1).acquire(A, Some(1)).served(A, 1).at_ms(2).key_expired(REDIS, LOCK);
+        let ask = run.send_command(B, REDIS, "SET");
+        run.deliver(ask).key_set(REDIS, LOCK, "b");
+        run.at_ms(3).acquire(B, Some(1)).served(B, 1).at_ms(4).taken(B, 1, 1, 0);
+        run.at_ms(5).taken(A, 2, 0, 0).at_ms(6).release(A);
+        let release = run.send_command(A, REDIS, "DEL");
+        run.at_ms(7).deliver(release).key_deleted(REDIS, LOCK);
+        run.at_ms(8).release(B).wait(A).end_ms(60_000);
+        let verdict = verdict(&run);
         let kinds: Vec<_> = verdict.violations.iter().map(|violation| violation.kind).collect();
         assert_eq!(
             kinds,
@@ -349,40 +349,40 @@ mod tests {
     #[ignore = "second tier"]
     fn judging_a_long_run_takes_time_in_proportion() {
         // A quadratic check would take minutes here.
-        let mut story = Story::new();
-        story.stock(400_000);
+        let mut run = TestRun::new();
+        run.stock(400_000);
         for order in 0..200_000_u64 {
             let (first, second) = (400_000 - 2 * order, 399_999 - 2 * order);
-            story.at(order * 10 + 1).wait(A).wait(B).acquire(A, Some(3 * order));
-            story.taken(A, order, first, second).release(A).wait(A).give_up(A);
-            story.acquire(B, Some(3 * order + 1)).acquire(B, Some(3 * order + 2));
-            story.taken(B, order, second, second - 1).release(B).release(B);
+            run.at(order * 10 + 1).wait(A).wait(B).acquire(A, Some(3 * order));
+            run.taken(A, order, first, second).release(A).wait(A).give_up(A);
+            run.acquire(B, Some(3 * order + 1)).acquire(B, Some(3 * order + 2));
+            run.taken(B, order, second, second - 1).release(B).release(B);
         }
-        assert_eq!(verdict(&story).violations, []);
+        assert_eq!(verdict(&run).violations, []);
     }
 
     #[test]
     #[ignore = "second tier"]
     fn so_it_does_where_servers_restart_faults_come_and_go_and_locks_are_stuck() {
-        let mut story = Story::new();
-        let faults = story.faults(&[FaultKind::Crash; 1_000]);
+        let mut run = TestRun::new();
+        let faults = run.faults(&[FaultKind::Crash; 1_000]);
         let mut now_ms = 0;
         for round in 0..100_000_u64 {
             let mark = format!("{round}");
-            story.at_ms(now_ms).wait(A).wait(B);
-            let ask = story.send_command(A, REDIS, "SET");
-            story.deliver(ask).key_set(REDIS, LOCK, &mark).acquire(A, Some(round));
+            run.at_ms(now_ms).wait(A).wait(B);
+            let ask = run.send_command(A, REDIS, "SET");
+            run.deliver(ask).key_set(REDIS, LOCK, &mark).acquire(A, Some(round));
             if round % 100 == 0 {
                 let fault = faults[(round / 100) as usize];
-                story.event(REDIS, Event::FaultBegan(fault)).event(REDIS, Event::Crashed);
-                story.event(REDIS, Event::FaultEnded(fault)).key_set(REDIS, LOCK, &mark);
+                run.event(REDIS, Event::FaultBegan(fault)).event(REDIS, Event::Crashed);
+                run.event(REDIS, Event::FaultEnded(fault)).key_set(REDIS, LOCK, &mark);
             }
-            let ask = story.send_command(A, REDIS, "DEL");
-            story.deliver(ask).key_deleted(REDIS, LOCK).release(A);
+            let ask = run.send_command(A, REDIS, "DEL");
+            run.deliver(ask).key_deleted(REDIS, LOCK).release(A);
             now_ms += if round % 1_000 == 0 { 30_001 } else { 1 };
-            story.at_ms(now_ms).give_up(B);
+            run.at_ms(now_ms).give_up(B);
         }
-        let found = verdict(&story);
+        let found = verdict(&run);
         assert_eq!(found.violations.len(), 100);
         assert_eq!(found.kinds(), BTreeSet::from([ViolationKind::StuckLock]));
     }

@@ -146,30 +146,30 @@ mod tests {
 
     use super::*;
     use crate::history::Event;
-    use crate::judge::testing::{A, B, C, STORE, Story, found_of_kind};
+    use crate::judge::testing::{A, B, C, STORE, TestRun, found_of_kind};
 
-    fn found(story: &Story) -> Vec<Violation> {
-        found_of_kind(story, ViolationKind::Oversell)
+    fn found(run: &TestRun) -> Vec<Violation> {
+        found_of_kind(run, ViolationKind::Oversell)
     }
 
-    fn details(story: &Story) -> Vec<String> {
-        found(story).into_iter().map(|violation| violation.detail).collect()
+    fn details(run: &TestRun) -> Vec<String> {
+        found(run).into_iter().map(|violation| violation.detail).collect()
     }
 
     #[test]
     fn a_shop_that_sells_what_it_has_is_accepted() {
-        let mut story = Story::new();
-        story.stock(2).served(A, 2).taken(A, 1, 2, 1).served(B, 1).taken(B, 2, 1, 0);
-        assert_eq!(details(&story), [""; 0]);
-        assert_eq!(Books::of(&story.history).oversold(), 0);
+        let mut run = TestRun::new();
+        run.stock(2).served(A, 2).taken(A, 1, 2, 1).served(B, 1).taken(B, 2, 1, 0);
+        assert_eq!(details(&run), [""; 0]);
+        assert_eq!(Books::of(&run.history).oversold(), 0);
     }
 
     #[test]
     fn the_lost_update_oversells_at_the_second_write() {
-        let mut story = Story::new();
-        story.stock(1).at_ms(1).served(A, 1).served(B, 1).at_ms(2).taken(B, 7, 1, 0);
-        story.at_ms(3).taken(A, 8, 0, 0);
-        let violations = found(&story);
+        let mut run = TestRun::new();
+        run.stock(1).at_ms(1).served(A, 1).served(B, 1).at_ms(2).taken(B, 7, 1, 0);
+        run.at_ms(3).taken(A, 8, 0, 0);
+        let violations = found(&run);
         assert_eq!(violations.len(), 1);
         assert_eq!(violations[0].nodes, [B, A]);
         assert_eq!(violations[0].at.as_millis(), 3);
@@ -178,145 +178,142 @@ mod tests {
 
     #[test]
     fn a_stale_write_that_raises_the_stock_oversells_before_the_last_piece_is_gone() {
-        let mut story = Story::new();
-        story.stock(5).served(A, 5).served(B, 5).taken(B, 1, 5, 4).served(C, 4).taken(C, 2, 4, 3);
-        story.taken(A, 3, 3, 4);
-        let violations = found(&story);
+        let mut run = TestRun::new();
+        run.stock(5).served(A, 5).served(B, 5).taken(B, 1, 5, 4).served(C, 4).taken(C, 2, 4, 3);
+        run.taken(A, 3, 3, 4);
+        let violations = found(&run);
         assert_eq!(violations.len(), 1);
         assert_eq!(violations[0].nodes, [B, C, A]);
         insta::assert_snapshot!(violations[0].detail, @"a write of buyer-1 set the stock from 3 to 4: 3 sold and 4 left make 7, but there were 5 pieces");
-        assert_eq!(Books::of(&story.history).oversold(), 2);
+        assert_eq!(Books::of(&run.history).oversold(), 2);
     }
 
     #[test]
     fn selling_on_from_a_wrong_stock_is_no_further_violation() {
-        let mut story = Story::new();
-        story.stock(2).served(A, 2).served(B, 2).taken(B, 1, 2, 1).taken(A, 2, 1, 1);
-        story.served(B, 1).taken(B, 3, 1, 0);
-        assert_eq!(details(&story).len(), 1);
-        assert_eq!(Books::of(&story.history).oversold(), 1);
+        let mut run = TestRun::new();
+        run.stock(2).served(A, 2).served(B, 2).taken(B, 1, 2, 1).taken(A, 2, 1, 1);
+        run.served(B, 1).taken(B, 3, 1, 0);
+        assert_eq!(details(&run).len(), 1);
+        assert_eq!(Books::of(&run.history).oversold(), 1);
     }
 
     #[test]
     fn each_lost_update_is_one_violation() {
-        let mut story = Story::new();
-        story.stock(9).served(A, 9).served(B, 9).served(C, 9);
-        story.taken(A, 1, 9, 8).taken(B, 2, 8, 8).taken(C, 3, 8, 8);
-        assert_eq!(details(&story).len(), 2);
+        let mut run = TestRun::new();
+        run.stock(9).served(A, 9).served(B, 9).served(C, 9);
+        run.taken(A, 1, 9, 8).taken(B, 2, 8, 8).taken(C, 3, 8, 8);
+        assert_eq!(details(&run).len(), 2);
     }
 
     #[test]
     fn what_was_read_since_the_last_violation_counts_for_the_next() {
-        let mut story = Story::new();
-        story.stock(9).served(A, 9).served(B, 9).taken(A, 1, 9, 8).taken(B, 2, 8, 8);
-        story.served(A, 8).served(C, 8).taken(C, 3, 8, 7).taken(A, 4, 7, 7);
-        let nodes: Vec<_> = found(&story).into_iter().map(|one| one.nodes).collect();
+        let mut run = TestRun::new();
+        run.stock(9).served(A, 9).served(B, 9).taken(A, 1, 9, 8).taken(B, 2, 8, 8);
+        run.served(A, 8).served(C, 8).taken(C, 3, 8, 7).taken(A, 4, 7, 7);
+        let nodes: Vec<_> = found(&run).into_iter().map(|one| one.nodes).collect();
         assert_eq!(nodes, [[A, B], [C, A]]);
     }
 
     #[test]
     fn the_order_of_the_records_decides_at_one_instant() {
-        let mut story = Story::new();
-        story.stock(2).at(5).served(A, 2).taken(A, 1, 2, 1).served(B, 1).taken(B, 2, 1, 0);
-        assert_eq!(details(&story), [""; 0]);
-        let mut story = Story::new();
-        story.stock(2).at(5).served(A, 2).served(B, 2).taken(A, 1, 2, 1).taken(B, 2, 1, 1);
-        assert_eq!(details(&story).len(), 1);
+        let mut run = TestRun::new();
+        run.stock(2).at(5).served(A, 2).taken(A, 1, 2, 1).served(B, 1).taken(B, 2, 1, 0);
+        assert_eq!(details(&run), [""; 0]);
+        let mut run = TestRun::new();
+        run.stock(2).at(5).served(A, 2).served(B, 2).taken(A, 1, 2, 1).taken(B, 2, 1, 1);
+        assert_eq!(details(&run).len(), 1);
     }
 
     #[test]
     fn a_piece_that_no_order_took_unbalances_the_books_too() {
-        let mut story = Story::new();
-        story.stock(5).taken(A, 1, 5, 3);
-        insta::assert_snapshot!(details(&story).join("\n"), @"a write of buyer-1 set the stock from 5 to 3: 1 sold and 3 left make 4, but there were 5 pieces");
-        assert_eq!(Books::of(&story.history).oversold(), 0);
+        let mut run = TestRun::new();
+        run.stock(5).taken(A, 1, 5, 3);
+        insta::assert_snapshot!(details(&run).join("\n"), @"a write of buyer-1 set the stock from 5 to 3: 1 sold and 3 left make 4, but there were 5 pieces");
+        assert_eq!(Books::of(&run.history).oversold(), 0);
     }
 
     #[test]
     fn from_too_little_to_too_much_is_a_violation_of_its_own() {
-        let mut story = Story::new();
-        story.stock(5).taken(A, 1, 5, 3).taken(B, 2, 3, 4);
-        assert_eq!(details(&story).len(), 2);
+        let mut run = TestRun::new();
+        run.stock(5).taken(A, 1, 5, 3).taken(B, 2, 3, 4);
+        assert_eq!(details(&run).len(), 2);
     }
 
     #[test]
     fn a_write_that_mends_the_books_is_accepted() {
-        let mut story = Story::new();
-        story.stock(5).taken(A, 1, 5, 5).taken(B, 2, 5, 3);
-        assert_eq!(details(&story).len(), 1);
-        assert_eq!(Books::of(&story.history).surplus(), 0);
+        let mut run = TestRun::new();
+        run.stock(5).taken(A, 1, 5, 5).taken(B, 2, 5, 3);
+        assert_eq!(details(&run).len(), 1);
+        assert_eq!(Books::of(&run.history).surplus(), 0);
     }
 
     #[test]
     fn a_second_order_of_one_purchase_oversells_when_the_stock_was_counted_down_once() {
-        let mut story = Story::new();
-        story.stock(5).served(A, 5).taken(A, 1, 5, 4).taken(A, 1, 4, 4);
-        insta::assert_snapshot!(details(&story).join("\n"), @"a write of buyer-1, for an order that was recorded before, set the stock from 4 to 4: 2 sold and 4 left make 6, but there were 5 pieces");
-        assert_eq!(Books::of(&story.history).doubled, 1);
+        let mut run = TestRun::new();
+        run.stock(5).served(A, 5).taken(A, 1, 5, 4).taken(A, 1, 4, 4);
+        insta::assert_snapshot!(details(&run).join("\n"), @"a write of buyer-1, for an order that was recorded before, set the stock from 4 to 4: 2 sold and 4 left make 6, but there were 5 pieces");
+        assert_eq!(Books::of(&run.history).doubled, 1);
     }
 
     #[test]
     fn a_second_order_of_one_purchase_with_a_piece_of_its_own_is_counted_and_accepted() {
-        let mut story = Story::new();
-        story.stock(5).taken(A, 1, 5, 4).taken(A, 1, 4, 3);
-        assert_eq!(details(&story), [""; 0]);
-        assert_eq!(Books::of(&story.history).doubled, 1);
+        let mut run = TestRun::new();
+        run.stock(5).taken(A, 1, 5, 4).taken(A, 1, 4, 3);
+        assert_eq!(details(&run), [""; 0]);
+        assert_eq!(Books::of(&run.history).doubled, 1);
     }
 
     #[test]
     fn orders_in_a_store_of_their_own_are_accepted_in_either_sequence() {
-        let mut story = Story::new();
-        story
-            .stock(2)
+        let mut run = TestRun::new();
+        run.stock(2)
             .stock_written(A, 1, 1)
             .recorded(A, 1)
             .note(A, Note::OrderPlaced { thread: 0, order: 1 });
-        story
-            .recorded(B, 2)
+        run.recorded(B, 2)
             .stock_written(B, 2, 0)
             .note(B, Note::OrderPlaced { thread: 0, order: 2 });
-        assert_eq!(details(&story), [""; 0]);
+        assert_eq!(details(&run), [""; 0]);
     }
 
     #[test]
     fn an_order_that_is_under_way_when_the_run_ends_is_accepted() {
-        let mut story = Story::new();
-        story.stock(2).stock_written(A, 1, 1).note(B, Note::OrderUnknown { thread: 0, order: 2 });
-        story.event(B, Event::Crashed);
-        assert_eq!(details(&story), [""; 0], "it is A's, and A is still about it");
+        let mut run = TestRun::new();
+        run.stock(2).stock_written(A, 1, 1).note(B, Note::OrderUnknown { thread: 0, order: 2 });
+        run.event(B, Event::Crashed);
+        assert_eq!(details(&run), [""; 0], "it is A's, and A is still about it");
     }
 
     #[test]
     fn what_another_thread_of_the_process_does_ends_no_order_but_its_own() {
-        let mut story = Story::new();
-        story.stock(2).stock_written(A, 1, 1);
-        story
-            .stock_written(A, 2, 0)
+        let mut run = TestRun::new();
+        run.stock(2).stock_written(A, 1, 1);
+        run.stock_written(A, 2, 0)
             .recorded(A, 2)
             .note(A, Note::OrderPlaced { thread: 0, order: 2 });
-        story.note(A, Note::SoldOut { thread: 0 });
-        assert_eq!(details(&story), [""; 0], "the first order is under way");
-        story.at_ms(1).note(A, Note::OrderUnknown { thread: 0, order: 1 });
-        assert_eq!(details(&story).len(), 1);
+        run.note(A, Note::SoldOut { thread: 0 });
+        assert_eq!(details(&run), [""; 0], "the first order is under way");
+        run.at_ms(1).note(A, Note::OrderUnknown { thread: 0, order: 1 });
+        assert_eq!(details(&run).len(), 1);
     }
 
     #[test]
     fn an_order_recorded_for_what_the_store_has_no_more_has_no_piece_behind_it() {
-        let mut story = Story::new();
-        story.stock(0).recorded(A, 1).at_ms(1).note(A, Note::SoldOut { thread: 0 });
-        assert_eq!(details(&story), [""; 0], "it read that nothing was left, before another order");
-        let answer = story.send(STORE, A, Message::ShopReply(ShopReply::SoldOut));
-        story.at_ms(2).deliver(answer).note(A, Note::SoldOut { thread: 0 });
-        let violations = found(&story);
+        let mut run = TestRun::new();
+        run.stock(0).recorded(A, 1).at_ms(1).note(A, Note::SoldOut { thread: 0 });
+        assert_eq!(details(&run), [""; 0], "it read that nothing was left, before another order");
+        let answer = run.send(STORE, A, Message::ShopReply(ShopReply::SoldOut));
+        run.at_ms(2).deliver(answer).note(A, Note::SoldOut { thread: 0 });
+        let violations = found(&run);
         assert_eq!(violations.iter().map(|one| one.at.as_millis()).collect::<Vec<_>>(), [2]);
     }
 
     #[test]
     fn a_piece_whose_order_is_never_recorded_is_undersold() {
         for end in [Event::Crashed, Event::PowerLost] {
-            let mut story = Story::new();
-            story.stock(2).at_ms(1).stock_written(A, 1, 1).at_ms(2).event(A, end);
-            let (violations, books) = (found(&story), Books::of(&story.history));
+            let mut run = TestRun::new();
+            run.stock(2).at_ms(1).stock_written(A, 1, 1).at_ms(2).event(A, end);
+            let (violations, books) = (found(&run), Books::of(&run.history));
             assert_eq!(violations.len(), 1);
             assert_eq!((violations[0].at.as_millis(), violations[0].nodes.clone()), (2, vec![A]));
             insta::allow_duplicates! {
@@ -328,14 +325,13 @@ mod tests {
 
     #[test]
     fn an_order_whose_stock_write_is_refused_has_no_piece_behind_it() {
-        let mut story = Story::new();
-        story.stock(1).at_ms(1).recorded(A, 1);
-        story
-            .recorded(B, 2)
+        let mut run = TestRun::new();
+        run.stock(1).at_ms(1).recorded(A, 1);
+        run.recorded(B, 2)
             .stock_written(B, 2, 0)
             .note(B, Note::OrderPlaced { thread: 0, order: 2 });
-        story.at_ms(2).note(A, Note::OrderRefused { thread: 0, order: 1, mark: 2 });
-        let (violations, books) = (found(&story), Books::of(&story.history));
+        run.at_ms(2).note(A, Note::OrderRefused { thread: 0, order: 1, mark: 2 });
+        let (violations, books) = (found(&run), Books::of(&run.history));
         assert_eq!(violations.len(), 1);
         assert_eq!((violations[0].at.as_millis(), violations[0].nodes.clone()), (2, vec![A]));
         insta::assert_snapshot!(violations[0].detail, @"at 0.001s an order of buyer-1 was recorded, and no piece went off the stock for it: the order has no piece behind it");
@@ -344,34 +340,34 @@ mod tests {
 
     #[test]
     fn a_half_that_comes_when_its_buyer_is_through_is_left_behind_at_once() {
-        let mut story = Story::new();
-        let write = story.stock(2).at_ms(1).send_write(A, 1, 1);
-        story.at_ms(2).note(A, Note::OrderUnknown { thread: 0, order: 1 });
-        story.at_ms(3).deliver(write).stock_written(A, 1, 1);
-        let violations = found(&story);
+        let mut run = TestRun::new();
+        let write = run.stock(2).at_ms(1).send_write(A, 1, 1);
+        run.at_ms(2).note(A, Note::OrderUnknown { thread: 0, order: 1 });
+        run.at_ms(3).deliver(write).stock_written(A, 1, 1);
+        let violations = found(&run);
         assert_eq!(violations.iter().map(|one| one.at.as_millis()).collect::<Vec<_>>(), [3]);
     }
 
     #[test]
     fn the_second_half_may_come_when_its_buyer_is_gone() {
-        let mut story = Story::new();
-        story.stock(2).stock_written(A, 1, 1).event(A, Event::Crashed).at_ms(3).recorded(A, 1);
-        assert_eq!(details(&story), [""; 0]);
+        let mut run = TestRun::new();
+        run.stock(2).stock_written(A, 1, 1).event(A, Event::Crashed).at_ms(3).recorded(A, 1);
+        assert_eq!(details(&run), [""; 0]);
     }
 
     #[test]
     fn an_order_recorded_twice_in_its_own_store_oversells_at_the_second_time() {
-        let mut story = Story::new();
-        story.stock(5).stock_written(A, 1, 4).recorded(A, 1).recorded(A, 1);
-        story.note(A, Note::OrderPlaced { thread: 0, order: 1 });
-        insta::assert_snapshot!(details(&story).join("\n"), @"an order of buyer-1 was recorded once more: 2 sold and 4 left make 6, but there were 5 pieces");
-        assert_eq!(Books::of(&story.history).doubled, 1);
+        let mut run = TestRun::new();
+        run.stock(5).stock_written(A, 1, 4).recorded(A, 1).recorded(A, 1);
+        run.note(A, Note::OrderPlaced { thread: 0, order: 1 });
+        insta::assert_snapshot!(details(&run).join("\n"), @"an order of buyer-1 was recorded once more: 2 sold and 4 left make 6, but there were 5 pieces");
+        assert_eq!(Books::of(&run.history).doubled, 1);
     }
 
     #[test]
     fn a_lost_update_of_the_stock_alone_oversells_while_orders_are_under_way() {
-        let mut story = Story::new();
-        story.stock(5).served(A, 5).served(B, 5).stock_written(A, 1, 4).stock_written(B, 2, 4);
-        insta::assert_snapshot!(details(&story).join("\n"), @"a write of buyer-2 set the stock from 5 to 4: 0 sold, 4 left and 2 under way make 6, but there were 5 pieces");
+        let mut run = TestRun::new();
+        run.stock(5).served(A, 5).served(B, 5).stock_written(A, 1, 4).stock_written(B, 2, 4);
+        insta::assert_snapshot!(details(&run).join("\n"), @"a write of buyer-2 set the stock from 5 to 4: 0 sold, 4 left and 2 under way make 6, but there were 5 pieces");
     }
 }

@@ -165,27 +165,27 @@ mod tests {
     use super::*;
     use crate::history::Event;
     use crate::judge::holds;
-    use crate::judge::testing::{A, B, C, STORE, Story, found_of_kind};
+    use crate::judge::testing::{A, B, C, STORE, TestRun, found_of_kind};
 
-    fn found(story: &Story) -> Vec<Violation> {
-        found_of_kind(story, ViolationKind::StaleWrite)
+    fn found(run: &TestRun) -> Vec<Violation> {
+        found_of_kind(run, ViolationKind::StaleWrite)
     }
 
     #[test]
     fn a_write_under_the_last_hold_is_accepted() {
-        let mut story = Story::new();
-        story.at(1).acquire(A, None).taken(A, 1, 5, 4).release(A);
-        story.at(2).acquire(B, None).taken(B, 2, 4, 3).release(B);
-        story.at(3).acquire(A, None).taken(A, 3, 3, 2).release(A);
-        assert_eq!(found(&story), []);
+        let mut run = TestRun::new();
+        run.at(1).acquire(A, None).taken(A, 1, 5, 4).release(A);
+        run.at(2).acquire(B, None).taken(B, 2, 4, 3).release(B);
+        run.at(3).acquire(A, None).taken(A, 3, 3, 2).release(A);
+        assert_eq!(found(&run), []);
     }
 
     #[test]
     fn a_write_after_another_client_got_the_lock_is_stale() {
-        let mut story = Story::new();
-        story.at_ms(1).acquire(A, Some(1)).at_ms(2).acquire(B, Some(2));
-        story.at_ms(3).taken(A, 9, 5, 4);
-        let violations = found(&story);
+        let mut run = TestRun::new();
+        run.at_ms(1).acquire(A, Some(1)).at_ms(2).acquire(B, Some(2));
+        run.at_ms(3).taken(A, 9, 5, 4);
+        let violations = found(&run);
         assert_eq!(violations.len(), 1);
         assert_eq!(violations[0].nodes, [A, B]);
         insta::assert_snapshot!(violations[0].detail, @"the store took a write of buyer-1, under the lock:stock that it got at 0.001s; buyer-2 had got it at 0.002s, token 2, by then");
@@ -193,92 +193,92 @@ mod tests {
 
     #[test]
     fn the_newer_holder_itself_may_write_beside_the_older() {
-        let mut story = Story::new();
-        story.at(1).acquire(A, None).at(2).acquire(B, None).at(3).taken(B, 1, 5, 4);
-        assert_eq!(found(&story), []);
+        let mut run = TestRun::new();
+        run.at(1).acquire(A, None).at(2).acquire(B, None).at(3).taken(B, 1, 5, 4);
+        assert_eq!(found(&run), []);
     }
 
     #[test]
     fn a_write_in_flight_across_release_and_next_grant_is_stale() {
-        let mut story = Story::new();
-        story.at_ms(1).acquire(A, Some(1));
-        let write = story.at_ms(2).send_write(A, 9, 4);
-        story.at_ms(3).release(A).at_ms(4).acquire(B, Some(2)).at_ms(5).release(B);
-        story.at_ms(6).acquire(A, Some(3)).at_ms(7).deliver(write).taken(A, 9, 5, 4);
-        let violations = found(&story);
+        let mut run = TestRun::new();
+        run.at_ms(1).acquire(A, Some(1));
+        let write = run.at_ms(2).send_write(A, 9, 4);
+        run.at_ms(3).release(A).at_ms(4).acquire(B, Some(2)).at_ms(5).release(B);
+        run.at_ms(6).acquire(A, Some(3)).at_ms(7).deliver(write).taken(A, 9, 5, 4);
+        let violations = found(&run);
         assert_eq!(violations.len(), 1, "the hold at the sending counts, not the present one");
         insta::assert_snapshot!(violations[0].detail, @"the store took a write of buyer-1, sent at 0.002s, under the lock:stock that it got at 0.001s; buyer-2 had got it at 0.004s, token 2, by then");
     }
 
     #[test]
     fn a_write_in_flight_across_its_own_release_alone_is_accepted() {
-        let mut story = Story::new();
-        story.at(1).acquire(A, None);
-        let write = story.at(2).send_write(A, 9, 4);
-        story.at(3).release(A).at(4).deliver(write).taken(A, 9, 5, 4).acquire(B, None);
-        assert_eq!(found(&story), []);
+        let mut run = TestRun::new();
+        run.at(1).acquire(A, None);
+        let write = run.at(2).send_write(A, 9, 4);
+        run.at(3).release(A).at(4).deliver(write).taken(A, 9, 5, 4).acquire(B, None);
+        assert_eq!(found(&run), []);
     }
 
     #[test]
     fn the_dead_mans_write_is_stale_too() {
-        let mut story = Story::new();
-        story.at(1).acquire(A, None);
-        let write = story.at(2).send_write(A, 9, 4);
-        story.at(3).event(A, Event::Crashed).at(4).acquire(B, None);
-        story.at(5).deliver(write).taken(A, 9, 5, 4);
-        assert_eq!(found(&story).len(), 1);
+        let mut run = TestRun::new();
+        run.at(1).acquire(A, None);
+        let write = run.at(2).send_write(A, 9, 4);
+        run.at(3).event(A, Event::Crashed).at(4).acquire(B, None);
+        run.at(5).deliver(write).taken(A, 9, 5, 4);
+        assert_eq!(found(&run).len(), 1);
     }
 
     #[test]
     fn who_writes_on_after_its_release_is_judged_by_its_last_hold() {
-        let mut story = Story::new();
-        story.at(1).acquire(A, None).at(2).release(A).at(3).taken(A, 1, 5, 4);
-        assert_eq!(found(&story), []);
-        story.at(4).acquire(B, None).at(5).taken(A, 2, 4, 3);
-        assert_eq!(found(&story).len(), 1);
+        let mut run = TestRun::new();
+        run.at(1).acquire(A, None).at(2).release(A).at(3).taken(A, 1, 5, 4);
+        assert_eq!(found(&run), []);
+        run.at(4).acquire(B, None).at(5).taken(A, 2, 4, 3);
+        assert_eq!(found(&run).len(), 1);
     }
 
     #[test]
     fn without_a_lock_no_write_is_stale() {
-        let mut story = Story::new();
-        story.stock(2).taken(A, 1, 2, 1).taken(B, 2, 1, 1);
-        assert_eq!(found(&story), []);
+        let mut run = TestRun::new();
+        run.stock(2).taken(A, 1, 2, 1).taken(B, 2, 1, 1);
+        assert_eq!(found(&run), []);
     }
 
     #[test]
     fn another_lock_supersedes_nothing() {
-        let mut story = Story::new();
-        story.at(1).acquire(A, None).at(2).acquire_named(B, "other", None).at(3).taken(A, 1, 5, 4);
-        assert_eq!(found(&story), []);
+        let mut run = TestRun::new();
+        run.at(1).acquire(A, None).at(2).acquire_named(B, "other", None).at(3).taken(A, 1, 5, 4);
+        assert_eq!(found(&run), []);
     }
 
     #[test]
     fn of_several_locks_held_any_may_be_superseded() {
-        let mut story = Story::new();
-        story.at(1).acquire(A, None).at(2).acquire_named(A, "other", None);
-        story.at(3).acquire(B, None).at(4).taken(A, 1, 5, 4);
-        assert_eq!(found(&story).len(), 1);
+        let mut run = TestRun::new();
+        run.at(1).acquire(A, None).at(2).acquire_named(A, "other", None);
+        run.at(3).acquire(B, None).at(4).taken(A, 1, 5, 4);
+        assert_eq!(found(&run).len(), 1);
     }
 
     #[test]
     fn the_news_of_an_older_grant_does_not_supersede_a_newer_one() {
-        let mut story = Story::new();
-        let slow = story.at(1).send_grant(A);
-        let fast = story.at(2).send_grant(B);
-        story.at(3).deliver(fast).acquire(B, Some(2));
-        story.at(9).deliver(slow).acquire(A, Some(1));
-        story.at(10).taken(B, 1, 5, 4).at(11).taken(A, 2, 4, 4);
-        let violations = found(&story);
+        let mut run = TestRun::new();
+        let slow = run.at(1).send_grant(A);
+        let fast = run.at(2).send_grant(B);
+        run.at(3).deliver(fast).acquire(B, Some(2));
+        run.at(9).deliver(slow).acquire(A, Some(1));
+        run.at(10).taken(B, 1, 5, 4).at(11).taken(A, 2, 4, 4);
+        let violations = found(&run);
         assert_eq!(violations.len(), 1);
         assert_eq!(violations[0].nodes, [A, B], "A learned of its grant last, and was first");
     }
 
     #[test]
     fn each_hold_is_superseded_by_the_first_one_after_it() {
-        let mut story = Story::new();
-        story.acquire(A, None).release(A).acquire(A, None).release(A);
-        story.acquire(B, None).release(B).acquire(C, None).release(C).acquire(B, None);
-        let (holds, mut check) = (holds(&story.history), StaleWrite::default());
+        let mut run = TestRun::new();
+        run.acquire(A, None).release(A).acquire(A, None).release(A);
+        run.acquire(B, None).release(B).acquire(C, None).release(C).acquire(B, None);
+        let (holds, mut check) = (holds(&run.history), StaleWrite::default());
         for begun in 1..=holds.len() {
             check.begin(&holds[..begun], LockId(0));
         }
@@ -289,65 +289,65 @@ mod tests {
 
     #[test]
     fn a_clients_own_next_hold_supersedes_its_earlier_one() {
-        let mut story = Story::new();
-        story.at(1).acquire(A, Some(1));
-        let write = story.at(2).send_write(A, 9, 4);
-        story.at(3).release(A).at(4).acquire(A, Some(2));
-        story.at(5).deliver(write).taken(A, 9, 5, 4);
-        let found = found(&story);
+        let mut run = TestRun::new();
+        run.at(1).acquire(A, Some(1));
+        let write = run.at(2).send_write(A, 9, 4);
+        run.at(3).release(A).at(4).acquire(A, Some(2));
+        run.at(5).deliver(write).taken(A, 9, 5, 4);
+        let found = found(&run);
         assert_eq!(found.len(), 1);
         assert_eq!(found[0].nodes, [A]);
     }
 
     #[test]
     fn who_got_it_anew_without_knowing_that_it_had_lost_it_writes_under_the_new_grant() {
-        let mut story = Story::new();
-        story.at(1).acquire(A, Some(1)).at(2).acquire(B, Some(2)).release(B);
-        story.at(3).acquire(A, Some(3)).at(4).taken(A, 1, 5, 4);
-        assert_eq!(found(&story), []);
+        let mut run = TestRun::new();
+        run.at(1).acquire(A, Some(1)).at(2).acquire(B, Some(2)).release(B);
+        run.at(3).acquire(A, Some(3)).at(4).taken(A, 1, 5, 4);
+        assert_eq!(found(&run), []);
     }
 
     #[test]
     fn a_write_is_of_the_hold_whose_token_it_carries() {
-        let mut story = Story::new();
-        story.at(1).acquire(A, Some(1)).at(2).acquire(B, Some(2)).release(B);
-        story.at(3).acquire(A, Some(3));
+        let mut run = TestRun::new();
+        run.at(1).acquire(A, Some(1)).at(2).acquire(B, Some(2)).release(B);
+        run.at(3).acquire(A, Some(3));
         let taken = |token| Note::WriteTaken { from: A, order: 1, before: 5, after: 4, token };
-        story.at(4).note(STORE, taken(Some(3)));
-        assert_eq!(found(&story), []);
-        story.at(5).note(STORE, taken(Some(1)));
-        assert_eq!(found(&story).len(), 1);
-        assert_eq!(found(&story)[0].nodes, [A, B]);
+        run.at(4).note(STORE, taken(Some(3)));
+        assert_eq!(found(&run), []);
+        run.at(5).note(STORE, taken(Some(1)));
+        assert_eq!(found(&run).len(), 1);
+        assert_eq!(found(&run)[0].nodes, [A, B]);
     }
 
     #[test]
     fn entering_once_more_supersedes_nothing_of_the_clients_own() {
-        let mut story = Story::new();
-        story.at(1).acquire(A, None).at(2).reenter(A).at(3).taken(A, 1, 5, 4);
-        story.at(4).release(A).at(5).taken(A, 2, 4, 3);
-        assert_eq!(found(&story), []);
-        story.at(6).acquire(B, None).at(7).taken(A, 3, 3, 2);
-        assert_eq!(found(&story).len(), 1);
+        let mut run = TestRun::new();
+        run.at(1).acquire(A, None).at(2).reenter(A).at(3).taken(A, 1, 5, 4);
+        run.at(4).release(A).at(5).taken(A, 2, 4, 3);
+        assert_eq!(found(&run), []);
+        run.at(6).acquire(B, None).at(7).taken(A, 3, 3, 2);
+        assert_eq!(found(&run).len(), 1);
     }
 
     #[test]
     fn the_news_of_a_grant_may_reach_the_clients_code_later_than_its_message() {
-        let mut story = Story::new();
-        let slow = story.at(1).send_grant(A);
-        let fast = story.at(2).send_grant(B);
-        story.at(3).deliver(fast).acquire(B, Some(2));
-        story.at(9).deliver(slow).at(10).acquire(A, Some(1));
-        story.at(11).taken(B, 1, 5, 4);
-        assert_eq!(found(&story), [], "B was granted it last");
+        let mut run = TestRun::new();
+        let slow = run.at(1).send_grant(A);
+        let fast = run.at(2).send_grant(B);
+        run.at(3).deliver(fast).acquire(B, Some(2));
+        run.at(9).deliver(slow).at(10).acquire(A, Some(1));
+        run.at(11).taken(B, 1, 5, 4);
+        assert_eq!(found(&run), [], "B was granted it last");
     }
 
     #[test]
     fn the_stock_alone_and_the_order_alone_can_be_stale_too() {
-        let mut story = Story::new();
-        story.at(1).acquire(A, None).stock_written(A, 1, 4).recorded(A, 1);
-        assert_eq!(found(&story), []);
-        story.at_ms(2).acquire(B, None).at_ms(3).stock_written(A, 2, 3).recorded(A, 2);
-        let found = found(&story);
+        let mut run = TestRun::new();
+        run.at(1).acquire(A, None).stock_written(A, 1, 4).recorded(A, 1);
+        assert_eq!(found(&run), []);
+        run.at_ms(2).acquire(B, None).at_ms(3).stock_written(A, 2, 3).recorded(A, 2);
+        let found = found(&run);
         assert_eq!(found.len(), 2);
         insta::assert_snapshot!(found[1].detail, @"the orders' own store took an order of buyer-1, under the lock:stock that it got at 0.000s; buyer-2 had got it at 0.002s, by then");
     }
@@ -360,24 +360,24 @@ mod tests {
         let (a, b) = (NodeId(4), NodeId(5));
         let nodes = ["store", "redis-1", "redis-2", "redis-3", "buyer-1", "buyer-2"];
         for (writer, violations) in [(a, 1), (b, 0)] {
-            let mut story = Story::of(&nodes);
-            story.wait(a).wait(b);
-            let set = |story: &mut Story, at: u64, client, server, mark| {
-                let request = story.at(at).send_command(client, server, "SET");
-                story.deliver(request).key_set(server, LOCK, mark);
-                story.send(server, client, Message::RedisReply(Reply::OK))
+            let mut run = TestRun::of(&nodes);
+            run.wait(a).wait(b);
+            let set = |run: &mut TestRun, at: u64, client, server, mark| {
+                let request = run.at(at).send_command(client, server, "SET");
+                run.deliver(request).key_set(server, LOCK, mark);
+                run.send(server, client, Message::RedisReply(Reply::OK))
             };
             // B has the third server long before it has the second, and hears of the third last.
-            let early = set(&mut story, 1, b, servers[2], "b");
-            set(&mut story, 2, a, servers[0], "a");
-            let second_of_a = set(&mut story, 3, a, servers[1], "a");
-            story.at(4).deliver(second_of_a).acquire(a, None);
-            story.at(5).key_expired(servers[1], LOCK);
-            let second_of_b = set(&mut story, 6, b, servers[1], "b");
-            story.at(7).deliver(second_of_b).at(8).deliver(early).acquire(b, None);
-            let write = story.at(9).send_write(writer, 1, 0);
-            story.at(10).deliver(write).taken(writer, 1, 1, 0);
-            let found = verdict_where(&story, LockHome::Majority(servers.to_vec())).violations;
+            let early = set(&mut run, 1, b, servers[2], "b");
+            set(&mut run, 2, a, servers[0], "a");
+            let second_of_a = set(&mut run, 3, a, servers[1], "a");
+            run.at(4).deliver(second_of_a).acquire(a, None);
+            run.at(5).key_expired(servers[1], LOCK);
+            let second_of_b = set(&mut run, 6, b, servers[1], "b");
+            run.at(7).deliver(second_of_b).at(8).deliver(early).acquire(b, None);
+            let write = run.at(9).send_write(writer, 1, 0);
+            run.at(10).deliver(write).taken(writer, 1, 1, 0);
+            let found = verdict_where(&run, LockHome::Majority(servers.to_vec())).violations;
             let stale = found.iter().filter(|one| one.kind == ViolationKind::StaleWrite);
             assert_eq!(stale.count(), violations, "{writer:?}");
         }

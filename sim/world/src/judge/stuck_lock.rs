@@ -70,8 +70,8 @@ struct Lock<'h> {
     wanted_since: Option<SimTime>,
     /// The longest such time before, as far as no fault was in force.
     idle: Duration,
-    /// It has been stuck since then, and that has been said.
-    is_told: bool,
+    /// Whether the judge has reported this wait as a stuck lock.
+    is_reported: bool,
     /// The last client that waited has given up.
     given_up: Option<GivenUp>,
     /// The client whose hold ended last, and the time of that end.
@@ -84,7 +84,7 @@ struct GivenUp {
     /// When the wait began.
     since: SimTime,
     at: SimTime,
-    is_told: bool,
+    is_reported: bool,
 }
 
 impl<'h> Lock<'h> {
@@ -96,7 +96,7 @@ impl<'h> Lock<'h> {
             holds: 0,
             wanted_since: None,
             idle: Duration::ZERO,
-            is_told: false,
+            is_reported: false,
             given_up: None,
             last: None,
         }
@@ -150,8 +150,8 @@ impl<'h> StuckLock<'h> {
         let since = lock.wanted_since;
         let found = self.measure.change(lock, record.at, |lock| lock.leave(node));
         if let (Some(since), None) = (since, lock.wanted_since) {
-            let is_told = std::mem::take(&mut lock.is_told);
-            lock.given_up = Some(GivenUp { since, at: record.at, is_told });
+            let is_reported = std::mem::take(&mut lock.is_reported);
+            lock.given_up = Some(GivenUp { since, at: record.at, is_reported });
         }
         found
     }
@@ -246,11 +246,11 @@ impl Measure<'_> {
             lock.idle = self.idle(lock, at);
             lock.wanted_since = None;
         } else if lock.wanted_since.is_none() {
-            (lock.wanted_since, lock.is_told) = match lock.given_up {
-                Some(GivenUp { since, at: last, is_told })
+            (lock.wanted_since, lock.is_reported) = match lock.given_up {
+                Some(GivenUp { since, at: last, is_reported })
                     if at.saturating_since(last) <= self.calms.bound / 10 =>
                 {
-                    (Some(since), is_told)
+                    (Some(since), is_reported)
                 }
                 _ => (Some(at), false),
             };
@@ -274,7 +274,7 @@ impl Measure<'_> {
 
     /// That a lock has been stuck, if it has by now and that has not been said.
     fn look(&self, lock: &mut Lock<'_>, now: SimTime) -> Option<Violation> {
-        let since = lock.wanted_since.filter(|_| !lock.is_told)?;
+        let since = lock.wanted_since.filter(|_| !lock.is_reported)?;
         // Nearly always, and cheaper than a look at what was calm.
         if now.saturating_since(since) <= self.calms.bound {
             return None;
@@ -284,7 +284,7 @@ impl Measure<'_> {
             lock.holds == 0 && !lock.waiting.is_empty(),
             "a stuck lock is free and wanted"
         );
-        lock.is_told = true;
+        lock.is_reported = true;
         Some(violation(self.history, lock, from, self.calms.bound))
     }
 }

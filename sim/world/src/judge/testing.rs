@@ -26,28 +26,28 @@ pub const B: NodeId = NodeId(3);
 /// `buyer-3`.
 pub const C: NodeId = NodeId(4);
 
-/// The lock that [`Story::acquire`] and [`Story::release`] are about.
+/// The lock that [`TestRun::acquire`] and [`TestRun::release`] are about.
 pub const LOCK: &str = "lock:stock";
 
 /// Judges a history whose locks are on Redis.
-pub fn verdict(story: &Story) -> Verdict {
-    verdict_where(story, LockHome::Servers(vec![REDIS]))
+pub fn verdict(run: &TestRun) -> Verdict {
+    verdict_where(run, LockHome::Servers(vec![REDIS]))
 }
 
 /// Judges a history with this place for the locks. They count as stuck after 30 s.
-pub fn verdict_where(story: &Story, locks: LockHome) -> Verdict {
-    judge(&story.history, &JudgeSettings::new(Duration::from_secs(30), locks))
+pub fn verdict_where(run: &TestRun, locks: LockHome) -> Verdict {
+    judge(&run.history, &JudgeSettings::new(Duration::from_secs(30), locks))
 }
 
 /// Returns the violations of one kind.
-pub fn found_of_kind(story: &Story, kind: ViolationKind) -> Vec<Violation> {
-    let found = verdict(story).violations.into_iter();
+pub fn found_of_kind(run: &TestRun, kind: ViolationKind) -> Vec<Violation> {
+    let found = verdict(run).violations.into_iter();
     found.filter(|violation| violation.kind == kind).collect()
 }
 
 /// Builds a history for a test. The cause of a node's note is the last message that it got at the same moment. The
 /// grant of a hold is the last message that the node got since its previous hold. A node releases its latest hold.
-pub struct Story {
+pub struct TestRun {
     pub history: History,
     now: SimTime,
     delivery: Option<(NodeId, RecordId)>,
@@ -67,7 +67,7 @@ fn role(name: &str) -> Role {
     }
 }
 
-impl Story {
+impl TestRun {
     pub fn new() -> Self {
         let nodes = ["store", "redis", "buyer-1", "buyer-2", "buyer-3"];
         Self::of(&nodes)
@@ -128,7 +128,7 @@ impl Story {
     }
 
     pub fn deliver(&mut self, message: MessageId) -> &mut Self {
-        self.deliver_beside(message);
+        self.deliver_without_grant(message);
         if let Some((to, record)) = self.delivery {
             self.granted_by.insert(to, InputId(record.0));
         }
@@ -136,7 +136,7 @@ impl Story {
     }
 
     /// Delivers a message that grants nothing.
-    pub fn deliver_beside(&mut self, message: MessageId) -> &mut Self {
+    pub fn deliver_without_grant(&mut self, message: MessageId) -> &mut Self {
         let to = self.history.message(message).to;
         let record = self.history.push(self.now, None, to, Event::Delivered(message));
         self.delivery = Some((to, record));
@@ -259,7 +259,7 @@ impl Story {
         self.reenter_with(node, None)
     }
 
-    /// Enters the lock once more, and is told the token again.
+    /// Enters the lock once more, and gets the token again.
     pub fn reenter_with(&mut self, node: NodeId, token: Option<u64>) -> &mut Self {
         self.acquired((node, 0), LOCK, token, true);
         self

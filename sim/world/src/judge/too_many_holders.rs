@@ -52,27 +52,27 @@ impl TooManyHolders {
 mod tests {
     use super::*;
     use crate::history::Event;
-    use crate::judge::testing::{A, B, C, Story, found_of_kind, verdict};
+    use crate::judge::testing::{A, B, C, TestRun, found_of_kind, verdict};
 
-    fn found(story: &Story) -> (Vec<Violation>, usize) {
-        let verdict = verdict(story);
+    fn found(run: &TestRun) -> (Vec<Violation>, usize) {
+        let verdict = verdict(run);
         assert_eq!(verdict.first(ViolationKind::TwoHolders), None);
-        (found_of_kind(story, ViolationKind::TooManyHolders), verdict.max_holders)
+        (found_of_kind(run, ViolationKind::TooManyHolders), verdict.max_holders)
     }
 
     #[test]
     fn as_many_clients_as_there_are_permits_may_work() {
-        let mut story = Story::new();
-        story.at(1).permit(A, 2).permit(B, 2).at(2).release(A).permit(C, 2).release(B);
-        story.at(3).permit(A, 2).event(C, Event::Crashed).at(4).permit(B, 2);
-        assert_eq!(found(&story), (vec![], 2));
+        let mut run = TestRun::new();
+        run.at(1).permit(A, 2).permit(B, 2).at(2).release(A).permit(C, 2).release(B);
+        run.at(3).permit(A, 2).event(C, Event::Crashed).at(4).permit(B, 2);
+        assert_eq!(found(&run), (vec![], 2));
     }
 
     #[test]
     fn one_more_is_a_violation() {
-        let mut story = Story::new();
-        story.at(1).permit(A, 2).permit(B, 2).at(2).permit(C, 2).at(3).release(A);
-        let (violations, most) = found(&story);
+        let mut run = TestRun::new();
+        run.at(1).permit(A, 2).permit(B, 2).at(2).permit(C, 2).at(3).release(A);
+        let (violations, most) = found(&run);
         assert_eq!((violations.len(), most), (1, 3));
         assert_eq!(violations[0].nodes, [A, B, C]);
         insta::assert_snapshot!(violations[0].detail, @"buyer-3 believes from 0.000s on that it holds one of the 2 permits of lock:stock, and so do buyer-1 (since 0.000s), buyer-2 (since 0.000s)");
@@ -80,9 +80,9 @@ mod tests {
 
     #[test]
     fn a_client_may_take_several_permits_and_each_counts() {
-        let mut story = Story::new();
-        story.at(1).permit(A, 2).permit(A, 2).at(2).permit(B, 2);
-        let (violations, most) = found(&story);
+        let mut run = TestRun::new();
+        run.at(1).permit(A, 2).permit(A, 2).at(2).permit(B, 2);
+        let (violations, most) = found(&run);
         assert_eq!((violations.len(), most), (1, 3));
         assert_eq!(violations[0].nodes, [A, B]);
     }

@@ -142,51 +142,51 @@ fn violation(history: &History, read: &Read, seen: &Half) -> Option<Violation> {
 mod tests {
     use super::*;
     use crate::history::Event;
-    use crate::judge::testing::{A, B, C, STORE, Story, found_of_kind};
+    use crate::judge::testing::{A, B, C, STORE, TestRun, found_of_kind};
     use fencepost_core::shop::ShopReply;
 
-    fn found(story: &Story) -> Vec<Violation> {
-        found_of_kind(story, ViolationKind::TornRead)
+    fn found(run: &TestRun) -> Vec<Violation> {
+        found_of_kind(run, ViolationKind::TornRead)
     }
 
     /// The store answers a reader; the input that brings the answer.
-    fn answer(story: &mut Story, reader: NodeId) -> Option<InputId> {
-        story.answer(reader, ShopReply::Taken);
-        Some(InputId(story.history.records().len() as u32 - 1))
+    fn answer(run: &mut TestRun, reader: NodeId) -> Option<InputId> {
+        run.answer(reader, ShopReply::Taken);
+        Some(InputId(run.history.records().len() as u32 - 1))
     }
 
     /// The reader says what it has read, by these answers.
-    fn seen(story: &mut Story, reader: NodeId, by: [Option<InputId>; 2]) {
+    fn seen(run: &mut TestRun, reader: NodeId, by: [Option<InputId>; 2]) {
         let [stock_by, orders_by] = by;
         let (thread, stock, orders) = (0, 4, 1);
-        story.note(reader, Note::BooksSeen { thread, stock, orders, stock_by, orders_by });
+        run.note(reader, Note::BooksSeen { thread, stock, orders, stock_by, orders_by });
     }
 
     /// A whole read between two changes.
-    fn read(story: &mut Story, reader: NodeId) {
-        let by = [answer(story, reader), answer(story, reader)];
-        seen(story, reader, by);
+    fn read(run: &mut TestRun, reader: NodeId) {
+        let by = [answer(run, reader), answer(run, reader)];
+        seen(run, reader, by);
     }
 
     #[test]
     fn who_reads_before_or_after_an_order_sees_all_of_it_or_nothing() {
-        let mut story = Story::new();
-        story.stock(5);
-        read(&mut story, C);
-        story.at(1).stock_written(A, 1, 4).at(2).recorded(A, 1);
-        read(&mut story, C);
-        story.at(3).recorded(A, 2).at(4).stock_written(A, 2, 3);
-        read(&mut story, C);
-        assert_eq!(found(&story), []);
+        let mut run = TestRun::new();
+        run.stock(5);
+        read(&mut run, C);
+        run.at(1).stock_written(A, 1, 4).at(2).recorded(A, 1);
+        read(&mut run, C);
+        run.at(3).recorded(A, 2).at(4).stock_written(A, 2, 3);
+        read(&mut run, C);
+        assert_eq!(found(&run), []);
     }
 
     #[test]
     fn who_reads_between_the_halves_sees_one_of_them() {
-        let mut story = Story::new();
-        story.stock(5).at_ms(1).stock_written(A, 1, 4).at_ms(2);
-        read(&mut story, C);
-        story.at_ms(3).recorded(A, 1);
-        let violations = found(&story);
+        let mut run = TestRun::new();
+        run.stock(5).at_ms(1).stock_written(A, 1, 4).at_ms(2);
+        read(&mut run, C);
+        run.at_ms(3).recorded(A, 1);
+        let violations = found(&run);
         assert_eq!(violations.len(), 1);
         assert_eq!(violations[0].nodes, [A, C]);
         insta::assert_snapshot!(violations[0].detail, @"buyer-3 read a stock of 4 and 1 order, and saw one half of an order of buyer-1, written at 0.001s: the stock was already one lower, and the order was not there yet");
@@ -194,52 +194,52 @@ mod tests {
 
     #[test]
     fn an_order_between_the_two_answers_is_seen_by_half() {
-        let mut story = Story::new();
-        let stock = answer(story.stock(5), C);
-        story.at_ms(1).taken(A, 1, 5, 4).at_ms(2);
-        let orders = answer(&mut story, C);
-        seen(&mut story, C, [stock, orders]);
-        let violations = found(&story);
+        let mut run = TestRun::new();
+        let stock = answer(run.stock(5), C);
+        run.at_ms(1).taken(A, 1, 5, 4).at_ms(2);
+        let orders = answer(&mut run, C);
+        seen(&mut run, C, [stock, orders]);
+        let violations = found(&run);
         assert_eq!(violations.len(), 1);
         assert!(violations[0].detail.ends_with("the stock was not lower yet"), "{violations:?}");
     }
 
     #[test]
     fn what_happens_after_the_answers_is_not_seen_however_late_they_arrive() {
-        let mut story = Story::new();
-        story.stock(5);
-        let by = [answer(&mut story, C), answer(&mut story, C)];
-        story.at(1).stock_written(A, 1, 4).at(2);
-        seen(&mut story, C, by);
-        assert_eq!(found(&story), []);
+        let mut run = TestRun::new();
+        run.stock(5);
+        let by = [answer(&mut run, C), answer(&mut run, C)];
+        run.at(1).stock_written(A, 1, 4).at(2);
+        seen(&mut run, C, by);
+        assert_eq!(found(&run), []);
     }
 
     #[test]
     fn an_oversold_shop_does_not_make_later_reads_torn() {
-        let mut story = Story::new();
-        story.stock(5).at(1).stock_written(A, 1, 4).at(2).stock_written(B, 2, 4);
-        story.at(3).recorded(A, 1).at(4).recorded(B, 2).at(5).recorded(B, 2).at(6);
-        read(&mut story, C);
-        assert_eq!(found(&story), []);
-        assert!(!found_of_kind(&story, ViolationKind::Oversell).is_empty());
+        let mut run = TestRun::new();
+        run.stock(5).at(1).stock_written(A, 1, 4).at(2).stock_written(B, 2, 4);
+        run.at(3).recorded(A, 1).at(4).recorded(B, 2).at(5).recorded(B, 2).at(6);
+        read(&mut run, C);
+        assert_eq!(found(&run), []);
+        assert!(!found_of_kind(&run, ViolationKind::Oversell).is_empty());
     }
 
     #[test]
     fn half_an_order_of_a_dead_buyer_is_torn_for_who_had_begun_to_read() {
         for (dies_first, expected) in [(true, 0), (false, 1)] {
-            let mut story = Story::new();
-            story.stock(5).at(1).stock_written(A, 1, 4).at(2);
+            let mut run = TestRun::new();
+            run.stock(5).at(1).stock_written(A, 1, 4).at(2);
             if dies_first {
-                story.event(A, Event::Crashed).at(3);
+                run.event(A, Event::Crashed).at(3);
             }
-            let stock = answer(&mut story, C);
+            let stock = answer(&mut run, C);
             if !dies_first {
-                story.at(4).event(A, Event::Crashed);
+                run.at(4).event(A, Event::Crashed);
             }
-            let orders = answer(story.at(5), C);
-            seen(&mut story, C, [stock, orders]);
-            assert_eq!(found(&story).len(), expected);
-            let broken = found_of_kind(&story, ViolationKind::Oversell);
+            let orders = answer(run.at(5), C);
+            seen(&mut run, C, [stock, orders]);
+            assert_eq!(found(&run).len(), expected);
+            let broken = found_of_kind(&run, ViolationKind::Oversell);
             assert_eq!(broken[0].nodes, [A], "the piece is neither left nor sold on {STORE:?}");
         }
     }

@@ -88,29 +88,29 @@ impl fmt::Display for WithToken {
 mod tests {
     use super::*;
     use crate::history::Event;
-    use crate::judge::testing::{A, B, C, Story, found_of_kind, verdict};
+    use crate::judge::testing::{A, B, C, TestRun, found_of_kind, verdict};
 
-    fn found(story: &Story) -> (Vec<Violation>, usize) {
-        let most = verdict(story).max_holders;
-        (found_of_kind(story, ViolationKind::TwoHolders), most)
+    fn found(run: &TestRun) -> (Vec<Violation>, usize) {
+        let most = verdict(run).max_holders;
+        (found_of_kind(run, ViolationKind::TwoHolders), most)
     }
 
-    fn accepted(story: &Story) -> bool {
-        let (violations, most) = found(story);
+    fn accepted(run: &TestRun) -> bool {
+        let (violations, most) = found(run);
         violations.is_empty() && most <= 1
     }
 
     #[test]
     fn nobody_holds_in_an_empty_history() {
-        assert_eq!(found(&Story::new()), (vec![], 0));
+        assert_eq!(found(&TestRun::new()), (vec![], 0));
     }
 
     #[test]
     fn an_overlap_of_one_nanosecond_is_one() {
-        let mut story = Story::new();
-        story.at(1_000_000_000).acquire(A, Some(1));
-        story.at(2_000_000_000).acquire(B, Some(2)).at(2_000_000_001).release(A);
-        let (violations, most) = found(&story);
+        let mut run = TestRun::new();
+        run.at(1_000_000_000).acquire(A, Some(1));
+        run.at(2_000_000_000).acquire(B, Some(2)).at(2_000_000_001).release(A);
+        let (violations, most) = found(&run);
         assert_eq!(most, 2);
         assert_eq!(violations.len(), 1);
         assert_eq!(violations[0].nodes, [A, B]);
@@ -120,121 +120,121 @@ mod tests {
 
     #[test]
     fn holds_that_touch_are_told_apart_by_the_order_of_their_records() {
-        let mut story = Story::new();
-        story.at(1).acquire(A, None).at(2).release(A).acquire(B, None);
-        assert!(accepted(&story));
-        let mut story = Story::new();
-        story.at(1).acquire(A, None).at(2).acquire(B, None).release(A);
-        assert_eq!(found(&story).0.len(), 1);
+        let mut run = TestRun::new();
+        run.at(1).acquire(A, None).at(2).release(A).acquire(B, None);
+        assert!(accepted(&run));
+        let mut run = TestRun::new();
+        run.at(1).acquire(A, None).at(2).acquire(B, None).release(A);
+        assert_eq!(found(&run).0.len(), 1);
     }
 
     #[test]
     fn a_client_may_enter_twice() {
-        let mut story = Story::new();
-        story.at(1).acquire(A, None).acquire(A, None).release(A).release(A);
-        story.at(2).acquire(B, None).acquire(B, None);
-        assert!(accepted(&story));
+        let mut run = TestRun::new();
+        run.at(1).acquire(A, None).acquire(A, None).release(A).release(A);
+        run.at(2).acquire(B, None).acquire(B, None);
+        assert!(accepted(&run));
     }
 
     #[test]
     fn after_one_release_of_two_it_still_holds() {
-        let mut story = Story::new();
-        story.at(1).acquire(A, None).acquire(A, None).release(A).at(2).acquire(B, None);
-        assert_eq!(found(&story).0.len(), 1);
+        let mut run = TestRun::new();
+        run.at(1).acquire(A, None).acquire(A, None).release(A).at(2).acquire(B, None);
+        assert_eq!(found(&run).0.len(), 1);
     }
 
     #[test]
     fn two_tasks_of_one_client_are_one_client_each_with_its_own_hold() {
-        let mut story = Story::new();
-        let first = story.at(1).acquire_numbered(A, Some(1));
-        story.at(2).acquire(A, Some(2)).at(3).release(A).at(4).acquire(B, Some(3));
-        let (violations, most) = found(&story);
+        let mut run = TestRun::new();
+        let first = run.at(1).acquire_numbered(A, Some(1));
+        run.at(2).acquire(A, Some(2)).at(3).release(A).at(4).acquire(B, Some(3));
+        let (violations, most) = found(&run);
         assert_eq!((violations.len(), most), (1, 2), "the first of A stands beside B's");
         assert_eq!(violations[0].nodes, [A, B]);
-        story.at(5).acquire(A, Some(4)).at(6).release_numbered(A, first);
-        assert_eq!(found(&story).0[1].nodes, [B, A]);
-        assert_eq!(found(&story).1, 2);
+        run.at(5).acquire(A, Some(4)).at(6).release_numbered(A, first);
+        assert_eq!(found(&run).0[1].nodes, [B, A]);
+        assert_eq!(found(&run).1, 2);
     }
 
     #[test]
     fn readers_share_a_lock_and_a_writer_shares_it_with_nobody() {
-        let mut story = Story::new();
-        story.at(1).share(A, None).share(B, None).at(2).release(A).release(B);
-        story.at(3).acquire(C, None).release(C).at(4).share(A, None);
-        assert!(accepted(&story));
-        story.at(5).acquire(B, None);
-        assert_eq!(found(&story).0[0].nodes, [A, B], "a writer beside a reader");
-        let mut story = Story::new();
-        story.at(1).acquire(A, None).at(2).share(B, None).share(C, None);
-        let (violations, most) = found(&story);
+        let mut run = TestRun::new();
+        run.at(1).share(A, None).share(B, None).at(2).release(A).release(B);
+        run.at(3).acquire(C, None).release(C).at(4).share(A, None);
+        assert!(accepted(&run));
+        run.at(5).acquire(B, None);
+        assert_eq!(found(&run).0[0].nodes, [A, B], "a writer beside a reader");
+        let mut run = TestRun::new();
+        run.at(1).acquire(A, None).at(2).share(B, None).share(C, None);
+        let (violations, most) = found(&run);
         assert_eq!((violations.len(), most), (2, 2), "each reader beside the writer");
     }
 
     #[test]
     fn two_threads_of_one_process_are_two_holders_and_one_node() {
-        let mut story = Story::new();
-        story.at(1).acquire_on_thread(A, 1, Some(1)).at(2).acquire_on_thread(A, 2, Some(2));
-        let (violations, most) = found(&story);
+        let mut run = TestRun::new();
+        run.at(1).acquire_on_thread(A, 1, Some(1)).at(2).acquire_on_thread(A, 2, Some(2));
+        let (violations, most) = found(&run);
         assert_eq!((violations.len(), most), (1, 2));
         assert_eq!(violations[0].nodes, [A]);
         insta::assert_snapshot!(violations[0].detail, @"thread 2 of buyer-1 believes from 0.000s on that it holds lock:stock, token 2, and so does thread 1 of buyer-1 (since 0.000s, token 1)");
-        let mut story = Story::new();
-        story.at(1).acquire_on_thread(A, 1, None).at(2).release(A).acquire_on_thread(A, 2, None);
-        story.at(3).acquire_on_thread(A, 2, None);
-        assert!(accepted(&story), "one after the other, and one thread twice");
+        let mut run = TestRun::new();
+        run.at(1).acquire_on_thread(A, 1, None).at(2).release(A).acquire_on_thread(A, 2, None);
+        run.at(3).acquire_on_thread(A, 2, None);
+        assert!(accepted(&run), "one after the other, and one thread twice");
     }
 
     #[test]
     fn who_enters_once_more_beside_another_adds_no_violation() {
-        let mut story = Story::new();
-        story.at(1).acquire(A, None).at(2).acquire(B, None).at(3).reenter(A);
-        assert_eq!(found(&story).0.len(), 1);
+        let mut run = TestRun::new();
+        run.at(1).acquire(A, None).at(2).acquire(B, None).at(3).reenter(A);
+        assert_eq!(found(&run).0.len(), 1);
     }
 
     #[test]
     fn a_critical_section_that_was_dropped_is_nobodys_hold() {
-        let mut story = Story::new();
-        let first = story.at(1).acquire_numbered(A, Some(1));
-        story.at(2).abandon(A, first).at(40).acquire(A, Some(2)).at(41).release(A);
-        story.at(50).acquire(B, Some(3));
-        assert!(accepted(&story));
+        let mut run = TestRun::new();
+        let first = run.at(1).acquire_numbered(A, Some(1));
+        run.at(2).abandon(A, first).at(40).acquire(A, Some(2)).at(41).release(A);
+        run.at(50).acquire(B, Some(3));
+        assert!(accepted(&run));
     }
 
     #[test]
     fn different_locks_do_not_exclude_each_other() {
-        let mut story = Story::new();
-        story.acquire_named(A, "one", None).acquire_named(B, "other", None);
-        assert!(accepted(&story));
+        let mut run = TestRun::new();
+        run.acquire_named(A, "one", None).acquire_named(B, "other", None);
+        assert!(accepted(&run));
     }
 
     #[test]
     fn who_is_dead_or_knows_that_it_lost_the_lock_holds_it_no_more() {
-        let mut story = Story::new();
-        story.at(1).acquire(A, None).at(2).event(A, Event::Crashed).at(3).acquire(B, None);
-        story.at(4).lose(B).at(5).acquire(C, None).at(6).event(C, Event::PowerLost);
-        story.at(7).acquire(A, None);
-        assert!(accepted(&story));
+        let mut run = TestRun::new();
+        run.at(1).acquire(A, None).at(2).event(A, Event::Crashed).at(3).acquire(B, None);
+        run.at(4).lose(B).at(5).acquire(C, None).at(6).event(C, Event::PowerLost);
+        run.at(7).acquire(A, None);
+        assert!(accepted(&run));
     }
 
     #[test]
     fn a_paused_holder_holds_on() {
-        let mut story = Story::new();
-        story.at(1).acquire(A, None).at(2).event(A, Event::Paused).at(3).acquire(B, None);
-        assert_eq!(found(&story).0.len(), 1);
+        let mut run = TestRun::new();
+        run.at(1).acquire(A, None).at(2).event(A, Event::Paused).at(3).acquire(B, None);
+        assert_eq!(found(&run).0.len(), 1);
     }
 
     #[test]
     fn a_hold_still_open_at_the_end_counts() {
-        let mut story = Story::new();
-        story.at(1).acquire(A, None).at(2).acquire(B, None);
-        assert_eq!(found(&story).0.len(), 1);
+        let mut run = TestRun::new();
+        run.at(1).acquire(A, None).at(2).acquire(B, None);
+        assert_eq!(found(&run).0.len(), 1);
     }
 
     #[test]
     fn three_at_once_are_two_violations_and_a_maximum_of_three() {
-        let mut story = Story::new();
-        story.acquire(A, None).acquire(B, None).acquire(C, None);
-        let (violations, most) = found(&story);
+        let mut run = TestRun::new();
+        run.acquire(A, None).acquire(B, None).acquire(C, None);
+        let (violations, most) = found(&run);
         assert_eq!(most, 3);
         assert_eq!(violations.len(), 2);
         assert_eq!(violations[1].nodes, [A, B, C]);

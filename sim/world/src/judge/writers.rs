@@ -18,7 +18,7 @@ pub struct Writers {
     indexed: usize,
 }
 
-/// A client was told the stock after so many writes.
+/// A client read the stock after this number of writes.
 #[derive(Clone, Copy)]
 struct Read {
     client: NodeId,

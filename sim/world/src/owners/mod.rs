@@ -16,7 +16,7 @@
 //! On several independent servers, a client owns a lock if a majority has the lock for this client.
 //! The ownership begins with the record that completed the majority.
 
-mod deed;
+mod lock_change;
 mod locks;
 mod marks;
 mod origin;
@@ -29,7 +29,7 @@ use std::collections::BTreeMap;
 use fencepost_core::machine::NodeId;
 use fencepost_core::note::{Freed, Name, Note};
 
-pub use self::deed::Deed;
+pub use self::lock_change::LockChange;
 pub use self::locks::{LockId, Locks, grown};
 use self::marks::{Asked, Marks};
 pub use self::origin::original;
@@ -132,8 +132,8 @@ pub struct Owners<'h> {
     marks: Marks<'h>,
     /// The number of servers that must have granted a lock to its owner.
     quorum: usize,
-    /// To whom each lock has been granted by so many, and by which record the last time; empty where one
-    /// is enough.
+    /// The clients that a quorum has granted each lock, with the record of the last such grant. Empty if the
+    /// quorum is one server.
     completed: Vec<Vec<(NodeId, RecordId)>>,
     queues: Queues<'h>,
     /// The changes of the queues by the last note.
@@ -172,8 +172,8 @@ impl<'h> Owners<'h> {
     #[inline]
     pub fn follow(&mut self, id: RecordId, record: &Record, note: &'h Note) {
         self.lost.clear();
-        match Deed::of(note) {
-            Some((name, deed)) => self.carry_out(id, record, name, deed),
+        match LockChange::of(note) {
+            Some((name, lock_change)) => self.carry_out(id, record, name, lock_change),
             None if zookeeper::is_of_queue(note) => self.follow_queues(id, record, note),
             None => self.follow_session(record, note),
         }
@@ -245,7 +245,7 @@ impl<'h> Owners<'h> {
         }
     }
 
-    /// Returns the client behind a request. `None` if no client was told of the session.
+    /// Returns the client behind a request. `None` if no client has got the session.
     pub fn client(&self, asker: Asker) -> Option<NodeId> {
         match asker {
             Asker::Request(request) => Some(request.client),
@@ -279,11 +279,17 @@ impl<'h> Owners<'h> {
         &self.queues
     }
 
-    fn carry_out(&mut self, id: RecordId, record: &Record, name: &[u8], deed: Deed<'h>) {
+    fn carry_out(
+        &mut self,
+        id: RecordId,
+        record: &Record,
+        name: &[u8],
+        lock_change: LockChange<'h>,
+    ) {
         let Some(lock) = self.locks.find(name) else { return };
         let place = Place::Server(record.node);
-        match deed {
-            Deed::Granted { mark, is_shared, until_ms } => {
+        match lock_change {
+            LockChange::Granted { mark, is_shared, until_ms } => {
                 self.lose(lock, End::Forgotten, |grant| {
                     let excludes = !(grant.is_shared && is_shared);
                     grant.place == place && excludes && grant.mark != mark
@@ -314,11 +320,11 @@ impl<'h> Owners<'h> {
                     self.complete(id, lock, mark, request.client);
                 }
             }
-            Deed::Shared => {
+            LockChange::Shared => {
                 let owned = grown(&mut self.owned, lock.0).iter_mut();
                 owned.filter(|grant| grant.place == place).for_each(|it| it.is_shared = true);
             }
-            Deed::Freed { mark, cause } => self.lose(lock, cause.into(), |grant| {
+            LockChange::Freed { mark, cause } => self.lose(lock, cause.into(), |grant| {
                 grant.place == place && mark.is_none_or(|mark| grant.mark == mark)
             }),
         }
@@ -425,13 +431,13 @@ mod tests {
 
     use super::*;
     use crate::history::Event;
-    use crate::judge::testing::{A, B, C, LOCK, REDIS, Story};
+    use crate::judge::testing::{A, B, C, LOCK, REDIS, TestRun};
 
     type Owner = Option<NodeId>;
 
     /// Returns the final owners of the lock, and the last owner that lost it with the reason.
-    fn owners(story: &Story) -> (Vec<Owner>, Option<(Owner, End)>) {
-        let (history, lock) = (&story.history, Name::from(LOCK));
+    fn owners(run: &TestRun) -> (Vec<Owner>, Option<(Owner, End)>) {
+        let (history, lock) = (&run.history, Name::from(LOCK));
         let mut owners = Owners::new(history, 1);
         let number = owners.locks.number(&lock);
         [A, B, C].into_iter().for_each(|client| owners.take_part(client));
@@ -450,29 +456,29 @@ mod tests {
         (now, last.map(|lost| (client(&lost.grant), lost.end)))
     }
 
-    fn grant(story: &mut Story, client: NodeId, owner: &str, shared: bool) {
-        let request = story.send_command(client, REDIS, "lock");
-        story.deliver(request).granted(REDIS, owner, shared);
+    fn grant(run: &mut TestRun, client: NodeId, owner: &str, shared: bool) {
+        let request = run.send_command(client, REDIS, "lock");
+        run.deliver(request).granted(REDIS, owner, shared);
     }
 
     #[test]
     fn who_shares_a_lock_has_it_beside_others_and_alone_whoever_does_not() {
-        let mut story = Story::new();
-        grant(&mut story, A, "a", true);
-        grant(&mut story, B, "b", true);
-        assert_eq!(owners(&story), (vec![Some(A), Some(B)], None));
-        story.freed(REDIS, "a", Freed::Expired);
-        assert_eq!(owners(&story), (vec![Some(B)], Some((Some(A), End::Expired))));
-        grant(&mut story, C, "c", false);
-        assert_eq!(owners(&story), (vec![Some(C)], Some((Some(B), End::Forgotten))));
+        let mut run = TestRun::new();
+        grant(&mut run, A, "a", true);
+        grant(&mut run, B, "b", true);
+        assert_eq!(owners(&run), (vec![Some(A), Some(B)], None));
+        run.freed(REDIS, "a", Freed::Expired);
+        assert_eq!(owners(&run), (vec![Some(B)], Some((Some(A), End::Expired))));
+        grant(&mut run, C, "c", false);
+        assert_eq!(owners(&run), (vec![Some(C)], Some((Some(B), End::Forgotten))));
     }
 
     #[test]
     fn an_owner_whom_nobody_knows_has_the_lock_all_the_same() {
-        let mut story = Story::new();
-        story.granted(REDIS, "x", false);
-        assert_eq!(owners(&story), (vec![None], None));
-        story.event(REDIS, Event::Crashed).granted(REDIS, "x", false);
-        assert_eq!(owners(&story), (vec![None], Some((None, End::Forgotten))));
+        let mut run = TestRun::new();
+        run.granted(REDIS, "x", false);
+        assert_eq!(owners(&run), (vec![None], None));
+        run.event(REDIS, Event::Crashed).granted(REDIS, "x", false);
+        assert_eq!(owners(&run), (vec![None], Some((None, End::Forgotten))));
     }
 }

@@ -11,22 +11,26 @@
 
 use fencepost_core::note::{Freed, Name, Note};
 
-use super::Deed;
+use super::LockChange;
 
 /// Returns the lock that a note is about and the change to it.
 #[inline]
-pub fn deed(note: &Note) -> Option<(&[u8], Deed<'_>)> {
+pub fn lock_change(note: &Note) -> Option<(&[u8], LockChange<'_>)> {
     let (key, cause) = match note {
         Note::KeySet { key, value, expires_at_ms: until_ms } => {
             return Some(set(key, value, *until_ms));
         }
         Note::MemberSet { key, member } => {
-            let deed = Deed::Granted { mark: member.as_bytes(), is_shared: true, until_ms: None };
-            return Some((key.as_bytes(), deed));
+            let lock_change =
+                LockChange::Granted { mark: member.as_bytes(), is_shared: true, until_ms: None };
+            return Some((key.as_bytes(), lock_change));
         }
         Note::MemberRemoved { key, member, by_score } => {
             let cause = if *by_score { Freed::Expired } else { Freed::Released };
-            return Some((key.as_bytes(), Deed::Freed { mark: Some(member.as_bytes()), cause }));
+            return Some((
+                key.as_bytes(),
+                LockChange::Freed { mark: Some(member.as_bytes()), cause },
+            ));
         }
         Note::KeyDeleted { key } => (key, Freed::Released),
         Note::KeyExpired { key } => (key, Freed::Expired),
@@ -34,14 +38,14 @@ pub fn deed(note: &Note) -> Option<(&[u8], Deed<'_>)> {
         _ => return None,
     };
     Some(match reader(key) {
-        Some((lock, mark)) => (lock, Deed::Freed { mark: Some(mark), cause }),
-        None => (key.as_bytes(), Deed::Freed { mark: None, cause }),
+        Some((lock, mark)) => (lock, LockChange::Freed { mark: Some(mark), cause }),
+        None => (key.as_bytes(), LockChange::Freed { mark: None, cause }),
     })
 }
 
-fn set<'h>(key: &'h Name, value: &'h Name, until_ms: Option<u64>) -> (&'h [u8], Deed<'h>) {
+fn set<'h>(key: &'h Name, value: &'h Name, until_ms: Option<u64>) -> (&'h [u8], LockChange<'h>) {
     if let Some((lock, mark)) = reader(key) {
-        return (lock, Deed::Granted { mark, is_shared: true, until_ms });
+        return (lock, LockChange::Granted { mark, is_shared: true, until_ms });
     }
     let (key, value) = (key.as_bytes(), value.as_bytes());
     let mut fields = value.split(|byte| *byte == b' ');
@@ -53,12 +57,12 @@ fn set<'h>(key: &'h Name, value: &'h Name, until_ms: Option<u64>) -> (&'h [u8], 
     let mark = if has_mode {
         match fields.find_map(|field| field.strip_suffix(b":write")) {
             Some(writer) => writer,
-            None => return (key, Deed::Shared),
+            None => return (key, LockChange::Shared),
         }
     } else {
         value
     };
-    (key, Deed::Granted { mark, is_shared: false, until_ms })
+    (key, LockChange::Granted { mark, is_shared: false, until_ms })
 }
 
 /// Returns the lock and the mark of a reader, if the key is a reader's own:
@@ -76,8 +80,8 @@ fn reader(key: &Name) -> Option<(&[u8], &[u8])> {
 mod tests {
     use super::*;
 
-    fn granted(mark: &'static str, is_shared: bool) -> Deed<'static> {
-        Deed::Granted { mark: mark.as_bytes(), is_shared, until_ms: None }
+    fn granted(mark: &'static str, is_shared: bool) -> LockChange<'static> {
+        LockChange::Granted { mark: mark.as_bytes(), is_shared, until_ms: None }
     }
 
     #[test]
@@ -86,29 +90,29 @@ mod tests {
         for (key, value, expected) in [
             (lock, "a-b:1", granted("a-b:1", false)),
             (reader, "1", granted("a-b:1", true)),
-            (lock, "mode", Deed::Shared),
-            (lock, "mode a-b:1 c-d:1", Deed::Shared),
+            (lock, "mode", LockChange::Shared),
+            (lock, "mode a-b:1 c-d:1", LockChange::Shared),
             (lock, "mode a-b:1:write", granted("a-b:1", false)),
         ] {
             let (key, value) = (Name::from(key), Name::from(value));
             let note = Note::KeySet { key, value, expires_at_ms: None };
-            assert_eq!(deed(&note), Some((lock.as_bytes(), expected)), "{note:?}");
+            assert_eq!(lock_change(&note), Some((lock.as_bytes(), expected)), "{note:?}");
         }
         let note = Note::KeyExpired { key: Name::from(reader) };
-        let freed = Deed::Freed { mark: Some(b"a-b:1"), cause: Freed::Expired };
-        assert_eq!(deed(&note), Some((lock.as_bytes(), freed)));
+        let freed = LockChange::Freed { mark: Some(b"a-b:1"), cause: Freed::Expired };
+        assert_eq!(lock_change(&note), Some((lock.as_bytes(), freed)));
     }
 
     #[test]
     fn each_member_of_a_semaphore_has_a_permit() {
         let (key, member) = (Name::from("semaphore:stock"), Name::from("a-b"));
         let set = Note::MemberSet { key: key.clone(), member: member.clone() };
-        assert_eq!(deed(&set), Some((&key.as_bytes()[..], granted("a-b", true))));
+        assert_eq!(lock_change(&set), Some((&key.as_bytes()[..], granted("a-b", true))));
         for (by_score, cause) in [(true, Freed::Expired), (false, Freed::Released)] {
             let removed =
                 Note::MemberRemoved { key: key.clone(), member: member.clone(), by_score };
-            let freed = Deed::Freed { mark: Some(b"a-b"), cause };
-            assert_eq!(deed(&removed), Some((&key.as_bytes()[..], freed)));
+            let freed = LockChange::Freed { mark: Some(b"a-b"), cause };
+            assert_eq!(lock_change(&removed), Some((&key.as_bytes()[..], freed)));
         }
     }
 }

@@ -312,7 +312,7 @@ pub fn is_ephemeral(history: &History, path: &Name) -> bool {
 pub struct Sessions(BTreeMap<SessionId, NodeId>);
 
 impl Sessions {
-    /// Returns every session that a client was told of.
+    /// Returns every session that a server has given to a client.
     pub fn of(history: &History) -> Self {
         let mut clients = BTreeMap::new();
         for envelope in history.messages() {

@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use super::part::Part;
 use super::spans::{Span, Track};
-use crate::report::telling::State;
+use crate::report::describe::State;
 use crate::world::history::RecordId;
 
 /// The stock and the number of orders from a record on.

@@ -4,8 +4,8 @@
 
 use super::data::Line;
 use super::part::Part;
-use crate::report::cast::Cast;
-use crate::report::telling::{Sentence, Weight};
+use crate::report::describe::{Sentence, Weight};
+use crate::report::roles::Roles;
 use crate::world::history::{Event, History, MessageId, Record};
 
 /// Clients that wait can ask thousands of times. A chart shows at most this many of their messages.
@@ -35,28 +35,28 @@ pub struct Choice<'h> {
     history: &'h History,
     /// Whether each node is a client or the store.
     is_party: Vec<bool>,
-    /// The weightiest sentence about a note that each message brought about.
-    told: Vec<Option<Weight>>,
+    /// For each message, the highest weight of the sentences about the notes that it caused.
+    weights: Vec<Option<Weight>>,
 }
 
 impl<'h> Choice<'h> {
-    pub fn new(history: &'h History, cast: &Cast) -> Self {
+    pub fn new(history: &'h History, roles: &Roles) -> Self {
         let mut is_party = vec![false; history.nodes.len()];
-        for node in cast.clients.iter().chain(&cast.store) {
+        for node in roles.clients.iter().chain(&roles.store) {
             is_party[usize::from(node.0)] = true;
         }
-        Self { history, is_party, told: vec![None; history.messages().len()] }
+        Self { history, is_party, weights: vec![None; history.messages().len()] }
     }
 
     /// Returns whether the chart has the sentences about a record.
-    pub fn tells(&mut self, record: &Record, sentences: &[Sentence]) -> bool {
+    pub fn shows(&mut self, record: &Record, sentences: &[Sentence]) -> bool {
         if sentences.is_empty() {
             return false;
         }
         if matches!(record.event, Event::Noted(_)) {
             if let Some(MessageId(message)) = self.history.brought_by(record) {
-                let told = &mut self.told[message as usize];
-                *told = sentences.iter().map(|one| one.weight).chain(*told).max();
+                let weight = &mut self.weights[message as usize];
+                *weight = sentences.iter().map(|one| one.weight).chain(*weight).max();
             }
             return true;
         }
@@ -93,8 +93,8 @@ impl<'h> Choice<'h> {
             in_part.map(|(id, _)| id).filter(|id| self.is_of_party(*id)).collect();
         let groups = said.len().div_ceil(TOGETHER);
         let most = groups.min(if is_busy { MOST_BUSY_MESSAGES } else { MOST_MESSAGES } / TOGETHER);
-        let least = Some(if is_busy { Weight::Telling } else { Weight::Quiet });
-        let mut messages: Vec<bool> = self.told.iter().map(|told| *told >= least).collect();
+        let least = Some(if is_busy { Weight::Notable } else { Weight::Quiet });
+        let mut messages: Vec<bool> = self.weights.iter().map(|weight| *weight >= least).collect();
         for (place, group) in said.chunks(TOGETHER).enumerate() {
             // Evenly over the whole run.
             if (place + 1) * most / groups > place * most / groups {

@@ -14,8 +14,8 @@ use super::messages::{Collected, Hindrance, Messages, number};
 use super::part::Part;
 use super::spans::{Overlap, Span, Spans};
 use crate::judge::{Level, ViolationKind};
-use crate::report::cast::Cast;
-use crate::report::telling::{Weight, select, walk};
+use crate::report::describe::{Weight, select, walk};
+use crate::report::roles::Roles;
 use crate::scenario::Outcome;
 use crate::world::SimTime;
 use crate::world::history::{Record, RecordId};
@@ -102,20 +102,20 @@ impl<'o> RunData<'o> {
         summary: String,
     ) -> Self {
         let (run, history) = (&outcome.run, &outcome.run.history);
-        let cast = Cast::of(history);
-        let mut choice = is_brief.then(|| Choice::new(history, &cast));
-        let lanes = lanes(history, &cast);
+        let roles = Roles::of(history);
+        let mut choice = is_brief.then(|| Choice::new(history, &roles));
+        let lanes = lanes(history, &roles);
         let (mut said, mut marks) = (Vec::new(), Vec::new());
         let (mut spans, mut books) =
             (Spans::new(&lanes), Books::new(outcome.verdict.books.initial));
         let walked: Result<(), PartIsOver> =
-            walk(outcome, &cast, |state, id, record, sentences| {
+            walk(outcome, &roles, |state, id, record, sentences| {
                 if part.is_before(id) {
                     return Err(PartIsOver);
                 }
                 if let Some(place) = part.place(id) {
-                    let is_told = choice.as_mut().is_none_or(|it| it.tells(record, sentences));
-                    said.extend(sentences.iter().filter(|_| is_told).map(|one| {
+                    let is_shown = choice.as_mut().is_none_or(|it| it.shows(record, sentences));
+                    said.extend(sentences.iter().filter(|_| is_shown).map(|one| {
                         let sign = one.mark.map_or("", |mark| mark.symbol());
                         Line(place, one.weight as u8, sign, one.text.clone(), false)
                     }));
@@ -135,7 +135,7 @@ impl<'o> RunData<'o> {
         let end = records.last().filter(|_| !is_last).map_or(whole, |last| last.at);
         choose(&mut said, at, end);
         let (mut spans, overlaps) = spans.end(part);
-        let store = lanes.iter().position(|lane| Some(lane.node) == cast.store);
+        let store = lanes.iter().position(|lane| Some(lane.node) == roles.store);
         let (books, books_spans) = books.end(store, part);
         spans.extend(books_spans);
         let chosen = choice.map(|choice| choice.finish(part, &mut said));
@@ -238,7 +238,7 @@ impl<'o> RunData<'o> {
 /// Marks the lines that the list has: all of a short run, those around its turns of a long one.
 fn choose(said: &mut [Line], at: impl Fn(RecordId) -> SimTime, end: SimTime) {
     let weights =
-        [Weight::Quiet, Weight::Ordinary, Weight::Telling, Weight::Turn, Weight::Violation];
+        [Weight::Quiet, Weight::Ordinary, Weight::Notable, Weight::Turn, Weight::Violation];
     let lines: Vec<_> =
         said.iter().map(|line| (weights[usize::from(line.1)], at(line.0))).collect();
     for place in select::choose(&lines, end, MAX_LINES) {

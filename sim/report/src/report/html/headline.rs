@@ -20,7 +20,7 @@ pub const fn refuses_all(verdict: &Verdict) -> bool {
 pub fn headline(scenario: &Scenario, outcome: &Outcome) -> String {
     let verdict = &outcome.verdict;
     let effects = effects(verdict);
-    let story = capitalised(&match (faults(outcome), effects.is_empty()) {
+    let events = capitalised(&match (faults(outcome), effects.is_empty()) {
         (None, true) => "nothing goes wrong.".to_owned(),
         (None, false) => format!("{}.", list(&effects)),
         (Some(faults), true) => format!("nothing goes wrong, although {faults}."),
@@ -30,19 +30,19 @@ pub fn headline(scenario: &Scenario, outcome: &Outcome) -> String {
     if refuses_all(verdict) {
         let requests = words::count(refused, "request", "requests");
         let unsold = format!("Nothing is sold, and the store refuses {requests}.");
-        return if effects.is_empty() { unsold } else { format!("{story} {unsold}") };
+        return if effects.is_empty() { unsold } else { format!("{events} {unsold}") };
     }
     if let Some(untested) = crate::hunt::untested_by(&scenario, outcome) {
         return format!("Nothing goes wrong, but {}.", untested.in_words());
     }
     let late = words::count(refused, "late request", "late requests");
     match (crate::hunt::level_of(&scenario, outcome), refused) {
-        (Level::Overlaps, 0) => format!("{story} This run loses no data."),
+        (Level::Overlaps, 0) => format!("{events} This run loses no data."),
         (Level::Overlaps, _) => {
-            format!("Nothing is sold twice, and the store refuses {late}. {story}")
+            format!("Nothing is sold twice, and the store refuses {late}. {events}")
         }
-        (_, 0) => story,
-        _ => format!("{story} The store refuses {late}."),
+        (_, 0) => events,
+        _ => format!("{events} The store refuses {late}."),
     }
 }
 
@@ -55,8 +55,8 @@ pub fn effects(verdict: &Verdict) -> Vec<String> {
         ViolationKind::TokenRegression => has(&ViolationKind::TwoHolders),
         _ => false,
     };
-    let told = kinds.iter().filter(|kind| !follows(kind));
-    told.map(|kind| effect(*kind, verdict)).collect()
+    let named = kinds.iter().filter(|kind| !follows(kind));
+    named.map(|kind| effect(*kind, verdict)).collect()
 }
 
 /// Describes a violation with the numbers of the run.
@@ -171,7 +171,7 @@ mod tests {
         }
     }
 
-    fn told(name: &str, change: impl FnOnce(&mut Scenario)) -> (Level, String) {
+    fn headline_of(name: &str, change: impl FnOnce(&mut Scenario)) -> (Level, String) {
         let scenario = Scenario::from_toml(name, corpus::find(name).unwrap().toml).unwrap();
         let scenario = scenario.but(change);
         let outcome = scenario.run(scenario.seed).unwrap();
@@ -180,14 +180,15 @@ mod tests {
 
     #[test]
     fn a_run_that_could_not_fail_says_why() {
-        let (level, said) = told("paused-holder", |s| (s.faults, s.expect) = (Vec::new(), None));
+        let (level, said) =
+            headline_of("paused-holder", |s| (s.faults, s.expect) = (Vec::new(), None));
         assert_eq!(level, Level::NotJudged);
         assert_eq!(said, "Nothing goes wrong, but no fault was tried.");
     }
 
     #[test]
     fn an_overlap_that_the_store_has_not_stopped_begins_with_the_overlap() {
-        let (level, said) = told("paused-holder", |s| s.shop.stock = 0);
+        let (level, said) = headline_of("paused-holder", |s| s.shop.stock = 0);
         assert_eq!(level, Level::Overlaps);
         assert!(said.starts_with("After buyer-1 stops for 15 s, "), "{said}");
         assert!(said.ends_with(" at once. This run loses no data."), "{said}");
@@ -195,7 +196,8 @@ mod tests {
 
     #[test]
     fn a_store_that_refuses_every_order_is_no_good_news() {
-        let (level, said) = told("race", |s| s.shop.fencing = crate::scenario::Fencing::Writes);
+        let (level, said) =
+            headline_of("race", |s| s.shop.fencing = crate::scenario::Fencing::Writes);
         assert_eq!(level, Level::NotJudged);
         assert!(said.starts_with("Nothing is sold, and the store refuses "), "{said}");
         assert!(!said.contains("goes wrong") && !said.contains("late"), "{said}");

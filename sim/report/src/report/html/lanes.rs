@@ -3,7 +3,7 @@
 use fencepost_models::machine::NodeId;
 use serde::Serialize;
 
-use crate::report::cast::Cast;
+use crate::report::roles::Roles;
 use crate::world::history::History;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -29,10 +29,10 @@ pub enum Role {
 }
 
 /// Returns the lanes of a run.
-pub fn lanes(history: &History, cast: &Cast) -> Vec<Lane> {
-    let clients = cast.clients.iter().zip(1..).map(|(node, number)| (*node, Role::Client, number));
-    let servers = cast.servers.iter().map(|node| (*node, Role::Server, 0));
-    let store = cast.store.iter().map(|node| (*node, Role::Store, 0));
+pub fn lanes(history: &History, roles: &Roles) -> Vec<Lane> {
+    let clients = roles.clients.iter().zip(1..).map(|(node, number)| (*node, Role::Client, number));
+    let servers = roles.servers.iter().map(|node| (*node, Role::Server, 0));
+    let store = roles.store.iter().map(|node| (*node, Role::Store, 0));
     let known: Vec<_> = clients.chain(servers).chain(store).collect();
     let all = (0..).map(NodeId).take(history.nodes.len());
     let others = all.filter(|node| !known.iter().any(|(known, ..)| known == node));

@@ -6,8 +6,8 @@ use fencepost_models::note::{Freed, Note};
 use fencepost_models::shop::ShopRequest;
 use serde::Serialize;
 
-use crate::report::telling::View;
-use crate::report::telling::{State, product};
+use crate::report::describe::View;
+use crate::report::describe::{State, product};
 use crate::world::history::{Event, Record, RecordId, SignedNanos};
 
 /// A sign: its record, its kind, and its text.

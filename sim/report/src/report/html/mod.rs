@@ -54,7 +54,7 @@ pub use self::prose::prose;
 #[doc(hidden)]
 pub use self::section::picture;
 use self::section::section;
-pub use crate::beside::{Beside, Besides};
+pub use crate::comparison::{Beside, Besides};
 use crate::likelihood::Curve;
 use crate::scenario::{Outcome, Scenario};
 use crate::writing::web;

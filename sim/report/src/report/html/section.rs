@@ -12,8 +12,8 @@ use super::{Beside, Shown, legend, prose};
 use crate::counterfactual::Parting;
 use crate::judge::{Level, ViolationKind};
 use crate::likelihood::Curve;
+use crate::report::describe::Weight;
 use crate::report::setting::setting;
-use crate::report::telling::Weight;
 use crate::report::text::waits_lines;
 use crate::scenario::{Outcome, Scenario};
 use crate::world::SimTime;
@@ -30,19 +30,19 @@ const FEW_RECORDS: u32 = 2_000;
 #[derive(Serialize)]
 pub struct SectionData<'a> {
     runs: Vec<RunData<'a>>,
-    parting: Option<PartingData>,
+    parting: Option<Divergence>,
     curve: Option<CurveData>,
 }
 
 /// Where the runs part.
 #[derive(Serialize)]
-struct PartingData {
+struct Divergence {
     at: SimTime,
     /// A description of the second run's event at that place.
     what: String,
 }
 
-impl PartingData {
+impl Divergence {
     fn of(parting: &Parting, second: &RunData<'_>, part: Part) -> Option<Self> {
         let moment = parting.changed.as_ref().or(parting.as_is.as_ref())?;
         let place = part.place(parting.event);
@@ -160,7 +160,7 @@ pub fn section(number: usize, shown: &Shown<'_>) -> Markup {
         };
         let (second, second_part) = run_data(&beside.outcome, same_time, heading);
         let parting = beside.parting.as_ref();
-        data.parting = parting.and_then(|it| PartingData::of(it, &second, second_part));
+        data.parting = parting.and_then(|it| Divergence::of(it, &second, second_part));
         data.runs.push(second);
     }
     data.curve = shown.curve.map(|curve| CurveData::of(curve, part));
@@ -175,7 +175,7 @@ pub fn section(number: usize, shown: &Shown<'_>) -> Markup {
             @if let Some(said) = data.left_out(part) { (left_out(&said, outcome.run.seed, shown.replay)) }
             @if !scenario.explain.is_empty() { p { (prose(&scenario.explain)) } }
             (facts(scenario, outcome, shown.replay))
-            @if let Some(beside) = beside { (about_beside(beside, data.parting.as_ref())) }
+            @if let Some(beside) = beside { (describe_comparison(beside, data.parting.as_ref())) }
             @if let Some(curve) = shown.curve { (about_curve(curve)) }
             @for (place, run) in data.runs.iter().enumerate() {
                 details open[place == 0] {
@@ -262,7 +262,7 @@ fn facts(scenario: &Scenario, outcome: &Outcome, replay: Option<&str>) -> Markup
     }
 }
 
-fn about_beside(beside: &Beside, parting: Option<&PartingData>) -> Markup {
+fn describe_comparison(beside: &Beside, parting: Option<&Divergence>) -> Markup {
     html! {
         p {
             "The second diagram shows another run, " b { (beside.what) } ": " (claim(&beside.outcome)) "."

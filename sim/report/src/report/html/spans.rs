@@ -10,8 +10,8 @@ use serde::{Serialize, Serializer};
 
 use super::lanes::{Lane, Role};
 use super::part::Part;
-use crate::report::telling::View;
-use crate::report::telling::{Cell, Glyph, State};
+use crate::report::describe::View;
+use crate::report::describe::{Cell, Glyph, State};
 use crate::world::history::{Event, FaultId, Record, RecordId, SignedNanos};
 
 /// The line of a lane on which a span is drawn. Spans on one line do not overlap.

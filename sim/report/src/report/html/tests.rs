@@ -101,7 +101,7 @@ fn every_violation_and_every_fault_that_began_is_drawn() {
     assert_eq!(list(&data, "faults").len(), begun.count());
 }
 
-/// On scenarios of each kind of servers: a brief chart tells the same story at the same times.
+/// On scenarios of each kind of servers: a brief chart shows the same events at the same times.
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_brief_chart_leaves_out_only_what_servers_say_among_themselves() {

@@ -1,9 +1,9 @@
 use super::*;
-use crate::judge::testing::{A, B, LOCK, STORE, Story};
+use crate::judge::testing::{A, B, LOCK, STORE, TestRun};
 use crate::report::testing;
 
 /// Each line in short: `time process type f`, with the error, if there is one.
-fn told(outcome: &Outcome) -> Vec<String> {
+fn lines_of(outcome: &Outcome) -> Vec<String> {
     let lines = lines(&testing::scenario("Operations"), outcome);
     let short = lines.iter().map(|line| {
         let error = line.get("error").map_or_else(String::new, |error| format!(": {error}"));
@@ -21,8 +21,8 @@ fn lines(scenario: &Scenario, outcome: &Outcome) -> Vec<Value> {
     text.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
 }
 
-fn read(story: &mut Story, from: NodeId) {
-    story.send(from, STORE, Message::Shop(ShopRequest::Read { token: None }));
+fn read(run: &mut TestRun, from: NodeId) {
+    run.send(from, STORE, Message::Shop(ShopRequest::Read { token: None }));
 }
 
 #[test]
@@ -34,18 +34,18 @@ fn one_of_everything() {
 
 #[test]
 fn an_order_from_the_wait_to_the_release() {
-    let mut story = Story::new();
-    story.stock(1).wait(A).at(1).acquire(A, Some(7)).at(2);
-    read(&mut story, A);
-    story.at(3);
-    story.answer(A, ShopReply::Stock { stock: 1 });
-    story.at(4).send_write(A, 5, 0);
-    story.at(5);
-    story.answer(A, ShopReply::Taken);
-    story.at(6).release(A).at(7).released(A, ReleaseOutcome::Removed);
-    let outcome = testing::outcome(story, &[], 1);
+    let mut run = TestRun::new();
+    run.stock(1).wait(A).at(1).acquire(A, Some(7)).at(2);
+    read(&mut run, A);
+    run.at(3);
+    run.answer(A, ShopReply::Stock { stock: 1 });
+    run.at(4).send_write(A, 5, 0);
+    run.at(5);
+    run.answer(A, ShopReply::Taken);
+    run.at(6).release(A).at(7).released(A, ReleaseOutcome::Removed);
+    let outcome = testing::outcome(run, &[], 1);
     assert_eq!(
-        told(&outcome),
+        lines_of(&outcome),
         [
             "0 0 invoke acquire",
             "1 0 ok acquire",
@@ -68,17 +68,17 @@ fn an_order_from_the_wait_to_the_release() {
 
 #[test]
 fn who_does_not_learn_what_became_of_it_goes_on_under_another_number() {
-    let mut story = Story::new();
-    story.wait(A).wait(B).at(1).give_up(A).at(2).wait(A).at(3).acquire(A, None);
-    read(&mut story, A);
-    // Its connection is that of its number in these stories.
+    let mut run = TestRun::new();
+    run.wait(A).wait(B).at(1).give_up(A).at(2).wait(A).at(3).acquire(A, None);
+    read(&mut run, A);
+    // In a test run, a node's connection has the node's number.
     let connection = ConnectionId(u32::from(A.0));
-    story.at(4).event(A, Event::Closed(connection)).at(5).release(A);
-    story.at(6).released(A, ReleaseOutcome::NotHeld);
-    story.at(7).wait(A).at(8).event(A, Event::Crashed);
-    story.at(9).event(A, Event::Started { incarnation: 1 }).wait(A);
+    run.at(4).event(A, Event::Closed(connection)).at(5).release(A);
+    run.at(6).released(A, ReleaseOutcome::NotHeld);
+    run.at(7).wait(A).at(8).event(A, Event::Crashed);
+    run.at(9).event(A, Event::Started { incarnation: 1 }).wait(A);
     assert_eq!(
-        told(&testing::outcome(story, &[], 1)),
+        lines_of(&testing::outcome(run, &[], 1)),
         [
             "0 0 invoke acquire",
             "0 1 invoke acquire",
@@ -98,28 +98,28 @@ fn who_does_not_learn_what_became_of_it_goes_on_under_another_number() {
 
 #[test]
 fn who_does_something_else_has_dropped_what_it_was_about() {
-    let mut story = Story::new();
-    story.wait(A).at(1).acquire(A, None);
-    read(&mut story, A);
-    story.at(2).release(A);
+    let mut run = TestRun::new();
+    run.wait(A).at(1).acquire(A, None);
+    read(&mut run, A);
+    run.at(2).release(A);
     assert_eq!(
-        told(&testing::outcome(story, &[], 1))[2..],
+        lines_of(&testing::outcome(run, &[], 1))[2..],
         ["1 0 invoke read", "2 0 info read: \"dropped\"", "2 1 invoke release"]
     );
 }
 
 #[test]
 fn threads_are_processes_of_their_own() {
-    let mut story = Story::new();
+    let mut run = TestRun::new();
     for thread in [1, 2] {
-        story.note(A, Note::Acquiring { lock: LOCK.into(), thread });
+        run.note(A, Note::Acquiring { lock: LOCK.into(), thread });
     }
-    story.at(1).acquire_on_thread(A, 2, None);
+    run.at(1).acquire_on_thread(A, 2, None);
     // The history does not name the client of this connection.
-    read(&mut story, A);
-    let outcome = testing::outcome(story, &[], 1);
+    read(&mut run, A);
+    let outcome = testing::outcome(run, &[], 1);
     assert_eq!(
-        told(&outcome),
+        lines_of(&outcome),
         ["0 0 invoke acquire", "0 1 invoke acquire", "1 1 ok acquire", "1 2 invoke read"]
     );
     let lines = lines(&testing::scenario("Operations"), &outcome);
@@ -128,12 +128,12 @@ fn threads_are_processes_of_their_own() {
 
 #[test]
 fn with_two_stores_the_stock_is_written_and_the_order_is_recorded() {
-    let mut story = Story::new();
-    story.send_write(A, 5, 0);
-    story.answer(A, ShopReply::Taken);
-    story.send(A, STORE, Message::Shop(ShopRequest::Record { order: 5 }));
-    story.answer(A, ShopReply::TakenBefore);
-    let outcome = testing::outcome(story, &[], 1);
+    let mut run = TestRun::new();
+    run.send_write(A, 5, 0);
+    run.answer(A, ShopReply::Taken);
+    run.send(A, STORE, Message::Shop(ShopRequest::Record { order: 5 }));
+    run.answer(A, ShopReply::TakenBefore);
+    let outcome = testing::outcome(run, &[], 1);
     let two_stores =
         testing::scenario("Two stores").but(|s| s.shop.buyer.orders = Orders::AfterStock);
     let lines = lines(&two_stores, &outcome);
@@ -144,13 +144,13 @@ fn with_two_stores_the_stock_is_written_and_the_order_is_recorded() {
 
 #[test]
 fn a_request_that_is_refused_has_failed() {
-    let mut story = Story::new();
-    read(&mut story, A);
-    story.answer(A, ShopReply::Fenced { mark: 9 });
-    story.send(A, STORE, Message::Shop(ShopRequest::Take { order: 5 }));
-    story.answer(A, ShopReply::SoldOut);
+    let mut run = TestRun::new();
+    read(&mut run, A);
+    run.answer(A, ShopReply::Fenced { mark: 9 });
+    run.send(A, STORE, Message::Shop(ShopRequest::Take { order: 5 }));
+    run.answer(A, ShopReply::SoldOut);
     assert_eq!(
-        told(&testing::outcome(story, &[], 1)),
+        lines_of(&testing::outcome(run, &[], 1)),
         [
             "0 0 invoke read",
             "0 0 fail read: {\"fenced\":9}",

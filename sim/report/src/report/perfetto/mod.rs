@@ -13,8 +13,8 @@ use serde_json::{Map, Value, json};
 
 use self::event::{Phase, Trace};
 use self::tracks::{Place, Track, nest};
-use super::cast::Cast;
 use super::jsonl;
+use super::roles::Roles;
 use crate::judge::{Hold, HoldEnd, holds};
 use crate::scenario::{Outcome, Scenario};
 use crate::world::SimTime;
@@ -103,11 +103,11 @@ pub fn perfetto(
 /// Names the processes, and puts them in their order.
 fn introduce<W: io::Write + ?Sized>(trace: &mut Trace<'_, W>, history: &History) -> io::Result<()> {
     trace.process(Place::Run, "the run", "faults and violations", 0)?;
-    let cast = Cast::of(history);
-    let clients = cast.clients.iter().map(|node| (*node, "client"));
-    let servers = cast.servers.iter().map(|node| (*node, "server"));
+    let roles = Roles::of(history);
+    let clients = roles.clients.iter().map(|node| (*node, "client"));
+    let servers = roles.servers.iter().map(|node| (*node, "server"));
     let mut parts: Vec<(NodeId, &str)> = clients.chain(servers).collect();
-    parts.extend(cast.store.map(|store| (store, "store")));
+    parts.extend(roles.store.map(|store| (store, "store")));
     let others = (0..history.nodes.len() as u16).map(NodeId);
     let others: Vec<_> = others.filter(|node| parts.iter().all(|(part, _)| part != node)).collect();
     parts.extend(others.into_iter().map(|node| (node, "beside")));

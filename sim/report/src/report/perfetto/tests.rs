@@ -1,7 +1,7 @@
 use fencepost_models::machine::NodeId;
 
 use super::*;
-use crate::judge::testing::{A, B, REDIS, STORE, Story};
+use crate::judge::testing::{A, B, REDIS, STORE, TestRun};
 use crate::report::testing;
 
 fn events(outcome: &Outcome) -> Vec<Value> {
@@ -26,10 +26,10 @@ fn one_of_everything() {
 
 #[test]
 fn no_nanosecond_is_lost() {
-    let mut story = Story::new();
-    story.at(4_503_599_627_370_497_001).acquire(A, None).at(4_503_599_627_370_498_003).release(A);
+    let mut run = TestRun::new();
+    run.at(4_503_599_627_370_497_001).acquire(A, None).at(4_503_599_627_370_498_003).release(A);
     let mut out = Vec::new();
-    let outcome = testing::outcome(story, &[], 1);
+    let outcome = testing::outcome(run, &[], 1);
     perfetto(&testing::scenario("Long ago"), &outcome, &mut out).unwrap();
     let text = String::from_utf8(out).unwrap();
     assert!(text.contains("\"ts\":4503599627370497.001,\"dur\":1.002,"), "{text}");
@@ -37,13 +37,13 @@ fn no_nanosecond_is_lost() {
 
 #[test]
 fn messages_stand_side_by_side_and_no_arrow_points_backwards() {
-    let mut story = Story::new();
-    let first = story.send_command(A, REDIS, "ONE");
-    let second = story.send_command(A, REDIS, "TWO");
-    story.at(20).deliver(second);
-    story.at(1_500).send_command(A, REDIS, "THREE");
-    story.at(5_000).deliver(first).send_command(REDIS, B, "FOUR");
-    let events = events(&testing::outcome(story, &[], 1));
+    let mut run = TestRun::new();
+    let first = run.send_command(A, REDIS, "ONE");
+    let second = run.send_command(A, REDIS, "TWO");
+    run.at(20).deliver(second);
+    run.at(1_500).send_command(A, REDIS, "THREE");
+    run.at(5_000).deliver(first).send_command(REDIS, B, "FOUR");
+    let events = events(&testing::outcome(run, &[], 1));
     assert_eq!(
         slices(&events, "message"),
         [
@@ -64,11 +64,11 @@ fn messages_stand_side_by_side_and_no_arrow_points_backwards() {
 
 #[test]
 fn a_process_is_paused_or_down_but_not_both() {
-    let mut story = Story::new();
-    story.at(1_000).event(A, Event::Paused).at(3_000).event(A, Event::Crashed);
-    story.at(4_000).event(A, Event::Started { incarnation: 1 });
-    story.at(6_000).event(B, Event::PowerLost);
-    let mut outcome = testing::outcome(story, &[], 0);
+    let mut run = TestRun::new();
+    run.at(1_000).event(A, Event::Paused).at(3_000).event(A, Event::Crashed);
+    run.at(4_000).event(A, Event::Started { incarnation: 1 });
+    run.at(6_000).event(B, Event::PowerLost);
+    let mut outcome = testing::outcome(run, &[], 0);
     outcome.run.simulated = std::time::Duration::from_micros(10);
     assert_eq!(
         slices(&events(&outcome), "process"),
@@ -78,9 +78,9 @@ fn a_process_is_paused_or_down_but_not_both() {
 
 #[test]
 fn clients_stand_above_servers_and_these_above_the_store() {
-    let mut story = Story::of(&["store", "redis", "buyer-1", "operator"]);
-    story.stock(1);
-    let events = events(&testing::outcome(story, &[], 1));
+    let mut run = TestRun::of(&["store", "redis", "buyer-1", "operator"]);
+    run.stock(1);
+    let events = events(&testing::outcome(run, &[], 1));
     let order = |node: NodeId| {
         let pid = u64::from(node.0) + 1;
         let is_it = |event: &&Value| event["pid"] == pid && event["name"] == "process_sort_index";

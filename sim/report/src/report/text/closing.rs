@@ -11,7 +11,7 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::hunt::{Untested, good_news};
 use crate::judge::{Books, Level, Violation};
-use crate::report::telling::Glyph;
+use crate::report::describe::Glyph;
 use crate::scenario::{Outcome, Recipe, Scenario};
 use crate::world::FaultOutcome;
 use crate::writing::paint::Styled as _;

@@ -9,10 +9,10 @@ use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
 use unicode_width::UnicodeWidthStr;
 
-use crate::report::cast::Cast;
-use crate::report::telling::Glyph;
-use crate::report::telling::View;
-use crate::report::telling::{Cell, State};
+use crate::report::describe::Glyph;
+use crate::report::describe::View;
+use crate::report::describe::{Cell, State};
+use crate::report::roles::Roles;
 use crate::scenario::Outcome;
 use crate::world::SimTime;
 use crate::world::history::{Event, History, Record};
@@ -61,43 +61,43 @@ pub struct Lanes {
 
 impl Columns {
     /// Chooses the nodes to draw: those that a violation or a fault names, then the first ones.
-    pub fn new(outcome: &Outcome, cast: &Cast, width: usize) -> Self {
+    pub fn new(outcome: &Outcome, roles: &Roles, width: usize) -> Self {
         let history = &outcome.run.history;
         let violations = outcome.verdict.violations.iter().flat_map(|one| one.nodes.clone());
         let named: VecSet<&str> =
             outcome.run.faults.iter().flat_map(|one| one.fault.action.nodes()).collect();
-        let hit = cast.clients.iter().copied().filter(|one| named.contains(&history.name(*one)));
+        let hit = roles.clients.iter().copied().filter(|one| named.contains(&history.name(*one)));
         // Without a lock, the servers have nothing to show.
-        let most_servers = if cast.locks.is_empty() { 0 } else { MOST_SERVERS };
-        let servers: Vec<_> = cast.servers.iter().copied().take(most_servers).collect();
+        let most_servers = if roles.locks.is_empty() { 0 } else { MOST_SERVERS };
+        let servers: Vec<_> = roles.servers.iter().copied().take(most_servers).collect();
         let server_title: String = match servers.as_slice() {
             [] => String::new(),
             [one] => history.name(*one).chars().take(8).collect(),
             _ => "servers".to_owned(),
         };
-        let digits = cast.clients.len().to_string().len();
+        let digits = roles.clients.len().to_string().len();
         let mut columns = Self {
             hidden_buyers: 0,
-            failing_store: cast.store.filter(|store| fails(history, *store)),
+            failing_store: roles.store.filter(|store| fails(history, *store)),
             time_width: TIME_WIDTH.max(history.end().to_string().len()),
             server_width: server_title.width().max(servers.len() * (digits + 1)),
             buyer_width: 1 + digits,
             servers,
             buyers: Vec::new(),
             server_title,
-            buyer_title: if cast.has_threads { "jvm" } else { "buyers" },
+            buyer_title: if roles.has_threads { "jvm" } else { "buyers" },
         };
         let room = width.saturating_sub(columns.width_without_buyers() + WORDS_WIDTH);
         let most_buyers = (room / columns.buyer_width).clamp(1, MOST_BUYERS);
         let mut drawn = VecSet::new();
-        for node in violations.chain(hit).chain(cast.clients.iter().copied()) {
-            if drawn.len() < most_buyers && cast.clients.contains(&node) {
+        for node in violations.chain(hit).chain(roles.clients.iter().copied()) {
+            if drawn.len() < most_buyers && roles.clients.contains(&node) {
                 drawn.insert(node);
             }
         }
-        let numbered = (1..).zip(cast.clients.iter().copied());
+        let numbered = (1..).zip(roles.clients.iter().copied());
         columns.buyers = numbered.filter(|(_, node)| drawn.contains(node)).collect();
-        columns.hidden_buyers = cast.clients.len() - columns.buyers.len();
+        columns.hidden_buyers = roles.clients.len() - columns.buyers.len();
         let last = columns.buyers.last().map_or(1, |(number, _)| number.to_string().len());
         columns.buyer_width = 1 + last;
         columns

@@ -24,10 +24,10 @@ use crate::writing::paint::Styled as _;
 pub(in crate::report) use self::closing::{books_line, holders_line, waits_lines};
 use self::lanes::{Columns, Lanes};
 use self::unsaid::Unsaid;
-use super::cast::Cast;
+use super::describe::select::{self, SILENCE};
+use super::describe::{Glyph, Sentence, State, Weight, walk};
+use super::roles::Roles;
 use super::setting::setting;
-use super::telling::select::{self, SILENCE};
-use super::telling::{Glyph, Sentence, State, Weight, walk};
 use crate::judge::Level;
 use crate::scenario::{Outcome, Scenario};
 use crate::world::SimTime;
@@ -81,9 +81,9 @@ pub fn write_text(
     let mut painter =
         Painter { out, colour: options.colour, width: options.width.max(LEAST_WIDTH) };
     heading(&mut painter, scenario, outcome)?;
-    let cast = Cast::of(&outcome.run.history);
-    let (used, hidden_buyers) = timeline(&mut painter, outcome, &cast, options.max_rows)?;
-    closing::legend(&mut painter, &used, hidden_buyers, cast.has_threads)?;
+    let roles = Roles::of(&outcome.run.history);
+    let (used, hidden_buyers) = timeline(&mut painter, outcome, &roles, options.max_rows)?;
+    closing::legend(&mut painter, &used, hidden_buyers, roles.has_threads)?;
     painter.end_line()?;
     closing::verdict(&mut painter, scenario, outcome)?;
     closing::replay(&mut painter, outcome, options.replay)
@@ -107,28 +107,28 @@ fn heading<W: Write>(
 fn timeline<W: Write>(
     painter: &mut Painter<'_, W>,
     outcome: &Outcome,
-    cast: &Cast,
+    roles: &Roles,
     max_rows: usize,
 ) -> Result<(VecSet<Glyph>, usize), fmt::Error> {
     let end = SimTime::after(outcome.run.simulated).max(outcome.run.history.end());
     let mut lines = Vec::new();
-    walk(outcome, cast, |_, _, record, sentences| {
+    walk(outcome, roles, |_, _, record, sentences| {
         lines.extend(sentences.iter().map(|said| (said.weight, record.at)));
         fmt::Result::Ok(())
     })?;
     let chosen = select::choose(&lines, end, max_rows);
     let mut chosen = chosen.into_iter().peekable();
 
-    let columns = Columns::new(outcome, cast, painter.width);
+    let columns = Columns::new(outcome, roles, painter.width);
     columns.heading(painter)?;
-    let lanes = columns.now(&State::new(&outcome.run, cast));
+    let lanes = columns.now(&State::new(&outcome.run, roles));
     let last = (SimTime::ZERO, lanes.clone());
     let violation = Level::of(outcome.verdict.kinds()).style().bold();
     let mut rows = Rows { painter, columns, used: VecSet::new(), last, lanes, violation };
     let mut unsaid = Unsaid::default();
     let mut line = 0;
-    walk(outcome, cast, |state, _, record, sentences| {
-        if !sentences.iter().any(super::telling::is_of_record) {
+    walk(outcome, roles, |state, _, record, sentences| {
+        if !sentences.iter().any(super::describe::is_of_record) {
             unsaid.pass_over(state, record);
         }
         for said in sentences {

@@ -2,15 +2,16 @@
 
 use std::fmt::{self, Write};
 
-use super::{Cast, Painter, TextOptions, closing, timeline};
+use super::{Painter, Roles, TextOptions, closing, timeline};
 use crate::scenario::Outcome;
 
 /// Writes the timeline with its legend.
 pub fn write_timeline<W: Write>(painter: &mut Painter<'_, W>, outcome: &Outcome) -> fmt::Result {
     painter.width = painter.width.max(super::LEAST_WIDTH);
-    let cast = Cast::of(&outcome.run.history);
-    let (used, hidden_buyers) = timeline(painter, outcome, &cast, TextOptions::default().max_rows)?;
-    closing::legend(painter, &used, hidden_buyers, cast.has_threads)
+    let roles = Roles::of(&outcome.run.history);
+    let (used, hidden_buyers) =
+        timeline(painter, outcome, &roles, TextOptions::default().max_rows)?;
+    closing::legend(painter, &used, hidden_buyers, roles.has_threads)
 }
 
 /// Returns the lines about the books, the holders and the waits.

@@ -15,7 +15,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::*;
 use crate::judge::ViolationKind;
-use crate::judge::testing::{LOCK, REDIS, STORE, Story};
+use crate::judge::testing::{LOCK, REDIS, STORE, TestRun};
 use crate::report::testing;
 use crate::scenario::{Recipe, Scenario};
 
@@ -70,11 +70,11 @@ fn without_any_lock() {
 
 #[test]
 fn an_order_without_a_token_is_not_behind_another_one() {
-    let mut story = Story::new();
-    story.stock(1).note(NodeId(2), Note::OrderRefused { thread: 0, order: 1, mark: 0 });
-    story.note(NodeId(3), Note::OrderRefused { thread: 0, order: 2, mark: 7 });
+    let mut run = TestRun::new();
+    run.stock(1).note(NodeId(2), Note::OrderRefused { thread: 0, order: 1, mark: 0 });
+    run.note(NodeId(3), Note::OrderRefused { thread: 0, order: 2, mark: 7 });
     let page =
-        page(&testing::scenario("x"), &testing::outcome(story, &[], 1), TextOptions::default());
+        page(&testing::scenario("x"), &testing::outcome(run, &[], 1), TextOptions::default());
     assert!(page.contains("buyer-1 gives its order up: it has no token"), "{page}");
     assert!(page.contains("buyer-2 gives its order up: token 7 was there before"), "{page}");
 }
@@ -160,53 +160,54 @@ fn random_outcome(seed: u64) -> Outcome {
     let names: Vec<String> = (1..=buyers).map(|number| format!("buyer-{number}")).collect();
     let mut nodes = vec!["store", "redis"];
     nodes.extend(names.iter().map(String::as_str));
-    let mut story = Story::of(&nodes);
-    story.stock(draw(2) * u64::MAX + draw(1));
+    let mut run = TestRun::of(&nodes);
+    run.stock(draw(2) * u64::MAX + draw(1));
     let mut now = 0;
     for _ in 0..draw(400) {
         now += [0, 1_000, 3_000_000, 900_000_000, 4_000_000_000_000][draw(5) as usize];
         let node = NodeId(2 + draw(buyers) as u16);
         let (lock, token) = (Name::from(LOCK), Some(draw(9)));
-        story.at(now);
+        run.at(now);
         if draw(4) == 0 {
-            let message = story.send_write(node, draw(9), 1);
+            let message = run.send_write(node, draw(9), 1);
             if draw(2) == 0 {
                 now += 700_000_000;
-                story.at(now).deliver(message);
+                run.at(now).deliver(message);
             } else {
-                story.event(node, Event::Blocked(message));
+                run.event(node, Event::Blocked(message));
             }
         }
         match draw(21) {
-            0 => story.note(node, Note::Acquiring { lock, thread: 0 }),
-            1 | 2 => story.acquire(node, token),
-            3 => story.release(node),
-            4 => story.lose(node),
-            5 => story.taken(node, draw(9), draw(5), draw(5)),
-            6 => story.note(STORE, Note::Fenced { from: node, write: true, token, mark: u64::MAX }),
-            7 => story
+            0 => run.note(node, Note::Acquiring { lock, thread: 0 }),
+            1 | 2 => run.acquire(node, token),
+            3 => run.release(node),
+            4 => run.lose(node),
+            5 => run.taken(node, draw(9), draw(5), draw(5)),
+            6 => run.note(STORE, Note::Fenced { from: node, write: true, token, mark: u64::MAX }),
+            7 => run
                 .note(REDIS, Note::KeySet { key: lock.clone(), value: lock, expires_at_ms: None }),
-            8 => story.note(REDIS, Note::KeyExpired { key: lock }),
-            20 => story.note(REDIS, Note::KeyEvicted { key: lock }),
-            9 => story.event(node, Event::Paused),
-            10 => story.event(node, Event::Resumed),
-            11 => story.event(node, Event::Crashed),
-            12 => story.event(node, Event::Started { incarnation: 1 }),
-            13 => story.event(node, Event::TimerFired),
-            14 => story.note(REDIS, Note::KeyDeleted { key: lock }),
-            15 => story.note(node, Note::StockSeen { thread: 0, stock: draw(9) }),
-            16 => story.served(node, draw(9)),
-            17 => story.note(node, Note::SoldOut { thread: 0 }),
-            18 => story.event(
+            8 => run.note(REDIS, Note::KeyExpired { key: lock }),
+            20 => run.note(REDIS, Note::KeyEvicted { key: lock }),
+            9 => run.event(node, Event::Paused),
+            10 => run.event(node, Event::Resumed),
+            11 => run.event(node, Event::Crashed),
+            12 => run.event(node, Event::Started { incarnation: 1 }),
+            13 => run.event(node, Event::TimerFired),
+            14 => run.note(REDIS, Note::KeyDeleted { key: lock }),
+            15 => run.note(node, Note::StockSeen { thread: 0, stock: draw(9) }),
+            16 => run.served(node, draw(9)),
+            17 => run.note(node, Note::SoldOut { thread: 0 }),
+            18 => run.event(
                 [STORE, REDIS][draw(2) as usize],
                 [Event::Crashed, Event::PowerLost, Event::Paused][draw(3) as usize],
             ),
-            19 => story.note(node, Note::GaveUp { lock, thread: 0 }),
-            _ => story
-                .note(node, Note::Remark { text: "long ".repeat(draw(60) as usize) + "x\u{7}" }),
+            19 => run.note(node, Note::GaveUp { lock, thread: 0 }),
+            _ => {
+                run.note(node, Note::Remark { text: "long ".repeat(draw(60) as usize) + "x\u{7}" })
+            }
         };
     }
-    testing::outcome(story, &[], 60)
+    testing::outcome(run, &[], 60)
 }
 
 /// The part of the page with lanes, row by row.
@@ -229,7 +230,7 @@ fn assert_readable_at(wide: usize, scenario: &Scenario, outcome: &Outcome, what:
     for line in page.lines() {
         assert!(line.width() <= wide, "{what}: {} columns: {line}", line.width());
     }
-    let width = Columns::new(outcome, &Cast::of(&outcome.run.history), wide).width();
+    let width = Columns::new(outcome, &Roles::of(&outcome.run.history), wide).width();
     let legend = page.split("\n\n").nth(2).unwrap();
     let explained: BTreeSet<&str> = legend
         .lines()
@@ -283,7 +284,7 @@ fn the_rows_stay_within_their_bound() {
     for seed in 0..50 {
         let outcome = random_outcome(seed);
         let page = page(&testing::scenario("x"), &outcome, TextOptions { max_rows: 20, ..REPLAY });
-        let columns = Columns::new(&outcome, &Cast::of(&outcome.run.history), 100);
+        let columns = Columns::new(&outcome, &Roles::of(&outcome.run.history), 100);
         let begins = rows(&page).filter(|row| {
             let mark = row.chars().nth(columns.width() - 2).unwrap_or(' ');
             !row[..10].trim().is_empty() || mark == '…'

@@ -7,8 +7,8 @@ use fencepost_models::machine::CloseReason;
 use fencepost_models::message::Sort;
 use fencepost_models::note::{Freed, Note};
 
-use crate::report::telling::View;
-use crate::report::telling::{Glyph, Sentence, State, Unit, product};
+use crate::report::describe::View;
+use crate::report::describe::{Glyph, Sentence, State, Unit, product};
 use crate::world::history::{Event, Record};
 use crate::writing::words;
 
@@ -43,8 +43,8 @@ impl Unsaid {
     pub fn pass_over(&mut self, state: &State<'_>, record: &Record) {
         self.enter(record);
         // The node that runs again tells it.
-        let is_told = matches!(record.event, Event::FaultEnded(_));
-        if let Some(unit) = unit(state, record).filter(|_| !is_told) {
+        let is_described = matches!(record.event, Event::FaultEnded(_));
+        if let Some(unit) = unit(state, record).filter(|_| !is_described) {
             self.count(unit);
         }
     }

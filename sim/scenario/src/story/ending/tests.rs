@@ -6,7 +6,7 @@ use fencepost_models::zookeeper::protocol::{SessionId, Zxid};
 use super::*;
 use crate::judge::ViolationKind::TwoHolders;
 use crate::judge::holds;
-use crate::judge::testing::{A, B, C, LOCK, REDIS, STORE, Story};
+use crate::judge::testing::{A, B, C, LOCK, REDIS, STORE, TestRun};
 use crate::scenario::{Backend, Outcome, Recipe, Scenario, ZooKeeper};
 use crate::story::two_grants;
 use crate::world::history::Event;
@@ -74,96 +74,95 @@ fn a_session_expires_with_its_znode() {
 }
 
 /// How the first of two holds ended in a history by hand: the first and the last that began.
-fn by_hand(story: &Story, lease: Duration) -> Ending {
-    let holds = holds(&story.history);
+fn by_hand(run: &TestRun, lease: Duration) -> Ending {
+    let holds = holds(&run.history);
     let [first, .., last] = &holds[..] else { panic!("{holds:?}") };
-    ending(&story.history, first, last, Some(lease))
+    ending(&run.history, first, last, Some(lease))
 }
 
 /// A client asks for the lock and is granted it.
-fn grant<'s>(story: &'s mut Story, client: NodeId, mark: &str) -> &'s mut Story {
-    story.wait(client);
-    let ask = story.send_command(client, REDIS, "SET");
-    story.deliver(ask).key_set(REDIS, LOCK, mark).acquire(client, None)
+fn grant<'s>(run: &'s mut TestRun, client: NodeId, mark: &str) -> &'s mut TestRun {
+    run.wait(client);
+    let ask = run.send_command(client, REDIS, "SET");
+    run.deliver(ask).key_set(REDIS, LOCK, mark).acquire(client, None)
 }
 
 #[test]
 fn a_lease_that_was_renewed_is_as_long_as_its_last_renewal() {
     for (expires_ms, ending) in [(14_000, Ending::Expired), (13_000, Ending::ExpiredEarly)] {
-        let mut story = Story::new();
-        grant(story.at_ms(0), A, "a");
-        let renew = story.at_ms(4_000).send_command(A, REDIS, "EVALSHA");
-        story.deliver(renew).key_set(REDIS, LOCK, "a");
-        story.at_ms(expires_ms).key_expired(REDIS, LOCK);
-        grant(&mut story, B, "b");
-        assert_eq!(by_hand(&story, LEASE), ending);
+        let mut run = TestRun::new();
+        grant(run.at_ms(0), A, "a");
+        let renew = run.at_ms(4_000).send_command(A, REDIS, "EVALSHA");
+        run.deliver(renew).key_set(REDIS, LOCK, "a");
+        run.at_ms(expires_ms).key_expired(REDIS, LOCK);
+        grant(&mut run, B, "b");
+        assert_eq!(by_hand(&run, LEASE), ending);
     }
 }
 
 #[test]
 fn what_somebody_else_had_in_between_does_not_count() {
-    let mut story = Story::new();
-    grant(story.at_ms(0), A, "a");
-    story.at_ms(10_000).key_expired(REDIS, LOCK);
-    grant(&mut story, C, "c");
-    let release = story.at_ms(11_000).release(C).send_command(C, REDIS, "EVALSHA");
-    story.deliver(release).key_deleted(REDIS, LOCK);
-    grant(story.at_ms(12_000), B, "b");
-    assert_eq!(by_hand(&story, LEASE), Ending::Expired, "C's was deleted, A's had expired");
+    let mut run = TestRun::new();
+    grant(run.at_ms(0), A, "a");
+    run.at_ms(10_000).key_expired(REDIS, LOCK);
+    grant(&mut run, C, "c");
+    let release = run.at_ms(11_000).release(C).send_command(C, REDIS, "EVALSHA");
+    run.deliver(release).key_deleted(REDIS, LOCK);
+    grant(run.at_ms(12_000), B, "b");
+    assert_eq!(by_hand(&run, LEASE), Ending::Expired, "C's was deleted, A's had expired");
 }
 
 #[test]
 fn news_that_come_late_do_not_make_a_grant_later() {
-    let mut story = Story::new();
-    story.wait(A).wait(B);
-    let ask = story.send_command(A, REDIS, "SET");
-    story.deliver(ask).key_set(REDIS, LOCK, "a");
-    let slow = story.send_grant(A);
-    story.at_ms(10_000).key_expired(REDIS, LOCK);
-    let ask = story.send_command(B, REDIS, "SET");
-    story.deliver(ask).key_set(REDIS, LOCK, "b");
-    let fast = story.send_grant(B);
-    story.at_ms(10_001).deliver(fast).acquire(B, None);
-    story.at_ms(12_000).deliver(slow).acquire(A, None);
-    assert_eq!(by_hand(&story, LEASE), Ending::Expired);
+    let mut run = TestRun::new();
+    run.wait(A).wait(B);
+    let ask = run.send_command(A, REDIS, "SET");
+    run.deliver(ask).key_set(REDIS, LOCK, "a");
+    let slow = run.send_grant(A);
+    run.at_ms(10_000).key_expired(REDIS, LOCK);
+    let ask = run.send_command(B, REDIS, "SET");
+    run.deliver(ask).key_set(REDIS, LOCK, "b");
+    let fast = run.send_grant(B);
+    run.at_ms(10_001).deliver(fast).acquire(B, None);
+    run.at_ms(12_000).deliver(slow).acquire(A, None);
+    assert_eq!(by_hand(&run, LEASE), Ending::Expired);
 }
 
 #[test]
 fn what_is_there_again_after_a_restart_has_not_been_forgotten() {
-    let mut story = Story::new();
-    grant(story.at_ms(0), A, "a");
-    story.at_ms(1_000).event(REDIS, Event::Crashed);
-    story.at_ms(2_000).key_set(REDIS, LOCK, "a").at_ms(10_000).key_expired(REDIS, LOCK);
-    grant(&mut story, B, "b");
-    assert_eq!(by_hand(&story, LEASE), Ending::Expired);
-    let mut story = Story::new();
-    grant(story.at_ms(0), A, "a");
-    story.at_ms(1_000).event(REDIS, Event::Crashed);
-    grant(story.at_ms(2_000), B, "b");
-    assert_eq!(by_hand(&story, LEASE), Ending::Forgotten);
+    let mut run = TestRun::new();
+    grant(run.at_ms(0), A, "a");
+    run.at_ms(1_000).event(REDIS, Event::Crashed);
+    run.at_ms(2_000).key_set(REDIS, LOCK, "a").at_ms(10_000).key_expired(REDIS, LOCK);
+    grant(&mut run, B, "b");
+    assert_eq!(by_hand(&run, LEASE), Ending::Expired);
+    let mut run = TestRun::new();
+    grant(run.at_ms(0), A, "a");
+    run.at_ms(1_000).event(REDIS, Event::Crashed);
+    grant(run.at_ms(2_000), B, "b");
+    assert_eq!(by_hand(&run, LEASE), Ending::Forgotten);
 }
 
 /// A znode that makes its client the first in the queue, or the next.
-fn enqueue(story: &mut Story, client: NodeId, number: u32, zxid: Zxid) {
+fn enqueue(run: &mut TestRun, client: NodeId, number: u32, zxid: Zxid) {
     let path = Name::from(format!("{LOCK}/x-{number:010}").as_str());
     let session = SessionId(client.0.into());
-    story
-        .wait(client)
+    run.wait(client)
         .connect(client, session)
         .note(REDIS, Note::ZnodeCreated { path, session, zxid });
 }
 
 #[test]
 fn what_the_next_leader_has_not_in_its_log_has_been_forgotten() {
-    let mut story = Story::new();
+    let mut run = TestRun::new();
     let says = |event, detail: &str| Note::ZooKeeper { event, detail: detail.into() };
-    enqueue(&mut story, A, 0, Zxid::new(1, 1));
-    story.acquire(A, None);
-    story.note(REDIS, says("looking", "last transaction 0x0"));
-    story.note(REDIS, says("epoch-established", "epoch 2"));
-    enqueue(&mut story, B, 0, Zxid::new(2, 1));
-    story.acquire(B, None);
-    assert_eq!(by_hand(&story, LEASE), Ending::Forgotten);
+    enqueue(&mut run, A, 0, Zxid::new(1, 1));
+    run.acquire(A, None);
+    run.note(REDIS, says("looking", "last transaction 0x0"));
+    run.note(REDIS, says("epoch-established", "epoch 2"));
+    enqueue(&mut run, B, 0, Zxid::new(2, 1));
+    run.acquire(B, None);
+    assert_eq!(by_hand(&run, LEASE), Ending::Forgotten);
 }
 
 /// The master has the lock as A's no more when its replica hears of that, and becomes the next master.
@@ -171,21 +170,21 @@ fn what_the_next_leader_has_not_in_its_log_has_been_forgotten() {
 fn what_a_replica_is_told_to_remove_ended_as_it_did_on_its_master() {
     const MASTER: NodeId = STORE;
     for (is_released, ending) in [(false, Ending::Expired), (true, Ending::Deleted)] {
-        let mut story = Story::new();
-        let ask = story.wait(A).send_command(A, MASTER, "SET");
-        story.deliver(ask).key_set(MASTER, LOCK, "a").acquire(A, None);
-        let copy = story.send_command(MASTER, REDIS, "SET");
-        story.deliver(copy).key_set(REDIS, LOCK, "a").at_ms(10_000);
+        let mut run = TestRun::new();
+        let ask = run.wait(A).send_command(A, MASTER, "SET");
+        run.deliver(ask).key_set(MASTER, LOCK, "a").acquire(A, None);
+        let copy = run.send_command(MASTER, REDIS, "SET");
+        run.deliver(copy).key_set(REDIS, LOCK, "a").at_ms(10_000);
         if is_released {
-            let release = story.send_command(B, MASTER, "DEL");
-            story.deliver(release).key_deleted(MASTER, LOCK);
+            let release = run.send_command(B, MASTER, "DEL");
+            run.deliver(release).key_deleted(MASTER, LOCK);
         } else {
-            story.key_expired(MASTER, LOCK);
+            run.key_expired(MASTER, LOCK);
         }
-        let copy = story.send_command(MASTER, REDIS, "DEL");
-        story.deliver(copy).key_deleted(REDIS, LOCK);
-        grant(&mut story, B, "b");
-        assert_eq!(by_hand(&story, LEASE), ending);
+        let copy = run.send_command(MASTER, REDIS, "DEL");
+        run.deliver(copy).key_deleted(REDIS, LOCK);
+        grant(&mut run, B, "b");
+        assert_eq!(by_hand(&run, LEASE), ending);
     }
 }
 

@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use super::*;
-use crate::judge::testing::{A, B, REDIS, STORE, Story};
+use crate::judge::testing::{A, B, REDIS, STORE, TestRun};
 use crate::judge::{JudgeSettings, LockHome, judge};
 
-fn found(story: &Story, invariants: &[Invariant]) -> Vec<Violation> {
-    check(&story.history, invariants)
+fn found(run: &TestRun, invariants: &[Invariant]) -> Vec<Violation> {
+    check(&run.history, invariants)
 }
 
 fn remark(text: &str) -> Note {
@@ -50,16 +50,16 @@ impl Watch for Speaks {
 
 #[test]
 fn what_keeps_it_is_accepted() {
-    let mut story = Story::new();
-    story.at(1).note(A, remark("1")).note(A, remark("two")).at(2).note(B, remark("2"));
-    assert_eq!(found(&story, &[one_more(), Invariant::new("speaks", Speaks::default)]), []);
+    let mut run = TestRun::new();
+    run.at(1).note(A, remark("1")).note(A, remark("two")).at(2).note(B, remark("2"));
+    assert_eq!(found(&run, &[one_more(), Invariant::new("speaks", Speaks::default)]), []);
 }
 
 #[test]
 fn what_breaks_it_is_a_violation_of_its_name_where_and_when_it_happened() {
-    let mut story = Story::new();
-    story.at_ms(1).note(A, remark("1")).at_ms(2).acquire(A, None).note(REDIS, remark("3"));
-    let [violation] = &found(&story, &[one_more()])[..] else { panic!("one") };
+    let mut run = TestRun::new();
+    run.at_ms(1).note(A, remark("1")).at_ms(2).acquire(A, None).note(REDIS, remark("3"));
+    let [violation] = &found(&run, &[one_more()])[..] else { panic!("one") };
     assert_eq!(violation.kind, ViolationKind::Own("one-more"));
     assert_eq!((violation.at.as_millis(), violation.record), (2, RecordId(2)));
     assert_eq!(
@@ -70,22 +70,18 @@ fn what_breaks_it_is_a_violation_of_its_name_where_and_when_it_happened() {
 
 #[test]
 fn it_is_broken_once_and_each_run_begins_anew() {
-    let mut story = Story::new();
-    story.at(1).note(A, remark("5")).note(A, remark("7")).note(A, remark("9"));
+    let mut run = TestRun::new();
+    run.at(1).note(A, remark("5")).note(A, remark("7")).note(A, remark("9"));
     let invariant = one_more();
-    assert_eq!(found(&story, std::slice::from_ref(&invariant)).len(), 1);
-    assert_eq!(
-        found(&story, &[invariant]).len(),
-        1,
-        "what it has seen of one run is not the next's"
-    );
+    assert_eq!(found(&run, std::slice::from_ref(&invariant)).len(), 1);
+    assert_eq!(found(&run, &[invariant]).len(), 1, "what it has seen of one run is not the next's");
 }
 
 #[test]
 fn what_has_not_happened_by_the_end_breaks_it_at_the_last_record() {
-    let mut story = Story::new();
-    story.at_ms(1).acquire(A, None).at_ms(3).release(A).end_ms(10);
-    let [violation] = &found(&story, &[Invariant::new("speaks", Speaks::default)])[..] else {
+    let mut run = TestRun::new();
+    run.at_ms(1).acquire(A, None).at_ms(3).release(A).end_ms(10);
+    let [violation] = &found(&run, &[Invariant::new("speaks", Speaks::default)])[..] else {
         panic!("one")
     };
     assert_eq!((violation.at.as_millis(), violation.record), (10, RecordId(1)));
@@ -106,15 +102,15 @@ fn who_has_been_broken_is_not_asked_at_the_end() {
             Err("last".into())
         }
     }
-    let mut story = Story::new();
-    story.at(1).acquire(A, None);
-    let said = found(&story, &[Invariant::new("both", || Both)]);
+    let mut run = TestRun::new();
+    run.at(1).acquire(A, None);
+    let said = found(&run, &[Invariant::new("both", || Both)]);
     assert_eq!(said.iter().map(|one| one.detail.as_str()).collect::<Vec<_>>(), ["first"]);
 }
 
 #[test]
 fn it_is_told_every_record_with_its_note_its_message_and_who_asked() {
-    let told = Invariant::new("told", || {
+    let invariant = Invariant::new("told", || {
         let mut place = 0;
         move |moment: &Moment<'_>| {
             let is_right = match place {
@@ -130,22 +126,22 @@ fn it_is_told_every_record_with_its_note_its_message_and_who_asked() {
             if is_right { Ok(()) } else { Err(format!("{:?}", moment.event()).into()) }
         }
     });
-    let mut story = Story::new();
-    let ask = story.at(1).send_command(A, REDIS, "SET");
-    story.deliver(ask).key_set(REDIS, "lock", "a").event(A, Event::Crashed);
-    story.event(STORE, Event::TimerFired);
-    let said = found(&story, &[told]);
+    let mut run = TestRun::new();
+    let ask = run.at(1).send_command(A, REDIS, "SET");
+    run.deliver(ask).key_set(REDIS, "lock", "a").event(A, Event::Crashed);
+    run.event(STORE, Event::TimerFired);
+    let said = found(&run, &[invariant]);
     assert_eq!(said.iter().map(|one| one.detail.as_str()).collect::<Vec<_>>(), ["TimerFired"]);
 }
 
 #[test]
 fn it_stands_in_the_verdict_in_its_place_in_time() {
-    let mut story = Story::new();
-    story.at(1).acquire(A, None).note(A, remark("9")).at(2).acquire(B, None);
+    let mut run = TestRun::new();
+    run.at(1).acquire(A, None).note(A, remark("9")).at(2).acquire(B, None);
     let locks = LockHome::Servers(vec![REDIS]);
     let mut settings = JudgeSettings::new(Duration::from_secs(30), locks);
     settings.invariants.push(one_more());
-    let verdict = judge(&story.history, &settings);
+    let verdict = judge(&run.history, &settings);
     let kinds: Vec<_> = verdict.violations.iter().map(|violation| violation.kind).collect();
     assert_eq!(kinds, [ViolationKind::Own("one-more"), ViolationKind::TwoHolders]);
     assert_eq!(verdict.first(one_more().kind()).map(|first| first.nodes.len()), Some(1));

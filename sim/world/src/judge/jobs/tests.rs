@@ -4,7 +4,7 @@ use fencepost_faults::FaultKind;
 use super::*;
 use crate::history::Event;
 use crate::judge::judge;
-use crate::judge::testing::{A, B, C, REDIS, Story, found_of_kind};
+use crate::judge::testing::{A, B, C, REDIS, TestRun, found_of_kind};
 
 /// When a right clock shows that many minutes since the run began.
 const fn tick(minute: u64) -> u64 {
@@ -18,7 +18,7 @@ trait Jobs {
     fn finish(&mut self, node: NodeId, minute: u64) -> &mut Self;
 }
 
-impl Jobs for Story {
+impl Jobs for TestRun {
     fn due(&mut self, node: NodeId, minute: u64) -> &mut Self {
         self.note(node, Note::JobDue { thread: 0, tick_ms: tick(minute) })
     }
@@ -36,28 +36,28 @@ impl Jobs for Story {
     }
 }
 
-fn ran_twice(story: &Story) -> Vec<Violation> {
-    found_of_kind(story, ViolationKind::JobRanTwice)
+fn ran_twice(run: &TestRun) -> Vec<Violation> {
+    found_of_kind(run, ViolationKind::JobRanTwice)
 }
 
-fn missed(story: &Story) -> Vec<Violation> {
-    found_of_kind(story, ViolationKind::JobMissed)
+fn missed(run: &TestRun) -> Vec<Violation> {
+    found_of_kind(run, ViolationKind::JobMissed)
 }
 
 #[test]
 fn one_run_at_each_tick_is_right_whoever_has_it() {
-    let mut story = Story::new();
-    story.at_ms(60_000).start(A, 1).skip(B, 1).at_ms(61_000).finish(A, 1);
-    story.at_ms(120_000).skip(A, 2).start(B, 2).at_ms(121_000).finish(B, 2).end_ms(130_000);
-    assert_eq!((ran_twice(&story), missed(&story)), (vec![], vec![]));
+    let mut run = TestRun::new();
+    run.at_ms(60_000).start(A, 1).skip(B, 1).at_ms(61_000).finish(A, 1);
+    run.at_ms(120_000).skip(A, 2).start(B, 2).at_ms(121_000).finish(B, 2).end_ms(130_000);
+    assert_eq!((ran_twice(&run), missed(&run)), (vec![], vec![]));
 }
 
 #[test]
 fn a_second_run_at_a_tick_is_one_too_many_however_late_it_comes() {
-    let mut story = Story::new();
-    story.at_ms(60_000).start(A, 1).at_ms(61_000).finish(A, 1);
-    story.at_ms(95_000).start(B, 1).at_ms(96_000).finish(B, 1).start(C, 1);
-    let found = ran_twice(&story);
+    let mut run = TestRun::new();
+    run.at_ms(60_000).start(A, 1).at_ms(61_000).finish(A, 1);
+    run.at_ms(95_000).start(B, 1).at_ms(96_000).finish(B, 1).start(C, 1);
+    let found = ran_twice(&run);
     assert_eq!((found.len(), &*found[0].nodes), (2, &[A, B][..]));
     insta::assert_snapshot!(
         found[0].detail,
@@ -67,10 +67,10 @@ fn a_second_run_at_a_tick_is_one_too_many_however_late_it_comes() {
 
 #[test]
 fn a_run_counts_even_if_its_client_dies_and_a_client_can_repeat_its_own() {
-    let mut story = Story::new();
-    story.at_ms(60_000).start(A, 1).at_ms(60_500).event(A, Event::Crashed);
-    story.at_ms(61_000).start(A, 1);
-    let found = ran_twice(&story);
+    let mut run = TestRun::new();
+    run.at_ms(60_000).start(A, 1).at_ms(60_500).event(A, Event::Crashed);
+    run.at_ms(61_000).start(A, 1);
+    let found = ran_twice(&run);
     assert_eq!(found[0].nodes, [A]);
     insta::assert_snapshot!(
         found[0].detail,
@@ -79,19 +79,19 @@ fn a_run_counts_even_if_its_client_dies_and_a_client_can_repeat_its_own() {
 }
 
 /// A crashes in its run, and B finds the lock taken at the next tick.
-fn after_a_crash() -> Story {
-    let mut story = Story::new();
-    let crash = story.faults(&[FaultKind::Crash, FaultKind::Pause])[0];
-    story.at_ms(60_000).start(A, 1).at_ms(60_500).event(A, Event::FaultBegan(crash));
-    story.event(A, Event::Crashed).at_ms(120_000).skip(B, 2);
-    story
+fn after_a_crash() -> TestRun {
+    let mut run = TestRun::new();
+    let crash = run.faults(&[FaultKind::Crash, FaultKind::Pause])[0];
+    run.at_ms(60_000).start(A, 1).at_ms(60_500).event(A, Event::FaultBegan(crash));
+    run.event(A, Event::Crashed).at_ms(120_000).skip(B, 2);
+    run
 }
 
 #[test]
 fn a_tick_that_everybody_skips_though_nothing_runs_is_missed() {
-    let mut story = after_a_crash();
-    story.at_ms(120_010).skip(C, 2).end_ms(130_000);
-    let found = missed(&story);
+    let mut run = after_a_crash();
+    run.at_ms(120_010).skip(C, 2).end_ms(130_000);
+    let found = missed(&run);
     assert_eq!((found.len(), &*found[0].nodes, found[0].at.as_millis()), (1, &[B, C][..], 120_010));
     insta::assert_snapshot!(
         found[0].detail,
@@ -101,35 +101,35 @@ fn a_tick_that_everybody_skips_though_nothing_runs_is_missed() {
 
 #[test]
 fn a_late_run_makes_good_for_a_tick() {
-    let mut story = after_a_crash();
-    story.at_ms(150_000).start(C, 2);
-    assert_eq!(missed(&story), []);
+    let mut run = after_a_crash();
+    run.at_ms(150_000).start(C, 2);
+    assert_eq!(missed(&run), []);
 }
 
 #[test]
 fn a_job_that_still_runs_is_not_missed() {
     for ends_ms in [200_000, 120_005] {
-        let mut story = Story::new();
-        story.at_ms(60_000).start(A, 1).at_ms(120_000).due(B, 2);
+        let mut run = TestRun::new();
+        run.at_ms(60_000).start(A, 1).at_ms(120_000).due(B, 2);
         if ends_ms < 120_010 {
-            story.at_ms(ends_ms).finish(A, 1);
+            run.at_ms(ends_ms).finish(A, 1);
         }
         let skipped = Note::JobSkipped { thread: 0, tick_ms: tick(2) };
-        story.at_ms(120_010).note(B, skipped).end_ms(300_000);
-        assert_eq!(missed(&story), []);
+        run.at_ms(120_010).note(B, skipped).end_ms(300_000);
+        assert_eq!(missed(&run), []);
     }
 }
 
 #[test]
 fn a_fault_between_the_tick_and_the_skip_excuses_it() {
-    let mut story = Story::new();
-    let pause = story.faults(&[FaultKind::Pause])[0];
-    story.at_ms(60_000).due(B, 1).at_ms(60_001).event(REDIS, Event::FaultBegan(pause));
-    story.at_ms(60_500).event(REDIS, Event::FaultEnded(pause));
+    let mut run = TestRun::new();
+    let pause = run.faults(&[FaultKind::Pause])[0];
+    run.at_ms(60_000).due(B, 1).at_ms(60_001).event(REDIS, Event::FaultBegan(pause));
+    run.at_ms(60_500).event(REDIS, Event::FaultEnded(pause));
     let skipped = Note::JobSkipped { thread: 0, tick_ms: tick(1) };
-    story.at_ms(61_000).note(B, skipped).end_ms(100_000);
-    assert_eq!(missed(&story), []);
-    let verdict = crate::judge::testing::verdict(&story);
+    run.at_ms(61_000).note(B, skipped).end_ms(100_000);
+    assert_eq!(missed(&run), []);
+    let verdict = crate::judge::testing::verdict(&run);
     assert_eq!(
         verdict.why_unjudged(ViolationKind::JobMissed),
         Some("no client ran the job at 1 tick, but a fault was active")
@@ -139,32 +139,32 @@ fn a_fault_between_the_tick_and_the_skip_excuses_it() {
 #[test]
 fn a_tick_that_no_right_clock_shows_is_nobodys_to_run() {
     for minute in [1, 3] {
-        let mut story = Story::new();
-        story.at_ms(120_000).skip(B, minute).start(A, 2).end_ms(130_000);
+        let mut run = TestRun::new();
+        run.at_ms(120_000).skip(B, minute).start(A, 2).end_ms(130_000);
         let mut settings = JudgeSettings::new(Duration::from_secs(30), LockHome::Memory);
         settings.job_every = Some(Duration::from_secs(60));
-        assert_eq!(judge(&story.history, &settings).violations, [], "{minute}");
+        assert_eq!(judge(&run.history, &settings).violations, [], "{minute}");
     }
 }
 
 #[test]
 fn without_a_client_that_has_decided_there_is_no_verdict() {
-    let mut story = after_a_crash();
-    story.due(C, 2).end_ms(120_001);
-    assert_eq!(missed(&story), [], "C may yet run it");
-    let mut story = Story::new();
-    story.end_ms(500_000);
-    assert_eq!(missed(&story), [], "nobody was there");
+    let mut run = after_a_crash();
+    run.due(C, 2).end_ms(120_001);
+    assert_eq!(missed(&run), [], "C may yet run it");
+    let mut run = TestRun::new();
+    run.end_ms(500_000);
+    assert_eq!(missed(&run), [], "nobody was there");
 }
 
 #[test]
 fn a_run_that_ends_before_the_first_tick_shows_nothing_about_jobs() {
-    let mut story = Story::new();
-    story.end_ms(30_000);
+    let mut run = TestRun::new();
+    run.end_ms(30_000);
     let locks = LockHome::Servers(vec![REDIS]);
     let mut settings = JudgeSettings::new(Duration::from_secs(30), locks);
     settings.job_every = Some(Duration::from_secs(60));
-    let verdict = judge(&story.history, &settings);
+    let verdict = judge(&run.history, &settings);
     for kind in [ViolationKind::JobRanTwice, ViolationKind::JobMissed] {
         let said = "the job is due every 60s, and the run ended after 30.000s";
         assert_eq!(verdict.why_unjudged(kind), Some(said));

@@ -12,11 +12,11 @@ struct Between {
 
 /// Returns the gaps before the first chosen line, between the lines, and after the last one.
 fn betweens(outcome: &Outcome, max_rows: usize) -> Vec<Between> {
-    let cast = Cast::of(&outcome.run.history);
+    let roles = Roles::of(&outcome.run.history);
     // Every line and every record without one, in order.
     let mut steps: Vec<(Option<(Weight, SimTime)>, Record)> = Vec::new();
-    walk(outcome, &cast, |_, _, record, sentences| {
-        if !sentences.iter().any(crate::report::telling::is_of_record) {
+    walk(outcome, &roles, |_, _, record, sentences| {
+        if !sentences.iter().any(crate::report::describe::is_of_record) {
             steps.push((None, *record));
         }
         steps.extend(sentences.iter().map(|said| (Some((said.weight, record.at)), *record)));
@@ -45,8 +45,8 @@ fn betweens(outcome: &Outcome, max_rows: usize) -> Vec<Between> {
 /// Checks every gap row against what it hides; returns how many say that nothing happens, that
 /// nothing changes, that something is left out.
 fn check_gaps(outcome: &Outcome, max_rows: usize, what: &str) -> [usize; 3] {
-    let cast = Cast::of(&outcome.run.history);
-    let width = Columns::new(outcome, &cast, 100).width();
+    let roles = Roles::of(&outcome.run.history);
+    let width = Columns::new(outcome, &roles, 100).width();
     let options = TextOptions { max_rows, ..REPLAY };
     let page = page(&testing::scenario("x"), outcome, options);
     let betweens = betweens(outcome, max_rows);
@@ -125,24 +125,24 @@ fn so_it_is_in_real_runs() {
 }
 
 /// A run of which little is shown: two faults, and what lies between them.
-fn between_two_faults(tell: impl FnOnce(&mut Story)) -> String {
+fn between_two_faults(build: impl FnOnce(&mut TestRun)) -> String {
     let pause = |at_ms| testing::fault(Action::Pause { node: "redis".into() }, at_ms, 1);
-    let mut story = Story::new();
-    story.note(A, Note::Acquiring { lock: Name::from(LOCK), thread: 0 });
-    story.at_ms(1).event(REDIS, Event::FaultBegan(FaultId(0)));
-    story.at_ms(2).event(REDIS, Event::FaultEnded(FaultId(0))).event(REDIS, Event::Resumed);
-    tell(&mut story);
-    story.at_ms(5_000).event(REDIS, Event::FaultBegan(FaultId(1))).event(REDIS, Event::Paused);
-    let outcome = testing::outcome(story, &[pause(1), pause(5_000)], 5);
+    let mut run = TestRun::new();
+    run.note(A, Note::Acquiring { lock: Name::from(LOCK), thread: 0 });
+    run.at_ms(1).event(REDIS, Event::FaultBegan(FaultId(0)));
+    run.at_ms(2).event(REDIS, Event::FaultEnded(FaultId(0))).event(REDIS, Event::Resumed);
+    build(&mut run);
+    run.at_ms(5_000).event(REDIS, Event::FaultBegan(FaultId(1))).event(REDIS, Event::Paused);
+    let outcome = testing::outcome(run, &[pause(1), pause(5_000)], 5);
     page(&testing::scenario("x"), &outcome, TextOptions { max_rows: 5, ..REPLAY })
 }
 
 #[test]
 fn the_lanes_of_a_gap_are_those_of_its_end() {
-    let page = between_two_faults(|story| {
-        story.at_ms(100).acquire(A, Some(1));
-        story.at_ms(101).note(A, Note::StockSeen { thread: 0, stock: 1 });
-        story.at_ms(102).note(A, Note::StockSeen { thread: 0, stock: 1 });
+    let page = between_two_faults(|run| {
+        run.at_ms(100).acquire(A, Some(1));
+        run.at_ms(101).note(A, Note::StockSeen { thread: 0, stock: 1 });
+        run.at_ms(102).note(A, Note::StockSeen { thread: 0, stock: 1 });
     });
     let gap = rows(&page).find(|row| row.contains("4.998s left out")).unwrap();
     assert!(gap.starts_with("            -      ┃ · ·  "), "{gap}\n{page}");
@@ -152,10 +152,10 @@ fn the_lanes_of_a_gap_are_those_of_its_end() {
 
 #[test]
 fn what_has_a_row_is_not_left_out_as_well() {
-    let mut story = Story::new();
-    testing::granted(&mut story, A, 2, 1);
-    testing::granted(&mut story, B, 5_000, 2);
-    let outcome = testing::outcome(story, &[], 9);
+    let mut run = TestRun::new();
+    testing::granted(&mut run, A, 2, 1);
+    testing::granted(&mut run, B, 5_000, 2);
+    let outcome = testing::outcome(run, &[], 9);
     let page = text(&testing::scenario("x"), &outcome);
     let gaps: Vec<&str> = rows(&page).filter(|row| row.contains('…')).collect();
     assert_eq!(gaps.len(), 2, "{page}");
@@ -165,30 +165,25 @@ fn what_has_a_row_is_not_left_out_as_well() {
 
 #[test]
 fn a_note_without_a_line_is_a_change() {
-    let mut story = Story::new();
-    story.stock(1).at_ms(10).served(A, 1);
-    let page = text(&testing::scenario("x"), &testing::outcome(story, &[], 1));
+    let mut run = TestRun::new();
+    run.stock(1).at_ms(10).served(A, 1);
+    let page = text(&testing::scenario("x"), &testing::outcome(run, &[], 1));
     assert!(page.contains("… 1.000s left out: 1 read served"), "{page}");
 }
 
 #[test]
 fn many_counts_are_added_up_and_the_routine_ones_first() {
-    let mut story = Story::new();
-    story.note(A, Note::Acquiring { lock: Name::from(LOCK), thread: 0 });
-    story
-        .stock(1)
-        .served(A, 1)
-        .note(A, Note::StockSeen { thread: 0, stock: 1 })
-        .acquire(A, Some(1));
-    story
-        .release(A)
+    let mut run = TestRun::new();
+    run.note(A, Note::Acquiring { lock: Name::from(LOCK), thread: 0 });
+    run.stock(1).served(A, 1).note(A, Note::StockSeen { thread: 0, stock: 1 }).acquire(A, Some(1));
+    run.release(A)
         .note(A, Note::OrderPlaced { thread: 0, order: 1 })
         .note(A, Note::SoldOut { thread: 0 });
-    story.taken(A, 1, 1, 0);
-    let outcome = testing::outcome(story, &[], 0);
+    run.taken(A, 1, 1, 0);
+    let outcome = testing::outcome(run, &[], 0);
     let mut unsaid = Unsaid::default();
-    let cast = Cast::of(&outcome.run.history);
-    walk(&outcome, &cast, |state, _, record, _| {
+    let roles = Roles::of(&outcome.run.history);
+    walk(&outcome, &roles, |state, _, record, _| {
         unsaid.pass_over(state, record);
         fmt::Result::Ok(())
     })

@@ -27,9 +27,9 @@ fn without_a_lock_there_is_no_lane_and_no_sign_of_one() {
 
 #[test]
 fn an_owner_is_explained_whatever_its_number() {
-    let mut story = Story::new();
-    testing::granted(&mut story, NodeId(4), 2, 1);
-    let page = text(&testing::scenario("x"), &testing::outcome(story, &[], 1));
+    let mut run = TestRun::new();
+    testing::granted(&mut run, NodeId(4), 2, 1);
+    let page = text(&testing::scenario("x"), &testing::outcome(run, &[], 1));
     assert!(page.contains("    0.003s  3      · · "), "{page}");
     assert!(page.contains("a number: the lock is that buyer's on the server"), "{page}");
 }
@@ -46,12 +46,12 @@ fn the_replay_is_one_line_however_long() {
 fn a_narrow_page_has_room_for_words() {
     let buyers: Vec<String> = (1..=8).map(|number| format!("buyer-{number}")).collect();
     let nodes = ["store", "redis"].into_iter().chain(buyers.iter().map(String::as_str));
-    let mut story = Story::of(&nodes.collect::<Vec<_>>());
+    let mut run = TestRun::of(&nodes.collect::<Vec<_>>());
     for buyer in 2..10 {
-        story.note(NodeId(buyer), Note::Acquiring { lock: Name::from(LOCK), thread: 0 });
+        run.note(NodeId(buyer), Note::Acquiring { lock: Name::from(LOCK), thread: 0 });
     }
-    story.event(STORE, Event::Paused);
-    let outcome = testing::outcome(story, &[], 1);
+    run.event(STORE, Event::Paused);
+    let outcome = testing::outcome(run, &[], 1);
     let page = |width| page(&testing::scenario("x"), &outcome, TextOptions { width, ..REPLAY });
     assert!(page(72).contains("  2 buyers have no lane: there is no room"), "{}", page(72));
     assert!(!page(100).contains("no lane"));

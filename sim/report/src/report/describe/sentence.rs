@@ -64,7 +64,7 @@ pub fn say(state: &State<'_>, id: RecordId, record: &Record) -> Option<Sentence>
         Event::Delivered(message) => late_delivery(state, id, record, message),
         Event::Held(message) => {
             let text = format!("{} is held back", route(state, message));
-            Some(sentence(Weight::Telling, Some(Glyph::Fault), text))
+            Some(sentence(Weight::Notable, Some(Glyph::Fault), text))
         }
         // The regular messages between servers are only counted.
         Event::Blocked(message) | Event::Lost { message, .. } if is_chatter(state, message) => None,
@@ -85,7 +85,7 @@ pub fn say(state: &State<'_>, id: RecordId, record: &Record) -> Option<Sentence>
 }
 
 fn say_note(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence> {
-    use Weight::{Ordinary, Quiet, Telling};
+    use Weight::{Notable, Ordinary, Quiet};
     if let Some(said) = role::say(state, record, note) {
         return Some(said);
     }
@@ -104,19 +104,19 @@ fn say_note(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence>
         }
         Note::Abandoned { lock, hold } => {
             let holder = state.holder(record.node, *hold);
-            (Telling, None, format!("{holder} gives up what it did under {lock}, and keeps it"))
+            (Notable, None, format!("{holder} gives up what it did under {lock}, and keeps it"))
         }
         Note::Released { lock, outcome } => match outcome {
             ReleaseOutcome::Removed => return None,
             ReleaseOutcome::NotHeld => {
-                (Telling, None, format!("{name} learns that {lock} was no longer its own"))
+                (Notable, None, format!("{name} learns that {lock} was no longer its own"))
             }
             ReleaseOutcome::Unknown => {
-                (Telling, None, format!("{name} never learns what became of its release of {lock}"))
+                (Notable, None, format!("{name} never learns what became of its release of {lock}"))
             }
         },
         Note::LockLost { lock, reason, .. } => {
-            (Telling, None, format!("{name} knows that it has lost {lock}: {reason}"))
+            (Notable, None, format!("{name} knows that it has lost {lock}: {reason}"))
         }
         Note::StockSeen { stock, .. } => {
             (Quiet, None, format!("{name} reads that {stock} is left"))
@@ -130,7 +130,7 @@ fn say_note(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence>
             (Quiet, None, format!("{name} gives its order up: token {mark} was there before"))
         }
         Note::OrderUnknown { .. } => {
-            (Telling, None, format!("{name} never learns what became of its order"))
+            (Notable, None, format!("{name} never learns what became of its order"))
         }
         Note::SoldOut { .. } => (Quiet, None, format!("{name} finds nothing left, and leaves")),
         Note::StockInitial { stock } => {
@@ -143,7 +143,7 @@ fn say_note(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence>
         {
             let text =
                 format!("{name} finds an unconfirmed order in its log: stock {before}→{after}");
-            (Telling, None, text)
+            (Notable, None, text)
         }
         Note::WriteTaken { from, before, after, token, .. } => {
             let (from, token) = (state.name(*from), with_token(*token));
@@ -159,11 +159,11 @@ fn say_note(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence>
                 Some(token) => format!("its token {token} is behind {mark}"),
                 None => "it has no token".to_owned(),
             };
-            (Telling, Some(Glyph::Refused), format!("{name} refuses a {what} of {from}: {why}"))
+            (Notable, Some(Glyph::Refused), format!("{name} refuses a {what} of {from}: {why}"))
         }
         Note::OrderRepeated { from, .. } => {
             let from = state.name(*from);
-            (Telling, None, format!("{name} knows that order of {from} already, and takes nothing"))
+            (Notable, None, format!("{name} knows that order of {from} already, and takes nothing"))
         }
         Note::StockWritten { from, before, after, token, .. } => {
             let (from, token) = (state.name(*from), with_token(*token));
@@ -174,19 +174,19 @@ fn say_note(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence>
             (Ordinary, None, format!("{name}: an order of {} is recorded", state.name(*from)))
         }
         Note::RequestResent { request, .. } => {
-            (Telling, None, format!("{name} has no answer to its {request}, and sends it again"))
+            (Notable, None, format!("{name} has no answer to its {request}, and sends it again"))
         }
         Note::LeaseChecked { left_ms, .. } => {
             let left = words::seconds(Duration::from_millis(*left_ms));
             (Ordinary, None, format!("{name} looks at its clock: {left} of its lease are left"))
         }
         Note::LeaseOver { ended_ms_ago: 0, .. } => {
-            (Telling, None, format!("{name} sees that its lease ends, and does not order"))
+            (Notable, None, format!("{name} sees that its lease ends, and does not order"))
         }
         Note::LeaseOver { ended_ms_ago, .. } => {
             let ago = words::seconds(Duration::from_millis(*ended_ms_ago));
             let text = format!("{name} sees that its lease ended {ago} ago, and does not order");
-            (Telling, None, text)
+            (Notable, None, text)
         }
         Note::BooksSeen { stock, orders, .. } => {
             let orders = words::count(*orders, "order", "orders");
@@ -194,7 +194,7 @@ fn say_note(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence>
         }
         Note::ReadDropped { .. } => {
             let text = format!("{name} sees that its lease is over, and drops what it has read");
-            (Telling, None, text)
+            (Notable, None, text)
         }
         Note::Granted { lock, owner, shared, until_ms } => {
             return grants::granted(state, record, lock, owner, *shared, *until_ms);
@@ -220,7 +220,7 @@ fn say_note(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence>
             format!("{name} has finished the job of {}", as_right_clocks_show(*tick_ms)),
         ),
         Note::Event { event, detail } => (Ordinary, None, format!("{name}: {event} {detail}")),
-        Note::Remark { text } => (Telling, None, format!("{name}: {text}")),
+        Note::Remark { text } => (Notable, None, format!("{name}: {text}")),
         // The sentence about the grant says so.
         Note::Sharing { .. } | Note::Permitted { .. } | Note::StockServed { .. } => return None,
         note => {
@@ -258,7 +258,7 @@ fn with_lateness(state: &State<'_>, record: &Record, said: Sentence) -> Sentence
     }
     let sent_at = state.history().sent_at(envelope);
     let text = format!("{} (sent at {sent_at}, {} ago)", said.text, words::seconds(long));
-    let (weight, mark) = (said.weight.max(Weight::Telling), said.mark.or(Some(Glyph::Late)));
+    let (weight, mark) = (said.weight.max(Weight::Notable), said.mark.or(Some(Glyph::Late)));
     Sentence { weight, mark, text, ..said }
 }
 
@@ -296,7 +296,7 @@ fn late_delivery(
 /// Orders matter more than what else is under way.
 fn weight_of(state: &State<'_>, message: MessageId) -> Weight {
     match &state.history().message(message).message {
-        Message::Shop(request) if request.name() != "read" => Weight::Telling,
+        Message::Shop(request) if request.name() != "read" => Weight::Notable,
         _ => Weight::Quiet,
     }
 }

@@ -1,4 +1,4 @@
-//! Finds the parts of a run's nodes: the clients of the lock, its servers, and the store. The
+//! Finds the roles of a run's nodes: the clients of the lock, its servers, and the store. The
 //! orders' own store, the background load, the operator and Sentinels have no lane.
 
 use std::collections::BTreeSet;
@@ -7,17 +7,16 @@ use fencepost_models::lean::VecSet;
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::{Name, Note};
 
-use super::telling::product;
+use super::describe::product;
 use crate::world::Role;
 use crate::world::history::History;
 
-/// The parts of the nodes. They come from the nodes' roles, or from their notes if the world sets
-/// no roles.
+/// The nodes by their roles. The world sets the roles, or else the nodes' notes show them.
 #[derive(Clone, Debug, Default)]
-pub struct Cast {
+pub struct Roles {
     /// The nodes that buy, or that write notes which only clients write.
     pub clients: Vec<NodeId>,
-    /// The servers that have the lock: all nodes with no other part.
+    /// The servers that have the lock: all nodes with no other role.
     pub servers: Vec<NodeId>,
     /// The Sentinels.
     pub watchers: VecSet<NodeId>,
@@ -25,18 +24,18 @@ pub struct Cast {
     /// The locks that clients have waited for. A key with such a name is the lock.
     pub locks: BTreeSet<Name>,
     /// The locks whose holder leads.
-    pub roles: BTreeSet<Name>,
+    pub elections: BTreeSet<Name>,
     /// Whether the clients are threads of the nodes' processes.
     pub has_threads: bool,
 }
 
-impl Cast {
-    /// Finds the parts in a history.
+impl Roles {
+    /// Finds the roles in a history.
     pub fn of(history: &History) -> Self {
-        let (mut locks, mut roles, mut has_threads) = (BTreeSet::new(), BTreeSet::new(), false);
+        let (mut locks, mut elections, mut has_threads) = (BTreeSet::new(), BTreeSet::new(), false);
         for (.., note) in history.notes() {
             if let Note::Candidate { lock } = note {
-                roles.insert(lock.clone());
+                elections.insert(lock.clone());
             }
             if let Note::Acquiring { lock, .. } | Note::Acquired { lock, .. } = note {
                 has_threads |= matches!(note, Note::Acquiring { thread: 1.., .. });
@@ -56,7 +55,7 @@ impl Cast {
             watchers: with(|role| role == Role::Sentinel).collect(),
             store: with(|role| role == Role::Store).next(),
             locks,
-            roles,
+            elections,
             has_threads,
         }
     }
@@ -91,23 +90,23 @@ fn parts(history: &History) -> Vec<Role> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::judge::testing::{A, B, C, REDIS, STORE, Story};
+    use crate::judge::testing::{A, B, C, REDIS, STORE, TestRun};
 
     #[test]
     fn where_a_world_says_no_roles_notes_tell_who_plays_which_part() {
-        let mut story = Story::new();
-        story.stock(1).wait(A).note(C, Note::Sentinel { event: "+sdown", detail: String::new() });
-        let said = Cast::of(&story.history);
+        let mut run = TestRun::new();
+        run.stock(1).wait(A).note(C, Note::Sentinel { event: "+sdown", detail: String::new() });
+        let said = Roles::of(&run.history);
         assert_eq!(
             (said.clients, said.servers, said.store),
             (vec![A, B, C], vec![REDIS], Some(STORE))
         );
-        story.history.set_roles(Vec::new());
-        let told = Cast::of(&story.history);
+        run.history.set_roles(Vec::new());
+        let given = Roles::of(&run.history);
         assert_eq!(
-            (told.clients, told.servers, told.store),
+            (given.clients, given.servers, given.store),
             (vec![A], vec![REDIS, B], Some(STORE))
         );
-        assert_eq!(told.watchers, VecSet::from_iter([C]));
+        assert_eq!(given.watchers, VecSet::from_iter([C]));
     }
 }

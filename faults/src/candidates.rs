@@ -27,32 +27,32 @@ impl Stage {
     /// Lists the faults of these kinds only, which may be others than those of [`Stage::menu`].
     pub fn menu_of(&self, kinds: &[FaultKind]) -> Vec<Fault> {
         let servers = self.all_servers();
-        let mut menu = Vec::new();
+        let mut candidates = Vec::new();
         for node in servers.iter().chain(&self.buyers) {
-            self.add(&mut menu, node, |aim| matches!(aim, Aim::Process(_)));
-            self.add(&mut menu, node, |aim| matches!(aim, Aim::Between | Aim::FromTo));
+            self.add(&mut candidates, node, |aim| matches!(aim, Aim::Process(_)));
+            self.add(&mut candidates, node, |aim| matches!(aim, Aim::Between | Aim::FromTo));
         }
         for buyer in &self.buyers {
-            self.add(&mut menu, buyer, |aim| matches!(aim, Aim::Message));
+            self.add(&mut candidates, buyer, |aim| matches!(aim, Aim::Message));
         }
         for node in self.servers.iter().chain(&self.watchers).chain(&self.buyers) {
-            self.add(&mut menu, node, |aim| matches!(aim, Aim::Clock(_)));
+            self.add(&mut candidates, node, |aim| matches!(aim, Aim::Clock(_)));
         }
         for node in &servers {
-            self.add(&mut menu, node, |aim| matches!(aim, Aim::Disk(_)));
+            self.add(&mut candidates, node, |aim| matches!(aim, Aim::Disk(_)));
         }
         for node in &self.failover_targets {
-            self.add(&mut menu, node, |aim| matches!(aim, Aim::FailoverTarget(_)));
+            self.add(&mut candidates, node, |aim| matches!(aim, Aim::FailoverTarget(_)));
         }
         for node in &servers {
-            self.add(&mut menu, node, |aim| matches!(aim, Aim::Server(_)));
+            self.add(&mut candidates, node, |aim| matches!(aim, Aim::Server(_)));
         }
-        menu.retain(|fault| kinds.contains(&fault.kind()));
-        menu
+        candidates.retain(|fault| kinds.contains(&fault.kind()));
+        candidates
     }
 
     /// Adds all that can be done to a node with such an aim: the first form of each kind, then the second ones.
-    fn add(&self, menu: &mut Vec<Fault>, node: &str, is_meant: fn(Aim) -> bool) {
+    fn add(&self, candidates: &mut Vec<Fault>, node: &str, is_meant: fn(Aim) -> bool) {
         let mut faults = Vec::new();
         for kind in FaultKind::list().iter().copied().filter(|kind| is_meant(kind.row().aim)) {
             for (form, (length, details)) in self.forms(kind).into_iter().enumerate() {
@@ -63,7 +63,7 @@ impl Stage {
             }
         }
         faults.order_by_key(|(form, _)| *form);
-        menu.extend(faults.into_iter().map(|(_, fault)| fault));
+        candidates.extend(faults.into_iter().map(|(_, fault)| fault));
     }
 
     /// How long faults of a kind last, and what they say besides.
@@ -119,27 +119,28 @@ mod tests {
 
     /// A search that goes on from a file counts on the order.
     #[test]
-    fn the_menu_is_pinned() {
-        let menu = stage().menu();
-        let lines: Vec<String> = menu.iter().filter(is_old).map(ToString::to_string).collect();
+    fn the_candidates_are_pinned() {
+        let candidates = stage().menu();
+        let lines: Vec<String> =
+            candidates.iter().filter(is_old).map(ToString::to_string).collect();
         insta::assert_snapshot!(lines.join("\n"));
     }
 
     #[test]
-    fn every_kind_is_on_it_at_every_target_and_nothing_twice() {
+    fn every_kind_is_there_at_every_target_and_nothing_twice() {
         let stage = Stage {
             servers: vec!["redis-1".to_owned(), "redis-2".to_owned()],
             watchers: vec!["sentinel-1".to_owned()],
             failover_targets: vec!["sentinel-1".to_owned()],
             ..stage()
         };
-        let menu = stage.menu();
-        let kinds: BTreeSet<_> = menu.iter().map(Fault::kind).collect();
+        let candidates = stage.menu();
+        let kinds: BTreeSet<_> = candidates.iter().map(Fault::kind).collect();
         assert_eq!(kinds, stage.kinds().into_iter().collect());
-        let shown: BTreeSet<String> = menu.iter().map(ToString::to_string).collect();
-        assert_eq!(shown.len(), menu.len());
+        let shown: BTreeSet<String> = candidates.iter().map(ToString::to_string).collect();
+        assert_eq!(shown.len(), candidates.len());
         // Ten things to each of 6 nodes; 2 buyers, each to and from 4 peers; 4 of clocks for 5 nodes, 4 disks.
-        assert_eq!(menu.iter().filter(is_old).count(), 6 * 10 + 2 * 4 * 2 + 5 * 4 + 4 + 1);
-        assert_eq!(plan_from_toml(&plan_to_toml(&menu)), Ok(menu));
+        assert_eq!(candidates.iter().filter(is_old).count(), 6 * 10 + 2 * 4 * 2 + 5 * 4 + 4 + 1);
+        assert_eq!(plan_from_toml(&plan_to_toml(&candidates)), Ok(candidates));
     }
 }

@@ -32,7 +32,7 @@ use fencepost_scenario::products::PRODUCTS;
 
 use self::sentence::{say, sentence};
 pub use self::state::{Cell, State};
-use super::cast::Cast;
+use super::roles::Roles;
 use crate::judge::ViolationKind;
 use crate::scenario::Outcome;
 use crate::world::history::{Record, RecordId};
@@ -54,11 +54,11 @@ pub fn product(note: &Note) -> Option<&'static dyn Timeline> {
 /// Returns the errors of `visit`.
 pub fn walk<'o, E>(
     outcome: &'o Outcome,
-    cast: &'o Cast,
+    roles: &'o Roles,
     mut visit: impl FnMut(&State<'o>, RecordId, &'o Record, &[Sentence]) -> Result<(), E>,
 ) -> Result<(), E> {
     let history = &outcome.run.history;
-    let mut state = State::new(&outcome.run, cast);
+    let mut state = State::new(&outcome.run, roles);
     let mut violations = outcome.verdict.violations.iter().peekable();
     let mut seen: VecMap<ViolationKind, u32> = VecMap::new();
     let mut sentences = Vec::new();

@@ -49,7 +49,7 @@ fn rank(weight: Weight, distance: usize) -> usize {
     match weight {
         Weight::Violation => 0,
         Weight::Turn => 1,
-        Weight::Telling => 2 + distance,
+        Weight::Notable => 2 + distance,
         Weight::Ordinary => 2 + 2 * distance,
         Weight::Quiet => 2 + 4 * distance,
     }
@@ -85,7 +85,7 @@ fn gaps(chosen: &[usize], lines: &[(Weight, SimTime)], end: SimTime) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use super::Weight::{Ordinary, Quiet, Telling, Turn, Violation};
+    use super::Weight::{Notable, Ordinary, Quiet, Turn, Violation};
     use super::*;
 
     fn choose_of(weights: &[Weight], max_rows: usize) -> Vec<usize> {
@@ -123,7 +123,7 @@ mod tests {
     #[test]
     fn what_is_telling_is_shown_from_further_away() {
         let mut weights = vec![Quiet; 200];
-        (weights[100], weights[110]) = (Turn, Telling);
+        (weights[100], weights[110]) = (Turn, Notable);
         let chosen = choose_of(&weights, 20);
         assert!(chosen.contains(&110) && !chosen.contains(&109));
     }

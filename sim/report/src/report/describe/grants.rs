@@ -52,17 +52,17 @@ pub fn freed(
             Some(asker) if node.is_some() => {
                 let asker = state.name(asker);
                 let text = format!("{server} takes {lock} from {owner}, because {asker} asks");
-                (Weight::Telling, None, text)
+                (Weight::Notable, None, text)
             }
             _ => (Weight::Quiet, None, format!("{server} has {lock} back from {owner}")),
         },
         Freed::Expired => {
             let text = format!("the lease of {owner} on {lock} runs out on {server}{}", belief());
-            (Weight::Telling, Some(Glyph::Lapsed), text)
+            (Weight::Notable, Some(Glyph::Lapsed), text)
         }
         Freed::Evicted => {
             let text = format!("{server} has no memory left for {lock} of {owner}{}", belief());
-            (Weight::Telling, Some(Glyph::Evicted), text)
+            (Weight::Notable, Some(Glyph::Evicted), text)
         }
     };
     sentence(weight, sign, text)
@@ -81,7 +81,7 @@ pub fn session_ended(
     let owner = node.map_or("a client", |owner| state.name(owner));
     let belief = node.map_or_else(String::new, |owner| state.yet_believes(owner, lock));
     let text = format!("{server} ends the session of {owner} ({reason}) and frees {lock}{belief}");
-    sentence(Weight::Telling, Some(Glyph::Expired), text)
+    sentence(Weight::Notable, Some(Glyph::Expired), text)
 }
 
 /// Returns a server's grant of a lock under a mark.

@@ -6,7 +6,7 @@ use super::redis;
 
 /// A change that a server made to a lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Deed<'h> {
+pub enum LockChange<'h> {
     /// The server granted the lock to an owner, or renewed it.
     Granted {
         /// The mark by which the server knows the owner.
@@ -27,7 +27,7 @@ pub enum Deed<'h> {
     Shared,
 }
 
-impl<'h> Deed<'h> {
+impl<'h> LockChange<'h> {
     /// Returns the lock that a note is about and the change that the note reports. It understands
     /// neutral notes and the notes of each product.
     #[inline]
@@ -35,14 +35,14 @@ impl<'h> Deed<'h> {
         match note {
             Note::Granted { lock, owner, shared, until_ms } => {
                 let mark = owner.as_bytes();
-                let deed = Self::Granted { mark, is_shared: *shared, until_ms: *until_ms };
-                Some((lock.as_bytes(), deed))
+                let lock_change = Self::Granted { mark, is_shared: *shared, until_ms: *until_ms };
+                Some((lock.as_bytes(), lock_change))
             }
             Note::Freed { lock, owner, cause } => {
-                let deed = Self::Freed { mark: Some(owner.as_bytes()), cause: *cause };
-                Some((lock.as_bytes(), deed))
+                let lock_change = Self::Freed { mark: Some(owner.as_bytes()), cause: *cause };
+                Some((lock.as_bytes(), lock_change))
             }
-            note => redis::deed(note),
+            note => redis::lock_change(note),
         }
     }
 }

@@ -18,7 +18,7 @@ pub fn say(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence> 
     else {
         return None;
     };
-    if !state.cast.roles.contains(lock) {
+    if !state.roles.elections.contains(lock) {
         return None;
     }
     let name = &state.history().thread_name(record.node, note.thread());
@@ -33,7 +33,7 @@ pub fn say(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence> 
             (Weight::Ordinary, format!("{holder} gives its role back"))
         }
         Note::LockLost { reason, .. } => {
-            (Weight::Telling, format!("{name} knows that it leads no longer: {reason}"))
+            (Weight::Notable, format!("{name} knows that it leads no longer: {reason}"))
         }
         _ => return None,
     };

@@ -11,7 +11,7 @@ use super::glyph::Glyph;
 use super::product;
 use super::requests::answers;
 use crate::owners::{Owners, Place, original};
-use crate::report::cast::Cast;
+use crate::report::roles::Roles;
 use crate::world::history::{Envelope, Event, FaultId, History, Record, RecordId};
 use crate::world::{Run, SimTime};
 
@@ -41,7 +41,7 @@ struct Request {
 /// The state of all nodes after the records so far.
 pub struct State<'a> {
     pub run: &'a Run,
-    pub cast: &'a Cast,
+    pub roles: &'a Roles,
     pub stock: Option<u64>,
     pub sold: u64,
     clients: VecMap<NodeId, Client>,
@@ -71,7 +71,7 @@ impl<'a> View<'a> for State<'a> {
 
     fn asker(&self, record: &Record) -> Option<NodeId> {
         let asker = self.history().brought_by(record).map(|it| original(self.history(), it).from);
-        asker.filter(|asker| !self.cast.servers.contains(asker))
+        asker.filter(|asker| !self.roles.servers.contains(asker))
     }
 
     fn believes(&self, node: NodeId, lock: &Name) -> bool {
@@ -79,21 +79,21 @@ impl<'a> View<'a> for State<'a> {
     }
 
     fn lock(&self, name: &[u8]) -> Option<&'a Name> {
-        self.cast.locks.iter().find(|known| known.as_bytes() == name)
+        self.roles.locks.iter().find(|known| known.as_bytes() == name)
     }
 }
 
 impl<'a> State<'a> {
-    pub fn new(run: &'a Run, cast: &'a Cast) -> Self {
-        let clients = cast.clients.iter().map(|node| (*node, Client::default())).collect();
+    pub fn new(run: &'a Run, roles: &'a Roles) -> Self {
+        let clients = roles.clients.iter().map(|node| (*node, Client::default())).collect();
         let mut owners = Owners::new(&run.history, 1);
-        cast.clients.iter().for_each(|client| owners.take_part(*client));
-        for lock in &cast.locks {
+        roles.clients.iter().for_each(|client| owners.take_part(*client));
+        for lock in &roles.locks {
             owners.locks.number(lock);
         }
         Self {
             run,
-            cast,
+            roles,
             stock: None,
             sold: 0,
             clients,
@@ -110,7 +110,7 @@ impl<'a> State<'a> {
 
     /// Returns whether the node is a Sentinel.
     pub fn is_watcher(&self, node: NodeId) -> bool {
-        self.cast.watchers.contains(&node)
+        self.roles.watchers.contains(&node)
     }
 
     /// Returns the message whose delivery caused the record.
@@ -348,13 +348,14 @@ impl<'a> State<'a> {
             Some(Standing::Leads) => Place::Ensemble,
             None => Place::Server(node),
         };
-        let mut grants = self.cast.locks.iter().flat_map(|lock| self.grants_at(place, lock));
+        let mut grants = self.roles.locks.iter().flat_map(|lock| self.grants_at(place, lock));
         let Some(grant) = grants.next() else { return Cell::Sign(Glyph::NoKey) };
         if grants.next().is_some() {
             return Cell::Sign(Glyph::Shared);
         }
         let owner = self.owners.owner(&grant);
-        let number = owner.and_then(|owner| self.cast.clients.iter().position(|one| *one == owner));
+        let number =
+            owner.and_then(|owner| self.roles.clients.iter().position(|one| *one == owner));
         number.map_or(Cell::Sign(Glyph::Stranger), |number| Cell::Owner(number + 1))
     }
 }

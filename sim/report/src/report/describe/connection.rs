@@ -31,7 +31,7 @@ pub fn say(state: &State<'_>, record: &Record) -> Option<Sentence> {
             }
             // Clients that poll ask again and again.
             let is_known = state.is_unanswered(record.node, peer) || state.is_watcher(record.node);
-            let weight = if is_known { Weight::Quiet } else { Weight::Telling };
+            let weight = if is_known { Weight::Quiet } else { Weight::Notable };
             let why = obstacle(state, record, peer);
             said(weight, format!("{name} asks {} for a connection{why}", state.name(peer)))
         }
@@ -40,7 +40,7 @@ pub fn say(state: &State<'_>, record: &Record) -> Option<Sentence> {
             let (peer, waited) = (peer(connection), words::seconds(waited));
             let weight = match state.is_watcher(record.node) {
                 true => Weight::Quiet,
-                false => Weight::Telling,
+                false => Weight::Notable,
             };
             said(weight, format!("{name} is connected to {peer} after {waited}"))
         }
