@@ -3,9 +3,9 @@
 //! and the timelines use it.
 //!
 //! ```text
-//! deed       what servers do to locks        redis      what a Redis writes down, as deeds
-//! marks      who is known by which mark      zookeeper  the queues that locks of an ensemble are
-//! locks      locks by number                 origin     who has sent a message to a proxy
+//! lock_change  a server's change of a lock    redis      reads Redis's notes as such changes
+//! marks        the client behind each mark    zookeeper  the queues of an ensemble's locks
+//! locks        the numbers of the locks       origin     the first sender of a proxied message
 //! ```
 //!
 //! A server knows an owner by a mark. The message that brought the mark to the server identifies
