@@ -14,6 +14,7 @@
 //! assert_eq!(fault.to_string(), "pause buyer-1 at 2s for 15s");
 //! ```
 
+mod candidates;
 mod choices;
 mod describe;
 mod draw;
@@ -21,7 +22,6 @@ mod draw;
 pub mod group;
 mod kind;
 mod limits;
-mod menu;
 mod plan;
 mod shrink;
 mod stage;
@@ -33,6 +33,8 @@ pub use crate::choices::{Choices, Enumerator, Recorded, Recorder};
 #[doc(hidden)]
 pub use crate::describe::{show, show_signed};
 pub use crate::draw::{Focus, RandomFaults, draw_fault};
+#[doc(hidden)]
+pub use crate::kind::FaultClass;
 pub use crate::kind::FaultKind;
 pub use crate::limits::FaultLimits;
 pub use crate::plan::{Action, Fault, Groups, HOLDER, MASTER, Plan, REQUESTER, Start, Trigger};

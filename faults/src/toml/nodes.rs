@@ -38,7 +38,7 @@ impl<'n> Nodes<'n> {
         Self { words, ..self }
     }
 
-    /// Reads the name of a node that can be told to put a replica in its master's place.
+    /// Reads the name of a node that accepts the command for a failover.
     fn read_failover_target(self, value: &Value<'_>) -> Option<String> {
         let name = self.read(value)?;
         if self.known.is_some() && !self.failover_targets.contains(&name) {
@@ -78,7 +78,8 @@ impl<'n> Nodes<'n> {
 
     /// Reads one name, or a list of at least one without repetition.
     fn read_group(self, value: &Value<'_>) -> Option<Vec<String>> {
-        // A text is one name if a node is called that, or if nobody knows; else there may be commas in it.
+        // A text is one name if a node has that name, or if the nodes are unknown. Otherwise commas can separate names
+        // in it.
         let items = match value.as_str() {
             Some(text) if !self.accepts(text) => value.names().unwrap_or_default(),
             _ => value.list_or_one(),
@@ -131,7 +132,7 @@ impl Type for Node<'_> {
     }
 }
 
-/// The name of a node that can be told to fail over.
+/// The name of a node that accepts the command for a failover.
 pub(super) struct FailoverTarget<'n>(pub(super) Nodes<'n>);
 
 impl Type for FailoverTarget<'_> {

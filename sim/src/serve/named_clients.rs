@@ -8,7 +8,7 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_faults::{Action, Fault, Plan};
+use fencepost_faults::{Fault, Plan};
 use fencepost_models::machine::NodeId;
 
 use super::Settings;
@@ -143,23 +143,12 @@ impl NamedClients {
 
 /// Returns a fault with the prefix before each name of a client.
 fn with_prefixes(fault: &Fault, known: &[String]) -> Fault {
-    let complete = |name: &mut String| {
-        if !known.contains(name) && !name.starts_with(PREFIX) {
-            name.insert_str(0, PREFIX);
-        }
+    let complete = |name: &str| {
+        let is_complete = known.iter().any(|it| it == name) || name.starts_with(PREFIX);
+        let prefix = if is_complete || !fault.kind().is_of_links() { "" } else { PREFIX };
+        format!("{prefix}{name}")
     };
-    let mut fault = fault.clone();
-    match &mut fault.action {
-        Action::Partition(groups)
-        | Action::OneWayPartition(groups)
-        | Action::DropConnection(groups)
-        | Action::Delay { groups, .. } => {
-            groups.one.iter_mut().chain(&mut groups.other).for_each(complete);
-        }
-        Action::HoldMessage { from, to, .. } => [from, to].into_iter().for_each(complete),
-        _ => {}
-    }
-    fault
+    Fault { action: fault.action.renamed(complete), ..fault.clone() }
 }
 
 /// Returns the clients that a text names with the prefix, for example `client:one`.

@@ -11,7 +11,7 @@ use fencepost_models::note::{Freed, Name, Note};
 use super::bounds::Expiry;
 use super::protocol::Belief;
 use crate::backends::protocol::{ClientProtocol, LockRequest, RequestForm};
-use crate::owners::Deed;
+use crate::owners::LockChange;
 use crate::world::SimTime;
 use crate::world::history::{History, Record, RecordId};
 
@@ -367,13 +367,13 @@ impl Beliefs {
         if protocol.is_from_leader(note) {
             self.leader = Some(record.node);
         }
-        let (name, deed) = Deed::of(note)?;
+        let (name, lock_change) = LockChange::of(note)?;
         let name = Name::from(bytes::Bytes::copy_from_slice(name));
         let sender = history.brought_by(record).map(|message| history.message(message).from);
         // A real server does not say which client has deleted the key.
         let by = sender.map_or(self.last, |sender| self.copy(sender));
-        match deed {
-            Deed::Granted { until_ms, .. } => {
+        match lock_change {
+            LockChange::Granted { until_ms, .. } => {
                 let key = self.requested.get_mut(&name)?;
                 // Replicas note it too, because of a message from their master.
                 if let Some(copy) = sender.and(by) {
@@ -389,7 +389,7 @@ impl Beliefs {
                 key.lease = key.lease.max(left);
                 None
             }
-            Deed::Freed { cause: Freed::Released, .. } => {
+            LockChange::Freed { cause: Freed::Released, .. } => {
                 let client = &mut self.copies[by?];
                 // RedLock gives back the grants of a minority.
                 if client.pending == Pending::Grant {
@@ -400,13 +400,13 @@ impl Beliefs {
                 }
                 client.hold.as_ref().filter(|(lock, _)| *lock == name).and(by).map(Change::Released)
             }
-            Deed::Freed { .. } => {
+            LockChange::Freed { .. } => {
                 if self.requested.get(&name).is_some_and(|key| key.home == Some(record.node)) {
                     self.expire(&name);
                 }
                 self.keys.contains(&name).then_some(Change::Expired)
             }
-            Deed::Shared => None,
+            LockChange::Shared => None,
         }
     }
 

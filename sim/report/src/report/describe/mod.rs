@@ -32,7 +32,7 @@ use fencepost_scenario::products::PRODUCTS;
 
 use self::sentence::{say, sentence};
 pub use self::state::{Cell, State};
-use super::cast::Cast;
+use super::roles::Roles;
 use crate::judge::ViolationKind;
 use crate::scenario::Outcome;
 use crate::world::history::{Record, RecordId};
@@ -46,19 +46,19 @@ pub fn product(note: &Note) -> Option<&'static dyn Timeline> {
     timelines().find(|timeline| timeline.knows(note))
 }
 
-/// Calls `visit` for each record, with the state after the record and its sentences. Leaves out the
-/// changes that nobody can see, because the server makes another one in the same step.
+/// Calls `visit` for each record, with the state after the record and its sentences. Leaves out the changes that no
+/// client can see, because the server makes another one in the same step.
 ///
 /// # Errors
 ///
 /// Returns the errors of `visit`.
 pub fn walk<'o, E>(
     outcome: &'o Outcome,
-    cast: &'o Cast,
+    roles: &'o Roles,
     mut visit: impl FnMut(&State<'o>, RecordId, &'o Record, &[Sentence]) -> Result<(), E>,
 ) -> Result<(), E> {
     let history = &outcome.run.history;
-    let mut state = State::new(&outcome.run, cast);
+    let mut state = State::new(&outcome.run, roles);
     let mut violations = outcome.verdict.violations.iter().peekable();
     let mut seen: VecMap<ViolationKind, u32> = VecMap::new();
     let mut sentences = Vec::new();

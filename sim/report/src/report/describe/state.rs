@@ -1,6 +1,6 @@
 //! The state and the belief of each node at one moment of a run, updated record by record.
 
-use fencepost_faults::{Action, Groups};
+use fencepost_faults::{Action, FaultClass};
 use fencepost_models::lean::{VecMap, VecSet};
 use fencepost_models::machine::{ConnectionId, NodeId};
 use fencepost_models::note::{Name, Note};
@@ -11,7 +11,7 @@ use super::glyph::Glyph;
 use super::product;
 use super::requests::answers;
 use crate::owners::{Owners, Place, original};
-use crate::report::cast::Cast;
+use crate::report::roles::Roles;
 use crate::world::history::{Envelope, Event, FaultId, History, Record, RecordId};
 use crate::world::{Run, SimTime};
 
@@ -41,17 +41,18 @@ struct Request {
 /// The state of all nodes after the records so far.
 pub struct State<'a> {
     pub run: &'a Run,
-    pub cast: &'a Cast,
+    pub roles: &'a Roles,
     pub stock: Option<u64>,
     pub sold: u64,
     clients: VecMap<NodeId, Client>,
     processes: VecMap<NodeId, Process>,
     pub owners: Owners<'a>,
-    /// What each server is that is up, if there is a leader among them.
+    /// The standing of each running server, if the servers have a leader.
     standings: VecMap<NodeId, Standing>,
     peers: VecMap<ConnectionId, (NodeId, NodeId)>,
     requests: VecMap<ConnectionId, Request>,
-    /// Who has asked whom for a connection and got none at once, since it last had one.
+    /// The pairs of nodes in which the first has asked the second for a connection and got none at once, since its last
+    /// connection.
     unanswered: VecSet<(NodeId, NodeId)>,
     /// The faults that have begun and are not over.
     active: VecSet<FaultId>,
@@ -70,7 +71,7 @@ impl<'a> View<'a> for State<'a> {
 
     fn asker(&self, record: &Record) -> Option<NodeId> {
         let asker = self.history().brought_by(record).map(|it| original(self.history(), it).from);
-        asker.filter(|asker| !self.cast.servers.contains(asker))
+        asker.filter(|asker| !self.roles.servers.contains(asker))
     }
 
     fn believes(&self, node: NodeId, lock: &Name) -> bool {
@@ -78,21 +79,21 @@ impl<'a> View<'a> for State<'a> {
     }
 
     fn lock(&self, name: &[u8]) -> Option<&'a Name> {
-        self.cast.locks.iter().find(|known| known.as_bytes() == name)
+        self.roles.locks.iter().find(|known| known.as_bytes() == name)
     }
 }
 
 impl<'a> State<'a> {
-    pub fn new(run: &'a Run, cast: &'a Cast) -> Self {
-        let clients = cast.clients.iter().map(|node| (*node, Client::default())).collect();
+    pub fn new(run: &'a Run, roles: &'a Roles) -> Self {
+        let clients = roles.clients.iter().map(|node| (*node, Client::default())).collect();
         let mut owners = Owners::new(&run.history, 1);
-        cast.clients.iter().for_each(|client| owners.take_part(*client));
-        for lock in &cast.locks {
+        roles.clients.iter().for_each(|client| owners.take_part(*client));
+        for lock in &roles.locks {
             owners.locks.number(lock);
         }
         Self {
             run,
-            cast,
+            roles,
             stock: None,
             sold: 0,
             clients,
@@ -109,7 +110,7 @@ impl<'a> State<'a> {
 
     /// Returns whether the node is a Sentinel.
     pub fn is_watcher(&self, node: NodeId) -> bool {
-        self.cast.watchers.contains(&node)
+        self.roles.watchers.contains(&node)
     }
 
     /// Returns the message whose delivery caused the record.
@@ -142,11 +143,9 @@ impl<'a> State<'a> {
 
     /// Returns whether an action cuts the link between two nodes in either direction.
     pub fn cuts(&self, action: &Action, one: NodeId, other: NodeId) -> bool {
-        let (Action::Partition(groups) | Action::OneWayPartition(groups)) = action else {
-            return false;
-        };
         let (one, other) = (self.name(one), self.name(other));
-        joins(groups, one, other) || joins(groups, other, one)
+        action.kind().class() == FaultClass::CutsLinks
+            && (joins(action, one, other) || joins(action, other, one))
     }
 
     /// Returns the time of the request for a connection, if the request is still open.
@@ -201,12 +200,10 @@ impl<'a> State<'a> {
         match record.event {
             Event::FaultBegan(fault) => {
                 self.active.insert(fault);
-                match self.action(fault) {
-                    Some(Action::Pause { .. } | Action::Suspend { .. }) => {
-                        self.pause(node, record.at)
-                    }
-                    Some(Action::Crash { .. } | Action::EmptyDisk { .. }) => self.go_down(node),
-                    Some(Action::PowerLoss { .. }) => self.lose_power(node),
+                match self.action(fault).map(|action| action.kind().class()) {
+                    Some(FaultClass::Stops) => self.pause(node, record.at),
+                    Some(FaultClass::Kills) => self.go_down(node),
+                    Some(FaultClass::CutsPower) => self.lose_power(node),
                     _ => {}
                 }
             }
@@ -351,24 +348,22 @@ impl<'a> State<'a> {
             Some(Standing::Leads) => Place::Ensemble,
             None => Place::Server(node),
         };
-        let mut grants = self.cast.locks.iter().flat_map(|lock| self.grants_at(place, lock));
+        let mut grants = self.roles.locks.iter().flat_map(|lock| self.grants_at(place, lock));
         let Some(grant) = grants.next() else { return Cell::Sign(Glyph::NoKey) };
         if grants.next().is_some() {
             return Cell::Sign(Glyph::Shared);
         }
         let owner = self.owners.owner(&grant);
-        let number = owner.and_then(|owner| self.cast.clients.iter().position(|one| *one == owner));
+        let number =
+            owner.and_then(|owner| self.roles.clients.iter().position(|one| *one == owner));
         number.map_or(Cell::Sign(Glyph::Stranger), |number| Cell::Owner(number + 1))
     }
 }
 
-/// Whether a cut between the groups lies between two nodes: the first in the one group, the second
-/// in the other, which is everybody else when it is empty.
-fn joins(groups: &Groups, one: &str, other: &str) -> bool {
+/// Returns whether `one` is in the first group of an action and `other` in the second. An empty second group means all
+/// other nodes.
+fn joins(action: &Action, one: &str, other: &str) -> bool {
     let is_in = |names: &[String], name: &str| names.iter().any(|known| known == name);
-    let is_other = match groups.other.as_slice() {
-        [] => !is_in(&groups.one, other),
-        names => is_in(names, other),
-    };
-    is_in(&groups.one, one) && is_other
+    let (first, second) = action.sides();
+    is_in(first, one) && if second.is_empty() { !is_in(first, other) } else { is_in(second, other) }
 }
