@@ -7,7 +7,7 @@
 //! use fencepost_models::redis::resp::Reply;
 //! use fencepost_models::time::Wall;
 //!
-//! // A Redis without a network, and a day without waiting: whoever asks says what time it is.
+//! // A Redis without a network, and a day without waiting: the caller gives the time.
 //! let mut redis = Engine::default();
 //! let lock = ["SET", "lock", "mine", "NX", "PX", "10000"].map(Bytes::from);
 //! let at_ms = |ms: u64| Wall::from_nanos(ms * 1_000_000);

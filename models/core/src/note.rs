@@ -75,21 +75,21 @@ impl From<bool> for ReleaseOutcome {
     }
 }
 
-/// What a server said, if it said anything.
+/// Converts a server's answer. `None` is no answer.
 impl From<Option<bool>> for ReleaseOutcome {
     fn from(answer: Option<bool>) -> Self {
         answer.map_or(Self::Unknown, Self::from)
     }
 }
 
-/// What a server said, or that it said nothing that tells.
+/// Converts a server's answer. An error leaves the outcome unknown.
 impl<E> From<Result<bool, E>> for ReleaseOutcome {
     fn from(answer: Result<bool, E>) -> Self {
         answer.map_or(Self::Unknown, Self::from)
     }
 }
 
-/// The same of a server that does not say whose the lock was.
+/// Converts the answer of a server that does not check the owner.
 impl<E> From<Result<(), E>> for ReleaseOutcome {
     fn from(answer: Result<(), E>) -> Self {
         answer.map_or(Self::Unknown, |()| Self::Removed)
@@ -362,7 +362,7 @@ pub enum Note {
         /// The subject of the event.
         detail: String,
     },
-    /// A client stands for a role: who holds this lock leads.
+    /// A client is a candidate for a role. The holder of this lock leads.
     Candidate { lock: Name },
     /// A client has read the stock and then the number of orders.
     BooksSeen {
@@ -555,7 +555,7 @@ const OTHER_KINDS: [&str; 56] = [
 /// The events of the products whose notes are released.
 const EVENTS: &[&[&str]] = &[&released::redis::SENTINEL_EVENTS, released::postgresql::ALL];
 
-/// How many there are in the lists.
+/// Returns the total length of the lists.
 const fn count(lists: &[&[&str]]) -> usize {
     let (mut count, mut list) = (0, 0);
     while list < lists.len() {

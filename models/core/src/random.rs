@@ -128,7 +128,7 @@ impl Random {
         /// No other bit of the key depends on the future; one of these always does.
         const MARK: u8 = 0x80;
         let Some(number) = NonZeroU64::new(future) else {
-            // The future is over, and so is whoever drew from it.
+            // The other future has ended, and nothing draws from it any more.
             return;
         };
         let mut key = self.rng.get_seed();
@@ -218,14 +218,14 @@ impl Random {
 /// table. Integers only, hence the same on every machine.
 #[inline]
 fn minus_log2(uniform: u64) -> u64 {
-    /// What lies between two entries, in bits of the mantissa.
+    /// The distance between two entries, in bits of the mantissa.
     const STEP_BITS: u32 = 63 - TABLE_BITS;
     let uniform = uniform | 1;
     let zeros = uniform.leading_zeros();
     // The mantissa in [1, 2), times 2^63, without its leading one.
     let mantissa = (uniform << zeros) & (u64::MAX >> 1);
     let place = (mantissa >> STEP_BITS) as usize;
-    // How far beyond that entry, times 2^32.
+    // The distance from that entry, times 2^32.
     let beyond = (mantissa & ((1 << STEP_BITS) - 1)) >> (STEP_BITS - 32);
     let (low, high) = (LOG2[place], LOG2[place + 1]);
     let fraction = low + (((high - low) * beyond) >> 32);
@@ -247,8 +247,8 @@ static LOG2: [u64; (1 << TABLE_BITS) + 1] = {
     table
 };
 
-/// log2 of a mantissa in [1, 2) that is given times 2^63, times 2^32: bit by bit, each from
-/// squaring what is left, the schoolbook method.
+/// Returns log2 times 2^32 of a mantissa in [1, 2), which is given times 2^63. Each squaring gives
+/// one bit.
 const fn log2(mut mantissa: u64) -> u64 {
     let mut fraction = 0;
     let mut bit = 32;

@@ -18,7 +18,7 @@ pub const PRODUCT: Product = Product {
     timeline: Some(&timeline::Redis),
 };
 
-/// What Redis servers exchange beside commands, and the command of Sentinels.
+/// The names of the messages between Redis servers, and the command of Sentinels.
 const MESSAGES: &[&str] = &[
     "reply",
     "stream",

@@ -60,8 +60,8 @@ pub async fn set_keys(host: Host, server: NodeId, settings: LoadSettings) {
     }
 }
 
-/// Goes on until the connection breaks. Whatever the server answers is fine: one that has no room left
-/// says so, and hears the next command all the same.
+/// Sets keys until the connection breaks. It ignores errors, because a full server still takes the
+/// next command.
 async fn set_keys_over(host: &Host, connection: &Connection, keys: &mut Keys, interval: Duration) {
     let mut unanswered = 0;
     loop {

@@ -42,7 +42,7 @@ impl Running {
 /// last.
 pub fn holder(history: &History) -> Option<NodeId> {
     let (mut dead, mut over) = (Vec::new(), Vec::new());
-    // Those that have lost every hold of a lock.
+    // The clients that have lost every hold of a lock.
     let mut lost: Vec<(NodeId, &Name)> = Vec::new();
     for record in history.records().iter().rev() {
         let node = record.node;

@@ -33,9 +33,9 @@ pub struct NodeClock {
     /// May lie before the Unix epoch after a jump; [`NodeClock::read`] does not go there.
     wall: i128,
     mono: u64,
-    /// As asked for; [`NodeClock::rate`] is what comes of it.
+    /// The requested drift. [`NodeClock::rate`] limits it.
     drift_ppm: i64,
-    /// What the monotonic clock showed when the machine was suspended.
+    /// The monotonic time at which the machine was suspended.
     suspended_at: Option<u64>,
 }
 

@@ -42,11 +42,11 @@ pub struct Disk {
     contents: u64,
 }
 
-/// A file's contents, the latest last: what a reader sees. Those before it are kept for as long as
-/// a power loss could bring them back.
+/// The contents of a file. Readers see the last one. Earlier ones stay while a power loss could
+/// bring them back.
 type File = Vec<Content>;
 
-/// What was written to a file between two replacements.
+/// The bytes of a file between two replacements.
 #[derive(Clone, Debug, Default)]
 struct Content {
     number: u64,
@@ -55,8 +55,8 @@ struct Content {
     synced: Option<usize>,
 }
 
-/// An fsync under way: it covers what had been written when it was asked for, and nothing is safe
-/// before it is done.
+/// A running fsync. It covers the bytes that were written when it began, and they are safe only
+/// when it is done.
 #[derive(Clone, Debug)]
 struct Sync {
     done_at: SimTime,
@@ -139,7 +139,7 @@ impl Disk {
         self.files.iter().filter_map(|(name, file)| Some((*name, latest(file)?))).collect()
     }
 
-    /// What was last written to a file; it is created when it is not there.
+    /// Returns the latest content of a file, and creates the file if it is missing.
     fn latest(&mut self, name: &'static str) -> &mut Content {
         let file = self.files.entry(name).or_default();
         if file.is_empty() {

@@ -45,8 +45,8 @@ pub fn run(running: &mut Running, end: SimTime) -> Result<(), LimitReached> {
             return outcome;
         }
         let time = TimeHandle::current();
-        // What madsim's clock shows. Nothing else moves it while this future runs without a pause,
-        // and to ask it each time would cost a lock per event.
+        // The time of madsim's clock. Nothing else moves it while this future runs, and reading it
+        // would cost a lock per event.
         let mut shown = SimTime::after(time.elapsed());
         running.run_until(end, |at| {
             if at > shown {
@@ -57,7 +57,6 @@ pub fn run(running: &mut Running, end: SimTime) -> Result<(), LimitReached> {
     })
 }
 
-/// A future of a user's process.
 type ForeignTask = Pin<Box<dyn Future<Output = ()>>>;
 
 /// Makes the main future of an async process, at its first start and at each restart.
@@ -160,7 +159,7 @@ impl Gate {
         self.woken.borrow_mut().insert(node, by);
     }
 
-    /// What woke the tasks that run now, if the loop did.
+    /// Returns the record that woke the running tasks, if the loop woke them.
     fn woken_by(&self, node: NodeId) -> Option<RecordId> {
         self.woken.borrow().get(&node).copied()
     }
@@ -191,7 +190,7 @@ impl Gate {
             }
             *self.loop_waker.borrow_mut() = Some(context.waker().clone());
             if !has_yielded {
-                // Who is late already lets the tasks in between.
+                // A loop that is already late still lets the tasks run first.
                 has_yielded = true;
                 context.waker().wake_by_ref();
                 return Poll::Pending;
@@ -202,7 +201,7 @@ impl Gate {
     }
 }
 
-/// What one foreign process sees of the world.
+/// The view of the world of one foreign process.
 struct Watcher {
     clock: Rc<Cell<NodeClock>>,
     gate: Rc<Gate>,

@@ -33,7 +33,7 @@ pub struct Fork {
     pub drawn: Plan,
 }
 
-/// A fork that a world in motion may come to.
+/// A fork that the run has not reached yet.
 pub(super) struct Ahead {
     pub at: RecordId,
     pub future: NonZeroU64,
@@ -50,7 +50,6 @@ impl Ahead {
 }
 
 impl Running {
-    /// Takes the fork, if it is time to.
     #[cold]
     pub(super) fn fork(&mut self) {
         let Some(ahead) =

@@ -31,7 +31,7 @@ use super::recycled::Recycled;
 use super::role::Role;
 use super::time::SimTime;
 
-/// What filters of `tracing` name: the module's public path, wherever its file is.
+/// The target for filters of `tracing`: the module's public path.
 const TARGET: &str = "fencepost::world::history";
 
 /// The position of a record in the history.
@@ -222,11 +222,11 @@ pub struct History {
     pub nodes: Vec<String>,
     /// The kinds of the planned faults, by [`FaultId`].
     pub faults: Vec<FaultKind>,
-    /// What each node is there for, where that was said.
+    /// The role of each node, if the world has roles.
     roles: Vec<Role>,
-    /// Until when the run went on, with or without records.
+    /// The end of the run, which can be after the last record.
     ended: SimTime,
-    /// Until when faults keep what they have slowed, over or not.
+    /// For each fault, when the last operation that it slowed is done.
     slowed_until: BTreeMap<FaultId, SimTime>,
     lists: Recycled,
     delivered: u64,
@@ -234,7 +234,7 @@ pub struct History {
     forgotten: Forgotten,
 }
 
-/// What a history that goes on for days has let go of.
+/// The part of the history that a live run has dropped.
 #[derive(Clone, Debug, Default)]
 struct Forgotten {
     /// How many there were of each. The numbers begin anew after 2^32.
@@ -389,8 +389,8 @@ impl History {
         *last = done.max(*last);
     }
 
-    /// Lets go of everything so far but these messages, which are still under way: a run that goes on for days
-    /// must not grow for days. What comes has the numbers that it would have had.
+    /// Drops everything except these messages, so that a live run does not grow for ever. The
+    /// numbering goes on.
     pub(crate) fn forget(&mut self, under_way: &BTreeSet<MessageId>) {
         let kept = under_way.iter().map(|id| (*id, self.message(*id).clone())).collect();
         let forgotten = &mut self.forgotten;
@@ -478,7 +478,7 @@ impl History {
         self.push(at, cause, node, Event::Noted(id))
     }
 
-    /// Says the same through `tracing`, for whoever listens. The history is the truth, not this.
+    /// Also reports a record through `tracing`.
     #[cold]
     fn trace(&self, at: SimTime, node: NodeId, event: Event) {
         let node = self.name(node);

@@ -175,7 +175,7 @@ impl Armed {
     /// Their processes have finished, so they pull no trigger.
     pub fn restarts(&self, finished: &[bool], end: SimTime) -> bool {
         let is_finished = |node: NodeId| finished.get(usize::from(node.0)) == Some(&true);
-        // Whom an open fault will hit is not known.
+        // The target of an open fault is not known yet.
         let is_of_clients = self.is_open || is_finished(self.place());
         let restarts = matches!(
             self.fault.action,

@@ -118,7 +118,6 @@ impl Limits {
         }
     }
 
-    /// Checks the approximate memory of a run.
     pub(super) fn check_memory(
         &self,
         kernel: &Kernel,

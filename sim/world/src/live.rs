@@ -13,7 +13,7 @@
 //! use fencepost::world::live::{Live, Outside};
 //! use fencepost::world::{Latency, SimTime, World};
 //!
-//! /// Somebody who listens for a second of a clock that shows what it is asked to.
+//! /// Counts the records of one second, without waiting for a real clock.
 //! struct Listener(usize);
 //!
 //! impl Outside for Listener {
@@ -161,7 +161,7 @@ impl Live<'_> {
     }
 }
 
-/// It is in force or has yet to begin. What is over in an instant is never in force.
+/// Whether a fault is active or has yet to begin. An instant fault is never active.
 fn is_pending(armed: &Armed) -> bool {
     let is_instant = armed.fault.kind().is_instant();
     let is_over = armed.has_ended || armed.called_off || is_instant && armed.began_at.is_some();
@@ -244,7 +244,6 @@ impl Running {
         self.kernel.now = now;
     }
 
-    /// Forgets what has happened.
     fn forget(&mut self) {
         let under_way = self.under_way();
         self.kernel.history.forget(&under_way);

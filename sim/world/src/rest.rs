@@ -28,7 +28,7 @@ const INTERVAL: Duration = Duration::from_secs(1);
 /// Each Sentinel has asked each server for its `INFO` within this time.
 const CALM_FOR: Duration = Duration::from_secs(12);
 
-/// How far the watchers are from their rest.
+/// The watchers that do not rest yet.
 pub struct Rest {
     watchers: Vec<NodeId>,
     /// When the loop looks at the servers next. Never, if no watcher is awake.

@@ -21,7 +21,7 @@ use super::rest::Rest;
 use super::streams::Purpose;
 use super::time::SimTime;
 
-/// A world in motion.
+/// A world that runs.
 pub(super) struct Running {
     pub seed: u64,
     pub kernel: Kernel,
@@ -324,7 +324,6 @@ impl Running {
     }
 }
 
-/// Sets a timer of a node's process.
 #[inline]
 pub(super) fn set_timer(
     kernel: &mut Kernel,

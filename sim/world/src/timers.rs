@@ -15,7 +15,6 @@ use super::time::SimTime;
 /// The time at which a timer is due, and its position among the events of that time.
 pub type Due = (SimTime, Turn);
 
-/// A timer that a process has set.
 #[derive(Clone, Copy, Debug)]
 struct Timer {
     id: TimerId,

@@ -32,9 +32,9 @@ use super::{Grant, Lock, Origin};
 use crate::note::{Name, ReleaseOutcome};
 use crate::process::Host;
 
-/// What a parked thread takes from the moment at which it is unparked until it runs. Measured with
-/// two threads on an x86-64 Linux of two shared cores: 1.5 µs in the fastest of a hundred, 3 to 25 µs
-/// in the median, 37 µs in the 95th.
+/// The time from `unpark` until the thread runs. Measured with two threads on an x86-64 Linux with
+/// two shared cores: 1.5 µs in the fastest of a hundred, 3 to 25 µs in the median, 37 µs in the
+/// 95th.
 const WAKE_UP: (Duration, Duration) = (Duration::from_micros(2), Duration::from_micros(40));
 
 /// The settings of the recipe `jvm`.
@@ -83,7 +83,6 @@ struct Owner {
     depth: u64,
 }
 
-/// A thread in the queue.
 struct Parked {
     ticket: u64,
     /// It may run, or would not have to park (`LockSupport`'s permit).
@@ -108,7 +107,7 @@ impl JvmLock {
 }
 
 impl State {
-    /// Takes the lock, if nobody holds it.
+    /// Takes the lock if it is free.
     fn take(&mut self, thread: u32) -> Option<Grant> {
         if self.owner.is_some() {
             return None;
@@ -158,7 +157,7 @@ impl JvmThread {
         self.lock.state().leave(self.host.thread())
     }
 
-    /// What a thread tries before it queues.
+    /// The attempt before a thread joins the queue.
     fn try_at_once(&self) -> Option<Grant> {
         let mut state = self.lock.state();
         if let Some(grant) = state.reenter(self.host.thread()) {
@@ -234,7 +233,7 @@ impl Drop for Place {
     fn drop(&mut self) {
         let mut state = self.lock.state();
         state.queue.retain(|parked| parked.ticket != self.ticket);
-        // Whoever gives up may have been woken for the lock: the next one is, then.
+        // A thread that gives up may have been woken for the lock, so it wakes the next one.
         if state.owner.is_none() {
             state.unpark_first();
         }

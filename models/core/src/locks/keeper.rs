@@ -13,7 +13,6 @@ use std::time::Duration;
 
 use crate::process::{Host, Sleep};
 
-/// The renewals of one hold.
 pub struct Keeper(Rc<RefCell<State>>);
 
 #[derive(Default)]
@@ -38,7 +37,7 @@ impl Keeper {
         Self::start_with(host, move || every, renew)
     }
 
-    /// The same, but asks `wait` for the time until each renewal.
+    /// Starts the renewals. `wait` gives the time until each one.
     pub fn start_with(
         host: &Host,
         wait: impl Fn() -> Duration + 'static,

@@ -236,7 +236,6 @@ impl Wait {
         Self { host: host.clone(), lock: Some(lock), permits }
     }
 
-    /// The client has the lock.
     fn succeed(mut self, grant: Grant, last_message: Option<InputId>) -> Held {
         let Some(lock) = self.lock.take() else { return Held { grant, belief: None } };
         let host = self.host.clone();

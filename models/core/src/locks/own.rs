@@ -72,7 +72,7 @@ pub struct Own<L: OwnLock> {
     lock: Rc<L>,
     guard: Option<Rc<L::Guard>>,
     standing: Standing,
-    /// How often the lock has been granted: what extends the lease of one grant does not touch the next.
+    /// The number of grants, so that a renewal of one grant does not extend the next.
     grants: Rc<Cell<u64>>,
 }
 

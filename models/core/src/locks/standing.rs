@@ -28,17 +28,14 @@ enum Phase {
 }
 
 impl Standing {
-    /// The lock is granted.
     pub fn grant(&self) {
         self.0.borrow_mut().phase = Phase::Held;
     }
 
-    /// The lock is given back.
     pub fn give_back(&self) {
         self.0.borrow_mut().phase = Phase::Free;
     }
 
-    /// Whether the lock is held.
     pub fn is_held(&self) -> bool {
         self.0.borrow().phase == Phase::Held
     }
@@ -71,7 +68,7 @@ impl Lost {
         Self(None)
     }
 
-    /// Goes on with what is done under the lock until it is done, or until the lock is lost: `None` then.
+    /// Runs the work, or returns `None` as soon as the lock is lost.
     pub async fn cuts<T>(self, work: impl Future<Output = T>) -> Option<T> {
         let (mut lost, mut work) = (pin!(self), pin!(work));
         poll_fn(|context| match lost.as_mut().poll(context) {

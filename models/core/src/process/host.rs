@@ -1,4 +1,4 @@
-//! What a future of a process can ask of its host.
+//! The services of a host for the futures of its process.
 
 use std::cell::{RefCell, RefMut};
 use std::future::{Future, poll_fn};
@@ -167,8 +167,8 @@ impl Host {
         self.mailbox().taken
     }
 
-    /// Goes on with a future until `is_over` says so, which is asked again whatever comes: nobody wakes who
-    /// waits for it. `None` then.
+    /// Runs a future, or returns `None` as soon as `is_over` is true. No waker covers `is_over`, so
+    /// each input checks it.
     #[doc(hidden)]
     pub async fn unless<F: Future>(
         &self,

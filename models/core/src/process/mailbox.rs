@@ -1,5 +1,4 @@
-//! What a process and its futures share: the sockets with what has arrived on them, the
-//! deadlines, and the outbox.
+//! The state that a process and its futures share: sockets, deadlines and the outbox.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -14,7 +13,6 @@ use crate::message::Message;
 use crate::random::Random;
 use crate::time::{LocalClock, Mono};
 
-/// How far a connection has come.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Stage {
     Opening,
@@ -46,7 +44,7 @@ pub(super) struct Mailbox {
     /// In the order of their numbers.
     sockets: Vec<Socket>,
     pub accepted: VecDeque<(ConnectionId, NodeId)>,
-    /// What brought the message that a future took last.
+    /// The input that brought the message that a future took last.
     pub taken: Option<InputId>,
     outbox: Vec<Effect>,
     next_connection: u32,
@@ -57,12 +55,12 @@ pub(super) struct Mailbox {
     spawned: Vec<BoxedFuture>,
     /// How many futures of [`Host::spawn_daemon`](super::Host::spawn_daemon) have not ended.
     pub daemons: usize,
-    /// What the future that is being polled waits for, where that is kept.
+    /// The waits of the future that is being polled, if `keeps_waits` is set.
     pub waits: Box<Waits>,
     pub keeps_waits: bool,
     /// The future that is being polled.
     polled: TaskId,
-    /// Set when the futures run on somebody else's executor.
+    /// Set if the futures run on an external executor.
     outside: Option<Rc<dyn Outside>>,
     wakers: Vec<Waker>,
 }

@@ -70,9 +70,9 @@ impl Process {
         self.tasks.is_empty()
     }
 
-    /// Polls the futures that are due, in turn, for as long as one of them has woken another (or itself:
-    /// time stands still meanwhile, so one that does nothing else never comes to an end). When one has
-    /// spawned another or has ended, all are due: that may have changed what they wait for.
+    /// Polls the futures that are due, until none is woken. Time stands still meanwhile, so a
+    /// future that keeps waking itself never lets this end. When a future is spawned or ends, all
+    /// are due, because their conditions may have changed.
     fn poll_tasks(&mut self) {
         loop {
             self.host.mailbox().keeps_waits = self.tasks.len() > 1;
@@ -118,7 +118,6 @@ pub trait Outside {
     /// Called when the process has put an effect into its outbox.
     fn has_effects(&self);
 
-    /// Runs another future of the process.
     fn spawn(&self, future: BoxedFuture);
 }
 

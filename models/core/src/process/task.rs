@@ -9,14 +9,13 @@ use super::{BoxedFuture, Host};
 use crate::machine::{ConnectionId, Input};
 use crate::time::Mono;
 
-/// What a future waits for at its host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Wait {
-    /// That something comes over a connection, or about it.
+    /// A message or a change of a connection.
     Connection(ConnectionId),
     /// A reading of the monotonic clock.
     Until(Mono),
-    /// Whatever comes, to see for itself whether that changes anything.
+    /// Any input.
     Anything,
 }
 
@@ -64,8 +63,8 @@ impl Waits {
     }
 }
 
-/// A future of a process. To poll one for nothing goes through all that it has called, and a process
-/// may have many: so only those are polled whose turn it can be.
+/// A future of a process. A poll goes through all its nested calls, so a process polls only the
+/// futures that can go on.
 pub(super) struct Task {
     future: BoxedFuture,
     /// In a box, since they go to the mailbox and back with each poll.
@@ -119,18 +118,19 @@ impl Task {
         self.waits.anything
     }
 
-    /// Whether it waits for nothing at its host, and nobody can wake it: then it sees for itself.
+    /// Whether the future waits for nothing at its host and has not passed on its waker. Each input
+    /// polls such a future.
     fn says_nothing(&self) -> bool {
         const OWN: usize = 2;
         self.waits.is_empty() && Arc::strong_count(&self.woken) == OWN
     }
 
-    /// Polls it while it is alone: nothing asks what it waits for.
+    /// Polls the only future of a process, without recording its waits.
     pub(super) fn poll_alone(&mut self) -> Poll<()> {
         self.future.as_mut().poll(&mut TaskContext::from_waker(&self.waker))
     }
 
-    /// Polls it, and keeps what it waits for.
+    /// Polls the future, and records its waits.
     pub(super) fn poll(&mut self, host: &Host, id: TaskId) -> Poll<()> {
         self.waits.clear();
         host.mailbox().begin_poll(id, &mut self.waits);

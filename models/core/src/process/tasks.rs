@@ -181,7 +181,6 @@ impl Chunk {
         false
     }
 
-    /// The future at a place has ended.
     fn end(&mut self, place: u32) {
         let bit = 1 << place;
         self.anything &= !bit;
@@ -202,7 +201,6 @@ pub(super) enum Listeners {
 }
 
 impl Listeners {
-    /// Adds a future.
     pub(super) fn add(&mut self, id: TaskId) {
         *self = match *self {
             Self::None => Self::One(id),

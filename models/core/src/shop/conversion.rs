@@ -46,7 +46,6 @@ pub async fn buy_with_both<L: Lock>(
     }
 }
 
-/// The two locks of one buyer.
 struct Both<L> {
     read: Guarded<L>,
     write: Guarded<L>,
@@ -79,7 +78,7 @@ impl<L: Lock> Both<L> {
         let outcome = hold(shop, order, &mut self.write, &writing).await;
         let reading = self.read.acquire().await;
         self.write.release(writing).await;
-        // Whatever it sees: the order is placed, or not.
+        // The result of the read does not decide the order.
         reader::read(shop, &self.read, &reading).await;
         self.read.release(reading).await;
         shop.commit(outcome).await

@@ -25,7 +25,6 @@ pub struct Term {
     pub stays_candidate: bool,
 }
 
-/// Why a client leads no longer.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum End {
     SoldOut,
@@ -93,7 +92,7 @@ async fn lead<L: Lock>(
     }
 }
 
-/// What a client does that has stood for the role for too long; true if the shop is sold out.
+/// Handles a candidate that has waited too long. Returns true if the shop is sold out.
 async fn give_up<L: Lock>(shop: &mut Shop, lock: &Guarded<L>, without: WithoutLock) -> bool {
     let order = shop.next_order();
     let outcome = match without {

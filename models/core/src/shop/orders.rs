@@ -58,7 +58,7 @@ impl Machine for OrderStore {
                 context.note(note);
                 context.send(asked.connection, Message::ShopReply(reply));
             }
-            // Nobody who knows the protocol asks that here.
+            // This request is for the other store.
             None => context.close(asked.connection),
         }
     }

@@ -1,23 +1,20 @@
-//! Who is at the other end of a shop server's connections.
+//! The clients of a shop's server, by their connections.
 
 use super::protocol::{CountOrders, ShopRequest};
 use crate::machine::{ConnectionId, Input, NodeId};
 use crate::message::Message;
 
-/// A request, and where it came from.
 pub(super) struct Asked {
     pub connection: ConnectionId,
     pub from: NodeId,
     pub request: Request,
 }
 
-/// What a server of the shop can be asked.
 pub(super) enum Request {
     Shop(ShopRequest),
     CountOrders(CountOrders),
 }
 
-/// The open connections.
 #[derive(Default)]
 pub(super) struct Peers {
     open: Vec<(ConnectionId, NodeId)>,

@@ -73,7 +73,7 @@ pub(super) async fn read<L: Lock>(shop: &mut Shop, lock: &Guarded<L>, held: &Hel
     }
 }
 
-/// What a client has read.
+/// The values that a client has read.
 struct Seen(Note);
 
 impl Seen {
@@ -98,7 +98,7 @@ impl Seen {
         Ok(Self(Note::BooksSeen { thread, stock, orders, stock_by, orders_by }))
     }
 
-    /// Believes in what was read.
+    /// Notes the values that the client has read.
     fn note(self, host: &Host) -> Outcome {
         let is_sold_out = matches!(self.0, Note::BooksSeen { stock: 0, .. });
         host.note(self.0);

@@ -42,7 +42,7 @@ named!(Scheduler: "spring" => Spring, "laravel" => Laravel);
 /// How often `schedule:work` looks at the clock. Source: `ScheduleWorkCommand.sleep`.
 const LOOK: Duration = Duration::from_millis(100);
 
-/// For how long after a tick `schedule:work` starts the job. Source: `ScheduleWorkCommand.work`,
+/// How long after a tick `schedule:work` still starts the job. Source: `ScheduleWorkCommand.work`,
 /// `Carbon::now()->second === 0`.
 const DUE_FOR: Duration = Duration::from_secs(1);
 
@@ -76,7 +76,6 @@ impl Schedule {
         }
     }
 
-    /// The first tick after a time.
     #[doc(hidden)]
     pub fn after(&self, time: Wall) -> Wall {
         let every = nanos(self.every).max(1);

@@ -93,7 +93,7 @@ impl Store {
         (ShopReply::Stock { stock }, Some(Note::StockServed { to, stock, token }))
     }
 
-    /// The number of orders, for whoever may read.
+    /// Returns the number of orders, if the token allows a read.
     fn count_orders(&self, to: NodeId, token: Option<u64>) -> (Message, Option<Note>) {
         if !self.may_read(token) {
             let (reply, note) = self.refuse(to, token, false);
@@ -108,8 +108,8 @@ impl Store {
     }
 
     fn write(&self, write: Write, stock: u64) -> (ShopReply, Option<Note>) {
-        // Before the token: what has been taken has been taken, and the writer is to hear so even
-        // when its token is behind by now.
+        // This comes before the token. A repeated write is confirmed even if its token is too old
+        // by now.
         if self.books().ids.knows(write.order) {
             return taken_before(&write);
         }
@@ -197,7 +197,7 @@ impl Machine for Store {
                 }
                 context.send(asked.connection, reply);
             }
-            // Nobody who knows the protocol asks that here.
+            // This request is for the other store.
             None => context.close(asked.connection),
         }
     }

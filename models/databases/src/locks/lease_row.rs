@@ -126,7 +126,7 @@ impl LeaseRow {
         Ok(grant)
     }
 
-    /// Takes the row if nobody has it.
+    /// Takes the row if it is free.
     async fn take(&mut self, by: fn(Change) -> Request) -> Result<Option<Grant>, NoAnswer> {
         let lease = self.settings.lease;
         let asked_at = self.host.mono();
@@ -148,7 +148,7 @@ impl LeaseRow {
         }
     }
 
-    /// That this client was the last that has taken the row.
+    /// The condition that this client took the row last.
     #[doc(hidden)]
     pub fn is_own(&self) -> Condition {
         Condition::OwnerIs(self.owner.clone())

@@ -17,7 +17,7 @@ const SERVER_CONNECT_TIMEOUT: Duration = Duration::from_secs(15);
 /// The timer of the login. All other timers have the number of a connection.
 const LOGIN: TimerId = TimerId(u32::MAX);
 
-/// For how long a client has a session: `pool_mode`.
+/// How long a client keeps a session: `pool_mode`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum PoolMode {
@@ -73,7 +73,6 @@ struct Session {
     is_idle: bool,
 }
 
-/// A statement that waits for a session.
 #[derive(Debug)]
 struct Waiting {
     client: ConnectionId,

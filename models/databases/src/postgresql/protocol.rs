@@ -207,7 +207,6 @@ impl Error {
     }
 }
 
-/// A reply on its way to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub(super) struct Answer {
     pub reply: Reply,

@@ -34,7 +34,6 @@ pub(super) enum Key {
     Trigger(Id),
 }
 
-/// The items of one lock.
 #[derive(Debug, Default)]
 pub(super) struct Items {
     pub(super) all: BTreeMap<Key, Item>,

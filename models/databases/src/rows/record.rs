@@ -9,10 +9,8 @@ use super::items::{Id, Item, Items, Key};
 use crate::note::Name;
 use crate::time::Wall;
 
-/// The rows by their keys.
 pub(super) type Table = BTreeMap<Name, Row>;
 
-/// Writes a record.
 pub(super) fn write(key: &Name, row: &Row, log: &mut Vec<u8>) {
     for text in [key, &row.owner] {
         log.extend((text.as_bytes().len() as u64).to_be_bytes());
@@ -59,7 +57,6 @@ pub(super) fn write_item(
     }
 }
 
-/// Writes all items of a lock.
 pub(super) fn write_items(lock: &Name, items: &Items, log: &mut Vec<u8>) {
     // The last change may have been a deletion, and its version must not come again.
     write_item(lock, Key::Lock, None, items.version, log);

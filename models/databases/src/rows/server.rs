@@ -1,8 +1,8 @@
-//! The server. Each statement sees what all before it have done, and is answered when that is on disk.
+//! The server. Each statement sees all earlier ones, and is answered when they are on disk.
 //!
-//! The server writes down whose the locks are. A row is its owner's lock while [`Row::until`] lies ahead, by the clock of the
-//! statement that sets it. A lease that runs out changes nothing in a database: the server writes down that it is over when
-//! somebody takes the row the next time.
+//! The server notes the owners of locks. A row is a lock until [`Row::until`], by the clock of the
+//! statement that sets it. A database does nothing when a lease runs out. So the server notes the
+//! expiry when a client next takes the row.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -36,8 +36,8 @@ impl Default for RowsSettings {
 /// The file of the log.
 const LOG: &str = "rows/log";
 
-/// How often changes are written that nobody waits for. Source: PostgreSQL's documentation, "Write Ahead Log":
-/// `wal_writer_delay` is 200 ms.
+/// How often the server writes changes that no client waits for. Source: PostgreSQL's
+/// documentation, "Write Ahead Log": `wal_writer_delay` is 200 ms.
 const WAL_WRITER_DELAY: Duration = Duration::from_millis(200);
 
 /// A database server with one table.
@@ -47,17 +47,17 @@ pub struct Server {
     table: Table,
     /// The items of each lock.
     items: BTreeMap<Name, Items>,
-    /// Whose each lock is, as has been written down.
+    /// The noted owner of each lock.
     owners: BTreeMap<Name, Name>,
     /// Records that are not in the file yet.
     unwritten: Vec<u8>,
     /// Statements that have been carried out and wait for the next fsync.
     waiting: Vec<Outcome>,
-    /// Those that wait for the fsync that is under way.
+    /// The statements that wait for the current fsync.
     syncing: Option<Vec<Outcome>>,
 }
 
-/// What a statement has done, to be told when the disk has it.
+/// The result of a statement, which waits for the disk.
 #[derive(Debug)]
 struct Outcome {
     connection: ConnectionId,
@@ -95,7 +95,7 @@ impl Server {
         }
     }
 
-    /// Writes down whose the locks are, and begins the log anew with the rows as they are.
+    /// Notes the owners of the locks, and rewrites the log from the current rows.
     fn recover(&mut self, context: &mut Context<'_>) {
         let mut log = Vec::new();
         for (key, row) in &self.table {
@@ -127,7 +127,7 @@ impl Server {
             let mut transaction = Transaction { lock, items, log, notes: Vec::new() };
             (Message::from(operation.carry_out(&mut transaction)), transaction.notes)
         } else {
-            // Nobody who knows the protocol says that.
+            // The message is not part of the protocol.
             return context.close(connection);
         };
         let outcome = Outcome { connection, input: context.input, notes, answer };
@@ -156,7 +156,7 @@ impl Server {
         (Some(after), notes)
     }
 
-    /// Whose a lock is after a change, and was before it.
+    /// Returns the notes for a change of a lock's row.
     fn follow(&mut self, lock: &Name, before: Option<&Row>, after: &Row, now: Wall) -> Vec<Note> {
         let is_taken = after.until > now;
         let keeps_it = |before: &Row| before.until > now && before.owner == after.owner;
@@ -178,7 +178,8 @@ impl Server {
         notes
     }
 
-    /// Answers what waits, when the disk has all that it has seen; else sees to that first.
+    /// Answers the waiting statements if all changes are on disk, and otherwise writes the changes
+    /// first.
     fn commit(&mut self, context: &mut Context<'_>) {
         if self.syncing.is_some() {
             return;
@@ -217,13 +218,12 @@ impl Server {
     }
 }
 
-/// When the WAL writer comes the next time.
 fn next_round(now: Mono) -> Mono {
     let delay = nanos(WAL_WRITER_DELAY);
     Mono::from_nanos((now.as_nanos() / delay + 1) * delay)
 }
 
-/// A lock is its row's owner's.
+/// Returns the note that grants a lock to the owner of its row.
 fn granted(lock: &Name, row: &Row) -> Note {
     let (lock, owner, until_ms) = (lock.clone(), row.owner.clone(), Some(row.until.as_millis()));
     Note::Granted { lock, owner, shared: false, until_ms }

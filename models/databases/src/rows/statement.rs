@@ -1,4 +1,5 @@
-//! What clients ask the server for, and what it answers. A statement is a value; its SQL stands beside it.
+//! The requests of clients and the answers of the server. A statement is a value, and its docs show
+//! the SQL.
 
 use std::borrow::Cow;
 use std::time::Duration;

@@ -41,7 +41,7 @@ use crate::process::Host;
 pub struct LaravelScheduleSettings {
     /// The key of the event mutex. The scheduling mutex has the hour and the minute after it.
     pub key: Name,
-    /// After how long the event mutex expires. [`LaravelScheduleSettings::OVERLAPS`] stands for a command
+    /// The expiry of the event mutex. [`LaravelScheduleSettings::OVERLAPS`] stands for a command
     /// without `withoutOverlapping`.
     pub without_overlapping: Duration,
     /// Whether only one server runs the command in each minute.

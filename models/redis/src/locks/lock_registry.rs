@@ -59,7 +59,6 @@ if redis.call('GET', KEYS[1]) == ARGV[1] then
 end
 return 0";
 
-/// The scripts, each with a name for it.
 pub(super) const SCRIPTS: [(&str, &str); 2] =
     [("lock-registry-obtain", OBTAIN), ("lock-registry-remove", REMOVE)];
 
@@ -214,7 +213,8 @@ impl RegistryLock {
 
     /// `registry.obtain(key).unlock()` of 4.3.1.
     async fn obtain_and_unlock(&mut self) -> ReleaseOutcome {
-        // `obtain` throws, or returns an object that holds nothing, and nobody frees the lock in memory.
+        // `obtain` throws or returns an object that holds nothing. The lock in memory is then never
+        // freed.
         match self.has_key().await {
             Ok(true) => {}
             Ok(false) => return ReleaseOutcome::NotHeld,

@@ -12,7 +12,6 @@ use super::glob::{self, Case};
 use super::resp::Reply;
 use crate::machine::ConnectionId;
 
-/// What can be subscribed to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {
     /// A channel by its name.
@@ -40,27 +39,27 @@ pub(crate) struct Published {
 pub(crate) struct Channels {
     subscribers: [Subscribers; 3],
     published: Vec<(ConnectionId, Reply)>,
-    /// In a cluster: what its other nodes have still to be told.
+    /// In a cluster, the published messages that the other nodes have not got yet.
     for_nodes: Option<Vec<Published>>,
 }
 
 impl Channels {
-    /// What is published from now on is for the other nodes of a cluster too.
+    /// From now on, published messages also go to the other nodes of the cluster.
     pub(crate) fn join_cluster(&mut self) {
         self.for_nodes.get_or_insert_default();
     }
 
-    /// A client has published something; false when there are no other nodes to be told.
+    /// Queues a published message for the other nodes. Returns false outside of a cluster.
     pub(crate) fn tell_nodes(&mut self, published: Published) -> bool {
         self.for_nodes.as_mut().map(|list| list.push(published)).is_some()
     }
 
-    /// What the other nodes are to be told since this was last called.
+    /// Takes the published messages for the other nodes.
     pub(crate) fn take_for_nodes(&mut self) -> Vec<Published> {
         self.for_nodes.as_mut().map(std::mem::take).unwrap_or_default()
     }
 
-    /// Who has subscribed to what is of one kind.
+    /// Returns the subscribers of one kind.
     pub(crate) fn of(&self, kind: Kind) -> &Subscribers {
         &self.subscribers[kind as usize]
     }
@@ -70,7 +69,6 @@ impl Channels {
         self.subscribers[kind as usize].entry(name.clone()).or_default().push(connection);
     }
 
-    /// Takes a subscription away.
     pub(crate) fn unsubscribe(&mut self, kind: Kind, name: &Bytes, connection: ConnectionId) {
         let subscribers = &mut self.subscribers[kind as usize];
         if let Some(connections) = subscribers.get_mut(name) {
@@ -81,8 +79,8 @@ impl Channels {
         }
     }
 
-    /// Sends a message to all who have subscribed to a channel, then to those whose pattern it fits;
-    /// gives how often it was sent.
+    /// Sends a message to the subscribers of a channel, then to those of matching patterns. Returns
+    /// their number.
     pub(crate) fn publish(&mut self, channel: &Bytes, message: &Bytes) -> usize {
         let [by_name, by_pattern, _] = &self.subscribers;
         let before = self.published.len();
@@ -102,7 +100,7 @@ impl Channels {
         self.published.len() - before
     }
 
-    /// The same for a channel of a shard, which no pattern fits.
+    /// Publishes to a shard channel. No pattern matches such a channel.
     pub(crate) fn publish_to_shard(&mut self, channel: &Bytes, message: &Bytes) -> usize {
         let connections = self.subscribers[Kind::Shard as usize].get(channel);
         let before = self.published.len();
@@ -118,7 +116,7 @@ impl Channels {
         !self.published.is_empty()
     }
 
-    /// What was published since this was last called: to whom, and what.
+    /// Takes the published messages, each with its receiver.
     pub(crate) fn take_published(&mut self) -> Vec<(ConnectionId, Reply)> {
         std::mem::take(&mut self.published)
     }

@@ -60,7 +60,6 @@ pub enum Change {
 }
 
 impl Change {
-    /// Which key has changed.
     pub(crate) const fn key(&self) -> &Bytes {
         match self {
             Self::Set { key, .. }
@@ -74,13 +73,11 @@ impl Change {
 /// A Redis server without its network: the data that one process keeps in memory.
 #[derive(Debug, Default)]
 pub struct Engine {
-    /// What commands work on.
     pub(crate) data: Box<Data>,
-    /// The scripts that this process knows.
     pub(crate) scripts: ScriptCache,
-    /// What the keys weigh, where memory has a limit.
+    /// The account of memory, if memory has a limit.
     pub(crate) memory: Option<Box<Memory>>,
-    /// The limit of memory is another one: keys may have to go though nobody asks for anything.
+    /// The limit of memory has changed, so keys may have to go without a command.
     pub(crate) is_eviction_due: bool,
 }
 
@@ -157,8 +154,7 @@ impl Engine {
         }
     }
 
-    /// Whoever drives the engine has carried out what a client asked for, be it a command, a script
-    /// or a transaction: what it changed is to be passed on as one.
+    /// Ends a client's command, script or transaction. Its changes are propagated as one unit.
     pub(crate) fn end_unit(&mut self) {
         if let Some(memory) = &mut self.memory {
             memory.follow(&mut self.data);
@@ -168,7 +164,7 @@ impl Engine {
         }
     }
 
-    /// What is to be passed on since this was last called; nothing before
+    /// Takes the commands to propagate. There are none before
     /// [`Propagation::set_listeners`](super::propagation::Propagation::set_listeners).
     pub(crate) fn take_propagated(&mut self) -> std::vec::Drain<'_, Passed> {
         self.data.propagation.take()
@@ -189,8 +185,8 @@ impl Engine {
         self.data.changes.drain(..)
     }
 
-    /// Carries out what was read from a file, and notes the keys that it leaves. False when there is
-    /// a command among it that does not exist: Redis would not go on with that.
+    /// Carries out the commands of a file, and notes the resulting keys. Returns false at an
+    /// unknown command, where Redis stops too.
     ///
     /// Source: `aof.c`, `loadSingleAppendOnlyFile`.
     pub(crate) fn load(&mut self, commands: &[Vec<Bytes>], wall: Wall) -> bool {
@@ -199,7 +195,7 @@ impl Engine {
             if !commands::is_known(arguments) {
                 return false;
             }
-            // The reply has nobody to go to.
+            // No client gets the reply.
             self.execute(arguments, wall);
         }
         self.data.keyspace.select(Database::default());
@@ -230,9 +226,8 @@ impl Engine {
         copy::commands(&self.data.keyspace)
     }
 
-    /// Has other keys from now on: those that the commands set. What is the same is not written down.
-    ///
-    /// Nobody hears of it as an event. Source: `replication.c`, `readSyncBulkPayload`: `emptyData`, `rdbLoad`.
+    /// Replaces all keys by those that the commands set. It notes only the differences, and
+    /// publishes no events. Source: `replication.c`, `readSyncBulkPayload`: `emptyData`, `rdbLoad`.
     pub(crate) fn replace_all(&mut self, commands: &[Arc<[Bytes]>], wall: Wall) {
         let before = self.data.all_as_they_are();
         let listeners = self.data.propagation.listeners();
@@ -242,7 +237,7 @@ impl Engine {
         self.data.is_loading = true;
         let events = std::mem::replace(&mut self.data.events, EventClasses::NONE);
         for arguments in commands {
-            // The reply has nobody to go to.
+            // No client gets the reply.
             self.execute(arguments, wall);
         }
         self.data.keyspace.select(Database::default());
@@ -273,7 +268,6 @@ impl Engine {
         self.data.keyspace.iter().map(Keyspace::volatile_len).sum()
     }
 
-    /// True when there are any.
     pub(crate) fn has_volatile_keys(&self) -> bool {
         self.data.keyspace.used().any(|it| self.data.keyspace.of(it).volatile_len() > 0)
     }

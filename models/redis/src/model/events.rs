@@ -51,7 +51,7 @@ impl EventClasses {
     /// `A`: all but the misses and the new ones.
     const ALL: Self = Self(0x7FC | Self::MODULE.0);
 
-    /// Those of `A`, in the order in which Redis shows them.
+    /// The classes of `A`, in the order in which Redis shows them.
     const OF_ALL: [(char, Self); 10] = [
         ('g', Self::GENERIC),
         ('$', Self::STRING),

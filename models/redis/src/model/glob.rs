@@ -20,8 +20,8 @@ pub(crate) fn fits(pattern: &[u8], text: &[u8], case: Case) -> bool {
         return pattern.is_empty();
     }
     let (mut pattern, mut text) = (pattern, text);
-    // What follows the last star, and where the text goes on when that star takes one byte more. A
-    // star before it need not be looked at again: taking more, it would only leave less.
+    // The pattern after the last star, and the text if that star takes one more byte. Earlier stars
+    // need no retry, because they could only leave less text.
     let mut retry: Option<(&[u8], &[u8])> = None;
     loop {
         let Some((byte, after)) = text.split_first() else {
@@ -94,8 +94,8 @@ fn is_same(one: u8, other: u8, case: Case) -> bool {
     }
 }
 
-/// What a range compares: a `char` of C, which has a sign on x86-64. Where the case is ignored it is
-/// what glibc's `tolower` gives in the locale `C`, which has none but for 0xFF: that is `EOF`.
+/// Returns the value that a range compares. C's `char` is signed on x86-64. Without case, it is the
+/// result of glibc's `tolower` in the locale `C`, which is negative only for 0xFF (`EOF`).
 fn folded(character: i8, case: Case) -> i32 {
     match (case, character) {
         (Case::Ignored, -128..=-2) => i32::from(character.cast_unsigned()),

@@ -32,7 +32,6 @@ pub enum Value {
 }
 
 impl Default for Value {
-    /// The empty string.
     fn default() -> Self {
         Self::String(Bytes::new())
     }
@@ -53,7 +52,7 @@ impl Value {
 pub(crate) enum Origin {
     /// It was an argument, or a sum of integers; a small number is shared by all keys that hold it.
     Given,
-    /// The same, but it is this key's alone: it is a copy, or it was set while none were shared.
+    /// Like `Given`, but not shared: it is a copy, or it was set while sharing was off.
     Own,
     /// It is a sum of fractions.
     Printed,
@@ -61,7 +60,7 @@ pub(crate) enum Origin {
     Edited,
 }
 
-/// What belongs to a key, without the key: it can be given to another one.
+/// A key's value, expiry and usage, which can move to another key.
 #[derive(Clone, Debug)]
 pub(crate) struct Item {
     pub(crate) value: Stored,
@@ -86,7 +85,7 @@ impl Entry {
     }
 }
 
-/// Of a string that is set.
+/// Returns the origin of a string that is set now.
 const fn origin(tracker: &Tracker) -> Origin {
     if tracker.shares_numbers() { Origin::Given } else { Origin::Own }
 }
@@ -98,7 +97,7 @@ struct Expiry {
     slot: usize,
 }
 
-/// What was done to a key, for whoever keeps account of memory.
+/// A change to the keys, for the account of memory.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum KeyEvent {
     /// It was set or removed, or its expiry was; or it was looked up, perhaps to be changed in place.
@@ -115,7 +114,7 @@ pub(crate) enum KeyEvent {
 pub struct Keyspace {
     entries: BTreeMap<Bytes, Entry>,
     volatile: Vec<Bytes>,
-    /// What was done to the keys, in order, where somebody wants to know.
+    /// The changes to the keys in order, while they are recorded.
     events: Option<Vec<KeyEvent>>,
 }
 
@@ -143,23 +142,20 @@ impl Keyspace {
         }
     }
 
-    /// What a key holds.
     pub(crate) fn find(&self, key: &[u8]) -> Option<&Stored> {
         self.entries.get(key).map(|entry| &entry.value)
     }
 
-    /// True when there is such a key.
     pub(crate) fn contains(&self, key: &[u8]) -> bool {
         self.entries.contains_key(key)
     }
 
-    /// Notes down from now on what is done to the keys. Those that are there come first, as if they
-    /// had been set just now.
+    /// Begins to record changes. The existing keys come first, as if they had just been set.
     pub(crate) fn note_events(&mut self) {
         self.events = Some(self.keys().cloned().map(KeyEvent::Changed).collect());
     }
 
-    /// These are other keys than before: whoever wants to know what is done to them begins anew.
+    /// Records that all keys were replaced.
     fn note_all_anew(&mut self) {
         if self.events.is_some() {
             let all = self.keys().cloned().map(KeyEvent::Changed);
@@ -167,12 +163,12 @@ impl Keyspace {
         }
     }
 
-    /// Nobody wants to know any more what is done to the keys.
+    /// Stops recording changes.
     pub(crate) fn ignore_events(&mut self) {
         self.events = None;
     }
 
-    /// What was done to the keys since this was last called; nothing unless it is noted down.
+    /// Takes the recorded changes.
     pub(crate) fn take_events(&mut self) -> Vec<KeyEvent> {
         self.events.as_mut().map(std::mem::take).unwrap_or_default()
     }
@@ -214,7 +210,6 @@ impl Keyspace {
         }
     }
 
-    /// The keys in order.
     pub(crate) fn keys(&self) -> impl Iterator<Item = &Bytes> {
         self.entries.keys()
     }
@@ -264,13 +259,12 @@ impl Keyspace {
         }
     }
 
-    /// Adds a key that is not there.
     fn add(&mut self, key: &Bytes, value: Stored, expires_at_ms: Option<i64>, tracker: &Tracker) {
         let (origin, usage) = (origin(tracker), tracker.fresh());
         self.put(key, Item { value, expires_at_ms, origin, usage });
     }
 
-    /// Makes a key of what belonged to another one; there must be none of that name.
+    /// Stores an item under a key that does not exist.
     pub(crate) fn put(&mut self, key: &Bytes, item: Item) {
         debug_assert!(!self.contains(key), "a new key replaces no other");
         self.changed(key);
@@ -282,7 +276,7 @@ impl Keyspace {
         self.entries.insert(key.clone(), Entry { value, expiry, origin, usage });
     }
 
-    /// Removes a key; gives what belonged to it.
+    /// Removes a key, and returns its item.
     pub(crate) fn take(&mut self, key: &[u8]) -> Option<Item> {
         let Entry { value, expiry, origin, usage } = self.entries.remove(key)?;
         self.changed(key);

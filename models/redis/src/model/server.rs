@@ -38,12 +38,12 @@ pub struct Server {
     cron: Cron,
     aof: Option<Box<Aof>>,
     found: Option<Box<Found>>,
-    /// The thread for commands sleeps, since somebody has sent `DEBUG SLEEP`, or waits for the target of a
-    /// `MIGRATE`; what he sent.
+    /// Set while the main thread sleeps in `DEBUG SLEEP` or waits for the target of `MIGRATE`. It
+    /// holds the input of that command.
     asleep: Option<Option<InputId>>,
-    /// What comes while the thread for commands is blocked.
+    /// The inputs that arrive while the main thread is blocked.
     waiting: Vec<Waiting>,
-    /// What is to be sent when it is free again.
+    /// The effects that wait until it is free again.
     held_back: Vec<Effect>,
     /// The process has ended: it could not read a file of its own.
     is_gone: bool,
@@ -152,11 +152,11 @@ impl Server {
                     self.asleep = Some(context.input);
                 }
             }
-            // What came over a real socket and was no command: what is wrong with it.
+            // A real socket has delivered bytes that are no command. The message has the error.
             Input::Message { connection, message: Message::Bytes(error) } => {
                 self.sessions.refuse_protocol(connection, error, &mut self.engine, context.clock);
             }
-            // Whatever else is no command is a protocol error as well, and Redis hangs up.
+            // Any other message is a protocol error too, and Redis closes the connection.
             Input::Message { connection, .. } => {
                 self.sessions.close(connection, &mut self.engine);
                 context.close(connection);
@@ -209,9 +209,8 @@ impl Server {
         }
     }
 
-    /// What the event loop does when there is nothing more to read: whoever has waited long enough
-    /// goes on, what has changed is written to the file, and what has come up goes out; after the
-    /// write, if that blocks the thread. `turn` is how the turn of the loop began.
+    /// Ends a turn of the event loop: unblocks clients, writes the file, and sends the replies. If
+    /// the write blocks the thread, the replies wait for it.
     ///
     /// Source: `server.c`, `beforeSleep`.
     fn before_sleep(&mut self, turn: Turn, context: &mut Context<'_>) {
@@ -252,8 +251,7 @@ impl Server {
         self.cron.arm(need, self.sessions.settings().hz, context);
     }
 
-    /// Writes down what has changed, and sends what has come up: whatever leaves the server leaves
-    /// here.
+    /// Notes the changes and sends all output. Everything that leaves the server passes here.
     fn tell(&mut self, context: &mut Context<'_>) {
         self.write_down(context);
         if let Some(master) = self.sessions.take_config() {
@@ -274,8 +272,8 @@ impl Server {
         }
     }
 
-    /// Sends what masters and replicas have to say to each other. The stream goes out before the replies
-    /// to what is in it. Source: `networking.c`, `handleClientsWithPendingWrites`: who has something new is put at
+    /// Sends the messages of replication. The stream leaves before the replies to its commands.
+    /// Source: `networking.c`, `handleClientsWithPendingWrites`: who has something new is put at
     /// the head of the list, and replicas come after the client that has asked.
     fn replicate(&mut self, context: &mut Context<'_>) {
         let Some(out) = self.sessions.take_replication() else { return };
@@ -292,7 +290,8 @@ impl Server {
         }
     }
 
-    /// The data are others: the file is made anew. Source: `replication.c`, `restartAOFAfterSYNC`.
+    /// Rewrites the append-only file after a full resynchronisation. Source: `replication.c`,
+    /// `restartAOFAfterSYNC`.
     fn replace_file(&mut self, context: &mut Context<'_>) {
         if let Some((commands, aof)) = self.sessions.take_replaced().zip(self.aof.as_mut()) {
             aof.begin_anew(&commands, context);
@@ -314,7 +313,8 @@ impl Server {
         }
     }
 
-    /// The same where there are sorted sets: what becomes of their members, in place of the sets.
+    /// Notes the changes if there are sorted sets: those of their members replace those of the
+    /// sets.
     fn write_down_members(&mut self, context: &mut Context<'_>) {
         let mut members = self.engine.take_members().into_iter().peekable();
         let changes: Vec<Change> = self.engine.take_changes().collect();
@@ -354,8 +354,7 @@ impl Server {
         }
     }
 
-    /// `DEBUG SLEEP` is over: the turn in which it was asked for comes to its end, and the next one takes
-    /// what has come in the meantime.
+    /// Ends the turn of `DEBUG SLEEP`, and handles the inputs that have waited.
     fn wake(&mut self, context: &mut Context<'_>) {
         let Some(asked) = self.asleep.take() else { return };
         let turn = Turn { input: asked, ..Turn::begin(context) };
@@ -405,12 +404,11 @@ impl Server {
     }
 }
 
-/// How a turn of the event loop began.
+/// The start of a turn of the event loop.
 #[derive(Clone, Copy)]
 struct Turn {
-    /// What is in the outbox from there on belongs to it.
+    /// Later effects in the outbox belong to this turn.
     outbox_length: usize,
-    /// What is being handled.
     input: Option<InputId>,
 }
 
@@ -460,7 +458,7 @@ impl Machine for Server {
     }
 }
 
-/// A change as it is written down.
+/// Converts a change to a note.
 fn noted_change(sessions: &mut Sessions, change: Change) -> Note {
     match change {
         Change::Set { key, value, expires_at_ms } => Note::KeySet {
@@ -480,7 +478,7 @@ fn noted_change(sessions: &mut Sessions, change: Change) -> Note {
     }
 }
 
-/// A change to a member of a sorted set as it is written down.
+/// Converts a change of a member to a note.
 fn noted_member(change: MemberChange) -> Note {
     let (key, member) = (Name::from(change.key), Name::from(change.member));
     match change.what {
@@ -490,8 +488,8 @@ fn noted_member(change: MemberChange) -> Note {
     }
 }
 
-/// A value as it is written down: of a long one the first bytes, copied, so that a string that is changed bit by bit is
-/// not kept as often as it was changed.
+/// Returns a value for a note. A long value is cut and copied, so that the history does not keep
+/// each version of a large string.
 fn noted(value: Bytes) -> Name {
     /// No lock's value is as long.
     const MOST_BYTES: usize = 1024;

@@ -63,7 +63,7 @@ impl Supervised {
         Self { settings, installation: installation.clone(), stage }
     }
 
-    /// Starts Redis. What it is given is what the supervisor was given, but for the time.
+    /// Starts Redis with the boot data of the supervisor and the current time.
     fn start(&mut self, context: &mut Context<'_>) {
         let Stage::Waiting { boot, .. } = &mut self.stage else { return };
         let Some(boot) = boot.take() else { return };

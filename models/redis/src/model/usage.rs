@@ -19,9 +19,9 @@ use crate::time::Wall;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Usage(u32);
 
-/// What is kept of a key's use, and the time that it is written with.
+/// The clock and the policy for the usage of keys.
 ///
-/// Redis looks at its clock for it in `serverCron`, ten times a second; here at each command.
+/// Redis reads this clock in `serverCron`, ten times a second. The model reads it at each command.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Tracker {
     now: Wall,
@@ -42,7 +42,6 @@ pub(crate) const fn lru_clock(unix_s: u64) -> u32 {
 }
 
 impl Tracker {
-    /// Says what time it is: whatever is used from now on is used then.
     pub(crate) const fn set_now(&mut self, now: Wall) {
         self.now = now;
     }
@@ -68,12 +67,12 @@ impl Tracker {
         !self.owns_numbers
     }
 
-    /// Of a key that is new. Source: `object.c`, `createObject`.
+    /// Returns the usage of a new key. Source: `object.c`, `createObject`.
     pub(crate) const fn fresh(&self) -> Usage {
         if self.counts_uses { self.counted(LFU_INIT_VAL) } else { self.used_now() }
     }
 
-    /// Of a key that was looked up. Source: `db.c`, `lookupKey` and `updateLFU`; `evict.c`,
+    /// Returns the usage after a lookup. Source: `db.c`, `lookupKey` and `updateLFU`; `evict.c`,
     /// `LFULogIncr`.
     pub(crate) fn used(&self, usage: Usage, random: &mut Random) -> Usage {
         /// Source: `config.c`, `lfu-log-factor`.
@@ -87,13 +86,13 @@ impl Tracker {
         self.counted(counter + u8::from(is_more))
     }
 
-    /// Of a key that has another value: how often it was used stays. Source: `db.c`, `dbOverwrite`.
+    /// Returns the usage after a write. The frequency stays. Source: `db.c`, `dbOverwrite`.
     pub(crate) const fn overwritten(&self, usage: Usage) -> Usage {
         if self.counts_uses { usage } else { self.used_now() }
     }
 
-    /// For how many seconds a key was not used. It was not in the future: the counter has begun again
-    /// since, or the wall clock was set back and the key seems to be old.
+    /// Returns the seconds since a key was used. A use in the future means that the counter has
+    /// wrapped. So a key seems old after the wall clock is set back.
     ///
     /// Source: `evict.c`, `estimateObjectIdleTime`.
     pub(crate) const fn idle_s(&self, usage: Usage) -> u32 {

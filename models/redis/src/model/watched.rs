@@ -10,7 +10,6 @@ use bytes::Bytes;
 use super::keyspace::Database;
 use crate::machine::ConnectionId;
 
-/// One connection that watches a key.
 #[derive(Debug)]
 struct Watcher {
     connection: ConnectionId,
@@ -18,7 +17,7 @@ struct Watcher {
     expired: bool,
 }
 
-/// What becomes of a name when one database takes the place of another.
+/// The change of one key when a database replaces another.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Exchange {
     /// There was a key of that name.
@@ -51,7 +50,6 @@ impl Watched {
         }
     }
 
-    /// True when nobody watches anything.
     pub(crate) fn is_empty(&self) -> bool {
         self.keys.is_empty()
     }

@@ -102,7 +102,6 @@ enum Provider {
     Jdbc(Jdbc),
 }
 
-/// What a node knows of the lock that it holds.
 #[derive(Clone, Copy, Debug, Default)]
 struct Held {
     /// `lockAtMostUntil`.
@@ -130,7 +129,6 @@ impl ShedLock {
         Self { host, settings, provider, held: Rc::default(), keeper: None, lent: Lent::default() }
     }
 
-    /// Asks for the lock once.
     async fn lock(&mut self) -> Option<Grant> {
         let (wall, asked_at) = (self.host.wall(), self.host.mono());
         let is_granted = match &mut self.provider {

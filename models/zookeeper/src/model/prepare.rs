@@ -20,7 +20,7 @@ struct ChangeRecord {
     children: usize,
 }
 
-/// What has been proposed and not been carried out: `outstandingChanges`.
+/// The changes that are proposed and not applied: `outstandingChanges`.
 #[derive(Debug, Default)]
 pub(super) struct Outstanding {
     changes: VecDeque<ChangeRecord>,
@@ -28,7 +28,7 @@ pub(super) struct Outstanding {
     by_path: BTreeMap<Path, ChangeRecord>,
 }
 
-/// Whose request it is, and what number it gets.
+/// The session, the zxid and the time of a request.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Request {
     pub(super) session: SessionId,
@@ -63,8 +63,8 @@ impl Outstanding {
         Txn::Multi(txns)
     }
 
-    /// A session ends: its nodes are those that it has, less those that are to be deleted, and those that
-    /// are to be created.
+    /// Returns the transaction that closes a session. It names the session's nodes as they will be
+    /// after the outstanding changes.
     pub(super) fn close_session(&mut self, tree: &DataTree, session: SessionId, zxid: Zxid) -> Txn {
         let mut paths = tree.ephemerals(session);
         for change in &self.changes {
@@ -89,7 +89,6 @@ impl Outstanding {
         Txn::CloseSession { paths: paths.into_iter().collect() }
     }
 
-    /// A transaction has been carried out: the tree is what it made of it.
     pub(super) fn applied(&mut self, zxid: Zxid) {
         debug_assert!(self.changes.is_empty() == self.by_path.is_empty(), "each change has a path");
         while self.changes.front().is_some_and(|change| change.zxid <= zxid)
@@ -137,7 +136,7 @@ impl Outstanding {
                 self.versioned(tree, path, *version)?;
                 Ok(Txn::Check { path: path.clone() })
             }
-            // What else a client can put into a `multi` is none of these, and not understood.
+            // Other operations are not valid in a `multi`.
             _ => Err(ErrorCode::BadArguments),
         }
     }

@@ -1,4 +1,4 @@
-//! What an ensemble has set.
+//! The settings of an ensemble.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -57,7 +57,6 @@ impl EnsembleSettings {
         self.tick * self.sync_limit
     }
 
-    /// Whether so many servers are a majority.
     pub(super) fn is_quorum(&self, servers: usize) -> bool {
         servers > self.servers.len() / 2
     }

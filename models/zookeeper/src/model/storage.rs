@@ -1,6 +1,7 @@
-//! What a server keeps on disk: the log, a snapshot, two epochs; and the thread that writes the log.
+//! A server's files (the log, a snapshot and two epochs), and the thread that writes the log.
 //!
-//! Source: `SyncRequestProcessor.java`, `FileTxnLog.java`, `FileTxnSnapLog.java`, `QuorumPeer.java`.
+//! Source: `SyncRequestProcessor.java`, `FileTxnLog.java`, `FileTxnSnapLog.java`,
+//! `QuorumPeer.java`.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -18,29 +19,28 @@ const SNAPSHOT: &str = "version-2/snapshot";
 const ACCEPTED_EPOCH: &str = "version-2/acceptedEpoch";
 const CURRENT_EPOCH: &str = "version-2/currentEpoch";
 
-/// What the disk has done.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Done {
     /// These transactions are safe.
     Logged(Vec<Arc<Proposal>>),
-    /// What the server waits for: an epoch, a snapshot, a shorter log.
+    /// An epoch, a snapshot or a truncated log is saved.
     Saved,
 }
 
 /// A server's files, as it knows them.
 #[derive(Debug)]
 pub(super) struct Storage {
-    /// What the log holds, or will when the disk has caught up.
+    /// The log, including writes that are not on disk yet.
     log: Vec<Arc<Proposal>>,
     /// `acceptedEpoch`: the last that a leader has begun with this server's consent.
     accepted_epoch: u32,
-    /// `currentEpoch`: the last whose leader's log this server has had whole.
+    /// `currentEpoch`: the epoch of the last leader whose whole log this server has had.
     current_epoch: u32,
-    /// What is still to be written: `queuedRequests`.
+    /// The transactions that are not written yet: `queuedRequests`.
     queue: VecDeque<Arc<Proposal>>,
-    /// What is being synced: `toFlush`.
+    /// The transactions in the current fsync: `toFlush`.
     syncing: Option<(DiskToken, Vec<Arc<Proposal>>)>,
-    /// What the server waits for.
+    /// The save that the server waits for.
     saving: Option<DiskToken>,
     next_token: u32,
 }
@@ -50,8 +50,8 @@ impl Storage {
     /// `DEFAULT_MAX_BATCH_SIZE`.
     const MAX_BATCH: usize = 1000;
 
-    /// What a process finds. Source: `QuorumPeer.java`, `loadDataBase`: an epoch that is not there is that
-    /// of the last transaction.
+    /// Loads the files at the start. Source: `QuorumPeer.java`, `loadDataBase`: an epoch that is
+    /// not there is that of the last transaction.
     pub(super) fn load(files: &Files) -> Self {
         let log = files.get(LOG).map(|log| Proposal::records(log)).unwrap_or_default();
         let last = log.last().map_or_else(Zxid::default, |last| last.zxid);
@@ -80,7 +80,7 @@ impl Storage {
         self.current_epoch
     }
 
-    /// What has been logged after a transaction, in order.
+    /// Returns the logged transactions after `zxid`, in order.
     pub(super) fn logged_after(&self, zxid: Zxid) -> Vec<Arc<Proposal>> {
         self.log.iter().filter(|one| one.zxid > zxid).cloned().collect()
     }
@@ -111,7 +111,7 @@ impl Storage {
         self.syncing = Some((synced, batch));
     }
 
-    /// The disk is done with something; what the server has to know of it.
+    /// Handles a finished disk operation, and returns its result if the server waits for it.
     pub(super) fn disk_done(
         &mut self,
         token: DiskToken,
@@ -129,7 +129,7 @@ impl Storage {
         self.is_logged() && self.saving.is_none()
     }
 
-    /// Whether all that was logged is safe.
+    /// Whether the whole log is on disk.
     pub(super) fn is_logged(&self) -> bool {
         self.syncing.is_none() && self.queue.is_empty()
     }
@@ -190,7 +190,7 @@ pub(super) struct Database {
     pub(super) tree: DataTree,
     /// The last transactions, for followers that are a little behind: `committedLog`.
     committed: VecDeque<Arc<Proposal>>,
-    /// What the disk had as a snapshot when the process started, or was given since.
+    /// The last snapshot on disk.
     snapshot: DataTree,
 }
 
@@ -198,19 +198,19 @@ impl Database {
     /// How many transactions are kept. Source: `ZKDatabase.java`, `DEFAULT_COMMIT_LOG_COUNT`.
     pub(super) const COMMITTED: usize = 500;
 
-    /// What the files make. Source: `ZKDatabase.java`, `loadDataBase`.
+    /// Builds the tree from a snapshot and the log. Source: `ZKDatabase.java`, `loadDataBase`.
     pub(super) fn load(snapshot: DataTree, storage: &Storage) -> Self {
         let mut database = Self { tree: snapshot.clone(), committed: VecDeque::new(), snapshot };
         database.fast_forward(storage);
         database
     }
 
-    /// What the files make now.
+    /// Builds the tree again from the files.
     pub(super) fn reload(&mut self, storage: &Storage) {
         *self = Self::load(std::mem::take(&mut self.snapshot), storage);
     }
 
-    /// Takes in what is logged, agreed on or not: a server that leaves its leader counts it as its own.
+    /// Applies the rest of the log, committed or not, as a server does when it leaves its leader.
     /// Source: `ZKDatabase.java`, `fastForwardDataBase`.
     pub(super) fn fast_forward(&mut self, storage: &Storage) {
         for proposal in storage.logged_after(self.tree.last_zxid()) {

@@ -8,7 +8,7 @@ use super::stream::Stream;
 use crate::queue::Direction;
 use crate::time::SimTime;
 
-/// What one host has of a connection.
+/// The state of one end of a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum End {
     /// Not there yet.
@@ -117,15 +117,14 @@ impl Connection {
     }
 }
 
-/// All connections that there have been. Their numbers are never reused, and a process may name
-/// any of them at any time: who its two nodes were is kept, in [`size_of::<Connection>()`] bytes
-/// without any heap behind them.
+/// All connections of a run. A process may name an old one at any time, so each keeps its two
+/// nodes, in [`size_of::<Connection>()`] bytes without a heap.
 pub(super) struct Connections {
     all: Vec<Option<Connection>>,
     /// In a run that goes on for days: the first that `all` holds, and those before it that are not over.
     first: u32,
     old: BTreeMap<ConnectionId, Connection>,
-    /// Of each node, those that are not over.
+    /// The connections of each node that are not over.
     live: Vec<BTreeSet<ConnectionId>>,
 }
 

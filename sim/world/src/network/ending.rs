@@ -58,9 +58,8 @@ impl Network {
         }
     }
 
-    /// Sends a reset to a host, behind all that is under way to it, but not behind what is missing
-    /// there: a reset has no turn to wait for. One that meets a cut is gone; one that is on its way
-    /// arrives.
+    /// Sends a reset to a host. It arrives after the segments on their way, but does not wait for
+    /// missing ones. A cut drops it only when it is sent.
     pub(super) fn send_reset(&mut self, kernel: &mut Kernel, connection: ConnectionId, to: NodeId) {
         let Some(one) = self.connections.get_mut(connection) else {
             return;
@@ -76,8 +75,8 @@ impl Network {
         kernel.queue.push(at, Upcoming::ResetArrival { connection, node: to });
     }
 
-    /// Something between two hosts resets a connection: both are told at once, and what is under
-    /// way is lost.
+    /// Resets a connection as a middlebox does. Both ends learn it at once, and the segments on
+    /// their way are lost.
     pub(super) fn sever(&mut self, kernel: &mut Kernel, connection: ConnectionId) {
         let Some(one) = self.connections.get_mut(connection) else {
             return;
@@ -92,7 +91,7 @@ impl Network {
         }
     }
 
-    /// A host learns that a connection is gone; its process is told, if it still has it.
+    /// A host learns that a connection is gone, and notifies its process if that still has it.
     pub(super) fn end(
         &mut self,
         kernel: &mut Kernel,

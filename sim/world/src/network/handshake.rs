@@ -78,7 +78,8 @@ impl Network {
         let one = self.connections.get_mut(connection)?;
         let (opener, listener) = (one.opener, one.listener);
         if one.end_of(opener) != End::Opening {
-            // The opener has given up. It would refuse the answer, and nobody here would know.
+            // The opener has given up. It would refuse the answer, and the listener's process would
+            // never know.
             return None;
         }
         let HostState { powered, listening } = *self.host(listener);

@@ -23,7 +23,7 @@ pub struct Keepalive {
     pub idle: Duration,
     /// The time between two probes.
     pub interval: Duration,
-    /// After how many probes without an answer the kernel gives up.
+    /// The number of unanswered probes after which the kernel gives up.
     pub count: u8,
     /// `TCP_USER_TIMEOUT`: how long data or probes may stay without an answer. It takes the place of `count`. Zero is off.
     pub user_timeout: Duration,
@@ -45,14 +45,12 @@ impl Default for Keepalive {
     }
 }
 
-/// The keepalives of all connections.
 #[derive(Default)]
 pub(super) struct Keepalives {
     listeners: BTreeMap<NodeId, Keepalive>,
     ends: BTreeMap<(ConnectionId, NodeId), Watch>,
 }
 
-/// The keepalive at one end of a connection.
 struct Watch {
     times: Keepalive,
     heard: SimTime,

@@ -151,7 +151,6 @@ impl Links {
     }
 }
 
-/// One link, one way.
 #[derive(Clone)]
 pub(super) struct Link {
     latency: Latency,

@@ -14,7 +14,6 @@ use crate::history::LossReason;
 use crate::queue::Segment;
 use crate::time::SimTime;
 
-/// One direction of a connection.
 #[derive(Default)]
 pub(super) struct Stream {
     /// When the last segment so far arrives: none may overtake it.
@@ -23,19 +22,18 @@ pub(super) struct Stream {
     trouble: Option<Box<Trouble>>,
 }
 
-/// What is out of order in a stream. Each list is in the order of sending.
+/// The segments of a stream that are out of order. Each list is in the order of sending.
 #[derive(Default)]
 struct Trouble {
     /// At the sender: to be sent again.
     waiting: VecDeque<Segment>,
     /// How often the first of them has been sent again in vain.
     attempts: u8,
-    /// On their way, sent again or held by a fault: what was sent after them may come earlier.
+    /// Retransmitted or held segments on their way. Later segments may overtake them.
     late: VecDeque<Segment>,
     /// At the receiver: came ahead of their turn.
     early: VecDeque<Segment>,
-    /// The sender is gone. What is still on its way may arrive, but nothing is sent again; what
-    /// is lost then is lost for this reason.
+    /// Why the sender is gone. Segments on their way may still arrive, but none is sent again.
     sender_gone: Option<LossReason>,
     /// When the sender's host lost its power.
     power_lost_at: Option<SimTime>,
@@ -257,7 +255,8 @@ impl Trouble {
         self.early.front().copied().filter(|first| !self.misses_one_before(*first))
     }
 
-    /// This segment never arrives: what came ahead of it will never have its turn.
+    /// Marks a segment as lost for good. Returns the later segments that have arrived, which are
+    /// lost with it.
     fn tear(&mut self, segment: Segment) -> VecDeque<Segment> {
         self.gap = Some(self.gap.map_or(segment, |gap| gap.min(segment)));
         let place = self.early.partition_point(|other| *other < segment);

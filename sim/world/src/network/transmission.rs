@@ -12,7 +12,7 @@ use crate::kernel::Kernel;
 use crate::queue::{Direction, Segment, Upcoming};
 use crate::time::SimTime;
 
-/// What becomes of a segment at the receiving host.
+/// The receiving host's answer to a segment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Answer {
     /// It is taken.
@@ -21,7 +21,7 @@ enum Answer {
     None,
     /// The host has no such connection, and says so.
     Reset,
-    /// Nobody waits for an answer any more.
+    /// Both ends are closed.
     Over,
 }
 
@@ -134,8 +134,8 @@ impl Network {
         self.deliver(kernel, connection, direction, segment)
     }
 
-    /// It is the turn of a segment that came ahead of it. One at a time: what the process does
-    /// about it may concern the others.
+    /// Delivers one segment that arrived early. The next one is a new event, because the process
+    /// may close the connection.
     pub(super) fn in_turn(
         &mut self,
         kernel: &mut Kernel,

@@ -69,7 +69,7 @@ impl Flags {
         self.0 & other.0 != 0
     }
 
-    /// Of these flags those that say master or replica.
+    /// Returns only the flags for master and replica.
     pub const fn role(self) -> Self {
         Self(self.0 & (Self::MASTER.0 | Self::REPLICA.0))
     }

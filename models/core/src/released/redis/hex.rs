@@ -3,7 +3,6 @@
 /// How many bytes a SHA-1 has, and each name that looks like one.
 const BYTES: usize = 20;
 
-/// Forty hexadecimal digits, on the stack.
 #[derive(Clone, Copy)]
 pub struct Hex([u8; 2 * BYTES]);
 

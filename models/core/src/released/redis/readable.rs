@@ -6,7 +6,6 @@ use serde::{Serialize, Serializer};
 
 use super::Reply;
 
-/// A command.
 pub struct Words<'a>(pub &'a [Bytes]);
 
 impl Serialize for Words<'_> {
@@ -15,7 +14,6 @@ impl Serialize for Words<'_> {
     }
 }
 
-/// Bytes as text.
 pub struct Text<'a>(pub &'a Bytes);
 
 impl Serialize for Text<'_> {

@@ -45,7 +45,8 @@ impl Reply {
         Self::Error(Bytes::from_static(text.as_bytes()))
     }
 
-    /// What it is to those who read a history: what comes of a channel answers nobody.
+    /// Classifies the reply for the readers of a history. A message of a channel answers no
+    /// request.
     pub(crate) fn sort(&self) -> Sort {
         match self {
             Self::Push(_) => Sort::Unasked,
@@ -113,7 +114,6 @@ pub fn header(out: &mut Vec<u8>, kind: u8, length: usize) {
     }
 }
 
-/// A bulk string.
 #[inline]
 pub fn bulk(out: &mut Vec<u8>, bytes: &[u8]) {
     header(out, b'$', bytes.len());

@@ -17,7 +17,6 @@ pub struct Writer {
 }
 
 impl Writer {
-    /// One that has room for so much.
     pub fn with_capacity(bytes: usize) -> Self {
         Self { bytes: Vec::with_capacity(bytes) }
     }
@@ -55,7 +54,7 @@ impl Writer {
         self.data(path.as_bytes());
     }
 
-    /// What is written by then, after its length.
+    /// Writes the output of `write`, with its length in front.
     pub fn framed(&mut self, write: impl FnOnce(&mut Self)) {
         let begin = self.bytes.len();
         self.u32(0);
@@ -116,7 +115,6 @@ impl<'a> Reader<'a> {
         self.bytes(length)
     }
 
-    /// Data that may be null.
     pub fn buffer(&mut self) -> Option<Bytes> {
         match self.u32()? {
             NULL => Some(null()),

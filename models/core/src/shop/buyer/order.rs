@@ -187,13 +187,13 @@ impl Shop {
         self.place(order, write).await
     }
 
-    /// Has the order recorded in its own store; false when nobody confirms it.
+    /// Records the order in the store of the orders. Returns false without a confirmation.
     async fn record(&mut self, order: u64) -> bool {
         let answer = self.orders.ask(ShopRequest::Record { order }).await;
         matches!(answer, Some(ShopReply::Taken | ShopReply::TakenBefore))
     }
 
-    /// Writes down what came of the order; true when there is nothing left to come back for.
+    /// Notes the outcome of the order. Returns true if the buyer has nothing left to buy.
     pub fn finish(&self, order: u64, outcome: Outcome) -> bool {
         let thread = self.host.thread();
         match outcome {
@@ -203,8 +203,8 @@ impl Shop {
                 self.host.note(Note::OrderRefused { thread, order, mark });
             }
             Outcome::Unknown => self.host.note(Note::OrderUnknown { thread, order }),
-            // It has been written down when the buyer looked at its clock, when the recipe knew, or when the buyer
-            // gave up.
+            // These have a note already, from the check of the clock, from the recipe, or from
+            // giving up.
             Outcome::LeaseOver | Outcome::LockLost | Outcome::NoLock => {}
             Outcome::Uncommitted { .. } | Outcome::Read => {}
         }
@@ -212,7 +212,7 @@ impl Shop {
     }
 }
 
-/// Whole milliseconds; what does not fit (584 million years) is cut off there.
+/// Returns whole milliseconds, capped at 584 million years.
 fn millis(duration: Duration) -> u64 {
     u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
 }

@@ -12,8 +12,8 @@ use crate::process::Host;
 use crate::shop::protocol::{ShopReply, ShopRequest};
 use crate::time::Mono;
 
-/// What a buyer does while it holds the lock: for no longer than its lease where it looks at that, and no
-/// longer than the recipe knows the lock to be held.
+/// Does a buyer's work under the lock. It stops when the recipe knows that the lock is lost, or
+/// when the buyer checks its lease and finds it over.
 pub async fn hold<L: Lock>(
     shop: &mut Shop,
     order: u64,
@@ -36,7 +36,7 @@ pub async fn hold<L: Lock>(
     section.carry_out::<L>(shop, None).await
 }
 
-/// What a buyer does that has no lock and goes on all the same.
+/// Does a buyer's work without the lock.
 pub async fn without_lock<L: Lock>(shop: &mut Shop, order: u64, lock: &Guarded<L>) -> Outcome {
     let (is_alone, token, lost) = (lock.permits() == 1, None, Lost::never());
     let (end, is_held) = (&|| None, &async || None);
@@ -44,14 +44,14 @@ pub async fn without_lock<L: Lock>(shop: &mut Shop, order: u64, lock: &Guarded<L
     section.carry_out::<L>(shop, None).await
 }
 
-/// What one order is placed under.
+/// The critical section of one order.
 struct Section<'a, E, H> {
     order: u64,
     /// Whether only one client at a time can hold the lock. Under a semaphore, the buyer needs the
     /// store's conditional update.
     is_alone: bool,
     token: Option<u64>,
-    /// Until when the lease lasts, as far as is known by now.
+    /// The end of the lease, as far as it is known.
     end: &'a E,
     /// Whether the lock is still held, where it can be asked.
     is_held: &'a H,
@@ -70,7 +70,7 @@ impl<E: Fn() -> Option<Mono>, H: AsyncFn() -> Option<bool>> Section<'_, E, H> {
     async fn carry_out<L: Lock>(self, shop: &mut Shop, lock: Option<&mut Guarded<L>>) -> Outcome {
         let Self { order, is_alone, token, end, is_held, lost } = self;
         let (host, lease_check) = (shop.host.clone(), shop.settings.lease_check);
-        // What came of the order, as soon as that is known.
+        // The outcome of the order, once it is known.
         let known = Cell::new(None);
         let section = async {
             let outcome = match is_alone {
@@ -78,7 +78,7 @@ impl<E: Fn() -> Option<Mono>, H: AsyncFn() -> Option<bool>> Section<'_, E, H> {
                 false => take(shop, order, end, is_held).await,
             };
             known.set(Some(outcome));
-            // Whoever knows that its lease is over does nothing more under it.
+            // A buyer that knows that its lease is over does no more work under it.
             if outcome != Outcome::LeaseOver {
                 shop.work().await;
             }
@@ -161,7 +161,8 @@ async fn read_and_write<L: Lock>(
     outcome
 }
 
-/// What a buyer does under a permit, while others do the same: one conditional update.
+/// Does a buyer's work under a permit. Others work at the same time, so it is one conditional
+/// update.
 async fn take(
     shop: &mut Shop,
     order: u64,

@@ -105,7 +105,7 @@ pub struct DynamoDbLock {
     remembered: Option<(Item, Mono)>,
 }
 
-/// What the holder, the heartbeats and the session monitor share.
+/// The state that the holder, the heartbeats and the session monitor share.
 struct LockItem {
     host: Host,
     settings: DynamoDbLockSettings,

@@ -189,7 +189,6 @@ impl Quartz {
 }
 
 impl Node {
-    /// The trigger's next time.
     fn after(&self, time: Wall) -> Wall {
         self.schedule.as_ref().map_or_else(Wall::default, |schedule| schedule.after(time))
     }

@@ -91,7 +91,7 @@ pub struct SolidQueue {
     job: Id,
 }
 
-/// What the processes of a host share.
+/// The shared state of a host's processes.
 struct Processes {
     host: Host,
     settings: SolidQueueSettings,

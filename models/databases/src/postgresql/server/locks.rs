@@ -145,7 +145,8 @@ impl Locks {
         let lock = self.get(name, LockKind::Advisory);
         let own =
             lock.entries.iter().filter(|it| it.session == session && !it.kind.is_of_transaction());
-        // The server only counts. The choice decides whom the history knows as the owner afterwards.
+        // The server only counts entries. This choice decides which client the history names as the
+        // owner afterwards.
         let mut undone = own.max_by_key(|entry| entry.client == Some(peer)).copied();
         if undone.is_some() {
             lock.release(name, |entry| undone.take_if(|it| it == entry).is_some(), context);

@@ -38,7 +38,7 @@ pub struct ServerSettings {
     pub idle_in_transaction_session_timeout: Duration,
     /// How long a session may be silent outside of a transaction.
     pub idle_session_timeout: Duration,
-    /// For how many standbys a commit waits: `synchronous_standby_names = 'ANY n (*)'`.
+    /// The number of standbys that a commit waits for: `synchronous_standby_names = 'ANY n (*)'`.
     pub synchronous_standbys: u16,
 }
 

@@ -46,7 +46,7 @@ enum Block {
     Failed,
 }
 
-/// What a transaction has done so far.
+/// The changes of a transaction so far.
 #[derive(Debug, Default)]
 struct Changes {
     /// Whether it has written to the log, so that its commit has to wait for the disks.

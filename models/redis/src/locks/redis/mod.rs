@@ -128,11 +128,10 @@ pub fn random_value(host: &Host) -> Bytes {
     Bytes::from_owner(value)
 }
 
-/// What the client's code takes between two commands: a few calls deep in an interpreted language.
+/// The client's own time between two commands: a few calls in an interpreted language.
 pub(super) const BETWEEN_COMMANDS: RangeInclusive<Duration> =
     Duration::from_micros(20)..=Duration::from_micros(200);
 
-/// The scripts, each with a name for it.
 pub(super) const SCRIPTS: [(&str, &str); 6] = [
     ("redis-py-extend", redis_py::ADD_IF_OWN),
     ("set-nx-acquire", set_nx::ACQUIRE),
@@ -149,7 +148,7 @@ struct Contender {
     settings: RedisLockSettings,
     key: Bytes,
     counter: Bytes,
-    /// What marks this client's present attempt, and its hold.
+    /// The value of this client's current attempt or hold.
     value: Bytes,
     delete_if_own: Script,
 }
@@ -182,9 +181,9 @@ impl Contender {
         self.value = random_value(&self.host);
     }
 
-    /// Whether enough replicas have what was written last, as [`RedisLockSettings::wait_replicas`]
-    /// wants it. What they have can be lost all the same: none of them need be the next master, and what
-    /// they have in memory a restart takes. Source: redis.io, `WAIT`, "Consistency and WAIT".
+    /// Whether [`RedisLockSettings::wait_replicas`] replicas have the last write. It can still be
+    /// lost: another replica may become the master, and a restart empties the memory. Source:
+    /// redis.io, `WAIT`, "Consistency and WAIT".
     async fn is_replicated(&mut self) -> bool {
         let wanted = self.settings.wait_replicas;
         if wanted == 0 {
@@ -197,7 +196,6 @@ impl Contender {
         matches!(reply, Ok(Reply::Int(replicas)) if replicas >= i64::from(wanted))
     }
 
-    /// Waits until the next try.
     async fn wait(&self) {
         let settings = &self.settings;
         self.host.work(settings.poll..=settings.poll + settings.poll_jitter).await;

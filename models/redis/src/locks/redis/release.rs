@@ -37,7 +37,6 @@ end
 return 0";
 
 impl Contender {
-    /// Gives the lock back in one of these ways.
     pub(super) async fn release(&mut self, how: Release) -> ReleaseOutcome {
         match how {
             Release::Compares => self.delete_if_own().await,

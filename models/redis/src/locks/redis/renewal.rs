@@ -52,7 +52,7 @@ if redis.call('GET', KEYS[1]) == ARGV[1] then
 end
 return 0";
 
-/// The same, but sets a key that is not there.
+/// Extends the key, or sets it if it is missing.
 pub const EXTEND_OR_SET: &str = "\
 local value = redis.call('GET', KEYS[1])
 if not value then

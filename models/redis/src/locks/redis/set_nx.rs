@@ -35,7 +35,7 @@ if redis.call('SET', KEYS[1], ARGV[1], 'NX', 'PX', ARGV[2]) then
 end
 return false";
 
-/// The same for a key that never expires.
+/// The script for a key that never expires.
 pub(super) const ACQUIRE_WITHOUT_EXPIRY: &str = "\
 if redis.call('SET', KEYS[1], ARGV[1], 'NX') then
   return redis.call('INCR', KEYS[2])
@@ -127,7 +127,7 @@ impl Lock for SetNx {
                     attempt = self.attempt();
                 }
                 Ok(_) => {}
-                // It may have happened: whatever holds that value now is nobody's.
+                // The command may have succeeded, but no hold uses that value.
                 Err(_) => attempt = self.attempt(),
             }
             self.contender.wait().await;

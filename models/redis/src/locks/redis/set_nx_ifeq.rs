@@ -11,7 +11,7 @@
 //! * **Release**: `DELEX key IFEQ value` on Redis, `DELIFEQ key value` on Valkey.
 //! * **No answer in time**: the next try uses a new value. The key of a lost `SET NX` blocks the lock until
 //!   it expires.
-//! * **Expiry while held**: nobody tells the holder, as with [`SetNx`](super::set_nx::SetNx).
+//! * **Expiry while held**: the holder is not notified, as with [`SetNx`](super::set_nx::SetNx).
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -188,7 +188,6 @@ impl SetNxIfeq {
     }
 }
 
-/// The key of one try.
 #[derive(Clone)]
 struct Lease {
     key: Bytes,

@@ -58,7 +58,7 @@ impl SetnxExpire {
         }
     }
 
-    /// One attempt: a grant, or `None` when the key is somebody else's.
+    /// Tries once. Returns `None` if another client has the key.
     async fn attempt(&mut self) -> Result<Option<Grant>, CallError> {
         let Contender { key, value, .. } = &self.contender;
         let set = [Bytes::from_static(b"SETNX"), key.clone(), value.clone()].into();
@@ -102,7 +102,7 @@ impl Lock for SetnxExpire {
                     self.contender.renew_value();
                 }
                 Ok(None) => {}
-                // Whatever it has set by then is nobody's.
+                // The command may have set the key, but no hold uses that value.
                 Err(_) => self.contender.renew_value(),
             }
             self.contender.wait().await;

@@ -15,7 +15,6 @@ use crate::model::client::{
 use crate::model::resp::Reply;
 use crate::process::Host;
 
-/// The client with its connection.
 pub(super) struct IoRedis {
     host: Host,
     client: Client,

@@ -14,7 +14,6 @@ use crate::model::resp::Reply;
 use crate::note::{Name, Note};
 use crate::process::Host;
 
-/// A permit that is refreshed.
 pub(super) struct Refresh<F> {
     pub(super) host: Host,
     pub(super) client: Lent<IoRedis>,
@@ -49,7 +48,7 @@ impl<F: Fn() -> ScriptCall> Refresh<F> {
             let reason = match answer {
                 Ok(Reply::Int(1)) => continue,
                 Ok(_) => "its refresh does not find the permit",
-                // Nobody catches what `_processRefresh` throws, which ends the process.
+                // No code catches the exception of `_processRefresh`, so the process ends.
                 Err(_) => "its refresh has failed",
             };
             return self.lose(reason);

@@ -1,6 +1,5 @@
 //! The scripts of redis-semaphore, word for word.
 
-/// The scripts, each with a name for it.
 pub(in crate::locks) const SCRIPTS: [(&str, &str); 2] =
     [("redis-semaphore-acquire", ACQUIRE), ("redis-semaphore-refresh", REFRESH)];
 

@@ -19,7 +19,7 @@ use crate::note::{Name, ReleaseOutcome};
 use crate::process::Host;
 use crate::random::Random;
 
-/// What a user takes from an exception of `acquire()` to its next call: no more than code takes.
+/// The time from an exception of `acquire()` to the user's next call. The user does not sleep.
 const AFTER_EXCEPTION: Duration = Duration::from_millis(1);
 
 /// One client's semaphore. It is a new `Semaphore` object for each permit, as in the package's

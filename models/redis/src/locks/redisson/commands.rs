@@ -33,12 +33,11 @@ use crate::process::Host;
 /// `BaseConfig.retryDelay = new EqualJitterDelay(Duration.ofMillis(1000), Duration.ofSeconds(2))`.
 const RETRY_DELAY_MS: (u64, u64) = (1_000, 2_000);
 
-/// Why a method of a lock throws.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Failure {
     /// There was no connection, or the server refused: nothing was done.
     NotDone,
-    /// What was sent got no answer: `RedisResponseTimeoutException`.
+    /// `RedisResponseTimeoutException`.
     NoAnswer,
     /// The server answered with an error.
     Error,
@@ -64,14 +63,12 @@ pub(super) enum Resend {
     Again,
 }
 
-/// What a script has answered.
 pub(super) struct Answer {
     pub reply: Reply,
     /// The input that brought it.
     pub brought_by: Option<InputId>,
 }
 
-/// The connections of one Redisson object.
 pub(super) struct Commands {
     host: Host,
     settings: RedissonSettings,
@@ -130,15 +127,14 @@ impl Commands {
         }
     }
 
-    /// Sends a command and does not look at what comes of it.
+    /// Sends a command and ignores its result.
     pub(super) async fn tell(&self, command: &[Bytes]) {
         let mut client = self.take();
-        // Whoever is told waits for nothing.
         let _ = client.call(command.into()).await;
         self.put(client);
     }
 
-    /// The server that has the key just now, for a connection of somebody else's.
+    /// Returns the server that has the key now, so that another connection can go there.
     pub(super) async fn home(&self, key: &[u8]) -> Result<NodeId, CallError> {
         let mut client = self.take();
         let home = client.home(key).await;
@@ -151,12 +147,11 @@ impl Commands {
         self.first.heard()
     }
 
-    /// A server is not what it was: it is asked for anew by all.
+    /// A server has changed its role, so all connections look for it again.
     pub(super) fn forget(&self) {
         self.idle.borrow_mut().iter_mut().for_each(Client::forget_slots);
     }
 
-    /// How many attempts follow the first one.
     pub(super) const fn retry_attempts(&self) -> u32 {
         self.retries.get().attempts
     }
@@ -195,8 +190,8 @@ impl Commands {
         Ok(Ok(Answer { reply, brought_by }))
     }
 
-    /// Waits until all replicas have what was done, but not for too long; false when none has it, and that
-    /// matters.
+    /// Waits a limited time for the replicas. Returns false if none has the write and the settings
+    /// require one.
     async fn is_synced(&self, client: &mut Client) -> Result<bool, CallError> {
         let replicas = match self.replicas.get() {
             Some(replicas) => replicas,

@@ -51,7 +51,7 @@ impl Default for FairLockSettings {
 pub(super) struct Queue {
     /// The waiting threads, in their order.
     threads: Bytes,
-    /// Until when each of them keeps its place.
+    /// The key with the deadline of each waiting thread.
     timeouts: Bytes,
     wait_timeout: Duration,
     /// The limit of the `tryLock()` that asks for the lock. A place lasts for as long.
@@ -75,7 +75,7 @@ impl Queue {
         [lock.clone(), self.threads.clone(), self.timeouts.clone()]
     }
 
-    /// For how long a thread keeps its place, in milliseconds.
+    /// How long a thread keeps its place, in milliseconds.
     pub(super) fn place_lasts(&self) -> Bytes {
         millis(self.limit.unwrap_or(self.wait_timeout))
     }

@@ -44,7 +44,7 @@ use crate::machine::NodeId;
 use crate::note::{Name, ReleaseOutcome};
 use crate::process::Host;
 
-/// For how long a try waits for each lock. Source: `lockInterruptibly`: `locks.size() * 1500`.
+/// How long a try waits for each lock. Source: `lockInterruptibly`: `locks.size() * 1500`.
 const WAIT_FOR_EACH: Duration = Duration::from_millis(1_500);
 
 /// How many of the locks have to be granted.
@@ -223,7 +223,7 @@ impl RedissonMultiLock {
     async fn give_back(&mut self, places: &[usize]) {
         let locks = self.locks.iter_mut().enumerate();
         let some = locks.filter(|(place, _)| places.contains(place));
-        // Whatever they throw is skipped.
+        // Redisson ignores exceptions here.
         let release = async |lock: &mut RLock| {
             lock.give_back().await;
         };
@@ -250,7 +250,7 @@ impl Lock for RedissonMultiLock {
         if self.needs == Needs::Majority {
             let every: Vec<usize> = (0..self.locks.len()).collect();
             self.give_back(&every).await;
-            // What the locks have thrown is not looked at.
+            // Redisson ignores the exceptions of the locks.
             return ReleaseOutcome::Removed;
         }
         for lock in &mut self.locks {
@@ -269,7 +269,6 @@ fn share(wait: Duration, locks: usize) -> Duration {
     Duration::from_millis((wait / locks).as_millis() as u64).max(Duration::from_millis(1))
 }
 
-/// Waits for several futures at once.
 async fn all<F: Future<Output = ()>>(futures: impl Iterator<Item = F>) {
     let mut futures: Vec<Pin<Box<F>>> = futures.map(Box::pin).collect();
     poll_fn(|context| {

@@ -179,10 +179,9 @@ end
 redis.call('set', KEYS[3], 1, 'px', ARGV[5])
 return 1";
 
-/// What is published when a writer leaves the lock. Source: `LockPubSub.READ_UNLOCK_MESSAGE`.
+/// The message that a writer publishes when it unlocks. Source: `LockPubSub.READ_UNLOCK_MESSAGE`.
 pub(super) const WRITE_UNLOCK_MESSAGE: &str = "1";
 
-/// The scripts, each with a name for it.
 pub(in crate::locks) const SCRIPTS: [(&str, &str); 5] = [
     ("redisson-lock-read", LOCK_READ),
     ("redisson-unlock-read", UNLOCK_READ),
@@ -214,7 +213,7 @@ impl RedissonLock for RLock {
     }
 }
 
-/// What the scripts of the read lock need beside the lock's own name.
+/// The further keys and arguments of the read lock's scripts.
 pub(super) struct Reader {
     /// The thread as a reader.
     holder: Bytes,

@@ -2,9 +2,9 @@
 //! third of the lease.
 //!
 //! * **One timer for the process**: it starts when the first lock is entered, and goes on for as long as
-//!   there is a lock to renew when it fires. Whoever gives a lock back and takes one before it
+//!   there is a lock to renew when it fires. A thread that unlocks and takes one before it
 //!   has fired starts another one beside it, and the first goes on too.
-//! * **A renewal that says that the lock is gone**: the lock is not renewed any more. Nobody is told;
+//! * **A renewal that says that the lock is gone**: the lock is not renewed any more. There is no notice;
 //!   the holder hears of it when it gives the lock back. One that had been entered twice loses one
 //!   entry for each renewal.
 //! * **A renewal without an answer**: it is logged, and the next one comes in its turn.

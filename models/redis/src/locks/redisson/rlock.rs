@@ -31,7 +31,6 @@ use crate::process::Host;
 use crate::random::Random;
 use crate::time::Wall;
 
-/// Which of Redisson's locks.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
     /// `RLock`.
@@ -60,7 +59,7 @@ pub struct RLock {
     key: Bytes,
     channel: Bytes,
     counter: Bytes,
-    /// Who holds, as the server knows him: the object's id and the thread's.
+    /// The holder's name on the server: the ids of the object and of the thread.
     holder: Bytes,
     /// The caller's own lease; `None` has the watchdog renew it.
     own_lease: Option<Duration>,
@@ -105,10 +104,9 @@ impl Lock for RLock {
     }
 }
 
-/// What came of a try.
 pub(super) enum Tried {
     Granted(Grant),
-    /// It is somebody else's, for so long yet; `None` for ever.
+    /// Another client holds the lock for this time, or for ever if it is `None`.
     Taken(Option<Duration>),
 }
 
@@ -236,7 +234,7 @@ impl RLock {
         }
     }
 
-    /// Gives it back once. What throws does so after the watchdog has been told.
+    /// Unlocks once. The watchdog is cancelled even if this throws.
     pub(super) async fn give_back(&mut self) -> ReleaseOutcome {
         self.entered = self.entered.saturating_sub(1);
         match self.unlock().await {
@@ -301,7 +299,7 @@ impl RLock {
         Ok(None)
     }
 
-    /// What is left until then on this host's clock; `None` when nothing is.
+    /// Returns the time until `end` on this host's clock, or `None` if it has passed.
     fn time_until(&self, end: Wall) -> Option<Duration> {
         Some(end.saturating_since(self.host.wall())).filter(|left| !left.is_zero())
     }
@@ -342,7 +340,7 @@ impl RLock {
         }
     }
 
-    /// Takes back a grant that no replica has. Whatever comes of that, the try has failed.
+    /// Undoes a grant that no replica has. The try fails in any case.
     pub(super) async fn take_back(&self) {
         let _ = self.leave(&self.host.random(Random::uuid)).await;
     }

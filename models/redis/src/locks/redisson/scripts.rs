@@ -1,12 +1,13 @@
-//! What Redisson has the server do, each in one script.
+//! Redisson's scripts.
 //!
-//! The lock is a hash with one field: who holds it, and how often he has entered it. Keys and arguments
-//! stand in Redisson's order.
+//! The lock is a hash with one field: the holder, and the number of its entries. Keys and arguments
+//! are in Redisson's order.
 
-/// Enters a lock that nobody holds, or that this holder holds: nothing is answered. Somebody else's: for
-/// how many milliseconds he has it yet.
+/// Enters a lock that is free or belongs to this holder, and returns nil. Otherwise it returns the
+/// milliseconds left.
 ///
-/// KEYS: the lock. ARGV: the lease in milliseconds, the holder. Source: `RedissonLock.tryLockInnerAsync`.
+/// KEYS: the lock. ARGV: the lease in milliseconds, the holder. Source:
+/// `RedissonLock.tryLockInnerAsync`.
 pub(super) const LOCK: &str = "\
 local is_free = redis.call('exists', KEYS[1]) == 0
 if is_free or redis.call('hexists', KEYS[1], ARGV[2]) == 1 then
@@ -16,7 +17,8 @@ if is_free or redis.call('hexists', KEYS[1], ARGV[2]) == 1 then
 end
 return redis.call('pttl', KEYS[1])";
 
-/// The same with a token, which counts every entry: {-1, token}, or else {milliseconds, -1}.
+/// Like [`LOCK`], with a token that counts every entry. Returns {-1, token}, or else {milliseconds,
+/// -1}.
 ///
 /// KEYS: the lock, the counter. ARGV: as above. Source: `RedissonFencedLock.tryLockInnerAsync`.
 pub(super) const LOCK_FENCED: &str = "\
@@ -29,12 +31,12 @@ if is_free or redis.call('hexists', KEYS[1], ARGV[2]) == 1 then
 end
 return {redis.call('pttl', KEYS[1]), -1}";
 
-/// Leaves the lock once: 1 when it is free now, 0 when the holder has to leave it once more, nothing when it
-/// is not his. What it answers it also keeps for a while, under a name of this one request: when the
-/// same request comes again, it is answered the same and nothing is left twice.
+/// Leaves the lock once. Returns 1 if it is free now, 0 if the holder has more entries, and nil if
+/// it is not the holder. The script keeps its answer for a while under the request's key, so a
+/// repeated request does not unlock twice.
 ///
-/// KEYS: the lock, the channel, the request's answer. ARGV: the message, the lease in milliseconds, the
-/// holder, the command that publishes, for how many milliseconds the answer is kept. Source:
+/// KEYS: the lock, the channel, the request's answer. ARGV: the message, the lease in milliseconds,
+/// the holder, the command that publishes, the milliseconds to keep the answer. Source:
 /// `RedissonLock.unlockInnerAsync`.
 pub(super) const UNLOCK: &str = "\
 local answer = redis.call('get', KEYS[3])
@@ -54,10 +56,10 @@ redis.call(ARGV[4], KEYS[2], ARGV[1])
 redis.call('set', KEYS[3], 1, 'px', ARGV[5])
 return 1";
 
-/// The same without a message, for a lock whose waiting clients ask again and again.
+/// Like [`UNLOCK`] without a message, for a lock whose clients poll.
 ///
-/// KEYS: the lock, the request's answer. ARGV: the lease in milliseconds, the holder, for how many
-/// milliseconds the answer is kept. Source: `RedissonSpinLock.unlockInnerAsync`.
+/// KEYS: the lock, the request's answer. ARGV: the lease in milliseconds, the holder, the
+/// milliseconds to keep the answer. Source: `RedissonSpinLock.unlockInnerAsync`.
 pub(super) const UNLOCK_SPIN: &str = "\
 local answer = redis.call('get', KEYS[2])
 if answer ~= false then
@@ -197,15 +199,14 @@ if redis.call('hexists', KEYS[1], ARGV[2]) == 1 then
 end
 return {0}";
 
-/// Gives a lock that long from now on, whoever holds it: 1, or 0 when there is none.
+/// Sets the expiry of a lock for any holder. Returns 1, or 0 if there is no lock.
 ///
 /// KEYS: the lock. ARGV: milliseconds. Source: `RedissonExpirable.expireAsync`.
 pub(super) const EXPIRE: &str = "return redis.call('pexpire', KEYS[1], ARGV[1])";
 
-/// What is published when a lock becomes free. Source: `LockPubSub.UNLOCK_MESSAGE`.
+/// The message that says that a lock is free. Source: `LockPubSub.UNLOCK_MESSAGE`.
 pub(super) const UNLOCK_MESSAGE: &str = "0";
 
-/// The scripts, each with a name for it.
 pub(in crate::locks) const SCRIPTS: [(&str, &str); 9] = [
     ("redisson-lock", LOCK),
     ("redisson-lock-fenced", LOCK_FENCED),

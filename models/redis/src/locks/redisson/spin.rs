@@ -31,7 +31,7 @@ pub struct SpinLockSettings {
     pub initial_delay: Duration,
     /// The longest time that a client waits before it asks again, in whole milliseconds.
     pub max_delay: Duration,
-    /// By how much each wait is longer than the one before.
+    /// The factor between one wait and the next.
     pub multiplier: u32,
 }
 

@@ -2,9 +2,9 @@
 //!
 //! * **A subscription** is made after the first try has failed, and the lock is tried once more when it
 //!   stands: nothing falls between the two.
-//! * **Each message** lets one waiter of the process try again. That of a write lock wakes nobody who
+//! * **Each message** lets one waiter of the process try again. That of a write lock wakes no thread that
 //!   does not sleep yet ([`read_write`](super::read_write)).
-//! * **A message is lost** when the connection was down, and nobody sends it again. Then the time that
+//! * **A message is lost** when the connection was down, and it is not sent again. Then the time that
 //!   the holder's lease has left wakes the waiter: it asked for it with every try.
 //! * **A connection that breaks** is opened again and subscribed again, at first after 50 to 100 ms,
 //!   then after longer. One without a word for half a minute is asked for one. When the Sentinels
@@ -53,14 +53,14 @@ pub(super) struct Wakeups {
     entry: Rc<RefCell<Entry>>,
 }
 
-/// What listener and waiter share. Source: `RedissonLockEntry`.
+/// The state that a listener and a waiting thread share. Source: `RedissonLockEntry`.
 #[derive(Default)]
 struct Entry {
     /// The number of the wait that goes on, or of the one that would be next.
     wait: u64,
     is_wanted: bool,
     is_subscribed: bool,
-    /// How many messages have come that nobody has been woken by: the latch.
+    /// The latch: the number of messages that have not woken a thread yet.
     permits: u32,
     /// The waiter sleeps until a message comes. Source: `RedissonLockEntry.latch`, `Semaphore.getQueueLength`.
     sleeps: bool,
@@ -167,7 +167,7 @@ impl Drop for Waiting {
     }
 }
 
-/// Who listens for one wait.
+/// The subscriber for one wait.
 struct Listener {
     host: Host,
     commands: Rc<Commands>,
@@ -178,7 +178,7 @@ struct Listener {
 }
 
 impl Listener {
-    /// Listens until nobody waits any more, over as many connections as that takes.
+    /// Listens while a thread waits, and reconnects when necessary.
     async fn listen(self) {
         let mut attempt = 0;
         while let Some(opened) = self.while_wanted(self.open()).await {
@@ -213,7 +213,7 @@ impl Listener {
         loop {
             match self.host.unless(has_moved, subscription.message()).await {
                 Some(Ok(text)) if text == UNLOCK_MESSAGE => self.pass(|entry| entry.permits += 1),
-                // It is for those who sleep already: `release(getQueueLength())`.
+                // This wakes only the threads that sleep already: `release(getQueueLength())`.
                 Some(Ok(text)) if text == WRITE_UNLOCK_MESSAGE => {
                     self.pass(|entry| entry.permits += u32::from(entry.sleeps));
                 }
@@ -233,7 +233,7 @@ impl Listener {
         }
     }
 
-    /// Waits for a future for as long as somebody waits for the lock.
+    /// Waits for a future while a thread waits for the lock.
     async fn while_wanted<F: Future>(&self, future: F) -> Option<F::Output> {
         let mut future = pin!(future);
         poll_fn(|context| {
@@ -254,6 +254,6 @@ impl Listener {
 enum Moved {
     /// The connection is broken.
     Broken,
-    /// Somebody else is the master now.
+    /// Another server is the master now.
     Elsewhere,
 }

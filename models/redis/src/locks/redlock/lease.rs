@@ -19,7 +19,6 @@ use crate::note::Note;
 use crate::process::Host;
 use crate::time::Mono;
 
-/// A lease that is extended.
 pub(super) struct Lease {
     until: Cell<Mono>,
     is_over: Cell<bool>,
@@ -32,7 +31,7 @@ impl Lease {
         Self { until: Cell::new(until), is_over: Cell::new(false), waker: Cell::new(None) }
     }
 
-    /// Until when it lasts, as far as is known now.
+    /// The end of the lease, as far as it is known.
     pub(super) fn until(&self) -> Mono {
         self.until.get()
     }

@@ -91,7 +91,6 @@ if redis.call('GET', KEYS[1]) == ARGV[1] then
 end
 return 0";
 
-/// The scripts, each with a name for it.
 pub(super) const SCRIPTS: [(&str, &str); 3] = [
     ("node-redlock-acquire", node::SET_IF_FREE),
     ("redlock-release", DELETE_IF_OWN),
@@ -105,7 +104,7 @@ pub struct Redlock {
     settings: RedlockSettings,
     nodes: Rc<Nodes>,
     ttl_ms: Bytes,
-    /// What marks this client's present tries, and its hold.
+    /// The value of this client's current tries or hold.
     value: Bytes,
     delete_if_own: Script,
     set_nx_on_extend: bool,
@@ -179,7 +178,6 @@ impl Redlock {
         self.nodes.ask(&Question::Script(call)).await
     }
 
-    /// Waits until the next try.
     async fn wait(&self) {
         self.host.work(self.settings.retry_delay.0..=self.settings.retry_delay.1).await;
     }

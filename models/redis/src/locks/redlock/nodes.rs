@@ -20,28 +20,26 @@ use crate::model::client::{
 use crate::model::resp::Reply;
 use crate::process::Host;
 
-/// What every node is asked.
+/// The request that the client sends to every node.
 #[derive(Clone)]
 pub(super) enum Question {
     Command(Arc<[Bytes]>),
     Script(ScriptCall),
 }
 
-/// The nodes, as one client knows them.
 pub(super) struct Nodes {
     desks: Vec<Rc<Desk>>,
     ask: AskNodes,
     wait: WaitFor,
 }
 
-/// What lies before a node's client: it takes one thing after the other.
+/// The requests that wait for one node. Its connection takes one at a time.
 #[derive(Default)]
 struct Desk {
     jobs: RefCell<VecDeque<(Question, Rc<Ballot>)>>,
     waker: Cell<Option<Waker>>,
 }
 
-/// What came of a question.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Votes {
     /// How many nodes there are.
@@ -52,7 +50,7 @@ pub(super) struct Votes {
     no: usize,
     /// How many have given no answer, or an error.
     lost: usize,
-    /// What brought the answer that made a majority for it complete.
+    /// The input whose answer completed the majority.
     pub(super) decided_by: Option<InputId>,
 }
 
@@ -149,7 +147,7 @@ impl Nodes {
         Self { desks, ask: settings.ask, wait: settings.wait }
     }
 
-    /// Asks every node the same.
+    /// Sends a request to every node.
     pub(super) async fn ask(&self, question: &Question) -> Votes {
         let ballot = Rc::new(Ballot::of(self.desks.len()));
         match self.ask {
@@ -174,7 +172,7 @@ impl Nodes {
 }
 
 impl Drop for Nodes {
-    /// Those who serve the desks see that nobody is left.
+    /// Wakes the tasks of the nodes, so that they end.
     fn drop(&mut self) {
         self.desks.iter().for_each(|desk| wake(&desk.waker));
     }
@@ -186,7 +184,7 @@ impl Desk {
         wake(&self.waker);
     }
 
-    /// The next thing to ask; `None` when nobody is left who could want anything.
+    /// Waits for the next request. Returns `None` when the lock is dropped.
     async fn next(self: &Rc<Self>) -> Option<(Question, Rc<Ballot>)> {
         poll_fn(|context| {
             let job = self.jobs.borrow_mut().pop_front();
@@ -200,8 +198,8 @@ impl Desk {
     }
 }
 
-/// Asks one node whatever it is to be asked. What has no answer in time is given up with its connection:
-/// whether the node has done it nobody knows.
+/// Sends the requests of one node. After a timeout it closes the connection, and the outcome stays
+/// unknown.
 async fn serve(host: Host, mut client: Client, timeout: Duration, desk: Rc<Desk>) {
     while let Some((question, ballot)) = desk.next().await {
         // Pinned here: it is large, and would be moved at each step on its way to where it is polled.

@@ -1,4 +1,4 @@
-//! What a RedLock client can be told.
+//! The settings of a RedLock client.
 
 use std::time::Duration;
 

@@ -25,9 +25,8 @@ pub enum Address {
 }
 
 impl Address {
-    /// The name of a key beside another one. In a cluster both have to lie in one slot, so that a script
-    /// may use them: what stands in braces decides about it. Source: redis.io, "Redis cluster
-    /// specification", "Hash tags".
+    /// Returns the name of a related key. In a cluster, a script needs both keys in one slot, so
+    /// they share a hash tag. Source: redis.io, "Redis cluster specification", "Hash tags".
     pub(crate) fn beside(&self, key: &str, suffix: &str) -> String {
         let plain = format!("{key}:{suffix}");
         if !matches!(self, Self::Cluster { .. }) {

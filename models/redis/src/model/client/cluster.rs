@@ -32,7 +32,8 @@ use crate::process::Host;
 /// How often a command is sent on. Source: `RedisCluster.RedisClusterRequestTTL = 16`.
 const REDIRECTIONS_MOST: u32 = 16;
 
-/// After how many `MOVED` the table is asked for anew. Source: `reinitialize_steps = 5`.
+/// The number of `MOVED` replies after which the client reloads its table. Source:
+/// `reinitialize_steps = 5`.
 const MOVED_UNTIL_REFRESH: u32 = 5;
 
 /// From the how-manieth time on a command waits before it is sent again, counted from 0. Source:
@@ -43,21 +44,21 @@ const WAIT_FROM: u32 = REDIRECTIONS_MOST / 2;
 const WAIT_TO_TRY_AGAIN: Duration = Duration::from_millis(50);
 const WAIT_WHILE_DOWN: Duration = Duration::from_millis(250);
 
-/// What a client knows of a cluster.
+/// A client's view of a cluster.
 pub(super) struct Cluster {
     host: Host,
     timeout: Duration,
-    /// Whom it asks for the table.
+    /// The nodes that the client asks for the table.
     nodes: Vec<NodeId>,
     /// The first slot of each range, with its last one and its master.
     table: BTreeMap<u16, (u16, NodeId)>,
     wires: BTreeMap<NodeId, Wire>,
-    /// Who carried out the last command.
+    /// The node that carried out the last command.
     last: Option<NodeId>,
     moved: u32,
 }
 
-/// Where a node says that a command belongs.
+/// A redirection.
 enum Elsewhere {
     Moved { slot: u16, to: NodeId },
     Ask { to: NodeId },
@@ -179,7 +180,7 @@ impl Cluster {
         match range {
             Some((_, (last, node))) if slot <= *last => Ok(*node),
             _ => {
-                // Somebody may have it by then.
+                // The slot may have an owner by then.
                 self.table.clear();
                 Err(CallError::NotConnected)
             }

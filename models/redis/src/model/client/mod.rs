@@ -137,7 +137,7 @@ impl ScriptCall {
         Arc::clone(&self.by_digest)
     }
 
-    /// The same as an `EVAL`.
+    /// Returns the call as an `EVAL`.
     pub(crate) fn by_source(&self) -> Arc<[Bytes]> {
         const EVAL: Bytes = Bytes::from_static(b"EVAL");
         let rest = self.by_digest.iter().skip(2).cloned();
@@ -166,7 +166,6 @@ pub struct Client {
     wire: Option<Wire>,
 }
 
-/// Who knows where the server is.
 enum Finder {
     /// It is always the same.
     Nobody,
@@ -309,7 +308,7 @@ impl Client {
         self.wire().await?.open().await
     }
 
-    /// The connection to the server; whoever it is just now.
+    /// Returns the connection to the current server.
     async fn wire(&mut self) -> Result<&mut Wire, CallError> {
         if let Finder::Sentinels(sentinels) = &mut self.finder {
             let heard = sentinels.heard();

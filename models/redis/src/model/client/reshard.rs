@@ -37,10 +37,9 @@ const MIGRATE_TIMEOUT_MS: &str = "60000";
 /// more. redis-cli waits for ever.
 const PATIENCE: Duration = Duration::from_secs(3_600);
 
-/// What went wrong, in words.
+/// The text of an error.
 type Trouble = String;
 
-/// A master, with its name in the cluster.
 #[derive(Clone)]
 struct Master {
     node: NodeId,
@@ -111,8 +110,8 @@ impl Move {
         while let Some(migrate) = self.next_keys(SOURCE).await? {
             self.ask(SOURCE, migrate).await?;
         }
-        // The target first: whoever else hears of it early would send clients to a node that need not live
-        // to know that the slot is its own.
+        // The target comes first. Another node would redirect clients to the target, which might
+        // die before it learns of its slot.
         for at in [TARGET, SOURCE].into_iter().chain(2..self.wires.len()) {
             self.set_slot(at, "NODE", &target).await?;
         }

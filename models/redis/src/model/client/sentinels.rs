@@ -39,7 +39,7 @@ const RESUBSCRIBE_AFTER: Duration = Duration::from_secs(5);
 /// `SentinelServersConfig.scanInterval = 1000`.
 const SCAN_AFTER: Duration = Duration::from_secs(1);
 
-/// What a client knows of the Sentinels.
+/// A client's view of the Sentinels.
 pub(super) struct Sentinels {
     master_name: Bytes,
     wires: Vec<Wire>,
@@ -91,7 +91,7 @@ impl Sentinels {
         self.heard.as_ref().and_then(|heard| heard.get())
     }
 
-    /// The master, as somebody says; `None` when nobody does.
+    /// Asks the Sentinels for the master. Returns `None` if none of them names one.
     pub(super) async fn find(&mut self) -> Option<NodeId> {
         if let Some(node) = self.heard() {
             return Some(node);
@@ -107,7 +107,7 @@ impl Sentinels {
                 }
             };
             if let Ok(Some(node)) = said {
-                // Who answers is asked first from now on.
+                // The client asks this Sentinel first from now on.
                 self.wires.swap(0, place);
                 return Some(node);
             }

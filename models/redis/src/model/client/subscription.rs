@@ -36,7 +36,8 @@ impl PubSub {
         }
     }
 
-    /// What a message is called, and what the end of a subscription that the server ends.
+    /// Returns the names of a message and of the server's notice that it has ended the
+    /// subscription.
     const fn words(self) -> (&'static [u8], &'static [u8]) {
         match self {
             Self::Plain => (b"message", b"unsubscribe"),

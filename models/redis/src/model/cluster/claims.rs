@@ -5,7 +5,7 @@ use super::turn::shown;
 use super::{Body, BusMessage, Cluster, NodeName, Order, SlotSet, Turn};
 
 impl Cluster {
-    /// What a node's ping says of slots.
+    /// Handles the slots in a node's ping.
     pub(super) fn hear_slots(&mut self, sender: NodeName, message: &BusMessage, turn: Turn<'_>) {
         let Some(node) = self.node(sender) else { return };
         let is_master = node.is_master();
@@ -25,9 +25,8 @@ impl Cluster {
         }
     }
 
-    /// A master claims slots. Those that nobody claims, or somebody under a smaller epoch, are its
-    /// own from now on. Whoever loses all its slots that way has been replaced, and becomes a replica
-    /// of the one that took the last.
+    /// Handles a master's claim. It gets the slots that are unclaimed or have a smaller epoch. A
+    /// master that loses its last slot becomes a replica of the claimant.
     ///
     /// Source: `cluster.c`, `clusterUpdateSlotsConfigWith`.
     pub(super) fn hear_claim(
@@ -42,8 +41,8 @@ impl Cluster {
         }
         let Some(node) = self.node(sender) else { return };
         let held = node.slots.clone();
-        // What it holds and does not claim any longer stays with it until somebody else claims it:
-        // clients would be told that the cluster is down.
+        // A slot stays with its old owner until another node claims it. Otherwise clients would
+        // hear that the cluster is down.
         let still_claimed = held.intersection(claimed);
         self.not_claimed = self.not_claimed.minus(&still_claimed).union(&held.minus(claimed));
         let importing: SlotSet = self.importing.keys().copied().collect();
@@ -115,11 +114,11 @@ impl Cluster {
         self.todo.update_state = true;
     }
 
-    /// Tells a node that claims slots which somebody else has under a greater epoch. It may have
-    /// been cut off when that one took over, and that one may be cut off now.
+    /// Corrects a node that claims slots which another node owns under a greater epoch. The node
+    /// may have missed the takeover, and the owner may be cut off now.
     ///
-    /// One message, about the owner of the first such slot, as in Redis: the others follow with the
-    /// next pings.
+    /// As in Redis, the message names only the owner of the first such slot. The others follow with
+    /// the next pings.
     fn correct_claim(&mut self, sender: NodeName, message: &BusMessage, turn: Turn<'_>) {
         let claimed = message.slots.minus(&self.not_claimed);
         let better = self
@@ -144,7 +143,7 @@ impl Cluster {
         }
     }
 
-    /// Gives a node slots that are nobody's. Source: `cluster.c`, `clusterAddSlot`.
+    /// Gives a node slots that have no owner. Source: `cluster.c`, `clusterAddSlot`.
     pub(super) fn give_slots(&mut self, owner: NodeName, slots: &SlotSet) {
         let is_with_replicas = self.nodes().any(|node| node.is_replica() && node.master.is_some());
         if let Some(node) = self.node_mut(owner) {
@@ -172,7 +171,6 @@ impl Cluster {
         self.nodes().find(|node| node.slots.contains(slot))
     }
 
-    /// A node's address, as notes name it.
     pub(super) fn shown(&self, name: NodeName) -> String {
         shown(self.node(name).and_then(|node| node.address))
     }

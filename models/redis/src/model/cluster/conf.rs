@@ -59,7 +59,6 @@ impl Cluster {
         }
     }
 
-    /// What the file holds.
     fn conf(&self) -> String {
         let mut text = self.describe_nodes(Flags::HANDSHAKE);
         let (current, voted) = (self.current_epoch, self.last_vote_epoch);
@@ -129,7 +128,7 @@ impl Cluster {
                 None => owned = owned.union(&range(word)?),
             }
         }
-        // Source: `clusterAddSlot`: a slot that somebody has is not given again.
+        // Source: `clusterAddSlot`: a slot with an owner is not given again.
         node.slots = self.others.iter().fold(owned, |owned, other| owned.minus(&other.slots));
         if flags.any_of(Flags::MYSELF) {
             *with_myself = true;

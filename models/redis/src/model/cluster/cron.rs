@@ -69,7 +69,7 @@ impl Cluster {
         }
     }
 
-    /// Pings, of a few nodes, the one that was heard of least lately.
+    /// Pings the node with the oldest pong among a few random ones.
     fn ping_any(&mut self, turn: Turn<'_>) {
         let mut oldest: Option<(i64, NodeName)> = None;
         for _ in 0..NODES_PER_CHANCE {
@@ -87,9 +87,9 @@ impl Cluster {
         }
     }
 
-    /// Looks at each node: pings it when it was not heard of for half the node timeout, connects anew
-    /// when it has not answered for as long, and gives up on it after the whole. True when it has
-    /// given up on one.
+    /// Pings each node that has been silent for half the node timeout, and reconnects if a ping is
+    /// unanswered for as long. After the whole timeout it marks the node as `PFAIL`. Returns
+    /// whether it has marked one.
     fn check_nodes(&mut self, turn: Turn<'_>) -> bool {
         let now_ms = turn.now_ms;
         let half_ms = self.timeout_ms / 2;
@@ -120,7 +120,7 @@ impl Cluster {
                 self.send_ping(name, Body::Ping, turn);
                 continue;
             }
-            // Whatever has come counts as an answer.
+            // Any data count as an answer.
             if is_waiting
                 && ping_ms.min(data_ms) > self.timeout_ms
                 && !node.is_failing()

@@ -12,11 +12,11 @@ impl Cluster {
         claims.chain(iter::once(self.current_epoch)).max().unwrap_or_default()
     }
 
-    /// Takes a new epoch for this node's claim without asking anybody, unless it has the greatest
-    /// already. True when it does.
+    /// Takes a new config epoch without a vote, unless this node has the greatest. Returns whether
+    /// it took one.
     ///
-    /// Two nodes may take the same one. Redis accepts that and mends it later, see
-    /// [`Cluster::resolve_collision`]; but until then the last claim need not be the one that wins.
+    /// Two nodes may take the same epoch. Until [`Cluster::resolve_collision`] repairs that, the
+    /// last claim may lose.
     ///
     /// Source: `cluster.c`, `clusterBumpConfigEpochWithoutConsensus`.
     pub(super) fn bump_epoch(&mut self) -> bool {
@@ -29,8 +29,8 @@ impl Cluster {
         true
     }
 
-    /// Two masters claim slots under the same epoch: the one whose name is smaller takes another.
-    /// So the node with the greatest name never moves, and it ends.
+    /// Of two masters with the same epoch, the one with the smaller name takes a new one. The node
+    /// with the greatest name never moves, so the collisions end.
     ///
     /// Source: `cluster.c`, `clusterHandleConfigEpochCollision`.
     pub(super) fn resolve_collision(&mut self, other: NodeName) {

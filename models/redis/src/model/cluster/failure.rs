@@ -6,11 +6,11 @@ use super::turn::shown;
 use super::{Body, Cluster, Flags, NodeName, Turn};
 use crate::model::Feature;
 
-/// For how many node timeouts a report counts. Source: `cluster.h`,
+/// The number of node timeouts for which a report counts. Source: `cluster.h`,
 /// `CLUSTER_FAIL_REPORT_VALIDITY_MULT`.
 const REPORT_VALIDITY_TIMEOUTS: i64 = 2;
 
-/// After how many node timeouts a master that nobody has replaced is taken back. Source:
+/// The number of node timeouts after which a master that was not replaced is taken back. Source:
 /// `cluster.h`, `CLUSTER_FAIL_UNDO_TIME_MULT`.
 const UNDO_TIMEOUTS: i64 = 2;
 
@@ -21,13 +21,13 @@ impl Cluster {
             .hear(about, |heard| heard.failure_reports.get_or_insert_default().insert(by, now_ms));
     }
 
-    /// Since when a report counts.
+    /// Returns the time of the oldest report that counts.
     pub(super) const fn reports_count_since(&self, now_ms: i64) -> i64 {
         now_ms - self.timeout_ms * REPORT_VALIDITY_TIMEOUTS
     }
 
-    /// Marks a node as failed when this node has not reached it and most masters have said the same;
-    /// then tells everybody. A replica does so too, though its own opinion does not count.
+    /// Marks a node as failed and broadcasts this, if neither this node nor most masters reach it.
+    /// A replica does so too, but its own opinion does not count.
     ///
     /// Source: `cluster.c`, `markNodeAsFailingIfNeeded`.
     pub(super) fn mark_failed_if_agreed(&mut self, about: NodeName, turn: Turn<'_>) {
@@ -62,9 +62,8 @@ impl Cluster {
         self.todo.save_and_update_state();
     }
 
-    /// A node that had failed answers again. A replica, or a master without slots, is taken back at
-    /// once; a master with slots only when nobody has replaced it for long enough: its replicas get
-    /// their chance first.
+    /// A failed node answers again. A replica or a master without slots is taken back at once. A
+    /// master with slots has to wait, so that its replicas can replace it first.
     ///
     /// Source: `cluster.c`, `clearNodeFailureIfNeeded`.
     pub(super) fn clear_failure_if_due(&mut self, about: NodeName, turn: Turn<'_>) {

@@ -10,8 +10,8 @@ use crate::random::Random;
 /// that is more. Source: `cluster.c`, `clusterSendPing`.
 const ENTRIES_MIN: usize = 3;
 
-/// By how much the clock of whoever tells when a node was last heard of may be ahead of this one's,
-/// in milliseconds. Source: `cluster.c`, `clusterProcessGossipSection`.
+/// How many milliseconds the clock of a sender of gossip may be ahead of this node's. Source:
+/// `cluster.c`, `clusterProcessGossipSection`.
 const AHEAD_MAX_MS: i64 = 500;
 
 /// About as many loads from memory as a processor has under way at once.
@@ -20,7 +20,7 @@ const TRIES_AT_ONCE: usize = 12;
 /// Which of the three messages with gossip: [`Body::Ping`], [`Body::Pong`] or [`Body::Meet`].
 pub(super) type Kind = fn(Gossip) -> Body;
 
-/// Whom a change is told.
+/// The receivers of a broadcast.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Audience {
     All,
@@ -62,8 +62,8 @@ impl Cluster {
         }
     }
 
-    /// What to tell: a few nodes that chance picks, and all that this node has not reached, so that
-    /// opinions about them spread fast.
+    /// Returns gossip about a few random nodes and about all unreachable ones, so that reports of
+    /// failures spread fast.
     ///
     /// Source: `cluster.c`, `clusterSendPing`.
     fn gossip(&mut self) -> Gossip {
@@ -161,7 +161,7 @@ impl Cluster {
         }
     }
 
-    /// A node tells of one that this node knows. What a master says about failures counts.
+    /// Handles gossip about a known node. Only a master's reports of failures count.
     fn hear_of_known(
         &mut self,
         place: usize,
@@ -182,7 +182,7 @@ impl Cluster {
             if let Some(voice) = voice {
                 heard.remove_report(voice);
             }
-            // Somebody else has heard of it later than this node: then it need not be pinged yet.
+            // The sender has a newer pong from that node, so this node can put off its ping.
             let pong_ms = i64::from(entry.pong_received_s) * 1000;
             if heard.count_reports(since_ms) == 0
                 && heard.ping_sent_ms == 0

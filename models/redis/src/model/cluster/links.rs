@@ -11,17 +11,15 @@ use super::{Body, BusMessage, Cluster, Flags, NodeName, Turn};
 use crate::machine::{ConnectionId, Context, NodeId};
 use crate::message::Message;
 
-/// A connection of the bus.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Line {
     /// This node has opened it, to that one.
     To(NodeName),
-    /// A peer has opened it; who that is its first message says.
+    /// A peer has opened the connection. Its first message names the node.
     From { peer: NodeId, node: Option<NodeName> },
 }
 
 impl Cluster {
-    /// True for a connection of the bus.
     pub(crate) fn has_line(&self, connection: ConnectionId) -> bool {
         self.lines.contains_key(&connection)
     }
@@ -31,7 +29,7 @@ impl Cluster {
         self.lines.insert(connection, Line::From { peer, node: None });
     }
 
-    /// A connection that this node has asked for is open: what has waited goes out, and a ping.
+    /// Sends the waiting messages and a ping on a connection that has opened.
     ///
     /// Source: `cluster.c`, `clusterLinkConnectHandler`.
     pub(crate) fn connected(&mut self, connection: ConnectionId, turn: Turn<'_>) {

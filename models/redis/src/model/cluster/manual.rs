@@ -13,7 +13,7 @@ use crate::machine::ConnectionId;
 /// How long it may take. Source: `cluster.h`, `CLUSTER_MF_TIMEOUT`.
 pub(super) const TIMEOUT_MS: i64 = 5_000;
 
-/// For how many times as long the master pauses. Source: `cluster.h`, `CLUSTER_MF_PAUSE_MULT`.
+/// The master pauses for this many timeouts. Source: `cluster.h`, `CLUSTER_MF_PAUSE_MULT`.
 const PAUSE_TIMEOUTS: i64 = 2;
 
 /// A manual failover, on the side of the replica and of the master.
@@ -21,11 +21,11 @@ const PAUSE_TIMEOUTS: i64 = 2;
 pub(super) struct Manual {
     /// When it is given up; none when there is none.
     pub(super) until_ms: Option<i64>,
-    /// The master: for which replica it pauses.
+    /// On the master: the replica that it pauses for.
     pub(super) replica: Option<NodeName>,
-    /// The replica: how far the data of the paused master reach, once it has told.
+    /// On the replica: the offset of the paused master, once it is known.
     pub(super) master_offset: Option<u64>,
-    /// The replica: may ask for votes.
+    /// On the replica: it may ask for votes.
     pub(super) can_start: bool,
 }
 

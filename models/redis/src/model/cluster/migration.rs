@@ -5,8 +5,8 @@
 use super::node::Node;
 use super::{Cluster, Flags, NodeName, Turn};
 
-/// For how long a master has to be without a working replica, in milliseconds: after a failover the
-/// replicas of the old master need a moment to say that they are the new one's. Source: `cluster.h`,
+/// The milliseconds for which a master must have no working replica. After a failover, the replicas
+/// need a moment to announce their new master. Source: `cluster.h`,
 /// `CLUSTER_SLAVE_MIGRATION_DELAY`.
 const DELAY_MS: i64 = 5_000;
 
@@ -15,7 +15,7 @@ const DELAY_MS: i64 = 5_000;
 pub(super) struct Spread {
     /// How many working replicas the master with the most has.
     pub(super) most_replicas: usize,
-    /// How many this node's master has.
+    /// The number of replicas of this node's master.
     pub(super) replicas_here: usize,
 }
 
@@ -42,8 +42,8 @@ impl Cluster {
         self.others.iter().filter(|node| node.is_working_master())
     }
 
-    /// Goes to the first master that has been orphaned for long enough, if this node is the one to
-    /// go: of the replicas of the masters with the most, the one whose name is smallest.
+    /// Moves to the first master that has been orphaned for long enough. Among the replicas of the
+    /// masters with the most replicas, only the one with the smallest name moves.
     pub(super) fn migrate(&mut self, most_replicas: usize, turn: Turn<'_>) {
         let now_ms = turn.now_ms;
         let Some(master) = self.myself.master else { return };

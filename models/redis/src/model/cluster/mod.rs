@@ -86,7 +86,7 @@ pub use fencepost_core::released::redis::{Body, BusMessage, Flags, Gossip, Gossi
 ///
 /// | when | what to call |
 /// |---|---|
-/// | the process is made | [`Cluster::new`]; an error ends the process. A replica follows nobody yet: the first [`Order::Follow`] comes from the cron |
+/// | the process is made | [`Cluster::new`]; an error ends the process. A replica has no master yet: the first [`Order::Follow`] comes from the cron |
 /// | it starts | [`Cluster::start`] |
 /// | it has loaded its append-only file | [`Cluster::verify_keys`]. While it loads, the cron does not run, and what comes on the bus waits |
 /// | `serverCron`, every 100 ms without end (`run_with_period(100)`) | [`Cluster::cron`] |
@@ -124,11 +124,11 @@ pub(crate) struct Cluster {
     first_looked_ms: Option<i64>,
     /// When this node last found itself with the minority.
     among_minority_ms: i64,
-    /// Slots whose owner has stopped to claim them, and nobody else does yet.
+    /// Slots that their owner no longer claims, and no other node claims yet.
     not_claimed: SlotSet,
-    /// Slots that leave this node, and for whom.
+    /// Slots that leave this node, each with its target.
     migrating: VecMap<u16, NodeName>,
-    /// Slots that come to this node, and from whom.
+    /// Slots that come to this node, each with its source.
     importing: VecMap<u16, NodeName>,
     election: Election,
     manual: Manual,
@@ -147,7 +147,7 @@ pub(crate) struct Cluster {
     random: Random,
 }
 
-/// What is to be done before the event loop sleeps: `todo_before_sleep`.
+/// The work that is due before the event loop sleeps: `todo_before_sleep`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Todo {
     failover: bool,
@@ -169,7 +169,6 @@ impl Todo {
     }
 }
 
-/// How many messages of each kind there were.
 #[derive(Debug, Default)]
 struct Statistics {
     sent: [u64; Body::KINDS.len()],
@@ -218,7 +217,7 @@ impl Cluster {
         };
         match boot.files.get(CONF_FILE).filter(|file| !file.is_empty()) {
             Some(file) => cluster.load(file, now_ms)?,
-            // Nobody introduces a node again that has lost its file.
+            // A node that has lost its file is not introduced again.
             None if boot.files.contains_key(LOST_AND_FOUND) => {
                 cluster.myself.name = NodeName::drawn(&mut cluster.random);
                 cluster.todo.save_and_sync();
@@ -243,8 +242,8 @@ impl Cluster {
         }
     }
 
-    /// The data are loaded. A master takes the slots of keys that it has found there and nobody
-    /// serves; what others serve it marks as coming, so that an operator sees it.
+    /// After loading, a master takes the unowned slots of its keys. It marks the slots of other
+    /// owners as importing, so that an operator sees them.
     ///
     /// Source: `cluster.c`, `verifyClusterConfigWithData`.
     pub(crate) fn verify_keys(&mut self, turn: Turn<'_>) {
@@ -275,9 +274,9 @@ impl Cluster {
         self.todo != Todo::default()
     }
 
-    /// What has to be done before the event loop sleeps. Redis comes round at once when that has made
-    /// something to send, so what it leaves for the next time is done at once here; but not what waits
-    /// for the replication stream.
+    /// Does the work that is due before the event loop sleeps. Redis loops again at once if it has
+    /// something to send. So the model also does the work of that next turn, unless it waits for
+    /// the replication stream.
     ///
     /// Source: `cluster.c`, `clusterBeforeSleep`.
     pub(crate) fn before_sleep(&mut self, turn: Turn<'_>) {
@@ -311,7 +310,6 @@ impl Cluster {
         !self.orders.is_empty()
     }
 
-    /// What the server has to do now.
     pub(crate) fn take_orders(&mut self) -> Vec<Order> {
         std::mem::take(&mut self.orders)
     }

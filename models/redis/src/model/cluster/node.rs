@@ -30,28 +30,28 @@ pub(super) struct Node {
     pub(super) failed_ms: i64,
     /// When this node voted for one of its replicas.
     pub(super) voted_ms: i64,
-    /// Since when it has been without a working replica.
+    /// When it lost its last working replica.
     pub(super) orphaned_ms: i64,
     /// The connection that it has opened to this node.
     pub(super) inbound: Option<ConnectionId>,
 }
 
-/// What changes with the messages of a node, and with those that tell of it.
+/// The fields that change with each message from or about a node.
 #[derive(Debug, Default)]
 #[repr(C)]
 pub(super) struct Heard {
     /// When the ping was sent to which no pong has come yet; 0 when there is none.
     pub(super) ping_sent_ms: i64,
     pub(super) pong_received_ms: i64,
-    /// Who has said that it fails, and when. `None` if no node has.
+    /// The masters that have reported a failure, each with the time. `None` if there are none.
     #[allow(
         clippy::box_collection,
         reason = "the map would not fit into the first line of the cache"
     )]
     pub(super) failure_reports: Option<Box<VecMap<NodeName, i64>>>,
-    /// When anything came from it.
+    /// When its last message came.
     pub(super) data_received_ms: i64,
-    /// How far its data reach.
+    /// Its replication offset.
     pub(super) offset: u64,
     /// It has said that its master has failed.
     pub(super) has_lost_master: bool,
@@ -66,7 +66,6 @@ pub(super) struct Link {
     pub(super) state: LinkState,
 }
 
-/// How far a connection has come.
 #[derive(Debug)]
 pub(super) enum LinkState {
     /// It is being opened; what is to be said then.

@@ -5,12 +5,11 @@ use std::iter;
 use super::node::{Heard, Node};
 use super::{Cluster, Flags, NodeName};
 
-/// For how long a node that was to be forgotten is not taken in again: seconds. Source: `cluster.c`,
+/// The seconds for which a forgotten node is not added again. Source: `cluster.c`,
 /// `CLUSTER_BLACKLIST_TTL`.
 const FORGOTTEN_S: i64 = 60;
 
 impl Cluster {
-    /// All nodes, this one first.
     pub(super) fn nodes(&self) -> impl Iterator<Item = &Node> {
         iter::once(&self.myself).chain(self.others.iter())
     }
@@ -97,8 +96,8 @@ impl Cluster {
         self.todo.save_and_update_state();
     }
 
-    /// A node is another's replica, or nobody's. Whoever has replicas may be given others when they
-    /// fail. Source: `cluster.c`, `clusterNodeAddSlave`, `clusterNodeRemoveSlave`.
+    /// Sets or clears a node's master. A master with replicas may get new ones when they fail.
+    /// Source: `cluster.c`, `clusterNodeAddSlave`, `clusterNodeRemoveSlave`.
     pub(super) fn set_replica_of(&mut self, name: NodeName, master: Option<NodeName>) {
         let Some(node) = self.node_mut(name) else { return };
         let old = std::mem::replace(&mut node.master, master);
@@ -129,8 +128,7 @@ impl Cluster {
         self.note("replicates", self.shown(master));
     }
 
-    /// A node is not to be taken in for a while, whoever tells of it. Source: `cluster.c`,
-    /// `clusterBlacklistAddNode`.
+    /// Ignores gossip about a node for a while. Source: `cluster.c`, `clusterBlacklistAddNode`.
     pub(super) fn remember_to_forget(&mut self, name: NodeName, now_ms: i64) {
         self.forgotten.insert(name, now_ms / 1000 + FORGOTTEN_S);
     }

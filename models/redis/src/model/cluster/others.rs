@@ -34,7 +34,7 @@ const fn group(name: NodeName) -> usize {
 /// Before all times.
 const UNKNOWN: i64 = i64::MIN;
 
-/// What the periodic work asks about all other nodes. It does not depend on what was [`Heard`] of them.
+/// Facts about all other nodes for the cron. They do not depend on [`Heard`].
 #[derive(Clone, Debug, Default)]
 pub(super) struct Summary {
     /// How many nodes this one has not reached.
@@ -85,7 +85,6 @@ impl Others {
         self.earliest_ms = UNKNOWN;
     }
 
-    /// Returns the place of a node in this table.
     #[inline]
     pub(super) fn place_of(&self, name: NodeName) -> Option<usize> {
         let mut place = usize::from(self.firsts[group(name)]);

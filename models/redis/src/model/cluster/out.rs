@@ -6,7 +6,6 @@ use crate::machine::{ConnectionId, Context, DiskOperation, DiskToken};
 use crate::message::Message;
 use crate::note::Note;
 
-/// What is to go out.
 #[derive(Debug)]
 pub(super) enum Out {
     Send { connection: ConnectionId, message: Message },

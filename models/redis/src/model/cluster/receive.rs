@@ -34,8 +34,8 @@ impl Cluster {
         }
     }
 
-    /// Whose message it is: the node that the connection belongs to, once that is known, whatever
-    /// the message says. Source: `cluster.c`, `getNodeFromLinkAndMsg`.
+    /// Returns the sender. Once the node of the connection is known, the name in the message does
+    /// not count. Source: `cluster.c`, `getNodeFromLinkAndMsg`.
     fn sender(
         &mut self,
         line: Line,
@@ -57,7 +57,7 @@ impl Cluster {
         }
     }
 
-    /// What every message of a node says: epochs, how far its data reach, and that it is there.
+    /// Handles the header of every message: the epochs, the offset and the sign of life.
     fn hear_from(&mut self, sender: NodeName, message: &BusMessage, turn: Turn<'_>) {
         let Some(node) = self.node(sender) else { return };
         let is_in_handshake = node.is_in_handshake();
@@ -114,7 +114,7 @@ impl Cluster {
         }
     }
 
-    /// Somebody else than the owner tells who serves slots, since this node has claimed them.
+    /// Handles `UPDATE`: a third node names the owner of slots that this node has claimed.
     fn update(&mut self, about: NodeName, epoch: u64, slots: &SlotSet, turn: Turn<'_>) {
         let Some(node) = self.node_mut(about).filter(|node| node.config_epoch < epoch) else {
             return;
@@ -217,8 +217,8 @@ impl Cluster {
         }
     }
 
-    /// A node is somewhere else: connects there anew, and so does its replica. Source: `cluster.c`,
-    /// `nodeUpdateAddressIfNeeded`.
+    /// Updates the address of a node, and reconnects. If it is this node's master, replication
+    /// reconnects too. Source: `cluster.c`, `nodeUpdateAddressIfNeeded`.
     fn update_address(&mut self, name: NodeName, address: Option<NodeId>) {
         if self.others.get(name).is_none_or(|node| node.address == address) {
             return;
@@ -233,7 +233,6 @@ impl Cluster {
         self.todo.save_and_update_state();
     }
 
-    /// A node has answered.
     fn receive_pong(&mut self, name: NodeName, turn: Turn<'_>) {
         self.others.hear(name, |heard| {
             heard.pong_received_ms = turn.now_ms;

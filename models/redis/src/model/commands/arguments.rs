@@ -13,7 +13,6 @@ pub(super) const NOT_AN_INTEGER: Reply =
 /// The numbers that C's `int` holds.
 pub(super) const INT_RANGE: RangeInclusive<i64> = i32::MIN as i64..=i32::MAX as i64;
 
-/// Reads an argument as an integer.
 pub(crate) fn integer(argument: &[u8]) -> Result<i64, Reply> {
     parse_i64(argument).ok_or(NOT_AN_INTEGER)
 }
@@ -30,7 +29,7 @@ pub(crate) fn integer_in(argument: &[u8], range: RangeInclusive<i64>) -> Result<
     Err(error(format!("value is out of range, value must between {least} and {most}")))
 }
 
-/// What a count says that is below zero or no integer.
+/// The error for a count that is negative or no integer.
 pub(crate) const NOT_NEGATIVE: &str = "ERR value is out of range, must be positive";
 
 /// Reads an argument as an integer that is not below zero. `error` answers any other one.

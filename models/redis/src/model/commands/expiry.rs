@@ -6,7 +6,6 @@ use super::{attempt, error, integer, invalid_expire_time, is_option, printed, ye
 use crate::model::engine::Data;
 use crate::model::resp::Reply;
 
-/// How a command counts time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Unit {
     /// In seconds.
@@ -15,7 +14,7 @@ pub(super) enum Unit {
     Millis,
 }
 
-/// From when a command counts time.
+/// The origin of a command's time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Since {
     /// From now.
@@ -44,7 +43,6 @@ pub(super) fn pexpireat(data: &mut Data, arguments: &[Bytes]) -> Reply {
     attempt(|| expire_generic(data, arguments, Since::Epoch, Unit::Millis, "pexpireat"))
 }
 
-/// On which condition the expiry is set.
 #[derive(Default)]
 struct Conditions {
     nx: bool,

@@ -31,17 +31,16 @@ impl Flags {
     /// Is carried out for a client that has not given its password.
     pub(crate) const NO_AUTH: Self = Self(1 << 8);
 
-    /// May make keys expire that nobody has named: what it passes on is no transaction.
+    /// May expire keys that it does not name, so its effects are not propagated as a transaction.
     pub(crate) const TOUCHES_ARBITRARY_KEYS: Self = Self(1 << 9);
     /// Is about channels. A client of a cluster finds the node for such a command by its channel.
     pub(crate) const PUBSUB: Self = Self(1 << 10);
 
-    /// Both sets together.
     pub(crate) const fn and(self, other: Self) -> Self {
         Self(self.0 | other.0)
     }
 
-    /// What both sets have.
+    /// The intersection.
     pub(crate) const fn common(self, other: Self) -> Self {
         Self(self.0 & other.0)
     }

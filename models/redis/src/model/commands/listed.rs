@@ -1,10 +1,10 @@
 //! Lists of commands that share a property. The compiler looks them up in constants, where no trait
 //! can be called.
 
-/// What the commands of a group have in common, and their full names: `set`, `object|freq`.
+/// Groups of commands: a shared property, and full names such as `set` and `object|freq`.
 pub(in crate::model) type Groups<T> = &'static [(T, &'static [&'static str])];
 
-/// What a command has according to its group, if it is in one.
+/// Returns the property of a command's group, if it has one.
 pub(in crate::model) const fn listed<T: Copy>(groups: Groups<T>, full_name: &str) -> Option<T> {
     let mut group = 0;
     while group < groups.len() {

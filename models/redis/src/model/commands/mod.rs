@@ -33,10 +33,10 @@ use super::resp::Reply;
 use super::session::SessionHandler;
 use super::{Feature, Release};
 
-/// What carries out a command that works on the data alone.
+/// The handler of a command that needs only the data.
 pub(crate) type DataHandler = fn(&mut Data, &[Bytes]) -> Reply;
 
-/// What carries a command out.
+/// The handler of a command.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Handler {
     /// Works on the data alone, so that a script may call it.
@@ -47,7 +47,6 @@ pub(crate) enum Handler {
     Session(SessionHandler),
 }
 
-/// One row of the table.
 #[derive(Debug)]
 pub(crate) struct Command {
     /// The name as a client sends it, made a number by [`key`].
@@ -56,19 +55,19 @@ pub(crate) struct Command {
     pub(crate) full_name: &'static str,
     /// How many arguments, the name included; at least so many when it is negative.
     arity: i32,
-    /// What the server has to know before it carries the command out.
+    /// The properties that the server checks before it runs the command.
     pub(crate) flags: Flags,
     /// Which of its arguments are keys.
     pub(crate) keys: KeySpec,
     pub(crate) handler: Handler,
-    /// What the next argument may be, in the order of the names; none for a plain command.
+    /// The subcommands, sorted by name.
     subcommands: &'static [Command],
-    /// What a release needs to have this command; `None` if all have it.
+    /// The feature that a release needs for this command, or `None` if all releases have it.
     feature: Option<Feature>,
 }
 
 impl Command {
-    /// The same command, only in the releases with a feature.
+    /// Limits the command to the releases with a feature.
     pub(crate) const fn with(self, feature: Feature) -> Self {
         Self { feature: Some(feature), ..self }
     }
@@ -96,7 +95,7 @@ pub(crate) enum NotForScripts {
     Forbidden,
 }
 
-/// What a script is told of a command that does not exist.
+/// The error for an unknown command in a script.
 pub(crate) const UNKNOWN_TO_SCRIPTS: &[u8] = b"Unknown Redis command called from script";
 
 /// Finds a client's command.
@@ -117,9 +116,7 @@ pub(crate) fn find(release: Release, arguments: &[Bytes]) -> Result<&'static Com
 /// A command that works on the data alone.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct DataCommand {
-    /// Its row in the table.
     pub(crate) row: &'static Command,
-    /// What carries it out.
     pub(crate) run: DataHandler,
 }
 
@@ -173,8 +170,8 @@ fn row(table: &'static [Command], name: &[u8]) -> Option<&'static Command> {
     table.binary_search_by_key(&key, |command| command.key).ok().map(|at| &table[at])
 }
 
-/// A name as a number, in small letters, in the order of the names: every command is looked up,
-/// and numbers compare faster than text. What is longer than any name is 0, as is what is not ASCII.
+/// Packs a name in lower case into a number with the same order, because numbers compare faster
+/// than text. A name that is too long or not ASCII gives 0.
 const fn key(name: &[u8]) -> u128 {
     const NAME_MAX: usize = 17;
     const LETTER_BITS: usize = 7;

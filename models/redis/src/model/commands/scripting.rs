@@ -32,8 +32,8 @@ pub(super) fn evalsha_ro(engine: &mut Engine, arguments: &[Bytes]) -> Reply {
 /// Finds a script and runs it.
 type Runner = fn(&mut Engine, &[Bytes]) -> Result<Reply, Reply>;
 
-/// Runs a script. What it selects is over with it. Source: `script.c`, `scriptPrepareForRun`: a client
-/// of the script's own is given the caller's database.
+/// Runs a script. A `SELECT` in it ends with the script. Source: `script.c`, `scriptPrepareForRun`:
+/// a client of the script's own is given the caller's database.
 fn run(engine: &mut Engine, arguments: &[Bytes], runner: Runner) -> Reply {
     let database = engine.data.keyspace.selected();
     let reply = attempt(|| runner(engine, arguments));
@@ -41,7 +41,7 @@ fn run(engine: &mut Engine, arguments: &[Bytes], runner: Runner) -> Reply {
     reply
 }
 
-/// The same, and it may not write. Source: `script.c`, `SCRIPT_READ_ONLY`.
+/// Runs a script that may not write. Source: `script.c`, `SCRIPT_READ_ONLY`.
 fn run_read_only(engine: &mut Engine, arguments: &[Bytes], runner: Runner) -> Reply {
     engine.data.is_read_only = true;
     let reply = run(engine, arguments, runner);
@@ -77,7 +77,6 @@ fn unless_stale(data: &Data) -> Result<(), Reply> {
     data.standing.refuses_stale().map_or(Ok(()), Err)
 }
 
-/// How many of the arguments are keys.
 fn key_count(arguments: &[Bytes]) -> Result<usize, Reply> {
     let number = integer(&arguments[2])?;
     match usize::try_from(number) {

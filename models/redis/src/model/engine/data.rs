@@ -27,9 +27,9 @@ use crate::time::Wall;
 #[derive(Debug, Default)]
 pub struct Data {
     pub(crate) release: Release,
-    /// The keys of all databases; those of the selected one for whoever does not ask.
+    /// The keys of all databases. It dereferences to the selected one.
     pub(crate) keyspace: Databases,
-    /// What is kept of when keys were used.
+    /// The clock and the policy for LRU and LFU.
     pub(crate) tracker: Tracker,
     /// Which events of keys are published.
     pub(crate) events: EventClasses,
@@ -37,28 +37,28 @@ pub struct Data {
     pub(crate) hash_limits: ListLimits,
     /// The generator behind `math.random` in scripts.
     pub(crate) lrand48: Lrand48,
-    /// What commands draw that leave something to chance.
+    /// The random numbers of commands such as `RANDOMKEY`.
     pub(crate) random: Random,
-    /// What the append-only file and the replicas are told.
+    /// The commands for the append-only file and the replicas.
     pub(crate) propagation: Propagation,
     /// The data are being read from a file: nothing expires, and a date that is over deletes
     /// nothing.
     pub(crate) is_loading: bool,
-    /// Keys whose time is over wait for somebody who looks: `DEBUG SET-ACTIVE-EXPIRE 0`.
+    /// Expired keys stay until a command looks them up: `DEBUG SET-ACTIVE-EXPIRE 0`.
     pub(crate) is_active_expiry_off: bool,
     /// Memory was full when the client's command began, and nothing could be evicted.
     pub(crate) is_out_of_memory: bool,
     /// A script runs that may not write.
     pub(crate) is_read_only: bool,
-    /// In a cluster, while a script runs: what it may reach.
+    /// The keys that the running script may reach in a cluster.
     pub(crate) reach: Option<Reach>,
     /// Whether the server is a master or a replica, and what follows from that.
     pub(crate) standing: Standing,
-    /// Who has subscribed to what.
+    /// The subscriptions.
     pub(crate) channels: Channels,
-    /// Who watches which keys.
+    /// The keys under `WATCH`.
     pub(crate) watched: Watched,
-    /// What has happened to keys, from the moment at which a client has switched tracking on.
+    /// The accesses to keys, once a client has switched tracking on.
     pub(crate) accesses: Option<Vec<Access>>,
     /// `FLUSHALL` has run in this turn of the event loop.
     pub(crate) is_all_flushed: bool,
@@ -67,7 +67,7 @@ pub struct Data {
     /// How often keys were found that were to be read.
     pub(crate) lookups: Lookups,
     pub(super) changes: Vec<Change>,
-    /// What became of the members of sorted sets.
+    /// The changes to members of sorted sets.
     pub(super) members: Vec<MemberChange>,
     /// There have been such members.
     pub(super) has_members: bool,
@@ -75,7 +75,6 @@ pub struct Data {
     wall: Wall,
 }
 
-/// What concerns the cache of a client.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Access {
     Read(Bytes),
@@ -96,7 +95,6 @@ pub(crate) struct Lookups {
 }
 
 impl Data {
-    /// The server's wall clock.
     pub(crate) fn wall(&self) -> Wall {
         self.wall
     }
@@ -177,8 +175,7 @@ impl Data {
         self.call(command, arguments)
     }
 
-    /// How many modifications commands have made; a command that changes nothing makes none. What
-    /// expires or is evicted does not count.
+    /// Returns the number of modifications by commands. Expiry and eviction do not count.
     ///
     /// Source: `server.dirty`, whose change decides whether a command is passed on.
     pub(crate) fn dirty(&self) -> u64 {
@@ -205,8 +202,8 @@ impl Data {
         due
     }
 
-    /// The same for a key that is to be changed: a replica that takes writes removes it itself. Source:
-    /// `db.c`, `lookupKey`: `EXPIRE_FORCE_DELETE_EXPIRED`.
+    /// Like [`Data::expire_if_due`], before a write. A writable replica removes the key itself.
+    /// Source: `db.c`, `lookupKey`: `EXPIRE_FORCE_DELETE_EXPIRED`.
     fn expire_to_write(&mut self, key: &Bytes) -> bool {
         let due = self.is_due(key);
         if due && !self.standing.is_read_only {
@@ -215,7 +212,6 @@ impl Data {
         due
     }
 
-    /// A key's time is over.
     fn expire(&mut self, key: &Bytes) {
         debug_assert!(self.is_due(key), "no key expires early");
         debug_assert!(!self.standing.is_read_only, "a read-only replica expires no key");
@@ -226,7 +222,6 @@ impl Data {
         }
     }
 
-    /// Removes a key of a database to make room.
     pub(crate) fn evict(&mut self, database: Database, key: &Bytes) {
         debug_assert!(!self.standing.is_replica, "a replica evicts no key");
         self.within(database, |data| {
@@ -237,7 +232,7 @@ impl Data {
         });
     }
 
-    /// No command has removed the key.
+    /// Records an expiry or an eviction.
     fn gone(&mut self, key: &Bytes, change: Change) {
         debug_assert!(!self.is_loading, "no key expires or is evicted during a load");
         self.changes.push(change);
@@ -264,7 +259,7 @@ impl Data {
         self.is_due_in(self.keyspace.selected(), key)
     }
 
-    /// The same in any database.
+    /// Like [`Data::is_due`], in any database.
     pub(crate) fn is_due_in(&self, database: Database, key: &Bytes) -> bool {
         let is_over = |at_ms| self.now_ms() > at_ms && !self.is_loading;
         self.keyspace.of(database).expiry(key).is_some_and(is_over) && !self.standing.obeys
@@ -276,7 +271,7 @@ impl Data {
         self.constant_until_ms.is_some_and(|until_ms| self.now_ms() <= until_ms)
     }
 
-    /// A key has changed: whoever watches it hears of it. Source: `db.c`, `signalModifiedKey`.
+    /// Notifies the clients that watch or track a changed key. Source: `db.c`, `signalModifiedKey`.
     pub(super) fn touch(&mut self, key: &Bytes) {
         if let Some(accesses) = &mut self.accesses {
             accesses.push(Access::Changed(key.clone()));
@@ -287,7 +282,7 @@ impl Data {
         }
     }
 
-    /// Publishes what has become of a key, if anybody is to hear of it.
+    /// Publishes a keyspace event, if its class is switched on.
     #[inline]
     pub(super) fn publish(&mut self, class: EventClasses, event: &'static str, key: &Bytes) {
         self.events.publish(class, event, key, self.keyspace.selected(), &mut self.channels);
@@ -303,8 +298,7 @@ impl Data {
         self.keyspace.get_mut(key, &self.tracker, &mut self.random)
     }
 
-    /// The value of a key that is to be read: that it is there is counted, and that it is not can be
-    /// an event.
+    /// Returns a key's value for reading. It counts a hit or a miss, and a miss can be an event.
     ///
     /// Source: `db.c`, `lookupKeyRead`.
     pub(crate) fn read(&mut self, key: &Bytes) -> Option<&Stored> {
@@ -324,7 +318,7 @@ impl Data {
         found.map(|value| &*value)
     }
 
-    /// True when the key is there; nobody is said to have used it. Source: `LOOKUP_NOTOUCH`.
+    /// Whether the key exists. This does not count as a use. Source: `LOOKUP_NOTOUCH`.
     pub(crate) fn is_there(&mut self, key: &Bytes) -> bool {
         let is_there = self.is_there_silently(key);
         if !is_there {
@@ -333,7 +327,7 @@ impl Data {
         is_there
     }
 
-    /// The same, and it is no event when it is not. Source: `LOOKUP_NONOTIFY`.
+    /// Like [`Data::is_there`], without an event for a miss. Source: `LOOKUP_NONOTIFY`.
     pub(crate) fn is_there_silently(&mut self, key: &Bytes) -> bool {
         let is_there = !self.expire_if_due(key) && self.keyspace.contains(key);
         self.lookups.hits += u64::from(is_there);
@@ -341,21 +335,13 @@ impl Data {
         is_there
     }
 
-    /// What a key of a type holds, to be changed.
-    ///
-    /// # Errors
-    ///
-    /// The reply to give when the key holds something else.
+    /// Returns a key's value for writing, or the reply for a wrong type.
     pub(crate) fn lookup_as<T: Type>(&mut self, key: &Bytes) -> Result<Option<&mut T>, Reply> {
         let found = self.lookup(key).map(T::of_mut);
         found.map(|found| found.ok_or(commands::WRONG_TYPE)).transpose()
     }
 
-    /// What a key of a type holds, to be read.
-    ///
-    /// # Errors
-    ///
-    /// As [`Data::lookup_as`].
+    /// Returns a key's value for reading, or the reply for a wrong type.
     pub(crate) fn read_as<T: Type>(&mut self, key: &Bytes) -> Result<Option<&T>, Reply> {
         let found = self.read(key).map(T::of);
         found.map(|found| found.ok_or(commands::WRONG_TYPE)).transpose()

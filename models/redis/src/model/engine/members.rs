@@ -1,12 +1,11 @@
-//! What becomes of the members of sorted sets. [`Change`] names the set alone, and a semaphore has an
-//! owner in each member.
+//! Changes to the members of sorted sets. [`Change`] names only the set, but each member of a
+//! semaphore is an owner.
 
 use bytes::Bytes;
 
 use super::{Change, Data, Engine};
 use crate::model::keyspace::{Database, SortedSet};
 
-/// A change to one member of a sorted set.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct MemberChange {
     /// The number of [`Change`]s before it. The next one is about the whole set, if it names the same
@@ -17,7 +16,6 @@ pub(crate) struct MemberChange {
     pub(crate) what: MemberFate,
 }
 
-/// What a command has done to a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum MemberFate {
     /// It has added the member or changed its score.
@@ -52,8 +50,7 @@ impl Data {
         self.members_changed(key, &members, MemberFate::Set);
     }
 
-    /// Notes all members of the sets that have been written down, in place of what commands did to
-    /// them.
+    /// Notes all members of the noted sets, instead of the changes by commands.
     pub(super) fn note_members(&mut self) {
         self.members.clear();
         if !self.has_members {
@@ -74,7 +71,6 @@ impl Engine {
         self.data.has_members
     }
 
-    /// Whether a key holds a sorted set.
     pub(crate) fn is_sorted_set(&self, key: &[u8]) -> bool {
         self.data.keyspace.find(key).is_some_and(|it| it.type_name() == "zset")
     }

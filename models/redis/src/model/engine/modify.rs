@@ -43,18 +43,18 @@ impl Data {
         self.publish(EventClasses::GENERIC, "restore", key);
     }
 
-    /// What a key holds that was looked up before, to be changed. `None` if it is of another type.
+    /// Returns the value of a key after a lookup, for writing. `None` if it has another type.
     pub(crate) fn peek_as<T: Type>(&mut self, key: &Bytes) -> Option<&mut T> {
         self.keyspace.peek_mut(key).and_then(T::of_mut)
     }
 
-    /// Makes a collection without elements, for whoever is about to add one.
+    /// Creates an empty collection. The caller must add an element.
     pub(crate) fn add_collection(&mut self, key: &Bytes, collection: impl Into<Stored>) {
         self.publish_if_new(key);
         self.keyspace.set(key, collection, &self.tracker);
     }
 
-    /// The collection that a key holds has been modified so many times; without elements it is no key.
+    /// Records modifications of a collection, and deletes the key if it is empty.
     pub(crate) fn collection_modified(
         &mut self,
         key: &Bytes,
@@ -75,7 +75,6 @@ impl Data {
         }
     }
 
-    /// Sets when a key expires.
     pub(crate) fn set_expiry(&mut self, key: &Bytes, at_ms: i64) {
         if self.keyspace.set_expiry(key, at_ms) {
             self.modified_as_it_is(key);
@@ -103,8 +102,8 @@ impl Data {
         there
     }
 
-    /// Drops a key that is this server's no longer: nobody is told, as nobody has changed it. Source:
-    /// `cluster.c`, `delKeysInSlot`.
+    /// Drops a key of a lost slot. This is no modification, so there is no event and no
+    /// propagation. Source: `cluster.c`, `delKeysInSlot`.
     pub(crate) fn drop_key(&mut self, key: &Bytes) {
         if self.keyspace.remove(key) {
             self.changes.push(Change::Deleted { key: key.clone() });
@@ -157,8 +156,7 @@ impl Data {
         });
     }
 
-    /// Makes a key of what belonged to another one; whatever had the name is gone first, so that this
-    /// one is new.
+    /// Stores an item as a new key. An old key of that name is removed first.
     fn put(&mut self, key: &Bytes, item: Item) {
         self.keyspace.remove(key);
         self.keyspace.put(key, item);
@@ -200,14 +198,14 @@ impl Data {
         self.keyspace.swap(one, other);
     }
 
-    /// Writes down all keys as they are.
+    /// Notes the current state of all keys.
     pub(super) fn note_all(&mut self) {
         let all = self.all_as_they_are();
         self.changes.extend(all.into_iter().flatten());
         self.note_members();
     }
 
-    /// What there is in each database.
+    /// Returns the current state of all keys, by database.
     pub(super) fn all_as_they_are(&mut self) -> Vec<Vec<Change>> {
         let of = |database| {
             self.within(database, |data| {
@@ -245,7 +243,7 @@ impl Data {
         }
     }
 
-    /// What is to be written down of a key that is as it is.
+    /// Returns the current state of a key as a change.
     fn as_it_is(&self, key: &Bytes) -> Option<Change> {
         let value = match self.keyspace.find(key)? {
             Stored::Value(Value::String(value)) => value.clone(),
@@ -256,8 +254,7 @@ impl Data {
         Some(Change::Set { key: key.clone(), value, expires_at_ms: self.keyspace.expiry(key) })
     }
 
-    /// A command has modified a key: the command will be passed on, whoever watches the key hears of
-    /// it, and it is written down.
+    /// Records that a command has modified a key, for propagation, watchers and the history.
     fn modified(&mut self, key: &Bytes, change: Change) {
         self.modified_so_often(key, 1, change);
     }
@@ -269,8 +266,8 @@ impl Data {
     }
 }
 
-/// What a collection is known by: the first of its elements, in their order. A lock that lives in a
-/// hash has its owner for a field (Redisson's `RLock`), and how often he has entered it for its value.
+/// Returns the first elements of a collection, which stand for its value. In Redisson's `RLock`,
+/// the field of the hash is the owner.
 fn listed<'a>(mut elements: impl Iterator<Item = &'a Bytes>) -> Bytes {
     /// A lock has few; what has more is none, and is not worth a long line.
     const SHOWN_MAX: usize = 8;

@@ -4,7 +4,7 @@ use std::ops::{Deref, DerefMut};
 
 use super::Keyspace;
 
-/// The number of a database that there is.
+/// The number of a database, below [`Database::COUNT`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Database(u8);
 
@@ -17,7 +17,6 @@ impl Database {
         u8::try_from(number).ok().filter(|number| *number < Self::COUNT).map(Self)
     }
 
-    /// All of them, in order.
     pub(crate) fn all() -> impl Iterator<Item = Self> {
         (0..Self::COUNT).map(Self)
     }
@@ -27,7 +26,6 @@ impl Database {
         Self((self.0 + 1) % Self::COUNT)
     }
 
-    /// The number.
     pub(crate) const fn number(self) -> u8 {
         self.0
     }
@@ -51,7 +49,6 @@ pub(crate) struct Databases {
 }
 
 impl Databases {
-    /// The one that is selected.
     pub(crate) const fn selected(&self) -> Database {
         self.selected
     }
@@ -61,12 +58,10 @@ impl Databases {
         std::mem::replace(&mut self.selected, database)
     }
 
-    /// One of them.
     pub(crate) const fn of(&self, database: Database) -> &Keyspace {
         &self.all[database.place()]
     }
 
-    /// One of them, to be changed.
     pub(crate) const fn of_mut(&mut self, database: Database) -> &mut Keyspace {
         if self.last_used.0 < database.0 {
             self.last_used = database;
@@ -74,23 +69,21 @@ impl Databases {
         &mut self.all[database.place()]
     }
 
-    /// Those that can have keys, in order. Periodic work looks at no others.
+    /// Returns the databases that can have keys, in order. The cron skips the others.
     pub(crate) fn used(&self) -> impl Iterator<Item = Database> + use<> {
         (0..self.last_used.0 + 1).map(Database)
     }
 
-    /// All of them, in order.
     pub(crate) fn iter(&self) -> impl Iterator<Item = &Keyspace> {
         self.all.iter()
     }
 
-    /// All of them, in order, to be changed.
     pub(crate) fn iter_mut(&mut self) -> impl Iterator<Item = &mut Keyspace> {
         self.last_used = Database(Database::COUNT - 1);
         self.all.iter_mut()
     }
 
-    /// Two of them change their numbers.
+    /// Exchanges the keys of two databases.
     pub(crate) fn swap(&mut self, one: Database, other: Database) {
         self.all.swap(one.place(), other.place());
         for database in [one, other] {

@@ -27,7 +27,7 @@ pub(crate) enum Encoding {
 const EMBEDDED_MAX_BYTES: usize = 44;
 
 impl Encoding {
-    /// How a value from there is stored.
+    /// Returns the encoding of a value with this origin.
     pub(crate) fn of(value: &Stored, origin: Origin) -> Self {
         match value {
             Stored::Value(Value::String(string)) => Self::of_string(string, origin),
@@ -39,7 +39,7 @@ impl Encoding {
         }
     }
 
-    /// How a string from there is stored.
+    /// Returns the encoding of a string with this origin.
     pub(crate) fn of_string(string: &[u8], origin: Origin) -> Self {
         match origin {
             Origin::Given | Origin::Own if parse_i64(string).is_some() => Self::Int,

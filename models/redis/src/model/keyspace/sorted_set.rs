@@ -23,12 +23,10 @@ pub(crate) struct SortedSet {
 }
 
 impl SortedSet {
-    /// The number of members.
     pub(crate) fn len(&self) -> usize {
         self.scores.len()
     }
 
-    /// True when there are no members.
     pub(crate) fn is_empty(&self) -> bool {
         self.scores.is_empty()
     }
@@ -38,7 +36,6 @@ impl SortedSet {
         !self.is_table
     }
 
-    /// The score of a member.
     pub(crate) fn score(&self, member: &[u8]) -> Option<Double> {
         self.scores.get(member).copied()
     }

@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 use super::{Hash, SortedSet, Value};
 
-/// What a key holds.
+/// The value of a key, of any type.
 ///
 /// Programs may match the public [`Value`] in full, so it cannot get more variants.
 #[derive(Clone, Debug)]
@@ -48,9 +48,9 @@ impl Stored {
 
 /// A type of values: commands ask for a key of one type.
 pub(crate) trait Type: Sized {
-    /// What a key holds, if it is of this type.
+    /// Returns the value if it has this type.
     fn of(stored: &Stored) -> Option<&Self>;
-    /// The same, to be changed.
+    /// Like [`Type::of`], for writing.
     fn of_mut(stored: &mut Stored) -> Option<&mut Self>;
 }
 

@@ -10,7 +10,6 @@ use super::weight::{
 use crate::model::keyspace::SortedSet;
 use crate::model::number::Double;
 
-/// The size of a list of listpacks.
 pub(super) fn list_bytes(list: &VecDeque<Bytes>) -> u64 {
     /// Source: `quicklist.h`, `quicklist`: 40 bytes, in a class of 48, as `quicklistNode`.
     const QUICKLIST_BYTES: u64 = 48;

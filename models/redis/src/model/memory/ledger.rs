@@ -9,8 +9,7 @@ use super::weight::key_bytes;
 use crate::model::keyspace::{KeyEvent, Keyspace};
 use crate::random::Random;
 
-/// What each key of a database weighs. The keyspace notes down what is done to keys, and the ledger
-/// follows.
+/// The size of each key of a database. The ledger follows the events of the keyspace.
 #[derive(Debug, Default)]
 pub(super) struct Ledger {
     accounts: BTreeMap<Bytes, Account>,
@@ -27,7 +26,6 @@ struct Account {
 }
 
 impl Ledger {
-    /// Follows what was done to the keys.
     pub(super) fn follow(&mut self, keyspace: &mut Keyspace) {
         for event in keyspace.take_events() {
             match event {
@@ -38,7 +36,6 @@ impl Ledger {
         debug_assert!(self.keys.len() == keyspace.len(), "the ledger has every key");
     }
 
-    /// What all keys weigh.
     pub(super) const fn bytes(&self) -> u64 {
         self.bytes
     }
@@ -54,7 +51,7 @@ impl Ledger {
         self.keys[..count].iter().cloned().collect()
     }
 
-    /// Writes down what a key weighs now; strikes it out if it is gone.
+    /// Updates the size of a key, or removes it if it is gone.
     fn weigh(&mut self, key: Bytes, keyspace: &Keyspace) {
         let Some(value) = keyspace.find(&key) else {
             return self.strike_out(&key);

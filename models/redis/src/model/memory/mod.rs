@@ -33,7 +33,6 @@ use super::keyspace::{Database, Keyspace};
 use super::settings::{MaxmemoryPolicy, RedisSettings};
 use crate::random::Random;
 
-/// Some keys.
 type Sample = SmallVec<[Bytes; 20]>;
 
 /// The memory of a Redis that has a limit.
@@ -45,14 +44,14 @@ pub(crate) struct Memory {
     /// One for each database.
     ledgers: [Ledger; Database::COUNT as usize],
     pool: Pool,
-    /// From which database a key was taken last that any policy would do for: `next_db`.
+    /// The database of the last random eviction: `next_db`.
     last: Database,
     random: Random,
 }
 
 impl Memory {
-    /// The memory of a server that has a limit from now on: the keyspace notes down what is done to
-    /// keys. One number is drawn from `random`.
+    /// Begins the account of memory, and lets the keyspace record its changes. It draws one number
+    /// from `random`.
     pub(crate) fn new(settings: &RedisSettings, data: &mut Data, random: &mut Random) -> Self {
         data.keyspace.iter_mut().for_each(Keyspace::note_events);
         Self {
@@ -73,7 +72,6 @@ impl Memory {
         self.samples = settings.maxmemory_samples as usize;
     }
 
-    /// Takes note of what was done to the keys.
     pub(crate) fn follow(&mut self, data: &mut Data) {
         for (ledger, keyspace) in self.ledgers.iter_mut().zip(data.keyspace.iter_mut()) {
             ledger.follow(keyspace);
@@ -96,12 +94,11 @@ impl Memory {
         true
     }
 
-    /// What the server has taken: [`used_bytes`], without a count.
+    /// Returns [`used_bytes`] from the ledgers, without a walk through the keys.
     fn used_bytes(&self, data: &Data) -> u64 {
         bytes_besides_keys(&data.keyspace) + self.ledgers.iter().map(Ledger::bytes).sum::<u64>()
     }
 
-    /// The key that has to go next.
     fn choose(&mut self, data: &mut Data) -> Option<Candidate> {
         use MaxmemoryPolicy::{AllKeysRandom, NoEviction, VolatileRandom};
         match self.policy {

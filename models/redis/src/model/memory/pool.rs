@@ -4,7 +4,6 @@ use bytes::Bytes;
 
 use crate::model::keyspace::Database;
 
-/// A key of a database.
 pub(super) type Candidate = (Database, Bytes);
 
 /// Keys with a score each, the best last; there may be keys among them that are gone.
@@ -30,7 +29,7 @@ impl Pool {
         }
     }
 
-    /// The best key; it is taken out.
+    /// Takes out the best key.
     pub(super) fn pop(&mut self) -> Option<Candidate> {
         self.entries.pop().map(|(_, key)| key)
     }

@@ -10,7 +10,7 @@ use super::collections::{list_bytes, listpacks, sorted_set_bytes};
 use crate::model::keyspace::{Databases, Encoding, Hash, Keyspace, Origin, Stored, Value};
 use crate::model::number::parse_i64;
 
-/// What a Redis without keys and clients has taken: `used_memory_startup` of `INFO memory`.
+/// The memory of a Redis without keys and clients: `used_memory_startup` of `INFO memory`.
 pub(crate) const EMPTY_SERVER_BYTES: u64 = 876_176;
 
 /// One entry of a hash table. Source: `dict.h`, `dictEntry`: three words, in a class of 32 bytes.
@@ -20,14 +20,13 @@ const OBJECT_BYTES: u64 = 16;
 /// Source: `dict.h`, `struct dict`: 56 bytes, in a class of 64.
 pub(super) const DICT_BYTES: u64 = 64;
 
-/// What a server with these keys has taken, by a count of all of them. Clients are left out, about
-/// 18 kB each.
+/// Adds up the memory of a server with these keys. It leaves out clients, about 18 kB each.
 pub(crate) fn used_bytes(databases: &Databases) -> u64 {
     let keys: u64 = databases.iter().map(keys_bytes).sum();
     bytes_besides_keys(databases) + keys
 }
 
-/// What all keys of a database weigh.
+/// Returns the size of all keys of a database.
 fn keys_bytes(keyspace: &Keyspace) -> u64 {
     let key_bytes = |key: &Bytes| {
         let value = keyspace.find(key)?;
@@ -36,15 +35,14 @@ fn keys_bytes(keyspace: &Keyspace) -> u64 {
     keyspace.keys().filter_map(key_bytes).sum()
 }
 
-/// What a server takes when it is empty, and what the two tables of keys of each database do.
+/// Returns the memory of an empty server, plus the two hash tables of each database.
 pub(crate) fn bytes_besides_keys(databases: &Databases) -> u64 {
     let tables =
         |keyspace: &Keyspace| table_bytes(keyspace.len()) + table_bytes(keyspace.volatile_len());
     EMPTY_SERVER_BYTES + databases.iter().map(tables).sum::<u64>()
 }
 
-/// What a key weighs with its value; without its share of the table of keys, which
-/// [`table_bytes`] gives.
+/// Returns the size of a key with its value, without its share of [`table_bytes`].
 pub(crate) fn key_bytes(key: &[u8], value: &Stored, has_expiry: bool) -> u64 {
     let expiry = if has_expiry { ENTRY_BYTES } else { 0 };
     ENTRY_BYTES + string_bytes(key.len()) + value_bytes(value) + expiry
@@ -63,11 +61,12 @@ pub(crate) fn table_bytes(entries: usize) -> u64 {
     }
 }
 
-/// What `MEMORY USAGE` says of a key: of a table by its first fields, so many of them. It counts some structures
-/// without the rest of their size class. In a cluster Redis says 16 more.
+/// Returns the answer of `MEMORY USAGE`. It estimates a table from its first fields, and does not
+/// round some structures up to their size class. In a cluster Redis says 16 more.
 ///
-/// Source: `object.c`, `memoryCommand` and `objectComputeSize`. Redis takes the fields in the order of its tables; and
-/// what it has set aside for a string that was appended to, it counts too, as both tables of a hash that grows.
+/// Source: `object.c`, `memoryCommand` and `objectComputeSize`. Redis takes the fields in the order
+/// of its tables; and what it has set aside for a string that was appended to, it counts too, as
+/// both tables of a hash that grows.
 pub(crate) fn usage_bytes(key: &[u8], value: &Stored, origin: Origin, samples: usize) -> u64 {
     /// Source: `dict.h`: the sizes of `dictEntry` and `dict`.
     const ENTRY: u64 = 24;
@@ -111,7 +110,7 @@ fn value_bytes(value: &Stored) -> u64 {
     }
 }
 
-/// What a string takes that is stored so.
+/// Returns the size of a string in this encoding.
 fn text_bytes(text: &Bytes, encoding: Encoding) -> u64 {
     match encoding {
         Encoding::Int => OBJECT_BYTES,

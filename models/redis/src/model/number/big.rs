@@ -57,7 +57,6 @@ impl Big {
         self.trim();
     }
 
-    /// Multiplies by a power of ten.
     pub(super) fn multiply_by_power_of_ten(&mut self, exponent: usize) {
         const NINE: usize = 9;
         for _ in 0..exponent / NINE {
@@ -80,7 +79,6 @@ impl Big {
         rest as u32
     }
 
-    /// Multiplies by a power of two.
     pub(super) fn shift_left(&mut self, bits: usize) {
         if self.is_zero() {
             return;
@@ -106,7 +104,6 @@ impl Big {
         }
     }
 
-    /// Adds a number.
     pub(super) fn add(&mut self, other: &Self) {
         self.0.resize(self.0.len().max(other.0.len()) + 1, 0);
         let mut carry = 0;

@@ -205,7 +205,7 @@ impl<'a> Written<'a> {
     }
 }
 
-/// An exponent: a sign perhaps, then digits. What is beyond all measure is cut off.
+/// Reads an exponent: an optional sign, then digits. A huge one is capped.
 fn exponent(text: &[u8]) -> Option<i64> {
     let (is_negative, digits) = match text {
         [b'-', rest @ ..] => (true, rest),

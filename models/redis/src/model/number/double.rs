@@ -188,7 +188,7 @@ impl std::fmt::Debug for Double {
     }
 }
 
-/// What `%.17g` makes of `mantissa * 2^exponent`, which is not zero.
+/// Prints `mantissa * 2^exponent` as `%.17g` does. It must not be zero.
 fn printed(mantissa: u64, exponent: i32) -> String {
     let (digits, power) = digits(mantissa, exponent);
     let digits = digits.to_string();

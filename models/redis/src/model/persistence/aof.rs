@@ -26,11 +26,10 @@ pub(crate) enum Thread {
     Blocked,
 }
 
-/// The append-only file of a Redis that runs.
 #[derive(Debug)]
 pub(crate) struct Aof {
     policy: AppendFsync,
-    /// What is still to be written: `server.aof_buf`.
+    /// The bytes that are not written yet: `server.aof_buf`.
     buffer: Vec<u8>,
     /// The database that was named last, by this process: `server.aof_selected_db`.
     selected: Option<Database>,
@@ -48,15 +47,14 @@ pub(crate) struct Aof {
     call: Option<Call>,
     /// The offset of the stream of writes at the last flush.
     offset: i64,
-    /// The same when the last fsync on the other thread began.
+    /// The offset when the last background fsync began.
     sync_begun_to: i64,
-    /// Up to which offset the writes are on disk: `server.fsynced_reploff`.
+    /// The offset up to which the writes are on disk: `server.fsynced_reploff`.
     synced_to: i64,
     /// How many new files are not synced yet.
     rewrites: u32,
 }
 
-/// What the thread for commands is in.
 #[derive(Clone, Copy, Debug)]
 enum Call {
     Write { bytes: u64, began_ms: i64, was_syncing_behind: bool },
@@ -70,7 +68,7 @@ impl Aof {
     const TRUNCATE: DiskToken = DiskToken(3);
     const REWRITE: DiskToken = DiskToken(4);
 
-    /// For how long a write is put off while an fsync is under way. Source: `aof.c`,
+    /// How long a write is put off while an fsync is under way. Source: `aof.c`,
     /// `flushAppendOnlyFile`.
     const POSTPONED_MAX_MS: i64 = 2_000;
 
@@ -80,7 +78,7 @@ impl Aof {
         if release.has(Feature::SyncsByMilliseconds) { now_ms } else { now_ms - now_ms % 1000 }
     }
 
-    /// Up to which offset of the stream the writes are on disk.
+    /// Returns the offset up to which the writes are on disk.
     pub(crate) const fn synced_to(&self) -> i64 {
         if self.rewrites == 0 { self.synced_to } else { 0 }
     }

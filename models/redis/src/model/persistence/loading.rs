@@ -8,18 +8,17 @@ use bytes::Bytes;
 
 use crate::model::resp::CommandDecoder;
 
-/// What an append-only file holds.
+/// The contents of an append-only file.
 #[derive(Debug, Default)]
 pub(crate) struct Contents {
     /// The commands to carry out, in order, without `MULTI` and `EXEC`: nothing comes between them.
     pub(crate) commands: Vec<Vec<Bytes>>,
-    /// How much of the file they make up.
+    /// The length of these commands in the file.
     pub(crate) valid_bytes: usize,
-    /// What is wrong with what follows them.
+    /// The damage after these commands.
     pub(crate) damage: Option<Damage>,
 }
 
-/// What may be wrong with an append-only file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Damage {
     /// It ends amid a command or a transaction. Redis cuts it off there and goes on
@@ -30,12 +29,11 @@ pub(crate) enum Damage {
 }
 
 impl Contents {
-    /// Reads a file.
     pub(crate) fn read(file: &[u8]) -> Self {
         let mut contents = Self::default();
         let mut decoder = CommandDecoder::default();
         decoder.feed(file);
-        // What the transaction under way holds.
+        // The commands of the open transaction.
         let mut transaction: Option<Vec<Vec<Bytes>>> = None;
         loop {
             let position = file.len() - decoder.unread_bytes();

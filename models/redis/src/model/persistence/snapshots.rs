@@ -38,7 +38,6 @@ impl Position {
     }
 }
 
-/// Who writes a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Writer {
     /// A forked process, while the server goes on.
@@ -47,7 +46,6 @@ pub(crate) enum Writer {
     Thread,
 }
 
-/// A snapshot that is not on disk yet.
 #[derive(Debug)]
 struct Saving {
     writer: Writer,
@@ -57,7 +55,6 @@ struct Saving {
     bytes: Option<Bytes>,
 }
 
-/// The snapshots of a running server.
 #[derive(Debug)]
 pub(crate) struct Snapshots {
     pub(crate) points: SavePoints,
@@ -65,7 +62,6 @@ pub(crate) struct Snapshots {
     pub(crate) last_s: i64,
     /// How many of the changes of this process are on disk.
     pub(crate) saved_dirty: u64,
-    /// How many snapshots this process has begun.
     pub(crate) count: u64,
     /// The next `serverCron` begins one: `server.rdb_bgsave_scheduled`.
     pub(crate) is_scheduled: bool,

@@ -40,7 +40,6 @@ impl Waiting {
         Some(Self { id, what })
     }
 
-    /// The input.
     pub(crate) const fn input(&self) -> Input<'_> {
         match &self.what {
             What::Accepted { connection, peer } => {

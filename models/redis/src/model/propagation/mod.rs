@@ -18,7 +18,6 @@ use super::keyspace::Database;
 
 pub(crate) use rewrite::rewritten;
 
-/// A command that is passed on.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Passed {
     /// In which database it is to be carried out.
@@ -27,11 +26,10 @@ pub(crate) struct Passed {
     ///
     /// [`Message::Redis`]: crate::message::Message::Redis
     pub(crate) arguments: Arc<[Bytes]>,
-    /// It is nothing for the file.
+    /// The append-only file does not get it.
     pub(crate) is_for_replicas_alone: bool,
 }
 
-/// Who listens.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Listeners {
     /// There is an append-only file.
@@ -40,7 +38,7 @@ pub(crate) struct Listeners {
     pub(crate) replicas: bool,
 }
 
-/// Who is to be told of a command.
+/// The receivers of a propagated command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Consumers {
     /// The file and the replicas.
@@ -49,29 +47,27 @@ pub(crate) enum Consumers {
     ReplicasAlone,
 }
 
-/// The commands that are to be passed on.
 #[derive(Debug, Default)]
 pub(crate) struct Propagation {
     listeners: Listeners,
     /// The command that is being carried out is to be passed on to these whatever it changes.
     forced: Option<Consumers>,
-    /// What the command, script or transaction under way has brought about so far.
+    /// The effects of the current command, script or transaction.
     unit: Vec<Passed>,
     ready: Vec<Passed>,
 }
 
 impl Propagation {
-    /// Others listen from now on. While nobody does, nothing is collected.
+    /// Sets the listeners. Without one, no commands are collected.
     pub(crate) const fn set_listeners(&mut self, listeners: Listeners) {
         self.listeners = listeners;
     }
 
-    /// Who listens.
     pub(crate) const fn listeners(&self) -> Listeners {
         self.listeners
     }
 
-    /// True when somebody listens.
+    /// Whether there is a listener.
     pub(crate) const fn is_on(&self) -> bool {
         self.listeners.file || self.listeners.replicas
     }
@@ -84,12 +80,12 @@ impl Propagation {
         }
     }
 
-    /// To whom the command that has been carried out is to be passed on in any case.
+    /// Takes the consumers that get the last command even if it changed nothing.
     pub(crate) const fn take_forced(&mut self) -> Option<Consumers> {
         self.forced.take()
     }
 
-    /// Adds a command to what is under way.
+    /// Adds a command to the current unit.
     pub(crate) fn add(
         &mut self,
         database: Database,
@@ -133,12 +129,12 @@ impl Propagation {
         self.ready.append(&mut self.unit);
     }
 
-    /// True when there is something to be passed on, and somebody listens.
+    /// Whether commands are ready for a listener.
     pub(crate) const fn is_ready(&self) -> bool {
         self.is_on() && !self.ready.is_empty()
     }
 
-    /// What is to be passed on since this was last called, in order.
+    /// Takes the commands that are ready, in order.
     pub(crate) fn take(&mut self) -> std::vec::Drain<'_, Passed> {
         self.ready.drain(..)
     }

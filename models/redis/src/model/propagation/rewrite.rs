@@ -10,9 +10,8 @@ use crate::model::keyspace::Keyspace;
 use crate::model::number::Decimal;
 use crate::model::resp::Reply;
 
-/// What is passed on of a command that has just changed the data. `name` is its name in the command
-/// table, `reply` its reply, `keyspace` the keys as it has left them. What is not listed here is
-/// passed on as it came.
+/// Returns the form in which a command that has just changed the data is propagated. `name` is its
+/// name in the command table. Commands that are not listed here stay as they are.
 ///
 /// Source: the calls of `rewriteClientCommandVector`, `rewriteClientCommandArgument` and
 /// `replaceClientCommandVector` in `t_string.c`, `t_hash.c` and `expire.c`.

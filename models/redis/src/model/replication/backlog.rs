@@ -17,7 +17,6 @@ pub(crate) struct Backlog {
 }
 
 impl Backlog {
-    /// An empty one: what comes is after that offset.
     pub(super) const fn after(offset: i64) -> Self {
         Self { start: offset, length: 0, commands: VecDeque::new() }
     }
@@ -43,7 +42,6 @@ impl Backlog {
         (self.first_byte()..=self.first_byte() + self.length).contains(&first)
     }
 
-    /// The commands after an offset.
     pub(crate) fn after_offset(&self, offset: i64) -> impl Iterator<Item = Arc<[Bytes]>> {
         let from = self.commands.partition_point(|(_, end)| *end <= offset);
         self.commands.range(from..).map(|(command, _)| command.clone())

@@ -17,10 +17,10 @@ pub(crate) struct Identity {
 }
 
 impl Identity {
-    /// That of a process that starts.
+    /// Returns the identity of a new process.
     ///
-    /// Redis draws it at random. Here it follows from the node, from how often it has started and from
-    /// how many were made before, which no other has.
+    /// Redis draws it at random. The model derives a unique one from the node, its restarts and a
+    /// counter.
     pub(crate) fn new(boot: &Boot) -> Self {
         let mut identity = Self {
             node: boot.node,
@@ -33,7 +33,6 @@ impl Identity {
         identity
     }
 
-    /// The identity.
     pub(crate) fn id(&self) -> &str {
         &self.id
     }

@@ -3,7 +3,7 @@
 use crate::machine::{ConnectionId, NodeId};
 use crate::model::keyspace::Database;
 
-/// How far the connection is. Source: `server.h`, `REPL_STATE_*`.
+/// The state of the link. Source: `server.h`, `REPL_STATE_*`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Link {
     /// There is none; the next cron opens one. `REPL_STATE_CONNECT`.
@@ -20,7 +20,6 @@ pub(crate) enum Link {
     Connected(ConnectionId),
 }
 
-/// Which answer is awaited.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Awaited {
     /// To `PING`.
@@ -33,20 +32,19 @@ pub(crate) enum Awaited {
     Psync,
 }
 
-/// Whom a server follows.
+/// The master of a replica.
 #[derive(Debug)]
 pub(crate) struct Master {
     pub(crate) node: NodeId,
     pub(crate) link: Link,
-    /// What this server has is a part of a history that a master may go on with: `server.cached_master`,
-    /// or the master that it is connected with.
+    /// The replica's data belong to a history that a master can continue: `server.cached_master`,
+    /// or the connected master.
     pub(crate) can_continue: bool,
     /// When something last came from it, or the connection was begun: Unix seconds,
     /// `repl_transfer_lastio` and `master->lastinteraction`.
     pub(crate) heard_s: i64,
-    /// Since when the link has been down: Unix seconds, `repl_down_since`; 0 for never up.
+    /// When the link went down, in Unix seconds: `repl_down_since`. 0 if it was never up.
     pub(crate) down_since_s: i64,
-    /// The database that the stream is in.
     pub(crate) database: Database,
     /// The history and the offset that a full resynchronisation was announced with:
     /// `server.master_replid`, `server.master_initial_offset`.
@@ -54,7 +52,7 @@ pub(crate) struct Master {
 }
 
 impl Master {
-    /// A master that is not connected with.
+    /// Returns a master without a link.
     pub(crate) fn new(node: NodeId, can_continue: bool) -> Self {
         Self {
             node,
@@ -67,7 +65,6 @@ impl Master {
         }
     }
 
-    /// The connection, if it has a number.
     pub(crate) const fn connection(&self) -> Option<ConnectionId> {
         match self.link {
             Link::None | Link::Asked => None,

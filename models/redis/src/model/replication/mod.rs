@@ -59,14 +59,13 @@ use crate::machine::{Boot, ConnectionId, NodeId};
 use crate::message::Message;
 use crate::model::persistence::Position;
 
-/// What is to go out, in its order.
+/// An effect that the server has to carry out.
 #[derive(Debug)]
 pub(crate) enum Out {
     /// A message on a connection.
     Send {
         /// On which.
         connection: ConnectionId,
-        /// What.
         message: Message,
     },
     /// A connection of this server's own is closed.
@@ -75,32 +74,28 @@ pub(crate) enum Out {
         connection: ConnectionId,
     },
     /// A connection to a master is opened; [`Master::is_connecting`] is told its number.
-    Connect {
-        /// To whom.
-        master: NodeId,
-    },
+    Connect { master: NodeId },
 }
 
-/// A server's part in replication.
 #[derive(Debug)]
 pub(crate) struct Replication {
-    /// Which history of writes this is.
+    /// The id of the history of writes.
     pub(crate) identity: Identity,
-    /// Up to which byte of it this server is: `server.master_repl_offset`.
+    /// The number of bytes in that history: `server.master_repl_offset`.
     pub(crate) offset: i64,
-    /// The last part of it; `None` while nobody has ever asked for it.
+    /// The end of the history. `None` until a replica asks for it.
     pub(crate) backlog: Option<Backlog>,
     /// The database that was named last in the stream: `server.slaveseldb`.
     selected: Option<Database>,
-    /// Who follows this server, in the order in which they came.
+    /// The replicas, in the order in which they connected.
     pub(crate) replicas: Vec<Replica>,
-    /// Whom this server follows; `None` for a master.
+    /// The master of this server, or `None` if it is one itself.
     pub(crate) master: Option<Master>,
     /// How many replicas are in step, as of the last count: `server.repl_good_slaves_count`.
     pub(crate) good_replicas: u32,
-    /// Somebody waits for the replicas' acknowledgement: `server.get_ack_from_slaves`.
+    /// A client waits for acknowledgements: `server.get_ack_from_slaves`.
     pub(crate) is_ack_wanted: bool,
-    /// Since when a master has had no replica: Unix seconds, `server.repl_no_slaves_since`.
+    /// When a master lost its last replica, in Unix seconds: `server.repl_no_slaves_since`.
     pub(crate) without_replicas_since_s: i64,
     /// How often the cron has run, `replication_cron_loops`.
     pub(crate) cron_runs: u64,
@@ -108,7 +103,6 @@ pub(crate) struct Replication {
 }
 
 impl Replication {
-    /// A server that starts.
     pub(crate) fn new(boot: &Boot) -> Self {
         Self {
             identity: Identity::new(boot),
@@ -184,8 +178,7 @@ impl Replication {
         self.selected = None;
     }
 
-    /// What the replicas have still to be sent goes out, a message for each; what is not needed any
-    /// more is dropped from the backlog.
+    /// Sends each replica its new commands in one message, and trims the backlog.
     pub(crate) fn send_stream(&mut self, backlog_size: u64) {
         let Some(backlog) = &mut self.backlog else { return };
         let mut last: Option<(i64, Message)> = None;
@@ -220,17 +213,14 @@ impl Replication {
         self.out.extend(waiting.map(empty));
     }
 
-    /// Says something on a connection.
     pub(crate) fn say(&mut self, connection: ConnectionId, reply: Reply) {
         self.send(connection, Message::RedisReply(reply));
     }
 
-    /// Sends a message on a connection.
     pub(crate) fn send(&mut self, connection: ConnectionId, message: Message) {
         self.out.push(Out::Send { connection, message });
     }
 
-    /// Closes a connection of this server's own.
     pub(crate) fn close(&mut self, connection: ConnectionId) {
         self.out.push(Out::Close { connection });
     }
@@ -244,17 +234,15 @@ impl Replication {
         }
     }
 
-    /// What is to go out since this was last called.
+    /// Takes the effects, in order.
     pub(crate) fn take_out(&mut self) -> std::vec::Drain<'_, Out> {
         self.out.drain(..)
     }
 
-    /// True when something is to go out.
     pub(crate) const fn has_out(&self) -> bool {
         !self.out.is_empty()
     }
 
-    /// A replica by its connection.
     pub(crate) fn replica_mut(&mut self, connection: ConnectionId) -> Option<&mut Replica> {
         self.replicas.iter_mut().find(|replica| replica.connection == connection)
     }

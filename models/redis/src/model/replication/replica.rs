@@ -2,7 +2,7 @@
 
 use crate::machine::{ConnectionId, NodeId};
 
-/// How far a replica is. Source: `server.h`, `SLAVE_STATE_*`.
+/// The state of a replica's synchronisation. Source: `server.h`, `SLAVE_STATE_*`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Phase {
     /// It waits for a copy to begin: `wait_bgsave`, `SLAVE_STATE_WAIT_BGSAVE_START`.
@@ -17,7 +17,6 @@ pub(crate) enum Phase {
     },
 }
 
-/// A replica.
 #[derive(Debug)]
 pub(crate) struct Replica {
     pub(crate) connection: ConnectionId,
@@ -25,11 +24,11 @@ pub(crate) struct Replica {
     /// The port that it has named: `slave_listening_port`.
     pub(crate) port: u16,
     pub(crate) phase: Phase,
-    /// Up to which offset the stream was sent to it, or is part of its copy.
+    /// The offset up to which it was sent the stream or a copy.
     pub(crate) sent: i64,
-    /// Up to which offset it has said that it is: `repl_ack_off`.
+    /// The offset that it has acknowledged: `repl_ack_off`.
     pub(crate) acknowledged: i64,
-    /// Up to which offset it has said that its file is synced: `repl_aof_off`.
+    /// The offset up to which it has synced its file: `repl_aof_off`.
     pub(crate) synced: i64,
     /// When it was last heard of: Unix seconds, `repl_ack_time`.
     pub(crate) heard_s: i64,

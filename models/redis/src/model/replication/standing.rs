@@ -14,7 +14,7 @@ pub(crate) struct Standing {
     pub(crate) is_stale: bool,
     /// It is a master without enough replicas in step.
     pub(crate) lacks_replicas: bool,
-    /// What is carried out just now comes from the master, whom it obeys.
+    /// The current command comes from the master.
     pub(crate) obeys: bool,
 }
 
@@ -61,7 +61,6 @@ impl Standing {
         }
     }
 
-    /// True when nothing is refused.
     pub(crate) const fn is_free(self) -> bool {
         !self.is_read_only && !self.is_stale && !self.lacks_replicas
     }

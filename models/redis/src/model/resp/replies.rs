@@ -101,7 +101,8 @@ fn take_bulk(rest: &mut &[u8], length: i64) -> Result<Reply, Stop> {
     }
 }
 
-/// Several replies. No room is made for what is only announced: each element is at least four bytes that came in.
+/// Reads several replies. It reserves no memory for the announced length, so each element costs the
+/// sender at least four bytes.
 fn take_several(rest: &mut &[u8], length: i64, depth: usize) -> Result<Vec<Reply>, Stop> {
     if length < 0 {
         return Err(wrong("negative length"));

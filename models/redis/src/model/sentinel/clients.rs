@@ -16,16 +16,15 @@ use crate::model::resp::Reply;
 use crate::model::session::dispatch::pong_for_subscriber;
 use crate::model::session::resp3::Protocol;
 
-/// The connections of clients.
 #[derive(Debug, Default)]
 pub(super) struct Clients {
     pub(super) channels: Channels,
-    /// Those that have asked for another protocol than RESP2.
+    /// The clients that do not use RESP2.
     protocols: VecMap<ConnectionId, Protocol>,
     /// How many have come: each is numbered.
     come: i64,
     numbers: VecMap<ConnectionId, i64>,
-    /// What each has subscribed to.
+    /// The subscriptions of each client.
     subscriptions: VecMap<ConnectionId, Vec<(Kind, Bytes)>>,
     replies: Vec<(ConnectionId, Reply)>,
 }
@@ -76,7 +75,7 @@ impl Clients {
             && self.protocol(connection) == Protocol::Resp2
     }
 
-    /// What a client has sent is no command, and this is what is wrong with it.
+    /// Answers a protocol error.
     pub(super) fn refuse_protocol(&mut self, connection: ConnectionId, error: &Bytes) {
         self.answer(connection, Reply::Error(error.clone()));
     }
@@ -155,7 +154,7 @@ impl Sentinel {
                     b"hello" => self.hello_from(connection, rest).unwrap_or_else(|refusal| refusal),
                     _ => self.carry_out(&name, arguments, context),
                 };
-                // After the command: HELLO changes what is spoken.
+                // This comes after the command, because `HELLO` changes the protocol.
                 let protocol = self.clients.protocol(connection);
                 let reply = protocol.answer_of_sentinel(arguments, reply);
                 self.clients.answer(connection, reply);
@@ -228,7 +227,7 @@ impl Sentinel {
         arguments: &[Bytes],
         context: &mut Context<'_>,
     ) -> Reply {
-        /// Those that are known here.
+        /// The subcommands that the model has.
         const SUBCOMMANDS: [&[u8]; 11] = [
             b"masters",
             b"myid",
@@ -336,7 +335,8 @@ impl Sentinel {
         self.group = super::Group::new(&settings, self.now_ms);
         self.group.config_epoch = config_epoch;
         self.group.leader_epoch = leader_epoch;
-        // When things were last done is not reset, and nothing is written down. Source: `sentinelResetMaster`.
+        // A reset keeps the times of periodic commands, and does not write the file. Source:
+        // `sentinelResetMaster`.
         let master = &mut self.group.master;
         (master.published_ms, master.info_ms) = (published_ms, info_ms);
         master.link.tried_ms = tried_ms;

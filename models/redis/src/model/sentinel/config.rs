@@ -12,7 +12,6 @@ use super::instance::{Instance, Role};
 use crate::machine::{Context, DiskOperation, DiskToken};
 use crate::model::address::{self, host, redis_port, sentinel_port};
 
-/// The file's name.
 pub(super) const FILE: &str = "sentinel.conf";
 
 const WRITE: DiskToken = DiskToken(0);
@@ -53,7 +52,8 @@ impl Sentinel {
         text
     }
 
-    /// Takes over what was written. What cannot be read is passed over: nobody else writes the file.
+    /// Loads the saved state. It skips lines that it cannot read, because only this Sentinel writes
+    /// the file.
     pub(super) fn read_config(&mut self, text: &[u8]) {
         let text = String::from_utf8_lossy(text).into_owned();
         let number = |word: &str| word.parse().unwrap_or(0);

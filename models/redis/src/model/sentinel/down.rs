@@ -9,7 +9,7 @@ use crate::model::address::{host, redis_port};
 use crate::model::resp::Reply;
 
 impl Instance {
-    /// For how long there has been no answer. Source: `sentinelCheckSubjectivelyDown`.
+    /// How long the instance has not answered. Source: `sentinelCheckSubjectivelyDown`.
     const fn silent_for_ms(&self, now_ms: i64) -> i64 {
         if self.link.unanswered_since_ms != 0 {
             now_ms - self.link.unanswered_since_ms
@@ -20,7 +20,7 @@ impl Instance {
         }
     }
 
-    /// Another Sentinel says whether it finds the master down, and for whom it votes. Source:
+    /// Handles another Sentinel's opinion of the master, and its vote. Source:
     /// `sentinelReceiveIsMasterDownReply`.
     pub(super) fn is_asked_about_master(&mut self, reply: &Reply, now_ms: i64) {
         let Reply::Array(items) = reply else { return };

@@ -20,7 +20,6 @@ pub(super) const CHANNEL: &str = "__sentinel__:hello";
 /// of the configuration.
 pub(super) type LastHello = ((u64, NodeId, u64), Arc<[Bytes]>);
 
-/// What a hello says.
 #[derive(Debug)]
 pub(super) struct Hello {
     line: Vec<u8>,

@@ -20,10 +20,10 @@ pub(super) struct Info {
     pub(super) role: Option<Role>,
     /// The replicas that a master names.
     pub(super) replicas: Vec<NodeId>,
-    /// Whom a replica follows.
+    /// The master of a replica.
     pub(super) master: Option<NodeId>,
     pub(super) is_link_up: bool,
-    /// For how long its link has been down; 0 where it is up, less where it never was.
+    /// How long its link has been down. 0 if it is up, negative if it never was.
     pub(super) link_down_ms: i64,
     pub(super) priority: Option<u32>,
     pub(super) offset: Option<i64>,

@@ -7,14 +7,13 @@ use super::link::Link;
 use super::settings::SentinelSettings;
 use crate::machine::NodeId;
 
-/// What an instance is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Role {
     Master,
     Replica,
 }
 
-/// How far a replica has come in following a new master. Source: `SRI_RECONF_*`.
+/// The progress of a replica in following a new master. Source: `SRI_RECONF_*`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum Reconfiguration {
     #[default]
@@ -27,13 +26,12 @@ pub(super) enum Reconfiguration {
     Done,
 }
 
-/// Which instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Id {
     Master,
-    /// By its place among the replicas.
+    /// The index among the replicas.
     Replica(usize),
-    /// By its place among the other Sentinels.
+    /// The index among the other Sentinels.
     Sentinel(usize),
 }
 
@@ -41,12 +39,12 @@ pub(super) enum Id {
 #[derive(Debug)]
 pub(super) struct Instance {
     pub(super) node: NodeId,
-    /// Of a server: as `INFO` says. Of a Sentinel: its identity.
+    /// The run id in a server's `INFO`, or the id of a Sentinel.
     pub(super) run_id: Option<String>,
     pub(super) link: Link,
     /// When a hello was last published on it.
     pub(super) published_ms: i64,
-    /// Since when it is subjectively down; kept when it is up again.
+    /// When it last became subjectively down.
     pub(super) down_since_ms: i64,
     pub(super) is_down: bool,
     /// When `INFO` was last answered.
@@ -65,14 +63,13 @@ impl ReplicaFacts {
     }
 }
 
-/// What is known of a replica.
 #[derive(Debug)]
 pub(super) struct ReplicaFacts {
-    /// Whom it says that it follows, and since when.
+    /// The master that it reports, and since when.
     pub(super) follows: Option<NodeId>,
     pub(super) follows_since_ms: i64,
     pub(super) is_link_up: bool,
-    /// For how long its link to the master has been down, as it says.
+    /// How long its link to the master has been down, by its report.
     pub(super) link_down_ms: i64,
     pub(super) priority: u32,
     pub(super) offset: i64,
@@ -80,27 +77,25 @@ pub(super) struct ReplicaFacts {
     pub(super) is_promoted: bool,
     pub(super) reconfiguration: Reconfiguration,
     pub(super) reconfigured_ms: i64,
-    /// It was told to follow the new master and has not done so in time: it is told again, and the failover
-    /// does not wait for it. Source: `SRI_RECONF_DONE` beside `SRI_RECONF_SENT`.
+    /// It has not followed the new master in time. It gets the command again, and the failover does
+    /// not wait for it. Source: `SRI_RECONF_DONE` beside `SRI_RECONF_SENT`.
     pub(super) is_given_up: bool,
 }
 
-/// What is known of another Sentinel.
 #[derive(Debug)]
 pub(super) struct PeerFacts {
     /// It says that the master is down.
     pub(super) says_down: bool,
-    /// When it last said whether.
+    /// When it last answered about the master.
     pub(super) said_ms: i64,
-    /// For whom it has voted, and in which epoch.
+    /// Its vote, and the epoch of that vote.
     pub(super) voted_for: Option<String>,
     pub(super) voted_epoch: u64,
-    /// When its hello last came.
     pub(super) hello_ms: i64,
 }
 
 impl Instance {
-    /// One that has just become known. Source: `createSentinelRedisInstance`, `createInstanceLink`.
+    /// Source: `createSentinelRedisInstance`, `createInstanceLink`.
     pub(super) fn new(node: NodeId, role: Role, now_ms: i64) -> Self {
         Self {
             node,
@@ -142,18 +137,17 @@ impl Instance {
     }
 }
 
-/// A master with all who belong to it.
+/// A master with its replicas and the other Sentinels.
 #[derive(Debug)]
 pub(super) struct Group {
     pub(super) master: Instance,
     pub(super) replicas: Vec<Instance>,
     pub(super) sentinels: Vec<Instance>,
-    /// Enough Sentinels find the master down.
     pub(super) is_objectively_down: bool,
     pub(super) objectively_down_since_ms: i64,
     /// The epoch of the failover that made it the master.
     pub(super) config_epoch: u64,
-    /// For whom this Sentinel has voted, and in which epoch.
+    /// This Sentinel's vote, and the epoch of that vote.
     pub(super) leader: Option<String>,
     pub(super) leader_epoch: u64,
     pub(super) failover: Failover,
@@ -204,8 +198,8 @@ impl Group {
         self.replicas.iter().position(|replica| replica.replica.is_promoted)
     }
 
-    /// Who the master is, as others are told: the new one, as soon as it has said that it is one. Source:
-    /// `sentinelGetCurrentMasterAddress`.
+    /// Returns the master to announce. It is the promoted replica as soon as that reports to be a
+    /// master. Source: `sentinelGetCurrentMasterAddress`.
     pub(super) fn current_master(&self) -> NodeId {
         let promoted = self.promoted().filter(|_| self.failover.is_decided());
         promoted.map_or(self.master.node, |at| self.replicas[at].node)

@@ -11,14 +11,13 @@ use super::{Sentinel, command, period};
 use crate::machine::{ConnectionId, Context};
 use crate::message::Message;
 
-/// What an answer will be about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Asked {
     Ping,
     Info,
     Hello,
     IsMasterDown,
-    /// Nobody looks at the answer.
+    /// The answer is ignored.
     Other,
 }
 
@@ -26,12 +25,11 @@ pub(super) enum Asked {
 /// `SENTINEL_MAX_PENDING_COMMANDS`.
 const PENDING_MOST: usize = 100;
 
-/// One connection.
 #[derive(Debug)]
 struct Connection {
     id: ConnectionId,
     since_ms: i64,
-    /// What was said before it was open.
+    /// The commands that wait until it is open.
     unsent: Option<Vec<Arc<[Bytes]>>>,
 }
 
@@ -55,13 +53,13 @@ pub(super) struct Link {
     subscription: Option<Connection>,
     /// A connection is missing: `disconnected`.
     pub(super) is_disconnected: bool,
-    /// What was asked and not answered, in its order.
+    /// The unanswered commands, in order.
     pub(super) pending: VecDeque<Asked>,
     /// When something last came on the subscription: `pc_last_activity`.
     heard_ms: i64,
     /// When a `PING` was last answered as it should be: `last_avail_time`.
     pub(super) available_ms: i64,
-    /// Since when a `PING` has been unanswered; 0 for none: `act_ping_time`.
+    /// When the oldest unanswered `PING` was sent, or 0: `act_ping_time`.
     pub(super) unanswered_since_ms: i64,
     /// When one was last sent, and when one was last answered in whatever way.
     pub(super) pinged_ms: i64,
@@ -71,8 +69,8 @@ pub(super) struct Link {
 }
 
 impl Link {
-    /// One that is not connected. That a `PING` is unanswered is assumed, so that whoever cannot be
-    /// connected with is found out. Source: `createInstanceLink`.
+    /// Returns a link without connections. A `PING` counts as unanswered, so an unreachable
+    /// instance goes down. Source: `createInstanceLink`.
     pub(super) const fn new(now_ms: i64) -> Self {
         Self {
             commands: None,
@@ -114,7 +112,6 @@ impl Link {
         }
     }
 
-    /// Closes the other one.
     pub(super) fn close_subscription(&mut self, context: &mut Context<'_>) {
         if let Some(connection) = self.subscription.take() {
             context.close(connection.id);
@@ -122,7 +119,6 @@ impl Link {
         }
     }
 
-    /// Closes both.
     pub(super) fn close(&mut self, context: &mut Context<'_>) {
         self.close_commands(context);
         self.close_subscription(context);
@@ -152,7 +148,8 @@ impl Link {
         }
     }
 
-    /// A connection is open: what was to be said is said. False when it is none of these.
+    /// Sends the waiting commands on a connection that has opened. Returns false if it is not this
+    /// link's.
     fn opened(&mut self, id: ConnectionId, context: &mut Context<'_>) -> bool {
         let mut both = [&mut self.commands, &mut self.subscription].into_iter().flatten();
         let Some(connection) = both.find(|connection| connection.id == id) else { return false };

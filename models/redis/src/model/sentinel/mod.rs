@@ -118,7 +118,7 @@ pub struct Sentinel {
     /// The last hello of each Sentinel.
     heard_hellos: Vec<Arc<Hello>>,
     random: Random,
-    /// Since when it is in TILT: Unix milliseconds.
+    /// When TILT began, in Unix milliseconds.
     tilt_since_ms: Option<i64>,
     /// When the timer last ran: `sentinel.previous_time`.
     previous_ms: i64,
@@ -128,9 +128,9 @@ pub struct Sentinel {
     is_config_changed: bool,
     /// The configuration is being written and synced: the process does nothing else.
     is_writing: bool,
-    /// What comes in the meantime.
+    /// The inputs that wait for the write.
     waiting: Vec<Waiting>,
-    /// What is sent after it.
+    /// The effects that wait for the write.
     held_back: Vec<Effect>,
 }
 
@@ -217,7 +217,7 @@ impl Sentinel {
                 self.clients.leave(connection);
                 context.close(connection);
             }
-            // What else is no command is a protocol error as well.
+            // Any other message is a protocol error too.
             _ => {
                 self.clients.leave(connection);
                 context.close(connection);
@@ -254,7 +254,7 @@ impl Sentinel {
         }
     }
 
-    /// The configuration is synced: what was held back goes out, and what has come in is handled.
+    /// The configuration is synced. Sends the held effects, and handles the waiting inputs.
     fn wrote(&mut self, context: &mut Context<'_>) {
         self.is_writing = false;
         context.parts().1.append(&mut self.held_back);
@@ -297,7 +297,6 @@ impl Machine for Sentinel {
     }
 }
 
-/// A command.
 fn command<const N: usize>(words: [&str; N]) -> Arc<[Bytes]> {
     words.iter().map(|word| Bytes::copy_from_slice(word.as_bytes())).collect()
 }

@@ -72,7 +72,6 @@ impl Sentinel {
         }
     }
 
-    /// An instance has said something.
     pub(super) fn answered(
         &mut self,
         connection: ConnectionId,
@@ -148,7 +147,7 @@ impl Sentinel {
         }
     }
 
-    /// The role that somebody says it has, beside the one that it should have.
+    /// Records the role that an instance reports, which may not be the expected one.
     fn note_role(&mut self, id: Id, role: Role, context: &mut Context<'_>) {
         let now_ms = self.now_ms;
         let instance = self.group.get_mut(id);
@@ -168,7 +167,8 @@ impl Sentinel {
         self.event_about(event, id, &format!(" new reported role is {word}"), context);
     }
 
-    /// A replica says that it is a master: it is the one that was to be, or it has to be told better.
+    /// A replica reports that it is a master. Either it is the promoted one, or the Sentinel
+    /// corrects it.
     fn replica_is_master(&mut self, at: usize, context: &mut Context<'_>) {
         let is_promoted = self.group.replicas[at].replica.is_promoted;
         if is_promoted && self.group.failover.step == Some(Step::WaitPromotion) {
@@ -187,7 +187,7 @@ impl Sentinel {
         }
     }
 
-    /// A replica says whom it follows: the master, the one that is to be, or a wrong one.
+    /// Handles a replica's report of its master: the current one, the promoted one, or a wrong one.
     fn replica_follows(&mut self, at: usize, context: &mut Context<'_>) {
         let now_ms = self.now_ms;
         let wait_ms = self.settings.failover_timeout_ms();
@@ -229,7 +229,7 @@ impl Sentinel {
 }
 
 impl Instance {
-    /// What a server says of itself as a replica.
+    /// Records the fields of a replica's `INFO`.
     fn take_facts(&mut self, info: &Info, now_ms: i64) {
         let facts = &mut self.replica;
         if facts.follows != info.master {

@@ -50,7 +50,6 @@ impl SentinelSettings {
         i64::try_from(self.failover_timeout.as_millis()).unwrap_or(i64::MAX)
     }
 
-    /// The name as text.
     pub(super) fn name(&self) -> std::borrow::Cow<'_, str> {
         String::from_utf8_lossy(&self.master_name)
     }

@@ -24,7 +24,7 @@ impl Sentinel {
             self.is_config_changed = true;
             let detail = format!("{candidate} {}", self.current_epoch);
             self.event("+vote-for-leader", &detail, context);
-            // Whoever has voted for another one does not try itself for a while.
+            // After a vote for another Sentinel, this one starts no failover for a while.
             if candidate != self.my_id {
                 self.group.failover.started_ms = self.now_ms + self.desynchronization();
             }
@@ -32,7 +32,7 @@ impl Sentinel {
         (self.group.leader.clone(), self.group.leader_epoch)
     }
 
-    /// Who has been elected in an epoch: whoever has the votes of a majority of all known Sentinels, and
+    /// Returns the winner of an epoch. It needs the votes of a majority of all known Sentinels, and
     /// of a quorum. Source: `sentinelGetLeader`.
     pub(super) fn leader(&mut self, epoch: u64, context: &mut Context<'_>) -> Option<String> {
         let voters = self.group.sentinels.len() + 1;
@@ -45,7 +45,7 @@ impl Sentinel {
             }
         }
         let mut winner = most(&votes);
-        // This Sentinel's own vote goes to whoever has most, or else to itself.
+        // This Sentinel votes for the candidate with the most votes, or else for itself.
         let candidate = winner.as_ref().map_or(&self.my_id, |(name, _)| name).clone();
         let (vote, vote_epoch) = self.vote(epoch, &candidate, context);
         if let Some(vote) = vote.filter(|_| vote_epoch == epoch) {
@@ -60,7 +60,8 @@ impl Sentinel {
     }
 }
 
-/// Who has most votes; of several the first by name. In Redis it is the first of a hash table.
+/// Returns the candidate with the most votes. In a tie it is the first by name, and in Redis the
+/// first of a hash table.
 fn most(votes: &VecMap<String, usize>) -> Option<(String, usize)> {
     let mut best: Option<(&String, usize)> = None;
     for (name, count) in votes {

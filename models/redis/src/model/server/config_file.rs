@@ -15,7 +15,7 @@ const FILE: &str = "redis.conf";
 const WRITE: DiskToken = DiskToken(8);
 const SYNC: DiskToken = DiskToken(9);
 
-/// Whom the server follows when it starts: as it was told last, or else as its settings have it.
+/// Returns the master at the start: the saved one, or else that of the settings.
 pub(super) fn master(boot: &mut Boot, settings: &RedisSettings) -> Option<NodeId> {
     match boot.files.remove(FILE) {
         Some(text) => read(&text),

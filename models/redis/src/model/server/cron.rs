@@ -16,12 +16,11 @@ pub(super) enum Need {
     EveryRun,
 }
 
-/// What else is due in a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Due {
-    /// What is done once in a second.
+    /// The work of each second.
     pub(super) second: bool,
-    /// What is done ten times in a second.
+    /// The work of each tenth of a second.
     pub(super) tenth: bool,
 }
 
@@ -34,7 +33,7 @@ pub(super) struct Cron {
     /// How many runs there were before that one: `server.cronloops`.
     runs: u64,
     period: Duration,
-    /// For when the timer is set, and which run that is.
+    /// The time of the timer, and the number of that run.
     armed: Option<(Mono, u64)>,
 }
 
@@ -71,7 +70,8 @@ impl Cron {
         due
     }
 
-    /// A turn of the event loop is over: sets the timer when it is needed earlier than it is set for. A new `hz` counts from the next run on, be that one that is left out.
+    /// Sets the timer if the cron is needed sooner. A new `hz` counts from the next run, even if
+    /// that run is left out.
     pub(super) fn arm(&mut self, need: Need, hz: u32, context: &mut Context<'_>) {
         let is_soon_enough = |(at, _)| need != Need::EveryRun || at <= self.next;
         if self.armed.is_some_and(is_soon_enough) {
@@ -98,7 +98,7 @@ impl Cron {
         }
     }
 
-    /// So many runs are left out.
+    /// Leaves out some runs.
     fn skip(&mut self, runs: u64) {
         self.next = self.next + Duration::from_nanos(runs.saturating_mul(nanos(self.period)));
         self.runs += runs;

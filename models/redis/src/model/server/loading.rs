@@ -32,7 +32,6 @@ impl Server {
         }
     }
 
-    /// The file is read: carries out what it says.
     pub(super) fn load(&mut self, context: &mut Context<'_>) {
         let Some(found) = self.found.take() else { return };
         let Found { file, mut contents } = *found;
@@ -49,7 +48,7 @@ impl Server {
             context.note(Note::Remark { text: "loads its last snapshot".to_owned() });
             self.sessions.go_on_from(position, &mut self.engine);
         }
-        // What the file has brought back counts for no save point.
+        // Loaded keys do not count for a save point.
         self.engine.data.is_all_flushed = false;
         if let Some(snapshots) = &mut self.sessions.snapshots {
             snapshots.saved_dirty = self.engine.dirty();

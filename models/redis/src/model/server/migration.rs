@@ -9,7 +9,7 @@ use crate::model::session::Begin;
 use crate::model::unix_time::millis;
 
 impl Server {
-    /// Somebody has sent `MIGRATE`: the thread waits for its target. What else was to be sent waits too.
+    /// Begins a `MIGRATE`. The thread waits for the target, and so does all other output.
     pub(super) fn begin_migration(&mut self, context: &mut Context<'_>) {
         let Some((begin, timeout)) = self.sessions.begin_migration() else { return };
         context.set_timer(Self::MIGRATION_LATE, timeout);
@@ -63,7 +63,7 @@ impl Server {
                 true
             }
             Input::Timer(Self::MIGRATION_LATE) => {
-                // What comes late must not be taken for the next one's answer.
+                // A late answer must not count for the next migration.
                 if let Some((_, connection)) = self.sessions.take_kept() {
                     context.close(connection);
                 }

@@ -19,24 +19,23 @@ use crate::model::resp::Reply;
 use crate::model::unix_time::millis;
 use crate::time::LocalClock;
 
-/// Why a client waits.
 #[derive(Debug)]
 pub(super) enum Blocked {
     /// Its command is held back by a pause.
     Postponed(Arc<[Bytes]>),
     /// It has sent `WAIT` or `WAITAOF`.
     ForReplicas {
-        /// Until when; for ever if it is `None`. Unix milliseconds.
+        /// The deadline in Unix milliseconds, or `None` for no deadline.
         until_ms: Option<i64>,
         wanted: Wanted,
-        /// What they have to have: an offset of the stream.
+        /// The offset that they must reach.
         offset: i64,
     },
     /// It has sent `BLPOP`.
     ForElement { until_ms: Option<i64>, keys: Vec<Bytes> },
 }
 
-/// Who has to have the writes of a client.
+/// The replicas and files that must have a client's writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Wanted {
     /// So many replicas, in memory.
@@ -65,7 +64,6 @@ impl Blocked {
     }
 }
 
-/// What a pause holds back.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum PauseKind {
     /// There is none.
@@ -86,7 +84,7 @@ pub(super) struct Pause {
 }
 
 impl Pause {
-    /// One that lasts through a millisecond in Unix time.
+    /// Returns a pause that includes the Unix millisecond `until_ms`.
     pub(super) const fn new(kind: PauseKind, until_ms: i64) -> Self {
         Self { kind, until_ms }
     }
@@ -183,7 +181,7 @@ impl Sessions {
         }
     }
 
-    /// True when somebody waits whose time will be over: `serverCron` must come round.
+    /// Whether a client waits with a deadline, so that `serverCron` must run.
     pub(in crate::model) fn need_cron(&self) -> bool {
         let waits = |session: &Session| session.blocked.as_ref().is_some_and(Blocked::needs_cron);
         self.pause.is_on()
@@ -192,12 +190,12 @@ impl Sessions {
             || self.replication.is_copying()
     }
 
-    /// The event loop is about to sleep: who has waited long enough goes on, and who has been told
-    /// the last is hung up on.
+    /// Before the event loop sleeps, this resumes unblocked clients and closes those that have
+    /// their last reply.
     ///
     /// Source: `evict.c`, `startEvictionTimeProc`, whose timer is over at once; `server.c`,
-    /// `beforeSleep`: the timeouts, then the pause (which the fast expiry cycle
-    /// looks at), then those who wait no longer, then what is to be written.
+    /// `beforeSleep`: the timeouts, then the pause (which the fast expiry cycle looks at), then
+    /// those who wait no longer, then what is to be written.
     pub(in crate::model) fn before_sleep(&mut self, engine: &mut Engine, now: LocalClock) {
         self.clock = now;
         self.cluster_before_sleep(engine);
@@ -233,7 +231,6 @@ impl Sessions {
         if goes_on { session.waiting.pop_front() } else { None }
     }
 
-    /// A client waits from now on.
     pub(super) fn block(&mut self, at: usize, why: Blocked) {
         let session = &mut self.list[at];
         match why {
@@ -245,8 +242,8 @@ impl Sessions {
         self.blocked += 1;
     }
 
-    /// A client waits no longer; it goes on before the event loop sleeps. What was held back comes
-    /// before what has arrived since.
+    /// Unblocks a client. It resumes before the event loop sleeps, and its postponed command comes
+    /// first.
     pub(super) fn unblock(&mut self, at: usize) {
         let session = &mut self.list[at];
         match session.blocked.take() {
@@ -296,7 +293,7 @@ impl Sessions {
         }
     }
 
-    /// Who waits for replicas and has enough of them goes on: who came last comes first. Source:
+    /// Unblocks the clients that have enough acknowledgements, the latest first. Source:
     /// `replication.c`, `waitCommand`, which puts a client at the head of the list, and
     /// `processClientsWaitingReplicas`.
     fn end_satisfied_waits(&mut self) {

@@ -25,7 +25,7 @@ use crate::model::settings::ReplicationSettings;
 use crate::model::unix_time::{millis, seconds};
 use crate::time::LocalClock;
 
-/// What the server is, as far as the cluster asks.
+/// Returns the facts that the cluster needs from the server.
 fn facts<'a>(
     replication: &Replication,
     settings: ReplicationSettings,
@@ -67,7 +67,6 @@ impl Sessions {
         self.cluster.is_some()
     }
 
-    /// True when a connection is one of the bus.
     #[inline]
     pub(in crate::model) fn is_of_bus(&self, connection: ConnectionId) -> bool {
         self.cluster.as_ref().is_some_and(|cluster| cluster.has_line(connection))
@@ -132,7 +131,6 @@ impl Sessions {
         }
     }
 
-    /// The process has started.
     pub(in crate::model) fn start_cluster(&mut self, engine: &mut Engine, now: LocalClock) {
         self.clock = now;
         self.with_cluster(engine, |cluster, turn| {
@@ -162,7 +160,6 @@ impl Sessions {
         self.with_cluster(engine, |cluster, turn| cluster.receive(connection, message, turn));
     }
 
-    /// A connection of the bus is open.
     pub(in crate::model) fn bus_connected(
         &mut self,
         connection: ConnectionId,
@@ -173,12 +170,11 @@ impl Sessions {
         self.with_cluster(engine, |cluster, turn| cluster.connected(connection, turn));
     }
 
-    /// A connection of the bus is gone.
     pub(in crate::model) fn bus_closed(&mut self, connection: ConnectionId, engine: &mut Engine) {
         self.with_cluster(engine, |cluster, _| cluster.closed(connection));
     }
 
-    /// What the cluster does ten times in a second.
+    /// The cluster's work of each tenth of a second.
     pub(in crate::model) fn cluster_cron(&mut self, engine: &mut Engine, now: LocalClock) {
         self.clock = now;
         self.with_cluster(engine, |cluster, turn| cluster.cron(turn));
@@ -284,7 +280,7 @@ impl Sessions {
         reply
     }
 
-    /// What was published, by a client or by its script, is handed to the other nodes.
+    /// Sends the messages that clients and scripts have published to the other nodes.
     pub(super) fn publish_in_cluster(&mut self, engine: &mut Engine) {
         for Published { channel, message, is_sharded } in engine.data.channels.take_for_nodes() {
             self.with_cluster(engine, |cluster, turn| {
@@ -293,8 +289,8 @@ impl Sessions {
         }
     }
 
-    /// Who listens to a channel of a lost slot is told that it does no longer. Source: `cluster.c`,
-    /// `removeChannelsInSlot`; `pubsub.c`, `pubsubShardUnsubscribeAllClients`.
+    /// Unsubscribes the clients from the channels of lost slots, and notifies them. Source:
+    /// `cluster.c`, `removeChannelsInSlot`; `pubsub.c`, `pubsubShardUnsubscribeAllClients`.
     fn drop_shard_channels(&mut self, slots: &SlotSet, engine: &mut Engine) {
         for at in 0..self.list.len() {
             let lost: Vec<Bytes> = self.list[at].subscriptions.of(Kind::Shard).to_vec();
@@ -311,7 +307,7 @@ impl Sessions {
 }
 
 impl Session {
-    /// A command is over, carried out or not: what `ASKING` allowed is, too. Source: `networking.c`,
+    /// Ends the effect of `ASKING` after a command, even a refused one. Source: `networking.c`,
     /// `commandProcessed`, `resetClient`.
     pub(super) fn end_asking(&mut self) {
         let is_over = self.transaction.is_none() && self.blocked.is_none();

@@ -14,7 +14,7 @@ use crate::model::channels::Kind;
 use crate::model::keyspace::Database;
 use crate::model::resp::Reply;
 
-/// What a client has asked for with `CLIENT REPLY`.
+/// The mode of `CLIENT REPLY`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Replies {
     /// Every command is answered.
@@ -27,13 +27,12 @@ pub(super) enum Replies {
     Skip,
 }
 
-/// How long a connection has to live.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum End {
     /// As long as it likes.
     Open,
-    /// Until something is written to it. Who has switched replies off and sends `QUIT` may wait for
-    /// that for ever. Source: `CLIENT_CLOSE_AFTER_REPLY`; `networking.c`, `writeToClient`.
+    /// It closes after its next reply. With replies switched off, `QUIT` can wait for ever. Source:
+    /// `CLIENT_CLOSE_AFTER_REPLY`; `networking.c`, `writeToClient`.
     AfterReply,
     /// Until the event loop sleeps: something is being written to it.
     Written,
@@ -41,7 +40,6 @@ pub(super) enum End {
     Now,
 }
 
-/// What one connection has subscribed to, of each kind in the order in which it did.
 #[derive(Debug, Default)]
 pub(super) struct Subscriptions([Vec<Bytes>; 3]);
 
@@ -67,7 +65,7 @@ impl Subscriptions {
         at.map(|at| names.remove(at)).is_some()
     }
 
-    /// How many the client is told that it has: channels and patterns are counted together.
+    /// Returns the count for a confirmation. Channels and patterns count together.
     ///
     /// Source: `pubsub.c`, `clientSubscriptionsCount` and `clientShardSubscriptionsCount`.
     pub(super) fn count(&self, kind: Kind) -> usize {
@@ -81,7 +79,6 @@ impl Subscriptions {
         self.0.iter().all(Vec::is_empty)
     }
 
-    /// Takes all away.
     pub(super) fn take_all(&mut self) -> impl Iterator<Item = (Kind, Bytes)> + use<> {
         let [channels, patterns, shards] = std::mem::take(&mut self.0);
         let channels = channels.into_iter().map(|name| (Kind::Channel, name));
@@ -103,24 +100,21 @@ pub(super) struct OpenArray {
     pub(super) said: Vec<Reply>,
 }
 
-/// One connection.
 #[derive(Debug)]
 pub(super) struct Session {
     pub(super) connection: ConnectionId,
-    /// What `CLIENT ID` gives.
     pub(super) id: i64,
-    /// Who has connected, if that was told.
+    /// The client's node, if it is known.
     pub(super) peer: Option<NodeId>,
     /// When it connected, and when it last sent something: Unix seconds.
     pub(super) since_s: u64,
     pub(super) active_s: u64,
-    /// What it last asked for, with its container.
+    /// The full name of its last command.
     pub(super) last_command: &'static str,
     pub(super) name: Option<Bytes>,
     /// The name and the version of its library: `CLIENT SETINFO`.
     pub(super) library: Option<Box<[Bytes; 2]>>,
     pub(super) tracking: Option<Box<Tracking>>,
-    /// What it has selected.
     pub(super) database: Database,
     pub(super) no_evict: bool,
     /// It has sent `PSYNC`.
@@ -131,8 +125,7 @@ pub(super) struct Session {
     pub(super) is_readonly: bool,
     /// The port that it has named as a replica.
     pub(super) replica_port: u16,
-    /// Up to where the stream was when it was last answered: what it has written is not after that.
-    /// Source: `client.woff`.
+    /// The offset at its last reply, which covers all its writes. Source: `client.woff`.
     pub(super) written_to: i64,
     pub(super) protocol: Protocol,
     pub(super) replies: Replies,
@@ -176,12 +169,11 @@ impl Session {
         }
     }
 
-    /// True when it wants to hear answers.
     pub(super) fn wants_replies(&self) -> bool {
         matches!(self.replies, Replies::On | Replies::SkipNext)
     }
 
-    /// What the client can read now that it is told something: nothing while an array is open.
+    /// Returns a message that the client can read now, or `None` while an array is open.
     pub(super) fn readable(&mut self, message: Reply) -> Option<Reply> {
         let Some(array) = &mut self.array else {
             return Some(message);
@@ -204,7 +196,7 @@ impl Session {
         !self.subscriptions.is_empty()
     }
 
-    /// A command is over: what was said about its reply is, too.
+    /// Resets the reply mode that applies to one command.
     ///
     /// Source: `networking.c`, `resetClient`.
     pub(super) fn end_command(&mut self) {

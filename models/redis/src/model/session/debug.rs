@@ -8,18 +8,17 @@ use super::Call;
 use crate::model::commands::{printed, wrong_subcommand};
 use crate::model::resp::Reply;
 
-/// What is answered unless `enable-debug-command` is set. Source: `server.c`, `processCommand`.
+/// The reply unless `enable-debug-command` is set. Source: `server.c`, `processCommand`.
 pub(super) const NOT_ALLOWED: Reply = Reply::error(
     "ERR DEBUG command not allowed. If the enable-debug-command option is set to \"local\", you can \
      run it from a local connection, otherwise you need to set this option in the configuration \
      file, and then restart the server.",
 );
 
-/// `DEBUG SET-ACTIVE-EXPIRE 0|1`: whether keys go by themselves.
+/// `DEBUG SET-ACTIVE-EXPIRE 0|1` switches active expiry.
 ///
-/// `DEBUG SLEEP seconds`: the thread for commands sleeps, and with it the whole server. The reply
-/// waits, as everything that this turn of the event loop has to say. What follows in a transaction is
-/// done before the sleep here and after it in Redis; nobody can look in between.
+/// `DEBUG SLEEP seconds` stops the whole server. All replies of this turn wait. The model runs the
+/// rest of a transaction before the sleep, and Redis after it. No client can see the difference.
 pub(in crate::model) fn debug(call: &mut Call<'_>, arguments: &[Bytes]) -> Option<Reply> {
     match &arguments[1..] {
         [word, seconds] if word.eq_ignore_ascii_case(b"sleep") => {
@@ -35,8 +34,8 @@ pub(in crate::model) fn debug(call: &mut Call<'_>, arguments: &[Bytes]) -> Optio
     }
 }
 
-/// Reads seconds as C's `strtod` does, in whole microseconds: as much of the text as is a number. What
-/// is none, and what is below zero, is no time. Hexadecimal fractions are not known.
+/// Reads a prefix of the text as seconds, as C's `strtod` does, in whole microseconds. Other text
+/// and negative numbers give zero. The model has no hexadecimal fractions.
 fn duration(text: &[u8]) -> Duration {
     const MICROS_DIGITS: i64 = 6;
     let text = printed(text, usize::MAX).trim_ascii_start();
@@ -53,7 +52,7 @@ fn duration(text: &[u8]) -> Duration {
     let places = i64::try_from(whole.len()).unwrap_or(i64::MAX);
     let wanted = places.saturating_add(MICROS_DIGITS).saturating_add(exponent);
     let mut all = whole.iter().chain(fraction);
-    // As many digits as make whole microseconds; beyond twenty nobody lives to see the end.
+    // Takes the digits of whole microseconds. More than twenty would outlast any run.
     let micros = (0..wanted.min(20)).fold(0_u64, |sum, _| {
         let digit = all.next().map_or(0, |digit| u64::from(digit - b'0'));
         sum.saturating_mul(10).saturating_add(digit)
@@ -67,7 +66,7 @@ fn digits(text: &[u8]) -> (&[u8], &[u8]) {
     text.split_at(end)
 }
 
-/// A number of a few digits; of more, a large one.
+/// Reads a short number. A longer one gives a large value.
 fn number(digits: &[u8]) -> i64 {
     const LARGE: i64 = 1 << 32;
     digits.iter().fold(0, |sum, digit| (sum * 10 + i64::from(digit - b'0')).min(LARGE))

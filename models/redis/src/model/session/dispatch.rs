@@ -16,7 +16,7 @@ use crate::model::resp::Reply;
 use crate::model::unix_time::seconds;
 use crate::time::LocalClock;
 
-/// What a client in a subscription may send. Source: `server.c`, `processCommand`.
+/// The commands that a subscriber may send. Source: `server.c`, `processCommand`.
 const FOR_SUBSCRIBERS: [&str; 9] = [
     "ping",
     "subscribe",
@@ -29,11 +29,10 @@ const FOR_SUBSCRIBERS: [&str; 9] = [
     "reset",
 ];
 
-/// What is not queued in a transaction. Source: `server.c`, `processCommand`.
+/// The commands that a transaction does not queue. Source: `server.c`, `processCommand`.
 const NEVER_QUEUED: [&str; 6] = ["exec", "discard", "multi", "watch", "quit", "reset"];
 
 impl Sessions {
-    /// A command has arrived.
     pub(in crate::model) fn receive(
         &mut self,
         connection: ConnectionId,
@@ -55,8 +54,8 @@ impl Sessions {
         }
     }
 
-    /// What has arrived is no command: the client is told what is wrong with it, and then hung up on, since
-    /// nothing that follows can be understood.
+    /// Answers a protocol error and closes the connection, because the server cannot parse the
+    /// bytes that follow.
     ///
     /// Source: `networking.c`, `processInputBuffer`, `setProtocolError`.
     pub(in crate::model) fn refuse_protocol(
@@ -74,8 +73,7 @@ impl Sessions {
         }
     }
 
-    /// Carries out what an operator at the console asks for: by a client of his own, whose answers
-    /// nobody reads.
+    /// Carries out an operator's command on a client of its own, and drops the reply.
     pub(in crate::model) fn operate(
         &mut self,
         arguments: &Arc<[Bytes]>,
@@ -169,7 +167,7 @@ impl Sessions {
         if NEVER_QUEUED.contains(&command.full_name) {
             return false;
         }
-        // What will fail anyway is not kept. Source: `multi.c`, `queueMultiCommand`.
+        // A transaction that will fail queues nothing. Source: `multi.c`, `queueMultiCommand`.
         if !engine.data.watched.is_dirty(session.connection) {
             transaction.queue(command, arguments);
         }
@@ -251,14 +249,13 @@ impl Sessions {
         self.say(at, Reply::Error([&head[..], text].concat().into()));
     }
 
-    /// True when the pause concerns a command; a transaction by what is queued in it.
+    /// Whether the pause holds back a command. For `EXEC`, the queued commands decide.
     fn is_held_back(&self, at: usize, command: &Command) -> bool {
         const MAY_WRITE: Flags = Flags::WRITE.and(Flags::MAY_REPLICATE);
         let queued = self.list[at].queued_for(command).any;
         self.pause.kind() == PauseKind::All || command.flags.and(queued).any_of(MAY_WRITE)
     }
 
-    /// Carries a command out and answers it.
     pub(super) fn call(
         &mut self,
         at: usize,
@@ -292,8 +289,8 @@ impl Sessions {
     }
 }
 
-/// What is refused when memory is full: whatever is flagged so, an `EXEC` of such commands, and what
-/// would be queued, since a queue needs memory too.
+/// Whether full memory refuses the command. That covers flagged commands, an `EXEC` of such
+/// commands, and all that would be queued.
 ///
 /// Source: `server.c`, `processCommand`.
 fn may_need_memory(session: &Session, command: &Command) -> bool {

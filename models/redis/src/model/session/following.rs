@@ -110,8 +110,8 @@ impl Sessions {
         self.replication.connect(seconds(self.clock.wall).cast_signed());
     }
 
-    /// The server follows nobody any more: it is a master, and goes on with the history that it has under
-    /// a new identity. Its replicas have to hear of that. Source: `replicationUnsetMaster`.
+    /// Makes the server a master. It continues its history under a new id, so its replicas must
+    /// reconnect. Source: `replicationUnsetMaster`.
     pub(in crate::model) fn stop_following(&mut self, engine: &mut Engine) {
         let Some(master) = self.replication.master.take() else { return };
         if let Some(connection) = master.connection() {
@@ -126,8 +126,8 @@ impl Sessions {
         self.count_good_replicas(engine);
     }
 
-    /// What the cron of a replica does: it gives up a master that is silent, begins a connection, says how
-    /// far it is. Source: `replicationCron`.
+    /// The cron of a replica: it drops a silent master, reconnects, and acknowledges its offset.
+    /// Source: `replicationCron`.
     pub(super) fn follow_cron(&mut self, engine: &mut Engine, timeout_s: u32) {
         let now_s = seconds(self.clock.wall).cast_signed();
         let Some(master) = &self.replication.master else { return };
@@ -189,7 +189,6 @@ impl Sessions {
         self.set_standing(engine);
     }
 
-    /// The master has said something.
     pub(in crate::model) fn hear_master(
         &mut self,
         connection: ConnectionId,
@@ -353,7 +352,7 @@ impl Sessions {
                 [name, option, ..] if &name[..] == b"REPLCONF" && &option[..] == b"GETACK" => {
                     self.send_acknowledgement(connection);
                 }
-                // The reply has nobody to go to.
+                // No client gets the reply.
                 _ => drop(engine.execute(arguments, self.clock.wall)),
             }
             self.replication.append(arguments);
@@ -402,7 +401,7 @@ impl Sessions {
         self.replication.send(connection, Message::Redis(words.collect()));
     }
 
-    /// What commands have to know of the server's standing.
+    /// Updates the role that commands check.
     pub(in crate::model) fn set_standing(&mut self, engine: &mut Engine) {
         let settings = self.settings().replication;
         let replication = &self.replication;
@@ -423,8 +422,8 @@ impl Sessions {
         };
     }
 
-    /// Whoever waits for something that a replica cannot give is told so and hung up on; a command that a
-    /// pause holds back is looked at anew later. Source: `blocked.c`, `disconnectAllBlockedClients`.
+    /// Closes the clients that wait for something that a replica cannot give. A command that a
+    /// pause has postponed runs later. Source: `blocked.c`, `disconnectAllBlockedClients`.
     fn disconnect_blocked(&mut self, engine: &mut Engine) {
         const UNBLOCKED: Reply = Reply::error(
             "UNBLOCKED force unblock from blocking operation, instance state changed (master -> \

@@ -9,7 +9,7 @@ use crate::model::unix_time::seconds;
 use crate::time::LocalClock;
 
 impl Sessions {
-    /// True while somebody may stay idle for too long: `serverCron` must come round.
+    /// Whether a client can time out, so that `serverCron` must run.
     pub(super) fn has_idle_limit(&self) -> bool {
         self.settings().timeout_s > 0 && !self.list.is_empty()
     }
@@ -35,7 +35,7 @@ impl Sessions {
         }
     }
 
-    /// Who waits, who listens for messages and a replica may be silent for ever.
+    /// Blocked clients, subscribers and replicas never time out.
     fn is_idle_for_too_long(&self, session: &Session) -> bool {
         let idle_s = seconds(self.clock.wall).saturating_sub(session.active_s);
         let may_be_silent =

@@ -17,7 +17,7 @@ use crate::model::resp::Reply;
 /// Source: `config.c`, `tracking-table-max-keys`.
 const KEYS_MAX: usize = 1_000_000;
 
-/// What a server knows of the caches of its clients. Keys of all databases share one name.
+/// The keys that clients have cached. Tracking ignores the database of a key.
 #[derive(Debug, Default)]
 pub(super) struct Caches {
     /// The ids of the clients that have read a key since its last change.
@@ -122,7 +122,6 @@ impl Sessions {
         self.list[at].tracking.as_deref()
     }
 
-    /// The place of the client with an id.
     pub(super) fn with_id(&self, id: i64) -> Option<usize> {
         self.list.iter().position(|session| session.id == id && session.end != End::Now)
     }

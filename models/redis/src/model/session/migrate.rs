@@ -23,26 +23,25 @@ use crate::model::commands::{SYNTAX_ERROR, dump, integer, is_option};
 use crate::model::engine::Engine;
 use crate::model::resp::Reply;
 
-/// Keys that are on their way.
 #[derive(Debug)]
 pub(in crate::model) struct Migration {
     client: ConnectionId,
     pub(in crate::model) target: NodeId,
-    /// What is to be sent once there is a connection.
+    /// The keys that wait for the connection.
     leaving: Vec<Leaving>,
-    /// Those that were sent and not answered yet, in their order.
+    /// The keys that were sent and have no answer yet, in order.
     keys: VecDeque<Bytes>,
     /// Something was sent.
     is_sent: bool,
     replaces: bool,
     is_copy: bool,
     timeout: Duration,
-    /// Those that the target has.
+    /// The keys that the target has confirmed.
     moved: Vec<Bytes>,
     error: Option<Reply>,
 }
 
-/// A key that is to go: with its value, which nobody can change in the meantime.
+/// A key to migrate. Its value cannot change in the meantime.
 #[derive(Debug)]
 struct Leaving {
     key: Bytes,
@@ -114,7 +113,6 @@ fn begin(call: &mut Call<'_>, arguments: &[Bytes]) -> Result<Option<Reply>, Repl
     Ok(None)
 }
 
-/// What the server has to do for a migration that has begun.
 pub(in crate::model) enum Begin {
     /// To connect with the target.
     Connect(NodeId),
@@ -128,9 +126,9 @@ impl Sessions {
         self.migration.is_some()
     }
 
-    /// A migration has begun: what to do, and for how long to wait at most. A connection that is not there in
-    /// time is not noticed before something could not be written to it either, which takes as long once more.
-    /// Source: `connection.c`, `connSocketBlockingConnect`.
+    /// Returns the first step of a migration, and its timeout. Redis notices a late connection only
+    /// when the write times out too, which doubles the time. Source: `connection.c`,
+    /// `connSocketBlockingConnect`.
     pub(in crate::model) fn begin_migration(&self) -> Option<(Begin, Duration)> {
         let migration = self.migration.as_ref()?;
         Some(match self.kept_for_migration {
@@ -141,7 +139,6 @@ impl Sessions {
         })
     }
 
-    /// How long each answer is waited for.
     pub(in crate::model) fn migration_timeout(&self) -> Option<Duration> {
         self.migration.as_ref().map(|migration| migration.timeout)
     }
@@ -162,8 +159,8 @@ impl Sessions {
         self.kept_for_migration.is_some_and(|(_, kept)| kept == connection)
     }
 
-    /// What is to be sent on it, now that it is open: keys whose time has not come in the meantime, with what
-    /// is left of it. Nothing, when there are none.
+    /// Returns the messages for the open connection: the keys that have not expired, with their
+    /// remaining time.
     pub(in crate::model) fn take_migrating(&mut self, now_ms: i64) -> Vec<Message> {
         let name = if self.is_in_cluster() { "RESTORE-ASKING" } else { "RESTORE" };
         let Some(migration) = &mut self.migration else { return Vec::new() };
@@ -199,8 +196,8 @@ impl Sessions {
         migration.keys.is_empty()
     }
 
-    /// The migration is over, answered or not. What the target has is deleted here, and passed on as a
-    /// `DEL`; what it has not said that it has stays, and may be in both places.
+    /// Ends the migration. Confirmed keys are deleted and propagated as `DEL`. The other keys stay,
+    /// and may be on both servers.
     pub(in crate::model) fn end_migration(&mut self, engine: &mut Engine) {
         let Some(migration) = self.migration.take() else { return };
         let Migration { client, leaving, keys, is_sent, is_copy, moved, error, .. } = *migration;
@@ -230,7 +227,6 @@ impl Sessions {
         self.kept_for_migration.take()
     }
 
-    /// The connection of migrations is gone.
     pub(in crate::model) fn lose_migration(&mut self) {
         self.kept_for_migration = None;
     }

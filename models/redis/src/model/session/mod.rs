@@ -92,7 +92,7 @@ use crate::time::LocalClock;
 
 pub(super) use self::blocking::{wait, waitaof};
 
-/// What carries out a command that is about a connection; gives what is to be answered last.
+/// The handler of a command that needs a connection. It returns the last reply.
 pub(crate) type SessionHandler = fn(&mut Call<'_>, &[Bytes]) -> Option<Reply>;
 
 /// A command that is being carried out for a connection.
@@ -122,51 +122,48 @@ impl Call<'_> {
     }
 }
 
-/// All connections of a server.
 #[derive(Debug)]
 pub(super) struct Sessions {
     /// In the order of their numbers.
     list: Vec<Session>,
-    /// What `CLIENT ID` will give to the next one.
     next_id: i64,
     /// Some are to be closed.
     ending: bool,
     pause: Pause,
     /// How many wait for something.
     blocked: usize,
-    /// Those whose command the pause holds back, in the order in which they sent it.
+    /// The clients whose command a pause has postponed, in order.
     postponed: Vec<ConnectionId>,
-    /// Those that wait in `BLPOP`, in the order in which they sent it.
+    /// The clients that wait in `BLPOP`, in order.
     popping: Vec<ConnectionId>,
-    /// Those that wait no longer and have not gone on yet.
+    /// The unblocked clients that have not resumed yet.
     unblocked: VecDeque<ConnectionId>,
     config: Config,
     identity: Identity,
     statistics: Statistics,
     clock: LocalClock,
     output: Output,
-    /// Who follows this server, and whom it follows.
+    /// The replicas and the master of this server.
     replication: Replication,
     /// The server's part in its cluster, if it is in one.
     cluster: Option<Box<Cluster>>,
     /// Keys that are on their way to another server.
     migration: Option<Box<Migration>>,
-    /// The connection that keys went on last, and to whom.
+    /// The target and the connection of the last migration.
     kept_for_migration: Option<(NodeId, ConnectionId)>,
-    /// What is to be written to the file.
     for_file: Vec<Passed>,
-    /// Up to which offset of the stream the file is on disk, if there is a file and the release has `WAITAOF`.
+    /// The offset up to which the file is on disk, if there is a file and the release has
+    /// `WAITAOF`.
     pub(super) synced_to: Option<i64>,
     /// `None` for a server that saves none.
     pub(super) snapshots: Option<Box<Snapshots>>,
     caches: Caches,
-    /// The data are others: the file has to be made anew from this.
+    /// The commands of a new copy, from which the file has to be rewritten.
     replaced: Option<Arc<[Arc<[Bytes]>]>>,
     /// The configuration is to be written to its file.
     is_config_rewritten: bool,
-    /// What is to be written down.
     notes: Vec<Note>,
-    /// For how long the thread is to sleep before it goes on.
+    /// The time that the thread has to sleep.
     sleep: Duration,
     /// Which connection was looked at last whether it is idle.
     next_looked_at: usize,
@@ -177,7 +174,6 @@ impl Sessions {
     /// functions call. Source: `eval.c`, `scriptingInit`, and `functions.c`, `createEngineCtx`; measured.
     const FIRST_ID: i64 = 3;
 
-    /// A server that starts: nobody has connected.
     pub(super) fn new(boot: &Boot, settings: RedisSettings) -> Self {
         Self {
             list: Vec::new(),
@@ -214,13 +210,11 @@ impl Sessions {
         self.config.settings()
     }
 
-    /// Somebody has connected.
     pub(super) fn open(&mut self, connection: ConnectionId, peer: Option<NodeId>, now: LocalClock) {
         self.clock = now;
         self.place(connection, peer);
     }
 
-    /// A connection is gone.
     pub(super) fn close(&mut self, connection: ConnectionId, engine: &mut Engine) {
         if let Ok(at) = self.find(connection) {
             self.leave(at, engine);
@@ -228,7 +222,7 @@ impl Sessions {
         }
     }
 
-    /// For how long the thread is to sleep before it does anything else, the replies included.
+    /// Takes the time that the thread has to sleep before it sends any reply.
     pub(super) fn take_sleep(&mut self) -> Duration {
         std::mem::take(&mut self.sleep)
     }
@@ -237,12 +231,10 @@ impl Sessions {
         !self.output.is_empty()
     }
 
-    /// What is to go out, in its order.
     pub(super) fn take_output(&mut self) -> std::vec::Drain<'_, Outgoing> {
         self.output.drain()
     }
 
-    /// What is to be written to the file, in its order.
     pub(super) fn take_for_file(&mut self) -> std::vec::Drain<'_, Passed> {
         self.for_file.drain(..)
     }
@@ -252,7 +244,7 @@ impl Sessions {
         self.replaced.take()
     }
 
-    /// Whom the server follows, if that is to be written to its file.
+    /// Takes the master to save in the configuration file, if a save is due.
     pub(super) fn take_config(&mut self) -> Option<Option<NodeId>> {
         let is_rewritten = std::mem::take(&mut self.is_config_rewritten);
         is_rewritten.then(|| self.replication.master.as_ref().map(|master| master.node))
@@ -262,19 +254,18 @@ impl Sessions {
         !self.notes.is_empty()
     }
 
-    /// What is to be written down.
     pub(super) fn take_notes(&mut self) -> std::vec::Drain<'_, Note> {
         self.notes.drain(..)
     }
 
-    /// What replication has to send, in its order: the stream last.
+    /// Takes the output of replication, with the stream last.
     pub(super) fn take_replication(&mut self) -> Option<std::vec::Drain<'_, Out>> {
         let backlog_bytes = self.settings().replication.backlog_bytes;
         self.replication.send_stream(backlog_bytes);
         self.replication.has_out().then(|| self.replication.take_out())
     }
 
-    /// How far the stream of writes has come.
+    /// Returns the replication offset.
     pub(super) const fn offset(&self) -> i64 {
         self.replication.offset
     }
@@ -303,7 +294,7 @@ impl Sessions {
         self.list.binary_search_by_key(&connection, |session| session.connection)
     }
 
-    /// The place of a connection; who was not announced connects just now.
+    /// Returns the index of a connection, and adds an unknown one.
     fn place(&mut self, connection: ConnectionId, peer: Option<NodeId>) -> usize {
         self.find(connection).unwrap_or_else(|at| {
             let session = Session::new(connection, self.next_id, peer, seconds(self.clock.wall));
@@ -324,7 +315,7 @@ impl Sessions {
         }
     }
 
-    /// Says something that is no answer.
+    /// Sends a message that is no reply.
     fn push(&mut self, at: usize, message: Reply) {
         let message = self.list[at].protocol.push(message);
         self.tell(at, message);
@@ -335,7 +326,8 @@ impl Sessions {
         let session = &mut self.list[at];
         match session.end {
             End::Open => {
-                // Source: `networking.c`, `writeToClient`: to be told something is not to be idle.
+                // A write to the client counts as activity. Source: `networking.c`,
+                // `writeToClient`.
                 session.active_s = now_s;
                 if let Some(reply) = session.readable(message) {
                     self.output.tell(session.connection, reply);
@@ -362,8 +354,8 @@ impl Sessions {
         }
     }
 
-    /// Ends a connection: after what it is being told, or at once. It stays in the list until the
-    /// event loop sleeps.
+    /// Ends a connection after its reply, or at once. It stays in the list until the event loop
+    /// sleeps.
     fn end(&mut self, at: usize, end: End, engine: &mut Engine) {
         let session = &mut self.list[at];
         session.end = end;
@@ -376,8 +368,8 @@ impl Sessions {
         self.ending = true;
     }
 
-    /// Closes the connections that have ended. Who was to be told something first counts until then:
-    /// whoever publishes meanwhile still reaches it, in name.
+    /// Closes the connections that have ended. One that waits for its last reply still counts as a
+    /// receiver of `PUBLISH`.
     ///
     /// Source: `networking.c`, `writeToClient`.
     fn close_ended(&mut self, engine: &mut Engine) {

@@ -3,16 +3,10 @@
 use crate::machine::ConnectionId;
 use crate::model::resp::Reply;
 
-/// One thing that goes out.
 #[derive(Debug)]
 pub(in crate::model) enum Outgoing {
     /// A reply, or a message to a subscriber.
-    Reply {
-        /// To whom.
-        connection: ConnectionId,
-        /// What.
-        reply: Reply,
-    },
+    Reply { connection: ConnectionId, reply: Reply },
     /// The server closes a connection.
     Close {
         /// Which one.
@@ -20,14 +14,13 @@ pub(in crate::model) enum Outgoing {
     },
 }
 
-/// What has come up since it was last sent, in its order.
+/// The output that is not sent yet, in order.
 #[derive(Debug, Default)]
 pub(super) struct Output {
     items: Vec<Outgoing>,
 }
 
 impl Output {
-    /// Tells a client something.
     pub(super) fn tell(&mut self, connection: ConnectionId, reply: Reply) {
         self.items.push(Outgoing::Reply { connection, reply });
     }
@@ -41,12 +34,11 @@ impl Output {
         self.items.iter().any(is_for)
     }
 
-    /// Closes a connection.
     pub(super) fn close(&mut self, connection: ConnectionId) {
         self.items.push(Outgoing::Close { connection });
     }
 
-    /// Takes back what a client was told and has not been sent: its connection is freed at once.
+    /// Drops the unsent output of a connection that is freed at once.
     pub(super) fn forget(&mut self, connection: ConnectionId) {
         self.items.retain(|item| match item {
             Outgoing::Reply { connection: to, .. } => *to != connection,
@@ -58,7 +50,6 @@ impl Output {
         self.items.is_empty()
     }
 
-    /// Gives everything.
     pub(super) fn drain(&mut self) -> std::vec::Drain<'_, Outgoing> {
         self.items.drain(..)
     }

@@ -71,7 +71,7 @@ fn remove(call: &mut Call<'_>, names: &[Bytes], kind: Kind, word: &'static str) 
     None
 }
 
-/// What was done, to which channel, and how many subscriptions there are now.
+/// Confirms a change with its channel and the number of subscriptions.
 fn confirm(call: &mut Call<'_>, kind: Kind, word: &'static str, name: Reply) {
     let left = count(call.session().subscriptions.count(kind));
     call.push(Reply::Array(vec![Reply::Bulk(Bytes::from_static(word.as_bytes())), name, left]));

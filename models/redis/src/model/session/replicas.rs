@@ -85,7 +85,7 @@ pub(in crate::model) fn replconf(call: &mut Call<'_>, arguments: &[Bytes]) -> Op
                 Ok(port) => call.session().replica_port = port as u16,
                 Err(error) => return Some(error),
             },
-            // What a replica of this version can is taken for granted.
+            // The model takes these capabilities for granted.
             b"capa" | b"ip-address" | b"rdb-only" => {}
             b"ack" => {
                 let synced = pairs.get(1).filter(|[word, _]| word.eq_ignore_ascii_case(b"fack"));
@@ -142,7 +142,7 @@ impl Call<'_> {
 }
 
 impl Sessions {
-    /// What replication does once in a second. Source: `replicationCron`, in its order.
+    /// The work of replication in each second. Source: `replicationCron`, in its order.
     pub(in crate::model) fn replication_cron(&mut self, engine: &mut Engine, now: LocalClock) {
         self.clock = now;
         let settings = self.settings().replication;
@@ -159,7 +159,7 @@ impl Sessions {
         {
             self.replication.feed_word(&word("PING"));
         }
-        // Whoever waits for a copy is not to believe that the master is gone: an empty line.
+        // An empty line shows a replica that waits for its copy that the master is alive.
         self.replication.reassure_waiting();
         let is_silent = |replica: &&Replica| {
             replica.is_online() && now_s - replica.heard_s > i64::from(settings.timeout_s)
@@ -181,8 +181,8 @@ impl Sessions {
         self.count_good_replicas(engine);
     }
 
-    /// A master that has had no replica for long keeps nothing for them. What it writes from then on
-    /// has no offset, so that it is another history. Source: `replicationCron`.
+    /// Drops the backlog of a master that has long had no replica. Later writes have no offset, so
+    /// they begin a new history. Source: `replicationCron`.
     fn forget_backlog(&mut self, now_s: i64, engine: &mut Engine) {
         let ttl_s = i64::from(self.settings().replication.backlog_ttl_s);
         let replication = &mut self.replication;
@@ -197,7 +197,7 @@ impl Sessions {
         }
     }
 
-    /// Everybody who waits for a copy is sent one. Source: `startBgsaveForReplication`,
+    /// Sends a copy to each replica that waits for one. Source: `startBgsaveForReplication`,
     /// `rdbSaveToSlavesSockets`, `replicationSetupSlaveForFullResync`.
     fn begin_copies(&mut self, engine: &mut Engine) {
         self.pass_on(engine);
@@ -247,7 +247,8 @@ impl Sessions {
         self.set_standing(engine);
     }
 
-    /// All replicas are hung up on: they are to ask anew. Source: `disconnectSlaves`.
+    /// Closes the connections of all replicas, so that they synchronise again. Source:
+    /// `disconnectSlaves`.
     pub(super) fn disconnect_replicas(&mut self, engine: &mut Engine) {
         let connections: Vec<ConnectionId> =
             self.replication.replicas.iter().map(|replica| replica.connection).collect();
@@ -270,8 +271,8 @@ impl Sessions {
         }
     }
 
-    /// Asks the replicas how far they are, if a client waits for them: through the stream, so that it is
-    /// asked after what was written. Source: `sendGetackToReplicas`.
+    /// Asks the replicas for their offsets, if a client waits for them. The request is in the
+    /// stream, so it follows the writes. Source: `sendGetackToReplicas`.
     pub(super) fn ask_for_acknowledgements(&mut self) {
         if std::mem::take(&mut self.replication.is_ack_wanted) {
             let words = ["REPLCONF", "GETACK", "*"];
@@ -280,7 +281,7 @@ impl Sessions {
         }
     }
 
-    /// What has been carried out is passed on: to the file, if there is one, and to the replicas.
+    /// Propagates the finished commands to the file and the replicas.
     pub(in crate::model) fn pass_on(&mut self, engine: &mut Engine) {
         if !engine.data.propagation.is_ready() {
             return;
@@ -301,7 +302,7 @@ impl Sessions {
         }
     }
 
-    /// Who is to be told what is carried out from now on.
+    /// Updates the listeners of the propagation.
     pub(in crate::model) fn direct_propagation(&mut self, engine: &mut Engine) {
         let listeners = match engine.data.is_loading {
             true => Listeners::default(),

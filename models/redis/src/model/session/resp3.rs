@@ -8,10 +8,9 @@ use bytes::Bytes;
 
 use crate::model::resp::Reply;
 
-/// The protocol that a client has asked for.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(in crate::model) enum Protocol {
-    /// What every client begins with.
+    /// The protocol of a new client.
     #[default]
     Resp2,
     /// After `HELLO 3`.
@@ -19,7 +18,6 @@ pub(in crate::model) enum Protocol {
 }
 
 impl Protocol {
-    /// Its number.
     pub(in crate::model) const fn number(self) -> i64 {
         match self {
             Self::Resp2 => 2,
@@ -27,7 +25,6 @@ impl Protocol {
         }
     }
 
-    /// The one of that number.
     pub(in crate::model) const fn numbered(number: i64) -> Option<Self> {
         match number {
             2 => Some(Self::Resp2),
@@ -49,7 +46,7 @@ impl Protocol {
         }
     }
 
-    /// The same of a Sentinel's. Source: `sentinel.c`, `addReplySentinelRedisInstance`,
+    /// Converts the answer of a Sentinel. Source: `sentinel.c`, `addReplySentinelRedisInstance`,
     /// `addReplyDictOfRedisInstances`.
     pub(in crate::model) fn answer_of_sentinel(self, arguments: &[Bytes], reply: Reply) -> Reply {
         if self == Self::Resp2 {
@@ -65,7 +62,7 @@ impl Protocol {
         })
     }
 
-    /// What nobody has asked for just now: what was published, and what concerns subscriptions.
+    /// Converts a push message: a published message, or a change of a subscription.
     pub(in crate::model) fn push(self, message: Reply) -> Reply {
         match (self, message) {
             (Self::Resp3, Reply::Array(items)) => nulls(Reply::Push(items)),
@@ -136,7 +133,7 @@ fn shard(reply: Reply) -> Reply {
     Reply::Map(fields)
 }
 
-/// There is one kind of nothing.
+/// RESP3 has only one null.
 fn nulls(reply: Reply) -> Reply {
     let all = |items: Vec<Reply>| items.into_iter().map(nulls).collect();
     match reply {

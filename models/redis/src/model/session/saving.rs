@@ -57,7 +57,6 @@ impl Sessions {
         self.snapshots.as_ref().is_some_and(|it| it.is_written_by(writer))
     }
 
-    /// Takes a snapshot of the keys as they are.
     pub(super) fn save(&mut self, writer: Writer, engine: &mut Engine) {
         self.pass_on(engine);
         let position = self.replication.position();

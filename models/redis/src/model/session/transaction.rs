@@ -37,12 +37,10 @@ impl Transaction {
         }
     }
 
-    /// A command was refused.
     pub(super) fn fail(&mut self) {
         self.failed = true;
     }
 
-    /// The keys of all that is queued.
     pub(super) fn keys(&self) -> impl Iterator<Item = &[u8]> {
         self.queue.iter().flat_map(|(command, arguments)| command.keys.keys(arguments))
     }
@@ -51,23 +49,22 @@ impl Transaction {
         self.flags.any
     }
 
-    /// How many commands were queued.
     pub(super) const fn queued(&self) -> usize {
         self.queued
     }
 }
 
-/// The flags of what an `EXEC` would carry out; of any other command nothing is queued.
+/// The flags of the commands that an `EXEC` would carry out.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Queued {
-    /// Those that some command has.
+    /// The flags that some command has.
     pub(super) any: Flags,
-    /// Those that every command has.
+    /// The flags that every command has.
     pub(super) all: Flags,
 }
 
 impl Session {
-    /// What comes with a command when it is an `EXEC`.
+    /// Returns the flags of the queue if the command is `EXEC`.
     pub(super) fn queued_for(&self, command: &Command) -> Queued {
         match &self.transaction {
             Some(transaction) if command.full_name == "exec" => transaction.flags,
@@ -154,7 +151,7 @@ pub(in crate::model) fn exec(call: &mut Call<'_>, _: &[Bytes]) -> Option<Reply> 
     reply
 }
 
-/// Carries the queue out; what the client is told makes up the reply.
+/// Carries out the queue. The replies of its commands form one array.
 fn run(call: &mut Call<'_>, queue: &[(&'static Command, Arc<[Bytes]>)]) {
     let session = call.session();
     if session.wants_replies() && session.array.is_none() {

@@ -12,7 +12,6 @@ use crate::locks::zookeeper::make_path;
 use crate::model::protocol::{Answer, CreateMode, ErrorCode, Op, Path, SessionId, Zxid};
 use crate::random::Random;
 
-/// A client's node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Own {
     pub(super) path: Path,
@@ -21,7 +20,6 @@ pub(super) struct Own {
 }
 
 impl Own {
-    /// Its name, below its parent.
     pub(super) fn name(&self) -> &str {
         self.path.rsplit('/').next().unwrap_or(&self.path)
     }
@@ -45,8 +43,8 @@ pub(super) async fn create_the_lock(
     created
 }
 
-/// A creation of which nobody knows whether it was carried out: when it stays like that, or when its maker is
-/// interrupted, its node is looked for and deleted. Source: `CreateBuilderImpl.protectedPathInForeground`.
+/// A creation whose outcome is unknown. If it stays unknown, or its thread is interrupted, the
+/// client looks for the node and deletes it. Source: `CreateBuilderImpl.protectedPathInForeground`.
 struct Unknown<'a>(Option<&'a Protection<'a>>);
 
 impl Unknown<'_> {
@@ -147,11 +145,11 @@ async fn create(framework: &Framework, path: &Path, mode: CreateMode) -> Result<
     Ok(Own { path, czxid: stat.map(|stat| stat.czxid) })
 }
 
-/// What a creation is known by.
+/// Identifies the node of one creation.
 struct Protection<'a> {
     framework: &'a Framework,
     parent: &'a Path,
-    /// What the name begins with, and no other.
+    /// The unique prefix of the node's name.
     prefix: String,
 }
 

@@ -1,4 +1,4 @@
-//! What is deleted however long it takes.
+//! Guaranteed deletion: the client retries until the node is gone.
 //!
 //! Source: `DeleteBuilderImpl`, `FailedDeleteManager`, `FailedOperationManager`,
 //! `FindAndDeleteProtectedNodeInBackground`; `CuratorFrameworkImpl`, `performBackgroundOperation`,
@@ -16,7 +16,6 @@ use crate::time::Wall;
 /// `CuratorFrameworkImpl`, `sleepAndQueueOperationSeconds`, `unSleepBackgroundOperations`.
 const PUT_OFF: Duration = Duration::from_secs(1);
 
-/// What a deletion has found out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Deleted {
     /// It was there.
@@ -106,8 +105,8 @@ async fn operation(
     perform(framework, began, async || framework.request(op.clone()).await.result).await
 }
 
-/// Whatever is done in the background and began then, with its retries, each after a wait; `None` when they are used up
-/// and no server has answered.
+/// Runs a background operation with its retries. Returns `None` if no server has answered any of
+/// them.
 pub(super) async fn perform<T>(
     framework: &Framework,
     began: Wall,

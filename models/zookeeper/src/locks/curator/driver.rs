@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use crate::model::protocol::{CreateMode, ErrorCode, Path};
 
-/// What the node of a mutex is called, before its number. Source: `InterProcessMutex`, `LOCK_NAME`.
+/// The name of a mutex's node before its number. Source: `InterProcessMutex`, `LOCK_NAME`.
 const MUTEX: &str = "lock-";
 /// Source: `InterProcessReadWriteLock`, `READ_LOCK_NAME`.
 const READ: &str = "__READ__";
@@ -19,7 +19,6 @@ const WRITE: &str = "__WRIT__";
 /// `isOwnedByCurrentThread`.
 pub(super) type LockPath = Rc<RefCell<Option<Path>>>;
 
-/// A lock, as its place in the queue is read.
 #[derive(Clone, Debug)]
 pub(super) enum Driver {
     /// `InterProcessMutex`.
@@ -28,7 +27,7 @@ pub(super) enum Driver {
     Write,
     /// `InterProcessReadWriteLock.ReadLock`.
     Read {
-        /// That of the write lock of the same thread.
+        /// The path of the same thread's write lock.
         write_lock: LockPath,
         /// Whether the node then has the number of that one. Source: Curator 5.5.0,
         /// `InterProcessReadWriteLock.ReadLock`, `getSortingSequence`.
@@ -37,7 +36,7 @@ pub(super) enum Driver {
 }
 
 impl Driver {
-    /// What the lock's nodes are called, before their numbers.
+    /// The name of the lock's nodes before their numbers.
     const fn lock_name(&self) -> &'static str {
         match self {
             Self::Mutex => MUTEX,
@@ -63,7 +62,7 @@ impl Driver {
         matches!(self, Self::Read { .. })
     }
 
-    /// What a node is sorted by. Source: `StandardLockInternalsDriver.standardFixForSorting`,
+    /// The sort key of a node. Source: `StandardLockInternalsDriver.standardFixForSorting`,
     /// `SortingLockInternalsDriver.fixForSorting`.
     pub(super) fn number<'n>(&self, node: &'n str) -> &'n str {
         match self {
@@ -93,7 +92,7 @@ impl Driver {
     }
 }
 
-/// What stands behind a word, or everything if the word is not there.
+/// Returns the text after `word`, or all text if `word` is missing.
 fn behind<'n>(node: &'n str, word: &str) -> &'n str {
     node.rsplit_once(word).map_or(node, |(_, rest)| rest)
 }

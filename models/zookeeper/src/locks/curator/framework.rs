@@ -44,7 +44,7 @@ pub(super) enum ConnectionState {
     Lost,
 }
 
-/// What a framework is started with. Source: `CuratorFrameworkFactory.Builder`.
+/// Source: `CuratorFrameworkFactory.Builder`.
 #[derive(Clone, Debug)]
 pub(super) struct Settings {
     pub(super) client: ClientSettings,
@@ -53,7 +53,7 @@ pub(super) struct Settings {
     pub(super) policy: RetryPolicy,
 }
 
-/// Who is told how the connection stands. Source: `ConnectionStateListener`.
+/// Source: `ConnectionStateListener`.
 type Listener = Box<dyn Fn(&Framework, ConnectionState)>;
 
 /// A client of Curator's. Cheap to clone; all clones share everything.
@@ -72,7 +72,8 @@ struct State {
     handle: ZooKeeper,
     /// How long it may be suspended: a share of the timeout that the servers have granted last.
     lost_after: Duration,
-    /// What the listener was told last; [`ConnectionState::Reconnected`] for the first connection, too.
+    /// The last state that the listener got. The first connection also counts as
+    /// [`ConnectionState::Reconnected`].
     connection: Option<ConnectionState>,
     /// While it is suspended, for how long is looked at again.
     suspension: Option<Suspension>,
@@ -142,18 +143,17 @@ impl Framework {
         self.handle().request(op)
     }
 
-    /// What happens to the handle of the session that is going on, from now on.
+    /// Subscribes to the events of the current session's handle.
     pub(super) fn listen(&self) -> Events {
         self.handle().listen()
     }
 
-    /// How much has happened so far.
     pub(super) fn events(&self) -> u64 {
         self.0.state.borrow().events
     }
 
-    /// Waits until more has happened than that: a watch has fired, or the connection has changed, of which whoever
-    /// has left a watch is told, too.
+    /// Waits for an event after the first `seen`. A change of the connection is an event too,
+    /// because it wakes all watchers.
     pub(super) async fn event_after(&self, seen: u64) {
         poll_fn(|context| {
             let mut state = self.0.state.borrow_mut();

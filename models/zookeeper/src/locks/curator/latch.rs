@@ -22,7 +22,7 @@ use crate::named::named;
 use crate::note::{Name, Note, ReleaseOutcome};
 use crate::process::Host;
 
-/// What every candidate's node is called, before its number. Source: `LeaderLatch.LOCK_NAME`.
+/// The name of a candidate's node before its number. Source: `LeaderLatch.LOCK_NAME`.
 const LATCH_NAME: &str = "latch-";
 
 /// The release of Curator that a latch behaves like. Each has the corrections of those before it.
@@ -138,7 +138,7 @@ struct State {
 #[derive(Clone, Copy)]
 struct Leadership {
     token: u64,
-    /// What brought the list that says so.
+    /// The input that brought the list of children.
     input: Option<InputId>,
 }
 
@@ -385,7 +385,7 @@ impl Lock for LeaderLatch {
     }
 }
 
-/// What a name is sorted by. Source: `StandardLockInternalsDriver.standardFixForSorting`.
+/// The sort key of a name. Source: `StandardLockInternalsDriver.standardFixForSorting`.
 fn number(name: &str) -> &str {
     name.rsplit_once(LATCH_NAME).map_or(name, |(_, number)| number)
 }

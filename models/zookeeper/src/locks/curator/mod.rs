@@ -109,7 +109,7 @@ use crate::named::named;
 use crate::note::Name;
 pub use fencepost_core::locks::Reaction;
 
-/// What a user takes from an exception of `acquire()` to its next call: no more than code takes.
+/// The time from an exception of `acquire()` to the user's next call. The user does not sleep.
 const AFTER_EXCEPTION: Duration = Duration::from_millis(1);
 
 /// The reaction of the holder to a restored connection.

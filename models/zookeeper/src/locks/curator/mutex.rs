@@ -1,4 +1,4 @@
-//! `InterProcessMutex`: a queue of numbered nodes, of which the first holds the lock.
+//! `InterProcessMutex`: a queue of sequential nodes. The first node holds the lock.
 //!
 //! Source: `InterProcessMutex`, `LockInternals`, `StandardLockInternalsDriver`.
 
@@ -31,7 +31,7 @@ pub struct InterProcessMutex {
     framework: Framework,
     watch: Rc<Watch>,
     lock_path: LockPath,
-    /// What this thread holds. Source: `InterProcessMutex.threadData`.
+    /// The hold of this thread. Source: `InterProcessMutex.threadData`.
     held: Option<LockData>,
 }
 
@@ -47,7 +47,7 @@ struct LockData {
 struct First {
     own: Own,
     czxid: Zxid,
-    /// What brought the list that says so.
+    /// The input that brought the list of children.
     input: Option<InputId>,
 }
 
@@ -132,7 +132,7 @@ impl InterProcessMutex {
         Ok(first.map(|first| self.granted(first)))
     }
 
-    /// What hears of the connection.
+    /// The listener for changes of the connection.
     pub(super) const fn watch(&self) -> &Rc<Watch> {
         &self.watch
     }
@@ -189,7 +189,7 @@ impl InterProcessMutex {
         match turn {
             Ok(Some((czxid, input))) => Ok(Some(First { own, czxid, input })),
             late_or_failed => {
-                // What the deletion throws takes the first exception's place.
+                // An exception of the deletion replaces the first exception.
                 deletes::guaranteed(&self.framework, &path).await?;
                 late_or_failed.map(|_| None)
             }
@@ -218,7 +218,7 @@ impl InterProcessMutex {
                 self.framework.request(get_data).await.result
             });
             match watched.await {
-                // What happens from now on is heard of by the watch, be it about the connection.
+                // The watch now gets all events, including those of the connection.
                 Ok(_) => {
                     let event = self.framework.event_after(self.framework.events());
                     let Some(until) = until else {
@@ -352,7 +352,6 @@ pub(super) fn start_client(
     })
 }
 
-/// The transaction that created a node.
 pub(super) async fn czxid_of(framework: &Framework, path: &Path) -> Result<Zxid, ErrorCode> {
     call_with_retry(framework, async || {
         let exists = Op::Exists { path: path.clone(), watch: false };
@@ -364,8 +363,9 @@ pub(super) async fn czxid_of(framework: &Framework, path: &Path) -> Result<Zxid,
     .await
 }
 
-/// A node in the queue. Who stops waiting for its turn, as an interrupted thread does, leaves it to be deleted.
-/// Source: `LockInternals.internalLockLoop`; `DeleteBuilderImpl.pathInForeground`, `InterruptedException`.
+/// A node in the queue. A thread that stops waiting, for example after an interrupt, has the node
+/// deleted. Source: `LockInternals.internalLockLoop`; `DeleteBuilderImpl.pathInForeground`,
+/// `InterruptedException`.
 struct Queued<'a> {
     framework: &'a Framework,
     path: Option<Path>,

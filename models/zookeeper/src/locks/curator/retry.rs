@@ -33,7 +33,7 @@ impl RetryPolicy {
         self.max_retries > 0 && !self.base.is_zero()
     }
 
-    /// How long to wait before the next call, after so many retries; nothing when there is none. Source:
+    /// Returns the wait after this number of retries, or `None` if none are left. Source:
     /// `SleepingRetry.allowRetry`, `ExponentialBackoffRetry.getSleepTimeMs`.
     pub(super) fn wait(&self, host: &Host, retries: u32) -> Option<Duration> {
         (retries < self.max_retries).then(|| {
@@ -110,7 +110,7 @@ pub(super) async fn call_with_retry<T>(
     call: impl AsyncFnMut() -> Result<T, ErrorCode>,
 ) -> Result<T, ErrorCode> {
     let answer = RetryLoop::new(framework).call(call).await?;
-    // A loop that nobody shares ends with an answer or with an error.
+    // A loop that is not shared ends with an answer or an error.
     answer.ok_or(ErrorCode::RuntimeInconsistency)
 }
 

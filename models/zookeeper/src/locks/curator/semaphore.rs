@@ -20,7 +20,7 @@ use crate::note::{Name, ReleaseOutcome};
 use crate::process::Host;
 use crate::time::Wall;
 
-/// What every lease's node is called, before its number. Source: `LEASE_BASE_NAME`.
+/// The name of a lease's node before its number. Source: `LEASE_BASE_NAME`.
 const LEASE_NAME: &str = "lease-";
 
 /// The settings of a semaphore and of its client.
@@ -74,7 +74,7 @@ pub struct InterProcessSemaphoreV2 {
     lease: Option<Path>,
 }
 
-/// What became of one attempt. Source: `InternalAcquireResult`.
+/// Source: `InternalAcquireResult`.
 enum Attempt {
     /// The client has a lease, by this list.
     Lease { own: Own, input: Option<InputId> },
@@ -140,7 +140,8 @@ impl InterProcessSemaphoreV2 {
             return Ok(Attempt::TooLate);
         }
         let attempt = self.take_lease(until).await;
-        // What this throws takes the place of the attempt, and a lease has no owner then.
+        // An exception here replaces the result of the attempt, and leaves the lease without an
+        // owner.
         self.lock.release_once().await?;
         attempt
     }

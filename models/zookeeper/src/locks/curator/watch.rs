@@ -1,5 +1,5 @@
-//! What the lock's user makes of the news of its connection: a `ConnectionStateListener`, as Curator's documentation
-//! tells users of its recipes to have one.
+//! The user's `ConnectionStateListener`. Curator's documentation tells all users of its recipes to
+//! have one.
 //!
 //! Source: Curator's documentation, "Error Handling" and "Shared Reentrant Lock", "Error Handling".
 
@@ -47,7 +47,6 @@ impl Watch {
         self.standing.grant();
     }
 
-    /// The lock is about to be given back.
     pub(super) fn given_back(&self) {
         *self.node.borrow_mut() = None;
         self.standing.give_back();
@@ -80,8 +79,8 @@ impl Watch {
         }
     }
 
-    /// Looks whether the node is still there. Who gets no answer knows as much as before, and looks again when it is
-    /// connected again.
+    /// Checks whether the node still exists. Without an answer, the client checks again after it
+    /// reconnects.
     async fn check(self: Rc<Self>, framework: Framework) {
         let Some(node) = self.node.borrow().clone() else { return };
         let is_gone = match czxid_of(&framework, &node.0).await {

@@ -211,7 +211,7 @@ impl EphemeralNode {
                 let events = handle.listen();
                 handle.request(exists(&self.path, true)).await.result.map(|_| events)
             });
-            // Whatever else a server refuses, the next creation finds out.
+            // After any other error, the next creation shows the state.
             let Ok(mut events) = watched.await else { return };
             loop {
                 match events.wait().await {
@@ -230,8 +230,8 @@ impl EphemeralNode {
         Op::Delete { path: self.path.clone(), version: -1 }
     }
 
-    /// Deletes the node if the session in which it looks at it owns it: no other session can get the node before that
-    /// one is over, and then the deletion fails. Source: Lily's `IndexLocker.unlock`.
+    /// Deletes the node if the current session owns it. Another session can get the node only after
+    /// this one has ended, and then the deletion fails. Source: Lily's `IndexLocker.unlock`.
     async fn delete_own(&self) -> ReleaseOutcome {
         let mut has_asked = false;
         let deleted = self.client.retry(async |handle| {
@@ -266,7 +266,7 @@ impl Lock for EphemeralNode {
                 }
                 Err(ErrorCode::NoNode) => {
                     let (parent, _) = self.path.rsplit_once('/').unwrap_or_default();
-                    // What fails here makes the next creation fail.
+                    // A failure here makes the next creation fail.
                     let _ = make_path(parent, |op| self.client.request(op)).await;
                 }
                 Err(_) => self.deletion().await,

@@ -147,7 +147,6 @@ pub(super) async fn make_path<F: Future<Output = Reply>>(
     Ok(())
 }
 
-/// A client, and how it stands with the lock.
 struct Session {
     client: ZooKeeper,
     standing: Standing,

@@ -48,11 +48,10 @@ pub struct WriteLock {
     parent: Path,
     session: Option<Session>,
     own: Option<Own>,
-    /// What a release has left, perhaps.
+    /// The node that a failed release may have left.
     leftover: Option<Path>,
 }
 
-/// The client's node.
 #[derive(Clone)]
 struct Own {
     /// Its name, below the parent.
@@ -79,7 +78,8 @@ impl WriteLock {
         Self { host, servers, settings, end, parent, session: None, own: None, leftover: None }
     }
 
-    /// Waits in the queue until the client's node is the lowest; what brought the list that says so.
+    /// Waits until the client's node is the lowest. Also returns the input that brought the list of
+    /// children.
     async fn wait_for_turn(&mut self) -> Result<(Own, Option<InputId>), ErrorCode> {
         let begin = || Session::new(&self.host, &self.servers, &self.settings, self.end);
         let client = self.session.get_or_insert_with(begin).client.clone();

@@ -26,10 +26,9 @@ const PING_XID: i32 = -2;
 const SET_WATCHES_XID: i32 = -8;
 /// A ping is sent after so long at the latest. Source: `MAX_SEND_PING_INTERVAL`.
 const MAX_PING_INTERVAL: Duration = Duration::from_secs(10);
-/// Who comes back waits for a random time, up to this. Source: `startConnect`.
+/// The longest random wait before a reconnection. Source: `startConnect`.
 const MAX_RECONNECT_WAIT: Duration = Duration::from_millis(999);
 
-/// Why a connection is of no more use.
 #[derive(PartialEq)]
 enum Lost {
     Silent,
@@ -121,7 +120,6 @@ pub(super) async fn unless_given_up(
     .await;
 }
 
-/// A connection that is open.
 struct Link<'a> {
     host: &'a Host,
     state: &'a RefCell<State>,
@@ -132,7 +130,6 @@ struct Link<'a> {
     sent: Mono,
 }
 
-/// What there is to do.
 enum Turn {
     Heard(Message),
     Requested,

@@ -12,7 +12,7 @@ pub(super) struct Servers {
     nodes: Vec<NodeId>,
     /// The one that was tried last.
     current: Option<usize>,
-    /// The one that was connected to last: when it is that one's turn again, all have been tried.
+    /// The server of the last connection. When its turn comes again, all have been tried.
     last: Option<usize>,
     /// The next wait of a client that backs off, before its jitter.
     backoff: Duration,
@@ -30,7 +30,6 @@ impl Servers {
         Self { nodes, current: None, last: None, backoff: Self::FIRST_BACKOFF }
     }
 
-    /// How many there are.
     pub(super) fn len(&self) -> u32 {
         u32::try_from(self.nodes.len()).unwrap_or(u32::MAX).max(1)
     }
@@ -54,7 +53,7 @@ impl Servers {
         self.backoff = most.min(2 * waited);
     }
 
-    /// It has taken the client.
+    /// The server has accepted the client.
     pub(super) const fn connected(&mut self) {
         self.last = self.current;
         self.backoff = Self::FIRST_BACKOFF;

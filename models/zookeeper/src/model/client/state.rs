@@ -1,4 +1,4 @@
-//! What a client's requests, its listeners and its connection share.
+//! The state that a client's requests, its listeners and its connection share.
 
 use std::cell::RefCell;
 use std::collections::VecDeque;
@@ -12,7 +12,7 @@ use super::{ClientSettings, Event, KeeperState, SharedReply};
 use crate::machine::InputId;
 use crate::model::protocol::{ErrorCode, Op, Packet, Password, SessionId, Zxid};
 
-/// How far a connection is. Source: `ZooKeeper.java`, `States`.
+/// Source: `ZooKeeper.java`, `States`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Stage {
     /// There is none, or the session has not been taken up on it.
@@ -60,14 +60,13 @@ impl Slot {
     }
 }
 
-/// Somebody who listens.
+/// A listener for events.
 #[derive(Default)]
 pub(super) struct Subscriber {
     pub(super) events: VecDeque<Event>,
     pub(super) waker: Option<Waker>,
 }
 
-/// All of it.
 pub(super) struct State {
     pub(super) stage: Stage,
     /// The end of the session has been asked for.
@@ -76,7 +75,7 @@ pub(super) struct State {
     pub(super) password: Password,
     /// The timeout that the client asks for, each time.
     pub(super) asked_timeout: Duration,
-    /// The timeout that it has been granted; before that, what it asks for.
+    /// The granted timeout, or the requested one until the first connection.
     pub(super) session_timeout: Duration,
     /// The last transaction that it has heard of.
     pub(super) last_zxid: Zxid,
@@ -89,7 +88,7 @@ pub(super) struct State {
     pub(super) waker: Option<Waker>,
     /// The client has given its session up: its connection is of no more use.
     pub(super) is_given_up: bool,
-    /// Wakes who ends the connection then.
+    /// Wakes the task that then ends the connection.
     pub(super) given_up: Option<Waker>,
 }
 
@@ -126,7 +125,8 @@ impl State {
         }
     }
 
-    /// What a request fails with that nobody answers. Source: `ClientCnxn.java`, `conLossPacket`.
+    /// Returns the error of a request that gets no answer. Source: `ClientCnxn.java`,
+    /// `conLossPacket`.
     pub(super) const fn loss(&self) -> ErrorCode {
         match self.stage {
             Stage::Closed => ErrorCode::SessionExpired,
@@ -139,7 +139,7 @@ impl State {
         self.next_xid - 1
     }
 
-    /// Nobody will answer what has been asked, sent or not. Source: `ClientCnxn.java`, `cleanup`.
+    /// Fails all requests, sent or not. Source: `ClientCnxn.java`, `cleanup`.
     pub(super) fn lose_all(&mut self) {
         let error = self.loss();
         let sent = self.pending.drain(..).map(|sent| sent.slot);
@@ -147,14 +147,13 @@ impl State {
         slots.iter().for_each(|slot| slot.borrow_mut().fill(Err(error), None));
     }
 
-    /// Ends the session without a server's word.
+    /// Ends the session without an answer of a server.
     pub(super) fn expire(&mut self) {
         self.stage = Stage::Closed;
         self.lose_all();
         self.tell(&Event::State(KeeperState::Expired));
     }
 
-    /// Tells everybody who listens.
     pub(super) fn tell(&mut self, event: &Event) {
         self.subscribers.retain(|subscriber| {
             let Some(subscriber) = subscriber.upgrade() else { return false };

@@ -9,7 +9,6 @@ use crate::model::protocol::{
     Answer, ErrorCode, EventKind, Op, Path, SetWatches, WatchedEvent, Zxid,
 };
 
-/// What is watched.
 #[derive(Debug, Default)]
 pub(super) struct Registered {
     data: BTreeSet<Path>,
@@ -35,7 +34,8 @@ impl Registered {
         }
     }
 
-    /// A watch has fired, and is gone. False for one that nobody has left. Source: `materialize`.
+    /// Removes a watch that has fired. Returns false if the client has no such watch. Source:
+    /// `materialize`.
     pub(super) fn fired(&mut self, event: &WatchedEvent) -> bool {
         let path = &event.path;
         match event.kind {
@@ -51,7 +51,7 @@ impl Registered {
         }
     }
 
-    /// What to leave at another server; nothing when nothing is watched.
+    /// Returns the watches to set at another server, or `None` if there are none.
     pub(super) fn to_set(&self, last_zxid: Zxid) -> Option<SetWatches> {
         let paths = |set: &BTreeSet<Path>| set.iter().cloned().collect::<Vec<_>>();
         let is_empty = self.data.is_empty() && self.exist.is_empty() && self.child.is_empty();

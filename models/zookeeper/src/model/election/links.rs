@@ -14,31 +14,29 @@ use crate::message::Message;
 use crate::model::protocol::{Packet, ServerId};
 use crate::time::Mono;
 
-/// Another server.
 #[derive(Debug)]
 struct Peer {
     node: NodeId,
     /// The connection that is in use.
     connection: Option<ConnectionId>,
-    /// One that is being opened, and since when.
+    /// The connection that is being opened, and since when.
     opening: Option<(ConnectionId, Mono)>,
-    /// What waits for a connection: the latest only (`SEND_CAPACITY`).
+    /// The latest notification that waits for a connection (`SEND_CAPACITY`).
     waiting: Option<Notification>,
-    /// What was last sent: who connects anew is sent it again.
+    /// The last notification. A new connection gets it again.
     last_sent: Option<Notification>,
 }
 
-/// All of them.
 #[derive(Debug)]
 pub(in crate::model) struct Links {
     me: ServerId,
     peers: VecMap<ServerId, Peer>,
-    /// Whose each connection is.
+    /// The server of each connection.
     owners: VecMap<ConnectionId, ServerId>,
 }
 
 impl Links {
-    /// For how long a connection may take to open. Source: `cnxTO`.
+    /// How long a connection may take to open. Source: `cnxTO`.
     const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
     pub(in crate::model) fn new(me: ServerId, servers: &BTreeMap<ServerId, NodeId>) -> Self {
@@ -49,7 +47,6 @@ impl Links {
         Self { me, peers, owners: VecMap::new() }
     }
 
-    /// Whether a connection is one of these.
     pub(in crate::model) fn has(&self, connection: ConnectionId) -> bool {
         self.owners.contains_key(&connection)
     }
@@ -67,7 +64,7 @@ impl Links {
         self.flush(to, context);
     }
 
-    /// Whether anybody has been sent all that was to be told. Source: `haveDelivered`.
+    /// Whether some server has been sent all its notifications. Source: `haveDelivered`.
     pub(in crate::model) fn have_delivered(&self) -> bool {
         self.peers.values().any(|peer| peer.waiting.is_none() && peer.last_sent.is_some())
     }
@@ -126,7 +123,8 @@ impl Links {
         }
     }
 
-    /// Somebody has opened a connection and said who it is. Source: `handleConnection`.
+    /// Handles the first message of an incoming connection, which names its server. Source:
+    /// `handleConnection`.
     pub(in crate::model) fn hello(
         &mut self,
         from: ServerId,
@@ -173,7 +171,6 @@ impl Links {
         }
     }
 
-    /// A connection is gone.
     pub(in crate::model) fn closed(&mut self, connection: ConnectionId) {
         let Some(id) = self.owners.remove(&connection) else { return };
         let Some(peer) = self.peers.get_mut(&id) else { return };

@@ -15,7 +15,6 @@ pub(super) use self::links::Links;
 use super::protocol::{ServerId, Zxid};
 use crate::lean::{VecMap, VecSet};
 
-/// How far an election is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Stage {
     /// It is over, or has not begun.
@@ -26,7 +25,6 @@ enum Stage {
     Finalising,
 }
 
-/// A server's part in elections.
 #[derive(Debug)]
 pub(super) struct Election {
     me: ServerId,
@@ -37,24 +35,24 @@ pub(super) struct Election {
     proposed: Candidate,
     /// The votes of this round: `recvset`.
     received: VecMap<ServerId, Notification>,
-    /// The votes of those who follow or lead, of whatever round: `outofelection`.
+    /// The votes of followers and leaders, from any round: `outofelection`.
     settled: VecMap<ServerId, Notification>,
     stage: Stage,
     wait: Duration,
-    /// What the server tells itself.
+    /// The server's notifications to itself.
     to_itself: VecDeque<Notification>,
 }
 
-/// What is to be told, and to whom.
+/// Notifications to send, each with its receiver.
 pub(super) type Told = Vec<(ServerId, Notification)>;
 
 impl Election {
-    /// For how long a quorum waits for news of a better leader. Source: `finalizeWait`.
+    /// How long a quorum waits for news of a better leader. Source: `finalizeWait`.
     const FINALIZE_WAIT: Duration = Duration::from_millis(200);
-    /// After how long without news everybody is told again, at first. Source:
+    /// The first wait before the server repeats its notifications. Source:
     /// `minNotificationInterval`.
     const MIN_WAIT: Duration = Self::FINALIZE_WAIT;
-    /// And at most: it doubles each time. Source: `maxNotificationInterval`.
+    /// The wait doubles each time, up to this. Source: `maxNotificationInterval`.
     const MAX_WAIT: Duration = Duration::from_secs(60);
 
     pub(super) fn new(me: ServerId, voters: VecSet<ServerId>) -> Self {
@@ -86,7 +84,7 @@ impl Election {
         self.hear_itself(told)
     }
 
-    /// For how long to wait for the next notification before [`Election::wait_is_over`].
+    /// Returns the time to wait for a notification before [`Election::wait_is_over`].
     pub(super) const fn wait(&self) -> Duration {
         match self.stage {
             Stage::Finalising => Self::FINALIZE_WAIT,
@@ -94,8 +92,8 @@ impl Election {
         }
     }
 
-    /// No notification has come for [`Election::wait`]: the leader is found, or everybody is told again if
-    /// the last notifications have got through to anybody.
+    /// No notification has come for [`Election::wait`]. This ends the election, or repeats the
+    /// notifications if the last ones have reached a server.
     pub(super) fn wait_is_over(&mut self, has_delivered: bool, told: &mut Told) -> Option<Vote> {
         match self.stage {
             Stage::Idle => None,
@@ -112,8 +110,8 @@ impl Election {
         }
     }
 
-    /// A notification has come while this server looks for a leader; who it is, once that is found. Who is
-    /// still in an earlier round is told of this one. Source: `WorkerReceiver.run`.
+    /// Handles a notification while this server looks for a leader, and returns the winner once
+    /// there is one. A sender in an earlier round gets an answer. Source: `WorkerReceiver.run`.
     pub(super) fn hear(&mut self, heard: Notification, told: &mut Told) -> Option<Vote> {
         if heard.state == PeerState::Looking && heard.vote.round < self.round {
             told.push((heard.from, self.notification()));
@@ -121,7 +119,7 @@ impl Election {
         self.take(heard, told).or_else(|| self.hear_itself(told))
     }
 
-    /// What a server that follows or leads answers to one that looks for a leader. Source:
+    /// Answers a server that looks for a leader, while this one follows or leads. Source:
     /// `WorkerReceiver.run`.
     pub(super) fn answer(
         &self,
@@ -151,7 +149,7 @@ impl Election {
         }
         match self.stage {
             Stage::Idle => return None,
-            // What does not name a better one is dropped, whatever it is.
+            // All notifications without a better candidate are dropped.
             Stage::Finalising if !heard.vote.candidate.beats(&self.proposed) => return None,
             Stage::Finalising | Stage::Voting => self.stage = Stage::Voting,
         }
@@ -186,14 +184,14 @@ impl Election {
         }
     }
 
-    /// Somebody has a leader: so has this server, if enough say so, and the leader among them. Source:
-    /// `receivedFollowingNotification`.
+    /// Handles the vote of a follower or leader. This server joins if a quorum agrees and the
+    /// leader confirms. Source: `receivedFollowingNotification`.
     fn take_settled(&mut self, heard: Notification) -> Option<Vote> {
         let Vote { candidate, round } = heard.vote;
         let leader = candidate.leader;
         if round == self.round {
             self.received.insert(heard.from, heard);
-            // Votes of those who still look have to be the same, of the others only for the same server.
+            // A server that looks must have the same vote. The others need only the same leader.
             // Source: `Vote.java`, `equals`: the versions differ.
             let agrees = |one: &&Notification| match one.state {
                 PeerState::Looking => one.vote == heard.vote,

@@ -1,5 +1,5 @@
-//! Who may do what with a new node. Here everybody may do everything with every node; but what a real server refuses
-//! is refused.
+//! The access control lists of new nodes. The model enforces none, but refuses those that a real
+//! server refuses.
 //!
 //! Source: `PrepRequestProcessor.java`, `fixupACL`; `DigestAuthenticationProvider.java` and
 //! `IPAuthenticationProvider.java`, `isValid`.
@@ -10,12 +10,11 @@ use super::super::codec::{Reader, Writer};
 use super::records::{announced, nullable};
 use super::{INVALID_ACL, MARSHALLING_ERROR};
 
-/// What everybody may do, and who everybody is. Source: `ZooDefs.java`, `Ids.OPEN_ACL_UNSAFE`.
+/// All permissions, and the id for all users. Source: `ZooDefs.java`, `Ids.OPEN_ACL_UNSAFE`.
 const EVERYTHING: i32 = 31;
 const SCHEME: &str = "world";
 const ANYONE: &str = "anyone";
 
-/// What becomes of a list of who may do what.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Acl {
     /// It is taken.
@@ -72,7 +71,7 @@ fn is_network(id: &[u8]) -> bool {
     address.parse::<Ipv4Addr>().is_ok() && bits.is_some_and(|bits| BITS.contains(&bits))
 }
 
-/// Everybody may do everything.
+/// Writes the list that allows everything to all users.
 pub(super) fn write_open(writer: &mut Writer) {
     writer.count(1);
     writer.i32(EVERYTHING);

@@ -29,12 +29,11 @@ const FOUR_LETTERS: [&str; 17] = [
     "srvr", "stat", "stmk", "wchc", "wchs",
 ];
 
-/// What comes of it when a client says who it is.
 #[derive(Clone, Copy)]
 enum Proof {
-    /// It is somebody now.
+    /// The client has a new identity.
     Given,
-    /// It may say so, and is nobody new: its address was known.
+    /// The scheme is valid, but adds nothing to the client's address.
     Needless,
     /// It is hung up on.
     Failed,
@@ -53,7 +52,7 @@ fn look_at(scheme: Option<&[u8]>, proof: Option<&[u8]>) -> Proof {
 /// An answer that a client waits for.
 #[derive(Debug)]
 enum Expected {
-    /// That of the server.
+    /// The server's reply.
     Reply { xid: i32, shape: Shape },
     /// None but this error.
     Refusal { xid: i32, error: i32 },
@@ -70,7 +69,8 @@ enum Shape {
     Error(i32),
 }
 
-/// What is refused in a transaction, as a request that the server refuses in one: nobody removes the root.
+/// Replaces a refused part of a transaction by one that the server refuses too: the deletion of the
+/// root.
 fn refused(error: i32) -> (Op, Shape) {
     (Op::Delete { path: Path::from("/"), version: -1 }, Shape::Error(error))
 }
@@ -218,7 +218,7 @@ impl Door {
         Ok(())
     }
 
-    /// What the server is to be sent, if anything.
+    /// Returns the message for the server, if there is one.
     fn read(
         &mut self,
         frame: &[u8],

@@ -45,7 +45,6 @@ impl Frames {
     }
 }
 
-/// A frame of these bytes.
 pub(super) fn frame(bytes: &[u8]) -> Vec<u8> {
     let length = u32::try_from(bytes.len()).unwrap_or(u32::MAX);
     [&length.to_be_bytes()[..], bytes].concat()

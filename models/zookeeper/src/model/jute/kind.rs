@@ -88,8 +88,8 @@ pub(super) const fn flags(mode: CreateMode) -> i32 {
     mode.ephemeral as i32 | (mode.sequential as i32) << 1
 }
 
-/// The mode that flags stand for; a container is taken for a node that stays. Nothing for nodes with a time to
-/// live, and for what is none.
+/// Returns the mode for these flags. A container counts as a persistent node. `None` for a time to
+/// live and for invalid flags.
 pub(super) const fn mode(flags: i32) -> Option<CreateMode> {
     match flags {
         0 | 4 => Some(CreateMode::PERSISTENT),

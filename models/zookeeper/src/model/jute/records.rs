@@ -10,7 +10,7 @@ pub(super) fn flag(reader: &mut Reader<'_>) -> Option<bool> {
     reader.u8().map(|byte| byte != 0)
 }
 
-/// A text; what is no UTF-8 becomes what Java makes of it.
+/// Reads a text. Invalid UTF-8 is replaced as in Java.
 pub(super) fn text(reader: &mut Reader<'_>) -> Option<Path> {
     let bytes = reader.data()?;
     Some(Path::from(String::from_utf8_lossy(&bytes)))

@@ -12,7 +12,7 @@ use super::frames::frame;
 use super::records::{flag, nullable, text, texts, write_stat, write_texts};
 use super::{Asked, RECONFIG_DISABLED, UNIMPLEMENTED, kind};
 
-/// The number of an event, for which nobody has asked. Source: `ClientCnxn.java`, `NOTIFICATION_XID`.
+/// The xid of an event, which answers no request. Source: `ClientCnxn.java`, `NOTIFICATION_XID`.
 const NOTIFICATION: i32 = -1;
 
 /// An event comes from a server that the client is connected to. Source: `Watcher.java`, `SyncConnected`.
@@ -26,7 +26,7 @@ pub fn read_connect(frame: &[u8]) -> Option<(Connect, bool)> {
     let last_zxid_seen = Zxid(reader.u64()?);
     let timeout_ms = u32::try_from(reader.i32()?).unwrap_or(0);
     let session = SessionId(reader.u64()?);
-    // One of another length is the wrong one.
+    // A password of another length is wrong.
     let password = reader.buffer()?;
     let password = Password(password[..].try_into().unwrap_or_default());
     let is_new = flag(&mut reader).is_some();
@@ -80,7 +80,7 @@ fn read_body(reader: &mut Reader<'_>, kind: i32) -> Option<Asked> {
 /// A request that the model knows; `Some(None)` for one that it does not.
 fn read_op(reader: &mut Reader<'_>, kind: i32) -> Option<Option<Op>> {
     Some(Some(match kind {
-        // Of a `multi`: who may do what is not looked at there.
+        // In a `multi`, the model does not check access control lists.
         kind::CREATE | kind::CREATE2 => return read_create(reader, kind).map(|(op, _)| op.ok()),
         kind::DELETE => Op::Delete { path: text(reader)?, version: reader.i32()? },
         kind::EXISTS => Op::Exists { path: text(reader)?, watch: flag(reader)? },

@@ -10,7 +10,6 @@ use crate::model::sessions::ExpiryQueue;
 use crate::model::tree::Watches;
 use crate::time::Mono;
 
-/// One of them.
 #[derive(Debug)]
 pub(in crate::model) struct Client {
     pub(in crate::model) session: SessionId,
@@ -19,7 +18,6 @@ pub(in crate::model) struct Client {
     pub(in crate::model) is_open: bool,
 }
 
-/// All of them, and what they watch.
 #[derive(Debug)]
 pub(in crate::model) struct Clients {
     connections: Lookup<ConnectionId, Client>,
@@ -63,7 +61,6 @@ impl Clients {
         self.heard(connection, now);
     }
 
-    /// A client has said something.
     pub(in crate::model) fn heard(&mut self, connection: ConnectionId, now: Mono) {
         if let Some(client) = self.connections.get(&connection) {
             self.idle.update(connection, u64::from(client.timeout_ms), now.as_millis());
@@ -96,7 +93,7 @@ impl Clients {
         self.watches.forget(connection);
     }
 
-    /// Closes the connections of a session, of which there is one at most.
+    /// Closes the connection of a session, if it has one.
     pub(in crate::model) fn close_session(
         &mut self,
         session: SessionId,

@@ -1,4 +1,4 @@
-//! What a server is, whether it leads or follows: its disk, its tree, its clients.
+//! The state that a server has in every role: its disk, its tree and its clients.
 //!
 //! Source: `ZooKeeperServer.java`, `FinalRequestProcessor.java`.
 
@@ -21,7 +21,6 @@ use crate::model::tree::{Change, Notice, Outcome};
 use crate::model::txn::{Proposal, Txn};
 use crate::note::{Name, Note};
 
-/// All of it.
 #[derive(Debug)]
 pub(in crate::model) struct Core {
     pub(in crate::model) id: ServerId,
@@ -29,7 +28,7 @@ pub(in crate::model) struct Core {
     pub(in crate::model) storage: Storage,
     pub(in crate::model) database: Database,
     pub(in crate::model) clients: Clients,
-    /// There while clients are served.
+    /// `None` while the server serves no clients.
     pub(in crate::model) pipeline: Option<Pipeline>,
     pub(in crate::model) session_ids: SessionIds,
     /// The last transaction that this server knows to be committed.
@@ -56,7 +55,7 @@ impl Core {
         self.session_ids = SessionIds::new(self.id, context.clock.mono);
     }
 
-    /// Serves nobody any longer.
+    /// Stops serving clients.
     pub(in crate::model) fn shut(&mut self, context: &mut Context<'_>) {
         self.pipeline = None;
         self.clients.close_all(context);
@@ -133,8 +132,8 @@ impl Core {
         }
     }
 
-    /// Carries out a transaction, tells those who watch, and answers the client, if it is one of this
-    /// server's. What has changed is returned.
+    /// Applies a transaction, fires the watches, and answers the client if it is connected here.
+    /// Returns the changes.
     pub(in crate::model) fn commit(
         &mut self,
         proposal: &Arc<Proposal>,
@@ -303,7 +302,7 @@ fn answer(op: &Op, outcome: Outcome) -> Result<Answer, ErrorCode> {
     }
 }
 
-/// What follows comes of a client's request, and not of what is being handled.
+/// Attributes the effects of `act` to a client's request, instead of the current input.
 pub(super) fn because(
     request: &ClientRequest,
     context: &mut Context<'_>,
@@ -318,8 +317,8 @@ pub(super) fn because(
     context.because(now);
 }
 
-/// Writes down what a committed transaction changed. One server does it, or a reader would find it as often
-/// as there are servers.
+/// Notes the changes of a committed transaction. Only the leader does so, or the history would have
+/// each change once for each server.
 pub(in crate::model) fn note_changes(
     proposal: &Proposal,
     changes: &[Change],
@@ -339,7 +338,8 @@ pub(in crate::model) fn note_changes(
     }
 }
 
-/// Writes down what a new leader has found in its log, which is committed from now on: nobody else may have.
+/// Notes the transactions in a new leader's log. They are committed now, and no earlier leader may
+/// have noted them.
 pub(in crate::model) fn note_recovered(core: &mut Core, context: &mut Context<'_>) {
     for proposal in core.storage.logged_after(core.committed) {
         let mut changes = Vec::new();
@@ -361,17 +361,15 @@ fn add_changes(txn: &Txn, changes: &mut Vec<Change>) {
     }
 }
 
-/// Writes down what a server has become, or has done.
+/// Notes an event of the server.
 pub(in crate::model) fn note(event: &'static str, detail: String, context: &mut Context<'_>) {
     context.note(Note::ZooKeeper { event, detail });
 }
 
-/// Sends a packet.
 pub(in crate::model) fn send(connection: ConnectionId, packet: Packet, context: &mut Context<'_>) {
     context.send(connection, Message::ZooKeeper(Arc::new(packet)));
 }
 
-/// Sends what leaders and followers say.
 pub(in crate::model) fn say(connection: ConnectionId, packet: Quorum, context: &mut Context<'_>) {
     send(connection, Packet::Quorum(packet), context);
 }

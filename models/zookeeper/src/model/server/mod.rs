@@ -31,7 +31,6 @@ use crate::machine::{Boot, ConnectionId, Context, DiskToken, Input, Machine, Tim
 use crate::message::Message;
 use crate::time::Mono;
 
-/// What a server is doing.
 #[derive(Debug)]
 enum Role {
     /// It leads or follows no longer, and waits for its disk before it looks for a leader. Source:
@@ -45,10 +44,9 @@ enum Role {
     Following(Box<Follower>),
 }
 
-/// What becomes of the tree of a server that has stopped.
 #[derive(Clone, Copy, Debug)]
 enum AfterStop {
-    /// What is logged is taken in.
+    /// It applies the rest of the log.
     FastForward,
     /// It is made anew from what is on disk.
     Reload,
@@ -60,9 +58,9 @@ pub struct Server {
     election: Election,
     links: Links,
     role: Role,
-    /// Whom it has last voted for, when it leads or follows.
+    /// The vote that made this server a leader or a follower.
     vote: Vote,
-    /// Connections of which nobody has said yet what they are for.
+    /// The connections that have not sent their first message yet.
     strangers: VecSet<ConnectionId>,
     /// When [`timer::DEADLINE`] comes.
     armed: Option<Mono>,
@@ -239,8 +237,7 @@ impl Server {
         Ok(())
     }
 
-    /// A leader or a follower says something. Who comes to follow finds nobody listening at a server that
-    /// does not lead.
+    /// Handles a packet of a leader or a follower. A server that does not lead refuses followers.
     fn hear_peer(
         &mut self,
         connection: ConnectionId,
@@ -332,7 +329,7 @@ impl Server {
         Ok(())
     }
 
-    /// Sets the timer for whoever is late next. One that comes too early is set again then.
+    /// Sets the timer to the next deadline. A timer that fires too early is set again.
     fn arm(&mut self, context: &mut Context<'_>) {
         let next = match &self.role {
             Role::Leading(leader) => leader.deadline(),

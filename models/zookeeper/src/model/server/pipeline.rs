@@ -24,7 +24,6 @@ pub(in crate::model) struct ClientRequest {
     pub(in crate::model) what: Forwarded,
     /// The leader knows already that it is refused.
     pub(in crate::model) refused: Option<ErrorCode>,
-    /// The input that brought it.
     pub(in crate::model) input: Option<InputId>,
     /// The request that `what` stands for. See [`ExtraOp::queued_as`].
     pub(super) extra: Option<Box<ExtraOp>>,
@@ -32,7 +31,6 @@ pub(in crate::model) struct ClientRequest {
 }
 
 impl ClientRequest {
-    /// A request that has just arrived.
     pub(in crate::model) const fn new(
         connection: ConnectionId,
         session: SessionId,
@@ -45,7 +43,6 @@ impl ClientRequest {
     }
 }
 
-/// What waits.
 #[derive(Debug)]
 pub(in crate::model) struct Pipeline {
     pending: VecMap<SessionId, VecDeque<ClientRequest>>,
@@ -60,7 +57,6 @@ impl Pipeline {
         Self { pending: VecMap::new(), writes: VecDeque::new(), matches_syncs }
     }
 
-    /// The number of requests that wait.
     pub(super) fn outstanding(&self) -> usize {
         self.pending.values().map(VecDeque::len).sum()
     }

@@ -8,7 +8,7 @@ pub(in crate::model) const ELECTION: TimerId = TimerId(1);
 pub(in crate::model) const TICK: TimerId = TimerId(2);
 /// The leader looks at a bucket of sessions.
 pub(in crate::model) const SESSIONS: TimerId = TimerId(3);
-/// Somebody may be late.
+/// A deadline may have passed.
 pub(in crate::model) const DEADLINE: TimerId = TimerId(4);
 /// Silent connections are closed.
 pub(in crate::model) const IDLE: TimerId = TimerId(5);

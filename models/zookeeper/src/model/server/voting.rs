@@ -7,7 +7,6 @@ use crate::model::election::{Election, Notification, PeerState, Told, Vote};
 use crate::model::zab::{Follower, Leader};
 
 impl Server {
-    /// Looks for a leader.
     pub(super) fn look(&mut self, context: &mut Context<'_>) {
         debug_assert!(!self.serves(), "a server without a leader serves no client");
         debug_assert!(self.core.storage.is_idle(), "a server votes with a log that is on disk");
@@ -49,7 +48,7 @@ impl Server {
         }
     }
 
-    /// What it says of itself in elections.
+    /// Returns the state that the server reports in elections.
     pub(super) const fn state(&self) -> PeerState {
         match self.role {
             Role::Stopping(state, _) => state,
@@ -70,7 +69,8 @@ impl Server {
         }
     }
 
-    /// What it tells those who look for a leader: once the epoch has begun, that. Source: `updateElectionVote`.
+    /// Returns the vote for servers that look for a leader. Once the epoch has begun, the vote has
+    /// that epoch. Source: `updateElectionVote`.
     fn vote(&self) -> Vote {
         let established = match &self.role {
             Role::Leading(leader) => leader.established(),

@@ -47,12 +47,11 @@ impl<E: Copy + Hash + Ord> ExpiryQueue<E> {
         }
     }
 
-    /// When the next bucket's time is over.
     pub(in crate::model) const fn next_ms(&self) -> u64 {
         self.next_ms
     }
 
-    /// What has ended by now. Whoever looks late finds several buckets.
+    /// Returns the elements that have expired. A late call empties several buckets.
     pub(in crate::model) fn poll(&mut self, now_ms: u64) -> Vec<E> {
         let mut over = Vec::new();
         while self.next_ms <= now_ms {

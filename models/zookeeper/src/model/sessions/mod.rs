@@ -1,8 +1,8 @@
-//! Sessions: who counts them down, and whose they are.
+//! Sessions, with their timeouts and their owners.
 //!
-//! Only the leader ends a session, on its monotonic clock. The other servers tell it, with every ping that it
-//! sends, which sessions they have heard of since the last. A new leader gives every session its whole timeout
-//! anew, so that nobody loses a session to an election.
+//! Only the leader ends a session, on its monotonic clock. The other servers answer each of its
+//! pings with the sessions that they have heard from. A new leader restarts every timeout, so an
+//! election ends no session.
 
 mod expiry;
 
@@ -13,7 +13,8 @@ use crate::lookup::Lookup;
 use crate::machine::ConnectionId;
 use crate::time::Mono;
 
-/// Through whom a session's requests come to the leader. Source: `Request.java`, `getOwner`.
+/// The server through which a session's requests reach the leader. Source: `Request.java`,
+/// `getOwner`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Owner {
     /// Its client is connected to the leader itself.
@@ -29,8 +30,8 @@ pub(super) struct SessionIds {
 }
 
 impl SessionIds {
-    /// From when the server begins to serve: its number, then the milliseconds of its monotonic clock.
-    /// Source: `SessionTrackerImpl.java`, `initializeNextSessionId`.
+    /// The first id has the server's number, then the milliseconds of its monotonic clock when it
+    /// begins to serve. Source: `SessionTrackerImpl.java`, `initializeNextSessionId`.
     pub(super) const fn new(server: ServerId, now: Mono) -> Self {
         Self { next: (now.as_millis() << 24) >> 8 | (server.0 as u64) << 56 }
     }
@@ -41,7 +42,7 @@ impl SessionIds {
     }
 }
 
-/// What the leader knows of a session. Source: `SessionTrackerImpl.java`, `SessionImpl`.
+/// Source: `SessionTrackerImpl.java`, `SessionImpl`.
 #[derive(Debug, Default)]
 struct Session {
     owner: Option<Owner>,
@@ -102,14 +103,13 @@ impl SessionTracker {
         }
     }
 
-    /// It is closed.
     pub(super) fn remove(&mut self, session: SessionId) {
         self.sessions.remove(&session);
         self.queue.remove(session);
     }
 
-    /// Whether a request that comes through this owner may be carried out. The first owner that asks gets
-    /// the session; who comes with one that has moved on is refused. Source: `checkSession`.
+    /// Checks a request that comes through this owner. The first owner gets the session, and a
+    /// request through another one is refused. Source: `checkSession`.
     pub(super) fn check(&mut self, session: SessionId, owner: Owner) -> Result<(), ErrorCode> {
         let session = self.sessions.get_mut(&session).ok_or(ErrorCode::SessionExpired)?;
         if session.is_closing {

@@ -9,7 +9,6 @@ use crate::model::Release;
 use crate::model::protocol::extra::WatchMode;
 use crate::model::protocol::{EventKind, Path};
 
-/// The watches on data, or those on children.
 #[derive(Debug, Default)]
 pub(super) struct Watchers {
     release: Release,

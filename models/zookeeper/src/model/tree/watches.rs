@@ -1,6 +1,7 @@
-//! Watches, and whom they tell what.
+//! Watches and their events.
 //!
-//! A watch belongs to a connection, not to a session: a client that comes back leaves its watches anew.
+//! A watch belongs to a connection, not to a session. So a client sets its watches again when it
+//! reconnects.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +12,7 @@ use crate::model::Release;
 use crate::model::protocol::extra::{WatchMode, WatcherType};
 use crate::model::protocol::{EventKind, Path, SetWatches, WatchedEvent};
 
-/// An event and whom it is for.
+/// An event with its receiver.
 pub(in crate::model) type Notice = (ConnectionId, WatchedEvent);
 
 /// All watches that a server's clients have left with it.
@@ -84,14 +85,13 @@ impl Watches {
         self.child.add(path, watcher, WatchMode::Standard);
     }
 
-    /// The connection is gone.
     pub(in crate::model) fn forget(&mut self, watcher: ConnectionId) {
         self.data.forget(watcher);
         self.child.forget(watcher);
     }
 
-    /// Something has changed: who is to be told, in the order in which they are. Whoever watches both the
-    /// data and the children of a node that goes is told once.
+    /// Adds the events of a change, in order. A client that watches both the data and the children
+    /// of a deleted node gets one event.
     ///
     /// Source: `DataTree.java`, `createNode`, `deleteNode`, `setData`.
     pub(in crate::model) fn fire(&mut self, change: &Change, to: &mut Vec<Notice>) {
@@ -126,13 +126,13 @@ impl Watches {
     fn fire_parent(&mut self, path: &str, to: &mut Vec<Notice>) {
         let Some(parent) = path::parent(path) else { return };
         let watchers = self.child.trigger(parent, EventKind::NodeChildrenChanged);
-        // Mostly nobody watches: then there is no path to make.
+        // Most changes have no watcher, and need no path.
         if !watchers.is_empty() {
             tell(watchers, EventKind::NodeChildrenChanged, &Path::from(parent), to);
         }
     }
 
-    /// A client comes back: what it has missed fires at once, the rest is watched again.
+    /// Sets the watches of a client that reconnects. Those with a missed change fire at once.
     ///
     /// Source: `DataTree.java`, `setWatches`.
     pub(in crate::model) fn set(

@@ -1,5 +1,5 @@
-//! What an established leader does: makes transactions of requests, proposes them, commits what a majority has
-//! on disk, and counts sessions down.
+//! The work of an established leader. It proposes transactions, commits those that a majority has
+//! on disk, and expires sessions.
 //!
 //! Source: `Leader.java`, `propose`, `processAck`, `tryToCommit`; `LeaderZooKeeperServer.java`,
 //! `ProposalRequestProcessor.java`.
@@ -22,11 +22,10 @@ use crate::model::txn::{Proposal, Txn};
 #[derive(Debug)]
 pub(super) struct Pending {
     pub(super) proposal: Arc<Proposal>,
-    /// Who has it on disk.
+    /// The servers that have it on disk.
     acks: VecSet<ServerId>,
 }
 
-/// What it takes.
 #[derive(Debug)]
 pub(super) struct Broadcast {
     /// `outstandingProposals`.
@@ -65,7 +64,6 @@ impl Broadcast {
 }
 
 impl Leader {
-    /// A follower says something.
     pub(in crate::model) fn hear(
         &mut self,
         connection: ConnectionId,
@@ -179,7 +177,8 @@ impl Leader {
         self.propose(session, xid, &what, Some(Owner::Local), core, context)
     }
 
-    /// Makes a transaction of a request, and proposes it. Nobody's request ends a session that is over.
+    /// Makes a transaction of a request, and proposes it. The request that closes an expired
+    /// session has no owner.
     fn propose(
         &mut self,
         session: SessionId,
@@ -231,7 +230,7 @@ impl Leader {
         Ok(())
     }
 
-    /// The leader's own disk has these.
+    /// Acknowledges the proposals that are on the leader's own disk.
     pub(in crate::model) fn logged(
         &mut self,
         logged: &[Arc<Proposal>],
@@ -242,7 +241,8 @@ impl Leader {
         logged.iter().for_each(|proposal| self.acked(id, proposal.zxid, core, context));
     }
 
-    /// Somebody has a transaction on disk. It is committed once a majority has it and the one before is.
+    /// A server has a transaction on disk. It is committed once a majority has it and the one
+    /// before is committed.
     fn acked(&mut self, by: ServerId, zxid: Zxid, core: &mut Core, context: &mut Context<'_>) {
         let proposals = &mut self.broadcast.proposals;
         let Some(pending) = proposals.get_mut(&zxid) else { return };
@@ -279,8 +279,8 @@ impl Leader {
         }
     }
 
-    /// A follower asks for what is committed: it has been sent that when what is proposed now is committed.
-    /// Source: `processSync`.
+    /// Answers a follower's `sync` as soon as all current proposals are committed. Source:
+    /// `processSync`.
     fn sync(&mut self, connection: ConnectionId, context: &mut Context<'_>) {
         let broadcast = &mut self.broadcast;
         if broadcast.proposals.is_empty() {

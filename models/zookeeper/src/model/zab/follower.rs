@@ -20,7 +20,6 @@ use crate::model::server::timer;
 use crate::model::txn::Proposal;
 use crate::time::Mono;
 
-/// How far it is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Stage {
     /// Its connection to the leader is being opened.
@@ -33,7 +32,6 @@ pub(super) enum Stage {
     Serves,
 }
 
-/// A follower.
 #[derive(Debug)]
 pub(in crate::model) struct Follower {
     node: NodeId,
@@ -46,11 +44,11 @@ pub(in crate::model) struct Follower {
     pub(super) waits: Option<Waits>,
     held: VecDeque<Quorum>,
     pub(super) sync: Sync,
-    /// What is logged, or will be, and not committed: `pendingTxns`.
+    /// The logged or queued proposals that are not committed: `pendingTxns`.
     pending: VecDeque<(Zxid, Arc<Proposal>)>,
-    /// Whose `sync`s are under way: `pendingSyncs`.
+    /// The `sync` requests that wait for the leader: `pendingSyncs`.
     syncs: VecDeque<(SessionId, i32)>,
-    /// Of whom it has heard since the leader last asked: `touchTable`.
+    /// The sessions that were active since the leader's last ping: `touchTable`.
     touched: VecMap<SessionId, u32>,
     /// Clients whose sessions the leader is asked about.
     revalidations: VecMap<SessionId, ConnectionId>,
@@ -59,10 +57,9 @@ pub(in crate::model) struct Follower {
 impl Follower {
     /// How often it tries to reach its leader. Source: `Learner.java`, `connectToLeader`.
     const TRIES: u32 = 5;
-    /// And how long it waits in between. Source: `leaderConnectDelayDuringRetryMs`.
+    /// The wait between two tries. Source: `leaderConnectDelayDuringRetryMs`.
     const RETRY_DELAY: Duration = Duration::from_millis(100);
 
-    /// Begins to follow.
     pub(in crate::model) fn new(node: NodeId, core: &Core, context: &mut Context<'_>) -> Self {
         Self {
             node,
@@ -81,7 +78,7 @@ impl Follower {
         }
     }
 
-    /// When the leader is late. While the follower waits for its own disk, nobody is.
+    /// Returns when the leader is late, or `None` while the follower waits for its own disk.
     pub(in crate::model) fn deadline(&self) -> Option<Mono> {
         self.waits.is_none().then_some(self.deadline)
     }
@@ -112,7 +109,8 @@ impl Follower {
         (self.stage == Stage::Serves).then_some(self.epoch)
     }
 
-    /// The connection is gone. Who does not lead yet refuses; it is called again a few times.
+    /// The connection is gone. A server that does not lead yet refuses followers, so the follower
+    /// tries a few times.
     pub(in crate::model) fn closed(&mut self, context: &mut Context<'_>) -> Result<(), GivesUp> {
         let is_refusal = matches!(self.stage, Stage::Connects | Stage::Registers);
         if !is_refusal || self.waits.is_some() || self.tries >= Self::TRIES {
@@ -123,7 +121,6 @@ impl Follower {
         Ok(())
     }
 
-    /// Calls the leader again.
     pub(in crate::model) fn retry(&mut self, context: &mut Context<'_>) {
         self.stage = Stage::Connects;
         self.connection = context.connect(self.node);
@@ -137,7 +134,6 @@ impl Follower {
         self.say(Quorum::FollowerInfo { server: core.id, accepted_epoch }, context);
     }
 
-    /// The leader says something.
     pub(in crate::model) fn hear(
         &mut self,
         packet: &Quorum,
@@ -181,7 +177,7 @@ impl Follower {
         Ok(())
     }
 
-    /// From when it is in step, the leader may be silent for `syncLimit` only.
+    /// Restarts the leader's deadline. Once the follower is in step, the limit is `syncLimit`.
     pub(super) fn heard(&mut self, core: &Core, context: &Context<'_>) {
         let limit = if self.stage == Stage::Serves || self.sync.is_whole {
             core.settings.sync_timeout()
@@ -254,7 +250,7 @@ impl Follower {
         say(self.connection, packet, context);
     }
 
-    /// A client says who it is.
+    /// Handles a client's request for a session.
     pub(in crate::model) fn connect(
         &mut self,
         connection: ConnectionId,

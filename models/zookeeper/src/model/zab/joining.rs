@@ -12,10 +12,9 @@ use crate::model::protocol::{Quorum, Zxid};
 use crate::model::server::core::{Core, note};
 use crate::model::txn::Proposal;
 
-/// What it waits for the disk to do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Waits {
-    /// Write down the epoch that it accepts; then it tells the leader what its current one was.
+    /// Save the accepted epoch. The follower then reports its current epoch to the leader.
     AcceptedEpoch { current_epoch: u32 },
     /// Take out of the log what comes after this.
     Truncation { zxid: Zxid },
@@ -23,7 +22,7 @@ pub(super) enum Waits {
     Snapshot,
     /// Write what the leader has sent to the log.
     Log,
-    /// Write down that the leader's epoch is its own.
+    /// Save the leader's epoch as the current one.
     CurrentEpoch,
 }
 
@@ -34,15 +33,15 @@ pub(super) struct Sync {
     pub(super) is_snapshot: bool,
     pub(super) needs_snapshot: bool,
     pub(super) syncs_snapshot: bool,
-    /// What comes is logged before it is carried out.
+    /// The follower logs proposals before it applies them.
     pub(super) writes_log: bool,
-    /// The leader has said that this is all.
+    /// The leader has sent its whole log.
     pub(super) is_whole: bool,
     /// `packetsNotCommitted`.
     pub(super) proposals: VecDeque<Arc<Proposal>>,
     /// `packetsCommitted`.
     pub(super) committed: Vec<Zxid>,
-    /// What the disk has before the leader may be told.
+    /// The acknowledgements that wait until the epoch is saved.
     pub(super) acks: Vec<Zxid>,
 }
 
@@ -123,7 +122,7 @@ impl Follower {
         Ok(())
     }
 
-    /// What the leader has is all here. ZooKeeper 3.8.0 writes down first that this is its epoch.
+    /// The follower has the leader's whole log. ZooKeeper 3.8.0 saves the epoch before that log.
     fn take_over_log(&mut self, core: &mut Core, context: &mut Context<'_>) {
         self.sync.writes_log = true;
         self.sync.is_whole = true;
@@ -203,7 +202,7 @@ impl Follower {
         Ok(())
     }
 
-    /// Enough are in step.
+    /// A quorum is in step, so the follower begins to serve.
     pub(super) fn begin_to_serve(
         &mut self,
         core: &mut Core,

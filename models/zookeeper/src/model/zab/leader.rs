@@ -1,5 +1,5 @@
-//! A leader, from when it is elected: discovery, synchronisation, and the ticks by which it knows that it still
-//! has a majority. What it proposes is in `broadcast.rs`.
+//! A leader from its election on: discovery, synchronisation, and the ticks at which it checks its
+//! majority. `broadcast.rs` has its proposals.
 //!
 //! Source: `Leader.java`, `lead`, `getEpochToPropose`, `waitForEpochAck`, `waitForNewLeaderAck`;
 //! `LearnerHandler.java`, `run`. Its threads wait for each other; here a phase does.
@@ -15,16 +15,15 @@ use crate::model::server::core::{Core, note, note_recovered, say};
 use crate::model::server::timer;
 use crate::time::Mono;
 
-/// How far it is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Phase {
     /// Too few have told the last epoch that they accepted.
     CollectsEpochs,
-    /// The disk is writing down the epoch that begins.
+    /// The disk saves the accepted epoch.
     SavesAcceptedEpoch,
     /// Too few have accepted it.
     CollectsAcks,
-    /// The disk is writing down that this is its epoch.
+    /// The disk saves the current epoch.
     SavesCurrentEpoch,
     /// Too few have what it has.
     Synchronises,
@@ -32,20 +31,19 @@ enum Phase {
     Broadcasts,
 }
 
-/// A leader.
 #[derive(Debug)]
 pub(in crate::model) struct Leader {
     phase: Phase,
     /// When it gives up, unless the phase has ended by then.
     phase_ends: Mono,
     pub(super) epoch: u32,
-    /// What it had when it was elected: its current epoch and its last transaction.
+    /// Its current epoch and its last transaction at its election.
     had: (u32, Zxid),
-    /// Who has told its accepted epoch: `connectingFollowers`.
+    /// The servers that have reported their accepted epoch: `connectingFollowers`.
     connecting: VecSet<ServerId>,
-    /// Who has accepted the new one: `electingFollowers`.
+    /// The servers that have accepted the new epoch: `electingFollowers`.
     accepted: VecSet<ServerId>,
-    /// Who has what the leader has.
+    /// The servers that have the leader's log.
     in_step: VecSet<ServerId>,
     pub(super) learners: VecMap<ConnectionId, Learner>,
     pub(super) broadcast: Broadcast,
@@ -75,7 +73,7 @@ impl Leader {
         leader
     }
 
-    /// When something is late, at the earliest.
+    /// Returns the earliest deadline.
     pub(in crate::model) fn deadline(&self) -> Option<Mono> {
         let own = self.waits().then_some(self.phase_ends);
         own.into_iter().chain(self.learners.values().map(|one| one.deadline)).min()
@@ -108,17 +106,14 @@ impl Leader {
         Ok(())
     }
 
-    /// Stops leading.
     pub(in crate::model) fn close(&mut self, context: &mut Context<'_>) {
         std::mem::take(&mut self.learners).into_keys().for_each(|one| context.close(one));
     }
 
-    /// Whether a connection is a follower's.
     pub(in crate::model) fn has(&self, connection: ConnectionId) -> bool {
         self.learners.contains_key(&connection)
     }
 
-    /// A follower's connection is gone.
     pub(in crate::model) fn closed(&mut self, connection: ConnectionId) {
         self.learners.remove(&connection);
     }
@@ -252,7 +247,8 @@ impl Leader {
         }
     }
 
-    /// Sends everybody who has accepted the epoch what it lacks, and what is proposed meanwhile.
+    /// Sends each follower that has accepted the epoch its missing transactions and the open
+    /// proposals.
     fn synchronise(&mut self, core: &Core, context: &mut Context<'_>) {
         for (connection, learner) in &mut self.learners {
             let Stage::WaitsForQuorum { last_zxid } = learner.stage else { continue };
@@ -362,7 +358,7 @@ impl Leader {
     }
 }
 
-/// Writes down how a follower is brought in step.
+/// Notes how a follower is synchronised.
 fn note_sync(server: ServerId, packets: &[Quorum], context: &mut Context<'_>) {
     let (event, zxid) = match packets.first() {
         Some(Quorum::Diff { zxid }) => ("sync-diff", *zxid),

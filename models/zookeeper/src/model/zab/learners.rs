@@ -1,11 +1,10 @@
-//! What a leader knows of each server that follows it. Source: `LearnerHandler.java`.
+//! The leader's state of each follower. Source: `LearnerHandler.java`.
 
 use std::time::Duration;
 
 use crate::model::protocol::{ServerId, Zxid};
 use crate::time::Mono;
 
-/// How far a follower is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Stage {
     /// It has told its accepted epoch; there is no new one yet.
@@ -22,20 +21,20 @@ pub(super) enum Stage {
     Serves,
 }
 
-/// One follower.
 #[derive(Debug)]
 pub(super) struct Learner {
     pub(super) server: ServerId,
     pub(super) stage: Stage,
     /// When the leader gives it up, unless it hears of it before.
     pub(super) deadline: Mono,
-    /// Up to which tick it counts as a follower. Source: `tickOfNextAckDeadline`.
+    /// The last tick at which it counts as a follower. Source: `tickOfNextAckDeadline`.
     pub(super) ack_deadline_tick: u64,
     pub(super) proposals: SyncLimit,
 }
 
 impl Learner {
-    /// Whether it is sent what is proposed: from when it has been sent what was there before.
+    /// Whether the follower gets new proposals. It does once it has been sent the earlier
+    /// transactions.
     pub(super) const fn is_forwarded(&self) -> bool {
         matches!(self.stage, Stage::Synchronises | Stage::WaitsForStart | Stage::Serves)
     }
@@ -74,7 +73,7 @@ impl SyncLimit {
         }
     }
 
-    /// False when it is.
+    /// Returns false if the follower is too slow.
     pub(super) fn check(&self, limit: Duration, now: Mono) -> bool {
         self.current.is_none_or(|(_, since)| now.saturating_since(since) < limit)
     }

@@ -1,8 +1,9 @@
-//! What a follower is sent so that it has what the leader has.
+//! The packets that synchronise a follower with its leader.
 //!
-//! Source: `LearnerHandler.java`, `syncFollower`, `queueCommittedProposals`. The log on disk is never read for
-//! it: its file is allocated in pieces of 64 MiB (`FilePadding.java`), which is more than a third of any
-//! snapshot here (`ZKDatabase.java`, `calculateTxnLogSizeLimit`), so that a snapshot is sent instead.
+//! Source: `LearnerHandler.java`, `syncFollower`, `queueCommittedProposals`. The log on disk is
+//! never read for it: its file is allocated in pieces of 64 MiB (`FilePadding.java`), which is more
+//! than a third of any snapshot here (`ZKDatabase.java`, `calculateTxnLogSizeLimit`), so that a
+//! snapshot is sent instead.
 
 use std::sync::Arc;
 
@@ -10,8 +11,8 @@ use crate::model::protocol::{Quorum, SnapshotTree, Zxid};
 use crate::model::storage::Database;
 use crate::model::txn::Proposal;
 
-/// What to send to a follower whose last transaction is that, and up to which transaction it has everything
-/// then.
+/// Returns the packets for a follower whose last transaction is `peer`, and its last transaction
+/// after them.
 pub(super) fn packets(database: &Database, peer: Zxid) -> (Vec<Quorum>, Zxid) {
     let last = database.tree.last_zxid();
     let committed = database.committed();
@@ -34,8 +35,8 @@ pub(super) fn packets(database: &Database, peer: Zxid) -> (Vec<Quorum>, Zxid) {
     (vec![Quorum::Snap { tree }], last)
 }
 
-/// From the last transactions: those that the peer does not have, after it has been told what of its own to
-/// take back. `None` when it has some that nobody here has ever had, in an epoch that is over.
+/// Returns the committed transactions that the follower lacks, after a truncation if it needs one.
+/// `None` if the follower has unknown transactions of an old epoch.
 fn from_committed<'a>(
     committed: impl Iterator<Item = &'a Arc<Proposal>>,
     peer: Zxid,

@@ -185,7 +185,7 @@ impl Packet {
         }
     }
 
-    /// What it is to those who read a history.
+    /// Classifies the packet for the readers of a history.
     pub const fn sort(&self) -> Sort {
         match self {
             Self::Connect(_) | Self::Request { .. } => Sort::Plain,

@@ -24,11 +24,11 @@ pub struct DataTree {
     ephemerals: Lookup<SessionId, BTreeSet<Path>>,
     /// The sessions that have begun and not ended, with the milliseconds after which each is over.
     sessions: VecMap<SessionId, u32>,
-    /// The last transaction that made it what it is: `lastProcessedZxid`.
+    /// The last applied transaction: `lastProcessedZxid`.
     last_zxid: Zxid,
 }
 
-/// What a transaction did to a node, for those who watch it.
+/// A change to a node, for its watchers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Change {
     /// There is such a node now.
@@ -39,7 +39,7 @@ pub enum Change {
     DataSet(Path),
 }
 
-/// What came of a transaction. Source: `DataTree.java`, `ProcessTxnResult`.
+/// The result of a transaction. Source: `DataTree.java`, `ProcessTxnResult`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
     /// Nothing to tell.
@@ -50,7 +50,7 @@ pub enum Outcome {
     Set(Stat),
     /// Nothing was done.
     Failed(ErrorCode),
-    /// Of each part.
+    /// The result of each part.
     Multi(Vec<Outcome>),
 }
 
@@ -96,7 +96,6 @@ impl DataTree {
         &self.sessions
     }
 
-    /// The nodes that end with a session.
     pub fn ephemerals(&self, session: SessionId) -> BTreeSet<Path> {
         self.ephemerals.get(&session).cloned().unwrap_or_default()
     }
@@ -156,8 +155,8 @@ impl DataTree {
         }
     }
 
-    /// All of them, or none when one has failed. What came before that one would have been carried out;
-    /// what comes after was not looked at, as the leader has already said.
+    /// Applies all parts, or none if one is an error. The parts before the error report success,
+    /// and the leader has marked those after it.
     fn apply_all(
         &mut self,
         proposal: &Proposal,
@@ -225,7 +224,6 @@ impl DataTree {
         }
     }
 
-    /// What a node holds, with its stat.
     pub fn data(&self, path: &str) -> Result<(Bytes, Stat), ErrorCode> {
         let node = self.node(path).ok_or(ErrorCode::NoNode)?;
         Ok((node.data.clone(), node.stat()))
@@ -246,7 +244,6 @@ impl DataTree {
         Some(self.nodes.count_keys(|below| below.starts_with(&prefix)))
     }
 
-    /// A node's stat.
     pub fn stat(&self, path: &str) -> Result<Stat, ErrorCode> {
         self.node(path).map(Node::stat).ok_or(ErrorCode::NoNode)
     }

@@ -13,7 +13,7 @@ pub struct Node {
     pub children: Vec<Path>,
 }
 
-/// What is kept of a node's stat; the rest follows from the node. Source: `zookeeper.jute`,
+/// The stored part of a node's stat. The rest follows from the node. Source: `zookeeper.jute`,
 /// `StatPersisted`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Persisted {
@@ -29,7 +29,7 @@ pub struct Persisted {
 }
 
 impl Persisted {
-    /// Of a node that is new. Source: `DataTree.java`, `createStat`.
+    /// Returns the stat of a new node. Source: `DataTree.java`, `createStat`.
     pub fn of_new(zxid: Zxid, time_ms: u64, owner: SessionId) -> Self {
         Self {
             czxid: zxid,
@@ -62,8 +62,8 @@ impl Node {
         self.children.binary_search_by(|child| (**child).cmp(name))
     }
 
-    /// What clients are told. A child that is gone was created and deleted, one that is there only
-    /// created: that is how often there was a change. Source: `DataNode.java`, `copyStat`.
+    /// Returns the stat for clients. `cversion` counts a deleted child twice, and an existing child
+    /// once. Source: `DataNode.java`, `copyStat`.
     pub fn stat(&self) -> Stat {
         let children = u32::try_from(self.children.len()).unwrap_or(u32::MAX);
         Stat {

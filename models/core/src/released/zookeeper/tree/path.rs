@@ -23,7 +23,6 @@ pub fn parent(path: &str) -> Option<&str> {
     }
 }
 
-/// What stands behind the last slash.
 pub fn name(path: &str) -> &str {
     last_slash(path).map_or(path, |slash| &path[slash + 1..])
 }

@@ -11,7 +11,7 @@ use super::{DataTree, Node, Persisted, path};
 use crate::lookup::Lookup;
 
 impl DataTree {
-    /// All of it, and the last transaction that it holds.
+    /// Serialises the tree with its last zxid.
     pub fn to_bytes(&self) -> Bytes {
         let mut to = Writer::default();
         to.u64(self.last_zxid.0);

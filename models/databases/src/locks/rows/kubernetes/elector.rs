@@ -17,7 +17,8 @@ pub(super) struct Elector {
     identity: Id,
     /// The Lease in the last answer.
     lease: Option<Item>,
-    /// What the client compares of two reads. The JSON of the record has whole seconds, and no version.
+    /// The fields that the client compares between two reads. The JSON of the record has whole
+    /// seconds, and no version.
     last_read: Option<(Option<Id>, u64, u64)>,
     /// When the client has last seen or made a change.
     observed_at: Mono,

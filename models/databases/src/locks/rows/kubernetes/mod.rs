@@ -105,7 +105,7 @@ pub struct KubernetesLease {
     term: Option<Rc<Term>>,
 }
 
-/// What a leader's work and its renewals tell each other.
+/// The state that a leader's work and its renewals share.
 struct Term {
     cancelled: Signal,
     ended: Signal,

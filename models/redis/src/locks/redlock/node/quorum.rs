@@ -61,7 +61,6 @@ impl Quorum {
         }
     }
 
-    /// Waits until the next try.
     pub(super) async fn wait(&self) {
         let NodeRedlockSettings { retry_delay, retry_jitter, .. } = self.settings;
         let spread = Duration::ZERO..=retry_jitter.saturating_mul(2);

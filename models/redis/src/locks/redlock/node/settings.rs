@@ -37,7 +37,7 @@ pub struct NodeRedlockSettings {
     pub retry_count: u32,
     /// The mean wait between two tries.
     pub retry_delay: Duration,
-    /// By how much a wait can be shorter or longer.
+    /// The most that a wait can be shorter or longer.
     pub retry_jitter: Duration,
     /// Whether the client extends the lease while it holds the lock.
     pub extend: bool,

@@ -14,7 +14,6 @@ type Changed = Result<Reply, Reply>;
 
 const SYNTAX_ERROR: Reply = Reply::error("ERR syntax error");
 
-/// What slots are to become.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Fate {
     Mine,

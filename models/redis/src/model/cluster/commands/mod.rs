@@ -17,7 +17,7 @@ use crate::model::commands::{error, unknown_subcommand, wrong_arity, wrong_subco
 use crate::model::number::parse_i64;
 use crate::model::resp::Reply;
 
-/// What carries a subcommand out; an error is a reply too.
+/// The handler of a subcommand. An error is a reply too.
 type Run = fn(&mut Cluster, &[Bytes], Turn<'_>) -> Result<Reply, Reply>;
 
 /// The subcommands in the order of their names: how many arguments they take, the command's and
@@ -62,7 +62,6 @@ impl Cluster {
         find(arguments).err()
     }
 
-    /// A node that an argument names.
     fn named(&self, name: &Bytes) -> Option<&Node> {
         NodeName::parse(name).and_then(|name| self.node(name))
     }
@@ -72,7 +71,8 @@ impl Cluster {
     }
 }
 
-/// What carries `CLUSTER …` out, or the reply to a name that is none, or to a wrong number of arguments.
+/// Returns the handler of `CLUSTER …`, or the reply to an unknown name or a wrong number of
+/// arguments.
 fn find(arguments: &[Bytes]) -> Result<Run, Reply> {
     let Some(word) = arguments.get(1) else { return Err(wrong_arity("cluster")) };
     let row = SUBCOMMANDS.iter().find(|(name, ..)| word.eq_ignore_ascii_case(name.as_bytes()));

@@ -11,7 +11,7 @@ use crate::model::address::{host, push_host, redis_port};
 use crate::model::commands::error;
 use crate::model::resp::Reply;
 
-/// What a node's port of the bus is above its port for clients. Source: `cluster.h`,
+/// The distance from a node's client port to its bus port. Source: `cluster.h`,
 /// `CLUSTER_PORT_INCR`.
 const BUS_PORT_ABOVE: u16 = 10_000;
 

@@ -15,11 +15,11 @@ use super::gossip::Audience;
 use super::{Body, Cluster, Turn};
 use crate::model::Feature;
 
-/// For how many node timeouts votes count, and how long that is at least.
+/// How long votes count: this many node timeouts, and at least the minimum below.
 const TIMEOUT_TIMEOUTS: i64 = 2;
 const TIMEOUT_MIN_MS: i64 = 2_000;
 
-/// After how many such times another election may begin.
+/// The number of election timeouts before the next election.
 const RETRY_TIMEOUTS: i64 = 2;
 
 /// The election that a replica stands in, or stood in last.
@@ -29,7 +29,7 @@ pub(super) struct Election {
     pub(super) at_ms: i64,
     /// How many votes it has.
     votes: usize,
-    /// It has asked.
+    /// The replica has asked for votes.
     pub(super) has_asked: bool,
     /// How many replicas had more data when it was planned.
     pub(super) rank: usize,
@@ -102,8 +102,8 @@ impl Cluster {
         self.myself.is_replica() && (is_manual || is_due) && !master.slots.is_empty()
     }
 
-    /// The replica has been without its master for too long. What it took to call the master failed
-    /// is not counted.
+    /// Whether the replica has been without its master for too long. The time to detect the failure
+    /// does not count.
     fn is_too_old(&self, turn: Turn<'_>) -> bool {
         let factor = i64::from(self.settings.replica_validity_factor);
         let silent_s = i64::try_from(turn.facts.master_silent_s).unwrap_or(i64::MAX);
@@ -137,8 +137,8 @@ impl Cluster {
         }
     }
 
-    /// A master claims its slots under a new epoch. Nobody else can win an election for that epoch or an
-    /// older one.
+    /// A master claims its slots under a new epoch. No other node can win an election for that
+    /// epoch or an older one.
     pub(super) const fn hear_of_winner(&mut self, epoch: u64) {
         let Election { at_ms, has_asked, epoch: own, .. } = self.election;
         if self.release.has(Feature::ElectsAgainSooner) && at_ms != 0 && has_asked && epoch >= own {
@@ -162,7 +162,7 @@ impl Cluster {
         self.todo.update_state = true;
     }
 
-    /// Takes the master's slots and tells everybody. Under which epoch is decided before.
+    /// Takes the master's slots and broadcasts the change. The caller has set the epoch.
     ///
     /// Source: `cluster.c`, `clusterFailoverReplaceYourMaster`.
     pub(super) fn replace_master(&mut self, turn: Turn<'_>) {

@@ -67,7 +67,6 @@ impl Cluster {
             && self.siblings().all(|node| node.heard.has_lost_master)
     }
 
-    /// The other replicas of this node's master.
     fn siblings(&self) -> impl Iterator<Item = &Node> {
         let replicas = self.myself.master.into_iter().flat_map(|master| self.replicas(master));
         replicas.filter(|node| node.name != self.myself.name)

@@ -9,8 +9,8 @@ use super::{Cluster, Turn};
 use crate::model::Feature;
 use crate::model::cluster::{Body, BusMessage, NodeName};
 
-/// For how many node timeouts a master votes for no other replica of the same master. Not needed for
-/// safety. Source: `cluster.c`, `clusterSendFailoverAuthIfNeeded`.
+/// The number of node timeouts in which a master votes for no other replica of the same master. Not
+/// needed for safety. Source: `cluster.c`, `clusterSendFailoverAuthIfNeeded`.
 const VOTE_AGAIN_TIMEOUTS: i64 = 2;
 
 impl Cluster {
@@ -52,11 +52,7 @@ impl Cluster {
         self.note("vote-given", format!("to {to} for epoch {epoch}"));
     }
 
-    /// Whether a candidate may have this master's vote, and whom it would replace.
-    ///
-    /// # Errors
-    ///
-    /// Why it may not.
+    /// Returns the master that the candidate would replace, or the reason to refuse the vote.
     fn check_request(
         &self,
         candidate: NodeName,

@@ -30,7 +30,7 @@ fn crc16(bytes: &[u8]) -> u16 {
     bytes.iter().fold(0, |crc, byte| crc << 8 ^ TABLE[usize::from(crc.to_be_bytes()[0] ^ byte)])
 }
 
-/// What each leading byte adds.
+/// The remainder for each leading byte.
 static TABLE: [u16; 256] = {
     let mut table = [0; 256];
     let mut byte = 0;

@@ -11,7 +11,7 @@ use crate::model::cluster::Cluster;
 use crate::model::cluster::turn::Keys;
 use crate::model::resp::Reply;
 
-/// What is asked, besides the keys.
+/// The properties of a command, apart from its keys.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Query {
     /// The command may write (`CMD_WRITE`).
@@ -28,7 +28,6 @@ pub(crate) struct Query {
     pub(crate) is_shard_channel: bool,
 }
 
-/// Why a node does not carry a command out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Redirect {
     /// The keys lie in different slots.
@@ -53,17 +52,13 @@ pub(crate) enum Redirect {
     Down,
     /// The cluster is down, and reads alone are allowed.
     DownForWrites,
-    /// Nobody serves the slot.
+    /// No node serves the slot.
     Unbound,
 }
 
 impl Cluster {
-    /// Whether this node carries out a command that names `keys`: those of all its commands, for an
-    /// `EXEC`. Without keys it does.
-    ///
-    /// # Errors
-    ///
-    /// Who carries it out instead, or why nobody does.
+    /// Returns a redirection or a refusal unless this node serves `keys`. For `EXEC` they are the
+    /// keys of all queued commands.
     pub(crate) fn check<'a>(
         &self,
         mut keys: impl Iterator<Item = &'a [u8]>,
@@ -121,7 +116,7 @@ impl Cluster {
         }
     }
 
-    /// What a cluster that is down still carries out. Messages to shard channels are:
+    /// Refuses a command while the cluster is down. Shard channels still work:
     /// `cluster-allow-pubsubshard-when-down` is on by default.
     fn check_state(&self, query: Query) -> Result<(), Redirect> {
         if self.is_ok || query.is_shard_channel {
@@ -137,7 +132,6 @@ impl Cluster {
 }
 
 impl Redirect {
-    /// What the client is answered.
     pub(crate) fn reply(self) -> Reply {
         match self {
             Self::CrossSlot => {

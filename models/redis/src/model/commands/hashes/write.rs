@@ -108,8 +108,8 @@ pub(crate) fn hincrbyfloat(data: &mut Data, arguments: &[Bytes]) -> Reply {
     })
 }
 
-/// The hash that a key holds, made when there is none: nothing can go wrong then, and whoever asks for
-/// it adds a field. Source: `t_hash.c`, `hashTypeLookupWriteOrCreate`.
+/// Returns the hash of a key, and creates it if it is missing. The caller must add a field. Source:
+/// `t_hash.c`, `hashTypeLookupWriteOrCreate`.
 fn hash_to_write<'a>(data: &'a mut Data, key: &Bytes) -> Result<&'a mut Hash, Reply> {
     if data.lookup(key).is_none() {
         data.add_collection(key, Value::Hash(Hash::default()));

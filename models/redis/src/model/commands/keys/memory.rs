@@ -7,7 +7,7 @@ use crate::model::engine::Data;
 use crate::model::memory::usage_bytes;
 use crate::model::resp::Reply;
 
-/// `MEMORY USAGE key [SAMPLES count]`: what a key weighs that nobody has removed yet, be its time over or not.
+/// `MEMORY USAGE key [SAMPLES count]`. It also measures an expired key that is still there.
 ///
 /// Source: `object.c`, `memoryCommand`, `OBJ_COMPUTE_SIZE_DEF_SAMPLES`.
 pub(crate) fn memory_usage(data: &mut Data, arguments: &[Bytes]) -> Reply {

@@ -43,7 +43,6 @@ pub(super) fn type_of(data: &mut Data, arguments: &[Bytes]) -> Reply {
     Reply::status(type_name(data, &arguments[1]))
 }
 
-/// The name of the type of what a key holds.
 fn type_name(data: &mut Data, key: &Bytes) -> &'static str {
     match data.is_there(key) {
         true => data.keyspace.find(key).map_or("none", Stored::type_name),
@@ -51,7 +50,7 @@ fn type_name(data: &mut Data, key: &Bytes) -> &'static str {
     }
 }
 
-/// `DBSIZE`: counts what has expired until somebody notices.
+/// `DBSIZE`. It also counts expired keys that are still there.
 pub(super) fn dbsize(data: &mut Data, _: &[Bytes]) -> Reply {
     count(data.keyspace.len())
 }

@@ -137,14 +137,12 @@ fn cursor(argument: &[u8]) -> Result<u64, Reply> {
     Ok(if is_negative { number.wrapping_neg() } else { number })
 }
 
-/// What is walked through.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Over {
     Keys,
     Elements,
 }
 
-/// What is to be given.
 struct Query<'a> {
     count: usize,
     pattern: Option<&'a [u8]>,

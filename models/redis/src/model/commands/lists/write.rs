@@ -12,7 +12,6 @@ use crate::model::events::EventClasses;
 use crate::model::keyspace::Stored;
 use crate::model::resp::Reply;
 
-/// An end of a list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum End {
     Head,

@@ -19,7 +19,6 @@ pub(crate) fn zincrby(data: &mut Data, arguments: &[Bytes]) -> Reply {
     attempt(|| add(data, arguments, Options { increments: true, ..Options::default() }))
 }
 
-/// Which members get a score.
 #[derive(Clone, Copy, Default)]
 struct Options {
     /// `INCR`: the number is added to the score.

@@ -20,7 +20,6 @@ use bytes::Bytes;
 use crate::model::number::Double;
 use crate::model::resp::Reply;
 
-/// A member with its score.
 type Element = (Bytes, Double);
 
 /// Members, each followed by its score if that is asked for.

@@ -39,7 +39,6 @@ pub(crate) fn zrevrangebylex(data: &mut Data, arguments: &[Bytes]) -> Reply {
     range(data, arguments, Some(By::Word), Some(true))
 }
 
-/// What the ends of a range are.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum By {
     Rank,
@@ -47,7 +46,6 @@ enum By {
     Word,
 }
 
-/// The options of a query.
 struct Query {
     by: By,
     is_reverse: bool,

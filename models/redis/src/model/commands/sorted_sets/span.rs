@@ -38,7 +38,7 @@ pub(super) enum Word {
     Greatest,
 }
 
-/// What decides which members belong to a part.
+/// A range of a sorted set.
 pub(super) enum Part {
     Scores(Span<Double>),
     /// By the bytes of the members, for sets in which all have the same score.

@@ -8,8 +8,8 @@ use crate::model::engine::Data;
 use crate::model::keyspace::Origin;
 use crate::model::resp::Reply;
 
-/// `SETBIT key offset 0|1`: what the bit was. The string is filled up with zeros to where the bit is; where nothing
-/// becomes other than it was, nothing has been modified, though the string is no number any more.
+/// `SETBIT key offset 0|1` returns the old bit, and pads the string with zeros. If no byte changes,
+/// it is no modification, but the string loses its integer encoding.
 pub(crate) fn setbit(data: &mut Data, arguments: &[Bytes]) -> Reply {
     attempt(|| {
         let (key, (place, mask)) = (&arguments[1], bit(&arguments[2])?);

@@ -10,7 +10,7 @@ use crate::model::commands::{attempt, is_option, wrong_arity, yes_or_no};
 use crate::model::engine::Data;
 use crate::model::resp::Reply;
 
-/// What the value of a key has to be, or must not be.
+/// A condition on the value of a key.
 #[derive(Clone, Copy)]
 pub(super) struct Condition<'a> {
     pub(super) is_equal: bool,

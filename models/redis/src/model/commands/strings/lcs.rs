@@ -130,9 +130,9 @@ impl Table {
         self.lengths[one * self.row + other] as usize
     }
 
-    /// What is common, and the pieces that it consists of, the last one first.
+    /// Returns the longest common subsequence and its pieces, the last piece first.
     ///
-    /// A piece that begins with the first byte of either string is the last, whatever follows.
+    /// The walk ends with a piece that begins at the first byte of either string.
     fn walk_back(&self, one: &[u8], other: &[u8]) -> (Vec<u8>, Vec<Match>) {
         let (mut i, mut j) = (one.len(), other.len());
         let (mut common, mut matches) = (Vec::new(), Vec::new());

@@ -9,7 +9,7 @@ use crate::model::engine::Data;
 use crate::model::resp::Reply;
 use crate::model::{Feature, Release};
 
-/// What `SET` and `GETEX` may be told besides key and value.
+/// The options of `SET` and `GETEX`.
 #[derive(Default)]
 pub(super) struct Options<'a> {
     pub(super) nx: bool,

@@ -47,7 +47,7 @@ pub(super) struct Failover {
     step_ms: i64,
     /// In which epoch.
     epoch: u64,
-    /// When one was last tried, here or by somebody whom this Sentinel has voted for.
+    /// When the last one was tried, by this Sentinel or by one that it voted for.
     pub(super) started_ms: i64,
     /// It was asked for by command: no votes are needed.
     pub(super) is_forced: bool,
@@ -58,7 +58,7 @@ impl Failover {
         self.step.is_some()
     }
 
-    /// The new master has said that it is one.
+    /// Whether the promoted replica has reported that it is a master.
     pub(super) fn is_decided(&self) -> bool {
         self.step >= Some(Step::ReconfigureReplicas)
     }
@@ -250,7 +250,7 @@ impl Sentinel {
         }
     }
 
-    /// Whoever was not told yet is told now, come what may.
+    /// Sends `REPLICAOF` to all remaining replicas at once.
     fn tell_the_rest(&mut self, new_master: NodeId, context: &mut Context<'_>) {
         for at in 0..self.group.replicas.len() {
             let replica = &self.group.replicas[at];
@@ -297,7 +297,7 @@ impl Sentinel {
                 self.group.get_mut(id).link.close(context);
             }
         }
-        // The entry stays the same one: what is not reset is when things were last done.
+        // Redis reuses the entry, so the times of periodic commands stay.
         let before =
             std::mem::replace(&mut self.group.master, Instance::new(node, Role::Master, now_ms));
         let master = &mut self.group.master;
@@ -326,8 +326,8 @@ impl Sentinel {
         }
     }
 
-    /// Tells a replica whom to follow: in a transaction which also has that written to its configuration
-    /// and hangs up on its clients, who are to ask anew who the master is. Source: `sentinelSendSlaveOf`.
+    /// Sets the master of a replica. The same transaction saves its configuration and closes its
+    /// clients, so that they look for the master again. Source: `sentinelSendSlaveOf`.
     pub(super) fn send_replicaof(
         &mut self,
         at: usize,

@@ -14,7 +14,7 @@ impl Sentinel {
         let order = |replica: &Instance| {
             let facts = &replica.replica;
             let run_id = replica.run_id.clone();
-            // Who has not said its run id comes last.
+            // A replica without a run id comes last.
             (facts.priority, Reverse(facts.offset), run_id.is_none(), run_id)
         };
         usable.min_by_key(|(_, replica)| order(replica)).map(|(at, _)| at)

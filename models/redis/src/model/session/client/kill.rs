@@ -43,7 +43,7 @@ pub(in super::super) fn kill(call: &mut Call<'_>, arguments: &[Bytes]) -> Option
     None
 }
 
-/// Closes all that fit, but for the client itself, who is told first; counts it as well.
+/// Closes and counts all clients that match. The caller itself gets its reply first.
 fn kill_all(call: &mut Call<'_>, filter: &Filter<'_>) -> usize {
     let node = call.sessions.identity.node();
     let mut killed = 0;
@@ -82,7 +82,7 @@ impl<'a> Filter<'a> {
             b"type" => self.kind = Some(client_type(value)?),
             b"addr" => self.address = Some(value),
             b"laddr" => self.local_address = Some(value),
-            // There is one user, so that it fits everybody.
+            // There is only one user, so this matches all clients.
             b"user" if &value[..] == b"default" => {}
             b"user" => return Err(error([b"No such user '", &value[..], b"'"].concat())),
             b"skipme" if value.eq_ignore_ascii_case(b"yes") => self.not_me = true,

@@ -16,7 +16,6 @@ use crate::model::engine::Data;
 use crate::model::resp::Reply;
 use crate::model::unix_time::seconds;
 
-/// What a client is. Source: `networking.c`, `getClientType`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in super::super) enum Kind {
     /// It sends commands.
@@ -68,7 +67,7 @@ fn lines(call: &Call<'_>, wanted: impl Fn(&Session) -> bool) -> Reply {
     Reply::Bulk(sessions.iter().map(line).collect::<String>().into())
 }
 
-/// Those that are named, in the order in which they are.
+/// Returns the clients with these ids, in the same order.
 fn by_ids(call: &Call<'_>, ids: &[Bytes]) -> Reply {
     let mut text = String::new();
     for id in ids {
@@ -83,8 +82,8 @@ fn by_ids(call: &Call<'_>, ids: &[Bytes]) -> Reply {
     Reply::Bulk(text.into())
 }
 
-/// What is known of a connection. What is about buffers and memory is zero: messages are no bytes
-/// here. Source: `networking.c`, `catClientInfoString`.
+/// Returns the line of a connection. Buffers and memory are zero, because the model's messages are
+/// not bytes. Source: `networking.c`, `catClientInfoString`.
 fn line(sessions: &Sessions, data: &Data, session: &Session) -> String {
     let now_s = seconds(sessions.clock.wall);
     let queued = session

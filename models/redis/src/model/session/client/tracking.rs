@@ -9,7 +9,7 @@ use crate::lean::Order as _;
 use crate::model::commands::{SYNTAX_ERROR, error, integer, is_option};
 use crate::model::resp::Reply;
 
-/// What a client has asked for with `CLIENT TRACKING ON`.
+/// The options of `CLIENT TRACKING ON`.
 #[derive(Debug, Default)]
 pub(in crate::model) struct Tracking {
     /// The id of the client that gets the messages; 0 for this one.

@@ -24,7 +24,6 @@ pub(in crate::model) const SUBCOMMANDS: &[Command] = &[
     session("set", "config|set", -4, set),
 ];
 
-/// The parameters of a server.
 #[derive(Debug)]
 pub(super) struct Config {
     settings: RedisSettings,
@@ -121,7 +120,7 @@ fn set(call: &mut Call<'_>, arguments: &[Bytes]) -> Option<Reply> {
     if let Some(points) = save {
         call.sessions.keep_snapshots().points = points;
     }
-    // A stream of its own: who sets a limit leaves all other draws alone.
+    // This has its own stream, so setting a limit changes no other draws.
     let mut random = call.engine.data.random.beside();
     call.engine.apply(&settings, &mut random);
     // Source: `config.c`, `updateGoodReplicas`.

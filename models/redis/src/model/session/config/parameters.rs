@@ -9,7 +9,6 @@ use crate::model::settings::{
     AppendFsync, EventClasses, MaxmemoryPolicy, Persistence, RedisSettings,
 };
 
-/// What setting a parameter does.
 #[derive(Clone, Copy)]
 pub(super) enum Effect {
     /// It changes what the model does.
@@ -31,7 +30,6 @@ pub(super) enum Effect {
     Refuses(&'static str),
 }
 
-/// One parameter.
 pub(super) struct Parameter {
     pub(super) name: &'static str,
     /// Its name before Redis 5 or 7.
@@ -47,7 +45,6 @@ impl Parameter {
         self.names().find(|known| known.as_bytes().eq_ignore_ascii_case(name))
     }
 
-    /// Its names.
     pub(super) fn names(&self) -> impl Iterator<Item = &'static str> + use<> {
         std::iter::once(self.name).chain(self.alias)
     }
@@ -123,13 +120,12 @@ const fn refused(name: &'static str, default: &'static str, why: &'static str) -
 const IMMUTABLE: &str = "can't set immutable config";
 pub(super) const INT_MAX: i64 = i32::MAX as i64;
 
-/// What a checked word stands for; it is one of the table.
+/// Returns the value of a word. An earlier check has found it in the table.
 fn named<T: Copy>(table: &[(&'static str, T)], word: &str) -> Result<T, String> {
     let found = table.iter().find(|(name, _)| *name == word);
     found.map(|(_, it)| *it).ok_or_else(|| format!("fencepost does not model {word}"))
 }
 
-/// A switch as it is shown.
 pub(super) fn yes_no(is_on: bool) -> String {
     if is_on { "yes" } else { "no" }.to_owned()
 }
@@ -184,8 +180,8 @@ const HASH_MAX_LISTPACK_VALUE: Parameter = set(
 )
 .also("hash-max-ziplist-value");
 
-/// What is out of range is brought into it. Source: `config.c`, `updateHZ`; `server.h`,
-/// `CONFIG_MIN_HZ` and `CONFIG_MAX_HZ`.
+/// A value out of range is clamped. Source: `config.c`, `updateHZ`; `server.h`, `CONFIG_MIN_HZ` and
+/// `CONFIG_MAX_HZ`.
 const HZ: Parameter = set(
     "hz",
     "10",

@@ -5,7 +5,6 @@ use std::fmt::Display;
 
 use crate::model::number::parse_i64;
 
-/// What a value is checked for.
 #[derive(Clone, Copy)]
 pub(super) enum Check {
     /// A number between these, both included.

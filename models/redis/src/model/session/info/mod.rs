@@ -51,7 +51,6 @@ use crate::model::unix_time::seconds;
 use crate::model::usage::lru_clock;
 use crate::model::{Feature, Release};
 
-/// Who a server is.
 #[derive(Debug)]
 pub(super) struct Identity {
     node: NodeId,
@@ -81,7 +80,7 @@ impl Identity {
     }
 }
 
-/// What is counted, until `CONFIG RESETSTAT`.
+/// The counters that `CONFIG RESETSTAT` resets.
 #[derive(Debug, Default)]
 pub(super) struct Statistics {
     pub(super) connections: u64,
@@ -101,7 +100,6 @@ impl Statistics {
     }
 }
 
-/// What a section is made of.
 struct Facts<'a> {
     sessions: &'a Sessions,
     data: &'a Data,

@@ -47,7 +47,7 @@ pub(super) fn replication(facts: &Facts<'_>, out: &mut String) {
     });
 }
 
-/// What a replica says of its master.
+/// The lines of a replica about its master.
 fn follower(facts: &Facts<'_>, master: &Master, now_s: i64, out: &mut String) {
     let replication = &facts.sessions.replication;
     let settings = facts.sessions.settings().replication;

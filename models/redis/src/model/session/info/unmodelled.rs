@@ -1,6 +1,6 @@
 //! The lines of `INFO` for things that the model lacks. Source: `server.c`, `genRedisInfoString`.
 
-/// After what is used.
+/// After the used memory.
 pub(super) const MEMORY_PEAK: &str = "\
     used_memory_rss:0\r\n\
     used_memory_rss_human:0B\r\n\
@@ -9,7 +9,7 @@ pub(super) const MEMORY_PEAK: &str = "\
     used_memory_peak_perc:0.00%\r\n\
     used_memory_overhead:0\r\n";
 
-/// After what is used at the start.
+/// After the memory at the start.
 pub(super) const MEMORY_SCRIPTS: &str = "\
     used_memory_dataset:0\r\n\
     used_memory_dataset_perc:0.00%\r\n\
@@ -92,7 +92,7 @@ pub(super) const PERSISTENCE_REST: &str = "\
     module_fork_in_progress:0\r\n\
     module_fork_last_cow_size:0\r\n";
 
-/// What the model does not count.
+/// Rates that the model does not count.
 pub(super) const STATS_RATES: &str = "\
     instantaneous_ops_per_sec:0\r\n\
     total_net_input_bytes:0\r\n\
@@ -120,7 +120,7 @@ pub(super) const STATS_EVICTION: &str = "\
     total_eviction_exceeded_time:0\r\n\
     current_eviction_exceeded_time:0\r\n";
 
-/// The same, between the channels and the errors.
+/// Between the channels and the errors.
 pub(super) const STATS_FORKS: &str = "\
     latest_fork_usec:0\r\n\
     total_forks:0\r\n\
@@ -137,7 +137,7 @@ pub(super) const STATS_FORKS: &str = "\
     tracking_total_prefixes:0\r\n\
     unexpected_error_replies:0\r\n";
 
-/// The same, after the errors.
+/// After the errors.
 pub(super) const STATS_REST: &str = "\
     dump_payload_sanitizations:0\r\n\
     total_reads_processed:0\r\n\

@@ -1,6 +1,5 @@
 //! The values of `INFO`'s fields. Sentinels ask all the time, and the formatter would take a tenth of their runs.
 
-/// A text or an integer.
 pub(super) trait Value {
     fn push_to(&self, out: &mut String);
 }
