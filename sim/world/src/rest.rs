@@ -34,13 +34,13 @@ pub struct Rest {
     /// When the loop looks at the servers next. Never, if no watcher is awake.
     pub next_look: SimTime,
     /// When the loop last found a reason for the watchers to stay awake.
-    troubled: SimTime,
+    last_unrest: SimTime,
 }
 
 impl Rest {
     pub const fn new(watchers: Vec<NodeId>) -> Self {
         let next_look = SimTime::from_nanos(if watchers.is_empty() { u64::MAX } else { 0 });
-        Self { watchers, next_look, troubled: SimTime::ZERO }
+        Self { watchers, next_look, last_unrest: SimTime::ZERO }
     }
 }
 
@@ -60,8 +60,8 @@ impl Running {
     pub(super) fn look_at_servers(&mut self, now: SimTime) {
         self.rest.next_look = now + INTERVAL;
         if !self.is_calm() {
-            self.rest.troubled = now;
-        } else if now.saturating_since(self.rest.troubled) >= CALM_FOR {
+            self.rest.last_unrest = now;
+        } else if now.saturating_since(self.rest.last_unrest) >= CALM_FOR {
             for watcher in std::mem::replace(&mut self.rest, Rest::new(Vec::new())).watchers {
                 self.node(watcher).rests = true;
             }

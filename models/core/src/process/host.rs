@@ -9,7 +9,7 @@ use std::task::{Context as TaskContext, Poll};
 use std::time::Duration;
 
 use super::Shared;
-use super::mailbox::{Mailbox, Stage};
+use super::mailbox::{Mailbox, SocketState};
 use super::task::Wait;
 use crate::machine::{CloseReason, ConnectionId, Effect, InputId, NodeId};
 use crate::message::Message;
@@ -202,14 +202,14 @@ impl Host {
         let connection = Connection { host: self.clone(), id };
         poll_fn(|context| {
             let mut mailbox = connection.host.mailbox();
-            let stage = mailbox.socket(id).map(|socket| socket.stage);
-            match stage {
-                Some(Stage::Opening) => {
+            let state = mailbox.socket(id).map(|socket| socket.state);
+            match state {
+                Some(SocketState::Opening) => {
                     mailbox.wait(Wait::Connection(id), context.waker());
                     Poll::Pending
                 }
-                Some(Stage::Open) => Poll::Ready(Ok(())),
-                Some(Stage::Closed(reason)) => Poll::Ready(Err(reason)),
+                Some(SocketState::Open) => Poll::Ready(Ok(())),
+                Some(SocketState::Closed(reason)) => Poll::Ready(Err(reason)),
                 None => Poll::Ready(Err(CloseReason::Reset)),
             }
         })

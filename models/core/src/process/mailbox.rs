@@ -14,7 +14,7 @@ use crate::random::Random;
 use crate::time::{LocalClock, Mono};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Stage {
+pub(super) enum SocketState {
     Opening,
     Open,
     Closed(CloseReason),
@@ -23,7 +23,7 @@ pub(super) enum Stage {
 #[derive(Debug)]
 pub(super) struct Socket {
     pub connection: ConnectionId,
-    pub stage: Stage,
+    pub state: SocketState,
     /// Each with the number of the input that brought it.
     pub inbox: VecDeque<(Message, Option<InputId>)>,
     /// The futures that wait for the connection, or did.
@@ -31,8 +31,8 @@ pub(super) struct Socket {
 }
 
 impl Socket {
-    const fn new(connection: ConnectionId, stage: Stage) -> Self {
-        Self { connection, stage, inbox: VecDeque::new(), listeners: Listeners::None }
+    const fn new(connection: ConnectionId, state: SocketState) -> Self {
+        Self { connection, state, inbox: VecDeque::new(), listeners: Listeners::None }
     }
 }
 
@@ -133,16 +133,16 @@ impl Mailbox {
             Input::Timer(_) => self.armed = None,
             Input::Connected { connection } => {
                 if let Some(socket) = self.socket(connection) {
-                    socket.stage = Stage::Open;
+                    socket.state = SocketState::Open;
                 }
             }
             Input::Closed { connection, reason } => {
                 if let Some(socket) = self.socket(connection) {
-                    socket.stage = Stage::Closed(reason);
+                    socket.state = SocketState::Closed(reason);
                 }
             }
             Input::Accepted { connection, peer } => {
-                self.add_socket(Socket::new(connection, Stage::Open));
+                self.add_socket(Socket::new(connection, SocketState::Open));
                 self.accepted.push_back((connection, peer));
             }
             Input::Started | Input::DiskDone(_) | Input::Operator { .. } => {}
@@ -189,7 +189,7 @@ impl Mailbox {
                 ConnectionId(self.next_connection - 1)
             }
         };
-        self.add_socket(Socket::new(connection, Stage::Opening));
+        self.add_socket(Socket::new(connection, SocketState::Opening));
         self.effect(Effect::Connect { connection, peer });
         connection
     }
@@ -204,9 +204,9 @@ impl Mailbox {
             self.taken = input.or(self.taken);
             return Poll::Ready(Ok(message));
         }
-        match socket.stage {
-            Stage::Closed(reason) => Poll::Ready(Err(reason)),
-            Stage::Opening | Stage::Open => Poll::Pending,
+        match socket.state {
+            SocketState::Closed(reason) => Poll::Ready(Err(reason)),
+            SocketState::Opening | SocketState::Open => Poll::Pending,
         }
     }
 
@@ -227,7 +227,7 @@ impl Mailbox {
             return;
         };
         let socket = self.sockets.remove(place);
-        if !matches!(socket.stage, Stage::Closed(_)) {
+        if !matches!(socket.state, SocketState::Closed(_)) {
             self.effect(Effect::Close { connection });
         }
     }

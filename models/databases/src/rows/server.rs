@@ -67,7 +67,7 @@ struct Outcome {
 }
 
 impl Outcome {
-    fn tell(self, context: &mut Context<'_>) {
+    fn send(self, context: &mut Context<'_>) {
         if self.input != context.input {
             context.because(self.input);
         }
@@ -135,7 +135,7 @@ impl Server {
             self.waiting.push(outcome);
             return self.commit(context);
         }
-        outcome.tell(context);
+        outcome.send(context);
         if was_written && !self.unwritten.is_empty() {
             context.set_timer_at(Self::WAL_WRITER, next_round(context.clock.mono));
         }
@@ -186,7 +186,7 @@ impl Server {
         }
         let waiting = std::mem::take(&mut self.waiting);
         if self.unwritten.is_empty() {
-            waiting.into_iter().for_each(|outcome| outcome.tell(context));
+            waiting.into_iter().for_each(|outcome| outcome.send(context));
         } else {
             self.write(waiting, context);
         }
@@ -210,7 +210,7 @@ impl Server {
 
     fn synced(&mut self, context: &mut Context<'_>) {
         for outcome in self.syncing.take().into_iter().flatten() {
-            outcome.tell(context);
+            outcome.send(context);
         }
         if !self.waiting.is_empty() {
             self.commit(context);

@@ -50,7 +50,7 @@ impl Channels {
     }
 
     /// Queues a published message for the other nodes. Returns false outside of a cluster.
-    pub(crate) fn tell_nodes(&mut self, published: Published) -> bool {
+    pub(crate) fn forward_to_nodes(&mut self, published: Published) -> bool {
         self.for_nodes.as_mut().map(|list| list.push(published)).is_some()
     }
 

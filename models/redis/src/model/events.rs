@@ -102,7 +102,7 @@ impl EventClasses {
 
     /// True when events of a class are told on some channel.
     #[inline]
-    pub(crate) const fn tell(self, class: Self) -> bool {
+    pub(crate) const fn publishes(self, class: Self) -> bool {
         self.0 & class.0 != 0
     }
 
@@ -118,13 +118,13 @@ impl EventClasses {
         database: Database,
         channels: &mut Channels,
     ) {
-        if self.tell(class) {
-            self.publish_told(event, key, database, channels);
+        if self.publishes(class) {
+            self.publish_enabled(event, key, database, channels);
         }
     }
 
     #[cold]
-    fn publish_told(
+    fn publish_enabled(
         self,
         event: &'static str,
         key: &Bytes,
@@ -136,10 +136,10 @@ impl EventClasses {
             Bytes::from([head.as_bytes(), name].concat())
         };
         let event = Bytes::from_static(event.as_bytes());
-        if self.tell(Self::KEYSPACE) {
+        if self.publishes(Self::KEYSPACE) {
             channels.publish(&channel("space", key), &event);
         }
-        if self.tell(Self::KEYEVENT) {
+        if self.publishes(Self::KEYEVENT) {
             channels.publish(&channel("event", &event), key);
         }
     }
@@ -177,6 +177,8 @@ mod tests {
             assert_eq!(EventClasses::parse(&classes.letters()), Some(classes));
         }
         assert_eq!(EventClasses::parse("Kq"), None);
-        assert!(EventClasses::parse("AKEn").is_some_and(|classes| classes.tell(EventClasses::NEW)));
+        assert!(
+            EventClasses::parse("AKEn").is_some_and(|classes| classes.publishes(EventClasses::NEW))
+        );
     }
 }

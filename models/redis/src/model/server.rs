@@ -215,7 +215,7 @@ impl Server {
     /// Source: `server.c`, `beforeSleep`.
     fn before_sleep(&mut self, turn: Turn, context: &mut Context<'_>) {
         self.sessions.before_sleep(&mut self.engine, context.clock);
-        self.tell(context);
+        self.flush_output(context);
         let mut has_file_work = false;
         if let Some(aof) = &mut self.aof {
             if let Persistence::Aof(policy) = self.sessions.settings().persistence {
@@ -252,8 +252,8 @@ impl Server {
     }
 
     /// Notes the changes and sends all output. Everything that leaves the server passes here.
-    fn tell(&mut self, context: &mut Context<'_>) {
-        self.write_down(context);
+    fn flush_output(&mut self, context: &mut Context<'_>) {
+        self.note_changes(context);
         if let Some(master) = self.sessions.take_config() {
             config_file::write(master, context);
         }
@@ -298,7 +298,7 @@ impl Server {
         }
     }
 
-    fn write_down(&mut self, context: &mut Context<'_>) {
+    fn note_changes(&mut self, context: &mut Context<'_>) {
         if !self.sessions.has_notes() && !self.engine.has_changes() {
             return;
         }
@@ -306,7 +306,7 @@ impl Server {
             context.note(note);
         }
         if self.engine.has_members() {
-            return self.write_down_members(context);
+            return self.note_member_changes(context);
         }
         for change in self.engine.take_changes() {
             context.note(noted_change(&mut self.sessions, change));
@@ -315,17 +315,17 @@ impl Server {
 
     /// Notes the changes if there are sorted sets: those of their members replace those of the
     /// sets.
-    fn write_down_members(&mut self, context: &mut Context<'_>) {
+    fn note_member_changes(&mut self, context: &mut Context<'_>) {
         let mut members = self.engine.take_members().into_iter().peekable();
         let changes: Vec<Change> = self.engine.take_changes().collect();
         for (place, change) in changes.into_iter().enumerate() {
-            let mut is_told = false;
+            let mut is_noted = false;
             while let Some(member) = members.next_if(|member| member.place <= place) {
-                is_told |= member.key == *change.key();
+                is_noted |= member.key == *change.key();
                 context.note(noted_member(member));
             }
             let is_set = matches!(change, Change::Set { .. });
-            if !(is_told || is_set && self.engine.is_sorted_set(change.key())) {
+            if !(is_noted || is_set && self.engine.is_sorted_set(change.key())) {
                 context.note(noted_change(&mut self.sessions, change));
             }
         }
@@ -378,7 +378,7 @@ impl Server {
             context.because(input.id);
             self.take(input.input(), context);
             if self.asleep.is_none() {
-                self.tell(context);
+                self.flush_output(context);
             }
         }
         self.waiting = waiting.collect();

@@ -23,11 +23,11 @@ use crate::note::Note;
 pub struct Supervised {
     settings: RedisSettings,
     installation: Installation,
-    stage: Stage,
+    phase: Phase,
 }
 
 #[derive(Debug)]
-enum Stage {
+enum Phase {
     /// There is no Redis before the delay is over.
     Waiting {
         boot: Option<Box<Boot>>,
@@ -55,47 +55,47 @@ impl Supervised {
         delay: Duration,
         installation: &Installation,
     ) -> Self {
-        let stage = if boot.incarnation == 0 || delay.is_zero() {
-            Stage::Running(Box::new(Server::installed(boot, settings, installation)))
+        let phase = if boot.incarnation == 0 || delay.is_zero() {
+            Phase::Running(Box::new(Server::installed(boot, settings, installation)))
         } else {
-            Stage::Waiting { boot: Some(Box::new(boot)), delay }
+            Phase::Waiting { boot: Some(Box::new(boot)), delay }
         };
-        Self { settings, installation: installation.clone(), stage }
+        Self { settings, installation: installation.clone(), phase }
     }
 
     /// Starts Redis with the boot data of the supervisor and the current time.
     fn start(&mut self, context: &mut Context<'_>) {
-        let Stage::Waiting { boot, .. } = &mut self.stage else { return };
+        let Phase::Waiting { boot, .. } = &mut self.phase else { return };
         let Some(boot) = boot.take() else { return };
         let boot = Boot { clock: context.clock, ..*boot };
         let mut server = Server::installed(boot, self.settings, &self.installation);
         context.note(Note::Remark { text: "starts Redis".to_owned() });
         server.handle(Input::Started, context);
-        self.stage = Stage::Running(Box::new(server));
+        self.phase = Phase::Running(Box::new(server));
     }
 }
 
 impl Machine for Supervised {
     fn handle(&mut self, input: Input<'_>, context: &mut Context<'_>) {
-        match (&mut self.stage, input) {
-            (Stage::Running(server), input) => server.handle(input, context),
-            (Stage::Waiting { delay, .. }, Input::Started) => {
+        match (&mut self.phase, input) {
+            (Phase::Running(server), input) => server.handle(input, context),
+            (Phase::Waiting { delay, .. }, Input::Started) => {
                 context.set_timer(Self::START, *delay);
                 let text = format!("waits for {} ms before it starts Redis", delay.as_millis());
                 context.note(Note::Remark { text });
             }
-            (Stage::Waiting { .. }, Input::Accepted { connection, .. }) => {
+            (Phase::Waiting { .. }, Input::Accepted { connection, .. }) => {
                 context.close(connection);
             }
-            (Stage::Waiting { .. }, Input::Timer(Self::START)) => self.start(context),
-            (Stage::Waiting { .. }, _) => {}
+            (Phase::Waiting { .. }, Input::Timer(Self::START)) => self.start(context),
+            (Phase::Waiting { .. }, _) => {}
         }
     }
 
     fn takes_sockets_first(&self) -> bool {
-        match &self.stage {
-            Stage::Waiting { .. } => false,
-            Stage::Running(server) => server.takes_sockets_first(),
+        match &self.phase {
+            Phase::Waiting { .. } => false,
+            Phase::Running(server) => server.takes_sockets_first(),
         }
     }
 }

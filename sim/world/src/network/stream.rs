@@ -2,7 +2,7 @@
 //!
 //! Segments on a link do not overtake each other, so a stream usually needs only the time of its
 //! last arrival. If a segment meets a cut, is held by a fault or loses its sender, the stream also
-//! records what is out of order ([`Trouble`]): the segments to send again, the late ones, and those
+//! records what is out of order ([`Disorder`]): the segments to send again, the late ones, and those
 //! that arrived early. A segment is delivered after all segments before it. If the sender is gone,
 //! a missing segment never comes, and all later ones are lost with it.
 
@@ -19,12 +19,12 @@ pub(super) struct Stream {
     /// When the last segment so far arrives: none may overtake it.
     last_arrival: SimTime,
     /// `None` in the usual case.
-    trouble: Option<Box<Trouble>>,
+    disorder: Option<Box<Disorder>>,
 }
 
 /// The segments of a stream that are out of order. Each list is in the order of sending.
 #[derive(Default)]
-struct Trouble {
+struct Disorder {
     /// At the sender: to be sent again.
     waiting: VecDeque<Segment>,
     /// How often the first of them has been sent again in vain.
@@ -52,14 +52,14 @@ impl Stream {
     /// Records that a segment arrives so late that later ones may overtake it. Segments sent before
     /// it do not.
     pub fn delay(&mut self, segment: Segment, arrival: SimTime) -> SimTime {
-        insert(&mut self.trouble.get_or_insert_default().late, segment);
+        insert(&mut self.disorder.get_or_insert_default().late, segment);
         arrival.max(self.last_arrival)
     }
 
     /// Returns whether segments wait to be sent again. Later segments wait behind them.
     #[inline]
     pub fn is_waiting(&self) -> bool {
-        self.trouble.as_ref().is_some_and(|trouble| !trouble.waiting.is_empty())
+        self.disorder.as_ref().is_some_and(|disorder| !disorder.waiting.is_empty())
     }
 
     /// Lets a segment wait to be sent again. If it is the only one, returns the time until the next
@@ -67,41 +67,41 @@ impl Stream {
     ///
     /// A segment that was under way when the link was cut goes before those that were sent since.
     pub fn wait(&mut self, segment: Segment) -> Option<Duration> {
-        let trouble = self.trouble.get_or_insert_default();
-        debug_assert!(trouble.waiting.binary_search(&segment).is_err(), "a segment waits once");
-        debug_assert!(trouble.sender_gone.is_none(), "a sender that is gone retransmits nothing");
-        insert(&mut trouble.waiting, segment);
-        (trouble.waiting.len() == 1).then(|| trouble.timeout())
+        let disorder = self.disorder.get_or_insert_default();
+        debug_assert!(disorder.waiting.binary_search(&segment).is_err(), "a segment waits once");
+        debug_assert!(disorder.sender_gone.is_none(), "a sender that is gone retransmits nothing");
+        insert(&mut disorder.waiting, segment);
+        (disorder.waiting.len() == 1).then(|| disorder.timeout())
     }
 
     /// Counts a failed retransmission. Returns the time until the next one.
     pub fn back_off(&mut self) -> Duration {
-        let trouble = self.trouble.get_or_insert_default();
-        debug_assert!(trouble.attempts < MAX_RETRANSMISSIONS, "a kernel gives up in the end");
-        trouble.attempts += 1;
-        trouble.timeout()
+        let disorder = self.disorder.get_or_insert_default();
+        debug_assert!(disorder.attempts < MAX_RETRANSMISSIONS, "a kernel gives up in the end");
+        disorder.attempts += 1;
+        disorder.timeout()
     }
 
     /// Returns how long the first segment has waited, when the timer of a retransmission fires.
     pub fn waited(&self) -> Duration {
-        let attempts = self.trouble.as_ref().map_or(0, |trouble| trouble.attempts);
+        let attempts = self.disorder.as_ref().map_or(0, |disorder| disorder.attempts);
         (0..=attempts.into()).map(timeout_after).sum()
     }
 
     /// Returns whether the last retransmission has failed too.
     pub fn has_given_up(&self) -> bool {
-        self.trouble.as_ref().is_some_and(|trouble| trouble.attempts == MAX_RETRANSMISSIONS)
+        self.disorder.as_ref().is_some_and(|disorder| disorder.attempts == MAX_RETRANSMISSIONS)
     }
 
     /// Returns all waiting segments, to be sent again. They count as late.
     pub fn resume(&mut self) -> VecDeque<Segment> {
-        let Some(trouble) = &mut self.trouble else {
+        let Some(disorder) = &mut self.disorder else {
             return VecDeque::new();
         };
-        trouble.attempts = 0;
-        let again = std::mem::take(&mut trouble.waiting);
+        disorder.attempts = 0;
+        let again = std::mem::take(&mut disorder.waiting);
         for segment in &again {
-            insert(&mut trouble.late, *segment);
+            insert(&mut disorder.late, *segment);
         }
         again
     }
@@ -109,8 +109,8 @@ impl Stream {
     /// Removes a segment from the late ones, since it is no longer on its way.
     #[inline]
     pub fn land(&mut self, segment: Segment) {
-        if let Some(trouble) = &mut self.trouble {
-            trouble.late.retain(|other| *other != segment);
+        if let Some(disorder) = &mut self.disorder {
+            disorder.late.retain(|other| *other != segment);
         }
     }
 
@@ -118,16 +118,19 @@ impl Stream {
     /// at the receiver.
     #[inline]
     pub fn take(&mut self, segment: Segment) -> bool {
-        let Some(trouble) = &mut self.trouble else {
+        let Some(disorder) = &mut self.disorder else {
             return true;
         };
-        let in_turn = !trouble.misses_one_before(segment)
-            && trouble.early.front().is_none_or(|first| *first > segment);
+        let in_turn = !disorder.misses_one_before(segment)
+            && disorder.early.front().is_none_or(|first| *first > segment);
         if in_turn {
-            self.calm_down();
+            self.drop_empty_disorder();
         } else {
-            debug_assert!(trouble.early.binary_search(&segment).is_err(), "a segment arrives once");
-            insert(&mut trouble.early, segment);
+            debug_assert!(
+                disorder.early.binary_search(&segment).is_err(),
+                "a segment arrives once"
+            );
+            insert(&mut disorder.early, segment);
         }
         in_turn
     }
@@ -135,33 +138,33 @@ impl Stream {
     /// Returns whether a segment that arrived early can be delivered now.
     #[inline]
     pub fn has_next(&self) -> bool {
-        self.trouble.as_ref().is_some_and(|trouble| trouble.next().is_some())
+        self.disorder.as_ref().is_some_and(|disorder| disorder.next().is_some())
     }
 
     /// Takes out the segment that can be delivered now, if there is one.
     pub fn take_next(&mut self) -> Option<Segment> {
-        let trouble = self.trouble.as_mut()?;
-        let next = trouble.next()?;
-        trouble.early.pop_front();
-        self.calm_down();
+        let disorder = self.disorder.as_mut()?;
+        let next = disorder.next()?;
+        disorder.early.pop_front();
+        self.drop_empty_disorder();
         Some(next)
     }
 
     /// Returns why the sender is gone, or `None` if it is not.
     #[inline]
     pub fn sender_gone(&self) -> Option<LossReason> {
-        self.trouble.as_ref()?.sender_gone
+        self.disorder.as_ref()?.sender_gone
     }
 
     /// Ends the stream at the sender, whose kernel has forgotten the connection. Returns the
     /// segments that are lost: those that wait to be sent again, and those that arrived ahead of
     /// them.
     pub fn abandon(&mut self, reason: LossReason) -> VecDeque<Segment> {
-        let trouble = self.trouble.get_or_insert_default();
-        trouble.sender_gone.get_or_insert(reason);
-        let mut lost = std::mem::take(&mut trouble.waiting);
+        let disorder = self.disorder.get_or_insert_default();
+        disorder.sender_gone.get_or_insert(reason);
+        let mut lost = std::mem::take(&mut disorder.waiting);
         if let Some(first) = lost.front() {
-            let behind = trouble.tear(*first);
+            let behind = disorder.tear(*first);
             lost.extend(behind);
         }
         lost
@@ -171,14 +174,14 @@ impl Stream {
     /// [`Stream::abandon`], but segments that have not left the host are lost too.
     pub fn lose_power(&mut self, now: SimTime) -> VecDeque<Segment> {
         let lost = self.abandon(LossReason::SenderLostPower);
-        self.trouble.get_or_insert_default().power_lost_at.get_or_insert(now);
+        self.disorder.get_or_insert_default().power_lost_at.get_or_insert(now);
         lost
     }
 
     /// Drops everything that is under way. Returns the other segments that are lost by that.
     pub fn sever(&mut self) -> VecDeque<Segment> {
         let mut lost = self.abandon(LossReason::ConnectionGone);
-        lost.extend(self.trouble.get_or_insert_default().tear(Segment::Open));
+        lost.extend(self.disorder.get_or_insert_default().tear(Segment::Open));
         lost
     }
 
@@ -189,49 +192,52 @@ impl Stream {
     /// power. The first half of the way counts as the sender's: its queueing discipline, its
     /// network card and its switch.
     pub fn loss(&self, now: SimTime, segment: Segment, left_at: SimTime) -> Option<LossReason> {
-        let trouble = self.trouble.as_ref()?;
+        let disorder = self.disorder.as_ref()?;
         let half_way = left_at + now.saturating_since(left_at) / 2;
-        if trouble.power_lost_at.is_some_and(|lost_at| half_way > lost_at) {
+        if disorder.power_lost_at.is_some_and(|lost_at| half_way > lost_at) {
             return Some(LossReason::SenderLostPower);
         }
-        trouble.sender_gone.filter(|_| trouble.gap.is_some_and(|gap| gap <= segment))
+        disorder.sender_gone.filter(|_| disorder.gap.is_some_and(|gap| gap <= segment))
     }
 
     /// Marks a segment as lost after the sender is gone. Returns all segments that are lost by
     /// that: this one, and those that arrived ahead of it.
     pub fn lose(&mut self, segment: Segment) -> VecDeque<Segment> {
-        let mut lost = self.trouble.get_or_insert_default().tear(segment);
+        let mut lost = self.disorder.get_or_insert_default().tear(segment);
         lost.push_front(segment);
         lost
     }
 
     /// Returns the segments that waited at the receiver, whose kernel has forgotten the connection.
     pub fn take_early(&mut self) -> VecDeque<Segment> {
-        self.trouble.as_mut().map(|trouble| std::mem::take(&mut trouble.early)).unwrap_or_default()
+        self.disorder
+            .as_mut()
+            .map(|disorder| std::mem::take(&mut disorder.early))
+            .unwrap_or_default()
     }
 
     /// Returns all segments that are not on their way: those that were never sent successfully, and
     /// those that were never delivered.
     pub fn unsent(self) -> impl Iterator<Item = Segment> {
-        self.trouble
+        self.disorder
             .into_iter()
-            .flat_map(|trouble| trouble.waiting.into_iter().chain(trouble.early))
+            .flat_map(|disorder| disorder.waiting.into_iter().chain(disorder.early))
     }
 
     /// Returns the segments that the stream has on record.
     pub fn segments(&self) -> impl Iterator<Item = Segment> {
-        let lists = self.trouble.as_deref().map(|one| [&one.waiting, &one.late, &one.early]);
+        let lists = self.disorder.as_deref().map(|one| [&one.waiting, &one.late, &one.early]);
         lists.into_iter().flatten().flatten().copied()
     }
 
     /// Back to the usual case, if nothing is out of order any more.
-    fn calm_down(&mut self) {
-        let is_over = |trouble: &Trouble| {
-            let lists = [&trouble.waiting, &trouble.late, &trouble.early];
-            lists.into_iter().all(VecDeque::is_empty) && trouble.sender_gone.is_none()
+    fn drop_empty_disorder(&mut self) {
+        let is_over = |disorder: &Disorder| {
+            let lists = [&disorder.waiting, &disorder.late, &disorder.early];
+            lists.into_iter().all(VecDeque::is_empty) && disorder.sender_gone.is_none()
         };
-        if self.trouble.as_deref().is_some_and(is_over) {
-            self.trouble = None;
+        if self.disorder.as_deref().is_some_and(is_over) {
+            self.disorder = None;
         }
     }
 }
@@ -240,7 +246,7 @@ fn timeout_after(attempts: u32) -> Duration {
     (RETRANSMISSION_TIMEOUT * (1 << attempts.min(16))).min(MAX_RETRANSMISSION_TIMEOUT)
 }
 
-impl Trouble {
+impl Disorder {
     /// The time until the next retransmission: doubled with each attempt, up to the kernel's limit.
     fn timeout(&self) -> Duration {
         timeout_after(self.attempts.into())

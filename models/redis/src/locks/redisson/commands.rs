@@ -128,7 +128,7 @@ impl Commands {
     }
 
     /// Sends a command and ignores its result.
-    pub(super) async fn tell(&self, command: &[Bytes]) {
+    pub(super) async fn send_and_forget(&self, command: &[Bytes]) {
         let mut client = self.take();
         let _ = client.call(command.into()).await;
         self.put(client);

@@ -195,14 +195,14 @@ impl RedissonMultiLock {
         let Some((lease, passed)) = lease.zip(self.settings.lease) else { return Ok(Some(grant)) };
         let set_at = self.host.mono();
         let asked = self.locks.iter().enumerate().filter(|(place, _)| granted.contains(place));
-        let all_are_told = Cell::new(Ok(()));
-        let tell = async |lock: &RLock| {
+        let all_succeed = Cell::new(Ok(()));
+        let send_and_forget = async |lock: &RLock| {
             if let Err(failure) = lock.expire(lease).await {
-                all_are_told.set(Err(failure));
+                all_succeed.set(Err(failure));
             }
         };
-        all(asked.map(|(_, lock)| tell(lock))).await;
-        all_are_told.get().map(|()| Some(grant.valid_until(set_at + passed)))
+        all(asked.map(|(_, lock)| send_and_forget(lock))).await;
+        all_succeed.get().map(|()| Some(grant.valid_until(set_at + passed)))
     }
 
     /// Asks for one of the locks; one that does not answer is given back.

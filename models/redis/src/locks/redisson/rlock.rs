@@ -413,7 +413,7 @@ impl RLock {
         let answer = self.commands.eval(&script, Resend::Never).await?;
         let commands = self.commands.clone();
         self.host.spawn(async move {
-            commands.tell(&[Bytes::from_static(b"DEL"), latch]).await;
+            commands.send_and_forget(&[Bytes::from_static(b"DEL"), latch]).await;
         });
         Ok(match answer.reply {
             Reply::Int(left) => Some(left),

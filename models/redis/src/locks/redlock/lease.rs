@@ -13,7 +13,7 @@ use std::pin::pin;
 use std::rc::Rc;
 use std::task::{Poll, Waker};
 
-use super::nodes::{Nodes, Question, wake};
+use super::nodes::{Nodes, Request, wake};
 use super::{Began, RedlockSettings};
 use crate::note::Note;
 use crate::process::Host;
@@ -62,7 +62,7 @@ pub(super) async fn keep(
     nodes: Rc<Nodes>,
     settings: RedlockSettings,
     lease: Rc<Lease>,
-    extend: Question,
+    extend: Request,
     sets_missing_keys: bool,
     ignores_loss: bool,
 ) {
@@ -96,7 +96,7 @@ async fn until_extended(
     nodes: &Nodes,
     settings: &RedlockSettings,
     lease: &Lease,
-    extend: &Question,
+    extend: &Request,
 ) {
     while !try_to_extend(host, nodes, settings, lease, extend).await {
         host.work(settings.retry_delay.0..=settings.retry_delay.1).await;
@@ -108,7 +108,7 @@ async fn try_to_extend(
     nodes: &Nodes,
     settings: &RedlockSettings,
     lease: &Lease,
-    extend: &Question,
+    extend: &Request,
 ) -> bool {
     let began = Began::now(host);
     let votes = nodes.ask(extend).await;

@@ -67,7 +67,7 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use self::lease::Lease;
-use self::nodes::{Nodes, Question, Votes};
+use self::nodes::{Nodes, Request, Votes};
 pub use self::settings::{AskNodes, Clock, RedlockSettings, ReleaseAfter, Tokens, WaitFor};
 use crate::locks::redis::{EXTEND_OR_SET, random_value};
 use crate::locks::{Grant, Lock, Origin};
@@ -155,7 +155,7 @@ impl Redlock {
     }
 
     /// One try: a grant, or `None` where there was no majority or it took too long.
-    async fn attempt(&mut self, set: &Question) -> Option<Grant> {
+    async fn attempt(&mut self, set: &Request) -> Option<Grant> {
         let began = Began::now(&self.host);
         let votes = self.nodes.ask(set).await;
         let left = self.settings.left(began, &self.host);
@@ -175,7 +175,7 @@ impl Redlock {
 
     async fn release_everywhere(&self) -> Votes {
         let call = self.delete_if_own.call([self.key()], [self.value.clone()]);
-        self.nodes.ask(&Question::Script(call)).await
+        self.nodes.ask(&Request::Script(call)).await
     }
 
     async fn wait(&self) {
@@ -193,7 +193,7 @@ impl Redlock {
             Rc::clone(&self.nodes),
             self.settings.clone(),
             Rc::clone(&lease),
-            Question::Script(call),
+            Request::Script(call),
             self.set_nx_on_extend,
             self.ignores_loss,
         );
@@ -221,7 +221,7 @@ impl Lock for Redlock {
             let words = [b"SET".as_slice(), b"", b"", b"NX", b"PX", b""].map(Bytes::from_static);
             let [set, _, _, nx, px, _] = words;
             let words = [set, self.key(), self.value.clone(), nx, px, self.ttl_ms.clone()];
-            let set = Question::Command(words.into());
+            let set = Request::Command(words.into());
             for tries_left in (0..self.settings.tries).rev() {
                 if let Some(grant) = self.attempt(&set).await {
                     if let Some(until) = grant.valid_until.filter(|_| self.settings.extend) {

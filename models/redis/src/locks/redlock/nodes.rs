@@ -22,21 +22,21 @@ use crate::process::Host;
 
 /// The request that the client sends to every node.
 #[derive(Clone)]
-pub(super) enum Question {
+pub(super) enum Request {
     Command(Arc<[Bytes]>),
     Script(ScriptCall),
 }
 
 pub(super) struct Nodes {
-    desks: Vec<Rc<Desk>>,
+    queues: Vec<Rc<Queue>>,
     ask: AskNodes,
     wait: WaitFor,
 }
 
 /// The requests that wait for one node. Its connection takes one at a time.
 #[derive(Default)]
-struct Desk {
-    jobs: RefCell<VecDeque<(Question, Rc<Ballot>)>>,
+struct Queue {
+    jobs: RefCell<VecDeque<(Request, Rc<Ballot>)>>,
     waker: Cell<Option<Waker>>,
 }
 
@@ -134,31 +134,31 @@ impl Ballot {
 
 impl Nodes {
     pub(super) fn new(host: &Host, servers: &[NodeId], settings: &RedlockSettings) -> Self {
-        let desk = |server: &NodeId| {
+        let queue = |server: &NodeId| {
             let timeout = settings.timeout;
             let client =
                 ClientSettings { timeout, discovery: Discovery::OnConnect, checks_role: false };
             let client = Client::new(host.clone(), (*server).into(), client);
-            let desk = Rc::<Desk>::default();
-            host.spawn(serve(host.clone(), client, timeout, Rc::clone(&desk)));
-            desk
+            let queue = Rc::<Queue>::default();
+            host.spawn(serve(host.clone(), client, timeout, Rc::clone(&queue)));
+            queue
         };
-        let desks = servers.iter().map(desk).collect();
-        Self { desks, ask: settings.ask, wait: settings.wait }
+        let queues = servers.iter().map(queue).collect();
+        Self { queues, ask: settings.ask, wait: settings.wait }
     }
 
     /// Sends a request to every node.
-    pub(super) async fn ask(&self, question: &Question) -> Votes {
-        let ballot = Rc::new(Ballot::of(self.desks.len()));
+    pub(super) async fn ask(&self, request: &Request) -> Votes {
+        let ballot = Rc::new(Ballot::of(self.queues.len()));
         match self.ask {
             AskNodes::InParallel => {
-                for desk in &self.desks {
-                    desk.put(question.clone(), &ballot);
+                for queue in &self.queues {
+                    queue.put(request.clone(), &ballot);
                 }
             }
             AskNodes::InTurn => {
-                for (place, desk) in self.desks.iter().enumerate() {
-                    desk.put(question.clone(), &ballot);
+                for (place, queue) in self.queues.iter().enumerate() {
+                    queue.put(request.clone(), &ballot);
                     ballot.until(|votes| votes.yes + votes.no + votes.lost > place).await;
                 }
             }
@@ -174,18 +174,18 @@ impl Nodes {
 impl Drop for Nodes {
     /// Wakes the tasks of the nodes, so that they end.
     fn drop(&mut self) {
-        self.desks.iter().for_each(|desk| wake(&desk.waker));
+        self.queues.iter().for_each(|queue| wake(&queue.waker));
     }
 }
 
-impl Desk {
-    fn put(&self, question: Question, ballot: &Rc<Ballot>) {
-        self.jobs.borrow_mut().push_back((question, Rc::clone(ballot)));
+impl Queue {
+    fn put(&self, request: Request, ballot: &Rc<Ballot>) {
+        self.jobs.borrow_mut().push_back((request, Rc::clone(ballot)));
         wake(&self.waker);
     }
 
     /// Waits for the next request. Returns `None` when the lock is dropped.
-    async fn next(self: &Rc<Self>) -> Option<(Question, Rc<Ballot>)> {
+    async fn next(self: &Rc<Self>) -> Option<(Request, Rc<Ballot>)> {
         poll_fn(|context| {
             let job = self.jobs.borrow_mut().pop_front();
             if job.is_some() || Rc::strong_count(self) == 1 {
@@ -200,13 +200,13 @@ impl Desk {
 
 /// Sends the requests of one node. After a timeout it closes the connection, and the outcome stays
 /// unknown.
-async fn serve(host: Host, mut client: Client, timeout: Duration, desk: Rc<Desk>) {
-    while let Some((question, ballot)) = desk.next().await {
+async fn serve(host: Host, mut client: Client, timeout: Duration, queue: Rc<Queue>) {
+    while let Some((request, ballot)) = queue.next().await {
         // Pinned here: it is large, and would be moved at each step on its way to where it is polled.
         let asking = pin!(async {
-            match question {
-                Question::Command(words) => client.call(words).await,
-                Question::Script(call) => client.run(&call).await,
+            match request {
+                Request::Command(words) => client.call(words).await,
+                Request::Script(call) => client.run(&call).await,
             }
         });
         let answer = host.timeout(timeout, asking).await;

@@ -38,7 +38,7 @@ const MIGRATE_TIMEOUT_MS: &str = "60000";
 const PATIENCE: Duration = Duration::from_secs(3_600);
 
 /// The text of an error.
-type Trouble = String;
+type Failure = String;
 
 #[derive(Clone)]
 struct Master {
@@ -54,11 +54,11 @@ pub async fn move_slot(host: Host, nodes: Vec<NodeId>, key: Name, after: Duratio
     let slot = key_slot(key.as_bytes());
     let outcome = match Move::plan(&host, &nodes, slot).await {
         Ok(mut plan) => plan.carry_out().await,
-        Err(trouble) => Err(trouble),
+        Err(failure) => Err(failure),
     };
     let text = match outcome {
         Ok(()) => format!("slot {slot} is moved"),
-        Err(trouble) => format!("slot {slot} stays as it is: {trouble}"),
+        Err(failure) => format!("slot {slot} stays as it is: {failure}"),
     };
     host.note(Note::Remark { text });
 }
@@ -73,7 +73,7 @@ struct Move {
 }
 
 impl Move {
-    async fn plan(host: &Host, nodes: &[NodeId], slot: u16) -> Result<Self, Trouble> {
+    async fn plan(host: &Host, nodes: &[NodeId], slot: u16) -> Result<Self, Failure> {
         let wire = |node| Wire::new(host.clone(), node, PATIENCE);
         for node in nodes {
             let Ok(Reply::Array(ranges)) = wire(*node).call(words(["CLUSTER", "SLOTS"])).await
@@ -101,7 +101,7 @@ impl Move {
         Err("no node answers".to_owned())
     }
 
-    async fn carry_out(&mut self) -> Result<(), Trouble> {
+    async fn carry_out(&mut self) -> Result<(), Failure> {
         const SOURCE: usize = 0;
         const TARGET: usize = 1;
         let (source, target) = (self.source.name.clone(), self.target.name.clone());
@@ -118,14 +118,14 @@ impl Move {
         Ok(())
     }
 
-    async fn set_slot(&mut self, at: usize, how: &str, whose: &Bytes) -> Result<(), Trouble> {
+    async fn set_slot(&mut self, at: usize, how: &str, whose: &Bytes) -> Result<(), Failure> {
         let mut command = words(["CLUSTER", "SETSLOT", &self.slot, how]).to_vec();
         command.push(whose.clone());
         self.ask(at, command.into()).await.map(|_| ())
     }
 
     /// The command that moves the next keys; none when there are none left.
-    async fn next_keys(&mut self, at: usize) -> Result<Option<Command>, Trouble> {
+    async fn next_keys(&mut self, at: usize) -> Result<Option<Command>, Failure> {
         let command = words(["CLUSTER", "GETKEYSINSLOT", &self.slot, KEYS_AT_ONCE]);
         let Reply::Array(keys) = self.ask(at, command).await? else {
             return Err("no keys are listed".to_owned());
@@ -144,11 +144,11 @@ impl Move {
         Ok(Some(head.iter().cloned().chain(keys).collect()))
     }
 
-    async fn ask(&mut self, at: usize, command: Command) -> Result<Reply, Trouble> {
+    async fn ask(&mut self, at: usize, command: Command) -> Result<Reply, Failure> {
         match self.wires[at].call(command).await {
             Ok(Reply::Error(text)) => Err(String::from_utf8_lossy(&text).into_owned()),
             Ok(reply) => Ok(reply),
-            Err(trouble) => Err(trouble.to_string()),
+            Err(failure) => Err(failure.to_string()),
         }
     }
 }

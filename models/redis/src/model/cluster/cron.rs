@@ -50,7 +50,7 @@ impl Cluster {
         let handshake_timeout_ms = self.timeout_ms.max(HANDSHAKE_TIMEOUT_MIN_MS);
         let summary = self.others.summary();
         self.pfail_nodes = summary.pfail_nodes;
-        if !summary.has_strangers {
+        if !summary.has_unlinked {
             return;
         }
         let (mut expired, mut without) = (Vec::new(), Vec::new());

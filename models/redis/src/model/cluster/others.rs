@@ -40,7 +40,7 @@ pub(super) struct Summary {
     /// How many nodes this one has not reached.
     pub(super) pfail_nodes: usize,
     /// Whether a node has no connection, or has not told its name yet.
-    pub(super) has_strangers: bool,
+    pub(super) has_unlinked: bool,
     /// The masters that have had replicas, and have none that works among these nodes.
     pub(super) orphans: Vec<NodeName>,
 }
@@ -125,7 +125,7 @@ impl Others {
     /// Returns whether this node has a connection to another. The summary nearly always knows it.
     #[inline]
     pub(super) fn is_linked(&self, node: &Node) -> bool {
-        let are_all = self.summary.as_ref().is_some_and(|summary| !summary.has_strangers);
+        let are_all = self.summary.as_ref().is_some_and(|summary| !summary.has_unlinked);
         are_all && node.address.is_some() || node.link.is_some()
     }
 
@@ -231,7 +231,7 @@ impl Summary {
         };
         Self {
             pfail_nodes: reachable().filter(|node| node.flags.any_of(Flags::PFAIL)).count(),
-            has_strangers: reachable().any(|node| node.is_in_handshake() || node.link.is_none()),
+            has_unlinked: reachable().any(|node| node.is_in_handshake() || node.link.is_none()),
             orphans: nodes.iter().filter(is_orphan).map(|node| node.name).collect(),
         }
     }

@@ -231,7 +231,7 @@ impl Data {
     /// There will be a key of that name: if there is none yet, it is new.
     #[inline]
     fn publish_if_new(&mut self, key: &Bytes) {
-        if self.events.tell(EventClasses::NEW) && !self.keyspace.contains(key) {
+        if self.events.publishes(EventClasses::NEW) && !self.keyspace.contains(key) {
             self.publish(EventClasses::NEW, "new", key);
         }
     }

@@ -56,8 +56,8 @@ impl Sentinel {
     pub(super) fn hello(&mut self) -> Arc<[Bytes]> {
         let master = self.group.current_master();
         let news = (self.current_epoch, master, self.group.config_epoch);
-        if let Some((told, command)) = &self.last_hello
-            && *told == news
+        if let Some((sent, command)) = &self.last_hello
+            && *sent == news
         {
             return command.clone();
         }

@@ -236,7 +236,7 @@ impl Sessions {
                     Awaited::Port,
                     &["REPLCONF", "listening-port", &port],
                 );
-                self.tell_master(connection, &["REPLCONF", "capa", "eof", "capa", "psync2"]);
+                self.send_to_master(connection, &["REPLCONF", "capa", "eof", "capa", "psync2"]);
             }
             (Awaited::Port, _) => {
                 self.set_link(Link::Handshake(connection, Awaited::Capabilities));
@@ -373,9 +373,9 @@ impl Sessions {
         let offset = self.replication.offset.to_string();
         match self.synced_to.map(|synced| synced.to_string()) {
             Some(synced) => {
-                self.tell_master(connection, &["REPLCONF", "ACK", &offset, "FACK", &synced])
+                self.send_to_master(connection, &["REPLCONF", "ACK", &offset, "FACK", &synced])
             }
-            None => self.tell_master(connection, &["REPLCONF", "ACK", &offset]),
+            None => self.send_to_master(connection, &["REPLCONF", "ACK", &offset]),
         }
     }
 
@@ -387,7 +387,7 @@ impl Sessions {
 
     fn await_answer(&mut self, connection: ConnectionId, awaited: Awaited, words: &[&str]) {
         self.set_link(Link::Handshake(connection, awaited));
-        self.tell_master(connection, words);
+        self.send_to_master(connection, words);
     }
 
     fn set_link(&mut self, link: Link) {
@@ -396,7 +396,7 @@ impl Sessions {
         }
     }
 
-    fn tell_master(&mut self, connection: ConnectionId, words: &[&str]) {
+    fn send_to_master(&mut self, connection: ConnectionId, words: &[&str]) {
         let words = words.iter().map(|word| Bytes::copy_from_slice(word.as_bytes()));
         self.replication.send(connection, Message::Redis(words.collect()));
     }

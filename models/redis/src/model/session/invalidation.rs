@@ -46,11 +46,11 @@ impl Sessions {
                 if self.caches.readers.len() > KEYS_MAX
                     && let Some(key) = self.caches.readers.keys().next().cloned()
                 {
-                    self.tell_readers(&key, None);
+                    self.invalidate_readers(&key, None);
                 }
             }
             Access::Changed(key) => {
-                self.tell_readers(&key, author);
+                self.invalidate_readers(&key, author);
                 self.caches.changed.insert(key, author);
             }
             Access::Gone(key) => {
@@ -63,7 +63,7 @@ impl Sessions {
         }
     }
 
-    fn tell_readers(&mut self, key: &Bytes, author: Option<i64>) {
+    fn invalidate_readers(&mut self, key: &Bytes, author: Option<i64>) {
         for id in self.caches.readers.remove(key).unwrap_or_default() {
             let listens = |it: &Tracking| !(it.broadcast || it.no_loop && author == Some(id));
             if let Some(at) = self.with_id(id)

@@ -311,17 +311,17 @@ impl Sessions {
             self.statistics.count_error(text);
         }
         if self.list[at].wants_replies() {
-            self.tell(at, reply);
+            self.send(at, reply);
         }
     }
 
     /// Sends a message that is no reply.
     fn push(&mut self, at: usize, message: Reply) {
         let message = self.list[at].protocol.push(message);
-        self.tell(at, message);
+        self.send(at, message);
     }
 
-    fn tell(&mut self, at: usize, message: Reply) {
+    fn send(&mut self, at: usize, message: Reply) {
         let now_s = seconds(self.clock.wall);
         let session = &mut self.list[at];
         match session.end {
@@ -330,7 +330,7 @@ impl Sessions {
                 // `writeToClient`.
                 session.active_s = now_s;
                 if let Some(reply) = session.readable(message) {
-                    self.output.tell(session.connection, reply);
+                    self.output.send(session.connection, reply);
                 }
             }
             // It hears nothing more, but that something was to be written closes it.

@@ -21,7 +21,7 @@ pub(super) struct Output {
 }
 
 impl Output {
-    pub(super) fn tell(&mut self, connection: ConnectionId, reply: Reply) {
+    pub(super) fn send(&mut self, connection: ConnectionId, reply: Reply) {
         self.items.push(Outgoing::Reply { connection, reply });
     }
 

@@ -94,7 +94,7 @@ pub(in crate::model) fn spublish(data: &mut Data, arguments: &[Bytes]) -> Reply 
 
 fn pass_on(data: &mut Data, arguments: &[Bytes], is_sharded: bool) {
     let (channel, message) = (arguments[1].clone(), arguments[2].clone());
-    if !data.channels.tell_nodes(Published { channel, message, is_sharded }) {
+    if !data.channels.forward_to_nodes(Published { channel, message, is_sharded }) {
         data.propagation.force(Consumers::ReplicasAlone);
     }
 }

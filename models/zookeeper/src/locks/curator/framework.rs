@@ -270,7 +270,7 @@ impl Framework {
     /// Tells the listener, unless it knows. Source: `ConnectionStateManager.setToSuspended`, `addStateChange`,
     /// `setCurrentConnectionState`.
     fn now(&self, connection: ConnectionState) {
-        let told = {
+        let reported = {
             let mut state = self.0.state.borrow_mut();
             if state.connection.replace(connection) == Some(connection) {
                 return;
@@ -285,6 +285,6 @@ impl Framework {
                 connection
             }
         };
-        (self.0.listener)(self, told);
+        (self.0.listener)(self, reported);
     }
 }

@@ -12,7 +12,7 @@ use std::task::Poll;
 use std::time::Duration;
 
 use super::servers::Servers;
-use super::state::{Sent, Stage, State};
+use super::state::{Sent, State, Status};
 use super::{Event, KeeperState, SessionEnd};
 use crate::machine::CloseReason;
 use crate::message::Message;
@@ -95,11 +95,11 @@ pub(super) async fn run(
         }
         let mut state = state.borrow_mut();
         if state.is_alive() {
-            state.stage = if state.is_closing { Stage::Closed } else { Stage::Connecting };
+            state.status = if state.is_closing { Status::Closed } else { Status::Connecting };
         }
         state.lose_all();
         if state.is_alive() {
-            state.tell(&Event::State(KeeperState::Disconnected));
+            state.notify(&Event::State(KeeperState::Disconnected));
         }
     }
 }
@@ -182,15 +182,15 @@ impl Link<'_> {
         let watches = {
             let mut state = self.state.borrow_mut();
             if timeout_ms == 0 || session == SessionId::NONE {
-                state.stage = Stage::Closed;
-                state.tell(&Event::State(KeeperState::Expired));
+                state.status = Status::Closed;
+                state.notify(&Event::State(KeeperState::Expired));
                 return Err(Lost::Broken);
             }
             state.session = session;
             state.password = password;
             state.session_timeout = Duration::from_millis(u64::from(timeout_ms));
-            state.stage = Stage::Connected;
-            state.tell(&Event::State(KeeperState::SyncConnected));
+            state.status = Status::Connected;
+            state.notify(&Event::State(KeeperState::SyncConnected));
             state.watches.to_set(state.last_zxid)
         };
         if let Some(watches) = watches {
@@ -255,7 +255,7 @@ impl Link<'_> {
         match &**packet {
             Packet::Event(event) => {
                 if state.watches.fired(event) {
-                    state.tell(&Event::Watch(event.clone()));
+                    state.notify(&Event::Watch(event.clone()));
                 }
                 Ok(())
             }
@@ -269,7 +269,7 @@ impl Link<'_> {
                 state.watches.answered(&sent.op, result);
                 sent.slot.borrow_mut().fill(Ok(Arc::clone(packet)), self.host.last_taken());
                 if sent.op == Op::CloseSession {
-                    state.stage = Stage::Closed;
+                    state.status = Status::Closed;
                     return Err(Lost::Broken);
                 }
                 Ok(())

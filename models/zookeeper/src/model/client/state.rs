@@ -14,7 +14,7 @@ use crate::model::protocol::{ErrorCode, Op, Packet, Password, SessionId, Zxid};
 
 /// Source: `ZooKeeper.java`, `States`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Stage {
+pub(super) enum Status {
     /// There is none, or the session has not been taken up on it.
     Connecting,
     /// Requests are sent.
@@ -68,7 +68,7 @@ pub(super) struct Subscriber {
 }
 
 pub(super) struct State {
-    pub(super) stage: Stage,
+    pub(super) status: Status,
     /// The end of the session has been asked for.
     pub(super) is_closing: bool,
     pub(super) session: SessionId,
@@ -95,7 +95,7 @@ pub(super) struct State {
 impl State {
     pub(super) fn new(settings: &ClientSettings) -> Self {
         Self {
-            stage: Stage::Connecting,
+            status: Status::Connecting,
             is_closing: false,
             session: SessionId::NONE,
             password: Password::default(),
@@ -114,23 +114,23 @@ impl State {
     }
 
     pub(super) fn is_alive(&self) -> bool {
-        self.stage != Stage::Closed
+        self.status != Status::Closed
     }
 
     pub(super) const fn keeper_state(&self) -> KeeperState {
-        match self.stage {
-            Stage::Connecting => KeeperState::Disconnected,
-            Stage::Connected => KeeperState::SyncConnected,
-            Stage::Closed => KeeperState::Expired,
+        match self.status {
+            Status::Connecting => KeeperState::Disconnected,
+            Status::Connected => KeeperState::SyncConnected,
+            Status::Closed => KeeperState::Expired,
         }
     }
 
     /// Returns the error of a request that gets no answer. Source: `ClientCnxn.java`,
     /// `conLossPacket`.
     pub(super) const fn loss(&self) -> ErrorCode {
-        match self.stage {
-            Stage::Closed => ErrorCode::SessionExpired,
-            Stage::Connecting | Stage::Connected => ErrorCode::ConnectionLoss,
+        match self.status {
+            Status::Closed => ErrorCode::SessionExpired,
+            Status::Connecting | Status::Connected => ErrorCode::ConnectionLoss,
         }
     }
 
@@ -149,12 +149,12 @@ impl State {
 
     /// Ends the session without an answer of a server.
     pub(super) fn expire(&mut self) {
-        self.stage = Stage::Closed;
+        self.status = Status::Closed;
         self.lose_all();
-        self.tell(&Event::State(KeeperState::Expired));
+        self.notify(&Event::State(KeeperState::Expired));
     }
 
-    pub(super) fn tell(&mut self, event: &Event) {
+    pub(super) fn notify(&mut self, event: &Event) {
         self.subscribers.retain(|subscriber| {
             let Some(subscriber) = subscriber.upgrade() else { return false };
             let mut subscriber = subscriber.borrow_mut();

@@ -16,7 +16,7 @@ use super::protocol::{ServerId, Zxid};
 use crate::lean::{VecMap, VecSet};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Stage {
+enum Phase {
     /// It is over, or has not begun.
     Idle,
     /// Not enough are agreed.
@@ -37,14 +37,14 @@ pub(super) struct Election {
     received: VecMap<ServerId, Notification>,
     /// The votes of followers and leaders, from any round: `outofelection`.
     settled: VecMap<ServerId, Notification>,
-    stage: Stage,
+    phase: Phase,
     wait: Duration,
     /// The server's notifications to itself.
     to_itself: VecDeque<Notification>,
 }
 
 /// Notifications to send, each with its receiver.
-pub(super) type Told = Vec<(ServerId, Notification)>;
+pub(super) type Outbox = Vec<(ServerId, Notification)>;
 
 impl Election {
     /// How long a quorum waits for news of a better leader. Source: `finalizeWait`.
@@ -65,58 +65,67 @@ impl Election {
             proposed: own,
             received: VecMap::new(),
             settled: VecMap::new(),
-            stage: Stage::Idle,
+            phase: Phase::Idle,
             wait: Self::MIN_WAIT,
             to_itself: VecDeque::new(),
         }
     }
 
     /// Begins a round, with what this server has. Source: `lookForLeader`.
-    pub(super) fn start(&mut self, zxid: Zxid, peer_epoch: u32, told: &mut Told) -> Option<Vote> {
+    pub(super) fn start(
+        &mut self,
+        zxid: Zxid,
+        peer_epoch: u32,
+        outbox: &mut Outbox,
+    ) -> Option<Vote> {
         self.round += 1;
         self.own = Candidate { leader: self.me, zxid, peer_epoch };
         self.proposed = self.own;
         self.received.clear();
         self.settled.clear();
-        self.stage = Stage::Voting;
+        self.phase = Phase::Voting;
         self.wait = Self::MIN_WAIT;
-        self.tell_all(told);
-        self.hear_itself(told)
+        self.notify_all(outbox);
+        self.hear_itself(outbox)
     }
 
     /// Returns the time to wait for a notification before [`Election::wait_is_over`].
     pub(super) const fn wait(&self) -> Duration {
-        match self.stage {
-            Stage::Finalising => Self::FINALIZE_WAIT,
-            Stage::Idle | Stage::Voting => self.wait,
+        match self.phase {
+            Phase::Finalising => Self::FINALIZE_WAIT,
+            Phase::Idle | Phase::Voting => self.wait,
         }
     }
 
     /// No notification has come for [`Election::wait`]. This ends the election, or repeats the
     /// notifications if the last ones have reached a server.
-    pub(super) fn wait_is_over(&mut self, has_delivered: bool, told: &mut Told) -> Option<Vote> {
-        match self.stage {
-            Stage::Idle => None,
-            Stage::Finalising => {
+    pub(super) fn wait_is_over(
+        &mut self,
+        has_delivered: bool,
+        outbox: &mut Outbox,
+    ) -> Option<Vote> {
+        match self.phase {
+            Phase::Idle => None,
+            Phase::Finalising => {
                 Some(self.leave(Vote { candidate: self.proposed, round: self.round }))
             }
-            Stage::Voting => {
+            Phase::Voting => {
                 if has_delivered {
-                    self.tell_all(told);
+                    self.notify_all(outbox);
                 }
                 self.wait = (self.wait * 2).min(Self::MAX_WAIT);
-                self.hear_itself(told)
+                self.hear_itself(outbox)
             }
         }
     }
 
     /// Handles a notification while this server looks for a leader, and returns the winner once
     /// there is one. A sender in an earlier round gets an answer. Source: `WorkerReceiver.run`.
-    pub(super) fn hear(&mut self, heard: Notification, told: &mut Told) -> Option<Vote> {
+    pub(super) fn hear(&mut self, heard: Notification, outbox: &mut Outbox) -> Option<Vote> {
         if heard.state == PeerState::Looking && heard.vote.round < self.round {
-            told.push((heard.from, self.notification()));
+            outbox.push((heard.from, self.notification()));
         }
-        self.take(heard, told).or_else(|| self.hear_itself(told))
+        self.take(heard, outbox).or_else(|| self.hear_itself(outbox))
     }
 
     /// Answers a server that looks for a leader, while this one follows or leads. Source:
@@ -126,43 +135,43 @@ impl Election {
         heard: &Notification,
         state: PeerState,
         vote: Vote,
-        told: &mut Told,
+        outbox: &mut Outbox,
     ) {
         if heard.state == PeerState::Looking {
-            told.push((heard.from, Notification { from: self.me, state, vote }));
+            outbox.push((heard.from, Notification { from: self.me, state, vote }));
         }
     }
 
-    fn hear_itself(&mut self, told: &mut Told) -> Option<Vote> {
+    fn hear_itself(&mut self, outbox: &mut Outbox) -> Option<Vote> {
         while let Some(heard) = self.to_itself.pop_front() {
-            if let Some(vote) = self.take(heard, told) {
+            if let Some(vote) = self.take(heard, outbox) {
                 return Some(vote);
             }
         }
         None
     }
 
-    fn take(&mut self, heard: Notification, told: &mut Told) -> Option<Vote> {
+    fn take(&mut self, heard: Notification, outbox: &mut Outbox) -> Option<Vote> {
         if !self.voters.contains(&heard.from) || !self.voters.contains(&heard.vote.candidate.leader)
         {
             return None;
         }
-        match self.stage {
-            Stage::Idle => return None,
+        match self.phase {
+            Phase::Idle => return None,
             // All notifications without a better candidate are dropped.
-            Stage::Finalising if !heard.vote.candidate.beats(&self.proposed) => return None,
-            Stage::Finalising | Stage::Voting => self.stage = Stage::Voting,
+            Phase::Finalising if !heard.vote.candidate.beats(&self.proposed) => return None,
+            Phase::Finalising | Phase::Voting => self.phase = Phase::Voting,
         }
         match heard.state {
             PeerState::Looking => {
-                self.take_vote(heard, told);
+                self.take_vote(heard, outbox);
                 None
             }
             PeerState::Following | PeerState::Leading => self.take_settled(heard),
         }
     }
 
-    fn take_vote(&mut self, heard: Notification, told: &mut Told) {
+    fn take_vote(&mut self, heard: Notification, outbox: &mut Outbox) {
         let Vote { candidate, round } = heard.vote;
         if round < self.round {
             return;
@@ -171,16 +180,16 @@ impl Election {
             self.round = round;
             self.received.clear();
             self.proposed = if candidate.beats(&self.own) { candidate } else { self.own };
-            self.tell_all(told);
+            self.notify_all(outbox);
         } else if candidate.beats(&self.proposed) {
             self.proposed = candidate;
-            self.tell_all(told);
+            self.notify_all(outbox);
         }
         self.received.insert(heard.from, heard);
         debug_assert!(!self.own.beats(&self.proposed), "no vote is for a log behind the voter's");
         let agreed = Vote { candidate: self.proposed, round: self.round };
         if self.is_quorum(self.received.values().filter(|one| one.vote == agreed).count()) {
-            self.stage = Stage::Finalising;
+            self.phase = Phase::Finalising;
         }
     }
 
@@ -235,7 +244,7 @@ impl Election {
 
     fn leave(&mut self, vote: Vote) -> Vote {
         debug_assert!(vote.round == self.round, "an election ends in the round of its winner");
-        self.stage = Stage::Idle;
+        self.phase = Phase::Idle;
         self.to_itself.clear();
         vote
     }
@@ -245,9 +254,9 @@ impl Election {
         Notification { from: self.me, state: PeerState::Looking, vote }
     }
 
-    fn tell_all(&mut self, told: &mut Told) {
+    fn notify_all(&mut self, outbox: &mut Outbox) {
         let notification = self.notification();
-        told.extend(
+        outbox.extend(
             self.voters.iter().filter(|one| **one != self.me).map(|one| (*one, notification)),
         );
         self.to_itself.push_back(notification);

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use super::{Candidate, Election, Notification, PeerState, Told, Vote};
+use super::{Candidate, Election, Notification, Outbox, PeerState, Vote};
 use crate::lean::VecSet;
 use crate::model::protocol::{ServerId, Zxid};
 use crate::random::Random;
@@ -33,18 +33,18 @@ impl Ballot {
         }
     }
 
-    fn act(&mut self, who: ServerId, act: impl FnOnce(&mut Election, &mut Told) -> Option<Vote>) {
-        let mut told = Vec::new();
-        let vote = act(self.elections.get_mut(&who).unwrap(), &mut told);
+    fn act(&mut self, who: ServerId, act: impl FnOnce(&mut Election, &mut Outbox) -> Option<Vote>) {
+        let mut outbox = Vec::new();
+        let vote = act(self.elections.get_mut(&who).unwrap(), &mut outbox);
         if let Some(vote) = vote {
             self.elected.insert(who, vote);
         }
-        self.under_way.extend(told.into_iter().filter(|_| !self.cut_off.contains(&who)));
+        self.under_way.extend(outbox.into_iter().filter(|_| !self.cut_off.contains(&who)));
     }
 
     fn start(&mut self, who: u8, zxid: Zxid, peer_epoch: u32) {
         self.elected.remove(&id(who));
-        self.act(id(who), |election, told| election.start(zxid, peer_epoch, told));
+        self.act(id(who), |election, outbox| election.start(zxid, peer_epoch, outbox));
     }
 
     /// Delivers the first notification of those that go the same way as one that is under way.
@@ -59,15 +59,15 @@ impl Ballot {
             return;
         }
         match self.elected.get(&to).copied() {
-            None => self.act(to, |election, told| election.hear(heard, told)),
+            None => self.act(to, |election, outbox| election.hear(heard, outbox)),
             Some(vote) => {
                 let state = if vote.candidate.leader == to {
                     PeerState::Leading
                 } else {
                     PeerState::Following
                 };
-                self.act(to, |election, told| {
-                    election.answer(&heard, state, vote, told);
+                self.act(to, |election, outbox| {
+                    election.answer(&heard, state, vote, outbox);
                     None
                 });
             }
@@ -85,7 +85,7 @@ impl Ballot {
         let waiting: Vec<ServerId> =
             self.elections.keys().copied().filter(|one| !self.elected.contains_key(one)).collect();
         for who in waiting {
-            self.act(who, |election, told| election.wait_is_over(true, told));
+            self.act(who, |election, outbox| election.wait_is_over(true, outbox));
         }
     }
 

@@ -148,7 +148,7 @@ impl Core {
         for change in &changes {
             self.clients.watches.fire(change, &mut notices);
         }
-        self.tell(notices, context);
+        self.notify(notices, context);
         let waiting = self.pipeline.as_mut();
         let waiting = waiting.and_then(|waiting| waiting.commit(proposal.session, proposal.cxid));
         let is_close = matches!(proposal.txn, Txn::CloseSession { .. });
@@ -246,7 +246,7 @@ impl Core {
             Op::SetWatches(set) => {
                 let mut notices = Vec::new();
                 watches.set(set, tree, connection, &mut notices);
-                self.tell(notices, context);
+                self.notify(notices, context);
                 Ok(Answer::Done)
             }
             Op::Sync { path } => Ok(Answer::Synced { path: path.clone() }),
@@ -254,7 +254,7 @@ impl Core {
         }
     }
 
-    pub(super) fn tell(&mut self, notices: Vec<Notice>, context: &mut Context<'_>) {
+    pub(super) fn notify(&mut self, notices: Vec<Notice>, context: &mut Context<'_>) {
         for (connection, event) in notices {
             self.statistics.sent += 1;
             send(connection, Packet::Event(event), context);

@@ -59,7 +59,7 @@ impl Core {
             ExtraOp::Multi(_) => return,
         };
         let reply = Extra::Reply { xid: request.cxid, zxid: tree.last_zxid(), answer };
-        self.tell(notices, context);
+        self.notify(notices, context);
         self.statistics.answered(request, context);
         because(request, context, |context| context.send(connection, reply.into()));
     }

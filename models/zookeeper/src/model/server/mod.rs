@@ -61,7 +61,7 @@ pub struct Server {
     /// The vote that made this server a leader or a follower.
     vote: Vote,
     /// The connections that have not sent their first message yet.
-    strangers: VecSet<ConnectionId>,
+    unidentified: VecSet<ConnectionId>,
     /// When [`timer::DEADLINE`] comes.
     armed: Option<Mono>,
 }
@@ -79,13 +79,13 @@ impl Server {
         let id = mine.map_or(ServerId(0), |(id, _)| *id);
         let storage = Storage::load(&boot.files);
         let database = Database::load(Storage::snapshot(&boot.files), &storage);
-        let nobody = Candidate { leader: id, zxid: Zxid::default(), peer_epoch: 0 };
+        let itself = Candidate { leader: id, zxid: Zxid::default(), peer_epoch: 0 };
         Self {
             election: Election::new(id, settings.servers.keys().copied().collect()),
             links: Links::new(id, &settings.servers),
             role: Role::Looking,
-            vote: Vote { candidate: nobody, round: 0 },
-            strangers: VecSet::new(),
+            vote: Vote { candidate: itself, round: 0 },
+            unidentified: VecSet::new(),
             armed: None,
             core: Core {
                 id,
@@ -165,7 +165,7 @@ impl Server {
         packet: &Packet,
         context: &mut Context<'_>,
     ) -> Result<(), GivesUp> {
-        let is_new = !self.strangers.is_empty() && self.strangers.remove(&connection);
+        let is_new = !self.unidentified.is_empty() && self.unidentified.remove(&connection);
         match packet {
             Packet::ElectionHello(from) => self.links.hello(*from, connection, context),
             Packet::Notification(heard) if self.links.has(connection) => {
@@ -206,7 +206,7 @@ impl Server {
                     context,
                 );
             }
-            Some(Extra::Word(word)) if self.strangers.remove(&connection) => {
+            Some(Extra::Word(word)) if self.unidentified.remove(&connection) => {
                 context.send(connection, Extra::Text(self.answer_word(*word)).into());
                 context.close(connection);
             }
@@ -265,7 +265,7 @@ impl Server {
         connection: ConnectionId,
         context: &mut Context<'_>,
     ) -> Result<(), GivesUp> {
-        self.strangers.remove(&connection);
+        self.unidentified.remove(&connection);
         self.links.closed(connection);
         if self.core.clients.has(connection) {
             self.core.clients.closed(connection);
@@ -287,7 +287,9 @@ impl Server {
                 if !has_delivered {
                     self.links.connect_all(context);
                 }
-                self.vote_on(context, |election, told| election.wait_is_over(has_delivered, told));
+                self.vote_on(context, |election, outbox| {
+                    election.wait_is_over(has_delivered, outbox)
+                });
             }
             (timer::TICK, Role::Leading(leader)) => return leader.half_tick(&self.core, context),
             (timer::SESSIONS, Role::Leading(leader)) => {
@@ -352,7 +354,7 @@ impl Machine for Server {
                 Ok(())
             }
             Input::Accepted { connection, .. } => {
-                self.strangers.insert(connection);
+                self.unidentified.insert(connection);
                 Ok(())
             }
             Input::Connected { connection } => {

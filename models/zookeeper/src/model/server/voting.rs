@@ -3,7 +3,7 @@
 use super::core::note;
 use super::{Role, Server, timer};
 use crate::machine::Context;
-use crate::model::election::{Election, Notification, PeerState, Told, Vote};
+use crate::model::election::{Election, Notification, Outbox, PeerState, Vote};
 use crate::model::zab::{Follower, Leader};
 
 impl Server {
@@ -14,18 +14,18 @@ impl Server {
         let zxid = self.core.database.tree.last_zxid();
         note("looking", format!("last transaction {zxid}"), context);
         let epoch = self.core.storage.current_epoch();
-        self.vote_on(context, |election, told| election.start(zxid, epoch, told));
+        self.vote_on(context, |election, outbox| election.start(zxid, epoch, outbox));
     }
 
     /// Goes on with the election, and leads or follows once it is over.
     pub(super) fn vote_on(
         &mut self,
         context: &mut Context<'_>,
-        act: impl FnOnce(&mut Election, &mut Told) -> Option<Vote>,
+        act: impl FnOnce(&mut Election, &mut Outbox) -> Option<Vote>,
     ) {
-        let mut told = Vec::new();
-        let elected = act(&mut self.election, &mut told);
-        for (to, notification) in told {
+        let mut outbox = Vec::new();
+        let elected = act(&mut self.election, &mut outbox);
+        for (to, notification) in outbox {
             self.links.send(to, notification, context);
         }
         match elected {
@@ -60,11 +60,11 @@ impl Server {
 
     pub(super) fn hear_vote(&mut self, heard: Notification, context: &mut Context<'_>) {
         if matches!(self.role, Role::Looking) {
-            return self.vote_on(context, |election, told| election.hear(heard, told));
+            return self.vote_on(context, |election, outbox| election.hear(heard, outbox));
         }
-        let mut told = Vec::new();
-        self.election.answer(&heard, self.state(), self.vote(), &mut told);
-        for (to, notification) in told {
+        let mut outbox = Vec::new();
+        self.election.answer(&heard, self.state(), self.vote(), &mut outbox);
+        for (to, notification) in outbox {
             self.links.send(to, notification, context);
         }
     }

@@ -33,10 +33,10 @@ impl Watchers {
 
     /// Returns the connections that get an event, and removes the watches that fire only once.
     pub(super) fn trigger(&mut self, path: &str, kind: EventKind) -> BTreeSet<ConnectionId> {
-        let mut told = BTreeSet::new();
+        let mut notified = BTreeSet::new();
         self.retain(path, |watcher, mode| {
             if mode != WatchMode::Recursive {
-                told.insert(watcher);
+                notified.insert(watcher);
             }
             mode != WatchMode::Standard
         });
@@ -44,11 +44,11 @@ impl Watchers {
             let paths =
                 std::iter::successors(Some(path), |at| path::parent(at).filter(|_| *at != "/"));
             let watches = paths.filter_map(|path| self.by_path.get(path)).flatten();
-            told.extend(
+            notified.extend(
                 watches.filter(|(_, mode)| *mode == WatchMode::Recursive).map(|(it, _)| it),
             );
         }
-        told
+        notified
     }
 
     /// Returns whether the connection has a watch of this mode, or of any mode for `None`. 3.8.0 only

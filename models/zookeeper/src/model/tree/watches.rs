@@ -97,7 +97,7 @@ impl Watches {
     pub(in crate::model) fn fire(&mut self, change: &Change, to: &mut Vec<Notice>) {
         match change {
             Change::Created(path) => {
-                tell(
+                notify(
                     self.data.trigger(path, EventKind::NodeCreated),
                     EventKind::NodeCreated,
                     path,
@@ -106,14 +106,14 @@ impl Watches {
                 self.fire_parent(path, to);
             }
             Change::Deleted(path) => {
-                let told = self.data.trigger(path, EventKind::NodeDeleted);
-                let others = &self.child.trigger(path, EventKind::NodeDeleted) - &told;
-                tell(told, EventKind::NodeDeleted, path, to);
-                tell(others, EventKind::NodeDeleted, path, to);
+                let notified = self.data.trigger(path, EventKind::NodeDeleted);
+                let others = &self.child.trigger(path, EventKind::NodeDeleted) - &notified;
+                notify(notified, EventKind::NodeDeleted, path, to);
+                notify(others, EventKind::NodeDeleted, path, to);
                 self.fire_parent(path, to);
             }
             Change::DataSet(path) => {
-                tell(
+                notify(
                     self.data.trigger(path, EventKind::NodeDataChanged),
                     EventKind::NodeDataChanged,
                     path,
@@ -128,7 +128,7 @@ impl Watches {
         let watchers = self.child.trigger(parent, EventKind::NodeChildrenChanged);
         // Most changes have no watcher, and need no path.
         if !watchers.is_empty() {
-            tell(watchers, EventKind::NodeChildrenChanged, &Path::from(parent), to);
+            notify(watchers, EventKind::NodeChildrenChanged, &Path::from(parent), to);
         }
     }
 
@@ -171,6 +171,6 @@ impl Watches {
     }
 }
 
-fn tell(watchers: BTreeSet<ConnectionId>, kind: EventKind, path: &Path, to: &mut Vec<Notice>) {
+fn notify(watchers: BTreeSet<ConnectionId>, kind: EventKind, path: &Path, to: &mut Vec<Notice>) {
     to.extend(watchers.into_iter().map(|one| (one, WatchedEvent { kind, path: path.clone() })));
 }

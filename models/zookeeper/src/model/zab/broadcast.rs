@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use super::learners::Stage;
+use super::learners::LearnerState;
 use super::{GivesUp, Leader};
 use crate::lean::{VecMap, VecSet};
 use crate::machine::{ConnectionId, Context};
@@ -74,7 +74,7 @@ impl Leader {
         let tick = self.tick + u64::from(core.settings.sync_limit);
         let Some(learner) = self.learners.get_mut(&connection) else { return Ok(()) };
         let server = learner.server;
-        if learner.stage == Stage::Serves {
+        if learner.state == LearnerState::Serves {
             learner.ack_deadline_tick = tick;
             learner.deadline = context.clock.mono + core.settings.sync_timeout();
         }
@@ -82,7 +82,7 @@ impl Leader {
             Quorum::AckEpoch { last_zxid, current_epoch } => {
                 self.epoch_acked(connection, *last_zxid, *current_epoch, core, context);
             }
-            Quorum::Ack { zxid } if learner.stage == Stage::Synchronises => {
+            Quorum::Ack { zxid } if learner.state == LearnerState::Synchronises => {
                 self.in_step(connection, *zxid, core, context);
             }
             Quorum::Ack { zxid } => {

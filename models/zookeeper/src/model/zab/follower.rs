@@ -21,7 +21,7 @@ use crate::model::txn::Proposal;
 use crate::time::Mono;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Stage {
+pub(super) enum Phase {
     /// Its connection to the leader is being opened.
     Connects,
     /// It has said who it is.
@@ -36,7 +36,7 @@ pub(super) enum Stage {
 pub(in crate::model) struct Follower {
     node: NodeId,
     connection: ConnectionId,
-    pub(super) stage: Stage,
+    pub(super) phase: Phase,
     tries: u32,
     /// When it gives the leader up, unless it hears of it before.
     deadline: Mono,
@@ -64,7 +64,7 @@ impl Follower {
         Self {
             node,
             connection: context.connect(node),
-            stage: Stage::Connects,
+            phase: Phase::Connects,
             tries: 1,
             deadline: context.clock.mono + core.settings.init_timeout(),
             epoch: 0,
@@ -106,13 +106,13 @@ impl Follower {
 
     /// The epoch, once it serves clients in it.
     pub(in crate::model) fn established(&self) -> Option<u32> {
-        (self.stage == Stage::Serves).then_some(self.epoch)
+        (self.phase == Phase::Serves).then_some(self.epoch)
     }
 
     /// The connection is gone. A server that does not lead yet refuses followers, so the follower
     /// tries a few times.
     pub(in crate::model) fn closed(&mut self, context: &mut Context<'_>) -> Result<(), GivesUp> {
-        let is_refusal = matches!(self.stage, Stage::Connects | Stage::Registers);
+        let is_refusal = matches!(self.phase, Phase::Connects | Phase::Registers);
         if !is_refusal || self.waits.is_some() || self.tries >= Self::TRIES {
             return Err("the leader is gone");
         }
@@ -122,13 +122,13 @@ impl Follower {
     }
 
     pub(in crate::model) fn retry(&mut self, context: &mut Context<'_>) {
-        self.stage = Stage::Connects;
+        self.phase = Phase::Connects;
         self.connection = context.connect(self.node);
     }
 
     /// The connection is open. Source: `registerWithLeader`.
     pub(in crate::model) fn connected(&mut self, core: &Core, context: &mut Context<'_>) {
-        self.stage = Stage::Registers;
+        self.phase = Phase::Registers;
         self.deadline = context.clock.mono + core.settings.init_timeout();
         let accepted_epoch = core.storage.accepted_epoch();
         self.say(Quorum::FollowerInfo { server: core.id, accepted_epoch }, context);
@@ -166,12 +166,12 @@ impl Follower {
     ) -> Result<(), GivesUp> {
         self.heard(core, context);
         debug_assert!(self.waits.is_none(), "a follower reads nothing while it waits for its disk");
-        match (self.stage, packet) {
-            (Stage::Registers, Quorum::LeaderInfo { epoch }) => {
+        match (self.phase, packet) {
+            (Phase::Registers, Quorum::LeaderInfo { epoch }) => {
                 self.accept(epoch, core, context)?;
             }
-            (Stage::Synchronises, packet) => self.synchronise(packet, core, context)?,
-            (Stage::Serves, packet) => self.serve(packet, core, context)?,
+            (Phase::Synchronises, packet) => self.synchronise(packet, core, context)?,
+            (Phase::Serves, packet) => self.serve(packet, core, context)?,
             _ => return Err("the leader says what it should not"),
         }
         Ok(())
@@ -179,7 +179,7 @@ impl Follower {
 
     /// Restarts the leader's deadline. Once the follower is in step, the limit is `syncLimit`.
     pub(super) fn heard(&mut self, core: &Core, context: &Context<'_>) {
-        let limit = if self.stage == Stage::Serves || self.sync.is_whole {
+        let limit = if self.phase == Phase::Serves || self.sync.is_whole {
             core.settings.sync_timeout()
         } else {
             core.settings.init_timeout()

@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::GivesUp;
-use super::follower::{Follower, Stage};
+use super::follower::{Follower, Phase};
 use crate::machine::Context;
 use crate::model::protocol::{Quorum, Zxid};
 use crate::model::server::core::{Core, note};
@@ -59,7 +59,7 @@ impl Follower {
             return Err("the leader's epoch is over");
         }
         if epoch == accepted_epoch {
-            self.tell_what_it_has(None, core, context);
+            self.ack_epoch(None, core, context);
         } else {
             let current_epoch = core.storage.current_epoch();
             self.waits = Some(Waits::AcceptedEpoch { current_epoch });
@@ -68,13 +68,8 @@ impl Follower {
         Ok(())
     }
 
-    fn tell_what_it_has(
-        &mut self,
-        current_epoch: Option<u32>,
-        core: &Core,
-        context: &mut Context<'_>,
-    ) {
-        self.stage = Stage::Synchronises;
+    fn ack_epoch(&mut self, current_epoch: Option<u32>, core: &Core, context: &mut Context<'_>) {
+        self.phase = Phase::Synchronises;
         let last_zxid = core.database.tree.last_zxid();
         debug_assert!(core.storage.accepted_epoch() == self.epoch, "an epoch is accepted first");
         self.say(Quorum::AckEpoch { last_zxid, current_epoch }, context);
@@ -155,7 +150,7 @@ impl Follower {
         self.heard(core, context);
         match waits {
             Waits::AcceptedEpoch { current_epoch } => {
-                self.tell_what_it_has(Some(current_epoch), core, context);
+                self.ack_epoch(Some(current_epoch), core, context);
             }
             Waits::Truncation { zxid } => {
                 core.database.reload(&core.storage);
@@ -213,7 +208,7 @@ impl Follower {
             core.storage.current_epoch() == self.epoch,
             "a follower saves its epoch first"
         );
-        self.stage = Stage::Serves;
+        self.phase = Phase::Serves;
         self.say(Quorum::Ack { zxid: Zxid::new(self.epoch, 0) }, context);
         core.open(false, context);
         note("follows", format!("epoch {}", self.epoch), context);

@@ -6,7 +6,7 @@
 
 use super::GivesUp;
 use super::broadcast::Broadcast;
-use super::learners::{Learner, Stage, SyncLimit};
+use super::learners::{Learner, LearnerState, SyncLimit};
 use super::sync;
 use crate::lean::{VecMap, VecSet};
 use crate::machine::{ConnectionId, Context};
@@ -142,7 +142,7 @@ impl Leader {
         let settings = &core.settings;
         let learner = Learner {
             server,
-            stage: Stage::WaitsForEpoch,
+            state: LearnerState::WaitsForEpoch,
             deadline: context.clock.mono + settings.init_timeout(),
             ack_deadline_tick: self.tick
                 + u64::from(settings.init_limit)
@@ -199,8 +199,8 @@ impl Leader {
 
     fn ask_to_accept(&mut self, core: &Core, context: &mut Context<'_>) {
         for (connection, learner) in &mut self.learners {
-            if learner.stage == Stage::WaitsForEpoch {
-                learner.stage = Stage::AcceptsEpoch;
+            if learner.state == LearnerState::WaitsForEpoch {
+                learner.state = LearnerState::AcceptsEpoch;
                 learner.deadline = context.clock.mono + core.settings.init_timeout();
                 say(*connection, Quorum::LeaderInfo { epoch: self.epoch }, context);
             }
@@ -218,7 +218,7 @@ impl Leader {
         context: &mut Context<'_>,
     ) {
         let Some(learner) = self.learners.get_mut(&connection) else { return };
-        if learner.stage != Stage::AcceptsEpoch {
+        if learner.state != LearnerState::AcceptsEpoch {
             return;
         }
         if self.phase == Phase::CollectsAcks
@@ -227,7 +227,7 @@ impl Leader {
             self.learners.remove(&connection);
             return context.close(connection);
         }
-        learner.stage = Stage::WaitsForQuorum { last_zxid };
+        learner.state = LearnerState::WaitsForQuorum { last_zxid };
         learner.deadline = context.clock.mono + core.settings.init_timeout();
         if current_epoch.is_some() {
             self.accepted.insert(learner.server);
@@ -251,7 +251,7 @@ impl Leader {
     /// proposals.
     fn synchronise(&mut self, core: &Core, context: &mut Context<'_>) {
         for (connection, learner) in &mut self.learners {
-            let Stage::WaitsForQuorum { last_zxid } = learner.stage else { continue };
+            let LearnerState::WaitsForQuorum { last_zxid } = learner.state else { continue };
             let (packets, up_to) = sync::packets(&core.database, last_zxid);
             debug_assert!(!packets.is_empty(), "a follower gets DIFF, TRUNC or SNAP");
             note_sync(learner.server, &packets, context);
@@ -260,7 +260,7 @@ impl Leader {
                 say(*connection, Quorum::Proposal(pending.proposal.clone()), context);
             }
             say(*connection, Quorum::NewLeader { zxid: Zxid::new(self.epoch, 0) }, context);
-            learner.stage = Stage::Synchronises;
+            learner.state = LearnerState::Synchronises;
             learner.deadline = context.clock.mono + core.settings.init_timeout();
         }
     }
@@ -274,7 +274,7 @@ impl Leader {
         context: &mut Context<'_>,
     ) {
         let Some(learner) = self.learners.get_mut(&connection) else { return };
-        learner.stage = Stage::WaitsForStart;
+        learner.state = LearnerState::WaitsForStart;
         learner.deadline = context.clock.mono + core.settings.init_timeout();
         let server = learner.server;
         if self.is_established() {
@@ -310,9 +310,9 @@ impl Leader {
 
     fn let_serve(&mut self, core: &Core, context: &mut Context<'_>) {
         for (connection, learner) in &mut self.learners {
-            if learner.stage == Stage::WaitsForStart {
+            if learner.state == LearnerState::WaitsForStart {
                 debug_assert!(self.phase == Phase::Broadcasts, "followers serve after the leader");
-                learner.stage = Stage::Serves;
+                learner.state = LearnerState::Serves;
                 learner.deadline = context.clock.mono + core.settings.sync_timeout();
                 learner.proposals.start();
                 say(*connection, Quorum::UpToDate, context);

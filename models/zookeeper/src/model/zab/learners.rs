@@ -6,7 +6,7 @@ use crate::model::protocol::{ServerId, Zxid};
 use crate::time::Mono;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Stage {
+pub(super) enum LearnerState {
     /// It has told its accepted epoch; there is no new one yet.
     WaitsForEpoch,
     /// It is asked to accept the new epoch.
@@ -24,7 +24,7 @@ pub(super) enum Stage {
 #[derive(Debug)]
 pub(super) struct Learner {
     pub(super) server: ServerId,
-    pub(super) stage: Stage,
+    pub(super) state: LearnerState,
     /// When the leader gives it up, unless it hears of it before.
     pub(super) deadline: Mono,
     /// The last tick at which it counts as a follower. Source: `tickOfNextAckDeadline`.
@@ -36,7 +36,10 @@ impl Learner {
     /// Whether the follower gets new proposals. It does once it has been sent the earlier
     /// transactions.
     pub(super) const fn is_forwarded(&self) -> bool {
-        matches!(self.stage, Stage::Synchronises | Stage::WaitsForStart | Stage::Serves)
+        matches!(
+            self.state,
+            LearnerState::Synchronises | LearnerState::WaitsForStart | LearnerState::Serves
+        )
     }
 }
 

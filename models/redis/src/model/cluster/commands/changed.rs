@@ -17,7 +17,7 @@ const SYNTAX_ERROR: Reply = Reply::error("ERR syntax error");
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Fate {
     Mine,
-    Nobodys,
+    Unassigned,
 }
 
 impl Cluster {
@@ -213,12 +213,12 @@ impl Cluster {
 
     /// `CLUSTER DELSLOTS slot …`
     pub(super) fn delete_slots(&mut self, arguments: &[Bytes], _: Turn<'_>) -> Changed {
-        self.change_slots(&single(&arguments[2..])?, Fate::Nobodys)
+        self.change_slots(&single(&arguments[2..])?, Fate::Unassigned)
     }
 
     /// `CLUSTER DELSLOTSRANGE first last …`
     pub(super) fn delete_slot_ranges(&mut self, arguments: &[Bytes], _: Turn<'_>) -> Changed {
-        self.change_slots(&pairs(&arguments[2..], "cluster|delslotsrange")?, Fate::Nobodys)
+        self.change_slots(&pairs(&arguments[2..], "cluster|delslotsrange")?, Fate::Unassigned)
     }
 
     /// Source: `cluster.c`, `checkSlotAssignmentsOrReply`, `clusterUpdateSlots`.
@@ -230,7 +230,7 @@ impl Cluster {
                     (true, Fate::Mine) => {
                         return Err(error(format!("Slot {slot} is already busy")));
                     }
-                    (false, Fate::Nobodys) => {
+                    (false, Fate::Unassigned) => {
                         return Err(error(format!("Slot {slot} is already unassigned")));
                     }
                     _ if all.contains(slot) => {
@@ -244,7 +244,7 @@ impl Cluster {
         self.importing.retain(|slot, _| !all.contains(*slot));
         match fate {
             Fate::Mine => self.give_slots(self.myself.name, &all),
-            Fate::Nobodys => {
+            Fate::Unassigned => {
                 for owner in self.nodes().map(|node| node.name).collect::<Vec<_>>() {
                     self.take_slots(owner, &all);
                 }

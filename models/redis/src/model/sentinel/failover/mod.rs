@@ -207,11 +207,11 @@ impl Sentinel {
                 self.event_about("-slave-reconf-sent-timeout", Id::Replica(at), "", context);
             }
             let replica = &self.group.replicas[at];
-            let is_told = matches!(
+            let is_under_way = matches!(
                 replica.replica.reconfiguration,
                 Reconfiguration::Sent | Reconfiguration::InProgress
             );
-            if is_told || replica.link.is_disconnected {
+            if is_under_way || replica.link.is_disconnected {
                 continue;
             }
             if self.send_replicaof(at, Some(new_master), context) {
@@ -246,12 +246,12 @@ impl Sentinel {
             self.group.failover.enter(Some(Step::UpdateConfig), self.now_ms);
         }
         if is_too_late {
-            self.tell_the_rest(new_master, context);
+            self.reconfigure_the_rest(new_master, context);
         }
     }
 
     /// Sends `REPLICAOF` to all remaining replicas at once.
-    fn tell_the_rest(&mut self, new_master: NodeId, context: &mut Context<'_>) {
+    fn reconfigure_the_rest(&mut self, new_master: NodeId, context: &mut Context<'_>) {
         for at in 0..self.group.replicas.len() {
             let replica = &self.group.replicas[at];
             let facts = &replica.replica;
