@@ -1,5 +1,4 @@
-//! What a process and its futures share: the sockets with what has arrived on them, the
-//! deadlines, and the outbox.
+//! The state that a process and its futures share: sockets, deadlines and the outbox.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -14,9 +13,8 @@ use crate::message::Message;
 use crate::random::Random;
 use crate::time::{LocalClock, Mono};
 
-/// How far a connection has come.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Stage {
+pub(super) enum SocketState {
     Opening,
     Open,
     Closed(CloseReason),
@@ -25,7 +23,7 @@ pub(super) enum Stage {
 #[derive(Debug)]
 pub(super) struct Socket {
     pub connection: ConnectionId,
-    pub stage: Stage,
+    pub state: SocketState,
     /// Each with the number of the input that brought it.
     pub inbox: VecDeque<(Message, Option<InputId>)>,
     /// The futures that wait for the connection, or did.
@@ -33,8 +31,8 @@ pub(super) struct Socket {
 }
 
 impl Socket {
-    const fn new(connection: ConnectionId, stage: Stage) -> Self {
-        Self { connection, stage, inbox: VecDeque::new(), listeners: Listeners::None }
+    const fn new(connection: ConnectionId, state: SocketState) -> Self {
+        Self { connection, state, inbox: VecDeque::new(), listeners: Listeners::None }
     }
 }
 
@@ -46,7 +44,7 @@ pub(super) struct Mailbox {
     /// In the order of their numbers.
     sockets: Vec<Socket>,
     pub accepted: VecDeque<(ConnectionId, NodeId)>,
-    /// What brought the message that a future took last.
+    /// The input that brought the message that a future took last.
     pub taken: Option<InputId>,
     outbox: Vec<Effect>,
     next_connection: u32,
@@ -57,12 +55,12 @@ pub(super) struct Mailbox {
     spawned: Vec<BoxedFuture>,
     /// How many futures of [`Host::spawn_daemon`](super::Host::spawn_daemon) have not ended.
     pub daemons: usize,
-    /// What the future that is being polled waits for, where that is kept.
+    /// The waits of the future that is being polled, if `keeps_waits` is set.
     pub waits: Box<Waits>,
     pub keeps_waits: bool,
     /// The future that is being polled.
     polled: TaskId,
-    /// Set when the futures run on somebody else's executor.
+    /// Set if the futures run on an external executor.
     outside: Option<Rc<dyn Outside>>,
     wakers: Vec<Waker>,
 }
@@ -135,16 +133,16 @@ impl Mailbox {
             Input::Timer(_) => self.armed = None,
             Input::Connected { connection } => {
                 if let Some(socket) = self.socket(connection) {
-                    socket.stage = Stage::Open;
+                    socket.state = SocketState::Open;
                 }
             }
             Input::Closed { connection, reason } => {
                 if let Some(socket) = self.socket(connection) {
-                    socket.stage = Stage::Closed(reason);
+                    socket.state = SocketState::Closed(reason);
                 }
             }
             Input::Accepted { connection, peer } => {
-                self.add_socket(Socket::new(connection, Stage::Open));
+                self.add_socket(Socket::new(connection, SocketState::Open));
                 self.accepted.push_back((connection, peer));
             }
             Input::Started | Input::DiskDone(_) | Input::Operator { .. } => {}
@@ -191,7 +189,7 @@ impl Mailbox {
                 ConnectionId(self.next_connection - 1)
             }
         };
-        self.add_socket(Socket::new(connection, Stage::Opening));
+        self.add_socket(Socket::new(connection, SocketState::Opening));
         self.effect(Effect::Connect { connection, peer });
         connection
     }
@@ -206,9 +204,9 @@ impl Mailbox {
             self.taken = input.or(self.taken);
             return Poll::Ready(Ok(message));
         }
-        match socket.stage {
-            Stage::Closed(reason) => Poll::Ready(Err(reason)),
-            Stage::Opening | Stage::Open => Poll::Pending,
+        match socket.state {
+            SocketState::Closed(reason) => Poll::Ready(Err(reason)),
+            SocketState::Opening | SocketState::Open => Poll::Pending,
         }
     }
 
@@ -229,7 +227,7 @@ impl Mailbox {
             return;
         };
         let socket = self.sockets.remove(place);
-        if !matches!(socket.stage, Stage::Closed(_)) {
+        if !matches!(socket.state, SocketState::Closed(_)) {
             self.effect(Effect::Close { connection });
         }
     }

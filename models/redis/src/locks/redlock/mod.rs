@@ -67,7 +67,7 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use self::lease::Lease;
-use self::nodes::{Nodes, Question, Votes};
+use self::nodes::{Nodes, Request, Votes};
 pub use self::settings::{AskNodes, Clock, RedlockSettings, ReleaseAfter, Tokens, WaitFor};
 use crate::locks::redis::{EXTEND_OR_SET, random_value};
 use crate::locks::{Grant, Lock, Origin};
@@ -91,7 +91,6 @@ if redis.call('GET', KEYS[1]) == ARGV[1] then
 end
 return 0";
 
-/// The scripts, each with a name for it.
 pub(super) const SCRIPTS: [(&str, &str); 3] = [
     ("node-redlock-acquire", node::SET_IF_FREE),
     ("redlock-release", DELETE_IF_OWN),
@@ -105,7 +104,7 @@ pub struct Redlock {
     settings: RedlockSettings,
     nodes: Rc<Nodes>,
     ttl_ms: Bytes,
-    /// What marks this client's present tries, and its hold.
+    /// The value of this client's current tries or hold.
     value: Bytes,
     delete_if_own: Script,
     set_nx_on_extend: bool,
@@ -156,7 +155,7 @@ impl Redlock {
     }
 
     /// One try: a grant, or `None` where there was no majority or it took too long.
-    async fn attempt(&mut self, set: &Question) -> Option<Grant> {
+    async fn attempt(&mut self, set: &Request) -> Option<Grant> {
         let began = Began::now(&self.host);
         let votes = self.nodes.ask(set).await;
         let left = self.settings.left(began, &self.host);
@@ -176,10 +175,9 @@ impl Redlock {
 
     async fn release_everywhere(&self) -> Votes {
         let call = self.delete_if_own.call([self.key()], [self.value.clone()]);
-        self.nodes.ask(&Question::Script(call)).await
+        self.nodes.ask(&Request::Script(call)).await
     }
 
-    /// Waits until the next try.
     async fn wait(&self) {
         self.host.work(self.settings.retry_delay.0..=self.settings.retry_delay.1).await;
     }
@@ -195,7 +193,7 @@ impl Redlock {
             Rc::clone(&self.nodes),
             self.settings.clone(),
             Rc::clone(&lease),
-            Question::Script(call),
+            Request::Script(call),
             self.set_nx_on_extend,
             self.ignores_loss,
         );
@@ -223,7 +221,7 @@ impl Lock for Redlock {
             let words = [b"SET".as_slice(), b"", b"", b"NX", b"PX", b""].map(Bytes::from_static);
             let [set, _, _, nx, px, _] = words;
             let words = [set, self.key(), self.value.clone(), nx, px, self.ttl_ms.clone()];
-            let set = Question::Command(words.into());
+            let set = Request::Command(words.into());
             for tries_left in (0..self.settings.tries).rev() {
                 if let Some(grant) = self.attempt(&set).await {
                     if let Some(until) = grant.valid_until.filter(|_| self.settings.extend) {
