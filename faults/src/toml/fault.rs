@@ -253,13 +253,19 @@ pub fn fault_keys(kind: FaultKind) -> Vec<Row> {
 
 /// Returns the keys of `when`.
 pub fn trigger_keys() -> Vec<Row> {
-    Row::list(|keys| Trigger::default().keys(keys, Nodes::unknown()))
+    trigger_keys_with(&[])
+}
+
+/// Returns the keys of `when`, which accept these events of products too.
+#[doc(hidden)]
+pub fn trigger_keys_with(events: &[&'static str]) -> Vec<Row> {
+    Row::list(|keys| Trigger::default().keys(keys, Nodes::unknown().with_events(events)))
 }
 
 impl Trigger {
     fn keys(&mut self, keys: &mut Keys<'_, '_>, nodes: Nodes<'_>) {
         let event = "the event that the fault waits for";
-        keys.required("event", event, Event, &mut self.event, "event = \"acquired\"");
+        keys.required("event", event, Event::among(nodes), &mut self.event, "event = \"acquired\"");
         keys.key(
             "node",
             "the node on which the event happens; without this key, any node",
@@ -363,13 +369,21 @@ impl Type for When<'_> {
 }
 
 /// The kind of a note.
-struct Event;
+struct Event(Vec<&'static str>);
+
+impl Event {
+    fn among(nodes: Nodes<'_>) -> Self {
+        let new = nodes.events.iter().filter(|event| !NOTE_KINDS.contains(event));
+        Self(NOTE_KINDS.iter().chain(new).copied().collect())
+    }
+}
 
 impl Type for Event {
     type Value = String;
 
     fn read(&self, value: &Value<'_>) -> Option<String> {
-        value.one_of("event", &NOTE_KINDS.map(|kind| (kind, kind))).map(str::to_owned)
+        let events: Vec<_> = self.0.iter().map(|event| (*event, *event)).collect();
+        value.one_of("event", &events).map(str::to_owned)
     }
 
     fn write(&self, event: &String) -> Option<String> {
@@ -377,7 +391,7 @@ impl Type for Event {
     }
 
     fn accepts(&self) -> Accepts {
-        Accepts::Name(NOTE_KINDS.to_vec())
+        Accepts::Name(self.0.clone())
     }
 }
 

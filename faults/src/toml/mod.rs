@@ -35,7 +35,9 @@ mod value;
 mod write;
 
 pub use self::document::Document;
-pub use self::fault::{fault_keys, plan_from_toml, plan_to_toml, read_plan, trigger_keys};
+pub use self::fault::{
+    fault_keys, plan_from_toml, plan_to_toml, read_plan, trigger_keys, trigger_keys_with,
+};
 pub use self::keys::{Keys, Row, written};
 pub use self::nodes::{Node, Nodes};
 pub use self::problem::{Problem, Problems, listing, near_miss, quoted, same_name};

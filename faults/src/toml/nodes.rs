@@ -14,23 +14,32 @@ pub struct Nodes<'n> {
     failover_targets: &'n [String],
     /// The words that can stand for a node.
     words: &'static [&'static str],
+    /// The events that a trigger can wait for, beside `NOTE_KINDS`.
+    pub(super) events: &'n [&'static str],
 }
 
 impl<'n> Nodes<'n> {
     /// Accepts only these names. `failover_targets` are those that accept a command for a failover.
     pub const fn known(names: &'n [String], failover_targets: &'n [String]) -> Self {
-        Self { known: Some(names), failover_targets, words: &[] }
+        Self { known: Some(names), failover_targets, words: &[], events: &[] }
     }
 
     /// Accepts every name. The world checks the names later.
     pub const fn unknown() -> Self {
-        Self { known: None, failover_targets: &[], words: &[] }
+        Self { known: None, failover_targets: &[], words: &[], events: &[] }
     }
 
     /// Has no effect: the reader accepts every name of a message, and the scenario warns of unknown ones.
     #[must_use]
     pub const fn with_any_message(self) -> Self {
         self
+    }
+
+    /// Accepts these events of products too.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn with_events(self, events: &'n [&'static str]) -> Self {
+        Self { events, ..self }
     }
 
     /// Accepts these words too, for a place where a node may be named by what it does.

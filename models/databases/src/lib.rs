@@ -16,6 +16,7 @@ use fencepost_product::Product;
 pub const PRODUCT: Product = Product {
     catalogue: include_str!("../catalogue.toml"),
     messages: || [ROWS, postgresql::MESSAGES].concat(),
+    events: &[],
     timeline: Some(&timeline::PostgreSql),
 };
 

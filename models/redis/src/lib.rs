@@ -16,6 +16,7 @@ use fencepost_product::Product;
 pub const PRODUCT: Product = Product {
     catalogue: include_str!("../catalogue.toml"),
     messages: || model::command_names().chain(MESSAGES.iter().copied()).collect(),
+    events: &[],
     timeline: Some(&timeline::Redis),
 };
 

@@ -15,6 +15,7 @@ use fencepost_product::Product;
 pub const PRODUCT: Product = Product {
     catalogue: include_str!("../catalogue.toml"),
     messages: || MESSAGES.to_vec(),
+    events: &[],
     timeline: Some(&timeline::ZooKeeper),
 };
 

@@ -29,6 +29,8 @@ pub struct Product {
     pub catalogue: &'static str,
     /// Returns the names of its messages. A fault that is to hold a message of another name would wait in vain.
     pub messages: fn() -> Vec<&'static str>,
+    /// The names of its `Note::Event`s. A fault can wait for them.
+    pub events: &'static [&'static str],
     /// The sentences for its notes. A product that writes only neutral notes needs none.
     pub timeline: Option<&'static dyn timeline::Timeline>,
 }

@@ -30,9 +30,9 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
-mod describe;
 pub(crate) mod compare;
 pub(crate) mod counterfactual;
+mod describe;
 mod excerpt;
 pub(crate) mod exhaust;
 pub mod html;

@@ -1,5 +1,6 @@
 //! What can go wrong in a scenario: the targets of faults, their kinds, and the faults of each seed.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use fencepost_faults::toml::quoted;
@@ -163,4 +164,10 @@ impl Scenario {
 fn message_names() -> Vec<&'static str> {
     let of_products = PRODUCTS.iter().flat_map(|product| (product.messages)());
     shop::MESSAGES.iter().copied().chain(of_products).collect()
+}
+
+/// Returns the names of the products' own events, each once.
+pub(super) fn product_events() -> Vec<&'static str> {
+    let all = PRODUCTS.iter().flat_map(|product| product.events).copied();
+    all.collect::<BTreeSet<_>>().into_iter().collect()
 }

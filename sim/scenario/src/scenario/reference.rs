@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use fencepost_faults::toml::{Accepts, Row, trigger_keys};
+use fencepost_faults::toml::{Accepts, Row, trigger_keys_with};
 use serde_json::{Map, Value, json};
 
 use super::toml::{LATENCIES, Section, sections};
@@ -20,8 +20,13 @@ pub fn reference() -> String {
         let _ = write!(page, "\n## {}\n\n{}\n", heading(first), sentence(first.meaning));
         table(&mut page, group);
     }
-    let when =
-        Section { path: "when", is_list: false, meaning: "", form: None, keys: trigger_keys() };
+    let when = Section {
+        path: "when",
+        is_list: false,
+        meaning: "",
+        form: None,
+        keys: trigger_keys_with(&super::faults::product_events()),
+    };
     page.push_str("\n## `when` of a fault\n\nThe event that starts the fault.\n");
     table(&mut page, &[when]);
     page

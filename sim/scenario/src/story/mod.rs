@@ -37,7 +37,7 @@
 //! foreign release, a stuck lock, or a broken invariant of the user.
 //!
 //! The mechanism of an original run says little, because it lists all earlier faults. In a shrunken
-//! run every fault is necessary, so [`crate::hunt::Hunt::stories`] uses the mechanism of that run.
+//! run every fault is necessary, so `Hunt::stories` uses the mechanism of that run.
 //! Shrinking must keep the mechanism ([`Mechanism::may_come_of`]): the earlier grant has to end in
 //! the same way, and each fault has to correspond to one that the original run had before its
 //! violation.

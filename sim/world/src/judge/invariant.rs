@@ -11,7 +11,7 @@ use crate::SimTime;
 use crate::history::{Envelope, Event, History, Record, RecordId};
 
 /// A law that every run of a scenario must keep. Add it to
-/// [`Scenario::invariants`](crate::scenario::Scenario::invariants).
+/// `Scenario::invariants`.
 ///
 /// A breach is a [`Violation`] like any other. It appears in timelines, on pages and in JSON, and
 /// you can hunt, shrink and claim it by the invariant's name. An invariant reports at most one

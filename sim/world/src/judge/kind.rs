@@ -128,7 +128,7 @@ kinds! {
         is_late: true,
     }
     /// A client waited for a lock for longer than the bound that the scenario sets
-    /// ([`Scenario::max_wait`](crate::scenario::Scenario::max_wait)).
+    /// (`Scenario::max_wait`).
     LongWait("long-wait", 'L', GetsStuck) {
         title: "a client that waited too long",
         clause: "a buyer waits too long",
@@ -152,7 +152,7 @@ kinds! {
         result: "shows readers half an order",
     }
     /// Two runs of a scheduled job belonged to one tick
-    /// ([`LockUse::job`](crate::models::shop::LockUse::job)).
+    /// (`LockUse::job`).
     JobRanTwice("job-ran-twice", 'J', LosesData) {
         title: "a job that ran twice",
         clause: "a job runs twice at one tick",

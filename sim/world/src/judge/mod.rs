@@ -58,7 +58,7 @@ use crate::owners::Owners;
 
 /// Judges a run by its history.
 ///
-/// [`Scenario::run`](crate::scenario::Scenario::run) already does this. Call it yourself to judge a
+/// `Scenario::run` already does this. Call it yourself to judge a
 /// history by other settings.
 ///
 /// ```

@@ -99,7 +99,7 @@ impl Verdict {
 }
 
 /// The settings of the judge.
-/// [`Scenario::judge_settings`](crate::scenario::Scenario::judge_settings) returns those of a
+/// `Scenario::judge_settings` returns those of a
 /// scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]

@@ -263,6 +263,8 @@ fn read(mut root: Table<'_>, code: Option<&Scenario>, others: &[String]) -> Scen
     let all_known = shop.is_some() && load.is_some() && backend.is_some();
     let targets = scenario.failover_targets();
     let nodes = if all_known { Nodes::known(&names, &targets) } else { Nodes::unknown() };
+    let events = super::faults::product_events();
+    let nodes = nodes.with_events(&events);
 
     read_network(&mut root, nodes, &mut scenario.network);
     scenario.faults = read_plan(&mut root, nodes);
