@@ -107,7 +107,7 @@ pub enum Command {
     /// Compares all locks under every kind of fault: what breaks them, and what they cost.
     ///
     /// The exit code is 0 whatever the tables show, and 1 if some runs failed.
-    #[command(after_help = "Example: fencepost compare --rows set-nx,redlock,zookeeper")]
+    #[command(after_help = "Example: fencepost compare --rows set-nx,redlock,pg-advisory")]
     Compare(CompareArguments),
     /// Reduces a run that goes wrong to the smallest one that fails in the same way, and writes it as a scenario.
     ///

@@ -188,7 +188,7 @@ impl Outstanding {
         path: &Path,
         version: i32,
     ) -> Result<(), ErrorCode> {
-        let parent = path::parent(path).filter(|_| !path::is_special(path) && !path.contains('\0'));
+        let parent = path::parent(path).filter(|_| !is_special(path) && !path.contains('\0'));
         let parent = self.find(tree, parent.ok_or(ErrorCode::BadArguments)?);
         let parent = parent.ok_or(ErrorCode::NoNode)?;
         let record = self.find(tree, path).ok_or(ErrorCode::NoNode)?;
@@ -249,4 +249,9 @@ fn next_version(record: &ChangeRecord, expected: i32) -> Result<i32, ErrorCode> 
         return Err(ErrorCode::BadVersion);
     }
     Ok(current.wrapping_add(1))
+}
+
+/// True for the nodes that are always there. Source: `DataTree.java`, `isSpecialPath`.
+fn is_special(path: &str) -> bool {
+    matches!(path, "/" | "/zookeeper" | "/zookeeper/quota" | "/zookeeper/config")
 }

@@ -37,7 +37,7 @@ pub fn faults_without_redis() -> Vec<Fault> {
 }
 
 /// Ends a run in which every fault began as planned and hit something.
-pub fn outcome(mut run: TestRun, faults: &[Fault], seconds: u64) -> Outcome {
+pub fn outcome(mut written: TestRun, faults: &[Fault], seconds: u64) -> Outcome {
     // Only a world makes these types.
     let mut run = Scenario::default()
         .under(&[], 1)
@@ -54,10 +54,10 @@ pub fn outcome(mut run: TestRun, faults: &[Fault], seconds: u64) -> Outcome {
         (outcome.fault, outcome.fired, outcome.hits) = (fault.clone(), true, 3);
         outcome
     };
-    run.history.faults = faults.iter().map(Fault::kind).collect();
-    run.end_ms(seconds * 1_000);
-    let verdict = judge(&run.history, &Scenario::default().judge_settings());
-    (run.history, run.faults) = (run.history, faults.iter().map(came_of).collect());
+    written.history.faults = faults.iter().map(Fault::kind).collect();
+    written.end_ms(seconds * 1_000);
+    let verdict = judge(&written.history, &Scenario::default().judge_settings());
+    (run.history, run.faults) = (written.history, faults.iter().map(came_of).collect());
     (run.simulated, run.events) = (Duration::from_secs(seconds), 100);
     Outcome::of(run, verdict)
 }

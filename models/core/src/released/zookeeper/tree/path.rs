@@ -31,11 +31,6 @@ fn last_slash(path: &str) -> Option<usize> {
     memchr::memrchr(b'/', path.as_bytes())
 }
 
-/// True for the nodes that are always there. Source: `DataTree.java`, `isSpecialPath`.
-pub fn is_special(path: &str) -> bool {
-    matches!(path, "/" | "/zookeeper" | "/zookeeper/quota" | "/zookeeper/config")
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
