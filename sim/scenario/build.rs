@@ -9,7 +9,7 @@ fn main() -> io::Result<()> {
     let variable = |name: &str| env::var_os(name).map(PathBuf::from).ok_or(io::ErrorKind::NotFound);
     let seeds = variable("CARGO_MANIFEST_DIR")?.join("seeds");
     // An optimised build has the second tier of tests too.
-    if env::var("OPT_LEVEL").is_ok_and(|level| level != "0") {
+    if env::var("PROFILE").is_ok_and(|profile| profile == "release") {
         println!("cargo::rustc-cfg=long_tests");
     }
     fs::write(variable("OUT_DIR")?.join("corpus.rs"), corpus(&seeds)?)
