@@ -69,7 +69,7 @@ fn is_conclusive(cell: &Cell) -> bool {
 
 impl Sentence {
     /// Returns the cells in short form, rows before columns:
-    /// `set-nx, redlock: pause, crash; zookeeper: pause`.
+    /// `set-nx, redlock: pause, crash; jvm: pause`.
     pub fn rests_on(&self) -> String {
         let mut groups: Vec<(Vec<&str>, Vec<Column>)> = Vec::new();
         let mut columns: Vec<Column> = Vec::new();
