@@ -5,6 +5,7 @@ pub mod backends;
 pub mod load;
 pub mod locks;
 pub mod model;
+pub mod protocol;
 pub mod recipes;
 mod timeline;
 
@@ -18,7 +19,7 @@ pub const PRODUCT: Product = Product {
     timeline: Some(&timeline::Redis),
 };
 
-/// What Redis servers exchange beside commands, and the command of Sentinels.
+/// The names of the messages between Redis servers, and the command of Sentinels.
 const MESSAGES: &[&str] = &[
     "reply",
     "stream",

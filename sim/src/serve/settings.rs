@@ -6,10 +6,9 @@ use std::time::Duration;
 use fencepost_faults::{Plan, Start};
 use fencepost_models::machine::NodeId;
 
-use super::outsiders::{self, PREFIX};
-use super::places::Listen;
+use super::addresses::Listen;
+use super::named_clients::{self, PREFIX};
 use super::{CLIENT, control};
-use crate::backends::Protocol;
 use crate::scenario::{Backend, InvalidScenario, LinkSettings, NetworkSettings, Scenario};
 use crate::world::{Latency, LinkId, World};
 
@@ -60,7 +59,7 @@ impl Settings {
         settings.seed = seed;
         settings.network = scenario.network.clone();
         settings.settled = scenario.opens_after();
-        let (names, protocol) = (settings.names(), settings.protocol());
+        let names = settings.names();
         let is_known =
             |name: &str| names.iter().any(|known| known == name) || name.starts_with(PREFIX);
         let fits = |fault: &fencepost_faults::Fault| {
@@ -68,7 +67,7 @@ impl Settings {
             if let Start::When(trigger) = &fault.start {
                 named.extend(trigger.node.as_deref());
             }
-            named.into_iter().all(is_known) && control::refusal(fault, protocol).is_none()
+            named.into_iter().all(is_known) && control::refusal(fault, &settings.backend).is_none()
         };
         let (kept, left_out) = scenario.plan(seed).into_iter().partition(fits);
         settings.faults = kept;
@@ -80,15 +79,10 @@ impl Settings {
                 let ways = [(client(), server.clone()), (server.clone(), client())];
                 ways.map(|(from, to)| LinkSettings { from, to, latency })
             });
-            // The links that the file names come later and count.
+            // The file's own links come later, and so they win.
             settings.network.links = links.chain(settings.network.links.clone()).collect();
         }
         Some((settings, left_out))
-    }
-
-    /// The protocol of the servers. Only servers that have one can be served.
-    pub(super) fn protocol(&self) -> Protocol {
-        self.backend.protocol().unwrap_or(Protocol::Redis)
     }
 
     /// The names of all nodes, in the order of their numbers.
@@ -106,11 +100,11 @@ impl Settings {
 ///
 /// All problems of the text, each with its line.
 pub fn read_scenario(name: &str, text: &str) -> Result<Scenario, InvalidScenario> {
-    let clients = outsiders::named_in(text).into_iter().chain([CLIENT.to_owned()]).collect();
+    let clients = named_clients::named_in(text).into_iter().chain([CLIENT.to_owned()]).collect();
     Scenario::read_with_nodes(name, text, clients)
 }
 
-/// Between servers messages take as long as in a scenario, to clients and back as long as outside.
+/// Removes the simulated latency of the clients, who have a real one, and sets that of each link.
 pub(super) fn set_latencies(
     world: &mut World,
     settings: &Settings,

@@ -30,7 +30,7 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
-mod cast;
+mod describe;
 pub(crate) mod compare;
 pub(crate) mod counterfactual;
 mod excerpt;
@@ -41,9 +41,9 @@ mod jsonl;
 pub(crate) mod likelihood;
 mod operations;
 mod perfetto;
+mod roles;
 mod setting;
 mod shiviz;
-mod telling;
 #[cfg(test)]
 pub(crate) mod testing;
 mod text;

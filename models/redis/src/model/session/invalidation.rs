@@ -17,7 +17,7 @@ use crate::model::resp::Reply;
 /// Source: `config.c`, `tracking-table-max-keys`.
 const KEYS_MAX: usize = 1_000_000;
 
-/// What a server knows of the caches of its clients. Keys of all databases share one name.
+/// The keys that clients have cached. Tracking ignores the database of a key.
 #[derive(Debug, Default)]
 pub(super) struct Caches {
     /// The ids of the clients that have read a key since its last change.
@@ -46,11 +46,11 @@ impl Sessions {
                 if self.caches.readers.len() > KEYS_MAX
                     && let Some(key) = self.caches.readers.keys().next().cloned()
                 {
-                    self.tell_readers(&key, None);
+                    self.invalidate_readers(&key, None);
                 }
             }
             Access::Changed(key) => {
-                self.tell_readers(&key, author);
+                self.invalidate_readers(&key, author);
                 self.caches.changed.insert(key, author);
             }
             Access::Gone(key) => {
@@ -63,7 +63,7 @@ impl Sessions {
         }
     }
 
-    fn tell_readers(&mut self, key: &Bytes, author: Option<i64>) {
+    fn invalidate_readers(&mut self, key: &Bytes, author: Option<i64>) {
         for id in self.caches.readers.remove(key).unwrap_or_default() {
             let listens = |it: &Tracking| !(it.broadcast || it.no_loop && author == Some(id));
             if let Some(at) = self.with_id(id)
@@ -122,7 +122,6 @@ impl Sessions {
         self.list[at].tracking.as_deref()
     }
 
-    /// The place of the client with an id.
     pub(super) fn with_id(&self, id: i64) -> Option<usize> {
         self.list.iter().position(|session| session.id == id && session.end != End::Now)
     }

@@ -20,9 +20,8 @@ use crate::model::server::timer;
 use crate::model::txn::Proposal;
 use crate::time::Mono;
 
-/// How far it is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Stage {
+pub(super) enum Phase {
     /// Its connection to the leader is being opened.
     Connects,
     /// It has said who it is.
@@ -33,12 +32,11 @@ pub(super) enum Stage {
     Serves,
 }
 
-/// A follower.
 #[derive(Debug)]
 pub(in crate::model) struct Follower {
     node: NodeId,
     connection: ConnectionId,
-    pub(super) stage: Stage,
+    pub(super) phase: Phase,
     tries: u32,
     /// When it gives the leader up, unless it hears of it before.
     deadline: Mono,
@@ -46,11 +44,11 @@ pub(in crate::model) struct Follower {
     pub(super) waits: Option<Waits>,
     held: VecDeque<Quorum>,
     pub(super) sync: Sync,
-    /// What is logged, or will be, and not committed: `pendingTxns`.
+    /// The logged or queued proposals that are not committed: `pendingTxns`.
     pending: VecDeque<(Zxid, Arc<Proposal>)>,
-    /// Whose `sync`s are under way: `pendingSyncs`.
+    /// The `sync` requests that wait for the leader: `pendingSyncs`.
     syncs: VecDeque<(SessionId, i32)>,
-    /// Of whom it has heard since the leader last asked: `touchTable`.
+    /// The sessions that were active since the leader's last ping: `touchTable`.
     touched: VecMap<SessionId, u32>,
     /// Clients whose sessions the leader is asked about.
     revalidations: VecMap<SessionId, ConnectionId>,
@@ -59,15 +57,14 @@ pub(in crate::model) struct Follower {
 impl Follower {
     /// How often it tries to reach its leader. Source: `Learner.java`, `connectToLeader`.
     const TRIES: u32 = 5;
-    /// And how long it waits in between. Source: `leaderConnectDelayDuringRetryMs`.
+    /// The wait between two tries. Source: `leaderConnectDelayDuringRetryMs`.
     const RETRY_DELAY: Duration = Duration::from_millis(100);
 
-    /// Begins to follow.
     pub(in crate::model) fn new(node: NodeId, core: &Core, context: &mut Context<'_>) -> Self {
         Self {
             node,
             connection: context.connect(node),
-            stage: Stage::Connects,
+            phase: Phase::Connects,
             tries: 1,
             deadline: context.clock.mono + core.settings.init_timeout(),
             epoch: 0,
@@ -81,7 +78,7 @@ impl Follower {
         }
     }
 
-    /// When the leader is late. While the follower waits for its own disk, nobody is.
+    /// Returns when the leader is late, or `None` while the follower waits for its own disk.
     pub(in crate::model) fn deadline(&self) -> Option<Mono> {
         self.waits.is_none().then_some(self.deadline)
     }
@@ -109,12 +106,13 @@ impl Follower {
 
     /// The epoch, once it serves clients in it.
     pub(in crate::model) fn established(&self) -> Option<u32> {
-        (self.stage == Stage::Serves).then_some(self.epoch)
+        (self.phase == Phase::Serves).then_some(self.epoch)
     }
 
-    /// The connection is gone. Who does not lead yet refuses; it is called again a few times.
+    /// The connection is gone. A server that does not lead yet refuses followers, so the follower
+    /// tries a few times.
     pub(in crate::model) fn closed(&mut self, context: &mut Context<'_>) -> Result<(), GivesUp> {
-        let is_refusal = matches!(self.stage, Stage::Connects | Stage::Registers);
+        let is_refusal = matches!(self.phase, Phase::Connects | Phase::Registers);
         if !is_refusal || self.waits.is_some() || self.tries >= Self::TRIES {
             return Err("the leader is gone");
         }
@@ -123,21 +121,19 @@ impl Follower {
         Ok(())
     }
 
-    /// Calls the leader again.
     pub(in crate::model) fn retry(&mut self, context: &mut Context<'_>) {
-        self.stage = Stage::Connects;
+        self.phase = Phase::Connects;
         self.connection = context.connect(self.node);
     }
 
     /// The connection is open. Source: `registerWithLeader`.
     pub(in crate::model) fn connected(&mut self, core: &Core, context: &mut Context<'_>) {
-        self.stage = Stage::Registers;
+        self.phase = Phase::Registers;
         self.deadline = context.clock.mono + core.settings.init_timeout();
         let accepted_epoch = core.storage.accepted_epoch();
         self.say(Quorum::FollowerInfo { server: core.id, accepted_epoch }, context);
     }
 
-    /// The leader says something.
     pub(in crate::model) fn hear(
         &mut self,
         packet: &Quorum,
@@ -170,20 +166,20 @@ impl Follower {
     ) -> Result<(), GivesUp> {
         self.heard(core, context);
         debug_assert!(self.waits.is_none(), "a follower reads nothing while it waits for its disk");
-        match (self.stage, packet) {
-            (Stage::Registers, Quorum::LeaderInfo { epoch }) => {
+        match (self.phase, packet) {
+            (Phase::Registers, Quorum::LeaderInfo { epoch }) => {
                 self.accept(epoch, core, context)?;
             }
-            (Stage::Synchronises, packet) => self.synchronise(packet, core, context)?,
-            (Stage::Serves, packet) => self.serve(packet, core, context)?,
+            (Phase::Synchronises, packet) => self.synchronise(packet, core, context)?,
+            (Phase::Serves, packet) => self.serve(packet, core, context)?,
             _ => return Err("the leader says what it should not"),
         }
         Ok(())
     }
 
-    /// From when it is in step, the leader may be silent for `syncLimit` only.
+    /// Restarts the leader's deadline. Once the follower is in step, the limit is `syncLimit`.
     pub(super) fn heard(&mut self, core: &Core, context: &Context<'_>) {
-        let limit = if self.stage == Stage::Serves || self.sync.is_whole {
+        let limit = if self.phase == Phase::Serves || self.sync.is_whole {
             core.settings.sync_timeout()
         } else {
             core.settings.init_timeout()
@@ -254,7 +250,7 @@ impl Follower {
         say(self.connection, packet, context);
     }
 
-    /// A client says who it is.
+    /// Handles a client's request for a session.
     pub(in crate::model) fn connect(
         &mut self,
         connection: ConnectionId,

@@ -1,14 +1,14 @@
-//! What happens in a run, in plain words: the headline of its page.
+//! The headline of a run's page, in plain words.
 
 use std::time::Duration;
 
-use fencepost_faults::{Action, Fault, Groups, HOLDER, REQUESTER};
+use fencepost_faults::{Fault, HOLDER, REQUESTER};
 
 use crate::judge::{Level, Verdict, ViolationKind};
 use crate::scenario::{Outcome, Scenario};
 use crate::writing::words;
 
-/// Of more faults than these, a headline has only the number.
+/// A headline with more faults than this gives only their number.
 const MOST_FAULTS: usize = 2;
 
 pub const fn refuses_all(verdict: &Verdict) -> bool {
@@ -20,7 +20,7 @@ pub const fn refuses_all(verdict: &Verdict) -> bool {
 pub fn headline(scenario: &Scenario, outcome: &Outcome) -> String {
     let verdict = &outcome.verdict;
     let effects = effects(verdict);
-    let story = capitalised(&match (faults(outcome), effects.is_empty()) {
+    let events = capitalised(&match (faults(outcome), effects.is_empty()) {
         (None, true) => "nothing goes wrong.".to_owned(),
         (None, false) => format!("{}.", list(&effects)),
         (Some(faults), true) => format!("nothing goes wrong, although {faults}."),
@@ -30,23 +30,23 @@ pub fn headline(scenario: &Scenario, outcome: &Outcome) -> String {
     if refuses_all(verdict) {
         let requests = words::count(refused, "request", "requests");
         let unsold = format!("Nothing is sold, and the store refuses {requests}.");
-        return if effects.is_empty() { unsold } else { format!("{story} {unsold}") };
+        return if effects.is_empty() { unsold } else { format!("{events} {unsold}") };
     }
     if let Some(untested) = crate::hunt::untested_by(&scenario, outcome) {
         return format!("Nothing goes wrong, but {}.", untested.in_words());
     }
     let late = words::count(refused, "late request", "late requests");
     match (crate::hunt::level_of(&scenario, outcome), refused) {
-        (Level::Overlaps, 0) => format!("{story} This run loses no data."),
+        (Level::Overlaps, 0) => format!("{events} This run loses no data."),
         (Level::Overlaps, _) => {
-            format!("Nothing is sold twice, and the store refuses {late}. {story}")
+            format!("Nothing is sold twice, and the store refuses {late}. {events}")
         }
-        (_, 0) => story,
-        _ => format!("{story} The store refuses {late}."),
+        (_, 0) => events,
+        _ => format!("{events} The store refuses {late}."),
     }
 }
 
-/// Returns a clause for each thing that goes wrong. What follows from another one is left out.
+/// Returns a clause for each kind of violation, except those that follow from another one.
 pub fn effects(verdict: &Verdict) -> Vec<String> {
     let kinds = verdict.kinds();
     let has = |kind: &ViolationKind| kinds.contains(kind);
@@ -55,8 +55,8 @@ pub fn effects(verdict: &Verdict) -> Vec<String> {
         ViolationKind::TokenRegression => has(&ViolationKind::TwoHolders),
         _ => false,
     };
-    let told = kinds.iter().filter(|kind| !follows(kind));
-    told.map(|kind| effect(*kind, verdict)).collect()
+    let named = kinds.iter().filter(|kind| !follows(kind));
+    named.map(|kind| effect(*kind, verdict)).collect()
 }
 
 /// Describes a violation with the numbers of the run.
@@ -106,49 +106,10 @@ pub fn clause(fault: &Fault) -> String {
         REQUESTER => "the client behind the event".to_owned(),
         node => node.to_owned(),
     };
-    match &fault.action.renamed(in_words) {
-        Action::Pause { node } => format!("{node} stops{lasting}"),
-        Action::Suspend { node } => format!("the machine of {node} is suspended{lasting}"),
-        Action::Crash { node } => format!("{node} crashes"),
-        Action::EmptyDisk { node } => format!("{node} crashes and comes back with an empty disk"),
-        Action::PowerLoss { node } => format!("{node} loses power"),
-        Action::Partition(groups) => {
-            let (one, other) = sides(groups);
-            format!("the network between {one} and {other} fails{lasting}")
-        }
-        Action::OneWayPartition(groups) => {
-            let (one, other) = sides(groups);
-            format!("no message gets from {one} to {other}{lasting}")
-        }
-        Action::Delay { groups, .. } => {
-            let (one, other) = sides(groups);
-            format!("messages between {one} and {other} are slow{lasting}")
-        }
-        Action::HoldMessage { from, to, .. } => {
-            format!("a message from {from} to {to} is held back{lasting}")
-        }
-        Action::DropConnection(groups) => {
-            let (one, other) = sides(groups);
-            format!("the connection between {one} and {other} breaks")
-        }
-        Action::ClockJump { node, by_nanos } => {
-            let by = spaced(Duration::from_nanos(by_nanos.unsigned_abs()));
-            let way = if *by_nanos < 0 { "back" } else { "forward" };
-            format!("the clock of {node} jumps {way} by {by}")
-        }
-        Action::ClockDrift { node, ppm } => {
-            let pace = if *ppm < 0 { "slow" } else { "fast" };
-            format!("the clock of {node} runs too {pace}{lasting}")
-        }
-        Action::SlowDisk { node, .. } => format!("the disk of {node} is slow{lasting}"),
-        Action::Failover { node } => format!("an operator starts a failover at {node}"),
-    }
-}
-
-fn sides(groups: &Groups) -> (String, String) {
-    let other =
-        if groups.other.is_empty() { "all other nodes".to_owned() } else { list(&groups.other) };
-    (list(&groups.one), other)
+    let action = fault.action.renamed(in_words);
+    let (one, other) = action.sides();
+    let other = if other.is_empty() { "all other nodes".to_owned() } else { list(other) };
+    action.clause(&list(one), &other, &lasting, spaced)
 }
 
 /// Formats a duration with a space before its unit: `15 s`, `1.5 s`, `200 ms`.
@@ -210,7 +171,7 @@ mod tests {
         }
     }
 
-    fn told(name: &str, change: impl FnOnce(&mut Scenario)) -> (Level, String) {
+    fn headline_of(name: &str, change: impl FnOnce(&mut Scenario)) -> (Level, String) {
         let scenario = Scenario::from_toml(name, corpus::find(name).unwrap().toml).unwrap();
         let scenario = scenario.but(change);
         let outcome = scenario.run(scenario.seed).unwrap();
@@ -219,14 +180,15 @@ mod tests {
 
     #[test]
     fn a_run_that_could_not_fail_says_why() {
-        let (level, said) = told("paused-holder", |s| (s.faults, s.expect) = (Vec::new(), None));
+        let (level, said) =
+            headline_of("paused-holder", |s| (s.faults, s.expect) = (Vec::new(), None));
         assert_eq!(level, Level::NotJudged);
         assert_eq!(said, "Nothing goes wrong, but no fault was tried.");
     }
 
     #[test]
     fn an_overlap_that_the_store_has_not_stopped_begins_with_the_overlap() {
-        let (level, said) = told("paused-holder", |s| s.shop.stock = 0);
+        let (level, said) = headline_of("paused-holder", |s| s.shop.stock = 0);
         assert_eq!(level, Level::Overlaps);
         assert!(said.starts_with("After buyer-1 stops for 15 s, "), "{said}");
         assert!(said.ends_with(" at once. This run loses no data."), "{said}");
@@ -234,7 +196,8 @@ mod tests {
 
     #[test]
     fn a_store_that_refuses_every_order_is_no_good_news() {
-        let (level, said) = told("race", |s| s.shop.fencing = crate::scenario::Fencing::Writes);
+        let (level, said) =
+            headline_of("race", |s| s.shop.fencing = crate::scenario::Fencing::Writes);
         assert_eq!(level, Level::NotJudged);
         assert!(said.starts_with("Nothing is sold, and the store refuses "), "{said}");
         assert!(!said.contains("goes wrong") && !said.contains("late"), "{said}");

@@ -1,0 +1,96 @@
+//! Lets time pass between two turns of the world, on the real clock or on the virtual one.
+
+use std::time::Duration;
+
+use super::{Harness, SimTime};
+use crate::serve::clock::{Clock, unix_time};
+use crate::serve::sockets::SocketEvent;
+use crate::trial::End;
+use crate::trial::supervised::{EPOCH, Supervised, TICK};
+
+/// The longest time between two polls of the processes.
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+
+pub enum RunClock {
+    Real(Clock),
+    Virtual(Supervised),
+}
+
+impl RunClock {
+    pub fn now(&self) -> SimTime {
+        match self {
+            Self::Real(clock) => clock.now(),
+            Self::Virtual(supervised) => supervised.now(),
+        }
+    }
+
+    /// Returns the time since 1970 on a right clock. The copies have started `age` ago.
+    pub fn unix_time(&self, age: Duration) -> Duration {
+        match self {
+            Self::Real(_) => unix_time(),
+            Self::Virtual(_) => EPOCH + age,
+        }
+    }
+}
+
+impl Harness<'_> {
+    /// Waits until a copy does something, or until `next`. Returns `None` if the run is over.
+    pub(super) fn wait_until(&mut self, next: Option<SimTime>) -> Option<SimTime> {
+        if self.progress.end.is_some() {
+            return None;
+        }
+        if self.progress.began.is_none() {
+            if let RunClock::Real(clock) = &mut self.clock {
+                clock.start();
+            }
+            return Some(self.clock.now());
+        }
+        // Every fault that the answers could bring about has begun by now.
+        self.shop_clients.borrow_mut().iter_mut().for_each(|shop_client| shop_client.answer());
+        self.progress.polled = self.beliefs.borrow().now;
+        if self.progress.polled.saturating_since(self.progress.reported) >= POLL_INTERVAL {
+            self.progress.reported = self.progress.polled;
+            let status = self.status();
+            (self.on_progress)(&status);
+        }
+        let fault = self.scheduler.next_time().filter(|_| self.progress.closing.is_none());
+        let next = next.into_iter().chain(fault).min();
+        let most = next
+            .map_or(POLL_INTERVAL, |next| next.saturating_since(self.clock.now()))
+            .min(POLL_INTERVAL);
+        let most = self.run_programs(most)?;
+        let mut gateway = self.gateway.borrow_mut();
+        let Some(events) = self.sockets.wait(Some(most), &mut gateway) else {
+            self.progress.end = Some(End::Interrupted);
+            return None;
+        };
+        for event in events {
+            if let SocketEvent::Accepted(id, address, listener) = event {
+                let (copy, server) = self.ports.of(listener);
+                self.observations.note_activity(copy, self.progress.polled);
+                let codec = self.ports.translated(copy, gateway.protocol.codec());
+                gateway.accept(id, address, [self.nodes[copy], self.servers[server]], codec);
+            }
+        }
+        Some(self.clock.now())
+    }
+
+    /// Lets virtual time pass. Returns how much real time is left to wait, or `None` if the run has failed.
+    fn run_programs(&mut self, most: Duration) -> Option<Duration> {
+        let RunClock::Virtual(supervised) = &mut self.clock else { return Some(most) };
+        self.sockets.write_all(&mut self.gateway.borrow_mut());
+        let active = self.sockets.take_active_listeners();
+        // A new connection may have data that the next turn reads.
+        let most = if active.is_empty() { most } else { TICK };
+        let served = active.into_iter().map(|listener| self.ports.of(listener).0);
+        for copy in served.chain(self.shop.take_answered()) {
+            self.copies[copy].wake();
+        }
+        self.real.iter().for_each(|real| real.wake());
+        if let Err(error) = supervised.pass(most, self.stop) {
+            self.fail(error);
+            return None;
+        }
+        Some(Duration::ZERO)
+    }
+}
