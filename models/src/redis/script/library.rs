@@ -9,7 +9,7 @@ use mlua::{Function, Lua, LuaString, MultiValue, Table, Value};
 use smallvec::SmallVec;
 
 use super::Digest;
-use super::convert::{error_table, reply_to_lua, status_table, truncated, with_code};
+use super::convert::{error_table, reply_to_lua, truncated, with_code};
 use super::vm::{Raised, Running, convert, frame, handle};
 use crate::redis::Release;
 use crate::redis::commands::{NotForScripts, UNKNOWN_TO_SCRIPTS, find_for_script};
@@ -20,9 +20,6 @@ use crate::redis::resp::Reply;
 pub(super) fn host_functions(lua: &Lua, running: &Rc<RefCell<Running>>) -> mlua::Result<Table> {
     let host = lua.create_table()?;
     host.set("redis", redis_library(lua, running)?)?;
-    let state = running.clone();
-    let call = move |lua: &Lua, number| numbered_call(lua, &mut state.borrow_mut(), number);
-    host.set("numbered_call", lua.create_function(call)?)?;
     host.set("convert", lua.create_function(convert)?)?;
     host.set("handle", lua.create_function(handle)?)?;
     let tostring: Function = lua.globals().get("tostring")?;
@@ -92,21 +89,6 @@ pub(super) fn set_version(redis: &Table, release: Release) -> mlua::Result<()> {
     redis.raw_set("REDIS_VERSION", version)
 }
 
-/// Carries out a numbered call: as `redis.call`.
-fn numbered_call(lua: &Lua, running: &mut Running, number: usize) -> mlua::Result<Value> {
-    let Running { data, calls, .. } = running;
-    let calls = calls.borrow();
-    // Numbers in Lua begin with 1, and only the text that was made with the calls has any.
-    let answer = match number.checked_sub(1).and_then(|place| calls.get(place)) {
-        Some(call) => {
-            answer(call.handler.map(|command| data.call_for_script(command, &call.words)))
-        }
-        None => answer(Err(NotForScripts::Unknown)),
-    };
-    drop(calls);
-    shown(lua, running, answer, true)
-}
-
 /// What a script sees of a reply; an error is raised, or given as a table.
 fn shown(
     lua: &Lua,
@@ -115,10 +97,6 @@ fn shown(
     raises: bool,
 ) -> mlua::Result<Value> {
     match answer {
-        Ok(Reply::Status(status)) if status == "OK" => match running.shared_ok.take() {
-            Some(table) => Ok(Value::Table(table)),
-            None => status_table(lua, b"OK").map(Value::Table),
-        },
         Ok(reply) => reply_to_lua(lua, &mut running.strings, reply),
         Err(text) if raises => Err(mlua::Error::external(Raised::Reply(text))),
         Err(text) => reply_error(lua, &text).map(Value::Table),
@@ -151,11 +129,13 @@ fn call_command(
         });
     }
     let found = find_for_script(&command);
-    Ok(answer(found.map(|found| running.data.call_for_script(found, &command))))
+    let Running { data, replies, .. } = running;
+    let reply = |found| replies.next().unwrap_or_else(|| data.call_for_script(found, &command));
+    Ok(answer(found.map(reply)))
 }
 
 /// The reply, or the text of the error.
-pub(super) fn answer(reply: Result<Reply, NotForScripts>) -> Result<Reply, Vec<u8>> {
+fn answer(reply: Result<Reply, NotForScripts>) -> Result<Reply, Vec<u8>> {
     match reply {
         Ok(Reply::Error(text)) => Err(with_code(&[b"-", &text[..]].concat())),
         Ok(reply) => Ok(reply),

@@ -1,4 +1,4 @@
-//! Lua scripts: real Lua 5.1 in Redis's sandbox. The simplest scripts run without Lua (`native.rs`).
+//! Lua scripts: real Lua 5.1 in Redis's sandbox. Simple scripts run without Lua (`native.rs`).
 //!
 //! A VM is expensive to make, so each OS thread has one and compiles each script once. The
 //! [`ScriptCache`] of a *server* keeps the scripts that this server knows, until its process ends.
@@ -16,9 +16,7 @@ mod convert;
 mod library;
 mod lrand48;
 mod native;
-mod plain;
-mod runner;
-mod sites;
+mod parse;
 mod strings;
 mod vm;
 

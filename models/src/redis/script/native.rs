@@ -1,219 +1,252 @@
-//! Carries out the simplest scripts without Lua.
+//! Runs simple scripts without Lua, which takes several times as long for them as their commands do.
 //!
-//! Most scripts of locks compare and delete, or set and count. They consist of `if`, `return` and numbered calls
-//! ([`number_calls`](super::sites::number_calls)). Lua takes several times as long for such a script as the commands
-//! in it. The result is the same: `tests.rs` runs each form both ways.
+//! Most scripts of locks have no loop and compute only with small integers and strings. This interpreter stops at all
+//! else: an error, a list, a fraction. Lua then runs the script from its start, and gets the replies to the commands that
+//! have run already. So each command runs once, and only Lua has to know its rare rules and its error messages.
+
+use std::borrow::Cow;
+use std::cell::RefCell;
 
 use bytes::Bytes;
+use smallvec::SmallVec;
 
-use super::Digest;
-use super::convert::{one_line, truncated};
-use super::library::answer;
-use super::runner::{Call, RUNNERS_MAX};
-use super::sites::{NUMBERED_CALL, Word};
-use super::vm::{CHUNK_NAME, failure_text};
+use super::convert::one_line;
+use crate::redis::commands::{DataCommand, find_for_script};
 use crate::redis::engine::Data;
+use crate::redis::number::{Decimal, parse_i64};
 use crate::redis::resp::Reply;
 
-/// The commands that a native script may call. Each answers with an integer, a text, a status or nothing, whatever
-/// its arguments are: a list would need Lua's rules for tables.
-const COMMANDS: [&[u8]; 10] = [
-    b"get", b"set", b"del", b"incr", b"exists", b"expire", b"pexpire", b"pttl", b"hexists",
-    b"hincrby",
-];
-
-/// A script as a list of steps.
-pub(super) struct Program {
-    steps: Vec<Step>,
-    /// The calls, each with its line in the script.
-    calls: Vec<(Vec<Word>, usize)>,
-    /// One for each number of keys and arguments that the script was called with.
-    shapes: Vec<Shape>,
+pub(super) enum Statement {
+    Local(Expression),
+    Call(Call),
+    If(Expression, Vec<Self>, Vec<Self>),
+    Return(Expression),
+    ReturnList(Vec<Expression>),
 }
 
-/// The calls with the keys and arguments of the last run. Most of them are the same the next time.
-struct Shape {
+pub(super) enum Expression {
+    Constant(Value<'static>),
+    Text(Bytes),
+    /// A place among the locals in scope. Places count from 0, also in `KEYS` and `ARGV`.
+    Local(usize),
+    Key(usize),
+    Argument(usize),
+    Call(Call),
+    Not(Box<Self>),
+    ToNumber(Box<Self>),
+    Binary(Operator, Box<[Self; 2]>),
+}
+
+#[derive(Clone, Copy)]
+pub(super) enum Operator {
+    Or,
+    And,
+    Equal,
+    Unequal,
+    Less,
+    Greater,
+    Concatenate,
+    Add,
+    Subtract,
+    Max,
+}
+
+/// A call of `redis.call`.
+pub(super) struct Call {
+    /// The words that are no literals, each with its place in the command.
+    pub(super) computed: Vec<(usize, Expression)>,
+    /// The words and the command of the last run. Most words are the same in the next one.
+    pub(super) last: RefCell<(Vec<Bytes>, Option<DataCommand>)>,
+}
+
+#[derive(Clone, PartialEq, Eq)]
+pub(super) enum Value<'a> {
+    Nil,
+    Boolean(bool),
+    Integer(i64),
+    Text(Cow<'a, Bytes>),
+    /// The table for a status, by the place of its reply. A table equals only itself.
+    Status(usize),
+}
+
+impl Value<'_> {
+    /// Lua's numbers are floating, and it prints 14 digits of them.
+    pub(super) fn integer(number: i64) -> Option<Self> {
+        (number.unsigned_abs() < 100_000_000_000_000).then_some(Self::Integer(number))
+    }
+
+    const fn is_true(&self) -> bool {
+        !matches!(self, Self::Nil | Self::Boolean(false))
+    }
+
+    /// Lua converts a string where it needs a number.
+    fn to_integer(&self) -> Option<i64> {
+        match self {
+            Self::Integer(number) => Some(*number),
+            Self::Text(text) => Self::integer(parse_i64(text)?)?.to_integer(),
+            _ => None,
+        }
+    }
+
+    /// Lua converts a number where it needs a string.
+    fn to_text(&self) -> Option<Cow<'_, Bytes>> {
+        match self {
+            Self::Integer(number) => Some(Cow::Owned(Decimal::new(*number).to_bytes())),
+            Self::Text(text) => Some(Cow::Borrowed(text)),
+            _ => None,
+        }
+    }
+}
+
+/// Runs a script. If Lua has to finish it, the error has the replies so far.
+pub(super) fn run(
+    script: &[Statement],
+    data: &mut Data,
     keys: usize,
-    passed: Vec<Bytes>,
-    calls: Vec<Call>,
+    arguments: &[Bytes],
+) -> Result<Reply, Vec<Reply>> {
+    let (keys, arguments) = arguments.split_at(keys);
+    let mut run = Run { data, keys, arguments, locals: SmallVec::new(), replies: SmallVec::new() };
+    match run.block(script) {
+        Some(returned) => Ok(returned.unwrap_or(Reply::Nil)),
+        None => Err(run.replies.into_vec()),
+    }
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Step {
-    /// `if numbered_call(call) [== ARGV[equals]] then`. Otherwise the script goes on at a later step.
-    If {
-        call: usize,
-        equals: Option<usize>,
-        otherwise: usize,
-    },
-    Return(Value),
+/// One run of a script. Each method returns `None` if Lua has to finish the run.
+struct Run<'a> {
+    data: &'a mut Data,
+    keys: &'a [Bytes],
+    arguments: &'a [Bytes],
+    locals: SmallVec<[Value<'a>; 6]>,
+    replies: SmallVec<[Reply; 6]>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Value {
-    Call(usize),
-    Number(i64),
-    False,
-}
-
-impl Program {
-    /// Reads a script whose calls are numbered. `None` if it has anything else than a program can do.
-    pub(super) fn new(text: &[u8], calls: &[Vec<Word>]) -> Option<Self> {
-        let is_simple = |words: &Vec<Word>| match words.first() {
-            Some(Word::Text(name)) => COMMANDS.iter().any(|it| name.eq_ignore_ascii_case(it)),
-            _ => false,
-        };
-        if calls.is_empty() || !calls.iter().all(is_simple) {
-            return None;
-        }
-        let text = std::str::from_utf8(text).ok()?;
-        let (mut words, mut steps, mut lines) = (tokens(text).into_iter(), Vec::new(), Vec::new());
-        let mut open = Vec::new();
-        while let Some((word, line)) = words.next() {
-            let mut call = |word: &str| {
-                let number = word.strip_prefix(NUMBERED_CALL)?.strip_prefix('(')?;
-                let number: usize = number.strip_suffix(')')?.parse().ok()?;
-                lines.push(line);
-                // The calls stand in the text in the order of their numbers.
-                (number == lines.len()).then(|| number - 1)
-            };
-            match word {
-                "if" => {
-                    let call = call(words.next()?.0)?;
-                    let equals = match words.next()?.0 {
-                        "then" => None,
-                        "==" => {
-                            let number =
-                                words.next()?.0.strip_prefix("ARGV[")?.strip_suffix(']')?;
-                            (words.next()?.0 == "then").then_some(())?;
-                            Some(number.parse().ok()?)
-                        }
-                        _ => return None,
-                    };
-                    open.push(steps.len());
-                    steps.push(Step::If { call, equals, otherwise: 0 });
+impl<'a> Run<'a> {
+    /// Returns the script's reply if the block has reached a `return`.
+    fn block(&mut self, block: &'a [Statement]) -> Option<Option<Reply>> {
+        let outer = self.locals.len();
+        for statement in block {
+            match statement {
+                Statement::Local(value) => {
+                    let value = self.value(value)?;
+                    self.locals.push(value);
                 }
-                "end" => {
-                    let place = open.pop()?;
-                    let after = steps.len();
-                    if let Step::If { otherwise, .. } = &mut steps[place] {
-                        *otherwise = after;
+                Statement::Call(call) => _ = self.call(call)?,
+                Statement::If(condition, then, otherwise) => {
+                    let branch = if self.value(condition)?.is_true() { then } else { otherwise };
+                    if !branch.is_empty()
+                        && let Some(reply) = self.block(branch)?
+                    {
+                        return Some(Some(reply));
                     }
                 }
-                "return" => {
-                    let value = match words.next()?.0 {
-                        "false" => Value::False,
-                        number if number.bytes().all(|byte| byte.is_ascii_digit()) => {
-                            // Longer ones may lose digits in Lua.
-                            Value::Number(number.parse().ok().filter(|it| *it < 1 << 53)?)
-                        }
-                        word => Value::Call(call(word)?),
-                    };
-                    steps.push(Step::Return(value));
+                Statement::Return(value) => {
+                    let value = self.value(value)?;
+                    return self.reply(value).map(Some);
                 }
+                Statement::ReturnList(items) => {
+                    let mut replies = Vec::with_capacity(items.len());
+                    for item in items {
+                        // A `nil` ends a list.
+                        let value = self.value(item).filter(|value| *value != Value::Nil)?;
+                        replies.push(self.reply(value)?);
+                    }
+                    return Some(Some(Reply::Array(replies)));
+                }
+            }
+        }
+        self.locals.truncate(outer);
+        Some(None)
+    }
+
+    /// Keys and arguments are most of the expressions, so they need no call.
+    #[inline(always)]
+    fn value(&mut self, expression: &'a Expression) -> Option<Value<'a>> {
+        let text = match expression {
+            Expression::Key(place) => self.keys.get(*place),
+            Expression::Argument(place) => self.arguments.get(*place),
+            _ => return self.computed(expression),
+        };
+        Some(text.map_or(Value::Nil, |text| Value::Text(Cow::Borrowed(text))))
+    }
+
+    fn computed(&mut self, expression: &'a Expression) -> Option<Value<'a>> {
+        match expression {
+            Expression::Key(_) | Expression::Argument(_) => self.value(expression),
+            Expression::Constant(value) => Some(value.clone()),
+            Expression::Text(text) => Some(Value::Text(Cow::Borrowed(text))),
+            Expression::Local(place) => self.locals.get(*place).cloned(),
+            Expression::Call(call) => self.call(call),
+            Expression::Not(operand) => Some(Value::Boolean(!self.value(operand)?.is_true())),
+            Expression::ToNumber(operand) => self.value(operand)?.to_integer().map(Value::Integer),
+            Expression::Binary(operator, operands) => self.binary(*operator, operands),
+        }
+    }
+
+    fn binary(&mut self, operator: Operator, operands: &'a [Expression; 2]) -> Option<Value<'a>> {
+        let left = self.value(&operands[0])?;
+        if matches!((operator, left.is_true()), (Operator::Or, true) | (Operator::And, false)) {
+            return Some(left);
+        }
+        let right = self.value(&operands[1])?;
+        match (operator, &left, &right) {
+            (Operator::Or | Operator::And, ..) => Some(right),
+            (Operator::Equal, ..) => Some(Value::Boolean(left == right)),
+            (Operator::Unequal, ..) => Some(Value::Boolean(left != right)),
+            (Operator::Less, Value::Integer(low), Value::Integer(high))
+            | (Operator::Greater, Value::Integer(high), Value::Integer(low)) => {
+                Some(Value::Boolean(low < high))
+            }
+            (Operator::Less | Operator::Greater, ..) => None,
+            (Operator::Add, ..) => Value::integer(left.to_integer()? + right.to_integer()?),
+            (Operator::Subtract, ..) => Value::integer(left.to_integer()? - right.to_integer()?),
+            (Operator::Max, ..) => Value::integer(left.to_integer()?.max(right.to_integer()?)),
+            (Operator::Concatenate, ..) => {
+                let text = [&left.to_text()?[..], &right.to_text()?[..]].concat();
+                Some(Value::Text(Cow::Owned(text.into())))
+            }
+        }
+    }
+
+    fn call(&mut self, call: &'a Call) -> Option<Value<'a>> {
+        let (words, command) = &mut *call.last.borrow_mut();
+        for (place, word) in &call.computed {
+            let word = self.value(word)?;
+            let word = word.to_text()?;
+            if words[*place] != *word {
+                words[*place] = word.into_owned();
+                // The first two words name the command and its subcommand.
+                command.take_if(|_| *place <= 1);
+            }
+        }
+        if command.is_none() {
+            *command = find_for_script(words).ok();
+        }
+        let reply = self.data.call_for_script((*command)?, words);
+        let value = match &reply {
+            Reply::Int(number) => Value::integer(*number),
+            Reply::Bulk(text) | Reply::Verbatim(text) => {
+                Some(Value::Text(Cow::Owned(text.clone())))
+            }
+            Reply::Nil | Reply::NilArray | Reply::Null => Some(Value::Boolean(false)),
+            Reply::Status(_) => Some(Value::Status(self.replies.len())),
+            Reply::Error(_) | Reply::Array(_) | Reply::Map(_) | Reply::Push(_) => None,
+        };
+        self.replies.push(reply);
+        value
+    }
+
+    fn reply(&self, value: Value<'_>) -> Option<Reply> {
+        Some(match value {
+            Value::Nil | Value::Boolean(false) => Reply::Nil,
+            Value::Boolean(true) => Reply::Int(1),
+            Value::Integer(number) => Reply::Int(number),
+            Value::Text(text) => Reply::Bulk(text.into_owned()),
+            Value::Status(place) => match self.replies.get(place)? {
+                Reply::Status(text) => Reply::Status(one_line(text)),
                 _ => return None,
-            }
-        }
-        let is_whole = open.is_empty() && lines.len() == calls.len();
-        let calls = calls.iter().cloned().zip(lines).collect();
-        is_whole.then_some(Self { steps, calls, shapes: Vec::new() })
-    }
-
-    /// Carries the script out. `None` if it was called with too many different numbers of arguments.
-    pub(super) fn run(
-        &mut self,
-        data: &mut Data,
-        digest: Digest,
-        keys: usize,
-        arguments: &[Bytes],
-    ) -> Option<Reply> {
-        let place = self.pass(keys, arguments)?;
-        let mut call = |number: usize| {
-            let call = &self.shapes[place].calls[number];
-            let reply = call.handler.map(|command| data.call_for_script(command, &call.words));
-            answer(reply).map_err(|text| {
-                let line = self.calls[number].1.to_string();
-                Reply::Error(failure_text(text, digest, CHUNK_NAME.as_bytes(), line.as_bytes()))
-            })
-        };
-        let mut at = 0;
-        while let Some(step) = self.steps.get(at) {
-            at += 1;
-            match *step {
-                Step::If { call: number, equals, otherwise } => {
-                    let is_met = match (call(number), equals) {
-                        (Err(error), _) => return Some(error),
-                        (Ok(reply), None) => !is_false(&reply),
-                        (Ok(reply), Some(index)) => {
-                            let argument =
-                                index.checked_sub(1).and_then(|at| arguments.get(keys + at));
-                            argument.is_some_and(|argument| text_of(&reply) == Some(argument))
-                        }
-                    };
-                    if !is_met {
-                        at = otherwise;
-                    }
-                }
-                Step::Return(Value::False) => return Some(Reply::Nil),
-                Step::Return(Value::Number(number)) => return Some(Reply::Int(number)),
-                Step::Return(Value::Call(number)) => {
-                    return Some(call(number).map_or_else(|error| error, returned));
-                }
-            }
-        }
-        Some(Reply::Nil)
-    }
-
-    /// Puts the arguments into the calls. Returns the place of their shape.
-    fn pass(&mut self, keys: usize, arguments: &[Bytes]) -> Option<usize> {
-        let is_it = |shape: &Shape| shape.keys == keys && shape.passed.len() == arguments.len();
-        if let Some(place) = self.shapes.iter().position(is_it) {
-            let Shape { passed, calls, .. } = &mut self.shapes[place];
-            for (place, (old, new)) in passed.iter_mut().zip(arguments).enumerate() {
-                if old != new {
-                    calls.iter_mut().for_each(|call| call.pass(place, new));
-                    *old = new.clone();
-                }
-            }
-            return Some(place);
-        }
-        if self.shapes.len() == RUNNERS_MAX {
-            return None;
-        }
-        let calls = self.calls.iter().map(|(words, _)| Call::new(words, keys, arguments)).collect();
-        self.shapes.push(Shape { keys, passed: arguments.to_vec(), calls });
-        Some(self.shapes.len() - 1)
-    }
-}
-
-/// The words of a script, each with its line. A call, an index and an operator are words.
-fn tokens(text: &str) -> Vec<(&str, usize)> {
-    let lines = text.lines().zip(1..);
-    lines
-        .flat_map(|(line, number)| line.split_whitespace().map(move |word| (word, number)))
-        .collect()
-}
-
-/// Whether a reply is `false` in Lua.
-const fn is_false(reply: &Reply) -> bool {
-    matches!(reply, Reply::Nil | Reply::NilArray | Reply::Null)
-}
-
-/// The text of a reply that is a string in Lua.
-const fn text_of(reply: &Reply) -> Option<&Bytes> {
-    match reply {
-        Reply::Bulk(text) | Reply::Verbatim(text) => Some(text),
-        _ => None,
-    }
-}
-
-/// A reply on its way through Lua and back. Numbers are floating there.
-fn returned(reply: Reply) -> Reply {
-    match reply {
-        Reply::Int(number) => Reply::Int(truncated(number as f64)),
-        Reply::Verbatim(text) => Reply::Bulk(text),
-        Reply::Status(text) => Reply::Status(one_line(&text)),
-        reply if is_false(&reply) => Reply::Nil,
-        reply => reply,
+            },
+        })
     }
 }

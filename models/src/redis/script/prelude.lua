@@ -223,15 +223,7 @@ getmetatable("").__index = strings
 
 -- Running a script ----------------------------------------------------------------------------
 
--- Plain scripts (`plain.rs`) cannot write to what they see, so they see the things themselves.
-local open = setmetatable(copy(globals), getmetatable(globals))
-
--- A plain script whose `KEYS` and `ARGV` Rust keeps filled; Rust calls `xpcall` with it.
-local function plain_script(make, keys, arguments)
-  return make(host.redis, host.numbered_call, keys, arguments)
-end
-
--- For the others they are new tables in each run.
+-- `KEYS` and `ARGV` are new tables in each run.
 local RUNNER = [[
 local globals, xpcall, handle = ...
 return function(script, %s)
@@ -257,4 +249,4 @@ local function runner_for(keys, arguments)
   return runner(list(1, all), table_of(1, keys), table_of(keys + 1, all))
 end
 
-return environment, open, runner_for, plain_script
+return environment, runner_for

@@ -11,9 +11,10 @@ use mlua::state::{GcIncParams, GcMode};
 use mlua::{Function, HookTriggers, Lua, LuaOptions, StdLib, Table, Value, Variadic, VmState};
 
 use super::Digest;
-use super::convert::{c_string, error_table, lua_to_reply, status_table, with_code};
+use super::convert::{c_string, error_table, lua_to_reply, with_code};
 use super::library;
-use super::runner::{Call, Plain, Ran};
+use super::native::{self, Statement};
+use super::parse::parse;
 use super::strings::Strings;
 use crate::lean::VecMap;
 use crate::redis::Release;
@@ -22,7 +23,7 @@ use crate::redis::number::Decimal;
 use crate::redis::resp::Reply;
 
 /// The name of a script's chunk. Source: `eval.c`, `luaCreateFunction`.
-pub(super) const CHUNK_NAME: &str = "@user_script";
+const CHUNK_NAME: &str = "@user_script";
 /// The name of the chunk that is ours: its frames are left out where errors say where they arose.
 const PRELUDE_NAME: &str = "=redis";
 
@@ -35,10 +36,6 @@ const SLICES_MAX: u32 = 100;
 
 /// Lua allows 200 parameters; what has more than these passes tables.
 const PARAMETERS_MAX: usize = 64;
-
-/// So many scripts of a thread are run as plain ones, for the same reason as there are
-/// [`RUNNERS_MAX`](super::runner::RUNNERS_MAX) of each. What comes later runs like any other.
-const PLAIN_MAX: usize = 256;
 
 /// So many compiled scripts are kept for a thread, and then none: whoever sends ever new ones, behind a real port,
 /// must not fill the memory. The server has their sources, and each is compiled again when it is run.
@@ -71,10 +68,10 @@ pub(super) fn run(
 ) -> Reply {
     // The script's first write decides for its other ones, not for those of the next script.
     let is_out_of_memory = data.is_out_of_memory;
-    let reply = match script.run_without_lua(data, digest, keys, arguments) {
-        Some(reply) => Ok(reply),
-        None => with_vm(|vm| vm.run(data, digest, script, keys, arguments)),
-    };
+    let native = script.native.as_ref().map(|script| native::run(script, data, keys, arguments));
+    let reply = native.unwrap_or(Err(Vec::new())).or_else(|replies| {
+        with_vm(|vm| vm.run(data, digest, &script.function, keys, arguments, replies))
+    });
     data.is_out_of_memory = is_out_of_memory;
     reply.unwrap_or_else(|reply| reply)
 }
@@ -124,33 +121,16 @@ struct Killed;
 pub(super) struct Running {
     pub(super) data: Box<Data>,
     pub(super) strings: Strings,
-    /// The numbered calls of a plain script.
-    pub(super) calls: Rc<RefCell<Vec<Call>>>,
-    /// The table for the first reply `OK` that a plain script gets; taken when it is used. It
-    /// cannot be written to, and is the same in each run: to make one takes longer than the `SET`.
-    pub(super) shared_ok: Option<Table>,
+    /// The replies to the script's first commands, if `native.rs` has run these.
+    pub(super) replies: std::vec::IntoIter<Reply>,
 }
 
 /// A compiled script.
 #[derive(Clone)]
 pub(super) struct Script {
     function: Function,
-    /// The same once more, if it is plain.
-    plain: Option<Rc<RefCell<Plain>>>,
-}
-
-impl Script {
-    /// Carries the script out if it is simple enough for that.
-    fn run_without_lua(
-        &self,
-        data: &mut Data,
-        digest: Digest,
-        keys: usize,
-        arguments: &[Bytes],
-    ) -> Option<Reply> {
-        let mut plain = self.plain.as_ref()?.borrow_mut();
-        plain.program.as_mut()?.run(data, digest, keys, arguments)
-    }
+    /// The script's statements, if it can run without Lua.
+    native: Option<Rc<[Statement]>>,
 }
 
 /// How many `KEYS` and `ARGV` a script gets, when they are few enough to be parameters.
@@ -161,20 +141,9 @@ struct Vm {
     /// Makes what runs a script with so many `KEYS` and `ARGV`.
     runner_for: Function,
     runners: RefCell<VecMap<Shape, Function>>,
-    /// Gives a plain script what it refers to.
-    plain_script: Function,
-    /// Runs a plain script. With a function of Lua around it, as the other scripts have, the
-    /// paused-holder run takes 2 % longer.
-    xpcall: Function,
-    /// What `xpcall` calls when the script fails.
-    handle: Function,
-    /// The globals of plain scripts.
-    open: Table,
     /// The table `redis`, and the release that it names. Servers of several releases share a thread.
     redis: Table,
     release: Cell<Release>,
-    /// See [`Running::shared_ok`].
-    ok: Table,
     scripts: RefCell<BTreeMap<Digest, Script>>,
     running: Rc<RefCell<Running>>,
     slices: Rc<Cell<u32>>,
@@ -188,25 +157,16 @@ impl Vm {
         let running = Rc::new(RefCell::new(Running::default()));
         let host = library::host_functions(&lua, &running)?;
         let prelude = lua.load(include_str!("prelude.lua")).set_name(PRELUDE_NAME);
-        let xpcall = lua.globals().get("xpcall")?;
         let redis = host.get("redis")?;
-        let handle = host.get("handle")?;
-        let (environment, open, runner_for, plain_script): (Table, Table, Function, Function) =
-            prelude.into_function()?.call(host)?;
+        let (environment, runner_for): (Table, Function) = prelude.into_function()?.call(host)?;
         lua.set_globals(environment)?;
         let slices = Rc::new(Cell::new(0));
-        let ok = status_table(&lua, b"OK")?;
         Ok(Self {
             lua,
             runner_for,
             runners: RefCell::default(),
-            plain_script,
-            xpcall,
-            handle,
-            open,
             redis,
             release: Cell::default(),
-            ok,
             scripts: RefCell::default(),
             running,
             slices,
@@ -236,83 +196,41 @@ impl Vm {
 
     fn new_script(&self, source: &Bytes) -> mlua::Result<Script> {
         let chunk = self.lua.load(&source[..]).set_name(CHUNK_NAME).set_mode(ChunkMode::Text);
-        let function = chunk.into_function()?;
-        let has_room = self.scripts.borrow().len() < PLAIN_MAX;
-        let plain = has_room.then(|| Plain::new(&self.lua, &self.open, source)).flatten();
-        Ok(Script { function, plain: plain.map(|plain| Rc::new(RefCell::new(plain))) })
+        Ok(Script { function: chunk.into_function()?, native: parse(source).map(Rc::from) })
     }
 
     fn run(
         &self,
         data: &mut Box<Data>,
         digest: Digest,
-        script: &Script,
+        script: &Function,
         keys: usize,
         arguments: &[Bytes],
+        replies: Vec<Reply>,
     ) -> Reply {
         if self.release.replace(data.release) != data.release
             && let Err(error) = library::set_version(&self.redis, data.release)
         {
             return broken(&error);
         }
+        self.running.borrow_mut().replies = replies.into_iter();
         std::mem::swap(&mut self.running.borrow_mut().data, data);
-        let reply = self.call(digest, script, keys, arguments);
+        let reply = self.call(script, keys, arguments).and_then(|ended| match ended {
+            (true, result) => Ok(lua_to_reply(&result)),
+            (false, Value::Table(error)) => failure(digest, &error),
+            (false, other) => Err(mlua::Error::runtime(format!("odd error: {other:?}"))),
+        });
         std::mem::swap(&mut self.running.borrow_mut().data, data);
         reply.unwrap_or_else(|error| broken(&error))
     }
 
+    /// Returns whether the script succeeded, and its result or its error.
     fn call(
-        &self,
-        digest: Digest,
-        script: &Script,
-        keys: usize,
-        arguments: &[Bytes],
-    ) -> mlua::Result<Reply> {
-        let ran = match &script.plain {
-            Some(plain) => self.run_plain(&mut plain.borrow_mut(), keys, arguments)?,
-            None => None,
-        };
-        let (ok, result) = match ran {
-            Some(ran) => ran,
-            None => self.run_sandboxed(&script.function, keys, arguments)?,
-        };
-        Ok(match result {
-            result if ok => lua_to_reply(&result),
-            Value::Table(error) => failure(digest, &error)?,
-            other => broken(&mlua::Error::runtime(format!("odd error: {other:?}"))),
-        })
-    }
-
-    /// A plain script has too few instructions to be counted from zero: if the hook of another one
-    /// is still there, it must only not count on. `None` when it has to be run like any other.
-    fn run_plain(
-        &self,
-        plain: &mut Plain,
-        keys: usize,
-        arguments: &[Bytes],
-    ) -> mlua::Result<Option<Ran>> {
-        if arguments.len() > PARAMETERS_MAX {
-            return Ok(None);
-        }
-        let mut running = self.running.borrow_mut();
-        let (strings, make) = (&mut running.strings, &self.plain_script);
-        let Some(runner) = plain.runner(&self.lua, strings, make, keys, arguments)? else {
-            return Ok(None);
-        };
-        running.shared_ok.get_or_insert_with(|| self.ok.clone());
-        running.calls = runner.calls.clone();
-        drop(running);
-        self.slices.set(0);
-        self.xpcall.call((&runner.script, &self.handle)).map(Some)
-    }
-
-    fn run_sandboxed(
         &self,
         function: &Function,
         keys: usize,
         arguments: &[Bytes],
-    ) -> mlua::Result<Ran> {
-        self.running.borrow_mut().shared_ok = None;
+    ) -> mlua::Result<(bool, Value)> {
         let shape = (arguments.len() <= PARAMETERS_MAX).then(|| (keys, arguments.len() - keys));
         let runner = self.runner(shape)?;
         if shape.is_none() {
@@ -386,7 +304,7 @@ fn failure(digest: Digest, error: &Table) -> mlua::Result<Reply> {
 /// The text of an error with the script and the line where it arose.
 ///
 /// Source: `script_lua.c`, `luaCallFunction` and `luaExtractErrorInformation`.
-pub(super) fn failure_text(mut text: Vec<u8>, digest: Digest, source: &[u8], line: &[u8]) -> Bytes {
+fn failure_text(mut text: Vec<u8>, digest: Digest, source: &[u8], line: &[u8]) -> Bytes {
     let digest = digest.to_hex();
     text.extend([&b" script: "[..], &digest, b", on ", source, b":", line, b"."].concat());
     Bytes::from(text)
