@@ -213,12 +213,6 @@ impl<M: AsMut<dyn Machine>> Network<M> {
         line.is_some_and(|line| line.forgotten_by.is_none() && !line.is_closed)
     }
 
-    /// Whether a node has set a timer that has not come yet.
-    #[allow(dead_code, reason = "for `tests/beside`, which uses this file too")]
-    pub(crate) fn has_timer(&self, node: u16, timer: TimerId) -> bool {
-        self.timers.contains_key(&(NodeId(node), timer))
-    }
-
     fn clock(&self, node: NodeId) -> LocalClock {
         let offset_ms = self.offsets_ms.get(&node).copied().unwrap_or(0);
         let wall = self.now.saturating_add_signed(offset_ms * MILLI.cast_signed());

@@ -1,7 +1,7 @@
 //! A real Redis that runs beside a test, and the real time that it lives in.
 
 use std::io::{ErrorKind, Read, Write};
-use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::net::{TcpListener, TcpStream};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -97,11 +97,6 @@ pub(crate) struct Connection {
 }
 
 impl Connection {
-    /// The client's own address.
-    pub(crate) fn address(&self) -> SocketAddr {
-        self.stream.local_addr().expect("a socket has an address")
-    }
-
     /// Sends a command.
     pub(crate) fn send(&mut self, command: &[Bytes]) {
         self.send_all(&[command]);

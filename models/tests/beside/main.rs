@@ -15,9 +15,7 @@ mod real;
 mod rig;
 
 mod against_redis;
-mod against_redis_sessions;
 mod against_zookeeper;
 mod setting;
 mod shrink;
-mod transcripts;
 mod unmatched;

@@ -1,74 +1,141 @@
-//! A real Redis, started for a test and stopped after it.
+//! Real servers, and connections to them.
+
+use std::path::Path;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 
 use bytes::Bytes;
-use fencepost_models::redis::resp::Reply;
-use fencepost_models::time::Wall;
+use fencepost_models::redis::Release;
+use fencepost_models::redis::cluster::{ClusterSettings, NodeName};
+use fencepost_models::redis::server::Persistence;
 
-use crate::real::{Connection, Redis};
+use super::play::{Side, node};
+use super::servers::Servers;
+use super::transcript::{Transcript, named};
+use crate::real::{Connection, Redis, sleep};
 
-/// The server, and a connection to it.
+/// A master's pings would lengthen the stream of writes at times that are not the same.
+pub const PING_PERIOD_S: u32 = 3600;
+pub const DOWN_AFTER: Duration = Duration::from_secs(5);
+pub const NODE_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The release of the `redis-server` on the path, as `FENCEPOST_RELEASE` names it.
+pub fn on_the_path() -> Release {
+    let Ok(name) = std::env::var("FENCEPOST_RELEASE") else { return Release::default() };
+    named(Release::ALL, &name).unwrap_or_else(|| panic!("there is no release {name}"))
+}
+
 pub struct Real {
-    server: Redis,
-    connection: Connection,
+    servers: Vec<Redis>,
+    connections: Vec<Connection>,
+    /// The ports are fixed, so tests take turns. The servers end before this field does.
+    _ports: MutexGuard<'static, ()>,
 }
 
 impl Real {
-    /// Starts a server without persistence.
-    pub fn start() -> Self {
-        // A reply without end shall end the connection, not the machine.
-        let server = Redis::start(&["--client-output-buffer-limit", "normal 64mb 0 0"]);
-        let mut real = Self { connection: server.connect(), server };
-        let info = real.text(&["INFO", "server"]);
-        assert!(info.contains("redis_version:7.0.15"), "another version: {info}");
-        real
+    pub fn start(transcript: &Transcript) -> Self {
+        static PORTS: Mutex<()> = Mutex::new(());
+        let ports = PORTS.lock().unwrap_or_else(PoisonError::into_inner);
+        let Transcript { servers, persistence, .. } = *transcript;
+        let servers =
+            (0..servers.names().len()).map(|at| start(servers, persistence, at)).collect();
+        Self { servers, connections: Vec::new(), _ports: ports }
     }
 
-    /// One more connection.
+    /// Opens a connection to the first server that the caller reads itself.
     pub fn connect(&self) -> Connection {
-        self.server.connect()
+        self.servers[0].connect()
     }
+}
 
-    /// Sends a command and waits for its reply.
-    pub fn call(&mut self, command: &[Bytes]) -> Reply {
-        self.connection.call(command)
+fn start(servers: Servers, persistence: Persistence, at: usize) -> Redis {
+    let port = Servers::port(at).to_string();
+    let master = Servers::port(0).to_string();
+    let ping = PING_PERIOD_S.to_string();
+    let timeout = NODE_TIMEOUT.as_millis().to_string();
+    let mut arguments = vec!["--port", &port, "--bind", "127.0.0.1", "--save", ""];
+    arguments.extend(["--enable-debug-command", "yes"]);
+    arguments.extend(["--repl-diskless-sync-delay", "0", "--repl-ping-replica-period", &ping]);
+    if let Persistence::Aof(policy) = persistence {
+        arguments.extend(["--appendonly", "yes", "--appendfsync", policy.as_str()]);
     }
-
-    /// Sends a command; gives what time the server had just before, and the reply.
-    pub fn call_at(&mut self, command: &[Bytes]) -> (Wall, Reply) {
-        self.connection.send_all(&[&[Bytes::from_static(b"TIME")], command]);
-        let Reply::Array(parts) = self.connection.reply() else {
-            panic!("no time");
-        };
-        let part = |place: usize| match &parts[place] {
-            Reply::Bulk(text) => String::from_utf8_lossy(text).parse::<u64>().expect("a number"),
-            _ => panic!("no time"),
-        };
-        let wall = Wall::from_nanos(part(0) * 1_000_000_000 + part(1) * 1000);
-        (wall, self.connection.reply())
-    }
-
-    /// How many modifications the server has counted, how many keys that were read and were there,
-    /// and how many that were not.
-    pub fn counts(&mut self) -> [u64; 3] {
-        let info = self.text(&["INFO", "persistence", "stats"]);
-        ["rdb_changes_since_last_save:", "keyspace_hits:", "keyspace_misses:"].map(|name| {
-            let line = info.lines().find_map(|line| line.strip_prefix(name));
-            line.and_then(|number| number.parse().ok()).expect("is counted")
-        })
-    }
-
-    /// Which database the connection has selected.
-    pub fn database(&mut self) -> Bytes {
-        let info = self.text(&["CLIENT", "INFO"]);
-        let field = info.split(' ').find_map(|field| field.strip_prefix("db="));
-        Bytes::from(field.expect("is shown").to_owned())
-    }
-
-    fn text(&mut self, command: &[&'static str]) -> String {
-        let command: Vec<Bytes> = command.iter().copied().map(Bytes::from).collect();
-        match self.call(&command) {
-            Reply::Bulk(text) => String::from_utf8_lossy(&text).into_owned(),
-            reply => panic!("no text: {reply:?}"),
+    match (servers, at) {
+        (Servers::Sentinel, 2) => arguments = vec!["sentinel.conf", "--sentinel"],
+        (Servers::Replica | Servers::Sentinel, 1) => {
+            arguments.extend(["--replicaof", "127.0.0.1", &master]);
         }
+        (Servers::Cluster, _) => {
+            arguments.extend(["--cluster-enabled", "yes", "--cluster-node-timeout", &timeout]);
+        }
+        _ => {}
+    }
+    if servers == Servers::Sentinel && at < 2 {
+        arguments.insert(0, "redis.conf");
+    }
+    Redis::start_at(Servers::port(at), &arguments, |folder| prepare(folder, servers, at))
+}
+
+/// What a server finds when it starts.
+fn prepare(folder: &Path, servers: Servers, at: usize) {
+    let write = |file: &str, text: String| {
+        std::fs::write(folder.join(file), text).expect("a file can be written");
+    };
+    match (servers, at) {
+        (Servers::Sentinel, 2) => {
+            let (port, master) = (Servers::port(2), Servers::port(0));
+            let down_after = DOWN_AFTER.as_millis();
+            write(
+                "sentinel.conf",
+                format!(
+                    "port {port}\nbind 127.0.0.1\n\
+                     sentinel monitor mymaster 127.0.0.1 {master} 1\n\
+                     sentinel down-after-milliseconds mymaster {down_after}\n"
+                ),
+            );
+        }
+        (Servers::Sentinel, _) => write("redis.conf", String::new()),
+        (Servers::Cluster, _) => write("nodes.conf", nodes_conf(at)),
+        _ => {}
+    }
+}
+
+/// A node of a cluster knows the others by the names that they have in the model.
+fn nodes_conf(at: usize) -> String {
+    let known = ClusterSettings::of(&[node(0), node(1), node(2)], &[]).nodes;
+    let mut text = String::new();
+    for (other, known) in known.iter().enumerate() {
+        let (name, port) = (NodeName::of(known.node), Servers::port(other));
+        let (bus, epoch, slots) = (port + 10_000, known.config_epoch, &known.slots);
+        let who = if other == at { "myself,master" } else { "master" };
+        // From 7.2 on, the file names the shard of each node.
+        let is_oldest = on_the_path() == Release::Redis70;
+        let shard = if is_oldest { String::new() } else { format!(",,shard-id={name}") };
+        text.push_str(&format!(
+            "{name} 127.0.0.1:{port}@{bus}{shard} {who} - 0 0 {epoch} connected {slots}\n"
+        ));
+    }
+    text + "vars currentEpoch 3 lastVoteEpoch 0\n"
+}
+
+impl Side for Real {
+    fn open(&mut self, server: usize) -> usize {
+        self.connections.push(self.servers[server].connect());
+        self.connections.len() - 1
+    }
+
+    fn send(&mut self, at: usize, words: &[Bytes]) {
+        self.connections[at].send(words);
+    }
+
+    fn wait(&mut self, at: usize, at_most_ms: u64) {
+        self.connections[at].wait(1, Duration::from_millis(at_most_ms));
+    }
+
+    fn take(&mut self, at: usize) -> (Vec<u8>, bool) {
+        self.connections[at].take()
+    }
+
+    fn sleep(&mut self, millis: u64) {
+        sleep(millis);
     }
 }

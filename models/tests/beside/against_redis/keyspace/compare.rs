@@ -5,7 +5,7 @@ use fencepost_models::redis::engine::{Change, Engine};
 use fencepost_models::redis::resp::Reply;
 
 use super::leaves;
-use super::real::Real;
+use super::server::Server;
 use crate::real::Connection;
 
 /// The keys whose modification is compared.
@@ -17,7 +17,7 @@ const CLOCK_SKEW_MS: u64 = 100;
 /// The engine and the real server.
 pub struct Pair {
     engine: Engine,
-    real: Real,
+    real: Server,
     /// One for each of [`WATCHED`].
     watchers: Vec<Connection>,
     /// What each side has counted: modifications, keys that were read and there, keys that were not.
@@ -29,7 +29,7 @@ pub struct Pair {
 
 impl Pair {
     /// A new engine beside a server that has just been started.
-    pub fn new(mut real: Real) -> Self {
+    pub fn new(mut real: Server) -> Self {
         let watchers = WATCHED.map(|_| real.connect()).into();
         let (engine, counts) = (Engine::default(), [[0; 3], real.counts()]);
         Self { engine, real, watchers, counts, compared: 0, errors: 0, differences: Vec::new() }
@@ -89,6 +89,11 @@ impl Pair {
     /// True when the two have differed somewhere.
     pub fn has_differed(&self) -> bool {
         !self.differences.is_empty()
+    }
+
+    /// Ends the server, which frees its port.
+    pub fn into_differences(self) -> String {
+        self.differences.join("\n")
     }
 
     /// Says how much was compared.

@@ -9,7 +9,7 @@ use fencepost_models::redis::cluster::NodeName;
 use fencepost_models::redis::resp::CommandDecoder;
 
 use super::servers::Servers;
-use super::transcript::{Act, Case, Heard, Step};
+use super::transcript::{Act, Case, Heard, Step, Waits};
 
 /// How long a reply may take.
 const PATIENCE_MS: u64 = 5000;
@@ -92,7 +92,7 @@ impl Player<'_> {
         &mut self,
         case: &Case,
         connection: &str,
-        waits: bool,
+        waits: Waits,
         text: &str,
     ) -> Result<Vec<Heard>, String> {
         let mut command = words(text)?;
@@ -103,8 +103,13 @@ impl Player<'_> {
             }
         }
         self.side.send(at, &command);
-        if waits {
-            self.side.wait(at, PATIENCE_MS);
+        match waits {
+            Waits::ForReply => self.side.wait(at, PATIENCE_MS),
+            Waits::ForProbes => {}
+            Waits::Briefly => {
+                self.side.wait(at, 50);
+                return Ok(self.received(connection));
+            }
         }
         Ok(self.hear(connection))
     }
@@ -169,6 +174,10 @@ impl Player<'_> {
                 self.ask(probe, &[Bytes::from_static(b"PING")]);
             }
         }
+        self.received(first)
+    }
+
+    fn received(&mut self, first: &str) -> Vec<Heard> {
         let mut heard = Vec::new();
         for (name, at) in &self.connections {
             let (bytes, closed) = self.side.take(*at);
@@ -201,7 +210,7 @@ fn script(name: &str) -> Option<&'static str> {
 }
 
 /// A line as `redis-cli` takes it apart.
-fn words(line: &str) -> Result<Vec<Bytes>, String> {
+pub fn words(line: &str) -> Result<Vec<Bytes>, String> {
     let mut decoder = CommandDecoder::default();
     decoder.feed(line.as_bytes());
     decoder.feed(b"\n");

@@ -1,9 +1,9 @@
 //! What a real Redis 7.0.15 said, and that the model says the same.
 //!
 //! The transcripts are under `tests/transcripts/redis` at the root of the repository, one file a subject;
-//! [`transcript`] has their form. Each case begins with servers that have just been started. The model
+//! `transcript.rs` has their form. Each case begins with servers that have just been started. The model
 //! plays it on simulated time, so that a sleep costs nothing, and has to say what was recorded, but for what a
-//! mask beside the command names ([`mask`]).
+//! mask beside the command names (`mask.rs`).
 //!
 //! What the model does not say is listed in `unmatched.txt` there, each case with the reason. A case that
 //! is listed and does match fails too.
@@ -22,22 +22,15 @@
 //! A file that names another release is recorded from the `redis-server` on the path if `FENCEPOST_RELEASE`
 //! names that release too. [`releases`] compares a release with its model in the cases of all files.
 
-mod mask;
-mod model;
-mod play;
-mod real;
 mod releases;
-mod servers;
-mod transcript;
 
 use std::path::{Path, PathBuf};
 
-use self::mask::Masks;
-use self::model::Model;
-use self::play::{Side, play};
-use self::real::Real;
-use self::servers::Servers;
-use self::transcript::{Act, Case, Heard, Transcript};
+use super::mask::{Masks, difference};
+use super::model::Model;
+use super::play::{Side, play};
+use super::real::{Real, on_the_path};
+use super::transcript::{Case, Heard, Transcript};
 use crate::unmatched::{self, Unmatched};
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/transcripts/redis");
@@ -73,37 +66,6 @@ fn files() -> Vec<File> {
 
 fn stem(path: &Path) -> String {
     path.file_stem().unwrap_or_default().to_string_lossy().into_owned()
-}
-
-/// Where a case went another way than was written down: the first such step.
-fn difference(case: &Case, heard: &[Vec<Heard>]) -> Option<String> {
-    for (step, given) in case.steps.iter().zip(heard) {
-        let masks = Masks::read(&step.masks).unwrap_or_else(|error| {
-            panic!("line {}: {error}", step.line);
-        });
-        if !masks.agree(&step.heard, given) {
-            let what = match &step.act {
-                Act::Command { connection, text, .. } => format!("{connection}> {text}"),
-                Act::Sleep(millis) => format!("sleep {millis}ms"),
-                Act::Comment(_) => String::new(),
-            };
-            let (expected, given) = (shown(&step.heard), shown(given));
-            return Some(format!(
-                "line {}: {what}\n  expected\n{expected}  given\n{given}",
-                step.line
-            ));
-        }
-    }
-    None
-}
-
-fn shown(heard: &[Heard]) -> String {
-    let lines: String = heard.iter().map(ToString::to_string).collect();
-    if lines.is_empty() { "    nothing\n".to_owned() } else { indented(&lines) }
-}
-
-fn indented(text: &str) -> String {
-    text.lines().map(|line| format!("    {line}\n")).collect()
 }
 
 /// Plays a case to servers that have just been started.
@@ -161,7 +123,7 @@ fn there_are_three_hundred_cases_and_each_was_recorded() {
 fn redis_says_what_was_recorded() {
     let records = std::env::var_os("FENCEPOST_RECORD").is_some();
     let mut differences = 0;
-    let release = releases::on_the_path();
+    let release = on_the_path();
     for mut file in files().into_iter().filter(|file| file.transcript.release == release) {
         let mut count = 0;
         for place in 0..file.transcript.cases.len() {
@@ -190,11 +152,4 @@ fn take_over(case: &mut Case, heard: Vec<Vec<Heard>>) {
             step.heard = heard;
         }
     }
-}
-
-#[test]
-fn servers_are_found_by_their_names() {
-    assert_eq!(Servers::Replica.of("replica.a"), Some(1));
-    assert_eq!(Servers::Replica.of("a"), Some(0));
-    assert_eq!(Servers::Single.of("replica.a"), None);
 }

@@ -2,17 +2,9 @@
 
 use std::sync::LazyLock;
 
-use fencepost_models::redis::Release;
 use regex::bytes::Regex;
 
-use super::transcript::{Heard, named};
-use super::{FOLDER, Model, Real, Unmatched, difference, files, told};
-
-/// The release of the `redis-server` on the path, as `FENCEPOST_RELEASE` names it.
-pub fn on_the_path() -> Release {
-    let Ok(name) = std::env::var("FENCEPOST_RELEASE") else { return Release::default() };
-    named(Release::ALL, &name).unwrap_or_else(|| panic!("there is no release {name}"))
-}
+use super::{FOLDER, Heard, Model, Real, Unmatched, difference, files, on_the_path, told};
 
 /// Leaves out the words of an error after its code, and the version, the client id and the modules in `HELLO`.
 fn essence(mut steps: Vec<Vec<Heard>>) -> Vec<Vec<Heard>> {

@@ -84,3 +84,10 @@ impl Servers {
         }
     }
 }
+
+#[test]
+fn servers_are_found_by_their_names() {
+    assert_eq!(Servers::Replica.of("replica.a"), Some(1));
+    assert_eq!(Servers::Replica.of("a"), Some(0));
+    assert_eq!(Servers::Single.of("replica.a"), None);
+}

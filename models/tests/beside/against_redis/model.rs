@@ -8,6 +8,7 @@ use fencepost_models::redis::sentinel::{Sentinel, SentinelSettings};
 use fencepost_models::redis::server::{RedisSettings, ReplicationSettings, Server};
 use fencepost_models::redis::{Installation, Release, SavePoints};
 
+use super::mask::replies;
 use super::play::{Side, node};
 use super::real::{DOWN_AFTER, NODE_TIMEOUT, PING_PERIOD_S};
 use super::servers::Servers;
@@ -92,7 +93,9 @@ impl Side for Model {
         let connection = self.connections[at];
         let mut bytes = Vec::new();
         while let Some(reply) = self.rig.next_reply(connection) {
+            let start = bytes.len();
             reply.encode(&mut bytes);
+            assert_eq!(replies(&bytes[start..]), Some(vec![reply]), "a message is one reply");
         }
         (bytes, !self.rig.is_open(connection))
     }

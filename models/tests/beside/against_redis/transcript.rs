@@ -14,8 +14,9 @@
 //! ```
 //!
 //! `a>` is a command as one would type it at redis-cli, on a connection that is called `a`; on one server of
-//! several, `replica.a`. It waits for its reply; `a~` does not, since none may come. `a<` is what came
-//! meanwhile on a connection, whoever had caused it, the line below it what did not fit, indented by
+//! several, `replica.a`. It waits for its reply; `a~` does not, since none may come. `a!` is for a
+//! server that answers no client at the moment: it waits 50 ms at most. `a<` is what came meanwhile
+//! on a connection, whoever had caused it, the line below it what did not fit, indented by
 //! three spaces. `?` says how the replies are compared, and `#` is for the reader.
 //!
 //! Two more lines can follow `servers`. `release: valkey-9` names the release that has answered, and
@@ -66,9 +67,20 @@ pub enum Act {
     Sleep(u64),
     Command {
         connection: String,
-        waits: bool,
+        waits: Waits,
         text: String,
     },
+}
+
+/// What the player waits for after it has sent a command.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Waits {
+    /// `>`: a reply, and then the probes.
+    ForReply,
+    /// `~`: the probes.
+    ForProbes,
+    /// `!`: a reply for a short time.
+    Briefly,
 }
 
 /// What a connection has received.
@@ -80,6 +92,11 @@ pub struct Heard {
 }
 
 impl Transcript {
+    /// Returns a transcript without cases about one server.
+    pub fn of_one_server() -> Self {
+        Self::read("servers: single").expect("is well formed")
+    }
+
     /// Reads a file.
     ///
     /// # Errors
@@ -163,13 +180,15 @@ impl Case {
         } else {
             let (connection, rest) = line.split_once(' ').ok_or("neither a command nor a reply")?;
             let kind = connection.chars().last();
-            let connection = connection.trim_end_matches(['>', '~', '<']).to_owned();
-            match kind {
+            let connection = connection.trim_end_matches(['>', '~', '!', '<']).to_owned();
+            let waits = match kind {
                 Some('<') => return self.hear(connection, rest),
-                Some('>') => Act::Command { connection, waits: true, text: rest.to_owned() },
-                Some('~') => Act::Command { connection, waits: false, text: rest.to_owned() },
+                Some('>') => Waits::ForReply,
+                Some('~') => Waits::ForProbes,
+                Some('!') => Waits::Briefly,
                 _ => return Err("neither a command nor a reply"),
-            }
+            };
+            Act::Command { connection, waits, text: rest.to_owned() }
         };
         self.steps.push(Step { line: number, act, masks: Vec::new(), heard: Vec::new() });
         Ok(())
@@ -192,21 +211,26 @@ impl Case {
 
 impl Step {
     fn write(&self, text: &mut String) {
-        let _ = match &self.act {
-            Act::Comment(comment) => writeln!(text, "# {comment}"),
-            Act::Sleep(millis) => writeln!(text, "sleep {millis}ms"),
-            Act::Command { connection, waits: true, text: command } => {
-                writeln!(text, "{connection}> {command}")
-            }
-            Act::Command { connection, text: command, .. } => {
-                writeln!(text, "{connection}~ {command}")
-            }
-        };
+        let _ = writeln!(text, "{}", self.act);
         for mask in &self.masks {
             let _ = writeln!(text, "? {mask}");
         }
         for heard in &self.heard {
             let _ = write!(text, "{heard}");
+        }
+    }
+}
+
+impl std::fmt::Display for Act {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Self::Comment(comment) => write!(f, "# {comment}"),
+            Self::Sleep(millis) => write!(f, "sleep {millis}ms"),
+            Self::Command { connection, waits, text } => match waits {
+                Waits::ForReply => write!(f, "{connection}> {text}"),
+                Waits::ForProbes => write!(f, "{connection}~ {text}"),
+                Waits::Briefly => write!(f, "{connection}! {text}"),
+            },
         }
     }
 }
@@ -286,6 +310,7 @@ a> SET k \"a b\"
 a< +OK\\r\\n
 replica.b< $4\\r\\n\\x00\\\\'\"\\r\\n
 sleep 20ms
+b! PING
 a~ QUIT
 a< (closed)
 ";

@@ -7,12 +7,13 @@
 //! sorted         the lines of a text, the parts of a reply, in whatever order: that of a hash table
 //! any            any reply will do: the command only prepares the case
 //! client         what CLIENT LIST and CLIENT INFO say of memory, sockets and the moment
+//! own            the same in any order of the clients, and the values in INFO that two servers need not share
 //! ```
 
 use fencepost_models::redis::resp::{Reply, ReplyDecoder};
 use regex::Regex;
 
-use super::transcript::Heard;
+use super::transcript::{Case, Heard};
 
 /// A connection's own: addresses and descriptors, times, and what its buffers weigh.
 const CLIENT: &str = r"\b(addr|laddr|fd|age|idle|qbuf|qbuf-free|argv-mem|multi-mem|rbs|rbp|obl|oll|omem|tot-mem)=\S*";
@@ -23,6 +24,8 @@ enum Mask {
     Only(Regex),
     Sorted,
     Any,
+    /// With the pattern [`CLIENT`].
+    Own(Regex),
 }
 
 /// How the replies to one step are compared.
@@ -123,11 +126,74 @@ impl Masks {
                     lines.sort_unstable();
                     text = lines.join("\n");
                 }
-                Mask::Near(_) | Mask::Any => {}
+                Mask::Own(fields) if text.starts_with("id=") => {
+                    // A real server rotates its list of clients.
+                    let hidden = fields.replace_all(&text, "$1");
+                    let mut lines: Vec<&str> = hidden.lines().collect();
+                    lines.sort_unstable();
+                    text = lines.join("\n");
+                }
+                Mask::Own(_) if text.starts_with("# ") => text = shared_facts(&text),
+                Mask::Near(_) | Mask::Any | Mask::Own(_) => {}
             }
         }
         text.into()
     }
+}
+
+/// Keeps the names of all fields of `INFO`, and the values that do not depend on memory, addresses or time.
+fn shared_facts(text: &str) -> String {
+    const SAME: [&str; 14] = [
+        "role",
+        "db0",
+        "db1",
+        "db2",
+        "db3",
+        "db15",
+        "redis_version",
+        "hz",
+        "connected_clients",
+        "blocked_clients",
+        "clients_in_timeout_table",
+        "pubsub_channels",
+        "pubsub_patterns",
+        "pubsubshard_channels",
+    ];
+    let line = |line: &str| match line.split_once(':') {
+        Some((name, _)) if !SAME.contains(&name) => name.to_owned(),
+        // Redis estimates the average from samples.
+        _ => line.split(",avg_ttl").next().unwrap_or_default().to_owned(),
+    };
+    text.split("\r\n").map(line).collect::<Vec<String>>().join("\n")
+}
+
+/// Where a case went another way than was written down: the first such step.
+pub fn difference(case: &Case, heard: &[Vec<Heard>]) -> Option<String> {
+    for (step, given) in case.steps.iter().zip(heard) {
+        // Most steps need no mask, and a pattern takes long to compile.
+        let masks = || {
+            Masks::read(&step.masks).unwrap_or_else(|error| {
+                panic!("line {}: {error}", step.line);
+            })
+        };
+        if step.heard != *given && !masks().agree(&step.heard, given) {
+            let (expected, given) = (shown(&step.heard), shown(given));
+            return Some(format!(
+                "line {}: {}\n  expected\n{expected}  given\n{given}",
+                step.line, step.act
+            ));
+        }
+    }
+    None
+}
+
+fn shown(heard: &[Heard]) -> String {
+    let lines: String = heard.iter().map(ToString::to_string).collect();
+    if lines.is_empty() { "    nothing\n".to_owned() } else { indented(&lines) }
+}
+
+fn indented(text: &str) -> String {
+    text.lines().map(|line| format!("    {line}\n")).collect()
 }
 
 fn read(line: &str) -> Result<Mask, String> {
@@ -140,12 +206,13 @@ fn read(line: &str) -> Result<Mask, String> {
         "any" => Ok(Mask::Any),
         "sorted" => Ok(Mask::Sorted),
         "client" => regex(CLIENT).map(Mask::Hide),
+        "own" => regex(CLIENT).map(Mask::Own),
         _ => Err(format!("no way to compare: {line}")),
     }
 }
 
 /// What came in, if it is nothing but whole replies.
-fn replies(bytes: &[u8]) -> Option<Vec<Reply>> {
+pub fn replies(bytes: &[u8]) -> Option<Vec<Reply>> {
     let (mut decoder, mut replies, mut length) = (ReplyDecoder::default(), Vec::new(), 0);
     decoder.feed(bytes);
     while let Some(reply) = decoder.next_reply().ok()? {
@@ -185,6 +252,10 @@ fn a_mask_hides_what_it_names_and_nothing_else() {
     assert!(agree(&["sorted"], b"$4\r\na\nb\n\r\n", b"$4\r\nb\na\n\r\n"));
     assert!(agree(&["client"], b"$12\r\nid=3 addr=xy\r\n", b"$12\r\nid=3 addr=yz\r\n"));
     assert!(!agree(&["client"], b"$12\r\nid=3 addr=xy\r\n", b"$12\r\nid=4 addr=xy\r\n"));
+    assert!(agree(&["own"], b"$14\r\nid=3 fd=8\nid=4\r\n", b"$14\r\nid=4\nid=3 fd=9\r\n"));
+    assert!(!agree(&["own"], b"$9\r\nid=3 db=1\r\n", b"$9\r\nid=3 db=2\r\n"));
+    assert!(agree(&["own"], b"$8\r\n# A\r\nb:1\r\n", b"$8\r\n# A\r\nb:2\r\n"));
+    assert!(!agree(&["own"], b"$9\r\n# A\r\nhz:1\r\n", b"$9\r\n# A\r\nhz:2\r\n"));
     assert!(Masks::read(&["nonsense".to_owned()]).is_err());
     assert!(Masks::read(&["hide (".to_owned()]).is_err());
 }

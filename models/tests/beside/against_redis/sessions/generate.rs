@@ -2,12 +2,11 @@
 
 use fencepost_models::random::Random;
 
-/// Connections 0 to 3 do anything; 4 pauses them, and ends what would keep them waiting for ever.
-const WORKERS: u64 = 4;
-const ADMIN: usize = 4;
+/// These connections do anything. The last one pauses them, and ends what would keep them waiting for ever.
+const WORKERS: [char; 4] = ['a', 'b', 'c', 'd'];
+const ADMIN: char = 'e';
 
-/// Words are parted by spaces; `_` is a space inside a word. `K` is a key, `C` a channel, `D` a
-/// database, `N` a connection's number.
+/// `K` is a key, `C` a channel, `D` a database, `N` a connection.
 const COMMANDS: [&str; 102] = [
     "GET K",
     "SET K v",
@@ -34,21 +33,21 @@ const COMMANDS: [&str; 102] = [
     "ZPOPMIN z1 2",
     "ZREMRANGEBYSCORE z1 -inf 2",
     "ZRANGE z1 0 -1 WITHSCORES",
-    "EVAL return_redis.call('zadd',KEYS[1],tonumber(ARGV[1])+1.5,'m') 1 z1 3",
-    "EVAL return_redis.call('zrange',KEYS[1],0,-1,'withscores') 1 z1",
+    r#"EVAL "return redis.call('zadd',KEYS[1],tonumber(ARGV[1])+1.5,'m')" 1 z1 3"#,
+    r#"EVAL "return redis.call('zrange',KEYS[1],0,-1,'withscores')" 1 z1"#,
     "FLUSHALL",
     "DBSIZE",
     "TYPE K",
     "GET",
     "NOSUCH x y",
     "SET K",
-    "EVAL return_redis.call('set',KEYS[1],ARGV[1]) 1 K s",
-    "EVAL return_redis.call('publish',ARGV[1],'from_script') 0 C",
-    "EVAL if_redis.call('get',KEYS[1])==ARGV[1]_then_return_redis.call('del',KEYS[1])_else_return_0_end 1 K v",
-    "EVAL return_redis.call('incr',KEYS[1]) 1 h1",
-    "EVAL return_redis.call('multi') 0",
-    "EVAL return_redis.call('subscribe','a1') 0",
-    "EVAL return_{redis.call('pubsub','numsub',ARGV[1]),redis.call('get',KEYS[1])} 1 K C",
+    r#"EVAL "return redis.call('set',KEYS[1],ARGV[1])" 1 K s"#,
+    r#"EVAL "return redis.call('publish',ARGV[1],'from script')" 0 C"#,
+    r#"EVAL "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end" 1 K v"#,
+    r#"EVAL "return redis.call('incr',KEYS[1])" 1 h1"#,
+    r#"EVAL "return redis.call('multi')" 0"#,
+    r#"EVAL "return redis.call('subscribe','a1')" 0"#,
+    r#"EVAL "return {redis.call('pubsub','numsub',ARGV[1]),redis.call('get',KEYS[1])}" 1 K C"#,
     "MULTI",
     "MULTI",
     "MULTI",
@@ -85,15 +84,15 @@ const COMMANDS: [&str; 102] = [
     "CLIENT GETNAME",
     "CLIENT LIST",
     "CLIENT INFO",
-    "CLIENT KILL ID $idN",
-    "CLIENT KILL $addrN",
+    "CLIENT KILL ID $id:N",
+    "CLIENT KILL $addr:N",
     "CLIENT REPLY SKIP",
     "CLIENT REPLY OFF",
     "CLIENT REPLY ON",
     "CLIENT UNPAUSE",
     "CONFIG SET notify-keyspace-events KEA",
     "CONFIG SET notify-keyspace-events Kgxh$lznm",
-    "CONFIG SET notify-keyspace-events ''",
+    r#"CONFIG SET notify-keyspace-events """#,
     "PSUBSCRIBE *key*@*",
     "SELECT D",
     "SELECT D",
@@ -104,9 +103,9 @@ const COMMANDS: [&str; 102] = [
     "RENAME K K",
     "FLUSHDB",
     "INFO keyspace",
-    "EVAL redis.call('select',ARGV[1])return_redis.call('set',KEYS[1],ARGV[1]) 1 K D",
-    "EVAL_RO return_redis.call('get',KEYS[1]) 1 K",
-    "EVAL_RO return_redis.call('del',KEYS[1]) 1 K",
+    r#"EVAL "redis.call('select',ARGV[1])return redis.call('set',KEYS[1],ARGV[1])" 1 K D"#,
+    r#"EVAL_RO "return redis.call('get',KEYS[1])" 1 K"#,
+    r#"EVAL_RO "return redis.call('del',KEYS[1])" 1 K"#,
     "WAIT 0 0",
     "WAIT 1 0",
     "RESET",
@@ -116,46 +115,46 @@ const COMMANDS: [&str; 102] = [
 pub struct Generator {
     random: Random,
     /// Which connections have sent `MULTI`, and perhaps ended it.
-    queueing: [bool; 5],
+    queueing: [bool; 4],
     /// What is still to be sent before anything is drawn.
     pending: Vec<String>,
 }
 
 impl Generator {
     pub fn new(seed: u64) -> Self {
-        Self { random: Random::new(seed, 7), queueing: [false; 5], pending: Vec::new() }
+        Self { random: Random::new(seed, 7), queueing: [false; 4], pending: Vec::new() }
     }
 
-    /// The next line of the story.
+    /// Returns the next line of a transcript.
     pub fn next_line(&mut self) -> String {
         if let Some(line) = self.pending.pop() {
             return line;
         }
         match self.random.below(24) {
-            0 => return format!("{ADMIN} CLIENT PAUSE 1000000 WRITE"),
+            0 => return format!("{ADMIN}~ CLIENT PAUSE 1000000 WRITE"),
             // Never the second without the first: a real server crashes when it is to unblock a
             // client that is paused.
             1 | 2 => {
-                let who = self.random.below(WORKERS);
-                self.pending.push(format!("{ADMIN} CLIENT UNBLOCK $id{who}"));
-                return format!("{ADMIN} CLIENT UNPAUSE");
+                let who = WORKERS[self.random.below(4) as usize];
+                self.pending.push(format!("{ADMIN}~ CLIENT UNBLOCK $id:{who}"));
+                return format!("{ADMIN}~ CLIENT UNPAUSE");
             }
             _ => {}
         }
         loop {
-            let at = self.random.below(WORKERS) as usize;
+            let at = self.random.below(4) as usize;
             let command = COMMANDS[self.random.below(COMMANDS.len() as u64) as usize];
             if self.fits(at, command) {
-                return format!("{at} {}", self.filled(command));
+                return format!("{}~ {}", WORKERS[at], self.filled(command));
             }
         }
     }
 
-    /// What ends a story, so that the next one can begin.
+    /// Returns the lines that let every waiting command run.
     pub fn last_lines() -> Vec<String> {
-        let mut lines = vec![format!("{ADMIN} CLIENT UNPAUSE")];
+        let mut lines = vec![format!("{ADMIN}~ CLIENT UNPAUSE")];
         for _ in 0..30 {
-            lines.extend((0..WORKERS).map(|at| format!("{ADMIN} CLIENT UNBLOCK $id{at}")));
+            lines.extend(WORKERS.map(|who| format!("{ADMIN}~ CLIENT UNBLOCK $id:{who}")));
         }
         lines
     }
@@ -174,7 +173,8 @@ impl Generator {
             "RESET" | "QUIT" if self.random.below(4) > 0 => return false,
             "EXEC" | "DISCARD" | "RESET" | "QUIT" => self.queueing[at] = false,
             "CLIENT REPLY OFF" => {
-                self.pending.extend([format!("{at} CLIENT REPLY ON"), format!("{at} GET k1")]);
+                let who = WORKERS[at];
+                self.pending.extend([format!("{who}~ CLIENT REPLY ON"), format!("{who}~ GET k1")]);
             }
             "WAIT 1 0" => return self.random.below(2) == 0,
             _ => {}
@@ -190,8 +190,8 @@ impl Generator {
                 "K" => format!("k{number}"),
                 "D" => (number % 3).to_string(),
                 "C" => format!("{}{}", if number > 2 { "b" } else { "a" }, number),
-                "$idN" => format!("$id{number}"),
-                "$addrN" => format!("$addr{number}"),
+                "$id:N" => format!("$id:{}", WORKERS[number as usize]),
+                "$addr:N" => format!("$addr:{}", WORKERS[number as usize]),
                 word => word.to_owned(),
             });
         }
