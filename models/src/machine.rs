@@ -27,7 +27,6 @@ use std::time::Duration;
 use bytes::Bytes;
 use serde::Serialize;
 
-use crate::list::push;
 use crate::message::Message;
 use crate::note::Note;
 use crate::random::Random;
@@ -261,7 +260,7 @@ impl<'a> Context<'a> {
     /// Sends a message on a connection.
     #[inline]
     pub fn send(&mut self, connection: ConnectionId, message: Message) {
-        push(self.outbox, Effect::Send { connection, message });
+        self.outbox.push(Effect::Send { connection, message });
     }
 
     pub fn close(&mut self, connection: ConnectionId) {
@@ -276,7 +275,7 @@ impl<'a> Context<'a> {
     /// Sets a timer that fires at a time of the host's monotonic clock.
     #[inline]
     pub fn set_timer_at(&mut self, timer: TimerId, at: Mono) {
-        push(self.outbox, Effect::SetTimer { timer, at });
+        self.outbox.push(Effect::SetTimer { timer, at });
     }
 
     pub fn cancel_timer(&mut self, timer: TimerId) {
@@ -291,7 +290,7 @@ impl<'a> Context<'a> {
     /// Records a note.
     #[inline]
     pub fn note(&mut self, note: Note) {
-        push(self.outbox, Effect::Note(note));
+        self.outbox.push(Effect::Note(note));
     }
 
     /// Attributes the following effects to an earlier input, given by its [`Context::input`].

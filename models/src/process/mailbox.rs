@@ -8,7 +8,6 @@ use std::task::{Poll, Waker};
 use super::task::{Wait, Waits};
 use super::tasks::{Listeners, TaskId};
 use super::{BoxedFuture, EARLIEST_DEADLINE, Outside};
-use crate::list::push;
 use crate::machine::{Boot, CloseReason, ConnectionId, Context, Effect, Input, InputId, NodeId};
 use crate::message::Message;
 use crate::random::Random;
@@ -236,7 +235,7 @@ impl Mailbox {
 
     #[inline]
     pub fn effect(&mut self, effect: Effect) {
-        push(&mut self.outbox, effect);
+        self.outbox.push(effect);
         if let Some(outside) = &self.outside {
             outside.has_effects();
         }
@@ -268,7 +267,7 @@ impl Mailbox {
         };
         if self.armed.is_none_or(|armed| earliest < armed) {
             self.armed = Some(earliest);
-            push(&mut self.outbox, Effect::SetTimer { timer: EARLIEST_DEADLINE, at: earliest });
+            self.outbox.push(Effect::SetTimer { timer: EARLIEST_DEADLINE, at: earliest });
         }
     }
 

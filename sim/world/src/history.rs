@@ -20,7 +20,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use fencepost_faults::FaultKind;
-use fencepost_models::list::push;
 use fencepost_models::machine::{CloseReason, ConnectionId, NodeId};
 use fencepost_models::message::Message;
 use fencepost_models::note::Note;
@@ -432,7 +431,7 @@ impl History {
         if tracing::enabled!(target: TARGET, tracing::Level::DEBUG) {
             self.trace(at, node, event);
         }
-        push(&mut self.lists.records, Record { at, cause, node, event });
+        self.lists.records.push(Record { at, cause, node, event });
         id
     }
 
@@ -456,7 +455,7 @@ impl History {
         let id = MessageId(messages.wrapping_add(self.forgotten.messages));
         let sent = self.next_record();
         self.payload_bytes += payload_bytes(&message);
-        push(&mut self.lists.messages, Envelope { message, from, to, connection, sent });
+        self.lists.messages.push(Envelope { message, from, to, connection, sent });
         self.push(at, cause, from, Event::Sent(id));
         id
     }
@@ -472,8 +471,8 @@ impl History {
     ) -> RecordId {
         let id = NoteId((self.lists.notes.len() as u32).wrapping_add(self.forgotten.notes));
         let record = self.next_record();
-        push(&mut self.lists.notes, note);
-        push(&mut self.lists.noted, record);
+        self.lists.notes.push(note);
+        self.lists.noted.push(record);
         self.push(at, cause, node, Event::Noted(id))
     }
 

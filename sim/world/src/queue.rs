@@ -1,6 +1,9 @@
 //! The queue of future events. They are in order of time, and events of the same time are in the
 //! order in which they were requested.
 
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
+
 use fencepost_models::machine::{ConnectionId, DiskToken, NodeId};
 
 use super::history::{FaultId, MessageId};
@@ -72,30 +75,23 @@ pub enum Upcoming {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Turn(u64);
 
-/// The queue of future events: a heap with four children per item, and 16 bytes per item.
+/// The queue of future events.
 ///
-/// An item is one number. Its upper half is the time, below it is the sequence number, and its
+/// An item of the heap is one number. Its upper half is the time, below it is the sequence number, and its
 /// lowest bits are the place of the [`Upcoming`]. So the heap compares and moves two registers,
-/// whatever the size of an [`Upcoming`]. Compared with std's heap of whole entries, this saves 4 %
-/// of a run with eight nodes, and more with more nodes.
+/// whatever the size of an [`Upcoming`].
 #[derive(Default)]
 pub struct Queue {
-    heap: Vec<u128>,
+    heap: BinaryHeap<Reverse<u128>>,
     upcoming: Vec<Upcoming>,
     free: Vec<u32>,
     sequence: u64,
-    /// The first item has been taken and is still there. An event mostly brings about another one:
-    /// that goes into the root, and the heap is put in order once, not twice.
-    root_is_vacant: bool,
 }
 
 /// The bits of a place, so as many events can wait: [`Queue::is_full`] is true long before. The 36
 /// bits above them number the events, of which there are fewer than 2^36, since a history numbers
 /// what they bring about with 32.
 const PLACE_BITS: u32 = 28;
-
-/// How many children an item has: a heap half as deep, its children in one cache line.
-const ARITY: usize = 4;
 
 impl Queue {
     /// Adds an event.
@@ -130,57 +126,32 @@ impl Queue {
         };
         let key =
             u128::from(at.as_nanos()) << 64 | u128::from(turn.0 << PLACE_BITS | u64::from(place));
-        if std::mem::take(&mut self.root_is_vacant) {
-            self.sift_down(key);
-        } else {
-            self.heap.push(key);
-            self.sift_up(self.heap.len() - 1, key);
-        }
+        self.heap.push(Reverse(key));
     }
 
     #[inline]
-    pub fn next_at(&mut self) -> Option<SimTime> {
-        self.fill_root();
-        self.heap.first().map(|key| at(*key))
+    pub fn next_at(&self) -> Option<SimTime> {
+        self.heap.peek().map(|key| at(key.0))
     }
 
     #[inline]
     pub fn pop(&mut self) -> Option<(SimTime, Upcoming)> {
-        self.fill_root();
-        let first = *self.heap.first()?;
-        self.root_is_vacant = true;
+        let Reverse(first) = self.heap.pop()?;
         let place = place(first);
         self.free.push(place as u32);
         Some((at(first), self.upcoming[place]))
     }
 
-    /// Moves the last item into the root, if nothing was pushed since the root was taken. Whoever asks
-    /// for the next time and then for the item finds it filled the second time.
-    #[inline]
-    fn fill_root(&mut self) {
-        if std::mem::take(&mut self.root_is_vacant) {
-            self.fill_vacant_root();
-        }
-    }
-
-    #[inline(never)]
-    fn fill_vacant_root(&mut self) {
-        if let Some(last) = self.heap.pop()
-            && !self.heap.is_empty()
-        {
-            self.sift_down(last);
-        }
-    }
-
     /// Returns all future events, in no order.
     pub fn waiting(&self) -> impl Iterator<Item = &Upcoming> {
-        let taken = usize::from(self.root_is_vacant);
-        self.heap.iter().skip(taken).map(|key| &self.upcoming[place(*key)])
+        self.heap.iter().map(|key| &self.upcoming[place(key.0)])
     }
 
     /// Gets memory for the next events. Returns false if there is none.
     pub fn make_room(&mut self) -> bool {
-        has_room(&mut self.heap) && has_room(&mut self.upcoming) && has_room(&mut self.free)
+        has_room(&mut self.upcoming)
+            && has_room(&mut self.free)
+            && self.heap.try_reserve(self.upcoming.capacity() - self.heap.len()).is_ok()
     }
 
     /// Returns the memory of the queue, in bytes.
@@ -193,49 +164,6 @@ impl Queue {
     pub fn is_full(&self) -> bool {
         self.heap.len() >= 1 << (PLACE_BITS - 1)
     }
-
-    #[inline]
-    fn sift_up(&mut self, mut hole: usize, key: u128) {
-        let heap = &mut self.heap[..];
-        while hole > 0 {
-            let parent = (hole - 1) / ARITY;
-            if heap[parent] <= key {
-                break;
-            }
-            heap[hole] = heap[parent];
-            hole = parent;
-        }
-        heap[hole] = key;
-    }
-
-    /// Puts a key into the place of the first.
-    #[inline]
-    fn sift_down(&mut self, key: u128) {
-        let heap = &mut self.heap[..];
-        let mut hole = 0;
-        loop {
-            let first = hole * ARITY + 1;
-            let (offset, least) = match *heap.get(first..).unwrap_or_default() {
-                [] => break,
-                [a] => (0, a),
-                [a, b] => lesser((0, a), (1, b)),
-                [a, b, c] => lesser(lesser((0, a), (1, b)), (2, c)),
-                [a, b, c, d, ..] => lesser(lesser((0, a), (1, b)), lesser((2, c), (3, d))),
-            };
-            if key <= least {
-                break;
-            }
-            heap[hole] = least;
-            hole = first + offset;
-        }
-        heap[hole] = key;
-    }
-}
-
-/// Returns the child with the lesser key. The processor cannot predict which one that is.
-#[inline(always)]
-fn lesser(one: (usize, u128), other: (usize, u128)) -> (usize, u128) {
-    std::hint::select_unpredictable(one.1 < other.1, one, other)
 }
 
 #[inline]
@@ -250,9 +178,6 @@ const fn place(key: u128) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use std::cmp::Reverse;
-    use std::collections::BinaryHeap;
-
     use proptest::prelude::*;
 
     use super::*;

@@ -127,7 +127,7 @@ impl<'h> Listener<'h> for Trial<'h> {
             Note::JobDue { .. }
             | Note::JobStarted { .. }
             | Note::JobSkipped { .. }
-            | Note::JobEnded { .. } => add(&mut self.violations, self.jobs.noted(id, record, note)),
+            | Note::JobEnded { .. } => self.violations.extend(self.jobs.noted(id, record, note)),
             _ => self.server(id, record, note),
         }
     }
@@ -167,7 +167,7 @@ impl<'h> Trial<'h> {
         let lock = self.owners.locks.number(name);
         self.owners.take_part(record.node);
         self.waiting.begin(lock, name, record, thread);
-        add(&mut self.violations, self.stuck_lock.wait(lock, name, record));
+        self.violations.extend(self.stuck_lock.wait(lock, name, record));
         self.deadlock.wait((record.node, thread), record.at, &self.beliefs, &self.waiting);
     }
 
@@ -181,7 +181,7 @@ impl<'h> Trial<'h> {
     fn give_up(&mut self, record: &Record, name: &Name, thread: u32) {
         let Some(lock) = self.owners.locks.find(name.as_bytes()) else { return };
         self.waiting.give_up(lock, record, thread);
-        add(&mut self.violations, self.stuck_lock.give_up(lock, record));
+        self.violations.extend(self.stuck_lock.give_up(lock, record));
         self.go_on(record);
     }
 
@@ -198,9 +198,9 @@ impl<'h> Trial<'h> {
             self.beliefs.go_back_to(completed);
         }
         self.stale_write.begin(&self.beliefs.holds, lock);
-        add(&mut self.violations, self.two_holders.begin(self.history, &self.beliefs));
-        add(&mut self.violations, self.too_many_holders.begin(self.history, &self.beliefs));
-        add(&mut self.violations, self.stuck_lock.begin(lock, name, record));
+        self.violations.extend(self.two_holders.begin(self.history, &self.beliefs));
+        self.violations.extend(self.too_many_holders.begin(self.history, &self.beliefs));
+        self.violations.extend(self.stuck_lock.begin(lock, name, record));
         self.go_on(record);
     }
 
@@ -208,15 +208,15 @@ impl<'h> Trial<'h> {
     fn end(&mut self) {
         for hold in self.beliefs.just_ended() {
             let Some(lock) = self.owners.locks.find(hold.lock.as_bytes()) else { continue };
-            add(&mut self.violations, self.stuck_lock.end(lock, hold));
+            self.violations.extend(self.stuck_lock.end(lock, hold));
         }
     }
 
     /// A store has taken a write, or an order.
     fn write(&mut self, id: RecordId, record: &Record, note: &Note) {
         let (history, holds) = (self.history, &self.beliefs.holds);
-        add(&mut self.violations, self.oversell.write(history, id, record, note));
-        add(&mut self.violations, self.stale_write.write(history, holds, id, record, note));
+        self.violations.extend(self.oversell.write(history, id, record, note));
+        self.violations.extend(self.stale_write.write(history, holds, id, record, note));
     }
 
     /// A server may have done something to a lock.
@@ -225,7 +225,7 @@ impl<'h> Trial<'h> {
         self.owners.follow(id, record, note);
         if !self.owners.lost().is_empty() {
             let found = foreign_release::check(self.history, &self.owners, id, record);
-            add(&mut self.violations, found);
+            self.violations.extend(found);
         }
     }
 
@@ -263,13 +263,6 @@ impl<'h> Trial<'h> {
         let waits = Waits { idle, ..waits };
         let max_holders = self.two_holders.most.max(self.too_many_holders.most);
         Verdict { violations, unjudged, books, max_holders, waits }
-    }
-}
-
-/// Cheaper than [`Vec::extend`] where there is nothing to add, as nearly always.
-fn add(violations: &mut Vec<Violation>, found: Option<Violation>) {
-    if let Some(found) = found {
-        violations.push(found);
     }
 }
 

@@ -30,12 +30,6 @@ impl Draws {
         self.ahead[self.left]
     }
 
-    /// Loads the latencies into the processor's cache.
-    #[inline]
-    pub const fn preload(&self) {
-        std::hint::black_box(self.left);
-    }
-
     /// Drops what is drawn, because the latency or the random numbers of the link change.
     pub const fn forget(&mut self) {
         self.left = 0;

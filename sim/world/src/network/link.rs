@@ -135,8 +135,6 @@ impl Links {
     #[inline]
     pub fn arrival(&mut self, kernel: &mut Kernel, from: NodeId, to: NodeId) -> SimTime {
         let place = self.place(from, to);
-        // Most messages get an answer, and two reads at once wait for memory only once.
-        self.draws[self.place(to, from)].preload();
         let link = self.changed.get(place).and_then(Option::as_deref).unwrap_or(&self.usual);
         // The stream depends on the two ends alone: a node more or less leaves the other links' draws as they are.
         let random = || Random::new(self.seed, Purpose::Link.stream(from.0.into(), to.0.into()));
