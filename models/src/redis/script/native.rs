@@ -89,6 +89,7 @@ impl Value<'_> {
     }
 
     /// Lua converts a number where it needs a string.
+    #[inline(always)]
     fn to_text(&self) -> Option<Cow<'_, Bytes>> {
         match self {
             Self::Integer(number) => Some(Cow::Owned(Decimal::new(*number).to_bytes())),
