@@ -1,33 +1,15 @@
-//! Puts the scenarios under `seeds/` and the folders under `drivers/` into the program, as lists of their names and
-//! texts. Also chooses the tier of the tests.
+//! Puts the folders under `drivers/` into the library. Also chooses the tier of the tests.
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
 fn main() -> io::Result<()> {
-    let variable = |name: &str| env::var_os(name).map(PathBuf::from).ok_or(io::ErrorKind::NotFound);
-    let seeds = variable("CARGO_MANIFEST_DIR")?.join("seeds");
     // An optimised build has the second tier of tests too.
     if env::var("OPT_LEVEL").is_ok_and(|level| level != "0") {
         println!("cargo::rustc-cfg=long_tests");
     }
-    let mut list = String::new();
-    let folders = [
-        ("SCENARIOS", seeds.clone()),
-        ("HUNTS", seeds.join("hunts")),
-        ("TASKS", seeds.join("tasks")),
-    ];
-    for (constant, folder) in folders {
-        println!("cargo::rerun-if-changed={}", folder.display());
-        let _ = writeln!(list, "const {constant}: &[Known] = &[");
-        for file in scenarios(&folder)? {
-            let name = file.file_stem().unwrap_or_default();
-            let _ = writeln!(list, "    Known {{ name: {name:?}, toml: include_str!({file:?}) }},");
-        }
-        let _ = writeln!(list, "];");
-    }
-    fs::write(variable("OUT_DIR")?.join("corpus.rs"), list)?;
+    let variable = |name: &str| env::var_os(name).map(PathBuf::from).ok_or(io::ErrorKind::NotFound);
     let drivers = drivers(&variable("CARGO_MANIFEST_DIR")?.join("drivers"))?;
     fs::write(variable("OUT_DIR")?.join("drivers.rs"), drivers)
 }
@@ -52,13 +34,6 @@ fn drivers(folder: &Path) -> io::Result<String> {
         );
     }
     Ok(list + "];\n")
-}
-
-/// The scenario files of a folder, by name.
-fn scenarios(folder: &Path) -> io::Result<Vec<PathBuf>> {
-    let mut files = entries(folder)?;
-    files.retain(|file| file.extension().is_some_and(|extension| extension == "toml"));
-    Ok(files)
 }
 
 fn entries(folder: &Path) -> io::Result<Vec<PathBuf>> {

@@ -4,7 +4,7 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use fencepost_models::machine::{ConnectionId, DiskToken, NodeId};
+use fencepost_core::machine::{ConnectionId, DiskToken, NodeId};
 
 use super::history::{FaultId, MessageId};
 use super::limits::has_room;

@@ -2,7 +2,7 @@
 //! Through serde, each byte of each node's name would be a call of its own, and a hunt of a cluster would take
 //! 7 % more instructions.
 
-use fencepost_models::redis::cluster::{Body, BusMessage, GossipEntry};
+use fencepost_core::released::redis::{Body, BusMessage, GossipEntry};
 
 use super::{encode, encode_number};
 
@@ -52,10 +52,10 @@ pub(super) fn encode_bus(buffer: &mut Vec<u8>, message: &BusMessage) {
 
 #[cfg(test)]
 mod tests {
-    use fencepost_models::machine::NodeId;
-    use fencepost_models::message::Message;
-    use fencepost_models::random::Random;
-    use fencepost_models::redis::cluster::{Flags, NodeName, SLOTS};
+    use fencepost_core::machine::NodeId;
+    use fencepost_core::message::Message;
+    use fencepost_core::random::Random;
+    use fencepost_core::released::redis::{Flags, NodeName, SLOTS};
 
     use super::*;
 

@@ -1,7 +1,7 @@
 //! How a connection opens: the request, the answer, and the answer to that, which is the first
 //! segment of the opener's stream.
 
-use fencepost_models::machine::{CloseReason, ConnectionId, NodeId};
+use fencepost_core::machine::{CloseReason, ConnectionId, NodeId};
 
 use super::connection::{Connection, End};
 use super::{Handover, HostState, MAX_SYN_RETRIES, Network, SYN_TIMEOUT};
@@ -120,6 +120,7 @@ impl Network {
         if !accepted {
             return self.end(kernel, connection, opener, CloseReason::Refused);
         }
+        debug_assert!(one.end_of(listener) != End::Open, "the opener's end opens first");
         *one.end_mut(opener) = End::Open;
         self.transmit(kernel, connection, Direction::Forth, Segment::Open);
         Some((opener, Handover::Connected { connection }))

@@ -1,0 +1,133 @@
+//! Reads scenario files, and checks their size and encoding before they are parsed.
+
+use std::ffi::OsStr;
+use std::fs::{self, File};
+use std::io::{self, Read};
+use std::path::{Path, PathBuf};
+
+use super::Scenario;
+use super::diagnostic::ScenarioError;
+
+/// The size limit of a scenario file: 1 MiB. A scenario with a thousand faults takes a tenth of it.
+pub const MAX_FILE_BYTES: u64 = 1 << 20;
+
+/// The first line of `seeds/README.md`. It tells fencepost's `seeds/` from a user's folder of that name.
+const CORPUS_HEADING: &str = "# The corpus of fencepost";
+
+impl Scenario {
+    /// Reads a scenario file.
+    ///
+    /// In a checkout of fencepost, `seeds/NAME.toml` also finds the file in a folder below `seeds/`.
+    ///
+    /// # Errors
+    ///
+    /// * The file does not exist or is not a file.
+    /// * The file is larger than [`MAX_FILE_BYTES`].
+    /// * The file is neither UTF-8 nor UTF-16 with a byte order mark.
+    /// * The text is not a valid scenario. The error lists the problems.
+    pub fn read(path: &Path) -> Result<Self, ScenarioError> {
+        let moved = Self::moved_file(path);
+        let path = moved.as_deref().unwrap_or(path);
+        let text = Self::read_text(path)?;
+        Ok(Self::from_toml(&path.display().to_string(), &text)?)
+    }
+
+    /// Reads the text of a scenario file without parsing it. It finds the same files as [`Scenario::read`].
+    ///
+    /// # Errors
+    ///
+    /// * The file does not exist or is not a file.
+    /// * The file is larger than [`MAX_FILE_BYTES`].
+    /// * The file is neither UTF-8 nor UTF-16 with a byte order mark.
+    pub fn read_text(path: &Path) -> Result<String, ScenarioError> {
+        let unreadable = |reason: String, help: &str| ScenarioError::Unreadable {
+            path: path.to_owned(),
+            reason,
+            help: help.to_owned(),
+        };
+        let moved = Self::moved_file(path);
+        let bytes =
+            read_bounded(moved.as_deref().unwrap_or(path)).map_err(|error| match error.kind() {
+                io::ErrorKind::NotFound => {
+                    unreadable("there is no such file".to_owned(), "check the path")
+                }
+                io::ErrorKind::IsADirectory => unreadable(
+                    "it is a directory".to_owned(),
+                    "name one scenario file, such as `flash-sale.toml`",
+                ),
+                io::ErrorKind::FileTooLarge => unreadable(
+                    format!("it is larger than {MAX_FILE_BYTES} bytes (1 MiB)"),
+                    "a scenario has a few dozen lines of TOML: check the path",
+                ),
+                _ => unreadable(error.to_string(), "check the permissions of the file"),
+            })?;
+        decode(bytes).map_err(|reason| unreadable(reason, "save it as UTF-8"))
+    }
+
+    /// Returns the present place of `seeds/NAME.toml`, the path that a scenario of the corpus had in release 0.1.0.
+    /// Returns `None` for a file that exists, and in every folder but the corpus.
+    #[doc(hidden)]
+    pub fn moved_file(path: &Path) -> Option<PathBuf> {
+        let readme = path.with_file_name("README.md");
+        if path.exists() || !readme.is_file() {
+            return None;
+        }
+        let is_corpus = read_bounded(&readme).ok()?.starts_with(CORPUS_HEADING.as_bytes());
+        if is_corpus { find_below(&path.with_file_name("."), path.file_name()?) } else { None }
+    }
+}
+
+fn find_below(folder: &Path, name: &OsStr) -> Option<PathBuf> {
+    fs::read_dir(folder).ok()?.flatten().find_map(|entry| {
+        // A task has the name of its lesson, which a scenario can have too.
+        if entry.file_type().ok()?.is_dir() && entry.file_name() != "tasks" {
+            find_below(&entry.path(), name)
+        } else {
+            (entry.file_name() == name).then(|| entry.path().components().collect())
+        }
+    })
+}
+
+/// The text of a file: UTF-8, or UTF-16 that says so by its byte order mark, as PowerShell writes it.
+fn decode(bytes: Vec<u8>) -> Result<String, String> {
+    let units = |read: fn([u8; 2]) -> u16| -> Vec<u16> {
+        bytes[2..].chunks(2).map(|pair| read([pair[0], *pair.get(1).unwrap_or(&0)])).collect()
+    };
+    let utf16 = match bytes.as_slice() {
+        [0xff, 0xfe, ..] => Some(units(u16::from_le_bytes)),
+        [0xfe, 0xff, ..] => Some(units(u16::from_be_bytes)),
+        // TOML begins with a letter of ASCII, a quotation mark or white space.
+        [0, 1..=255, ..] | [1..=255, 0, ..] => {
+            return Err("it is UTF-16 without a byte order mark".to_owned());
+        }
+        _ => None,
+    };
+    if let Some(units) = utf16 {
+        return String::from_utf16(&units)
+            .map_err(|_| "it begins like UTF-16, but is not valid UTF-16".to_owned());
+    }
+    String::from_utf8(bytes).map_err(|error| {
+        let valid_up_to = error.utf8_error().valid_up_to();
+        let line = error.as_bytes()[..valid_up_to].iter().filter(|b| **b == b'\n').count() + 1;
+        format!("it is not UTF-8: line {line}, byte offset {valid_up_to}")
+    })
+}
+
+/// The bytes of a file, of which no more than the bound are ever held: a size that is asked for
+/// first says nothing about a pipe or a device.
+fn read_bounded(path: &Path) -> io::Result<Vec<u8>> {
+    let file = File::open(path)?;
+    let metadata = file.metadata()?;
+    if metadata.is_dir() {
+        return Err(io::ErrorKind::IsADirectory.into());
+    }
+    if metadata.len() > MAX_FILE_BYTES {
+        return Err(io::ErrorKind::FileTooLarge.into());
+    }
+    let mut bytes = Vec::new();
+    file.take(MAX_FILE_BYTES + 1).read_to_end(&mut bytes)?;
+    if bytes.len() as u64 > MAX_FILE_BYTES {
+        return Err(io::ErrorKind::FileTooLarge.into());
+    }
+    Ok(bytes)
+}
