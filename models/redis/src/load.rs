@@ -101,70 +101,35 @@ impl Keys {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::VecDeque;
-
     use super::*;
-    use crate::machine::{CloseReason, ConnectionId, Effect, Input, TimerId};
+    use crate::machine::{CloseReason, ConnectionId, Input};
     use crate::model::resp::Reply;
     use crate::process::testing::Driven;
-    use crate::time::Mono;
 
-    /// A filler beside a server that answers, or does not.
-    struct Bench {
-        driven: Driven,
-        answers: bool,
-        timer: Option<Mono>,
-        connections: u32,
-        sent: Vec<Arc<[Bytes]>>,
+    fn filler(settings: LoadSettings) -> Driven {
+        Driven::on(NodeId(9), |host| set_keys(host, NodeId(1), settings))
     }
 
-    impl Bench {
-        fn new(answers: bool, settings: LoadSettings) -> Self {
-            let driven = Driven::new(NodeId(9), |host| set_keys(host, NodeId(1), settings));
-            let mut bench = Self { driven, answers, timer: None, connections: 0, sent: Vec::new() };
-            bench.give(Input::Started);
-            bench
+    /// Gives an input, and lets time pass beside a server that answers, or does not.
+    fn run(filler: &mut Driven, input: Input<'_>, seconds: u64, answers: bool) {
+        let end = filler.now + (Duration::from_secs(seconds) - Duration::from_nanos(1));
+        let mut next = Some(filler.handle(input));
+        while let Some(effects) = next {
+            filler.serve(effects, |_, _, _| answers.then_some(Message::RedisReply(Reply::Int(1))));
+            next = filler.fire_timer(Some(end));
         }
-
-        fn run_for(&mut self, length: Duration) {
-            let end = self.driven.now + length;
-            while let Some(due) = self.timer.filter(|due| *due < end) {
-                self.driven.now = due;
-                self.timer = None;
-                self.give(Input::Timer(TimerId(0)));
-            }
-            self.driven.now = end;
-        }
-
-        fn give(&mut self, input: Input<'_>) {
-            let mut effects = VecDeque::from(self.driven.handle(input));
-            while let Some(effect) = effects.pop_front() {
-                match effect {
-                    Effect::SetTimer { at, .. } => self.timer = Some(at),
-                    Effect::Connect { connection, .. } => {
-                        self.connections += 1;
-                        effects.extend(self.driven.handle(Input::Connected { connection }));
-                    }
-                    Effect::Send { connection, message: Message::Redis(command) } => {
-                        self.sent.push(command);
-                        if self.answers {
-                            let message = Message::RedisReply(Reply::Int(1));
-                            let input = Input::Message { connection, message: &message };
-                            effects.extend(self.driven.handle(input));
-                        }
-                    }
-                    _ => {}
-                }
-            }
-        }
+        filler.now = end;
     }
 
     #[test]
     fn it_sets_so_many_keys_a_second_each_another_one() {
-        let mut bench = Bench::new(true, LoadSettings { keys_per_second: 50, value_bytes: 7 });
-        bench.run_for(Duration::from_secs(3));
+        let mut bench = filler(LoadSettings { keys_per_second: 50, value_bytes: 7 });
+        run(&mut bench, Input::Started, 3, true);
         assert_eq!(bench.sent.len(), 150);
-        let as_text = |command: &Arc<[Bytes]>| command.join(&b' ').escape_ascii().to_string();
+        let as_text = |(_, message): &(_, Message)| match message {
+            Message::Redis(command) => command.join(&b' ').escape_ascii().to_string(),
+            other => panic!("no command: {other:?}"),
+        };
         assert_eq!(as_text(&bench.sent[0]), "SET load:1 xxxxxxx");
         assert_eq!(as_text(&bench.sent[149]), "SET load:150 xxxxxxx");
     }
@@ -180,19 +145,18 @@ mod tests {
     #[test]
     fn it_waits_when_too_many_answers_are_missing() {
         let settings = LoadSettings { keys_per_second: 10_000, value_bytes: 1 };
-        let mut bench = Bench::new(false, settings);
-        bench.run_for(Duration::from_secs(1));
+        let mut bench = filler(settings);
+        run(&mut bench, Input::Started, 1, false);
         assert_eq!(bench.sent.len(), MOST_UNANSWERED as usize);
     }
 
     #[test]
     fn it_goes_on_over_a_new_connection_when_one_breaks() {
-        let mut bench = Bench::new(true, LoadSettings { keys_per_second: 10, value_bytes: 1 });
-        bench.run_for(Duration::from_secs(1));
+        let mut bench = filler(LoadSettings { keys_per_second: 10, value_bytes: 1 });
+        run(&mut bench, Input::Started, 1, true);
         let reason = CloseReason::Reset;
-        bench.give(Input::Closed { connection: ConnectionId(0), reason });
-        bench.run_for(Duration::from_secs(1));
-        assert_eq!(bench.connections, 2);
+        run(&mut bench, Input::Closed { connection: ConnectionId(0), reason }, 1, true);
+        assert_eq!(bench.connects.len(), 2);
         assert!((19..=21).contains(&bench.sent.len()), "{}", bench.sent.len());
     }
 }

@@ -1,46 +1,18 @@
-//! A process driven by hand, for the tests of the recipes.
+//! The inputs that tests of recipes give to a process, each at a time in milliseconds.
 
-use crate::machine::{CloseReason, ConnectionId, Effect, Input, InputId, NodeId, TimerId};
+use crate::machine::{CloseReason, ConnectionId, Input, InputId, TimerId};
 use crate::message::Message;
-use crate::note::Note;
 use crate::payload::Protocol;
-use crate::process::Host;
 use crate::process::testing::Driven;
 use crate::released::redis::Reply;
-use crate::time::Mono;
 
-/// A process with what it wrote down and sent.
-pub struct Bench {
-    driven: Driven,
-    pub notes: Vec<Note>,
-    /// What it has sent since it was last asked, each on its connection.
-    sent: Vec<(ConnectionId, Message)>,
-    /// The connection that it opened last.
-    connection: ConnectionId,
-}
+pub type Bench = Driven;
 
-impl Bench {
-    /// A process that has started.
-    pub fn new<F: Future<Output = ()> + 'static>(main: impl FnOnce(Host) -> F) -> Self {
-        let driven = Driven::new(NodeId(1), main);
-        let connection = ConnectionId(0);
-        let mut bench = Self { driven, notes: Vec::new(), sent: Vec::new(), connection };
-        bench.give(0, Input::Started);
-        bench
-    }
-
+impl Driven {
     pub fn give(&mut self, at_ms: u64, input: Input<'_>) -> InputId {
-        let input_id = self.driven.next_input();
-        self.driven.now = Mono::from_nanos(at_ms * 1_000_000);
-        for effect in self.driven.handle(input) {
-            match effect {
-                Effect::Note(note) => self.notes.push(note),
-                Effect::Send { connection, message } => self.sent.push((connection, message)),
-                Effect::Connect { connection, .. } => self.connection = connection,
-                _ => {}
-            }
-        }
-        input_id
+        let number = self.next_input();
+        self.at(at_ms).handle(input);
+        number
     }
 
     /// The connection that was asked for last is open.

@@ -7,7 +7,7 @@ mod disk;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::RangeInclusive;
 
-use self::disk::Disk;
+pub use self::disk::{Disk, Synced};
 use crate::machine::{
     Boot, CloseReason, ConnectionId, Context, DiskToken, Effect, Input, Machine, NodeId, TimerId,
 };
@@ -17,6 +17,9 @@ use crate::random::Random;
 use crate::time::{LocalClock, Mono, Wall};
 
 pub const MILLI: u64 = 1_000_000;
+
+/// The time at which a network begins, on all clocks.
+pub const START_MS: u64 = 1_700_000_000_000;
 
 /// Who the clients are. They are no machines: a test does what they do.
 pub const CLIENTS: NodeId = NodeId(999);
@@ -28,8 +31,7 @@ enum Event {
     Message { connection: ConnectionId, message: Message },
     Closed { connection: ConnectionId, reason: CloseReason },
     Timer { timer: TimerId, at: Mono },
-    Synced { file: &'static str, content: Vec<u8>, token: DiskToken },
-    DiskDone(DiskToken),
+    DiskDone(DiskToken, Option<Synced>),
 }
 
 /// A connection.
@@ -46,7 +48,7 @@ struct Line {
 /// Machines, their hosts, and what is under way between them.
 pub struct Network<M> {
     machines: BTreeMap<NodeId, M>,
-    disks: BTreeMap<NodeId, Disk>,
+    pub disks: BTreeMap<NodeId, Disk>,
     /// How many processes each node has had.
     starts: BTreeMap<NodeId, u32>,
     queue: BTreeMap<(u64, u64), (NodeId, Event)>,
@@ -58,11 +60,14 @@ pub struct Network<M> {
     heard: BTreeMap<ConnectionId, VecDeque<Message>>,
     /// When, who, what.
     pub notes: Vec<(u64, NodeId, Note)>,
+    /// Each message with its sender, if a test has put a list here.
+    pub sent: Option<Vec<(NodeId, Message)>>,
     /// By how much wall clocks are wrong, in milliseconds.
     offsets_ms: BTreeMap<NodeId, i64>,
     /// How long a message takes, in nanoseconds.
     latency: RangeInclusive<u64>,
     pub sync_takes_ms: u64,
+    pub write_takes_nanos: u64,
     pub random: Random,
     now: u64,
     sequence: u64,
@@ -70,6 +75,15 @@ pub struct Network<M> {
 }
 
 impl<M: AsMut<dyn Machine>> Network<M> {
+    /// Lets time pass.
+    pub fn pass(&mut self, millis: u64) {
+        let end_ms = self.now_ms() + millis;
+        while self.step(end_ms, |machine, input, context| machine.as_mut().handle(input, context)) {
+        }
+    }
+}
+
+impl<M> Network<M> {
     /// A network with nobody on it.
     pub fn empty(latency: RangeInclusive<u64>, seed: u64) -> Self {
         Self {
@@ -83,11 +97,13 @@ impl<M: AsMut<dyn Machine>> Network<M> {
             held: VecDeque::new(),
             heard: BTreeMap::new(),
             notes: Vec::new(),
+            sent: None,
             offsets_ms: BTreeMap::new(),
             latency,
             sync_takes_ms: 0,
+            write_takes_nanos: MILLI / 100,
             random: Random::new(seed, 77),
-            now: 1_700_000_000_000 * MILLI,
+            now: START_MS * MILLI,
             sequence: 0,
             next_connection: 1,
         }
@@ -160,7 +176,13 @@ impl<M: AsMut<dyn Machine>> Network<M> {
 
     /// Joins all that was cut; what has waited gets through.
     pub fn heal(&mut self) {
+        self.cut_only([]);
+    }
+
+    /// Cuts these pairs of nodes, and joins all others.
+    pub fn cut_only(&mut self, pairs: impl IntoIterator<Item = (u16, u16)>) {
         self.cut.clear();
+        pairs.into_iter().for_each(|(one, other)| self.cut(one, other));
         for (from, to, event) in std::mem::take(&mut self.held) {
             self.send(from, to, event);
         }
@@ -171,17 +193,33 @@ impl<M: AsMut<dyn Machine>> Network<M> {
         *self.offsets_ms.entry(NodeId(node)).or_default() += by_ms;
     }
 
-    /// Lets time pass.
-    pub fn pass(&mut self, millis: u64) {
-        let end = self.now + millis * MILLI;
-        while let Some(entry) = self.queue.first_entry()
-            && entry.key().0 <= end
-        {
-            self.now = entry.key().0;
-            let (node, event) = entry.remove();
-            self.deliver(node, event);
-        }
-        self.now = end;
+    /// Hands the next event to `handle`. If there is none until `end_ms`, sets the time to that and returns false.
+    pub fn step(
+        &mut self,
+        end_ms: u64,
+        handle: impl FnOnce(&mut M, Input<'_>, &mut Context<'_>),
+    ) -> bool {
+        let Some(entry) = self.queue.first_entry().filter(|it| it.key().0 <= end_ms * MILLI) else {
+            self.now = end_ms * MILLI;
+            return false;
+        };
+        self.now = entry.key().0;
+        let (node, event) = entry.remove();
+        self.deliver(node, event, handle);
+        true
+    }
+
+    /// Lets the process on a node act, if there is one, and carries out its effects.
+    pub fn act<T>(
+        &mut self,
+        node: u16,
+        act: impl FnOnce(&mut M, &mut Context<'_>) -> T,
+    ) -> Option<T> {
+        let (node, mut outbox) = (NodeId(node), Vec::new());
+        let mut context = Context::new(self.clock(node), &mut self.next_connection, &mut outbox);
+        let result = act(self.machines.get_mut(&node)?, &mut context);
+        outbox.into_iter().for_each(|effect| self.carry_out(node, effect));
+        Some(result)
     }
 
     /// A client's connection to a node.
@@ -283,7 +321,12 @@ impl<M: AsMut<dyn Machine>> Network<M> {
         }
     }
 
-    fn deliver(&mut self, node: NodeId, event: Event) {
+    fn deliver(
+        &mut self,
+        node: NodeId,
+        event: Event,
+        handle: impl FnOnce(&mut M, Input<'_>, &mut Context<'_>),
+    ) {
         if node == CLIENTS {
             if let Event::Message { connection, message } = event {
                 self.heard(connection).push_back(message);
@@ -310,26 +353,21 @@ impl<M: AsMut<dyn Machine>> Network<M> {
                 self.timers.remove(&(node, *timer));
                 Input::Timer(*timer)
             }
-            Event::Synced { file, content, token } => {
-                self.disks.entry(node).or_default().synced(file, content);
+            Event::DiskDone(token, synced) => {
+                synced.iter().for_each(|it| self.disks.entry(node).or_default().finish(it));
                 Input::DiskDone(*token)
             }
-            Event::DiskDone(token) => Input::DiskDone(*token),
         };
-        let clock = self.clock(node);
-        let Some(machine) = self.machines.get_mut(&node) else { return };
-        let mut outbox = Vec::new();
-        let mut context = Context::new(clock, &mut self.next_connection, &mut outbox);
-        machine.as_mut().handle(input, &mut context);
-        for effect in outbox {
-            self.carry_out(node, effect);
-        }
+        self.act(node.0, |machine, context| handle(machine, input, context));
     }
 
     fn carry_out(&mut self, node: NodeId, effect: Effect) {
         match effect {
             Effect::Connect { connection, peer } => self.open(connection, node, peer),
-            Effect::Send { connection, message } => self.write(node, connection, message),
+            Effect::Send { connection, message } => {
+                self.sent.iter_mut().for_each(|sent| sent.push((node, message.clone())));
+                self.write(node, connection, message);
+            }
             Effect::Close { connection } => self.close(node, connection),
             Effect::SetTimer { timer, at } => {
                 self.timers.insert((node, timer), at);
@@ -340,13 +378,13 @@ impl<M: AsMut<dyn Machine>> Network<M> {
                 self.timers.remove(&(node, timer));
             }
             Effect::Disk { token, operation } => {
-                match self.disks.entry(node).or_default().apply(operation) {
-                    Some((file, content)) => {
-                        let takes = self.sync_takes_ms * MILLI;
-                        self.push(takes, node, Event::Synced { file, content, token });
-                    }
-                    None => self.push(MILLI / 100, node, Event::DiskDone(token)),
-                }
+                let synced = self.disks.entry(node).or_default().apply(&operation);
+                let takes = if synced.is_some() {
+                    self.sync_takes_ms * MILLI
+                } else {
+                    self.write_takes_nanos
+                };
+                self.push(takes, node, Event::DiskDone(token, synced));
             }
             Effect::Note(note) => self.notes.push((self.now_ms(), node, note)),
             Effect::Because(_) => {}

@@ -13,25 +13,13 @@ use super::testing::{Driven, boot};
 use super::*;
 use crate::machine::{CloseReason, ConnectionId, Effect, NodeId};
 use crate::message::Message;
-use crate::time::{LocalClock, Mono};
+use crate::time::LocalClock;
 
-/// A process driven by hand, whose first connection is number 7.
-struct Bench {
-    driven: Driven,
-    now_ms: u64,
-}
-
-impl Bench {
-    fn new<F: Future<Output = ()> + 'static>(main: impl FnOnce(Host) -> F) -> Self {
-        let mut driven = Driven::new(NodeId(1), main);
-        driven.next_connection = 7;
-        Self { driven, now_ms: 0 }
-    }
-
-    fn give(&mut self, input: Input<'_>) -> Vec<Effect> {
-        self.driven.now = Mono::from_nanos(self.now_ms * 1_000_000);
-        self.driven.handle(input)
-    }
+/// Returns a process whose first connection is number 7.
+fn process<F: Future<Output = ()> + 'static>(main: impl FnOnce(Host) -> F) -> Driven {
+    let mut driven = Driven::on(NodeId(1), main);
+    driven.next_connection = 7;
+    driven
 }
 
 fn timer_at(effects: &[Effect]) -> Option<u64> {
@@ -43,18 +31,18 @@ fn timer_at(effects: &[Effect]) -> Option<u64> {
 
 #[test]
 fn a_sleep_sets_a_timer_and_ends_when_its_time_has_come() {
-    let mut bench = Bench::new(|host| async move { host.sleep(Duration::from_millis(20)).await });
-    assert_eq!(timer_at(&bench.give(Input::Started)), Some(20));
-    bench.now_ms = 20;
-    assert!(bench.give(Input::Timer(TimerId(0))).is_empty());
-    assert!(bench.driven.process.is_finished());
+    let mut bench = process(|host| async move { host.sleep(Duration::from_millis(20)).await });
+    assert_eq!(timer_at(&bench.handle(Input::Started)), Some(20));
+    bench.at(20);
+    assert!(bench.handle(Input::Timer(TimerId(0))).is_empty());
+    assert!(bench.machine.is_finished());
 }
 
 #[test]
 fn an_answer_in_time_costs_no_timer_and_a_late_one_times_out() {
     let outcome = Rc::new(Cell::new(None));
     let seen = outcome.clone();
-    let mut bench = Bench::new(|host| async move {
+    let mut bench = process(|host| async move {
         let connection = host.connect(NodeId(2)).await.expect("opens");
         for _ in 0..2 {
             connection.send(Message::Number(1));
@@ -64,20 +52,20 @@ fn an_answer_in_time_costs_no_timer_and_a_late_one_times_out() {
     });
     let id = ConnectionId(7);
     assert!(
-        matches!(bench.give(Input::Started)[..], [Effect::Connect { connection, .. }] if connection == id)
+        matches!(bench.handle(Input::Started)[..], [Effect::Connect { connection, .. }] if connection == id)
     );
-    let effects = bench.give(Input::Connected { connection: id });
+    let effects = bench.handle(Input::Connected { connection: id });
     assert_eq!(timer_at(&effects), Some(200));
 
-    bench.now_ms = 5;
-    let effects = bench.give(Input::Message { connection: id, message: &Message::Number(2) });
+    bench.at(5);
+    let effects = bench.handle(Input::Message { connection: id, message: &Message::Number(2) });
     assert_eq!(outcome.take(), Some(Ok(Ok(Message::Number(2)))));
     assert_eq!(timer_at(&effects), None, "the armed timer comes first and moves on");
 
-    bench.now_ms = 200;
-    assert_eq!(timer_at(&bench.give(Input::Timer(TimerId(0)))), Some(205));
-    bench.now_ms = 205;
-    let effects = bench.give(Input::Timer(TimerId(0)));
+    bench.at(200);
+    assert_eq!(timer_at(&bench.handle(Input::Timer(TimerId(0)))), Some(205));
+    bench.at(205);
+    let effects = bench.handle(Input::Timer(TimerId(0)));
     assert_eq!(outcome.take(), Some(Err(TimedOut)));
     assert!(matches!(effects[..], [Effect::Close { connection }] if connection == id));
 }
@@ -86,7 +74,7 @@ fn an_answer_in_time_costs_no_timer_and_a_late_one_times_out() {
 fn what_arrived_before_the_close_can_still_be_read() {
     let seen = Rc::new(Cell::new(0));
     let count = seen.clone();
-    let mut bench = Bench::new(|host| async move {
+    let mut bench = process(|host| async move {
         let connection = host.connect(NodeId(2)).await.expect("opens");
         host.sleep(Duration::from_millis(10)).await;
         while connection.receive().await.is_ok() {
@@ -95,12 +83,12 @@ fn what_arrived_before_the_close_can_still_be_read() {
         count.set(count.get() + 100);
     });
     let id = ConnectionId(7);
-    bench.give(Input::Started);
-    bench.give(Input::Connected { connection: id });
-    bench.give(Input::Message { connection: id, message: &Message::Number(1) });
-    bench.give(Input::Closed { connection: id, reason: CloseReason::ByPeer });
-    bench.now_ms = 10;
-    bench.give(Input::Timer(TimerId(0)));
+    bench.handle(Input::Started);
+    bench.handle(Input::Connected { connection: id });
+    bench.handle(Input::Message { connection: id, message: &Message::Number(1) });
+    bench.handle(Input::Closed { connection: id, reason: CloseReason::ByPeer });
+    bench.at(10);
+    bench.handle(Input::Timer(TimerId(0)));
     assert_eq!(seen.get(), 101);
 }
 
@@ -108,7 +96,7 @@ fn what_arrived_before_the_close_can_still_be_read() {
 fn a_spawned_future_runs_beside_the_first() {
     let seen = Rc::new(Cell::new(0));
     let (first, second) = (seen.clone(), seen.clone());
-    let mut bench = Bench::new(|host| async move {
+    let mut bench = process(|host| async move {
         let inner = host.clone();
         host.spawn(async move {
             inner.sleep(Duration::from_millis(1)).await;
@@ -117,25 +105,25 @@ fn a_spawned_future_runs_beside_the_first() {
         host.sleep(Duration::from_millis(2)).await;
         first.set(first.get() + 10);
     });
-    bench.give(Input::Started);
-    bench.now_ms = 1;
-    bench.give(Input::Timer(TimerId(0)));
+    bench.handle(Input::Started);
+    bench.at(1);
+    bench.handle(Input::Timer(TimerId(0)));
     assert_eq!(seen.get(), 1);
-    bench.now_ms = 2;
-    bench.give(Input::Timer(TimerId(0)));
+    bench.at(2);
+    bench.handle(Input::Timer(TimerId(0)));
     assert_eq!(seen.get(), 11);
-    assert!(bench.driven.process.is_finished());
+    assert!(bench.machine.is_finished());
 }
 
 #[test]
 fn a_connection_that_is_refused_is_an_error() {
     let refused = Rc::new(Cell::new(None));
     let seen = refused.clone();
-    let mut bench = Bench::new(|host| async move {
+    let mut bench = process(|host| async move {
         seen.set(host.connect(NodeId(2)).await.err());
     });
-    bench.give(Input::Started);
-    bench.give(Input::Closed { connection: ConnectionId(7), reason: CloseReason::Refused });
+    bench.handle(Input::Started);
+    bench.handle(Input::Closed { connection: ConnectionId(7), reason: CloseReason::Refused });
     assert_eq!(refused.get(), Some(CloseReason::Refused));
 }
 
@@ -170,7 +158,7 @@ impl Slot {
 fn a_future_is_woken_by_a_later_one_in_the_moment_in_which_it_was_told() {
     let seen = Rc::new(Cell::new(None));
     let out = seen.clone();
-    let mut bench = Bench::new(|host| async move {
+    let mut bench = process(|host| async move {
         let slot = Rc::new(Slot::default());
         let (inner, sink) = (host.clone(), slot.clone());
         host.spawn(async move {
@@ -183,10 +171,10 @@ fn a_future_is_woken_by_a_later_one_in_the_moment_in_which_it_was_told() {
             out.set(Some((slot.get().await, host.mono().as_millis())));
         }
     });
-    bench.give(Input::Started);
+    bench.handle(Input::Started);
     for now_ms in [10, 20] {
-        bench.now_ms = now_ms;
-        bench.give(Input::Timer(TimerId(0)));
+        bench.at(now_ms);
+        bench.handle(Input::Timer(TimerId(0)));
         assert_eq!(seen.take(), Some((now_ms, now_ms)));
     }
 }
@@ -195,14 +183,14 @@ fn a_future_is_woken_by_a_later_one_in_the_moment_in_which_it_was_told() {
 fn a_process_in_which_nobody_wakes_anybody_is_polled_once_an_input() {
     let polls = Rc::new(Cell::new(0));
     let seen = polls.clone();
-    let mut bench = Bench::new(|_host| {
+    let mut bench = process(|_host| {
         poll_fn(move |_| {
             seen.set(seen.get() + 1);
             Poll::<()>::Pending
         })
     });
     for inputs in 1..4 {
-        bench.give(Input::Timer(TimerId(0)));
+        bench.handle(Input::Timer(TimerId(0)));
         assert_eq!(polls.get(), inputs);
     }
 }
@@ -221,7 +209,7 @@ async fn counted(polls: Rc<Cell<u32>>, future: impl Future) {
 fn of_several_futures_those_are_polled_that_wait_for_what_has_come() {
     let polls: [Rc<Cell<u32>>; 3] = Default::default();
     let [main, first, second] = polls.clone();
-    let mut bench = Bench::new(move |host| async move {
+    let mut bench = process(move |host| async move {
         for (node, polls) in [(NodeId(2), first), (NodeId(3), second)] {
             let inner = host.clone();
             host.spawn(counted(polls, async move {
@@ -234,9 +222,9 @@ fn of_several_futures_those_are_polled_that_wait_for_what_has_come() {
         // Nothing says what it waits for.
         counted(main, poll_fn(|_| Poll::<()>::Pending)).await;
     });
-    let polled = |bench: &mut Bench, now_ms, input: Input<'_>| {
-        bench.now_ms = now_ms;
-        bench.give(input);
+    let polled = |bench: &mut Driven, now_ms, input: Input<'_>| {
+        bench.at(now_ms);
+        bench.handle(input);
         polls.each_ref().map(|polls| polls.take())
     };
     let [first, second] = [ConnectionId(7), ConnectionId(8)];
@@ -260,20 +248,20 @@ fn what_nobody_is_woken_for_is_seen_whatever_comes() {
     let is_over = Rc::new(Cell::new(false));
     let ended = Rc::new(Cell::new(0));
     let (seen, end) = (is_over.clone(), ended.clone());
-    let mut bench = Bench::new(move |host| async move {
+    let mut bench = process(move |host| async move {
         let other = host.clone();
         host.spawn(async move { other.sleep(Duration::from_secs(1)).await });
         let sleep = host.sleep(Duration::from_secs(2));
         assert_eq!(host.unless(|| seen.get(), sleep).await, None);
         end.set(host.mono().as_millis());
     });
-    bench.give(Input::Started);
-    bench.now_ms = 3;
-    bench.give(Input::Message { connection: ConnectionId(1), message: &Message::Number(1) });
+    bench.handle(Input::Started);
+    bench.at(3);
+    bench.handle(Input::Message { connection: ConnectionId(1), message: &Message::Number(1) });
     assert_eq!(ended.get(), 0);
     is_over.set(true);
-    bench.now_ms = 5;
-    bench.give(Input::Message { connection: ConnectionId(1), message: &Message::Number(1) });
+    bench.at(5);
+    bench.handle(Input::Message { connection: ConnectionId(1), message: &Message::Number(1) });
     assert_eq!(ended.get(), 5);
 }
 

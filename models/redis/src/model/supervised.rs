@@ -110,50 +110,44 @@ mod tests {
     use crate::model::persistence::AOF_FILE;
     use crate::model::resp::{Reply, encode_command};
     use crate::model::server::{AppendFsync, Persistence};
-    use crate::random::Random;
-    use crate::time::{LocalClock, Mono, Wall};
+    use crate::network::MILLI;
+    use crate::process::testing::{Driven, boot};
+    use crate::time::{LocalClock, Wall};
 
     const DELAY: Duration = Duration::from_secs(12);
     const CLIENT: ConnectionId = ConnectionId(3);
 
-    fn clock(at_ms: u64) -> LocalClock {
-        let wall = Wall::from_nanos((1_000_000 + at_ms) * 1_000_000);
-        LocalClock { wall, mono: Mono::from_nanos(at_ms * 1_000_000) }
-    }
+    const START_MS: u64 = 1_000_000;
 
-    fn supervised(incarnation: u32) -> Supervised {
+    fn supervised(incarnation: u32) -> Driven<Supervised> {
         let mut file = Vec::new();
         for line in ["SELECT 0", "SET lock mine PXAT 1010000", "SET kept yes"] {
             let words: Vec<Bytes> = line.split(' ').map(word).collect();
             encode_command(&words, &mut file);
         }
         let files = Files::from([(AOF_FILE, Bytes::from(file))]);
-        let (node, random) = (NodeId(1), Random::new(1, 1));
-        let boot = Boot { node, incarnation, random, files, clock: clock(0) };
+        let clock =
+            LocalClock { wall: Wall::from_nanos(START_MS * MILLI), ..LocalClock::default() };
+        let boot = Boot { incarnation, files, clock, ..boot(NodeId(1)) };
         let persistence = Persistence::Aof(AppendFsync::EverySecond);
         let settings = RedisSettings { persistence, ..RedisSettings::default() };
-        Supervised::new(boot, settings, DELAY)
+        let mut driven = Driven::of(Supervised::new(boot, settings, DELAY));
+        driven.wall_offset_ms = START_MS;
+        driven
     }
 
     fn word(word: &str) -> Bytes {
         Bytes::copy_from_slice(word.as_bytes())
     }
 
-    fn give(machine: &mut Supervised, at_ms: u64, input: Input<'_>) -> Vec<Effect> {
-        let (mut outbox, mut next_connection) = (Vec::new(), 9);
-        let mut context = Context::new(clock(at_ms), &mut next_connection, &mut outbox);
-        machine.handle(input, &mut context);
-        outbox
+    fn accept(machine: &mut Driven<Supervised>, at_ms: u64) -> Vec<Effect> {
+        machine.at(at_ms).handle(Input::Accepted { connection: CLIENT, peer: NodeId(2) })
     }
 
-    fn accept(machine: &mut Supervised, at_ms: u64) -> Vec<Effect> {
-        give(machine, at_ms, Input::Accepted { connection: CLIENT, peer: NodeId(2) })
-    }
-
-    fn get(machine: &mut Supervised, at_ms: u64, key: &str) -> Option<Reply> {
+    fn get(machine: &mut Driven<Supervised>, at_ms: u64, key: &str) -> Option<Reply> {
         let words = ["GET", key].map(word);
         let message = &Message::Redis(words.into());
-        let effects = give(machine, at_ms, Input::Message { connection: CLIENT, message });
+        let effects = machine.at(at_ms).handle(Input::Message { connection: CLIENT, message });
         effects.into_iter().find_map(|effect| match effect {
             Effect::Send { message: Message::RedisReply(reply), .. } => Some(reply),
             _ => None,
@@ -172,8 +166,8 @@ mod tests {
     #[test]
     fn the_first_start_is_at_once() {
         let mut machine = supervised(0);
-        for (timer, at_ms) in timers(&give(&mut machine, 0, Input::Started)) {
-            give(&mut machine, at_ms, Input::Timer(timer));
+        for (timer, at_ms) in timers(&machine.at(0).handle(Input::Started)) {
+            machine.at(at_ms).handle(Input::Timer(timer));
         }
         accept(&mut machine, 5);
         assert_eq!(get(&mut machine, 6, "lock"), Some(Reply::Bulk(Bytes::from_static(b"mine"))));
@@ -182,14 +176,14 @@ mod tests {
     #[test]
     fn a_later_one_hangs_up_on_everybody_until_the_delay_is_over() {
         let mut machine = supervised(1);
-        let started = give(&mut machine, 0, Input::Started);
+        let started = machine.at(0).handle(Input::Started);
         assert_eq!(timers(&started), [(Supervised::START, 12_000)]);
         let accepted = accept(&mut machine, 11_999);
         assert!(matches!(accepted[..], [Effect::Close { connection: CLIENT }]), "{accepted:?}");
         assert_eq!(get(&mut machine, 11_999, "kept"), None);
-        let begun = give(&mut machine, 12_000, Input::Timer(Supervised::START));
+        let begun = machine.at(12_000).handle(Input::Timer(Supervised::START));
         for (timer, at_ms) in timers(&begun) {
-            give(&mut machine, at_ms, Input::Timer(timer));
+            machine.at(at_ms).handle(Input::Timer(timer));
         }
         assert!(!accept(&mut machine, 12_010).iter().any(|it| matches!(it, Effect::Close { .. })));
         assert_eq!(
@@ -198,7 +192,7 @@ mod tests {
         );
         // Its file has to hear of it before anybody is answered.
         let message = &Message::Redis(["GET", "lock"].map(word).into());
-        let looked = give(&mut machine, 12_012, Input::Message { connection: CLIENT, message });
+        let looked = machine.at(12_012).handle(Input::Message { connection: CLIENT, message });
         let is_expiry = |effect: &Effect| matches!(effect, Effect::Note(Note::KeyExpired { .. }));
         assert!(looked.iter().any(is_expiry), "it is over by the clock: {looked:?}");
     }
@@ -213,7 +207,7 @@ mod tests {
             clock: clock(0),
         };
         let mut machine = Supervised::new(boot, RedisSettings::default(), Duration::ZERO);
-        give(&mut machine, 0, Input::Started);
+        machine.at(0).handle(Input::Started);
         accept(&mut machine, 1);
         assert_eq!(get(&mut machine, 1, "lock"), Some(Reply::Nil));
     }

@@ -1,14 +1,14 @@
 //! What a buyer asks, and what it writes down, when answers are lost or slow.
 
 use std::cell::RefCell;
-use std::collections::{BTreeMap, VecDeque};
+use std::ops::Deref;
 use std::rc::Rc;
 
 use super::*;
 use crate::locks::none::NoLock;
 use crate::locks::standing::Standing;
 use crate::locks::{Grant, Lost};
-use crate::machine::{ConnectionId, Effect, Input, NodeId, TimerId};
+use crate::machine::{Effect, Input, NodeId, TimerId};
 use crate::message::Message;
 use crate::note::{Name, Note, ReleaseOutcome};
 use crate::process::testing::Driven;
@@ -16,7 +16,6 @@ use crate::shop::ids::OrderIds;
 use crate::shop::lock_use::Commit;
 use crate::shop::orders::OrderStore;
 use crate::shop::store::{Books, Store, StoreSettings};
-use crate::time::Mono;
 
 const STORE: NodeId = NodeId(0);
 const ORDERS: NodeId = NodeId(1);
@@ -127,10 +126,15 @@ pub struct Bench {
     store: Store,
     orders: OrderStore,
     fates: Vec<(usize, Fate)>,
-    timer: Option<Mono>,
-    peers: BTreeMap<ConnectionId, NodeId>,
     asked: Vec<(NodeId, ShopRequest)>,
-    pub notes: Vec<Note>,
+}
+
+impl Deref for Bench {
+    type Target = Driven;
+
+    fn deref(&self) -> &Driven {
+        &self.driven
+    }
 }
 
 impl Bench {
@@ -150,68 +154,53 @@ impl Bench {
         let books = Books::opened_with(3, OrderIds::new(ids_checked));
         let store = StoreSettings { orders, ..StoreSettings::default() };
         Self {
-            driven: Driven::new(BUYER, main),
+            driven: Driven::on(BUYER, main),
             store: Store::new(books, store, 0),
             orders: OrderStore::new(Rc::new(RefCell::new(OrderIds::new(ids_checked)))),
             fates: fates.to_vec(),
-            timer: None,
-            peers: BTreeMap::new(),
             asked: Vec::new(),
-            notes: Vec::new(),
         }
     }
 
     /// Runs until the buyer leaves.
     pub fn run(mut self) -> Self {
-        self.give(Input::Started);
-        while !self.driven.process.is_finished() {
-            let due = self.timer.take().expect("the buyer waits for something");
-            // A slow answer may have taken longer than what it waits for.
-            self.driven.now = self.driven.now.max(due);
-            self.give(Input::Timer(TimerId(0)));
+        self.start();
+        while !self.machine.is_finished() {
+            self.fire_timer();
         }
         self
     }
 
-    /// Hands over an input, and then what the servers answer to what comes of it.
-    fn give(&mut self, input: Input<'_>) {
-        let mut effects = VecDeque::from(self.driven.handle(input));
-        while let Some(effect) = effects.pop_front() {
-            match effect {
-                Effect::Connect { connection, peer } => {
-                    self.peers.insert(connection, peer);
-                    effects.extend(self.driven.handle(Input::Connected { connection }));
-                }
-                Effect::Send { connection, message: Message::Shop(request) } => {
-                    if let Some(message) = self.answer(connection, request) {
-                        let input = Input::Message { connection, message: &message };
-                        effects.extend(self.driven.handle(input));
-                    }
-                }
-                Effect::SetTimer { at, .. } => self.timer = Some(at),
-                Effect::Note(note) => self.notes.push(note),
-                _ => {}
-            }
-        }
+    fn start(&mut self) {
+        let effects = self.driven.handle(Input::Started);
+        self.serve(effects);
     }
 
-    /// What the buyer gets to hear; time passes meanwhile, where it is slow.
-    fn answer(&mut self, connection: ConnectionId, request: ShopRequest) -> Option<Message> {
-        let (number, server) = (self.asked.len(), self.peers[&connection]);
-        self.asked.push((server, request));
-        let (reply, note) = if server == STORE {
-            self.store.serve(BUYER, request).expect("a request to the store")
-        } else {
-            let (reply, note) = self.orders.serve(BUYER, request).expect("an order");
-            (reply, Some(note))
-        };
-        self.notes.extend(note);
-        match self.fates.iter().find(|(which, _)| *which == number).map(|(_, fate)| *fate) {
-            Some(Fate::Lost) => return None,
-            Some(Fate::Late(by)) => self.driven.now = self.driven.now + by,
-            None => {}
-        }
-        Some(Message::ShopReply(reply))
+    fn fire_timer(&mut self) {
+        let effects = self.driven.fire_timer(None).expect("the buyer waits for something");
+        self.serve(effects);
+    }
+
+    /// The stores answer. Time passes meanwhile, where an answer is slow.
+    fn serve(&mut self, effects: Vec<Effect>) {
+        self.driven.serve(effects, |driven, server, message| {
+            let Message::Shop(request) = *message else { return None };
+            let number = self.asked.len();
+            self.asked.push((server, request));
+            let (reply, note) = if server == STORE {
+                self.store.serve(BUYER, request).expect("a request to the store")
+            } else {
+                let (reply, note) = self.orders.serve(BUYER, request).expect("an order");
+                (reply, Some(note))
+            };
+            driven.notes.extend(note);
+            match self.fates.iter().find(|(which, _)| *which == number).map(|(_, fate)| *fate) {
+                Some(Fate::Lost) => return None,
+                Some(Fate::Late(by)) => driven.now = driven.now + by,
+                None => {}
+            }
+            Some(Message::ShopReply(reply))
+        });
     }
 
     pub fn kinds(&self) -> Vec<&'static str> {
@@ -362,13 +351,13 @@ fn between_the_look_and_the_write_time_passes() {
         s.work = (Duration::from_millis(2), Duration::from_millis(2));
     });
     let mut bench = Bench::new(&settings, false, &[]);
-    bench.give(Input::Started);
+    bench.start();
     while bench.count("lease-checked") == 0 {
-        bench.driven.now = bench.timer.take().unwrap();
-        bench.give(Input::Timer(TimerId(0)));
+        bench.fire_timer();
     }
     assert_eq!(bench.asked.len(), 1, "it has read, and not written yet");
-    assert_eq!(bench.timer.map(|at| at.saturating_since(bench.driven.now)), Some(settings.work.0));
+    let timer = bench.timers.get(&TimerId(0));
+    assert_eq!(timer.map(|at| at.saturating_since(bench.now)), Some(settings.work.0));
 }
 
 #[test]

@@ -1,24 +1,15 @@
-use bytes::Bytes;
+use fencepost_core::network::Disk;
 
 use super::*;
-use crate::machine::{Effect, Files, NodeId};
-use crate::process::testing::boot;
+use crate::machine::{Effect, NodeId};
+use crate::process::testing::{Driven, boot};
 use crate::rows::{Change, Condition, Now, Set};
-use crate::time::LocalClock;
 
 const LEASE_MS: u64 = 10_000;
 
 /// A server, its disk, and what it says to whom.
 struct Database {
-    server: Server,
-    now_ms: u64,
-    inputs: u32,
-    /// What is in the page cache.
-    written: Vec<u8>,
-    /// What an fsync that is under way covers.
-    syncing: Option<Vec<u8>>,
-    /// What a power loss leaves.
-    synced: Vec<u8>,
+    driven: Driven<Server>,
     timer_ms: Option<u64>,
     /// Each with the input that brought it about.
     notes: Vec<(u32, Note)>,
@@ -33,43 +24,43 @@ impl Database {
     }
 
     fn start(settings: RowsSettings, log: Vec<u8>, now_ms: u64) -> Self {
-        let files = Files::from([(LOG, Bytes::from(log.clone()))]);
-        let mut database = Self {
-            server: Server::new(Boot { files, ..boot(NodeId(1)) }, settings),
-            now_ms,
-            inputs: 0,
-            written: log.clone(),
-            syncing: None,
-            synced: log,
-            timer_ms: None,
-            notes: Vec::new(),
-            answers: Vec::new(),
-            closed: Vec::new(),
-        };
+        let disk = Disk::with(LOG, log);
+        let boot = Boot { files: disk.files(), ..boot(NodeId(1)) };
+        let mut driven = Driven::of(Server::new(boot, settings));
+        driven.at(now_ms).disk = disk;
+        let (notes, answers, closed) = Default::default();
+        let mut database = Self { driven, timer_ms: None, notes, answers, closed };
         database.give(Input::Started);
         database
     }
 
     /// The process is gone, and starts again a second later.
     fn crash(self) -> Self {
-        Self::start(self.server.settings, self.written, self.now_ms + 1_000)
+        Self::start(
+            self.driven.machine.settings,
+            self.log().to_vec(),
+            self.driven.now.as_millis() + 1_000,
+        )
     }
 
     /// So is the host.
-    fn lose_power(self) -> Self {
-        Self::start(self.server.settings, self.synced, self.now_ms + 1_000)
+    fn lose_power(mut self) -> Self {
+        self.driven.disk.lose_power();
+        self.crash()
+    }
+
+    fn log(&self) -> &[u8] {
+        self.driven.disk.file(LOG)
     }
 
     fn give(&mut self, input: Input<'_>) {
-        let nanos = self.now_ms * 1_000_000;
-        let clock = LocalClock { wall: Wall::from_nanos(nanos), mono: Mono::from_nanos(nanos) };
-        let (mut outbox, mut next_connection) = (Vec::new(), 0);
-        let mut context = Context::new(clock, &mut next_connection, &mut outbox);
-        context.input = Some(InputId(self.inputs));
-        self.server.handle(input, &mut context);
-        let mut cause = self.inputs;
-        self.inputs += 1;
-        for effect in outbox {
+        let input_id = self.driven.next_input();
+        let effects = self.driven.handle(input);
+        self.read(input_id.0, effects);
+    }
+
+    fn read(&mut self, mut cause: u32, effects: Vec<Effect>) {
+        for effect in effects {
             match effect {
                 Effect::Because(input) => cause = input.0,
                 Effect::Note(note) => self.notes.push((cause, note)),
@@ -79,15 +70,7 @@ impl Database {
                 }
                 Effect::Close { connection } => self.closed.push(connection),
                 Effect::SetTimer { at, .. } => self.timer_ms = Some(at.as_millis()),
-                Effect::Disk { operation: DiskOperation::Append { bytes, .. }, .. } => {
-                    self.written.extend(bytes);
-                }
-                Effect::Disk { operation: DiskOperation::Replace { bytes, .. }, .. } => {
-                    self.written = bytes.to_vec();
-                }
-                Effect::Disk { operation: DiskOperation::Sync { .. }, .. } => {
-                    self.syncing = Some(self.written.clone());
-                }
+                Effect::Disk { .. } => {}
                 other => panic!("{other:?}"),
             }
         }
@@ -101,15 +84,14 @@ impl Database {
 
     /// The disk is done with an fsync; false when there is none.
     fn sync(&mut self) -> bool {
-        let Some(synced) = self.syncing.take() else { return false };
-        self.synced = synced;
-        self.give(Input::DiskDone(Server::SYNCED));
-        true
+        let input_id = self.driven.next_input();
+        let effects = self.driven.finish_disk(Server::SYNCED);
+        effects.map(|effects| self.read(input_id.0, effects)).is_some()
     }
 
     /// Has a statement carried out at that time. Gives the row that it has changed.
     fn ask(&mut self, at_ms: u64, request: Request) -> Option<Row> {
-        self.now_ms = at_ms;
+        self.driven.at(at_ms);
         self.tell(0, request);
         while self.sync() {}
         self.answers.pop().expect("it is answered").1
@@ -256,7 +238,7 @@ fn a_server_that_starts_writes_down_the_leases_that_still_run_and_no_others() {
     for (started_at_ms, notes) in [(9_000, vec![granted("alice", 10_000)]), (10_000, Vec::new())] {
         let mut database = Database::new(RowsSettings::default());
         database.ask(0, take("alice"));
-        database.now_ms = started_at_ms - 1_000;
+        database.driven.at(started_at_ms - 1_000);
         let mut database = database.lose_power();
         assert_eq!(database.told(), notes);
         database.ask(10_000, take("bob"));
@@ -303,10 +285,10 @@ fn the_wal_writer_comes_every_200_ms_if_there_is_something_to_write() {
 fn a_log_that_ends_amid_a_record_is_read_up_to_there_and_goes_on_behind_it() {
     let mut database = Database::new(RowsSettings::default());
     database.ask(0, take("alice"));
-    let whole = database.written.len();
+    let whole = database.log().len();
     database.ask(1_000, free("alice"));
-    for cut in whole..database.written.len() {
-        let log = database.written[..cut].to_vec();
+    for cut in whole..database.log().len() {
+        let log = database.log()[..cut].to_vec();
         let mut database = Database::start(RowsSettings::default(), log, 2_000);
         assert_eq!(database.ask(3_000, free("alice")), row("alice", 3_000, 1), "{cut}");
         let mut database = database.lose_power();

@@ -3,59 +3,24 @@
 use bytes::Bytes;
 
 use super::*;
-use crate::machine::{ConnectionId, Effect, Files, NodeId};
+use crate::machine::{ConnectionId, Effect, NodeId};
 use crate::model::resp::{CommandDecoder, Reply};
-use crate::time::{LocalClock, Mono, Wall};
+use crate::process::testing::{Driven, boot};
 
 const CLIENT: ConnectionId = ConnectionId(1);
 
-/// A server, and the two clocks of its host.
-struct Bench {
-    server: Server,
-    wall_ms: u64,
-    mono_ms: u64,
+type Bench = Driven<Server>;
+
+fn server(settings: RedisSettings) -> Bench {
+    let mut bench = Driven::of(Server::new(boot(NodeId(0)), settings));
+    (bench.wall_offset_ms, bench.next_connection) = (100_000, 9);
+    bench
 }
 
-impl Bench {
-    fn new() -> Self {
-        Self::with(RedisSettings::default())
-    }
-
-    fn with(settings: RedisSettings) -> Self {
-        let boot = Boot {
-            node: NodeId(0),
-            incarnation: 0,
-            random: Random::new(1, 1),
-            files: Files::new(),
-            clock: LocalClock::default(),
-        };
-        Self { server: Server::new(boot, settings), wall_ms: 100_000, mono_ms: 0 }
-    }
-
-    fn pass(&mut self, millis: u64) {
-        self.wall_ms += millis;
-        self.mono_ms += millis;
-    }
-
-    fn give(&mut self, input: Input<'_>) -> Vec<Effect> {
-        let clock = LocalClock {
-            wall: Wall::from_nanos(self.wall_ms * 1_000_000),
-            mono: Mono::from_nanos(self.mono_ms * 1_000_000),
-        };
-        let (mut outbox, mut next_connection) = (Vec::new(), 9);
-        self.server.handle(input, &mut Context::new(clock, &mut next_connection, &mut outbox));
-        outbox
-    }
-
-    fn command(&mut self, line: &str) -> Vec<Effect> {
-        let words = line.split(' ').map(|word| Bytes::copy_from_slice(word.as_bytes()));
-        let message = Message::Redis(words.collect());
-        self.give(Input::Message { connection: CLIENT, message: &message })
-    }
-
-    fn tick(&mut self) -> Vec<Effect> {
-        self.give(Input::Timer(Cron::TIMER))
-    }
+fn command(bench: &mut Bench, line: &str) -> Vec<Effect> {
+    let words = line.split(' ').map(|word| Bytes::copy_from_slice(word.as_bytes()));
+    let message = Message::Redis(words.collect());
+    bench.handle(Input::Message { connection: CLIENT, message: &message })
 }
 
 fn notes(effects: &[Effect]) -> Vec<&'static str> {
@@ -82,24 +47,24 @@ fn reply(effects: &[Effect]) -> Option<&Reply> {
 
 #[test]
 fn a_command_is_answered_on_its_connection_and_its_changes_are_noted() {
-    let mut bench = Bench::new();
-    let effects = bench.command("SET lock mine NX");
+    let mut bench = server(RedisSettings::default());
+    let effects = command(&mut bench, "SET lock mine NX");
     assert_eq!(reply(&effects), Some(&Reply::OK));
     assert_eq!(notes(&effects), ["key-set"]);
     assert_eq!(timer_ms(&effects), None, "nothing expires, so nothing is to be done");
-    assert_eq!(notes(&bench.command("DEL lock")), ["key-deleted"]);
-    assert!(bench.give(Input::Started).is_empty());
+    assert_eq!(notes(&command(&mut bench, "DEL lock")), ["key-deleted"]);
+    assert!(bench.handle(Input::Started).is_empty());
     let empty = Message::Redis([].into());
-    assert!(bench.give(Input::Message { connection: CLIENT, message: &empty }).is_empty());
+    assert!(bench.handle(Input::Message { connection: CLIENT, message: &empty }).is_empty());
     let foreign = Message::Number(1);
-    let effects = bench.give(Input::Message { connection: CLIENT, message: &foreign });
+    let effects = bench.handle(Input::Message { connection: CLIENT, message: &foreign });
     assert!(matches!(effects[..], [Effect::Close { connection: CLIENT }]));
 }
 
 /// A semaphore has an owner in each member.
 #[test]
 fn of_a_sorted_set_the_members_are_noted() {
-    let mut bench = Bench::new();
+    let mut bench = server(RedisSettings::default());
     for (line, expected) in [
         ("ZADD s 1 a 2 b", &["member-set", "member-set"][..]),
         ("PEXPIRE s 10000", &[]),
@@ -108,15 +73,15 @@ fn of_a_sorted_set_the_members_are_noted() {
         ("ZREM s b", &["member-removed"]),
         ("SET s 1", &["key-set"]),
     ] {
-        assert_eq!(notes(&bench.command(line)), expected, "{line}");
+        assert_eq!(notes(&command(&mut bench, line)), expected, "{line}");
     }
 }
 
 #[test]
 fn of_a_long_value_the_head_is_noted() {
-    let mut bench = Bench::new();
+    let mut bench = server(RedisSettings::default());
     let mut noted = |line: &str| {
-        bench.command(line).into_iter().find_map(|effect| match effect {
+        command(&mut bench, line).into_iter().find_map(|effect| match effect {
             Effect::Note(Note::KeySet { value, .. }) => Some(value.as_bytes().clone()),
             _ => None,
         })
@@ -132,61 +97,65 @@ fn of_a_long_value_the_head_is_noted() {
 
 #[test]
 fn server_cron_runs_on_its_grid_while_something_expires() {
-    let mut bench = Bench::new();
-    bench.pass(130);
-    let effects = bench.command("SET lock mine PX 150");
+    let mut bench = server(RedisSettings::default());
+    bench.skip(130);
+    let effects = command(&mut bench, "SET lock mine PX 150");
     assert_eq!(timer_ms(&effects), Some(201), "1 ms after the start and every 100 ms");
-    assert_eq!(timer_ms(&bench.command("SET other x PX 150")), None, "it is set already");
-    bench.pass(71);
-    let effects = bench.tick();
+    assert_eq!(timer_ms(&command(&mut bench, "SET other x PX 150")), None, "it is set already");
+    bench.skip(71);
+    let effects = bench.handle(Input::Timer(Cron::TIMER));
     assert_eq!((notes(&effects).len(), timer_ms(&effects)), (0, Some(301)));
-    bench.pass(100);
-    let effects = bench.tick();
+    bench.skip(100);
+    let effects = bench.handle(Input::Timer(Cron::TIMER));
     assert_eq!(notes(&effects), ["key-expired", "key-expired"]);
     assert_eq!(timer_ms(&effects), None, "an idle server costs nothing");
-    bench.pass(1000);
-    assert_eq!(timer_ms(&bench.command("SET lock mine PX 1")), Some(1401));
+    bench.skip(1000);
+    assert_eq!(timer_ms(&command(&mut bench, "SET lock mine PX 1")), Some(1401));
 }
 
 #[test]
 fn after_a_pause_the_grid_begins_anew() {
-    let mut bench = Bench::new();
-    assert_eq!(timer_ms(&bench.command("SET lock mine PX 10000")), Some(1));
-    bench.pass(777);
-    assert_eq!(timer_ms(&bench.tick()), Some(877));
+    let mut bench = server(RedisSettings::default());
+    assert_eq!(timer_ms(&command(&mut bench, "SET lock mine PX 10000")), Some(1));
+    bench.skip(777);
+    assert_eq!(timer_ms(&bench.handle(Input::Timer(Cron::TIMER))), Some(877));
 }
 
 #[test]
 fn another_hz_counts_from_the_next_run_on_though_that_is_left_out() {
-    let mut bench = Bench::new();
-    bench.command("CONFIG SET hz 1");
-    bench.pass(130);
-    bench.command("CONFIG SET hz 10");
-    bench.pass(700);
-    assert_eq!(timer_ms(&bench.command("SET lock mine PX 50")), Some(1001), "1 ms, then a second");
-    bench.pass(171);
-    assert_eq!(timer_ms(&bench.command("SET other x PX 500")), None);
-    assert_eq!(timer_ms(&bench.tick()), Some(1101));
+    let mut bench = server(RedisSettings::default());
+    command(&mut bench, "CONFIG SET hz 1");
+    bench.skip(130);
+    command(&mut bench, "CONFIG SET hz 10");
+    bench.skip(700);
+    assert_eq!(
+        timer_ms(&command(&mut bench, "SET lock mine PX 50")),
+        Some(1001),
+        "1 ms, then a second"
+    );
+    bench.skip(171);
+    assert_eq!(timer_ms(&command(&mut bench, "SET other x PX 500")), None);
+    assert_eq!(timer_ms(&bench.handle(Input::Timer(Cron::TIMER))), Some(1101));
 }
 
 #[test]
 fn a_clock_set_back_keeps_a_lock_alive() {
-    let mut bench = Bench::new();
-    bench.command("SET lock mine PX 100");
-    bench.pass(101);
-    bench.wall_ms -= 60_000;
-    assert!(notes(&bench.tick()).is_empty());
-    assert_eq!(reply(&bench.command("EXISTS lock")), Some(&Reply::Int(1)));
-    bench.wall_ms += 60_000;
-    assert_eq!(notes(&bench.tick()), ["key-expired"]);
+    let mut bench = server(RedisSettings::default());
+    command(&mut bench, "SET lock mine PX 100");
+    bench.skip(101);
+    bench.wall_offset_ms -= 60_000;
+    assert!(notes(&bench.handle(Input::Timer(Cron::TIMER))).is_empty());
+    assert_eq!(reply(&command(&mut bench, "EXISTS lock")), Some(&Reply::Int(1)));
+    bench.wall_offset_ms += 60_000;
+    assert_eq!(notes(&bench.handle(Input::Timer(Cron::TIMER))), ["key-expired"]);
 }
 
 #[test]
 fn a_restart_begins_with_nothing() {
-    let mut bench = Bench::new();
-    bench.command("SET lock mine");
-    bench = Bench::new();
-    assert_eq!(reply(&bench.command("EXISTS lock")), Some(&Reply::Int(0)));
+    let mut bench = server(RedisSettings::default());
+    command(&mut bench, "SET lock mine");
+    bench = server(RedisSettings::default());
+    assert_eq!(reply(&command(&mut bench, "EXISTS lock")), Some(&Reply::Int(0)));
 }
 
 /// What a Redis 7.0.15 with `maxmemory 1` answered, on one connection.
@@ -218,14 +187,14 @@ const WITHOUT_MEMORY: [(&str, &str); 16] = [
 
 #[test]
 fn a_server_without_memory_refuses_what_redis_refuses() {
-    let mut bench = Bench::with(RedisSettings { maxmemory_bytes: 1, ..RedisSettings::default() });
+    let mut bench = server(RedisSettings { maxmemory_bytes: 1, ..RedisSettings::default() });
     for (line, expected) in WITHOUT_MEMORY {
         let mut decoder = CommandDecoder::default();
         decoder.feed(line.as_bytes());
         decoder.feed(b"\n");
         let words = decoder.next_command().expect("is well formed").expect("is complete");
         let message = Message::Redis(words.into());
-        let effects = bench.give(Input::Message { connection: CLIENT, message: &message });
+        let effects = bench.handle(Input::Message { connection: CLIENT, message: &message });
         let mut bytes = Vec::new();
         reply(&effects).expect("a reply").encode(&mut bytes);
         assert_eq!(bytes.trim_ascii_end().escape_ascii().to_string().replace("\\'", "'"), expected);
@@ -235,29 +204,29 @@ fn a_server_without_memory_refuses_what_redis_refuses() {
 #[test]
 fn keys_are_evicted_before_the_next_command() {
     // Room for one key besides what an empty server takes.
-    let mut bench = Bench::with(RedisSettings {
+    let mut bench = server(RedisSettings {
         maxmemory_bytes: 876_176 + 32 + 100,
         maxmemory_policy: MaxmemoryPolicy::AllKeysRandom,
         ..RedisSettings::default()
     });
-    bench.command("SET a 1");
-    assert_eq!(notes(&bench.command("SET b 1")), ["key-set"]);
-    assert_eq!(notes(&bench.command("GET c")), ["key-evicted"]);
-    assert_eq!(reply(&bench.command("DBSIZE")), Some(&Reply::Int(1)));
+    command(&mut bench, "SET a 1");
+    assert_eq!(notes(&command(&mut bench, "SET b 1")), ["key-set"]);
+    assert_eq!(notes(&command(&mut bench, "GET c")), ["key-evicted"]);
+    assert_eq!(reply(&command(&mut bench, "DBSIZE")), Some(&Reply::Int(1)));
 }
 
 #[test]
 fn who_waits_is_looked_for_by_server_cron_at_the_latest() {
-    let mut bench = Bench::new();
-    bench.pass(130);
-    let effects = bench.command("CLIENT PAUSE 150");
+    let mut bench = server(RedisSettings::default());
+    bench.skip(130);
+    let effects = command(&mut bench, "CLIENT PAUSE 150");
     assert_eq!((reply(&effects), timer_ms(&effects)), (Some(&Reply::OK), Some(201)));
-    let effects = bench.command("SET lock mine");
+    let effects = command(&mut bench, "SET lock mine");
     assert!(effects.is_empty(), "held back, and nothing is written down");
-    bench.pass(71);
-    assert_eq!(timer_ms(&bench.tick()), Some(301));
-    bench.pass(100);
-    let effects = bench.tick();
+    bench.skip(71);
+    assert_eq!(timer_ms(&bench.handle(Input::Timer(Cron::TIMER))), Some(301));
+    bench.skip(100);
+    let effects = bench.handle(Input::Timer(Cron::TIMER));
     assert_eq!((reply(&effects), notes(&effects)), (Some(&Reply::OK), vec!["key-set"]));
     assert_eq!(timer_ms(&effects), None);
 }
@@ -265,16 +234,16 @@ fn who_waits_is_looked_for_by_server_cron_at_the_latest() {
 #[test]
 fn whoever_has_subscribed_is_sent_what_is_published_until_its_connection_is_gone() {
     const OTHER: ConnectionId = ConnectionId(2);
-    let mut bench = Bench::new();
+    let mut bench = server(RedisSettings::default());
     let subscribe = Message::Redis(["SUBSCRIBE", "c"].map(Bytes::from).into());
-    bench.give(Input::Accepted { connection: OTHER, peer: NodeId(7) });
-    bench.give(Input::Message { connection: OTHER, message: &subscribe });
-    let effects = bench.command("PUBLISH c x");
+    bench.handle(Input::Accepted { connection: OTHER, peer: NodeId(7) });
+    bench.handle(Input::Message { connection: OTHER, message: &subscribe });
+    let effects = command(&mut bench, "PUBLISH c x");
     assert!(matches!(effects[0], Effect::Send { connection: OTHER, .. }));
     assert_eq!(reply(&effects), Some(&Reply::Int(1)));
     let reason = crate::machine::CloseReason::Reset;
-    bench.give(Input::Closed { connection: OTHER, reason });
-    assert_eq!(reply(&bench.command("PUBLISH c x")), Some(&Reply::Int(0)));
+    bench.handle(Input::Closed { connection: OTHER, reason });
+    assert_eq!(reply(&command(&mut bench, "PUBLISH c x")), Some(&Reply::Int(0)));
 }
 
 #[test]
@@ -283,15 +252,15 @@ fn who_listens_is_told_of_keys_that_expire_though_nobody_asks_for_them() {
         notify_keyspace_events: EventClasses::parse("Ex").expect("are classes"),
         ..RedisSettings::default()
     };
-    let mut bench = Bench::with(settings);
+    let mut bench = server(settings);
     const OTHER: ConnectionId = ConnectionId(2);
     let subscribe = ["SUBSCRIBE", "__keyevent@0__:expired"].map(Bytes::from);
     let subscribe = Message::Redis(subscribe.into());
-    bench.give(Input::Message { connection: OTHER, message: &subscribe });
-    bench.pass(130);
-    bench.command("SET lock mine PX 50");
-    bench.pass(71);
-    let effects = bench.tick();
+    bench.handle(Input::Message { connection: OTHER, message: &subscribe });
+    bench.skip(130);
+    command(&mut bench, "SET lock mine PX 50");
+    bench.skip(71);
+    let effects = bench.handle(Input::Timer(Cron::TIMER));
     assert_eq!(notes(&effects), ["key-expired"]);
     let told = ["message", "__keyevent@0__:expired", "lock"].map(|it| Reply::Bulk(it.into()));
     let told = Message::RedisReply(Reply::Array(told.into()));

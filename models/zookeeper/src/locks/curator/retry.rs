@@ -119,17 +119,15 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
-    use crate::machine::{Input, NodeId};
     use crate::process::testing::Driven;
 
     /// What the waits are times the base, after so many retries, in a thousand draws.
     fn waits(policy: RetryPolicy, retries: u32) -> BTreeSet<Option<Duration>> {
         let drawn = std::rc::Rc::new(std::cell::RefCell::new(BTreeSet::new()));
         let draws = std::rc::Rc::clone(&drawn);
-        let mut process = Driven::new(NodeId(1), move |host| async move {
+        Driven::new(move |host| async move {
             draws.borrow_mut().extend((0..1000).map(|_| policy.wait(&host, retries)));
         });
-        process.handle(Input::Started);
         let drawn = drawn.borrow().clone();
         assert!(!drawn.is_empty());
         drawn

@@ -1,10 +1,10 @@
 //! A client driven by hand, for its own tests and those of the recipes: its timers come when they are due, and
 //! the test says what its servers say.
 
+use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
-use std::time::Duration;
 
-use crate::machine::{CloseReason, ConnectionId, Effect, Input, InputId, NodeId, TimerId};
+use crate::machine::{CloseReason, Input, InputId};
 use crate::message::Message;
 use crate::model::protocol::{
     Answer, Connect, Connected, ErrorCode, EventKind, Op, Packet, Path, SessionId, WatchedEvent,
@@ -13,17 +13,22 @@ use crate::model::protocol::{
 use crate::note::{Note, ReleaseOutcome};
 use crate::process::Host;
 use crate::process::testing::Driven;
-use crate::time::Mono;
 
-/// A process, and what it has done and not been asked about.
-pub(crate) struct Desk {
-    driven: Driven,
-    timer: Option<Mono>,
-    /// The connections that it has asked for.
-    pub(crate) connects: Vec<NodeId>,
-    connection: ConnectionId,
-    sent: Vec<Packet>,
-    pub(crate) notes: Vec<Note>,
+/// A process, with the inputs that ZooKeeper's servers give.
+pub(crate) struct Desk(Driven);
+
+impl Deref for Desk {
+    type Target = Driven;
+
+    fn deref(&self) -> &Driven {
+        &self.0
+    }
+}
+
+impl DerefMut for Desk {
+    fn deref_mut(&mut self) -> &mut Driven {
+        &mut self.0
+    }
 }
 
 /// The session that servers grant here.
@@ -31,46 +36,13 @@ pub(crate) const SESSION: SessionId = SessionId(0x0100_0000_0000_0001);
 
 impl Desk {
     pub(crate) fn new<F: Future<Output = ()> + 'static>(main: impl FnOnce(Host) -> F) -> Self {
-        let mut desk = Self {
-            driven: Driven::new(NodeId(1), main),
-            timer: None,
-            connects: Vec::new(),
-            connection: ConnectionId(0),
-            sent: Vec::new(),
-            notes: Vec::new(),
-        };
-        desk.give(Input::Started);
-        desk
+        Self(Driven::new(main))
     }
 
     fn give(&mut self, input: Input<'_>) -> InputId {
-        let number = self.driven.next_input();
-        for effect in self.driven.handle(input) {
-            match effect {
-                Effect::Note(note) => self.notes.push(note),
-                Effect::Connect { connection, peer } => {
-                    self.connects.push(peer);
-                    self.connection = connection;
-                }
-                Effect::Send { message: Message::ZooKeeper(packet), .. } => {
-                    self.sent.push((*packet).clone());
-                }
-                Effect::SetTimer { at, .. } => self.timer = Some(at),
-                Effect::CancelTimer { .. } => self.timer = None,
-                _ => {}
-            }
-        }
+        let number = self.next_input();
+        self.handle(input);
         number
-    }
-
-    /// Lets time pass.
-    pub(crate) fn pass(&mut self, duration: Duration) {
-        let end = self.driven.now + duration;
-        while let Some(at) = self.timer.take_if(|at| *at <= end) {
-            self.driven.now = self.driven.now.max(at);
-            self.give(Input::Timer(TimerId(0)));
-        }
-        self.driven.now = end;
     }
 
     /// The token of each grant, if it had one.
@@ -102,7 +74,7 @@ impl Desk {
 
     /// What time it is, in milliseconds.
     pub(crate) fn now_ms(&self) -> u64 {
-        self.driven.now.as_millis()
+        self.now.as_millis()
     }
 
     /// The connection that was asked for last is open.
@@ -148,7 +120,11 @@ impl Desk {
 
     /// What was sent since this was last asked.
     pub(crate) fn sent(&mut self) -> Vec<Packet> {
-        std::mem::take(&mut self.sent)
+        let packet = |(_, message)| match message {
+            Message::ZooKeeper(packet) => Some(Arc::unwrap_or_clone(packet)),
+            _ => None,
+        };
+        self.sent.drain(..).filter_map(packet).collect()
     }
 
     /// The requests that were sent since this was last asked.

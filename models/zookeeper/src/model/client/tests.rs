@@ -159,7 +159,7 @@ fn all_servers_are_tried_in_turn_with_a_rest_after_each_round() {
         }
     }
     assert_eq!(at_ms, [0, 0, 0, 1000, 1000, 1000, 2000]);
-    let tried = &client.desk.connects;
+    let tried: Vec<NodeId> = client.desk.connects.iter().map(|(_, peer)| *peer).collect();
     let mut round: Vec<u16> = tried[..3].iter().map(|node| node.0).collect();
     round.sort_unstable();
     assert_eq!(round, [11, 12, 13]);
@@ -178,7 +178,7 @@ fn a_session_goes_on_at_another_server() {
     let [Packet::Connect(connect)] = sent[..] else { panic!("{sent:?}") };
     assert_eq!((connect.session, connect.password), (SESSION, SESSION.password()));
     assert_eq!(connect.last_zxid_seen, zxid(7), "no server that is behind will do");
-    assert_ne!(client.desk.connects[0], client.desk.connects[1]);
+    assert_ne!(client.desk.connects[0].1, client.desk.connects[1].1);
 }
 
 #[test]

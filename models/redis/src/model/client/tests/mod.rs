@@ -66,7 +66,7 @@ impl Rig {
     fn new(address: Address, settings: ClientSettings) -> Self {
         let (to_call, answers) = (Rc::<RefCell<VecDeque<Asked>>>::default(), Answers::default());
         let (queue, results) = (to_call.clone(), answers.clone());
-        let driven = Driven::new(CLIENT, |host| async move {
+        let driven = Driven::on(CLIENT, |host| async move {
             let mut client = Client::new(host, address, settings);
             loop {
                 let next =

@@ -68,13 +68,13 @@ fn the_file_is_the_one_that_redis_writes() {
         match step {
             Step::Sleep { millis } => bench.pass(millis),
             Step::Command { line, added } => {
-                let before = bench.file.len();
-                let message = Message::Redis(at(bench.wall_ms, line).into());
+                let before = bench.file().len();
+                let message = Message::Redis(at(bench.wall_ms(), line).into());
                 bench.give(Input::Message { connection: ConnectionId(1), message: &message });
-                while !bench.under_way.is_empty() {
+                while !bench.driven.disk_calls.is_empty() {
                     bench.disk();
                 }
-                assert_added(line, &bench.file[before..], bench.wall_ms, &added);
+                assert_added(line, &bench.file()[before..], bench.wall_ms(), &added);
                 commands += 1;
             }
         }

@@ -134,7 +134,7 @@ fn a_sync_that_takes_two_seconds_blocks_the_thread() {
 #[test]
 fn after_its_clock_was_set_back_a_server_does_not_sync() {
     let mut bench = Bench::new(AppendFsync::EverySecond);
-    bench.wall_ms -= 60_000;
+    bench.driven.wall_offset_ms -= 60_000;
     bench.done("SET a 1");
     for _ in 0..60 {
         bench.pass(1000);

@@ -5,21 +5,16 @@ mod flushing;
 mod restart;
 mod snapshots;
 
-use std::collections::VecDeque;
-
 use bytes::Bytes;
 
 use super::AOF_FILE;
-use crate::machine::{
-    Boot, ConnectionId, Context, DiskOperation, DiskToken, Effect, Files, Input, InputId, Machine,
-    NodeId, TimerId,
-};
+use crate::machine::{Boot, ConnectionId, DiskOperation, Effect, Files, Input, NodeId, TimerId};
 use crate::message::Message;
 use crate::model::resp::CommandDecoder;
 use crate::model::server::{AppendFsync, MaxmemoryPolicy, Persistence, RedisSettings, Server};
 use crate::note::Note;
-use crate::random::Random;
-use crate::time::{LocalClock, Mono, Wall};
+use crate::process::testing::{Driven, boot};
+use crate::time::{LocalClock, Wall};
 
 const START_MS: u64 = 1_795_597_700_000;
 const CRON: TimerId = TimerId(0);
@@ -34,15 +29,9 @@ fn words(line: &str) -> Vec<Bytes> {
 
 /// A server, its clocks and its disk.
 struct Bench {
-    server: Server,
+    driven: Driven<Server>,
     settings: RedisSettings,
     policy: AppendFsync,
-    now_ms: u64,
-    wall_ms: u64,
-    file: Vec<u8>,
-    /// What the disk is at.
-    under_way: VecDeque<DiskToken>,
-    inputs: u32,
     /// What has happened, a line each.
     story: Vec<String>,
 }
@@ -53,73 +42,32 @@ impl Bench {
     }
 
     fn with(policy: AppendFsync, settings: RedisSettings) -> Self {
-        Self {
-            server: server(settings, policy, &[], START_MS),
-            settings,
-            policy,
-            now_ms: 0,
-            wall_ms: START_MS,
-            file: Vec::new(),
-            under_way: VecDeque::new(),
-            inputs: 0,
-            story: Vec::new(),
-        }
+        let mut driven = Driven::of(server(settings, policy, &[], START_MS));
+        driven.wall_offset_ms = START_MS;
+        Self { driven, settings, policy, story: Vec::new() }
     }
 
     /// The process ends and begins anew with the file as it is.
     fn restart(&mut self) {
-        self.server = server(self.settings, self.policy, &self.file, self.wall_ms);
-        self.under_way.clear();
+        self.driven.machine = server(self.settings, self.policy, self.file(), self.wall_ms());
+        self.driven.disk_calls.clear();
         self.give(Input::Started);
     }
 
     fn pass(&mut self, millis: u64) {
-        self.now_ms += millis;
-        self.wall_ms += millis;
+        self.driven.skip(millis);
+    }
+
+    fn wall_ms(&self) -> u64 {
+        self.driven.clock().wall.as_millis()
+    }
+
+    fn file(&self) -> &[u8] {
+        self.driven.disk.file(AOF_FILE)
     }
 
     fn give(&mut self, input: Input<'_>) {
-        let clock = LocalClock {
-            wall: Wall::from_nanos(self.wall_ms * 1_000_000),
-            mono: Mono::from_nanos(self.now_ms * 1_000_000),
-        };
-        let (mut outbox, mut next_connection) = (Vec::new(), 9);
-        let mut context = Context::new(clock, &mut next_connection, &mut outbox);
-        context.input = Some(InputId(self.inputs));
-        self.inputs += 1;
-        self.server.handle(input, &mut context);
-        outbox.into_iter().for_each(|effect| self.carry_out(effect));
-    }
-
-    fn carry_out(&mut self, effect: Effect) {
-        let line = match effect {
-            Effect::Send { connection, message: Message::RedisReply(reply) } => {
-                let mut bytes = Vec::new();
-                reply.encode(&mut bytes);
-                format!("to {}: {}", connection.0, bytes.trim_ascii_end().escape_ascii())
-            }
-            Effect::Close { connection } => format!("close {}", connection.0),
-            Effect::Because(input) => format!("because of {}", input.0),
-            Effect::Note(note) => format!("{}: {}", note.kind(), key_of(&note)),
-            Effect::Disk { token, operation } => {
-                self.under_way.push_back(token);
-                match operation {
-                    DiskOperation::Append { file, bytes } => {
-                        assert_eq!(file, AOF_FILE);
-                        self.file.extend_from_slice(&bytes);
-                        format!("write {} bytes", bytes.len())
-                    }
-                    DiskOperation::Replace { file, bytes } => {
-                        assert_eq!(file, AOF_FILE);
-                        self.file = bytes.to_vec();
-                        format!("replace by {} bytes", bytes.len())
-                    }
-                    DiskOperation::Sync { .. } => "sync".to_owned(),
-                }
-            }
-            _ => return,
-        };
-        self.story.push(line);
+        self.story.extend(self.driven.handle(input).into_iter().filter_map(describe));
     }
 
     /// A client's command; gives what happens.
@@ -131,8 +79,9 @@ impl Bench {
 
     /// The disk is done with what it was asked for first.
     fn disk(&mut self) -> Vec<String> {
-        let token = self.under_way.pop_front().expect("the disk has something to do");
-        self.give(Input::DiskDone(token));
+        let token = self.driven.disk_calls.front().expect("the disk has something to do").0;
+        self.story
+            .extend(self.driven.finish_disk(token).into_iter().flatten().filter_map(describe));
         self.story()
     }
 
@@ -145,7 +94,7 @@ impl Bench {
     /// Carries out a command on a disk that is done at once; gives the reply.
     fn done(&mut self, line: &str) -> String {
         let mut story = self.command(1, line);
-        while !self.under_way.is_empty() {
+        while !self.driven.disk_calls.is_empty() {
             story.extend(self.disk());
         }
         let reply = story.iter().find_map(|line| line.strip_prefix("to 1: "));
@@ -159,20 +108,41 @@ impl Bench {
     /// What the file holds, a command each.
     fn commands(&self) -> Vec<Vec<Bytes>> {
         let mut decoder = CommandDecoder::default();
-        decoder.feed(&self.file);
+        decoder.feed(self.file());
         let next = || decoder.next_command().expect("is well formed");
         std::iter::from_fn(next).collect()
     }
 }
 
+fn describe(effect: Effect) -> Option<String> {
+    Some(match effect {
+        Effect::Send { connection, message: Message::RedisReply(reply) } => {
+            let mut bytes = Vec::new();
+            reply.encode(&mut bytes);
+            format!("to {}: {}", connection.0, bytes.trim_ascii_end().escape_ascii())
+        }
+        Effect::Close { connection } => format!("close {}", connection.0),
+        Effect::Because(input) => format!("because of {}", input.0),
+        Effect::Note(note) => format!("{}: {}", note.kind(), key_of(&note)),
+        Effect::Disk { operation: DiskOperation::Append { file, bytes }, .. } => {
+            assert_eq!(file, AOF_FILE);
+            format!("write {} bytes", bytes.len())
+        }
+        Effect::Disk { operation: DiskOperation::Replace { file, bytes }, .. } => {
+            assert_eq!(file, AOF_FILE);
+            format!("replace by {} bytes", bytes.len())
+        }
+        Effect::Disk { operation: DiskOperation::Sync { .. }, .. } => "sync".to_owned(),
+        _ => return None,
+    })
+}
+
 fn server(settings: RedisSettings, policy: AppendFsync, file: &[u8], wall_ms: u64) -> Server {
     let files = Files::from([(AOF_FILE, Bytes::copy_from_slice(file))]);
     let boot = Boot {
-        node: NodeId(0),
-        incarnation: 0,
-        random: Random::new(1, 1),
         files: if file.is_empty() { Files::new() } else { files },
         clock: LocalClock { wall: Wall::from_nanos(wall_ms * 1_000_000), ..LocalClock::default() },
+        ..boot(NodeId(0))
     };
     let persistence = Persistence::Aof(policy);
     Server::new(boot, RedisSettings { persistence, ..settings })

@@ -97,13 +97,13 @@ fn keys_come_back_into_their_databases() {
 fn a_torn_end_is_cut_off() {
     let mut bench = Bench::new(AppendFsync::Always);
     bench.done("SET a 1");
-    let whole = bench.file.len();
+    let whole = bench.file().len();
     bench.done("SET a 2");
-    bench.file.truncate(whole + 5);
+    bench.driven.disk.written.get_mut(AOF_FILE).unwrap().truncate(whole + 5);
     bench.restart();
     bench.give(Input::Timer(LOADED));
     assert_eq!(bench.story(), [format!("replace by {whole} bytes"), "key-set: a = 1".to_owned()]);
-    bench.under_way.clear();
+    bench.driven.disk_calls.clear();
     assert_eq!(bench.done("GET a"), "$1\\r\\n1");
 }
 
@@ -111,7 +111,7 @@ fn a_torn_end_is_cut_off() {
 fn a_server_that_cannot_read_its_file_is_gone() {
     for bad in [&b"no such file"[..], b"*1\r\n$6\r\nFROBNI\r\n"] {
         let mut bench = Bench::new(AppendFsync::Always);
-        bench.file = bad.to_vec();
+        bench.driven.disk.written.insert(AOF_FILE, bad.to_vec());
         bench.restart();
         bench.give(Input::Timer(LOADED));
         assert_eq!(bench.command(1, "PING"), ["close 1"]);

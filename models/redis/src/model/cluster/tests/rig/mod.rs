@@ -1,28 +1,27 @@
 //! Hosts, each with a [`Cluster`] and a server that only pretends: it has keys, a replication offset
 //! and a master that it follows. Messages take a millisecond; what is cut off waits.
 
-mod network;
 mod seen;
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 
-use crate::machine::{Boot, ConnectionId, Context, DiskToken, Files, NodeId};
+use crate::machine::{Boot, ConnectionId, Context, DiskToken, Input, NodeId, TimerId};
 use crate::message::Message;
 use crate::model::cluster::{
     BusMessage, Cluster, ClusterSettings, Facts, Keys, Order, SlotSet, Turn, key_slot,
 };
 use crate::model::resp::Reply;
+pub(super) use crate::network::START_MS;
+use crate::network::{MILLI, Network};
+use crate::note::{NOTE_KINDS, Note};
 use crate::random::Random;
-use crate::time::{LocalClock, Mono, Wall};
 
-/// When the story begins, on everybody's wall clock.
-pub(super) const START_MS: u64 = 1_767_225_600_000;
-
-const LATENCY_MS: u64 = 1;
+const CRON: TimerId = TimerId(0);
 const CRON_MS: u64 = 100;
 
 /// The keys that a server pretends to have.
@@ -64,18 +63,8 @@ pub(super) struct Host {
     pub(super) orders: Vec<Order>,
     /// Calls to a disk that does not answer.
     held_disk: Option<Vec<DiskToken>>,
-    files: Files,
-    synced: Files,
-    incarnation: u32,
-}
-
-/// What is under way.
-#[derive(Clone, Debug)]
-enum Event {
-    Cron(usize),
-    Connect { connection: ConnectionId, from: usize, to: usize },
-    Data { connection: ConnectionId, from: usize, to: usize, message: Message },
-    Close { connection: ConnectionId, from: usize, to: usize, refused: bool },
+    /// The nodes that have connected to it.
+    peers: BTreeMap<ConnectionId, usize>,
 }
 
 /// What is told to a host.
@@ -90,23 +79,38 @@ enum Told<'a> {
     Publish(&'a str, bool),
 }
 
+/// The hosts on a network. The process of a node is only the place of its host, so that tests reach all hosts at once.
 pub(super) struct Rig {
+    network: Network<usize>,
+    servers: Servers,
+    settings: ClusterSettings,
+    seed: u64,
+}
+
+#[derive(Default)]
+pub(super) struct Servers {
     pub(super) now_ms: u64,
     pub(super) hosts: Vec<Host>,
     /// How many messages of each name were delivered.
     pub(super) delivered: BTreeMap<String, usize>,
     /// All that was said, and by whom.
     pub(super) said: Vec<(usize, Arc<BusMessage>)>,
-    settings: ClusterSettings,
-    queue: BTreeMap<(u64, u64), Event>,
-    sequence: u64,
-    next_connection: u32,
-    /// Who is connected with whom.
-    connections: BTreeMap<ConnectionId, (usize, usize)>,
     /// Which hosts are on the other side.
     apart: BTreeSet<usize>,
-    held: VecDeque<Event>,
-    seed: u64,
+}
+
+impl Deref for Rig {
+    type Target = Servers;
+
+    fn deref(&self) -> &Servers {
+        &self.servers
+    }
+}
+
+impl DerefMut for Rig {
+    fn deref_mut(&mut self) -> &mut Servers {
+        &mut self.servers
+    }
 }
 
 impl Rig {
@@ -137,91 +141,159 @@ impl Rig {
 
     /// Nodes that know whom the settings name.
     pub(super) fn with(nodes: usize, settings: ClusterSettings, seed: u64) -> Self {
+        let mut network = Network::empty(MILLI..=MILLI, 0);
+        (network.sent, network.write_takes_nanos) = (Some(Vec::new()), 0);
         let mut rig = Self {
-            now_ms: START_MS,
-            hosts: Vec::new(),
-            delivered: BTreeMap::new(),
-            said: Vec::new(),
+            network,
+            servers: Servers { now_ms: START_MS, ..Servers::default() },
             settings,
-            queue: BTreeMap::new(),
-            sequence: 0,
-            next_connection: 0,
-            connections: BTreeMap::new(),
-            apart: BTreeSet::new(),
-            held: VecDeque::new(),
             seed,
         };
-        for place in 0..nodes {
-            let host = rig.boot(place, 0, Files::new());
-            rig.hosts.push(host);
-            rig.tell(place, Told::Start);
-            rig.push(1 + 7 * place as u64, Event::Cron(place));
-        }
+        (0..nodes).for_each(|place| rig.start(place));
+        rig.run(0);
         rig
     }
 
-    fn boot(&self, place: usize, incarnation: u32, files: Files) -> Host {
-        let node = NodeId(place as u16);
-        let random = Random::new(self.seed, place as u64 + 1000 * u64::from(incarnation));
-        let mut boot =
-            Boot { node, incarnation, random, files: files.clone(), clock: self.clock() };
-        let cluster = Cluster::new(&mut boot, self.settings.clone()).expect("a good file");
-        Host {
-            cluster,
-            is_up: true,
-            keys: TestKeys::default(),
-            offset: 100,
-            is_lagging: false,
-            follows: None,
-            heard_ms: self.now_ms,
-            is_paused: false,
-            notes: Vec::new(),
-            orders: Vec::new(),
-            held_disk: None,
-            synced: files.clone(),
-            files,
-            incarnation,
+    fn start(&mut self, place: usize) {
+        self.network.start(place as u16, |boot| {
+            let random = Random::new(self.seed, place as u64 + 1000 * u64::from(boot.incarnation));
+            let heard_ms = boot.clock.wall.as_millis();
+            let cluster = Cluster::new(&mut Boot { random, ..boot }, self.settings.clone());
+            let hosts = &mut self.servers.hosts;
+            let host = Host {
+                cluster: cluster.expect("a good file"),
+                is_up: true,
+                keys: TestKeys::default(),
+                offset: 100,
+                is_lagging: false,
+                follows: None,
+                heard_ms,
+                is_paused: false,
+                notes: if place < hosts.len() { hosts.remove(place).notes } else { Vec::new() },
+                orders: Vec::new(),
+                held_disk: None,
+                peers: BTreeMap::new(),
+            };
+            hosts.insert(place, host);
+            place
+        });
+    }
+
+    /// Ends a process: its peers see their connections close.
+    pub(super) fn crash(&mut self, place: usize) {
+        self.hosts[place].is_up = false;
+        self.network.crash(place as u16);
+    }
+
+    /// Starts it again, with the files that it had, or, after a power loss, those that were synced.
+    pub(super) fn restart(&mut self, place: usize, after_power_loss: bool) {
+        if after_power_loss {
+            self.network.disks.entry(NodeId(place as u16)).or_default().lose_power();
         }
+        self.start(place);
+        self.run(0);
     }
 
-    fn clock(&self) -> LocalClock {
-        let nanos = self.now_ms * 1_000_000;
-        LocalClock { wall: Wall::from_nanos(nanos), mono: Mono::from_nanos(nanos) }
+    /// Cuts these hosts off from the others, in place of an earlier cut.
+    pub(super) fn cut(&mut self, apart: &[usize]) {
+        self.apart = apart.iter().copied().collect();
+        let others = (0..self.hosts.len()).filter(|place| !apart.contains(place));
+        let pairs =
+            others.flat_map(|one| apart.iter().map(move |other| (one as u16, *other as u16)));
+        self.network.cut_only(pairs);
     }
 
-    fn push(&mut self, after_ms: u64, event: Event) {
-        self.sequence += 1;
-        self.queue.insert((self.now_ms + after_ms, self.sequence), event);
+    /// Ends the cut: what has waited arrives.
+    pub(super) fn heal(&mut self) {
+        self.cut(&[]);
     }
 
     /// Lets time pass.
     pub(super) fn run(&mut self, ms: u64) {
         let end_ms = self.now_ms + ms;
-        self.run_until(end_ms, |_| false);
-        self.now_ms = end_ms;
+        while self.step(end_ms) {}
     }
 
     /// Lets time pass until something is so; says for how many milliseconds, or none when it did not
     /// come about.
     pub(super) fn wait(&mut self, most_ms: u64, is_so: impl Fn(&Self) -> bool) -> Option<u64> {
         let start_ms = self.now_ms;
-        self.run_until(start_ms + most_ms, &is_so);
+        while !is_so(self) && self.step(start_ms + most_ms) {
+            // The disks finish at once.
+            self.run(0);
+        }
         is_so(self).then(|| self.now_ms - start_ms)
     }
 
-    fn run_until(&mut self, end_ms: u64, is_so: impl Fn(&Self) -> bool) {
-        while !is_so(self)
-            && let Some(entry) = self.queue.first_entry()
-            && entry.key().0 <= end_ms
-        {
-            let ((at_ms, _), event) = entry.remove_entry();
-            self.now_ms = at_ms;
-            self.take(event);
+    /// Hands the next event to its host, if one comes until then.
+    fn step(&mut self, end_ms: u64) -> bool {
+        let Self { network, servers, .. } = self;
+        let has_come =
+            network.step(end_ms, |place, input, context| servers.handle(*place, input, context));
+        servers.now_ms = network.now_ms();
+        for (at_ms, node, note) in network.notes.drain(..) {
+            let Note::Cluster { event, detail } = note else { panic!("unexpected: {note:?}") };
+            assert!(NOTE_KINDS.contains(&event), "{event}");
+            servers.hosts[usize::from(node.0)].notes.push((at_ms, event, detail));
         }
+        for (node, message) in network.sent.iter_mut().flat_map(|sent| sent.drain(..)) {
+            let Message::ClusterBus(message) = message else { panic!("unexpected: {message:?}") };
+            servers.said.push((node.0.into(), message));
+        }
+        has_come
     }
 
-    /// Tells a host something, and carries out what it answers.
+    /// Tells a host something now.
     fn tell(&mut self, place: usize, told: Told<'_>) -> Option<Reply> {
+        let reply =
+            self.network.act(place as u16, |_, context| self.servers.tell(place, told, context));
+        self.run(0);
+        reply.expect("the host is up")
+    }
+}
+
+impl Servers {
+    fn handle(&mut self, place: usize, input: Input<'_>, context: &mut Context<'_>) {
+        let host = &mut self.hosts[place];
+        let told = match input {
+            Input::Started => {
+                context.set_timer(CRON, Duration::from_millis(1 + 7 * place as u64));
+                Told::Start
+            }
+            Input::Timer(_) => {
+                context.set_timer(CRON, Duration::from_millis(CRON_MS));
+                Told::Cron
+            }
+            Input::Connected { connection } => Told::Connected(connection),
+            Input::Closed { connection, .. } => Told::Closed(connection),
+            Input::Message { connection, message: Message::ClusterBus(message) } => {
+                *self.delivered.entry(message.name().into_owned()).or_default() += 1;
+                match host.peers.get(&connection) {
+                    Some(from) => Told::Message(connection, *from, message),
+                    None if host.cluster.has_line(connection) => {
+                        Told::Message(connection, place, message)
+                    }
+                    // It has closed this connection.
+                    None => return,
+                }
+            }
+            Input::Accepted { connection, peer } => {
+                host.peers.insert(connection, peer.0.into());
+                return;
+            }
+            Input::DiskDone(token) => {
+                return match &mut host.held_disk {
+                    Some(held) => held.push(token),
+                    None => assert!(host.cluster.disk_done(token)),
+                };
+            }
+            other => panic!("unexpected: {other:?}"),
+        };
+        self.tell(place, told, context);
+    }
+
+    fn tell(&mut self, place: usize, told: Told<'_>, context: &mut Context<'_>) -> Option<Reply> {
+        self.now_ms = context.clock.wall.as_millis();
         self.replicate(place);
         let host = &mut self.hosts[place];
         let facts = Facts {
@@ -253,14 +325,8 @@ impl Rig {
             Told::Command(arguments) => reply = Some(cluster.command(arguments, turn)),
         }
         cluster.before_sleep(turn);
-        let mut outbox = Vec::new();
-        let clock = self.clock();
-        let mut context = Context::new(clock, &mut self.next_connection, &mut outbox);
-        self.hosts[place].cluster.flush(&mut context);
+        cluster.flush(context);
         self.obey(place);
-        for effect in outbox {
-            self.carry_out(place, effect);
-        }
         reply
     }
 
@@ -291,14 +357,5 @@ impl Rig {
             }
             host.orders.push(order);
         }
-    }
-
-    /// Starts it again, with the files that it had, or, after a power loss, those that were synced.
-    pub(super) fn restart(&mut self, place: usize, after_power_loss: bool) {
-        let host = &self.hosts[place];
-        let files = if after_power_loss { host.synced.clone() } else { host.files.clone() };
-        let (incarnation, notes) = (host.incarnation + 1, host.notes.clone());
-        self.hosts[place] = Host { notes, ..self.boot(place, incarnation, files) };
-        self.tell(place, Told::Start);
     }
 }

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 
 use super::{Rig, Told};
-use crate::machine::{ConnectionId, DiskToken};
+use crate::machine::{ConnectionId, DiskToken, NodeId};
 use crate::model::cluster::{BusMessage, CONF_FILE, Cluster};
 use crate::model::resp::Reply;
 
@@ -19,8 +19,8 @@ impl Rig {
     }
 
     pub(in super::super) fn file(&self, place: usize) -> String {
-        let file = self.hosts[place].files.get(CONF_FILE);
-        String::from_utf8(file.expect("written").to_vec()).expect("text")
+        let file = self.network.disks[&NodeId(place as u16)].file(CONF_FILE);
+        String::from_utf8(file.to_vec()).expect("text")
     }
 
     /// Sends a command, and gives the answer.
