@@ -5,6 +5,7 @@ pub mod backends;
 pub mod load;
 pub mod locks;
 pub mod model;
+pub mod protocol;
 pub mod recipes;
 mod timeline;
 
@@ -15,10 +16,11 @@ use fencepost_product::Product;
 pub const PRODUCT: Product = Product {
     catalogue: include_str!("../catalogue.toml"),
     messages: || model::command_names().chain(MESSAGES.iter().copied()).collect(),
+    events: &[],
     timeline: Some(&timeline::Redis),
 };
 
-/// What Redis servers exchange beside commands, and the command of Sentinels.
+/// The names of the messages between Redis servers, and the command of Sentinels.
 const MESSAGES: &[&str] = &[
     "reply",
     "stream",

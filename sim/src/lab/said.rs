@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use fencepost_faults::{Action, Fault, Start};
+use fencepost_faults::{Fault, Start};
 use serde::{Deserialize, Serialize};
 
 use super::moments;
@@ -13,10 +13,10 @@ use crate::judge::ViolationKind;
 use crate::report::html::drawing::{capitalised, clause, effects, list, spaced};
 use crate::scenario::Outcome;
 
-/// A wait is news if it is so much longer or shorter than before.
+/// The sentence mentions a wait that has changed by this much.
 const NEWS: Duration = Duration::from_millis(500);
 
-/// What the sentence needs to know about the run before. The page keeps it between two requests.
+/// The facts about the previous run. The page keeps them between two requests.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Summary {
     kinds: BTreeSet<String>,
@@ -126,10 +126,7 @@ fn with_times(fault: &Fault) -> String {
         Start::At(at) => format!(" at {}", spaced(*at)),
         Start::When(_) => String::new(),
     };
-    let is_down = matches!(
-        fault.action,
-        Action::Crash { .. } | Action::PowerLoss { .. } | Action::EmptyDisk { .. }
-    );
+    let is_down = fault.kind().restarts();
     let end = match fault.length {
         Some(length) if is_down => format!(" and restarts after {}", spaced(length)),
         Some(length) => format!(" for {}", spaced(length)),

@@ -9,6 +9,7 @@ use std::time::Duration;
 use serde::Serialize;
 
 use crate::processes::{Control, Launcher, Process};
+use crate::serve::protocols;
 use crate::world::SimTime;
 use crate::world::history::Event;
 
@@ -21,14 +22,10 @@ const LAST_LINES: usize = 10;
 /// The number of characters that are kept of each line.
 const MOST_CHARACTERS: usize = 500;
 
-/// The variables that a program can have the addresses of real servers in. The copies never see these.
-const VARIABLES: [&str; 6] =
-    ["REDIS_URL", "REDIS_URLS", "SENTINELS", "SENTINEL_MASTER", "ZOOKEEPER", "SHOP_URL"];
-
 /// A JVM prints this for the option that the supervisor gives it.
 const JVM_OPTION: &str = "Picked up JAVA_TOOL_OPTIONS: -XX:-UsePerfData";
 
-/// What one copy of the program has printed, and how it ended.
+/// The output of one copy of the program, and its end.
 #[derive(Clone, Debug, Serialize)]
 #[non_exhaustive]
 pub struct CopyReport {
@@ -65,8 +62,7 @@ pub struct OutputLine {
     pub text: String,
 }
 
-/// One copy.
-pub struct Copy {
+pub struct CopyProcess {
     command: Vec<OsString>,
     variables: Vec<(&'static str, String)>,
     launcher: Launcher,
@@ -76,7 +72,7 @@ pub struct Copy {
     report: CopyReport,
 }
 
-impl Copy {
+impl CopyProcess {
     pub(super) const fn new(
         name: String,
         command: Vec<OsString>,
@@ -104,7 +100,8 @@ impl Copy {
         let (program, arguments) = self.command.split_first().ok_or(io::ErrorKind::InvalidInput)?;
         let mut command = Command::new(program);
         command.args(arguments);
-        for name in VARIABLES {
+        // These may have the addresses of the user's real servers.
+        for name in protocols().flat_map(|protocol| protocol.variables()) {
             command.env_remove(name);
         }
         command.envs(self.variables.iter().map(|(name, value)| (*name, value)));
@@ -136,7 +133,7 @@ impl Copy {
         self.process.as_ref()?.control()?.computed()
     }
 
-    /// Kills the process. What it has printed last is kept as output.
+    /// Kills the process. Keeps its last output.
     pub fn kill(&mut self, now: SimTime) {
         if let Some(mut process) = self.process.take() {
             process.kill();
@@ -149,7 +146,7 @@ impl Copy {
     }
 
     /// Returns the new lines, and how the process has ended if it has.
-    pub fn look(&mut self, now: SimTime) -> (Vec<String>, Option<String>) {
+    pub fn poll(&mut self, now: SimTime) -> (Vec<String>, Option<String>) {
         let Some(process) = &mut self.process else { return (Vec::new(), None) };
         let status = process.ended();
         let mut lines = process.lines();

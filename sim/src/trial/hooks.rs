@@ -13,13 +13,13 @@ use super::TrialError;
 use super::bounds::is_stopped;
 use super::copies::{describe, readable};
 use crate::processes::Process;
-use crate::processes::keeper::Keeper;
+use crate::processes::reaper::Reaper;
 use crate::serve::clock::Clock;
 
 /// A command may take this long.
 const PATIENCE: Duration = Duration::from_secs(600);
 
-const LOOK: Duration = Duration::from_millis(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 /// The number of lines that are kept, up to the last.
 const LAST_LINES: usize = 50;
@@ -41,7 +41,7 @@ pub struct Verification {
 
 /// Runs commands until the user breaks the trial off.
 pub struct Hooks<'h> {
-    pub keeper: &'h Rc<RefCell<Keeper>>,
+    pub reaper: &'h Rc<RefCell<Reaper>>,
     pub stop: &'h UnixStream,
 }
 
@@ -81,7 +81,7 @@ impl Hooks<'_> {
             ("PAGER", "cat"),
             ("PSQL_PAGER", "cat"),
         ]);
-        let mut process = Process::start(&shell, self.keeper)?;
+        let mut process = Process::start(&shell, self.reaper)?;
         let mut clock = Clock::new(Duration::ZERO);
         clock.start();
         let mut output = Vec::new();
@@ -96,7 +96,7 @@ impl Hooks<'_> {
                 return Err(failure(option, "did not end within 10 minutes", &output));
             }
             if lines.is_empty() {
-                std::thread::sleep(LOOK);
+                std::thread::sleep(POLL_INTERVAL);
             }
         }
         Ok(None)

@@ -1,4 +1,7 @@
 //! The results of a hunt as plain data.
+//!
+//! A report holds all that a hunt has to remember, so a hunt can continue from a saved one. It leaves out
+//! how long the hunt took, so that the reports of the parts add up exactly.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -23,7 +26,7 @@ use crate::world::{Digest, LimitReached, RunError};
 /// the others.
 pub const MAX_FAILURES: usize = 100;
 
-/// What a failure says is cut after so many characters.
+/// The most characters in the message of a failure.
 const MAX_MESSAGE: usize = 500;
 
 /// Nanoseconds in a millisecond.
@@ -179,7 +182,7 @@ pub struct Pace {
 }
 
 impl HuntReport {
-    /// A report that has counted nothing yet.
+    /// Returns an empty report.
     #[doc(hidden)]
     pub fn new(scenario: &Scenario, asked: Range<u64>) -> Self {
         let declared = scenario.faults.iter().map(|fault| fault.kind());
@@ -306,11 +309,11 @@ impl Pace {
 }
 
 impl FailedSeed {
-    /// Why a run did not come to its end.
+    /// Describes a run that did not finish.
     ///
     /// # Errors
     ///
-    /// The failure itself, when it is none of this seed's but one of the scenario.
+    /// The failure itself, if the scenario causes it under every seed.
     pub(super) fn new(seed: u64, failure: Failure, at: Option<String>) -> Result<Self, Failure> {
         let (kind, message) = match failure {
             Failure::Panicked { message, .. } => (FailureKind::Panic, message),

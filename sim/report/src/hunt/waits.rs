@@ -78,7 +78,7 @@ impl HuntWaits {
     }
 
     /// Describes the waits in one or two lines. There is none if no client waited.
-    pub(super) fn lines(&self) -> Vec<String> {
+    pub(crate) fn lines(&self) -> Vec<String> {
         let (Some(longest), Some(median)) = (self.longest, self.percentile(50)) else {
             return Vec::new();
         };
@@ -121,7 +121,7 @@ fn raise(most: &mut Option<Most>, next: Option<Most>) {
 }
 
 impl HuntReport {
-    /// Adds the waits of other seeds. Without one of the two there is none of both.
+    /// Adds the waits of other seeds. The sum has no waits if a part has none.
     pub(super) fn add_waits(&mut self, more: Option<&HuntWaits>) {
         self.waits = self.waits.take().zip(more).map(|(mut waits, more)| {
             waits.add(more);

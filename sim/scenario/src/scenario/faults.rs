@@ -1,5 +1,6 @@
 //! What can go wrong in a scenario: the targets of faults, their kinds, and the faults of each seed.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use fencepost_faults::toml::quoted;
@@ -84,7 +85,7 @@ impl Scenario {
         let grants = if self.lock.is_lock() { self.grants() } else { &[] };
         let mut server_events = if grants.is_empty() { vec![taken] } else { grants.to_vec() };
         server_events.extend(backend.map_or(&[][..], Backend::events));
-        // Where no lease can run out, faults last as long as where the default one does.
+        // A lock without a lease gets faults as long as those for the default lease.
         let ttl = self.lock.lease().unwrap_or(RedisLockSettings::default().ttl);
         Stage {
             store: "store".to_owned(),
@@ -106,7 +107,7 @@ impl Scenario {
         self.lock.grants().or(self.backend.as_ref().map(Backend::grants)).unwrap_or_default()
     }
 
-    /// What focused faults meet at.
+    /// Returns the events at which focused faults begin.
     pub(super) fn focus(&self) -> Focus {
         let (stage, backend) = (self.stage(), self.backend.as_ref());
         let grants = self.grants();
@@ -163,4 +164,10 @@ impl Scenario {
 fn message_names() -> Vec<&'static str> {
     let of_products = PRODUCTS.iter().flat_map(|product| (product.messages)());
     shop::MESSAGES.iter().copied().chain(of_products).collect()
+}
+
+/// Returns the names of the products' own events, each once.
+pub(super) fn product_events() -> Vec<&'static str> {
+    let all = PRODUCTS.iter().flat_map(|product| product.events).copied();
+    all.collect::<BTreeSet<_>>().into_iter().collect()
 }

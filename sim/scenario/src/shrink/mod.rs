@@ -29,8 +29,8 @@
 //!
 //! The same scenario and seed always give the same result, on any machine.
 
-mod cast;
 mod faults;
+mod sizes;
 #[cfg(test)]
 mod tests;
 
@@ -125,33 +125,32 @@ struct Smallest {
     scenario: Scenario,
     outcome: Outcome,
     kind: ViolationKind,
-    /// The mechanism of the run that it all began with.
+    /// The mechanism of the run before shrinking.
     original: Mechanism,
-    /// That of the smallest.
+    /// The mechanism of the smallest run.
     mechanism: Mechanism,
     runs: u32,
     most_runs: u32,
 }
 
 impl Smallest {
-    /// One round of everything; false when nothing came of it.
+    /// Tries each kind of reduction once. Returns whether the run got smaller.
     fn get_smaller(&mut self) -> bool {
-        // What costs most goes first: the fewer faults and nodes, the shorter every run that follows.
+        // Faults and nodes go first, because every later run is shorter without them.
         let is_fewer = faults::fewer(self);
-        let is_smaller = cast::smaller(self);
+        let is_smaller = sizes::smaller(self);
         let is_simpler = faults::simpler(self);
         // Last, when there is little left: this is a search, and the other seed stays.
         is_fewer || is_smaller || is_simpler || faults::fewer_otherwise(self)
     }
 
-    /// Takes a scenario in place of the smallest one, if its run still shows the violation, and comes to it in
-    /// the same way.
+    /// Takes a scenario as the smallest one if its run shows the same violation by the same mechanism.
     fn try_out(&mut self, scenario: Scenario) -> bool {
         if self.runs >= self.most_runs {
             return false;
         }
         self.runs += 1;
-        // What cannot be run, for it names a node that is gone, say, is no smaller run.
+        // A scenario may not run at all, for example if a fault names a node that is gone.
         let Ok(outcome) = scenario.run(scenario.seed) else { return false };
         let mechanism = Mechanism::of(&scenario, &outcome, self.kind);
         let Some(mechanism) = mechanism.filter(|one| one.may_come_of(&self.original)) else {

@@ -37,7 +37,7 @@
 //! foreign release, a stuck lock, or a broken invariant of the user.
 //!
 //! The mechanism of an original run says little, because it lists all earlier faults. In a shrunken
-//! run every fault is necessary, so [`crate::hunt::Hunt::stories`] uses the mechanism of that run.
+//! run every fault is necessary, so `Hunt::stories` uses the mechanism of that run.
 //! Shrinking must keep the mechanism ([`Mechanism::may_come_of`]): the earlier grant has to end in
 //! the same way, and each fault has to correspond to one that the original run had before its
 //! violation.
@@ -52,7 +52,7 @@ pub use self::ending::Ending;
 use fencepost_models::lean::Order as _;
 
 use self::ending::ending;
-use self::role::Cast;
+use self::role::Roles;
 pub use self::role::{Blow, Target};
 use crate::judge::{Hold, Violation, ViolationKind, holds};
 use crate::scenario::{Outcome, Scenario};
@@ -75,13 +75,13 @@ impl Mechanism {
     /// kind.
     pub fn of(scenario: &Scenario, outcome: &Outcome, kind: ViolationKind) -> Option<Self> {
         let violation = outcome.verdict.first(kind)?;
-        let cast = Cast::of(scenario);
+        let roles = Roles::of(scenario);
         let had_struck = |fault: &&FaultOutcome| {
             let in_time = fault.began_at.is_some_and(|began| began <= violation.at);
             fault.fired && (in_time || kind.row().is_late)
         };
         let faults = outcome.run.faults.iter().filter(had_struck);
-        let mut blows: Vec<Blow> = faults.map(|fault| Blow::of(&fault.fault, &cast)).collect();
+        let mut blows: Vec<Blow> = faults.map(|fault| Blow::of(&fault.fault, &roles)).collect();
         blows.order();
         let history = &outcome.run.history;
         let holds = holds(history);

@@ -91,6 +91,7 @@ impl DynamoDbLockSettings {
 }
 
 /// A lock client with one lock.
+#[doc(hidden)]
 pub struct DynamoDbLock {
     host: Host,
     table: Caller,
@@ -104,7 +105,7 @@ pub struct DynamoDbLock {
     remembered: Option<(Item, Mono)>,
 }
 
-/// What the holder, the heartbeats and the session monitor share.
+/// The state that the holder, the heartbeats and the session monitor share.
 struct LockItem {
     host: Host,
     settings: DynamoDbLockSettings,

@@ -84,13 +84,14 @@ impl SolidQueueSettings {
 }
 
 /// The worker of a host.
+#[doc(hidden)]
 pub struct SolidQueue {
     processes: Rc<Processes>,
     database: Caller,
     job: Id,
 }
 
-/// What the processes of a host share.
+/// The shared state of a host's processes.
 struct Processes {
     host: Host,
     settings: SolidQueueSettings,

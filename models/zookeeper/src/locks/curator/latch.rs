@@ -22,7 +22,7 @@ use crate::named::named;
 use crate::note::{Name, Note, ReleaseOutcome};
 use crate::process::Host;
 
-/// What every candidate's node is called, before its number. Source: `LeaderLatch.LOCK_NAME`.
+/// The name of a candidate's node before its number. Source: `LeaderLatch.LOCK_NAME`.
 const LATCH_NAME: &str = "latch-";
 
 /// The release of Curator that a latch behaves like. Each has the corrections of those before it.
@@ -105,6 +105,7 @@ impl Default for LeaderLatchSettings {
 /// tells it.
 ///
 /// Source: Curator 5.4.0, and its changes until 5.9.0.
+#[doc(hidden)]
 pub struct LeaderLatch(Latch);
 
 #[derive(Clone)]
@@ -137,7 +138,7 @@ struct State {
 #[derive(Clone, Copy)]
 struct Leadership {
     token: u64,
-    /// What brought the list that says so.
+    /// The input that brought the list of children.
     input: Option<InputId>,
 }
 
@@ -384,7 +385,7 @@ impl Lock for LeaderLatch {
     }
 }
 
-/// What a name is sorted by. Source: `StandardLockInternalsDriver.standardFixForSorting`.
+/// The sort key of a name. Source: `StandardLockInternalsDriver.standardFixForSorting`.
 fn number(name: &str) -> &str {
     name.rsplit_once(LATCH_NAME).map_or(name, |(_, number)| number)
 }

@@ -74,6 +74,7 @@ impl Default for EphemeralNodeSettings {
 /// on which Kafka 0.10.2 elects its controller by the node `/controller`:
 /// `ZookeeperLeaderElector.scala` deletes the node without a check in `resign()`. The checks are those
 /// of `ZKCheckedEphemeral` in Kafka's `ZkUtils.scala`, and of `IndexLocker.java` in Lily.
+#[doc(hidden)]
 pub struct EphemeralNode {
     client: Rc<Client>,
     path: Path,
@@ -210,7 +211,7 @@ impl EphemeralNode {
                 let events = handle.listen();
                 handle.request(exists(&self.path, true)).await.result.map(|_| events)
             });
-            // Whatever else a server refuses, the next creation finds out.
+            // After any other error, the next creation shows the state.
             let Ok(mut events) = watched.await else { return };
             loop {
                 match events.wait().await {
@@ -229,8 +230,8 @@ impl EphemeralNode {
         Op::Delete { path: self.path.clone(), version: -1 }
     }
 
-    /// Deletes the node if the session in which it looks at it owns it: no other session can get the node before that
-    /// one is over, and then the deletion fails. Source: Lily's `IndexLocker.unlock`.
+    /// Deletes the node if the current session owns it. Another session can get the node only after
+    /// this one has ended, and then the deletion fails. Source: Lily's `IndexLocker.unlock`.
     async fn delete_own(&self) -> ReleaseOutcome {
         let mut has_asked = false;
         let deleted = self.client.retry(async |handle| {
@@ -265,7 +266,7 @@ impl Lock for EphemeralNode {
                 }
                 Err(ErrorCode::NoNode) => {
                     let (parent, _) = self.path.rsplit_once('/').unwrap_or_default();
-                    // What fails here makes the next creation fail.
+                    // A failure here makes the next creation fail.
                     let _ = make_path(parent, |op| self.client.request(op)).await;
                 }
                 Err(_) => self.deletion().await,

@@ -1,4 +1,4 @@
-//! What a client's requests, its listeners and its connection share.
+//! The state that a client's requests, its listeners and its connection share.
 
 use std::cell::RefCell;
 use std::collections::VecDeque;
@@ -12,9 +12,9 @@ use super::{ClientSettings, Event, KeeperState, SharedReply};
 use crate::machine::InputId;
 use crate::model::protocol::{ErrorCode, Op, Packet, Password, SessionId, Zxid};
 
-/// How far a connection is. Source: `ZooKeeper.java`, `States`.
+/// Source: `ZooKeeper.java`, `States`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Stage {
+pub(super) enum Status {
     /// There is none, or the session has not been taken up on it.
     Connecting,
     /// Requests are sent.
@@ -60,23 +60,22 @@ impl Slot {
     }
 }
 
-/// Somebody who listens.
+/// A listener for events.
 #[derive(Default)]
 pub(super) struct Subscriber {
     pub(super) events: VecDeque<Event>,
     pub(super) waker: Option<Waker>,
 }
 
-/// All of it.
 pub(super) struct State {
-    pub(super) stage: Stage,
+    pub(super) status: Status,
     /// The end of the session has been asked for.
     pub(super) is_closing: bool,
     pub(super) session: SessionId,
     pub(super) password: Password,
     /// The timeout that the client asks for, each time.
     pub(super) asked_timeout: Duration,
-    /// The timeout that it has been granted; before that, what it asks for.
+    /// The granted timeout, or the requested one until the first connection.
     pub(super) session_timeout: Duration,
     /// The last transaction that it has heard of.
     pub(super) last_zxid: Zxid,
@@ -89,14 +88,14 @@ pub(super) struct State {
     pub(super) waker: Option<Waker>,
     /// The client has given its session up: its connection is of no more use.
     pub(super) is_given_up: bool,
-    /// Wakes who ends the connection then.
+    /// Wakes the task that then ends the connection.
     pub(super) given_up: Option<Waker>,
 }
 
 impl State {
     pub(super) fn new(settings: &ClientSettings) -> Self {
         Self {
-            stage: Stage::Connecting,
+            status: Status::Connecting,
             is_closing: false,
             session: SessionId::NONE,
             password: Password::default(),
@@ -115,22 +114,23 @@ impl State {
     }
 
     pub(super) fn is_alive(&self) -> bool {
-        self.stage != Stage::Closed
+        self.status != Status::Closed
     }
 
     pub(super) const fn keeper_state(&self) -> KeeperState {
-        match self.stage {
-            Stage::Connecting => KeeperState::Disconnected,
-            Stage::Connected => KeeperState::SyncConnected,
-            Stage::Closed => KeeperState::Expired,
+        match self.status {
+            Status::Connecting => KeeperState::Disconnected,
+            Status::Connected => KeeperState::SyncConnected,
+            Status::Closed => KeeperState::Expired,
         }
     }
 
-    /// What a request fails with that nobody answers. Source: `ClientCnxn.java`, `conLossPacket`.
+    /// Returns the error of a request that gets no answer. Source: `ClientCnxn.java`,
+    /// `conLossPacket`.
     pub(super) const fn loss(&self) -> ErrorCode {
-        match self.stage {
-            Stage::Closed => ErrorCode::SessionExpired,
-            Stage::Connecting | Stage::Connected => ErrorCode::ConnectionLoss,
+        match self.status {
+            Status::Closed => ErrorCode::SessionExpired,
+            Status::Connecting | Status::Connected => ErrorCode::ConnectionLoss,
         }
     }
 
@@ -139,7 +139,7 @@ impl State {
         self.next_xid - 1
     }
 
-    /// Nobody will answer what has been asked, sent or not. Source: `ClientCnxn.java`, `cleanup`.
+    /// Fails all requests, sent or not. Source: `ClientCnxn.java`, `cleanup`.
     pub(super) fn lose_all(&mut self) {
         let error = self.loss();
         let sent = self.pending.drain(..).map(|sent| sent.slot);
@@ -147,15 +147,14 @@ impl State {
         slots.iter().for_each(|slot| slot.borrow_mut().fill(Err(error), None));
     }
 
-    /// Ends the session without a server's word.
+    /// Ends the session without an answer of a server.
     pub(super) fn expire(&mut self) {
-        self.stage = Stage::Closed;
+        self.status = Status::Closed;
         self.lose_all();
-        self.tell(&Event::State(KeeperState::Expired));
+        self.notify(&Event::State(KeeperState::Expired));
     }
 
-    /// Tells everybody who listens.
-    pub(super) fn tell(&mut self, event: &Event) {
+    pub(super) fn notify(&mut self, event: &Event) {
         self.subscribers.retain(|subscriber| {
             let Some(subscriber) = subscriber.upgrade() else { return false };
             let mut subscriber = subscriber.borrow_mut();

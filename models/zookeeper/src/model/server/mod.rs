@@ -31,7 +31,6 @@ use crate::machine::{Boot, ConnectionId, Context, DiskToken, Input, Machine, Tim
 use crate::message::Message;
 use crate::time::Mono;
 
-/// What a server is doing.
 #[derive(Debug)]
 enum Role {
     /// It leads or follows no longer, and waits for its disk before it looks for a leader. Source:
@@ -45,10 +44,9 @@ enum Role {
     Following(Box<Follower>),
 }
 
-/// What becomes of the tree of a server that has stopped.
 #[derive(Clone, Copy, Debug)]
 enum AfterStop {
-    /// What is logged is taken in.
+    /// It applies the rest of the log.
     FastForward,
     /// It is made anew from what is on disk.
     Reload,
@@ -60,10 +58,10 @@ pub struct Server {
     election: Election,
     links: Links,
     role: Role,
-    /// Whom it has last voted for, when it leads or follows.
+    /// The vote that made this server a leader or a follower.
     vote: Vote,
-    /// Connections of which nobody has said yet what they are for.
-    strangers: VecSet<ConnectionId>,
+    /// The connections that have not sent their first message yet.
+    unidentified: VecSet<ConnectionId>,
     /// When [`timer::DEADLINE`] comes.
     armed: Option<Mono>,
 }
@@ -81,13 +79,13 @@ impl Server {
         let id = mine.map_or(ServerId(0), |(id, _)| *id);
         let storage = Storage::load(&boot.files);
         let database = Database::load(Storage::snapshot(&boot.files), &storage);
-        let nobody = Candidate { leader: id, zxid: Zxid::default(), peer_epoch: 0 };
+        let itself = Candidate { leader: id, zxid: Zxid::default(), peer_epoch: 0 };
         Self {
             election: Election::new(id, settings.servers.keys().copied().collect()),
             links: Links::new(id, &settings.servers),
             role: Role::Looking,
-            vote: Vote { candidate: nobody, round: 0 },
-            strangers: VecSet::new(),
+            vote: Vote { candidate: itself, round: 0 },
+            unidentified: VecSet::new(),
             armed: None,
             core: Core {
                 id,
@@ -167,7 +165,7 @@ impl Server {
         packet: &Packet,
         context: &mut Context<'_>,
     ) -> Result<(), GivesUp> {
-        let is_new = !self.strangers.is_empty() && self.strangers.remove(&connection);
+        let is_new = !self.unidentified.is_empty() && self.unidentified.remove(&connection);
         match packet {
             Packet::ElectionHello(from) => self.links.hello(*from, connection, context),
             Packet::Notification(heard) if self.links.has(connection) => {
@@ -208,7 +206,7 @@ impl Server {
                     context,
                 );
             }
-            Some(Extra::Word(word)) if self.strangers.remove(&connection) => {
+            Some(Extra::Word(word)) if self.unidentified.remove(&connection) => {
                 context.send(connection, Extra::Text(self.answer_word(*word)).into());
                 context.close(connection);
             }
@@ -239,8 +237,7 @@ impl Server {
         Ok(())
     }
 
-    /// A leader or a follower says something. Who comes to follow finds nobody listening at a server that
-    /// does not lead.
+    /// Handles a packet of a leader or a follower. A server that does not lead refuses followers.
     fn hear_peer(
         &mut self,
         connection: ConnectionId,
@@ -268,7 +265,7 @@ impl Server {
         connection: ConnectionId,
         context: &mut Context<'_>,
     ) -> Result<(), GivesUp> {
-        self.strangers.remove(&connection);
+        self.unidentified.remove(&connection);
         self.links.closed(connection);
         if self.core.clients.has(connection) {
             self.core.clients.closed(connection);
@@ -290,7 +287,9 @@ impl Server {
                 if !has_delivered {
                     self.links.connect_all(context);
                 }
-                self.vote_on(context, |election, told| election.wait_is_over(has_delivered, told));
+                self.vote_on(context, |election, outbox| {
+                    election.wait_is_over(has_delivered, outbox)
+                });
             }
             (timer::TICK, Role::Leading(leader)) => return leader.half_tick(&self.core, context),
             (timer::SESSIONS, Role::Leading(leader)) => {
@@ -332,7 +331,7 @@ impl Server {
         Ok(())
     }
 
-    /// Sets the timer for whoever is late next. One that comes too early is set again then.
+    /// Sets the timer to the next deadline. A timer that fires too early is set again.
     fn arm(&mut self, context: &mut Context<'_>) {
         let next = match &self.role {
             Role::Leading(leader) => leader.deadline(),
@@ -355,7 +354,7 @@ impl Machine for Server {
                 Ok(())
             }
             Input::Accepted { connection, .. } => {
-                self.strangers.insert(connection);
+                self.unidentified.insert(connection);
                 Ok(())
             }
             Input::Connected { connection } => {

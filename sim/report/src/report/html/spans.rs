@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use fencepost_faults::{Action, show_signed};
+use fencepost_faults::{Action, FaultClass, show_signed};
 use fencepost_models::lean::{Order as _, VecMap};
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
@@ -10,8 +10,8 @@ use serde::{Serialize, Serializer};
 
 use super::lanes::{Lane, Role};
 use super::part::Part;
-use crate::report::telling::View;
-use crate::report::telling::{Cell, Glyph, State};
+use crate::report::describe::View;
+use crate::report::describe::{Cell, Glyph, State};
 use crate::world::history::{Event, FaultId, Record, RecordId, SignedNanos};
 
 /// The line of a lane on which a span is drawn. Spans on one line do not overlap.
@@ -47,7 +47,7 @@ pub struct Span {
 }
 
 impl Span {
-    /// What a part of the run has of it.
+    /// Returns the piece of the span that lies in a part of the run.
     pub fn within(self, part: Part) -> Option<Self> {
         let (from, to) = part.span(self.from, self.to)?;
         (to != Some(from)).then_some(Self { from, to, ..self })
@@ -82,7 +82,7 @@ impl Serialize for Overlap {
     }
 }
 
-/// What is on a line at a moment: sign, owner, words.
+/// The state of a line at a moment: sign, owner and label.
 type Now<'h> = (&'static str, usize, Label<'h>);
 
 /// The words for a state. They become text when the state is over, because most states are looked at often before that.
@@ -221,13 +221,13 @@ impl<'l, 'h> Spans<'l, 'h> {
 
     fn close(&mut self, key: (usize, Track), open: (RecordId, Now<'h>), to: Option<RecordId>) {
         let ((lane, track), (from, (sign, owner, label))) = (key, open);
-        // What is over at the record at which it began never was.
+        // A span that ends at the record at which it began is left out.
         if to != Some(from) {
             self.spans.push(Span { lane, track, sign, from, to, owner, label: label.to_string() });
         }
     }
 
-    /// What a client believes, or whose the lock is on a server.
+    /// Returns a client's belief, or the owner of the lock on a server.
     fn lock(&self, state: &State<'h>, lane: &Lane) -> Option<Now<'h>> {
         match lane.part {
             Role::Client => self.belief(state, lane),
@@ -262,7 +262,7 @@ impl<'l, 'h> Spans<'l, 'h> {
         }
     }
 
-    /// What ails a node, all of it.
+    /// Returns all faults that affect a node now.
     fn trouble(&self, node: NodeId) -> Option<Now<'h>> {
         let cuts = self.cuts.values().flatten().filter(|(cut, _)| *cut == node);
         let mut said: Vec<String> = cuts.map(|(_, how)| how.clone()).collect();
@@ -290,29 +290,27 @@ fn clock_is((offset_nanos, ppm): (i64, i32)) -> Option<String> {
     }
 }
 
-/// Whom a fault cuts off, and from whom, if it cuts.
+/// Returns each node that a fault cuts off, with a label. Returns `None` for other faults.
 fn cut_off(state: &State<'_>, action: &Action) -> Option<Vec<(NodeId, String)>> {
-    let (Action::Partition(groups) | Action::OneWayPartition(groups)) = action else { return None };
+    let (first, second) =
+        (action.kind().class() == FaultClass::CutsLinks).then(|| action.sides())?;
     let node = |name: &String| {
         let place = state.history().nodes.iter().position(|known| known == name)?;
         u16::try_from(place).ok().map(NodeId)
     };
-    let everybody =
-        || state.history().nodes.iter().filter(|name| !groups.one.contains(name)).cloned();
+    let everybody = || state.history().nodes.iter().filter(|name| !first.contains(name)).cloned();
     let other: Vec<String> =
-        if groups.other.is_empty() { everybody().collect() } else { groups.other.clone() };
+        if second.is_empty() { everybody().collect() } else { second.to_vec() };
     let named = |names: &[String], given: &[String]| match given {
         [] => "all other nodes".to_owned(),
         _ => names.join(", "),
     };
-    let (to_one, to_other) = (groups.one.join(", "), named(&other, &groups.other));
-    let (said_of_one, said_of_other) = match action {
-        Action::OneWayPartition(_) => {
-            (format!("cannot send to {to_other}"), format!("receives nothing from {to_one}"))
-        }
-        _ => (format!("cut off from {to_other}"), format!("cut off from {to_one}")),
+    let (to_one, to_other) = (first.join(", "), named(&other, second));
+    let (said_of_one, said_of_other) = match action.kind().is_one_way() {
+        true => (format!("cannot send to {to_other}"), format!("receives nothing from {to_one}")),
+        false => (format!("cut off from {to_other}"), format!("cut off from {to_one}")),
     };
-    let ones = groups.one.iter().filter_map(node).map(|node| (node, said_of_one.clone()));
+    let ones = first.iter().filter_map(node).map(|node| (node, said_of_one.clone()));
     let others = other.iter().filter_map(node).map(|node| (node, said_of_other.clone()));
     Some(ones.chain(others).collect())
 }

@@ -16,7 +16,7 @@ fn keys(keys: &mut Keys<'_, '_>, recipe: &mut Recipe, lock_use: &mut LockUse) {
     keys.key("try_for", limit, Maybe(Time::from(ZERO)), &mut lock_use.try_for);
 }
 
-/// `own` is the recipe that is meant where somebody's own is named.
+/// `own` is the recipe that the name `own` stands for.
 pub(super) fn read_lock<'a>(
     root: &mut Table<'a>,
     own: Option<&Recipe>,

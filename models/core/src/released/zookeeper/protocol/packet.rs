@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
+use super::super::tree::DataTree;
+use super::super::txn::Proposal;
+use super::super::vote::Notification;
 use super::{Answer, ErrorCode, Op, Password, ServerId, SessionId, WatchedEvent, Zxid};
 use crate::message::Sort;
-use crate::released::zookeeper::tree::DataTree;
-use crate::released::zookeeper::txn::Proposal;
-use crate::released::zookeeper::vote::Notification;
 
 /// A message of ZooKeeper's protocols.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -185,7 +185,7 @@ impl Packet {
         }
     }
 
-    /// What it is to those who read a history.
+    /// Classifies the packet for the readers of a history.
     pub const fn sort(&self) -> Sort {
         match self {
             Self::Connect(_) | Self::Request { .. } => Sort::Plain,

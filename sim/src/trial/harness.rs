@@ -1,0 +1,423 @@
+//! One run of a trial: it connects the real copies of the program with the simulated servers and the
+//! shop, and lets the scheduler inject its faults.
+
+mod ending;
+mod waiting;
+
+use std::cell::RefCell;
+use std::os::unix::net::UnixStream;
+use std::rc::Rc;
+
+use fencepost_models::machine::NodeId;
+use fencepost_models::note::Note;
+use fencepost_models::shop::ShopRequest;
+
+use self::ending::Closing;
+pub use self::waiting::RunClock;
+use super::beliefs::{Beliefs, Change};
+use super::bounds::Bounds;
+use super::copies::{CopyProcess, readable};
+use super::fixed_faults::FixedFaults;
+use super::injection::Situation;
+use super::moments::{Activity, Trigger};
+use super::observations::Observations;
+use super::ports::Ports;
+use super::protocol::{self, Belief};
+use super::scheduler::FaultScheduler;
+use super::shop::{HttpRequest, Shop};
+use super::shop_client::ShopClient;
+use super::store::ShopStore;
+use super::{End, Time, TrialError};
+use crate::serve::gateway::Gateway;
+use crate::serve::real::RealServer;
+use crate::serve::sockets::Sockets;
+use crate::world::SimTime;
+use crate::world::history::{Event, History, Record, RecordId};
+use crate::world::live::{Health, Live, Outside};
+
+/// The connections between the program and the simulation.
+pub struct Harness<'t> {
+    pub bounds: Bounds,
+    /// Whether the last holder may finish its work at the end of the run.
+    pub lets_holder_finish: bool,
+    pub fixed_faults: Option<&'t FixedFaults>,
+    pub sockets: Sockets,
+    pub gateway: Rc<RefCell<Gateway>>,
+    pub ports: Ports,
+    pub servers: Vec<NodeId>,
+    pub nodes: Vec<NodeId>,
+    pub copies: Vec<CopyProcess>,
+    pub beliefs: Rc<RefCell<Beliefs>>,
+    pub shop_clients: Rc<RefCell<Vec<ShopClient>>>,
+    pub shop: Shop,
+    /// The store's node and its state.
+    pub store: (NodeId, Rc<RefCell<ShopStore>>),
+    pub scheduler: FaultScheduler,
+    pub real: Option<RealServer>,
+    pub observations: Observations,
+    pub progress: Progress,
+    pub stop: &'t UnixStream,
+    pub on_progress: &'t mut dyn FnMut(&str),
+    /// The last field: in virtual time, other trials go on when it is dropped.
+    pub clock: RunClock,
+}
+
+/// The parts of a harness that the verdict needs.
+pub struct Ended {
+    pub copies: Vec<CopyProcess>,
+    pub scheduler: FaultScheduler,
+    pub observations: Observations,
+    pub end: Option<End>,
+    pub time: Time,
+    /// The reasons why a run in virtual time may not repeat.
+    pub unrepeatable: Vec<String>,
+}
+
+#[derive(Default)]
+pub struct Progress {
+    began: Option<SimTime>,
+    /// The events since the last turn.
+    activity: Vec<Activity>,
+    /// The copies whose own command has freed the lock.
+    freed: Vec<usize>,
+    /// The copies that start again.
+    restarts: Vec<usize>,
+    orders: u64,
+    grants: u64,
+    /// The grants since the faults of the schedule are over.
+    later_grants: u64,
+    /// A fault has changed a clock, so a server's times no longer show the lease.
+    has_wrong_clock: bool,
+    /// The time of the last turn. The input of this turn has arrived later.
+    polled: SimTime,
+    /// The time of the last progress report.
+    reported: SimTime,
+    closing: Option<Closing>,
+    end: Option<End>,
+    error: Option<TrialError>,
+}
+
+impl Harness<'_> {
+    fn start(&mut self, copy: usize) {
+        let started = self.copies[copy].start();
+        let watched = started.and_then(|process| self.sockets.watch(process.terminal()));
+        if let Err(error) = watched {
+            let program = self.copies[copy].program();
+            self.fail(TrialError::Start { program, error });
+        }
+    }
+
+    fn fail(&mut self, error: TrialError) {
+        self.progress.error = Some(error);
+        self.progress.end = Some(End::Failed);
+    }
+
+    /// Reads the output of the copies. It comes before their requests, because a copy prints its
+    /// belief before it acts on it.
+    fn read_copies(&mut self, world: &mut Live<'_>) {
+        let now = world.now();
+        for copy in 0..self.copies.len() {
+            let (lines, ended) = self.copies[copy].poll(now);
+            for line in &lines {
+                self.on_line(copy, line, world);
+            }
+            if let Some(ended) = ended {
+                if self.beliefs.borrow().holds(copy) {
+                    self.progress.activity.push(Activity::Left(copy));
+                }
+                world.speak_as(self.nodes[copy], |context| {
+                    self.beliefs.borrow_mut().end(copy, context);
+                    context.note(Note::Event { event: "ends", detail: format!("with {ended}") });
+                });
+            }
+        }
+    }
+
+    fn on_line(&mut self, copy: usize, line: &str, world: &mut Live<'_>) {
+        let node = self.nodes[copy];
+        self.observations.note_activity(copy, self.progress.polled);
+        let beliefs =
+            protocol::read(line).map_err(|it| self.observations.misspell(it)).unwrap_or_default();
+        if beliefs.is_empty() && !self.copies[copy].is_full() {
+            let detail = readable(line);
+            world.speak_as(node, |context| context.note(Note::Event { event: "prints", detail }));
+        }
+        for belief in beliefs {
+            self.observations.declare(copy, belief);
+            let has_begun = self.beliefs.borrow().has_begun_early(copy);
+            world
+                .speak_as(node, |context| self.beliefs.borrow_mut().declare(copy, belief, context));
+            match belief {
+                Belief::Acquired { .. } => {
+                    // A second fault in the same hold could undo the harm of the first.
+                    self.progress.activity.extend((!has_begun).then_some(Activity::Acquired(copy)));
+                    self.count_grant(copy, world);
+                }
+                Belief::Released | Belief::Lost => self.leave(copy),
+            }
+        }
+    }
+
+    fn leave(&mut self, copy: usize) {
+        self.progress.activity.push(Activity::Left(copy));
+        self.observations.computing.end_hold(copy, self.copies[copy].computed());
+    }
+
+    fn count_grant(&mut self, copy: usize, world: &mut Live<'_>) {
+        self.progress.grants += 1;
+        self.progress.later_grants +=
+            u64::from(self.fixed_faults.is_some_and(|it| it.over < world.now()));
+        self.observations.first_grant.get_or_insert(world.now());
+        self.observations.holders.insert(copy);
+        self.observations.rivals.insert(copy);
+        for (copy, node) in self.nodes.iter().enumerate() {
+            world
+                .speak_as(*node, |context| self.beliefs.borrow_mut().end_stray_wait(copy, context));
+        }
+    }
+
+    /// Copies whose command has freed the lock have begun to release it.
+    fn end_holds(&mut self, world: &mut Live<'_>) -> bool {
+        let freed = std::mem::take(&mut self.progress.freed);
+        for copy in &freed {
+            self.leave(*copy);
+            world.speak_as(self.nodes[*copy], |context| {
+                self.beliefs.borrow_mut().release(*copy, context);
+            });
+        }
+        !freed.is_empty()
+    }
+
+    /// Passes the copies' requests on to the store.
+    fn forward_shop_requests(&mut self, requests: Vec<HttpRequest>, world: &mut Live<'_>) -> bool {
+        let has_some = !requests.is_empty();
+        for mut http in requests {
+            let copy = http.copy;
+            if !self.copies[copy].runs() {
+                continue;
+            }
+            self.observations.has_used_shop = true;
+            self.observations.note_activity(copy, self.progress.polled);
+            match http.request {
+                ShopRequest::Read { token: Some(_) } => self.observations.has_token_on_read = true,
+                ShopRequest::Read { token: None } => {
+                    self.observations.has_read_without_token = true
+                }
+                ShopRequest::Write { token, .. } => {
+                    self.observations.has_token_on_order |= token.is_some()
+                }
+                // Such an order needs no lock. Without one, the order alone is the copy's work.
+                _ if !self.beliefs.borrow().uses_lock() => {
+                    self.count_grant(copy, world);
+                    self.progress.activity.extend([Activity::Acquired(copy), Activity::Left(copy)]);
+                }
+                _ => {}
+            }
+            if let ShopRequest::Write { order, .. } | ShopRequest::Take { order } =
+                &mut http.request
+            {
+                self.progress.orders += 1;
+                *order = self.progress.orders;
+                self.progress.activity.push(Activity::Orders(copy));
+                // The copy was stopped before it learned the stock, so this order was not under way.
+                if self.scheduler.current().is_some_and(|it| {
+                    it.is_pause() && it.copy == copy && it.trigger == Trigger::Read
+                }) {
+                    self.observations.escaped.get_or_insert(copy);
+                }
+            }
+            world.speak_as(self.nodes[copy], |context| {
+                self.shop_clients.borrow_mut()[copy].take(http, context);
+            });
+        }
+        has_some
+    }
+
+    fn schedule_faults(&mut self, world: &mut Live<'_>) -> bool {
+        let activity = std::mem::take(&mut self.progress.activity);
+        let beliefs = self.beliefs.borrow();
+        let home = beliefs.home().map(|node| world.history().name(node).to_owned());
+        let situation = Situation {
+            now: world.now(),
+            server: home.as_deref(),
+            running: (0..self.copies.len()).filter(|copy| self.copies[*copy].runs()).collect(),
+            waiting: beliefs.waiting(),
+            is_held: beliefs.is_held(),
+            expiry: beliefs.expiry(),
+            bounds: self.bounds,
+        };
+        if beliefs.uses_lock() || self.observations.has_used_shop {
+            self.observations.first_request.get_or_insert(situation.now);
+        }
+        if self.observations.first_grant.is_some() {
+            self.observations.rivals.extend(&situation.waiting);
+        }
+        // A run that closes begins no more faults.
+        let may_inject = self.progress.closing.is_none() || self.scheduler.current().is_some();
+        let has_changed = may_inject && self.scheduler.turn(&activity, &situation, world);
+        if has_changed {
+            let late = self
+                .scheduler
+                .current()
+                .filter(|it| it.holds_order())
+                .map(|it| self.nodes[it.copy]);
+            let (store_node, store) = &self.store;
+            world.speak_as(*store_node, |context| store.borrow_mut().hold_back(late, context));
+        }
+        has_changed
+    }
+
+    /// Passes the copies' commands on to the servers.
+    fn forward_commands(&mut self, world: &mut Live<'_>) -> bool {
+        let mut senders = self.gateway.borrow_mut().take_senders();
+        if self.progress.closing.is_some() {
+            let beliefs = self.beliefs.borrow();
+            senders.retain(|(node, _)| beliefs.copy(*node).is_some_and(|copy| beliefs.holds(copy)));
+        }
+        for (node, ids) in &senders {
+            world.speak_as(*node, |context| self.gateway.borrow_mut().forward(ids, context));
+        }
+        for copy in std::mem::take(&mut self.beliefs.borrow_mut().senders) {
+            self.observations.note_activity(copy, self.progress.polled);
+        }
+        !senders.is_empty()
+    }
+
+    /// A server that is down refuses connections. So does a host without power: a client whose
+    /// connection is accepted takes the host for alive, and looks for no new master.
+    fn update_listeners(&mut self, world: &mut Live<'_>) {
+        for copy in 0..self.copies.len() {
+            for (server, node) in self.servers.iter().enumerate() {
+                let listener = copy * self.servers.len() + server;
+                let is_dead = matches!(world.health(*node), Health::Down | Health::Dark);
+                // After a failure, the next turn tries again.
+                let _ = self.sockets.set_listening(listener, !is_dead);
+                if is_dead {
+                    self.ports.reserve(listener);
+                }
+            }
+        }
+    }
+
+    /// Ends all processes.
+    pub fn close(mut self, now: SimTime) -> Result<Ended, TrialError> {
+        for copy in (0..self.copies.len()).filter(|copy| self.beliefs.borrow().holds(*copy)) {
+            self.observations.computing.end_hold(copy, self.copies[copy].computed());
+        }
+        self.copies.iter_mut().for_each(|copy| copy.kill(now));
+        let (time, unrepeatable) = match &self.clock {
+            RunClock::Real(_) => (Time::Real, Vec::new()),
+            RunClock::Virtual(supervised) => (Time::Virtual, supervised.unrepeatable()),
+        };
+        let Self { copies, scheduler, observations, progress: Progress { error, end, .. }, .. } =
+            self;
+        error.map_or(Ok(Ended { copies, scheduler, observations, end, time, unrepeatable }), Err)
+    }
+}
+
+impl Outside for Harness<'_> {
+    fn wait(&mut self, next: Option<SimTime>) -> Option<SimTime> {
+        self.wait_until(next)
+    }
+
+    fn hear(&mut self, history: &History, records: &[Record]) {
+        self.gateway.borrow_mut().on_records(history, records);
+        if let Some(Err(error)) = self.real.as_mut().map(|real| real.on_records(records)) {
+            self.fail(TrialError::System(error));
+        }
+        let protocol = self.gateway.borrow().protocol;
+        let mut beliefs = self.beliefs.borrow_mut();
+        let first = history.records().len() - records.len();
+        for (id, record) in (first as u32..).map(RecordId).zip(records) {
+            let is_of_clock =
+                matches!(record.event, Event::ClockJumped { .. } | Event::ClockDrifts { .. });
+            self.progress.has_wrong_clock |= is_of_clock;
+            let Some(copy) = beliefs.copy(record.node) else {
+                let age = record.at.saturating_since(self.progress.began.unwrap_or(record.at));
+                let unix_time = (!self.progress.has_wrong_clock).then(|| self.clock.unix_time(age));
+                match history
+                    .note_of(record)
+                    .and_then(|note| beliefs.on_note(protocol, history, record, note, unix_time))
+                {
+                    Some(Change::Released(copy)) => self.progress.freed.push(copy),
+                    Some(Change::Expired) => self.progress.activity.push(Activity::Expired),
+                    None => {}
+                }
+                continue;
+            };
+            self.copies[copy].follow(record.event);
+            match record.event {
+                Event::Delivered(message) => {
+                    // The copy may get the lock with this message, and computes before the harness reads its line.
+                    if !beliefs.holds(copy) {
+                        self.observations.computing.begin_hold(copy, self.copies[copy].computed());
+                    }
+                    let message = &history.message(message).message;
+                    if self.observations.refusal.is_none() {
+                        self.observations.refusal =
+                            protocol.unsupported(message).as_deref().map(readable);
+                    }
+                    let is_look = beliefs.on_reply(protocol, copy, id, record.at, message);
+                    if is_look && !self.progress.freed.contains(&copy) {
+                        self.progress.activity.push(Activity::Looks(copy));
+                    }
+                }
+                Event::Paused => self.observations.pause(copy, self.clock.now()),
+                Event::Resumed => self.observations.resume(copy),
+                Event::Crashed | Event::PowerLost => {
+                    self.copies[copy].kill(record.at);
+                    self.gateway.borrow_mut().reset_all(record.node);
+                    self.shop_clients.borrow_mut()[copy].clear();
+                    beliefs.die(copy);
+                    self.progress.activity.push(Activity::Left(copy));
+                }
+                Event::Started { incarnation: 1.. } => self.progress.restarts.push(copy),
+                Event::Noted(note) => match history.note(note) {
+                    Note::StockSeen { stock: 1.., .. } => {
+                        if beliefs.holds(copy) {
+                            self.progress.activity.push(Activity::Reads(copy));
+                        } else if beliefs.read_early(copy) {
+                            self.progress
+                                .activity
+                                .extend([Activity::Acquired(copy), Activity::Reads(copy)]);
+                        }
+                    }
+                    Note::OrderPlaced { .. } => {
+                        self.progress.activity.push(Activity::Ordered(copy))
+                    }
+                    _ => {}
+                },
+                _ => {}
+            }
+        }
+    }
+
+    fn take_turn(&mut self, world: &mut Live<'_>) -> bool {
+        if self.progress.began.is_none() {
+            self.progress.began = Some(world.now());
+            (0..self.copies.len()).for_each(|copy| self.start(copy));
+        }
+        for copy in std::mem::take(&mut self.progress.restarts) {
+            self.start(copy);
+        }
+        self.beliefs.borrow_mut().now = world.now();
+        // The requests are read first, so that each line printed before a request has arrived too.
+        let requests = self.shop.requests(&mut |stream| self.sockets.watch(stream));
+        self.read_copies(world);
+        let mut acted = self.end_holds(world);
+        acted |= self.forward_shop_requests(requests, world);
+        acted |= self.schedule_faults(world);
+        self.update_listeners(world);
+        acted |= self.forward_commands(world);
+        match self.real.as_mut().map(|real| real.turn(&mut self.sockets, world)) {
+            Some(Ok(served)) => acted |= served,
+            Some(Err(failure)) => self.fail(TrialError::Ended(failure)),
+            None => {}
+        }
+        if !acted {
+            let end = self.progress.end;
+            self.progress.end = end.or_else(|| self.end(world));
+        }
+        acted
+    }
+}

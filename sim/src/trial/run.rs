@@ -1,0 +1,137 @@
+//! Builds the world of one run, and runs the copies in it.
+
+use std::cell::RefCell;
+use std::os::unix::net::UnixStream;
+use std::rc::Rc;
+use std::time::Duration;
+
+use fencepost_models::machine::NodeId;
+use fencepost_models::redis::address::AddressBook;
+use fencepost_models::shop::ids::OrderIds;
+use fencepost_models::shop::store::Books;
+
+use super::beliefs::Beliefs;
+use super::bounds::Bounds;
+use super::copies::CopyProcess;
+use super::harness::{Ended, Harness, Progress, RunClock};
+use super::observations::Observations;
+use super::ports::{self, Ports};
+use super::scheduler::{FaultScheduler, Targets};
+use super::shop::Shop;
+use super::store::{ShopStore, StoreNode};
+use super::supervised::Supervised;
+use super::wiring::Wiring;
+use super::{Settings, Time, TrialError, Trials};
+use crate::processes::Process;
+use crate::serve;
+use crate::serve::clock::Clock;
+use crate::serve::sockets::Sockets;
+use crate::world::{Latency, LinkId, Run, World};
+
+impl Trials {
+    pub(super) fn run_copies(
+        &self,
+        settings: &Settings,
+        time: Time,
+        stop: &UnixStream,
+        on_progress: &mut dyn FnMut(&str),
+    ) -> Result<(Run, Beliefs, Ended), TrialError> {
+        let protocol = settings.backend.protocol();
+        let protocol = protocol.ok_or(TrialError::NoServers(settings.backend.as_str()))?;
+        let scenario = settings.scenario();
+        let settled = scenario.opens_after();
+        let clock = match time {
+            Time::Real => RunClock::Real(Clock::new(settled)),
+            Time::Virtual => RunClock::Virtual(Supervised::new(settings.seed, self.core, settled)?),
+        };
+        let launcher = |name: &str, routes| match &clock {
+            RunClock::Real(_) => Process::launcher(&self.reaper),
+            RunClock::Virtual(supervised) => supervised.launcher(name, routes),
+        };
+        let mut world = World::new(settings.seed, scenario.network.latency);
+        let books = Books::opened_with(settings.stock, OrderIds::new(false));
+        let store = Rc::new(RefCell::new(ShopStore::new(&books)));
+        let shared = store.clone();
+        let store_node = world.add_server("store", move |_| StoreNode(shared.clone()));
+        let real = match &settings.with {
+            Some(program) => {
+                let launcher = launcher(&program.to_string_lossy(), Vec::new());
+                Some(serve::add_real(&mut world, program, &self.reaper, launcher)?)
+            }
+            None => {
+                settings.backend.add(&settings.deployment, &mut world);
+                None
+            }
+        };
+        let servers: Vec<NodeId> = (store_node.0 + 1..world.next_node().0).map(NodeId).collect();
+
+        let count = usize::from(settings.copies);
+        let shop = Shop::open(count)?;
+        let nodes: Vec<NodeId> = (world.next_node().0..).map(NodeId).take(count).collect();
+        let names = scenario.node_names();
+        let wiring = Wiring::new(protocol, &nodes, store_node);
+        for (copy, node) in nodes.iter().enumerate() {
+            let wiring = wiring.clone();
+            world.add_client(&names[usize::from(node.0)], move |_| wiring.copy_node(copy));
+        }
+        for copy in &nodes {
+            for other in (0..nodes[0].0).map(NodeId) {
+                for (from, to) in [(*copy, other), (other, *copy)] {
+                    world.set_latency(LinkId { from, to }, Latency::Fixed(Duration::ZERO));
+                }
+            }
+        }
+        world.set_roles(scenario.nodes().into_iter().map(|(_, role)| role).collect());
+        world.set_wall_clocks(settled, clock.unix_time(Duration::ZERO));
+        if let Some(fixed_faults) = &settings.fixed_faults {
+            world.inject(fixed_faults.faults.clone());
+        }
+
+        let listeners = vec![ports::ANY; count * servers.len()];
+        let mut sockets = Sockets::bind(&listeners, None, stop.try_clone()?)
+            .map_err(|(_, error)| TrialError::System(error))?;
+        shop.listeners().try_for_each(|listener| sockets.watch(listener))?;
+        let ports = Ports::new(sockets.addresses(), servers.len(), time);
+        let others =
+            [store_node].into_iter().chain(nodes.iter().copied()).map(|node| (node, ports::ANY));
+        let _book = AddressBook::open(servers.iter().copied().zip(ports.seen_by(0)).chain(others));
+
+        let targets = Targets::of(&settings.backend, &names[usize::from(nodes[0].0)..]);
+        let copies = targets.copies.iter().enumerate().map(|(number, name)| {
+            let addresses = ports.seen_by(number);
+            let (with_data, watchers) = addresses.split_at(targets.with_data.len());
+            let variables = protocol.environment(with_data, watchers);
+            let shop_address = shop.address(number)?;
+            let shop = ("SHOP_URL", format!("http://{}", ports.shop_as_seen(shop_address)));
+            let variables = variables.into_iter().chain([shop]).collect();
+            let launcher = launcher(name, ports.routes(number, shop_address));
+            Ok(CopyProcess::new(name.clone(), settings.command.clone(), variables, launcher))
+        });
+        let copies = copies.collect::<Result<_, TrialError>>()?;
+        let mut harness = Harness {
+            bounds: Bounds::of(settings),
+            lets_holder_finish: settings.verify.is_some(),
+            fixed_faults: settings.fixed_faults.as_ref(),
+            sockets,
+            gateway: wiring.gateway,
+            ports,
+            servers,
+            nodes: nodes.clone(),
+            copies,
+            beliefs: wiring.beliefs.clone(),
+            shop_clients: wiring.shop_clients,
+            shop,
+            store: (store_node, store),
+            scheduler: FaultScheduler::new(targets, settings, time),
+            real,
+            observations: Observations::default(),
+            progress: Progress::default(),
+            stop,
+            on_progress,
+            clock,
+        };
+        let run = world.run_recorded(nodes[0], &mut harness)?;
+        let ended = harness.close(run.history.end())?;
+        Ok((run, wiring.beliefs.take(), ended))
+    }
+}
