@@ -1,7 +1,6 @@
 //! The models beside real servers, which are started for a test and end with it; and beside what those have said before,
 //! which needs none. Each module says how it is run.
 
-use fencepost_core::network;
 use fencepost_models::redis::{self as model, rig};
 
 #[path = "../../redis/src/model/real.rs"]

@@ -199,14 +199,9 @@ mod tests {
 
     #[test]
     fn without_a_delay_there_is_no_waiting() {
-        let boot = Boot {
-            node: NodeId(1),
-            incarnation: 3,
-            random: Random::new(1, 1),
-            files: Files::new(),
-            clock: clock(0),
-        };
-        let mut machine = Supervised::new(boot, RedisSettings::default(), Duration::ZERO);
+        let boot = Boot { incarnation: 3, ..boot(NodeId(1)) };
+        let mut machine =
+            Driven::of(Supervised::new(boot, RedisSettings::default(), Duration::ZERO));
         machine.at(0).handle(Input::Started);
         accept(&mut machine, 1);
         assert_eq!(get(&mut machine, 1, "lock"), Some(Reply::Nil));
