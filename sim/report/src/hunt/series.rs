@@ -109,3 +109,17 @@ impl Tally {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::judge::Level;
+
+    /// Only a scenario's own bound makes a wait too long, and no series sets one.
+    #[test]
+    fn each_kind_that_is_worse_than_an_overlap_counts_as_harm() {
+        for kind in ViolationKind::BUILT_IN.iter().filter(|it| **it != ViolationKind::LongWait) {
+            assert_eq!(HARM.contains(kind), Level::of([*kind]) > Level::Overlaps, "{kind}");
+        }
+    }
+}
