@@ -18,6 +18,7 @@ type Table<K, V> = std::collections::HashMap<K, V, FxBuildHasher>;
 pub struct Lookup<K: Hash + Ord, V>(Table<K, V>);
 
 impl<K: Hash + Ord, V> Lookup<K, V> {
+    #[expect(clippy::len_without_is_empty, reason = "no model asks that")]
     pub fn len(&self) -> usize {
         self.0.len()
     }

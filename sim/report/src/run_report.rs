@@ -177,8 +177,8 @@ impl<'a> RunReport<'a> {
             faults: run.faults.iter().map(fault).collect(),
             expected: scenario.expect.as_ref().map(|kinds| kinds.iter().copied().collect()),
             as_expected: scenario.is_met_by(verdict),
-            level: crate::hunt::level_of(&scenario, outcome),
-            untested: crate::hunt::untested_by(&scenario, outcome),
+            level: crate::hunt::level_of(scenario, outcome),
+            untested: crate::hunt::untested_by(scenario, outcome),
             warnings: scenario.misplaced_settings(),
         }
     }

@@ -3,11 +3,11 @@
 use std::cell::Cell;
 use std::time::Duration;
 
-use super::*;
 use crate::claim::Claims as _;
 use crate::determinism;
 use crate::judge::ViolationKind::{self, Oversell, TwoHolders};
 use crate::judge::{Invariant, Moment};
+use crate::own::*;
 use crate::scenario::{FaultKind, Fencing, Recipe, Scenario};
 
 const KEY: &str = "lock:stock";
@@ -184,7 +184,7 @@ fn a_panic_of_theirs_is_a_finding_with_its_seed() {
         }
     }
     let scenario = sale().but(|s| s.lock = recipe("mine", async |_| Panics).into());
-    let failure = crate::quiet::quietly(|| scenario.run(3)).0.unwrap_err();
+    let failure = fencepost_scenario::quiet::quietly(|| scenario.run(3)).0.unwrap_err();
     assert!(failure.to_string().contains("not written yet"), "{failure}");
 }
 

@@ -103,7 +103,7 @@ pub fn run(request: &Request) -> Result<String, String> {
     let answer = Answer {
         title: &scenario.title,
         headline: headline(scenario, &outcome),
-        level: crate::hunt::level_of(&scenario, &outcome),
+        level: crate::hunt::level_of(scenario, &outcome),
         is_wrong: !outcome.verdict.violations.is_empty(),
         warnings: scenario.misplaced_settings(),
         said: sentence,

@@ -66,7 +66,7 @@ fn of(scenario: &Scenario, seed: u64, outcome: &Outcome) -> Seed {
     let waited_ms = u64::try_from(longest.as_millis()).unwrap_or(u64::MAX);
     Seed {
         seed,
-        level: crate::hunt::level_of(&scenario, outcome),
+        level: crate::hunt::level_of(scenario, outcome),
         wrong: names.join(", "),
         failure: None,
         waited_ms,

@@ -1,5 +1,7 @@
 //! The real sockets, on one thread: the listeners of the nodes, the connections of clients, and the
 //! consoles.
+//!
+//! The same thread has the world, so `serve` needs no locks and handles data in the order of their arrival.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, ErrorKind, Read as _, Write as _};

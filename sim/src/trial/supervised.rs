@@ -1,4 +1,7 @@
 //! Virtual time: the supervisor runs the programs, and the world takes its turns in between.
+//!
+//! Both run on one thread. The supervisor runs the copies until they all wait, and the world then answers
+//! them at the next half millisecond.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;

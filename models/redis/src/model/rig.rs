@@ -27,6 +27,7 @@ impl DerefMut for Rig {
 }
 
 impl Rig {
+    #[expect(clippy::new_without_default, reason = "only tests make one")]
     pub fn new() -> Self {
         Self(Network::empty(MILLI..=MILLI, 0))
     }

@@ -40,7 +40,7 @@ pub fn json(compared: &Compared, out: &mut (impl io::Write + ?Sized)) -> io::Res
         scenario: &scenario.title,
         seed: as_is.run.seed,
         settings: &compared.changes,
-        level: crate::hunt::level_of(&other, changed),
+        level: crate::hunt::level_of(other, changed),
         warnings: compared.warnings(),
         gone: compared.gone(),
         new: compared.brought(),

@@ -99,7 +99,7 @@ fn table<W: Write>(painter: &mut Painter<'_, W>, compared: &Compared) -> fmt::Re
     let head = ["as it is", "changed"].map(ToOwned::to_owned);
     row(painter, Style::new().dimmed(), "outcome", &head)?;
     let [before, after] =
-        [&compared.as_is, &compared.changed].map(|(it, run)| crate::hunt::level_of(&it, run));
+        [&compared.as_is, &compared.changed].map(|(it, run)| crate::hunt::level_of(it, run));
     painter.plain(&format!("{:<NAME_WIDTH$}", "level"))?;
     painter.styled(before.style(), &format!("{before:<COLUMN_WIDTH$}"))?;
     painter.styled(after.style(), after.as_str())?;
@@ -182,7 +182,7 @@ fn details<W: Write>(painter: &mut Painter<'_, W>, compared: &Compared) -> fmt::
 fn verdict<W: Write>(painter: &mut Painter<'_, W>, compared: &Compared) -> fmt::Result {
     let (gone, new) = (compared.gone(), compared.brought());
     let (scenario, changed) = &compared.changed;
-    let (level, books) = (crate::hunt::level_of(&scenario, changed), &changed.verdict.books);
+    let (level, books) = (crate::hunt::level_of(scenario, changed), &changed.verdict.books);
     let mut said = match (gone.is_empty(), new.is_empty()) {
         (true, true) if changed.verdict.violations.is_empty() => {
             "nothing was wrong in either run".to_owned()
@@ -203,7 +203,7 @@ fn verdict<W: Write>(painter: &mut Painter<'_, W>, compared: &Compared) -> fmt::
     }
     painter.paragraph(&label("verdict"), level.style().bold(), &said)?;
     let unsold = (books.sold == 0).then_some(Untested::NothingSold);
-    if let Some(untested) = crate::hunt::untested_by(&scenario, changed).or(unsold) {
+    if let Some(untested) = crate::hunt::untested_by(scenario, changed).or(unsold) {
         let remark = format!("the changed run proves no cure: {}", untested.in_words());
         painter.paragraph(&label(""), AnsiColor::Yellow.on_default(), &remark)?;
     }

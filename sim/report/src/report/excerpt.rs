@@ -59,7 +59,7 @@ fn write<W: Write>(
         painter.paragraph(&format!("{:>9}  {sign} ", at.to_string()), style, &said.text)?;
         next = place + 1;
     }
-    let level = crate::hunt::level_of(&scenario, outcome);
+    let level = crate::hunt::level_of(scenario, outcome);
     painter.end_line()?;
     let result = format!("{level}: {}", headline(scenario, outcome));
     painter.paragraph("result    ", level.style().bold(), &result)

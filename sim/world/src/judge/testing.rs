@@ -68,6 +68,7 @@ fn role(name: &str) -> Role {
 }
 
 impl TestRun {
+    #[expect(clippy::new_without_default, reason = "only tests make one")]
     pub fn new() -> Self {
         let nodes = ["store", "redis", "buyer-1", "buyer-2", "buyer-3"];
         Self::of(&nodes)

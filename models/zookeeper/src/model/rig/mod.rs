@@ -72,7 +72,7 @@ impl Rig {
     }
 
     pub fn servers(&self) -> u16 {
-        u16::try_from(self.settings.servers.len()).unwrap()
+        u16::try_from(self.settings.servers.len()).expect("a test has few servers")
     }
 
     pub fn server(&self, server: u16) -> Option<&Server> {

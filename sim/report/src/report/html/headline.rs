@@ -32,11 +32,11 @@ pub fn headline(scenario: &Scenario, outcome: &Outcome) -> String {
         let unsold = format!("Nothing is sold, and the store refuses {requests}.");
         return if effects.is_empty() { unsold } else { format!("{events} {unsold}") };
     }
-    if let Some(untested) = crate::hunt::untested_by(&scenario, outcome) {
+    if let Some(untested) = crate::hunt::untested_by(scenario, outcome) {
         return format!("Nothing goes wrong, but {}.", untested.in_words());
     }
     let late = words::count(refused, "late request", "late requests");
-    match (crate::hunt::level_of(&scenario, outcome), refused) {
+    match (crate::hunt::level_of(scenario, outcome), refused) {
         (Level::Overlaps, 0) => format!("{events} This run loses no data."),
         (Level::Overlaps, _) => {
             format!("Nothing is sold twice, and the store refuses {late}. {events}")

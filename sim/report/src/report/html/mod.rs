@@ -131,7 +131,7 @@ impl Besides {
 pub fn page(shown: &Shown<'_>) -> String {
     let headline = headline(shown.scenario, shown.outcome);
     let body = html! {
-        h1 data-level=(crate::hunt::level_of(&shown.scenario, shown.outcome)) { (prose(&headline)) }
+        h1 data-level=(crate::hunt::level_of(shown.scenario, shown.outcome)) { (prose(&headline)) }
         (section(1, shown))
         (legend::legend())
     };

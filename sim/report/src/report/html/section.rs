@@ -233,7 +233,7 @@ fn summary(outcome: &Outcome) -> String {
 fn facts(scenario: &Scenario, outcome: &Outcome, replay: Option<&str>) -> Markup {
     let verdict = &outcome.verdict;
     let fired = outcome.run.faults.iter().filter(|fault| fault.fired).count();
-    let level = crate::hunt::level_of(&scenario, outcome);
+    let level = crate::hunt::level_of(scenario, outcome);
     html! {
         ul class="facts" {
             li { "digest " code { (outcome.run.history.digest()) } }
@@ -245,7 +245,7 @@ fn facts(scenario: &Scenario, outcome: &Outcome, replay: Option<&str>) -> Markup
         }
         @if let Some(replay) = replay { pre { (replay) } }
         p class="verdict" data-level=(level) {
-            @match crate::hunt::untested_by(&scenario, outcome) {
+            @match crate::hunt::untested_by(scenario, outcome) {
                 Some(untested) => { "? " (level) ": " (untested.in_words()) }
                 None if level == Level::Holds => { "✓ " (level) ": nothing was wrong" }
                 None => { "✖ " (level) ": " (words::kinds(&verdict.kinds())) }

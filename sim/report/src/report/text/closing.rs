@@ -72,7 +72,7 @@ pub fn verdict<W: Write>(
 ) -> fmt::Result {
     let violations = &outcome.verdict.violations;
     let (is_expected, level) =
-        (scenario.is_met_by(&outcome.verdict), crate::hunt::level_of(&scenario, outcome));
+        (scenario.is_met_by(&outcome.verdict), crate::hunt::level_of(scenario, outcome));
     let Books { sold, fenced_off, .. } = outcome.verdict.books;
     let found = match words::kinds(&outcome.verdict.kinds()) {
         none if none.is_empty() => "nothing was wrong".to_owned(),
@@ -89,7 +89,7 @@ pub fn verdict<W: Write>(
         Some(kinds) => format!(", but expected: {}", words::kinds(kinds)),
     };
     let idle = if is_expected { idle_faults(scenario, outcome) } else { None };
-    let remark = match crate::hunt::untested_by(&scenario, outcome) {
+    let remark = match crate::hunt::untested_by(scenario, outcome) {
         None | Some(Untested::NoFaultFired | Untested::FaultNeverFired) if idle.is_some() => idle,
         untested => untested.map(|untested| why_untested(scenario, untested)),
     };
