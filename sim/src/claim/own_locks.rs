@@ -211,7 +211,7 @@ fn a_failing_claim_says_how_to_see_it_and_leaves_a_page() {
     assert!(said.contains("The smallest run that fails in the same way"), "{said}");
     assert!(said.contains("recipe = \"own\"") && said.contains("[[faults]]"), "{said}");
     assert!(said.contains("# In code, and in no file: the recipe of \"lock:stock\"."), "{said}");
-    let test = "engine::own::tests::a_failing_claim_says_how_to_see_it_and_leaves_a_page";
+    let test = "claim::own_locks::a_failing_claim_says_how_to_see_it_and_leaves_a_page";
     assert!(said.contains("FENCEPOST_SEED=") && said.contains(test), "{said}");
     let file = |what| said.lines().find_map(|line| line.strip_prefix(what)).unwrap();
     let path = file("look at: ");
