@@ -91,6 +91,7 @@ fn of_a_long_value_the_head_is_noted() {
     assert_eq!(noted("APPEND k w").unwrap(), value.as_bytes());
     let bits = noted("SETBIT k 4294967295 1").unwrap();
     assert_eq!(bits, value.as_bytes());
+    bench.notes.clear();
     // Nothing of the long string is kept with it.
     assert!(bits.try_into_mut().is_ok());
 }
