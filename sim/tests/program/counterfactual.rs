@@ -78,6 +78,15 @@ fn a_page_has_both_and_the_changed_scenario_replays_as_a_file() {
 }
 
 #[test]
+fn a_changed_cure_no_longer_names_its_failure() {
+    let out = folder("changed-cure").join("changed.toml");
+    let cure = seed("basics/paused-holder-writes.toml");
+    counterfactual(&cure, &["--set", "shop.fencing=off", "--out", path(&out)]);
+    assert_eq!(Scenario::read(&cure).expect("a scenario").cures, ["paused-holder"]);
+    assert!(Scenario::read(&out).expect("a scenario").cures.is_empty());
+}
+
+#[test]
 fn bad_settings_are_refused_with_what_would_be_accepted() {
     let file = seed("paused-holder.toml");
     let cases: [(&[&str], &str); 6] = [

@@ -117,7 +117,8 @@ impl Counterfactual {
         } else {
             changed
         };
-        let changed = changed.but(|s| s.seed = seed);
+        // The change may have switched the cure off.
+        let changed = changed.but(|s| (s.seed, s.cures) = (seed, Vec::new()));
         Self { as_is, changed, changes: Vec::new(), seed }
     }
 
