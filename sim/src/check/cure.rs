@@ -93,6 +93,7 @@ fn blanks(question: &Question) -> Vec<(String, String)> {
     let lease = lease.unwrap_or_default();
     let times = [
         ("longer", longer),
+        ("two_thirds_of_longer", longer / 3 * 2),
         ("safe", lease / 4 * 3),
         ("third", lease / 3),
         ("two_thirds", lease / 3 * 2),

@@ -10,6 +10,7 @@ use toml_edit::Value;
 use super::assume::Assumed;
 use super::case::{Case, CaseName, all_limits, case, no_fault};
 use super::cause::is_two_holders;
+use super::lost_lock::{LostLock, lost_lock};
 use super::margin::{Margin, SizedFault, margin};
 use super::probe::Probe;
 use super::question::{Question, changed};
@@ -26,6 +27,7 @@ pub struct Findings {
     /// The usual hold first.
     pub holds: Vec<Duration>,
     pub margins: Vec<Margin>,
+    pub lost_lock: Option<LostLock>,
     pub cases: Vec<Case>,
     pub random: RandomRuns,
     /// Whether an order was finished with every hold.
@@ -49,9 +51,12 @@ impl Findings {
             Runner::new(watch, question.has_token() || base.shop.fencing != Fencing::Off);
         let is_renewed = times::is_renewed(base, &runner);
         let holds = times::holds(question, is_renewed);
-        let parts: Vec<Self> =
-            holds.par_iter().map(|hold| Self::at(base, *hold, assumed, &runner)).collect();
-        let mut all = Self { is_renewed, holds, finishes_work: true, ..Self::default() };
+        let usual = holds.first().filter(|_| is_renewed);
+        let (parts, lost_lock): (Vec<Self>, _) = rayon::join(
+            || holds.par_iter().map(|hold| Self::at(base, *hold, assumed, &runner)).collect(),
+            || usual.map(|hold| lost_lock(base, *hold, &mut runner.fresh())),
+        );
+        let mut all = Self { is_renewed, holds, lost_lock, finishes_work: true, ..Self::default() };
         parts.into_iter().for_each(|part| all.add(part));
         all.margins.sort_by_key(|it| {
             (SizedFault::ALL.iter().position(|kind| kind.as_str() == it.fault), it.hold_ms)

@@ -25,6 +25,7 @@ mod catalogue;
 mod cause;
 mod cure;
 mod findings;
+mod lost_lock;
 mod margin;
 pub(super) mod parts;
 mod probe;
@@ -50,6 +51,7 @@ pub use self::catalogue::drivers::Driver;
 pub use self::catalogue::{KnownLock, UnknownLock, known_locks};
 use self::cure::{Cure, cures};
 use self::findings::Findings;
+pub use self::lost_lock::{LostLock, Outage};
 pub use self::margin::Margin;
 pub use self::question::{NoQuestion, Question};
 pub use self::random::{RandomRun, RandomRuns};
@@ -186,6 +188,7 @@ impl Check {
             safe: (level != Level::NotJudged).then_some(level == Level::Holds),
             level,
             margins: found.margins,
+            lost_lock: found.lost_lock,
             cases: found.cases,
             random: found.random,
             warnings: [warnings(scenario), self.question.warnings(), unused.into_iter().collect()]
@@ -236,7 +239,7 @@ impl Check {
             let (violating, harmful, runs) =
                 mixed.map(|it| (it.violating, it.harmful, it.runs)).unwrap_or_default();
             let (level, cost) = (found.level(), self.cost(&question.scenario, &pool));
-            let Findings { margins, cases, finishes_work, .. } = found;
+            let Findings { margins, lost_lock, cases, finishes_work, .. } = found;
             let cure = CureReport {
                 change,
                 settings,
@@ -244,6 +247,7 @@ impl Check {
                 catch,
                 level,
                 margins,
+                lost_lock,
                 cases,
                 finishes_work,
                 violating,

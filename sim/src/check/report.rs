@@ -7,6 +7,7 @@ use fencepost_faults::toml::same_name;
 use serde::{Serialize, Serializer};
 
 use super::case::{Case, CaseName};
+use super::lost_lock::LostLock;
 use super::margin::Margin;
 use super::random::RandomRuns;
 use super::rates::{MOST_FAULTS, Trouble, TroubleReport, Worst};
@@ -27,6 +28,9 @@ pub struct CheckReport {
     pub level: Level,
     /// The margins of each fault with a size, for each hold.
     pub margins: Vec<Margin>,
+    /// The outage that costs a healthy holder its lock. `None` if the lock does not renew.
+    #[serde(flatten)]
+    pub lost_lock: Option<LostLock>,
     /// The results of each fault without a size, for each hold.
     pub cases: Vec<Case>,
     pub random: RandomRuns,
@@ -124,6 +128,8 @@ pub struct CureReport {
     /// The level, the margins and the cases of the same check after the change.
     pub level: Level,
     pub margins: Vec<Margin>,
+    #[serde(flatten)]
+    pub lost_lock: Option<LostLock>,
     pub cases: Vec<Case>,
     /// Whether clients still finish their orders. If not, the change is no cure.
     pub finishes_work: bool,
@@ -202,7 +208,9 @@ impl CheckReport {
             .filter_map(|it| Some((it.name.to_owned(), it.level, it.run.as_deref()?)));
         let random =
             self.random.found.iter().map(|it| (format!("random:{}", it.seed), it.level, &*it.run));
-        let mut runs: Vec<_> = margins.chain(cases).chain(random).collect();
+        let lost = self.lost_lock.iter().filter_map(|it| it.run.as_deref());
+        let lost = lost.map(|run| (LostLock::NAME.to_owned(), Level::Holds, run));
+        let mut runs: Vec<_> = margins.chain(cases).chain(random).chain(lost).collect();
         runs.sort_by_key(|(name, level, _)| (Reverse(*level), name != CaseName::NoFault.as_str()));
         runs
     }

@@ -1,6 +1,7 @@
 //! Says what a change repairs, and what remains.
 
 use crate::check::case::{Case, CaseName};
+use crate::check::lost_lock::LostLock;
 use crate::check::margin::Margin;
 use crate::check::report::{CheckReport, CureReport};
 use crate::check::times::about;
@@ -28,6 +29,10 @@ pub struct Effect<'r> {
     remains: Vec<String>,
     /// Those of `remains` that had a lower level before.
     adds: Vec<String>,
+    /// The margins and cases that have a higher level now, whichever it is.
+    worsens: Vec<String>,
+    /// The outage that costs a healthy holder its lock now, if it is far longer than before.
+    outlasts: Option<u64>,
 }
 
 /// The name of each margin and case with its worst level, and the size from which a margin breaks.
@@ -76,9 +81,17 @@ pub fn effect<'r>(report: &CheckReport, cure: &'r CureReport) -> Effect<'r> {
     let was_as_bad = |name: &String| before.iter().any(|it| it.0 == name && it.1 >= cure.level);
     let adds = remains.iter().filter(|name| !was_as_bad(name)).cloned().collect();
     let known: Vec<&str> = before.iter().chain(&after).map(|it| it.0).collect();
-    let [repairs, lessens, remains, adds] =
-        [repairs, lessens, remains, adds].map(|names| in_families(names, &known));
-    Effect { cure, was: report.level, repairs, lessens, remains, adds }
+    let worsens = after.iter().filter(|it| {
+        it.1 > Level::NotJudged && before.iter().all(|was| was.0 != it.0 || was.1 < it.1)
+    });
+    let worsens = worsens.map(|it| it.0.to_owned()).collect();
+    let [repairs, lessens, remains, adds, worsens] =
+        [repairs, lessens, remains, adds, worsens].map(|names| in_families(names, &known));
+    let outage = |lost: &Option<LostLock>| lost.as_ref()?.lost_lock_ms;
+    let outlasts = outage(&cure.lost_lock).filter(|is| {
+        !fails_alone && outage(&report.lost_lock).is_some_and(|was| *is >= MOVED_BY * was)
+    });
+    Effect { cure, was: report.level, repairs, lessens, remains, adds, worsens, outlasts }
 }
 
 /// Puts one name in the place of each family whose `known` cases are all in the list.
@@ -98,6 +111,11 @@ fn in_families(mut names: Vec<String>, known: &[&str]) -> Vec<String> {
 
 impl Effect<'_> {
     pub const fn helps(&self) -> bool {
+        self.repairs() || (self.cure.finishes_work && self.outlasts.is_some())
+    }
+
+    /// Whether the change helps against a violation, and not only against a lock that is lost without need.
+    pub const fn repairs(&self) -> bool {
         self.cure.finishes_work && !(self.repairs.is_empty() && self.lessens.is_empty())
     }
 
@@ -106,6 +124,17 @@ impl Effect<'_> {
         let (level, catch) = (self.cure.level, &self.cure.catch);
         let remains = self.remains.join(", ");
         let is_long = self.repairs.len() + self.lessens.len() > MOST_NAMES;
+        if let Some(outage) = self.outlasts.filter(|_| !self.repairs()) {
+            let worse = match self.worsens.as_slice() {
+                [] => String::new(),
+                names => format!(" Worse: {}.", names.join(", ")),
+            };
+            return format!(
+                "Repairs only {} up to {}.{worse} {catch}",
+                LostLock::NAME,
+                about(outage)
+            );
+        }
         match level {
             Level::Holds => format!("Repairs all. {catch}"),
             // No result lies between this level and `holds`, so the list of the rest is complete.

@@ -81,6 +81,8 @@ impl Overview {
              `isClustered=true`. `fencepost check NAME` shows the details of a lock, and what would help. [Is my lock safe?](check.md) explains the margins, the cases and the levels.\n\n\
              * A margin is the smallest fault that gives two holders or loses data. `none` holds up to 10 min or two \
              leases, whichever is longer.\n\
+             * `lost-lock` is the shortest outage of the servers that costs a healthy holder its lock. `restart` means that \
+             the servers also forget the lock at any restart. A lock that does not renew has `–`.\n\
              * Each cell has the worse result of a short and a long hold. A case that no cell names holds.\n\
              * `?` means not judged.\n\
              * `run` means that the real library ran on such servers under the same faults, and that a test compares \
@@ -94,7 +96,7 @@ impl Overview {
             let faults = SizedFault::ALL.map(SizedFault::as_str).join(" | ");
             let _ = write!(
                 page,
-                "\n## {language}\n\n| lock | evidence | servers | lease | {faults} | cases that fail |\n|---|---|---|---|--:|--:|--:|--:|---|\n"
+                "\n## {language}\n\n| lock | evidence | servers | lease | {faults} | lost-lock | cases that fail |\n|---|---|---|---|--:|--:|--:|--:|--:|---|\n"
             );
             for check in checks {
                 let version = check.lock.version.as_deref().unwrap_or_default();
@@ -103,8 +105,9 @@ impl Overview {
                 let (servers, lease) = (short_name(servers), lease.trim_start_matches("lease "));
                 let _ = writeln!(
                     page,
-                    "| `{name}` {version} | {} | {servers} | {lease} | {margins} | {} |",
+                    "| `{name}` {version} | {} | {servers} | {lease} | {margins} | {} | {} |",
                     evidence(&check.lock),
+                    lost_lock(check),
                     cases(check)
                 );
             }
@@ -149,6 +152,12 @@ fn margin(check: &CheckReport, fault: SizedFault) -> String {
         None if margins().any(|it| it.level == Level::NotJudged) => "?".to_owned(),
         None => "none".to_owned(),
     }
+}
+
+fn lost_lock(check: &CheckReport) -> String {
+    let Some(lost) = &check.lost_lock else { return "–".to_owned() };
+    let size = lost.lost_lock_ms.map_or_else(|| "?".to_owned(), about);
+    if lost.forgotten_at_restart { size + ", restart" } else { size }
 }
 
 /// Names the cases that do not hold, by their worst level.

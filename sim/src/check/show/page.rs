@@ -3,7 +3,8 @@
 use maud::{Markup, html};
 
 use super::effect::{self, Effect};
-use super::rows::{self, CASE_COLUMNS, CURE_COLUMNS, MARGIN_COLUMNS};
+use super::rows::{self, CASE_COLUMNS, MARGIN_COLUMNS};
+use crate::check::lost_lock::LostLock;
 use crate::check::margin::Margin;
 use crate::check::rates::table as rates;
 use crate::check::report::CheckReport;
@@ -30,6 +31,7 @@ pub fn page(report: &CheckReport) -> String {
         h2 { "Margins" }
         (bars(report, &margins))
         (table(&MARGIN_COLUMNS, margins.iter().map(|(name, it)| (rows::margin_cells(name, it), is_bad(it.level)))))
+        @if let Some(lost) = &report.lost_lock { p { b { (LostLock::NAME) } ": " (rows::lost_lock(lost)) "." } }
         h2 { "Cases" }
         (table(&CASE_COLUMNS, rows::cases(report).iter().map(|(name, it)| (rows::case_cells(name, it), is_bad(it.level)))))
         @for line in rows::random(report) { p class="dim" { (line) } }
@@ -87,10 +89,13 @@ fn cures(report: &CheckReport) -> Markup {
     let cures = [None].into_iter().chain(helping().map(|it| Some(it.cure)));
     html! {
         h2 { "What would help" }
-        (table(&CURE_COLUMNS, cures.map(|cure| (rows::cure_cells(report, cure), false))))
+        (table(rows::cure_columns(report), cures.map(|cure| (rows::cure_cells(report, cure), false))))
         p class="dim" {
             "Latency: the time to get a free lock. Messages: for each grant. "
             "Blocked: how long a killed holder keeps the lock from other clients."
+            @if report.lost_lock.is_some() {
+                " Lost-lock: the shortest outage of the servers that costs a healthy holder its lock."
+            }
         }
         @for line in effect::useless(&effects) { p class="dim" { (line) } }
         @for effect in helping() {

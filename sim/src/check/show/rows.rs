@@ -5,6 +5,7 @@ use std::time::Duration;
 use fencepost_faults::show;
 
 use crate::check::case::{Case, CaseName};
+use crate::check::lost_lock::{LostLock, Outage};
 use crate::check::margin::Margin;
 use crate::check::report::{CheckReport, CureReport};
 use crate::check::times::about;
@@ -18,7 +19,8 @@ pub const NOTICED_MS: u64 = 100;
 
 pub const MARGIN_COLUMNS: [&str; 4] = ["margin", "two holders", "lost data", "your limit"];
 pub const CASE_COLUMNS: [&str; 4] = ["case", "level", "blocked", "cause"];
-pub const CURE_COLUMNS: [&str; 5] = ["what would help", "level", "latency", "messages", "blocked"];
+const CURE_COLUMNS: [&str; 6] =
+    ["what would help", "level", "latency", "messages", "blocked", LostLock::NAME];
 
 /// Names the lock with its library, its servers, its lease and its holds.
 pub fn title(report: &CheckReport) -> String {
@@ -122,6 +124,21 @@ pub fn margin_cells(name: &str, margin: &Margin) -> Vec<String> {
     [name.to_owned()].into_iter().chain(sizes).chain([limit.unwrap_or_default()]).collect()
 }
 
+/// Says which outage costs a healthy holder its lock.
+pub fn lost_lock(lost: &LostLock) -> String {
+    let outage = lost.outage.zip(lost.lost_lock_ms).map(|(outage, size)| match outage {
+        Outage::Unreachable => format!("are unreachable for {}", about(size)),
+        Outage::Down => format!("are down for {}", about(size)),
+    });
+    let loses = "a healthy holder loses its lock if the servers";
+    match (outage, lost.forgotten_at_restart) {
+        (Some(outage), true) => format!("{loses} restart, or {outage}"),
+        (Some(outage), false) => format!("{loses} {outage}"),
+        (None, true) => format!("not judged, but {loses} restart"),
+        (None, false) => "not judged".to_owned(),
+    }
+}
+
 pub fn blocked(case: &Case) -> String {
     match (case.blocked_ms, case.stays_blocked) {
         (0..NOTICED_MS, _) => "–".to_owned(),
@@ -155,6 +172,11 @@ pub fn random(report: &CheckReport) -> Vec<String> {
     found.chain(nothing).collect()
 }
 
+/// Returns the head of the table of cures. Only a lock that renews has the last column.
+pub fn cure_columns(report: &CheckReport) -> &'static [&'static str] {
+    &CURE_COLUMNS[..CURE_COLUMNS.len() - usize::from(report.lost_lock.is_none())]
+}
+
 /// Returns the first row of the table of cures, and a row for each change that helps.
 pub fn cure_cells(report: &CheckReport, cure: Option<&CureReport>) -> Vec<String> {
     let (change, level, cost, cases) = match cure {
@@ -169,11 +191,16 @@ pub fn cure_cells(report: &CheckReport, cure: Option<&CureReport>) -> Vec<String
         .iter()
         .filter(|it| it.name == CaseName::HolderKilled.as_str())
         .max_by_key(|it| it.blocked_ms);
-    vec![
+    let lost = cure.map_or(&report.lost_lock, |cure| &cure.lost_lock);
+    let outage = |it: &LostLock| it.lost_lock_ms.map_or_else(|| "not judged".to_owned(), about);
+    let mut cells = vec![
         change.to_owned(),
         level.to_string(),
         tenths(cost.latency_us, " ms"),
         tenths(cost.messages_per_1000_grants, ""),
         killed.map_or_else(|| "–".to_owned(), blocked),
-    ]
+        lost.as_ref().map_or_else(|| "–".to_owned(), outage),
+    ];
+    cells.truncate(cure_columns(report).len());
+    cells
 }

@@ -6,11 +6,11 @@ use anstyle::{AnsiColor, Style};
 use unicode_width::UnicodeWidthStr;
 
 use super::effect::{self, Effect};
-use super::rows::{self, CASE_COLUMNS, CURE_COLUMNS, MARGIN_COLUMNS};
+use super::rows::{self, CASE_COLUMNS, MARGIN_COLUMNS};
 use super::short;
 use crate::check::rates::table;
 use crate::check::report::CheckReport;
-use crate::check::{Case, Margin};
+use crate::check::{Case, LostLock, Margin};
 use crate::judge::Level;
 use crate::writing::paint::Styled as _;
 use crate::writing::paint::{PAGE_WIDTH, Painter};
@@ -50,8 +50,8 @@ pub fn cures_text(report: &CheckReport, options: &TextOptions<'_>) -> String {
         let effects: Vec<Effect<'_>> =
             report.cures.iter().map(|cure| effect::effect(report, cure)).collect();
         cures(screen, report, &effects)?;
-        let best = effects.iter().filter(|it| it.helps()).min_by_key(|it| it.cure.level);
-        let first = effects.iter().find(|it| it.helps() && it.cure.level < report.level).or(best);
+        let best = effects.iter().filter(|it| it.repairs()).min_by_key(|it| it.cure.level);
+        let first = effects.iter().find(|it| it.repairs() && it.cure.level < report.level).or(best);
         commands(screen, report, first, options.command)
     })
 }
@@ -107,7 +107,12 @@ fn table(screen: &mut Screen<'_>, head: &[&str], rows: Vec<Row>) -> fmt::Result 
 fn results(screen: &mut Screen<'_>, report: &CheckReport) -> fmt::Result {
     let (head, margins) = short::margins(report);
     let head: Vec<&str> = head.iter().map(String::as_str).collect();
+    let width = margins.iter().map(|(cells, _)| cells[0].width()).max().unwrap_or_default() + 2;
     table(screen, &head, margins.into_iter().map(row).collect())?;
+    if let Some(lost) = &report.lost_lock {
+        let line = format!("{:<width$}{}", LostLock::NAME, rows::lost_lock(lost));
+        screen.plain(&(line + "\n"))?;
+    }
     table(screen, &short::CASE_COLUMNS, short::cases(report).into_iter().map(row).collect())?;
     rows::random(report).iter().try_for_each(|line| screen.paragraph("", DIM, line))
 }
@@ -164,7 +169,11 @@ fn cures(screen: &mut Screen<'_>, report: &CheckReport, effects: &[Effect<'_>]) 
         |cure, below| Row { cells: rows::cure_cells(report, cure), style: Style::new(), below };
     let helping =
         effects.iter().filter(|it| it.helps()).map(|it| plain(Some(it.cure), Some(it.sentences())));
-    table(screen, &CURE_COLUMNS, [plain(None, None)].into_iter().chain(helping).collect())?;
+    table(
+        screen,
+        rows::cure_columns(report),
+        [plain(None, None)].into_iter().chain(helping).collect(),
+    )?;
     effect::useless(effects).iter().try_for_each(|line| screen.paragraph("", DIM, line))
 }
 

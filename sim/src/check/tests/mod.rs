@@ -2,6 +2,7 @@ mod formulas;
 mod known_failures;
 mod libraries;
 mod limits;
+mod lost_lock;
 mod recorded;
 mod rest;
 

@@ -1,0 +1,253 @@
+//! Finds the shortest outage of the servers that costs a healthy holder its lock.
+//!
+//! Such a loss is no violation. So these runs have a runner of their own, and their verdicts count for nothing.
+
+use std::time::Duration;
+
+use fencepost_faults::{Action, Fault, Groups};
+use serde::Serialize;
+
+use super::case::death;
+use super::margin::{narrow, tolerance};
+use super::probe::{Moment, Probe, behaviour, fault, holding, last_until, pace, time};
+use super::runner::Runner;
+use super::times::{self, millis};
+use crate::judge::{Hold, HoldEnd, holds};
+use crate::owners::{End, Grant, Owners};
+use crate::scenario::{Backend, Scenario};
+use crate::world::history::History;
+
+/// The search tries no shorter outage, since it is not more exact than that.
+const SHORTEST: Duration = Duration::from_millis(10);
+
+/// A session without a lease counts as one with this lease.
+const USUAL_LEASE: Duration = Duration::from_secs(60);
+
+/// Servers elect a leader, and notice the end of a lease, within this time.
+const SETTLED: Duration = Duration::from_secs(5);
+
+/// A rival gets a free lock within this time.
+const ASKING: Duration = Duration::from_secs(1);
+
+/// Where servers work in ticks or rivals poll, further seeds are tried until the runs have taken this many events.
+const EVENTS: u64 = 60_000;
+const MOST_SEEDS: u64 = 8;
+
+/// The ways in which all servers of a lock can be away.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Outage {
+    /// The servers run, but no packet passes between them and the clients.
+    Unreachable,
+    /// The processes of the servers are killed, and start again.
+    Down,
+}
+
+/// The shortest outage of the servers that costs a healthy holder its lock. Only a lock that renews has one.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct LostLock {
+    /// The length of the outage. `None` if it was not judged.
+    pub lost_lock_ms: Option<u64>,
+    /// The kind of that outage.
+    #[serde(rename = "lost_lock_outage")]
+    pub outage: Option<Outage>,
+    /// Whether the servers forget the lock at any restart. The margin is then that of [`Outage::Unreachable`].
+    pub forgotten_at_restart: bool,
+    #[serde(skip)]
+    pub(super) run: Option<Box<Scenario>>,
+}
+
+impl LostLock {
+    /// The name in tables and for `--run`.
+    pub(super) const NAME: &'static str = "lost-lock";
+}
+
+/// Returns the margin of a lock that renews. It does not depend on the user's work, but a leader's orders take `hold`.
+pub fn lost_lock(base: &Scenario, hold: Duration, runner: &mut Runner<'_>) -> LostLock {
+    search(base, hold, runner).filter(|_| runner.failure.is_none()).unwrap_or_default()
+}
+
+fn search(base: &Scenario, hold: Duration, runner: &mut Runner<'_>) -> Option<LostLock> {
+    let lease = base.granted_lease().map_or(Some(USUAL_LEASE), |_| times::lease_in_reach(base))?;
+    let hold = if base.lock.is_role() { hold } else { lease + lease / 4 };
+    let holder = |seed, runner: &mut Runner<'_>| {
+        Holder::new(Probe::new(base, hold, seed, runner)?, lease, seed)
+    };
+    let first = holder(0, runner)?;
+    // A forgotten lock is lost however long the lease is. As a margin, that would hide what a longer lease does.
+    let restart = first.loss(Outage::Down, SHORTEST, runner);
+    let forgotten_at_restart = restart.as_ref().is_some_and(|it| it.is_forgotten);
+    let mut least = restart.filter(|_| !forgotten_at_restart);
+    let outages = &[Outage::Unreachable, Outage::Down][..if forgotten_at_restart { 1 } else { 2 }];
+    outages.iter().for_each(|outage| first.lower(*outage, &mut least, runner));
+    for seed in (1..MOST_SEEDS).filter(|_| first.probe.rival_waits()) {
+        if runner.events > EVENTS || least.as_ref().is_some_and(|it| it.size == SHORTEST) {
+            break;
+        }
+        let Some(other) = holder(seed, runner) else { continue };
+        outages.iter().for_each(|outage| other.lower(*outage, &mut least, runner));
+    }
+    // A hold that ends without the outage too says nothing about the outage.
+    let least = least.filter(|it| {
+        let calm = it.run.clone().but(|s| s.faults.clear());
+        runner.run(&calm).is_some_and(|calm| ended(&it.run, &calm.run.history).is_none())
+    });
+    Some(LostLock {
+        lost_lock_ms: least.as_ref().map(|it| millis(it.size)),
+        outage: least.as_ref().map(|it| it.outage),
+        forgotten_at_restart,
+        run: least.map(|it| Box::new(it.run)),
+    })
+}
+
+/// A run in which the holder loses its lock.
+struct Loss {
+    outage: Outage,
+    size: Duration,
+    /// Whether the servers came back without the lock.
+    is_forgotten: bool,
+    /// It ends soon after the loss.
+    run: Scenario,
+}
+
+/// A holder, and the moment at which its outages begin.
+struct Holder {
+    probe: Probe,
+    lease: Duration,
+    moment: Moment,
+}
+
+impl Holder {
+    /// `None` if the run does not show the renewals of a lease.
+    fn new(probe: Probe, lease: Duration, seed: u64) -> Option<Self> {
+        // Each renewal meets the servers' ticks and the rivals' polls at another phase.
+        let other = probe.renewals.iter().cycle().nth(seed as usize).filter(|_| seed > 0);
+        let at_once = Moment { at: probe.granted + probe.lead(), renewed: probe.granted };
+        let at_once = probe.scenario.granted_lease().is_none().then_some(at_once);
+        let moment = other.copied().or_else(|| probe.latest_renewal()).or(at_once)?;
+        Some(Self { probe, lease, moment })
+    }
+
+    /// Looks for a shorter outage than `least`.
+    fn lower(&self, outage: Outage, least: &mut Option<Loss>, runner: &mut Runner<'_>) {
+        let round = times::round(&self.probe.scenario);
+        let rest = self.lease.saturating_sub(self.moment.used()) + 2 * SHORTEST;
+        let sizes = match least {
+            Some(least) => vec![least.size.saturating_sub(tolerance(least.size))],
+            None => vec![rest, self.lease + round + SETTLED, 2 * (self.lease + round + SETTLED)],
+        };
+        let mut loses = |size| {
+            let loss = (size >= SHORTEST).then(|| self.loss(outage, size, runner)).flatten();
+            loss.map(|loss| *least = Some(loss)).is_some()
+        };
+        let mut survived = None;
+        for size in sizes {
+            if loses(size) {
+                return narrow(survived, size, loses);
+            }
+            survived = Some(size);
+        }
+    }
+
+    fn loss(&self, outage: Outage, size: Duration, runner: &mut Runner<'_>) -> Option<Loss> {
+        let size = Duration::from_millis(millis(size));
+        let scenario = self.scenario(outage, size);
+        let history = runner.run(&scenario)?.run.history;
+        let (at, is_forgotten) = ended(&scenario, &history)?;
+        // A run that is shorter than the lease would have no verdict.
+        let end = (at.max(self.moment.at + size.max(self.lease)) + ASKING).min(scenario.duration);
+        let run = scenario.but(|s| s.duration = Duration::from_millis(millis(end)));
+        Some(Loss { outage, size, is_forgotten, run })
+    }
+
+    /// Returns a run in which the holder's work outlasts all effects of the outage.
+    fn scenario(&self, outage: Outage, size: Duration) -> Scenario {
+        let (probe, at) = (&self.probe, self.moment.at);
+        // TCP may take as long again to deliver a renewal. A client that has given up by then loses that lease.
+        let last_renewal = at + size + size.min(self.lease.saturating_sub(size));
+        let expired = last_renewal + self.lease + SETTLED;
+        // A rival that polls costs time. Where the servers end the lease themselves, their notes show the loss.
+        let (rivals, end) = if probe.rival_waits() {
+            (probe.granted + SHORTEST, expired + times::round(&probe.scenario))
+        } else {
+            (expired, expired + 3 * probe.lead() + ASKING)
+        };
+        let hold = if probe.scenario.lock.is_role() { probe.hold } else { end };
+        holding(&probe.scenario, hold).but(|s| {
+            s.faults = faults(s, outage, at, size);
+            s.shop.lock_use.rivals_after = rivals.saturating_sub(s.opens_after());
+            last_until(s, end);
+            pace(s);
+        })
+    }
+}
+
+fn faults(scenario: &Scenario, outage: Outage, at: Duration, size: Duration) -> Vec<Fault> {
+    let during = |action| fault(at, Some(size), action);
+    match outage {
+        Outage::Unreachable => {
+            let stage = scenario.stage();
+            let other = [stage.servers, stage.watchers].concat();
+            vec![during(Action::Partition(Groups { one: stage.buyers, other }))]
+        }
+        Outage::Down => {
+            let servers = scenario.backend.iter().flat_map(Backend::server_names);
+            servers.map(|server| during(death(true, &server))).collect()
+        }
+    }
+}
+
+/// Returns when the first holder lost its lock, and whether the servers forgot it. It is lost when the holder stops,
+/// when the servers end it, or when a rival gets it.
+fn ended(scenario: &Scenario, history: &History) -> Option<(Duration, bool)> {
+    let all = holds(history);
+    let own = all.first()?;
+    let stopped = (own.ended_by != HoldEnd::Open).then(|| time(own.until));
+    let mut grants = all.iter().filter(|it| it.lock == own.lock && !it.reentered);
+    let rival = grants.nth(usize::try_from(scenario.lock.permits()).ok()?).map(|it| time(it.from));
+    let (taken, forgotten) = on_servers(scenario, history, own);
+    // A renewal may set a forgotten lock again. A rival could have had it until then.
+    let unnoticed = forgotten.filter(|_| behaviour(scenario).expires_locks);
+    let at = [stopped, taken, rival].into_iter().flatten().min().or(unnoticed)?;
+    Some((at, forgotten.is_some()))
+}
+
+/// Returns when the servers ended a hold's grant, and when they died if they came back without it.
+fn on_servers(
+    scenario: &Scenario,
+    history: &History,
+    own: &Hold,
+) -> (Option<Duration>, Option<Duration>) {
+    let quorum = scenario.judge_settings().locks.quorum();
+    let mut owners = Owners::new(history, quorum);
+    let lock = owners.locks.number(&own.lock);
+    owners.take_part(own.node);
+    let is_own = |owners: &Owners<'_>, grant: &Grant<'_>| owners.owner(grant) == Some(own.node);
+    let is_held = |owners: &Owners<'_>| {
+        owners.of(lock).iter().filter(|grant| is_own(owners, grant)).count() >= quorum
+    };
+    let mut deaths = history.deaths().peekable();
+    let (mut forgotten, mut is_asked_again) = (None, false);
+    for (id, record, note) in history.notes() {
+        while let Some((_, death)) = deaths.next_if(|(death, _)| *death < id) {
+            let was_held = is_held(&owners);
+            owners.die(death.node);
+            forgotten =
+                forgotten.or_else(|| (was_held && !is_held(&owners)).then(|| time(death.at)));
+        }
+        owners.follow(id, record, note);
+        // A server that starts notes the locks that it still has, without a request.
+        if forgotten.is_some() && !is_asked_again && is_held(&owners) {
+            is_asked_again = owners.request(record).is_some();
+            forgotten = forgotten.filter(|_| is_asked_again);
+        }
+        let mut lost =
+            owners.lost().iter().filter(|it| it.lock == lock && it.end != End::Forgotten);
+        if id > own.begin && lost.any(|it| is_own(&owners, &it.grant)) && !is_held(&owners) {
+            return (Some(time(record.at)), forgotten);
+        }
+    }
+    (None, forgotten)
+}
