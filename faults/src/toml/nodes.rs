@@ -14,17 +14,19 @@ pub struct Nodes<'n> {
     failover_targets: &'n [String],
     /// The words that can stand for a node.
     words: &'static [&'static str],
+    /// The events that a trigger can wait for, beside `NOTE_KINDS`.
+    pub(super) events: &'n [&'static str],
 }
 
 impl<'n> Nodes<'n> {
     /// Accepts only these names. `failover_targets` are those that accept a command for a failover.
     pub const fn known(names: &'n [String], failover_targets: &'n [String]) -> Self {
-        Self { known: Some(names), failover_targets, words: &[] }
+        Self { known: Some(names), failover_targets, words: &[], events: &[] }
     }
 
     /// Accepts every name. The world checks the names later.
     pub const fn unknown() -> Self {
-        Self { known: None, failover_targets: &[], words: &[] }
+        Self { known: None, failover_targets: &[], words: &[], events: &[] }
     }
 
     /// Has no effect: the reader accepts every name of a message, and the scenario warns of unknown ones.
@@ -33,12 +35,19 @@ impl<'n> Nodes<'n> {
         self
     }
 
+    /// Accepts these events of products too.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn with_events(self, events: &'n [&'static str]) -> Self {
+        Self { events, ..self }
+    }
+
     /// Accepts these words too, for a place where a node may be named by what it does.
     pub(super) const fn or(self, words: &'static [&'static str]) -> Self {
         Self { words, ..self }
     }
 
-    /// Reads the name of a node that can be told to put a replica in its master's place.
+    /// Reads the name of a node that accepts the command for a failover.
     fn read_failover_target(self, value: &Value<'_>) -> Option<String> {
         let name = self.read(value)?;
         if self.known.is_some() && !self.failover_targets.contains(&name) {
@@ -78,7 +87,8 @@ impl<'n> Nodes<'n> {
 
     /// Reads one name, or a list of at least one without repetition.
     fn read_group(self, value: &Value<'_>) -> Option<Vec<String>> {
-        // A text is one name if a node is called that, or if nobody knows; else there may be commas in it.
+        // A text is one name if a node has that name, or if the nodes are unknown. Otherwise commas can separate names
+        // in it.
         let items = match value.as_str() {
             Some(text) if !self.accepts(text) => value.names().unwrap_or_default(),
             _ => value.list_or_one(),
@@ -131,7 +141,7 @@ impl Type for Node<'_> {
     }
 }
 
-/// The name of a node that can be told to fail over.
+/// The name of a node that accepts the command for a failover.
 pub(super) struct FailoverTarget<'n>(pub(super) Nodes<'n>);
 
 impl Type for FailoverTarget<'_> {

@@ -4,20 +4,24 @@
 //! |---|---|---|
 //! | [`System`] | backend | the servers: their names, their keys in `[backend]`, their start |
 //! | [`Method`] | recipe | a lock: its keys in `[lock]`, its properties, the start of its clients |
+//! | [`protocol::ClientProtocol`] | product with real clients | the wire format and the meaning of requests, for `serve` and `try` |
 //! | [`timeline::Timeline`] | product with notes of its own | the sentences of the reports |
 //!
 //! A [`Product`] has the rest. `fencepost-scenario` lists all products, backends and recipes.
 
 mod any_lock;
+mod behaviour;
 mod client;
 pub mod keys;
 mod method;
+pub mod protocol;
 mod system;
 pub mod timeline;
 
+pub use self::behaviour::{Behaviour, Eviction, Request};
 pub use self::client::{Buyers, Client, second};
 pub use self::method::{Method, Topology};
-pub use self::system::{Count, Operator, Protocol, Servers, Setup, System, next_nodes, numbered};
+pub use self::system::{Count, Operator, Servers, Setup, System, next_nodes, numbered};
 
 /// The parts of a product that belong to none of its backends and recipes.
 pub struct Product {
@@ -25,6 +29,8 @@ pub struct Product {
     pub catalogue: &'static str,
     /// Returns the names of its messages. A fault that is to hold a message of another name would wait in vain.
     pub messages: fn() -> Vec<&'static str>,
+    /// The names of its `Note::Event`s. A fault can wait for them.
+    pub events: &'static [&'static str],
     /// The sentences for its notes. A product that writes only neutral notes needs none.
     pub timeline: Option<&'static dyn timeline::Timeline>,
 }

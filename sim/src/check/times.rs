@@ -6,7 +6,7 @@ use super::catalogue::UsedFor;
 use super::probe::Probe;
 use super::question::Question;
 use super::runner::Runner;
-use crate::scenario::{Recipe, Scenario, Shop};
+use crate::scenario::{Scenario, Shop};
 
 /// The hold of a request.
 const SHORT_HOLD: Duration = Duration::from_millis(200);
@@ -34,10 +34,9 @@ pub fn lease_in_reach(scenario: &Scenario) -> Option<Duration> {
     scenario.granted_lease().filter(|lease| *lease <= LONGEST_LEASE)
 }
 
-/// Returns the second lease of Solid Queue. Its worker renews a heartbeat, and nothing renews the job's semaphore.
-pub fn semaphore(scenario: &Scenario) -> Option<Duration> {
-    let Recipe::SolidQueue(queue) = &scenario.lock else { return None };
-    Some(queue.duration.min(LONGEST_LEASE))
+/// Returns the lock's second lease, as far as runs can last.
+pub fn second_lease(scenario: &Scenario) -> Option<Duration> {
+    scenario.lock.second_lease().map(|lease| lease.min(LONGEST_LEASE))
 }
 
 /// Returns the time between two ticks of the job. It is zero without a schedule.
@@ -89,7 +88,7 @@ pub fn holds(question: &Question, is_renewed: bool) -> Vec<Duration> {
         Some(lease) if !is_renewed => lease / 2,
         lease => LONG_HOLD.max(2 * lease.unwrap_or_default()),
     };
-    long = semaphore(scenario).map_or(long, |semaphore| long.min(semaphore / 2));
+    long = second_lease(scenario).map_or(long, |semaphore| long.min(semaphore / 2));
     if !every(scenario).is_zero() {
         long = long.min(every(scenario) / 2);
     }

@@ -22,15 +22,13 @@
 mod advice;
 mod cell;
 mod column;
-mod figures;
+pub(crate) mod figures;
 mod first;
-mod html;
 mod quiet;
 mod report;
 mod rows;
 #[cfg(test)]
 mod tests;
-mod text;
 
 use std::num::NonZeroUsize;
 use std::ops::{ControlFlow, Range};
@@ -38,25 +36,25 @@ use std::ops::{ControlFlow, Range};
 use rayon::ThreadPool;
 
 pub use self::advice::Sentence;
+pub(crate) use self::advice::{CAUTION, guide};
 pub use self::cell::{Cell, CellName, NoCell, find_row, letter, scenario_of};
 pub use self::column::{Clients, Column};
 pub use self::first::SeedsToFirst;
-pub use self::html::html;
 pub use self::quiet::{Crash, Load, Quiet};
 #[doc(hidden)]
 pub use self::quiet::{crash_cost, load_cost};
 pub use self::report::{CompareReport, Gap, RowReport};
 pub use self::rows::{Row, rows};
-pub use self::text::{TextOptions, details, text};
 use crate::hunt::{HuntError, HuntReport, NoThreads, Series, pool_of};
 use crate::judge::{Level, ViolationKind};
+pub use crate::report::compare::{TextOptions, details, html, text};
 use crate::scenario::Failure;
 
-/// The default number of seeds for each cell. The whole comparison then takes less than two minutes
+/// The default number of seeds for each cell. The whole comparison then takes about five minutes
 /// on two cores.
 pub const DEFAULT_SEEDS: u64 = 100;
 
-/// A hunt for the first `two-holders` ends after so many seeds, or after as many as a cell has.
+/// A hunt for the first `two-holders` ends after this many seeds, or sooner if a cell has fewer.
 const SEEDS_TO_FIRST: u64 = 50;
 
 /// The rows of a comparison, and the seeds for each of their cells.
@@ -183,14 +181,14 @@ impl Compare {
         Ok(())
     }
 
-    /// The threads of what is no hunt.
+    /// Returns the threads for the runs outside of hunts.
     fn pool(&self) -> Result<ThreadPool, CompareError> {
         let wrong =
             |none: NoThreads| CompareError::Hunt { cell: "all".to_owned(), source: none.into() };
         pool_of(self.jobs).map_err(wrong)
     }
 
-    /// What the row's runs are too short to show, faults or not.
+    /// Notes the kinds of violations that the row's runs are too short to show.
     fn unjudged(&self, row: &Row, measured: &mut RowReport) -> Result<(), CompareError> {
         let outcome = row.scenario.run(self.seeds.start);
         let outcome = outcome.map_err(|source| CompareError::Hunt {

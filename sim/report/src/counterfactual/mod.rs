@@ -27,7 +27,6 @@ mod doing;
 mod json;
 mod parting;
 mod setting;
-mod text;
 
 use std::collections::BTreeSet;
 
@@ -36,8 +35,8 @@ use toml_edit::{DocumentMut, Item};
 pub use self::json::json;
 pub use self::parting::{Moment, Parting};
 pub use self::setting::{Change, Setting, SettingError};
-pub use self::text::{TextOptions, text};
 use crate::judge::ViolationKind;
+pub use crate::report::counterfactual::{TextOptions, text};
 use crate::scenario::{Failure, InvalidScenario, Outcome, Scenario};
 
 /// A scenario, a changed version of it, and the seed for both.
@@ -196,7 +195,7 @@ fn document(name: &str, text: &str) -> Result<DocumentMut, SettingError> {
 /// The same as those of [`Counterfactual::of_toml`].
 #[doc(hidden)]
 pub fn read_with(name: &str, text: &str, settings: &[Setting]) -> Result<Scenario, Unsettable> {
-    // The reader of scenarios says best what is wrong with a text that is no TOML.
+    // The reader of scenarios has the best errors for invalid TOML.
     let (Ok(mut document), [_, ..]) = (document(name, text), settings) else {
         let scenario = Scenario::from_toml(name, text)?;
         return if settings.is_empty() {
@@ -213,7 +212,7 @@ pub fn read_with(name: &str, text: &str, settings: &[Setting]) -> Result<Scenari
 
 impl Compared {
     /// Returns the warnings about the settings of both scenarios. Each says if it is of only one.
-    fn warnings(&self) -> Vec<String> {
+    pub(crate) fn warnings(&self) -> Vec<String> {
         let [as_is, changed] = [&self.as_is.0, &self.changed.0].map(Scenario::misplaced_settings);
         let before = as_is.iter().map(|warning| match changed.contains(warning) {
             true => warning.clone(),

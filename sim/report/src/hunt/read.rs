@@ -27,7 +27,7 @@ pub struct UnreadableReport {
     pub reason: String,
 }
 
-/// What is read of an object: what follows from the rest, and the pace, is passed over.
+/// The fields that are read from a report. The derived fields and the pace are skipped.
 #[derive(Deserialize)]
 struct Stored {
     scenario: String,
@@ -92,7 +92,7 @@ impl HuntReport {
         }
     }
 
-    /// What cannot be true of any hunt.
+    /// Returns the reason why no hunt can have written this report.
     fn contradiction(&self) -> Option<&'static str> {
         let part_is_wrong = |part: &Part| part.shard.seeds(&part.of) != self.asked;
         let (counted, all) = (self.range.end.checked_sub(self.range.start), self.asked.end);
@@ -227,7 +227,7 @@ fn part(stored: StoredPart) -> Result<Part, String> {
     Ok(Part { shard, of: range(&stored.of)? })
 }
 
-/// As [`show_range`](crate::seeds::show_range) writes it; an empty one too.
+/// Reads the format of [`show_range`](crate::seeds::show_range). The range may be empty.
 fn range(text: &str) -> Result<Range<u64>, String> {
     let read = || {
         let (start, end) = text.split_once("..")?;

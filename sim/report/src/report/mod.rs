@@ -30,15 +30,20 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
-mod cast;
+pub(crate) mod compare;
+pub(crate) mod counterfactual;
+mod describe;
 mod excerpt;
+pub(crate) mod exhaust;
 pub mod html;
+pub(crate) mod hunt;
 mod jsonl;
+pub(crate) mod likelihood;
 mod operations;
 mod perfetto;
+mod roles;
 mod setting;
 mod shiviz;
-mod telling;
 #[cfg(test)]
 pub(crate) mod testing;
 mod text;

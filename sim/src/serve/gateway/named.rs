@@ -12,7 +12,7 @@ impl Gateway {
     }
 
     /// Returns whether a client has this name or this address, with or without its port.
-    pub fn is_called(&self, id: ClientId, name: &str) -> bool {
+    pub fn has_name(&self, id: ClientId, name: &str) -> bool {
         self.clients.get(&id).is_some_and(|client| {
             client.name.as_ref().is_some_and(|own| own == name)
                 || name.parse() == Ok(client.address)
@@ -23,9 +23,8 @@ impl Gateway {
     /// Returns the names and the addresses of all clients.
     pub fn names(&self) -> BTreeSet<String> {
         let names = self.clients.values().flat_map(|client| {
-            let name = client.name.as_ref().map(|name| String::from_utf8_lossy(name).into_owned());
             let address = client.address;
-            name.into_iter().chain([address.to_string(), address.ip().to_string()])
+            client.name.clone().into_iter().chain([address.to_string(), address.ip().to_string()])
         });
         names.collect()
     }
@@ -37,9 +36,9 @@ impl Gateway {
 
     /// Lets another node stand for a client from now on. Returns the client's connection in the
     /// simulation, whose end has to move too.
-    pub fn move_to(&mut self, id: ClientId, home: NodeId) -> Option<ConnectionId> {
-        let client = self.clients.get_mut(&id).filter(|client| client.home != home)?;
-        client.home = home;
+    pub fn move_to(&mut self, id: ClientId, node: NodeId) -> Option<ConnectionId> {
+        let client = self.clients.get_mut(&id).filter(|client| client.node != node)?;
+        client.node = node;
         client.connection
     }
 }

@@ -13,13 +13,12 @@ use std::pin::pin;
 use std::rc::Rc;
 use std::task::{Poll, Waker};
 
-use super::nodes::{Nodes, Question, wake};
+use super::nodes::{Nodes, Request, wake};
 use super::{Began, RedlockSettings};
 use crate::note::Note;
 use crate::process::Host;
 use crate::time::Mono;
 
-/// A lease that is extended.
 pub(super) struct Lease {
     until: Cell<Mono>,
     is_over: Cell<bool>,
@@ -32,7 +31,7 @@ impl Lease {
         Self { until: Cell::new(until), is_over: Cell::new(false), waker: Cell::new(None) }
     }
 
-    /// Until when it lasts, as far as is known now.
+    /// The end of the lease, as far as it is known.
     pub(super) fn until(&self) -> Mono {
         self.until.get()
     }
@@ -63,7 +62,7 @@ pub(super) async fn keep(
     nodes: Rc<Nodes>,
     settings: RedlockSettings,
     lease: Rc<Lease>,
-    extend: Question,
+    extend: Request,
     sets_missing_keys: bool,
     ignores_loss: bool,
 ) {
@@ -97,7 +96,7 @@ async fn until_extended(
     nodes: &Nodes,
     settings: &RedlockSettings,
     lease: &Lease,
-    extend: &Question,
+    extend: &Request,
 ) {
     while !try_to_extend(host, nodes, settings, lease, extend).await {
         host.work(settings.retry_delay.0..=settings.retry_delay.1).await;
@@ -109,7 +108,7 @@ async fn try_to_extend(
     nodes: &Nodes,
     settings: &RedlockSettings,
     lease: &Lease,
-    extend: &Question,
+    extend: &Request,
 ) -> bool {
     let began = Began::now(host);
     let votes = nodes.ask(extend).await;

@@ -20,7 +20,6 @@ pub(super) const CHANNEL: &str = "__sentinel__:hello";
 /// of the configuration.
 pub(super) type LastHello = ((u64, NodeId, u64), Arc<[Bytes]>);
 
-/// What a hello says.
 #[derive(Debug)]
 pub(super) struct Hello {
     line: Vec<u8>,
@@ -57,8 +56,8 @@ impl Sentinel {
     pub(super) fn hello(&mut self) -> Arc<[Bytes]> {
         let master = self.group.current_master();
         let news = (self.current_epoch, master, self.group.config_epoch);
-        if let Some((told, command)) = &self.last_hello
-            && *told == news
+        if let Some((sent, command)) = &self.last_hello
+            && *sent == news
         {
             return command.clone();
         }

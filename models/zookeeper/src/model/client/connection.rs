@@ -12,7 +12,7 @@ use std::task::Poll;
 use std::time::Duration;
 
 use super::servers::Servers;
-use super::state::{Sent, Stage, State};
+use super::state::{Sent, State, Status};
 use super::{Event, KeeperState, SessionEnd};
 use crate::machine::CloseReason;
 use crate::message::Message;
@@ -26,10 +26,9 @@ const PING_XID: i32 = -2;
 const SET_WATCHES_XID: i32 = -8;
 /// A ping is sent after so long at the latest. Source: `MAX_SEND_PING_INTERVAL`.
 const MAX_PING_INTERVAL: Duration = Duration::from_secs(10);
-/// Who comes back waits for a random time, up to this. Source: `startConnect`.
+/// The longest random wait before a reconnection. Source: `startConnect`.
 const MAX_RECONNECT_WAIT: Duration = Duration::from_millis(999);
 
-/// Why a connection is of no more use.
 #[derive(PartialEq)]
 enum Lost {
     Silent,
@@ -96,11 +95,11 @@ pub(super) async fn run(
         }
         let mut state = state.borrow_mut();
         if state.is_alive() {
-            state.stage = if state.is_closing { Stage::Closed } else { Stage::Connecting };
+            state.status = if state.is_closing { Status::Closed } else { Status::Connecting };
         }
         state.lose_all();
         if state.is_alive() {
-            state.tell(&Event::State(KeeperState::Disconnected));
+            state.notify(&Event::State(KeeperState::Disconnected));
         }
     }
 }
@@ -121,7 +120,6 @@ pub(super) async fn unless_given_up(
     .await;
 }
 
-/// A connection that is open.
 struct Link<'a> {
     host: &'a Host,
     state: &'a RefCell<State>,
@@ -132,7 +130,6 @@ struct Link<'a> {
     sent: Mono,
 }
 
-/// What there is to do.
 enum Turn {
     Heard(Message),
     Requested,
@@ -185,15 +182,15 @@ impl Link<'_> {
         let watches = {
             let mut state = self.state.borrow_mut();
             if timeout_ms == 0 || session == SessionId::NONE {
-                state.stage = Stage::Closed;
-                state.tell(&Event::State(KeeperState::Expired));
+                state.status = Status::Closed;
+                state.notify(&Event::State(KeeperState::Expired));
                 return Err(Lost::Broken);
             }
             state.session = session;
             state.password = password;
             state.session_timeout = Duration::from_millis(u64::from(timeout_ms));
-            state.stage = Stage::Connected;
-            state.tell(&Event::State(KeeperState::SyncConnected));
+            state.status = Status::Connected;
+            state.notify(&Event::State(KeeperState::SyncConnected));
             state.watches.to_set(state.last_zxid)
         };
         if let Some(watches) = watches {
@@ -258,7 +255,7 @@ impl Link<'_> {
         match &**packet {
             Packet::Event(event) => {
                 if state.watches.fired(event) {
-                    state.tell(&Event::Watch(event.clone()));
+                    state.notify(&Event::Watch(event.clone()));
                 }
                 Ok(())
             }
@@ -272,7 +269,7 @@ impl Link<'_> {
                 state.watches.answered(&sent.op, result);
                 sent.slot.borrow_mut().fill(Ok(Arc::clone(packet)), self.host.last_taken());
                 if sent.op == Op::CloseSession {
-                    state.stage = Stage::Closed;
+                    state.status = Status::Closed;
                     return Err(Lost::Broken);
                 }
                 Ok(())

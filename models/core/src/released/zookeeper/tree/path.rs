@@ -23,18 +23,12 @@ pub fn parent(path: &str) -> Option<&str> {
     }
 }
 
-/// What stands behind the last slash.
 pub fn name(path: &str) -> &str {
     last_slash(path).map_or(path, |slash| &path[slash + 1..])
 }
 
 fn last_slash(path: &str) -> Option<usize> {
     memchr::memrchr(b'/', path.as_bytes())
-}
-
-/// True for the nodes that are always there. Source: `DataTree.java`, `isSpecialPath`.
-pub fn is_special(path: &str) -> bool {
-    matches!(path, "/" | "/zookeeper" | "/zookeeper/quota" | "/zookeeper/config")
 }
 
 #[cfg(test)]
