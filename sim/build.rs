@@ -1,4 +1,7 @@
-//! Puts the folders under `drivers/` into the library. Also chooses the tier of the tests.
+//! Puts `drivers/` and `lessons/` into the library. Also chooses the tier of the tests.
+
+#[path = "build/lessons.rs"]
+mod lessons;
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
@@ -10,6 +13,9 @@ fn main() -> io::Result<()> {
         println!("cargo::rustc-cfg=long_tests");
     }
     let variable = |name: &str| env::var_os(name).map(PathBuf::from).ok_or(io::ErrorKind::NotFound);
+    let chapters = variable("CARGO_MANIFEST_DIR")?.join("lessons");
+    println!("cargo::rerun-if-changed={}", chapters.display());
+    fs::write(variable("OUT_DIR")?.join("lessons.rs"), lessons::chapters(entries(&chapters)?)?)?;
     let drivers = drivers(&variable("CARGO_MANIFEST_DIR")?.join("drivers"))?;
     fs::write(variable("OUT_DIR")?.join("drivers.rs"), drivers)
 }

@@ -10,19 +10,12 @@ use super::keys::{Keys, Row, written, written_inline};
 use super::nodes::{FailoverTarget, Group, MessageName, Node, Nodes};
 use super::problem::{Problem, quoted};
 use super::table::Table;
-use super::types::{Accepts, Maybe, OneOf, Time, Type};
+use super::types::{Accepts, Maybe, Time, Type};
 use super::value::Value;
 use super::write::string;
 use crate::describe::show_signed;
 use crate::kind::{Aim, Detail, Details, FaultKind, NOTHING};
 use crate::plan::{Fault, Groups, HOLDER, MASTER, Plan, REQUESTER, Start, Trigger};
-
-/// The state of a server's disk after a crash. The key decides between two kinds of faults.
-const DISKS: [(&str, FaultKind); 2] = [("kept", FaultKind::Crash), ("empty", FaultKind::EmptyDisk)];
-
-/// The state of the machine during a pause. This key decides between two kinds too.
-const MACHINES: [(&str, FaultKind); 2] =
-    [("running", FaultKind::Pause), ("suspended", FaultKind::Suspend)];
 
 /// The shortest time that is one.
 const INSTANT: Duration = Duration::from_nanos(1);
@@ -84,21 +77,16 @@ impl Draft {
             let length = "how long the fault lasts; for ever without this key";
             keys.key("for", length, Maybe(Time::from(INSTANT)), &mut self.length);
         }
-        self.whom_keys(keys, nodes);
+        self.target_keys(keys, nodes);
         self.detail_keys(keys);
-        if self.kind.in_files() == FaultKind::Pause {
-            let machine = "whether the machine runs on, or is suspended so that its monotonic clock \
-                           stands still";
-            keys.key("machine", machine, OneOf("state of a machine", &MACHINES), &mut self.kind);
-        }
-        if self.kind.in_files() == FaultKind::Crash {
-            let disk = "what the process finds on its disk when it starts again: its files, or \
-                        nothing";
-            keys.key("disk", disk, OneOf("state of a disk", &DISKS), &mut self.kind);
+        let of = self.kind.in_files();
+        let variants = FaultKind::list().iter().filter_map(|kind| kind.row().variant);
+        for variant in variants.filter(|variant| variant.of == of) {
+            keys.key(variant.key, variant.meaning, variant.values, &mut self.kind);
         }
     }
 
-    fn whom_keys(&mut self, keys: &mut Keys<'_, '_>, servers: Nodes<'_>) {
+    fn target_keys(&mut self, keys: &mut Keys<'_, '_>, servers: Nodes<'_>) {
         let nodes = servers.or(&[HOLDER, REQUESTER, MASTER]);
         let Groups { one, other } = &mut self.whom;
         match self.kind.row().aim {
@@ -151,7 +139,7 @@ impl Draft {
         }
     }
 
-    /// What one key alone cannot say.
+    /// Checks the rules that concern several keys.
     fn check(&self, table: &mut Table<'_>, nodes: Nodes<'_>) -> bool {
         let row = self.kind.row();
         let is_aimed = match row.aim {
@@ -265,13 +253,19 @@ pub fn fault_keys(kind: FaultKind) -> Vec<Row> {
 
 /// Returns the keys of `when`.
 pub fn trigger_keys() -> Vec<Row> {
-    Row::list(|keys| Trigger::default().keys(keys, Nodes::unknown()))
+    trigger_keys_with(&[])
+}
+
+/// Returns the keys of `when`, which accept these events of products too.
+#[doc(hidden)]
+pub fn trigger_keys_with(events: &[&'static str]) -> Vec<Row> {
+    Row::list(|keys| Trigger::default().keys(keys, Nodes::unknown().with_events(events)))
 }
 
 impl Trigger {
     fn keys(&mut self, keys: &mut Keys<'_, '_>, nodes: Nodes<'_>) {
         let event = "the event that the fault waits for";
-        keys.required("event", event, Event, &mut self.event, "event = \"acquired\"");
+        keys.required("event", event, Event::among(nodes), &mut self.event, "event = \"acquired\"");
         keys.key(
             "node",
             "the node on which the event happens; without this key, any node",
@@ -375,13 +369,21 @@ impl Type for When<'_> {
 }
 
 /// The kind of a note.
-struct Event;
+struct Event(Vec<&'static str>);
+
+impl Event {
+    fn among(nodes: Nodes<'_>) -> Self {
+        let new = nodes.events.iter().filter(|event| !NOTE_KINDS.contains(event));
+        Self(NOTE_KINDS.iter().chain(new).copied().collect())
+    }
+}
 
 impl Type for Event {
     type Value = String;
 
     fn read(&self, value: &Value<'_>) -> Option<String> {
-        value.one_of("event", &NOTE_KINDS.map(|kind| (kind, kind))).map(str::to_owned)
+        let events: Vec<_> = self.0.iter().map(|event| (*event, *event)).collect();
+        value.one_of("event", &events).map(str::to_owned)
     }
 
     fn write(&self, event: &String) -> Option<String> {
@@ -389,7 +391,7 @@ impl Type for Event {
     }
 
     fn accepts(&self) -> Accepts {
-        Accepts::Name(NOTE_KINDS.to_vec())
+        Accepts::Name(self.0.clone())
     }
 }
 

@@ -4,6 +4,7 @@
 pub mod backend;
 pub mod locks;
 pub mod model;
+mod protocol;
 pub mod recipes;
 mod timeline;
 
@@ -14,6 +15,7 @@ use fencepost_product::Product;
 pub const PRODUCT: Product = Product {
     catalogue: include_str!("../catalogue.toml"),
     messages: || MESSAGES.to_vec(),
+    events: &[],
     timeline: Some(&timeline::ZooKeeper),
 };
 

@@ -107,7 +107,7 @@ pub enum Command {
     /// Compares all locks under every kind of fault: what breaks them, and what they cost.
     ///
     /// The exit code is 0 whatever the tables show, and 1 if some runs failed.
-    #[command(after_help = "Example: fencepost compare --rows set-nx,redlock,zookeeper")]
+    #[command(after_help = "Example: fencepost compare --rows set-nx,redlock,pg-advisory")]
     Compare(CompareArguments),
     /// Reduces a run that goes wrong to the smallest one that fails in the same way, and writes it as a scenario.
     ///
@@ -156,8 +156,7 @@ pub enum Command {
 
 #[derive(clap::Args)]
 pub struct ServeArguments {
-    /// The servers: redis, redis-sentinel, redis-cluster, redis-independent or zookeeper.
-    #[arg(value_parser = serve::read_backend)]
+    #[arg(value_parser = serve::read_backend, help = format!("The servers: {}", serve::backends()))]
     pub backend: Backend,
     /// The release that the simulated servers run, such as redis-8.4, valkey-9 or zookeeper-3.9.
     #[arg(long, value_name = "VERSION", conflicts_with = "with")]

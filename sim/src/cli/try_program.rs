@@ -24,7 +24,7 @@ use miette::{IntoDiagnostic as _, Report, WrapErr as _, miette};
 use self::search::Search;
 use super::{Ending, Failed, compare, hunt, output, serve, shrink};
 
-/// How often a plan that fails runs, unless it replays or the user says otherwise.
+/// The number of runs of a failing plan, unless it replays or the user sets one.
 const REPEATS: u32 = 3;
 
 /// A run takes a second or more, so a hunt with more seeds takes days.
@@ -42,8 +42,7 @@ pub struct Arguments {
     /// The number of copies that run at the same time.
     #[arg(long, value_name = "N", default_value_t = usual().copies, value_parser = read_copies())]
     copies: u16,
-    /// The servers: redis, sentinel, cluster, independent or zookeeper.
-    #[arg(long, value_name = "SERVERS", default_value = usual().backend.as_str(), value_parser = serve::read_backend)]
+    #[arg(long, value_name = "SERVERS", default_value = usual().backend.as_str(), value_parser = serve::read_backend, help = format!("The servers: {}", serve::backends()))]
     on: Backend,
     /// The release that the simulated servers run, such as redis-8.4, valkey-9 or zookeeper-3.9.
     #[arg(long, value_name = "VERSION", conflicts_with = "with")]
@@ -205,8 +204,7 @@ fn read_time(text: &str) -> Result<Time, String> {
 pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
     arguments.out.as_deref().map_or(Ok(()), check_writable)?;
     let fencepost = std::env::current_exe().into_diagnostic().wrap_err("cannot find fencepost")?;
-    let stop =
-        serve::listen_for_the_end().into_diagnostic().wrap_err("cannot listen for Ctrl-C")?;
+    let stop = serve::stop_signal().into_diagnostic().wrap_err("cannot listen for Ctrl-C")?;
     let assumed: Assumed =
         arguments.assume.join(",").parse().map_err(|why| miette!("--assume: {why}"))?;
     let limits = assumed.limits();
@@ -358,7 +356,7 @@ fn write_text(
 /// Runs the program once. A terminal shows meanwhile what the run waits for.
 fn run(trials: &Trials, stop: &UnixStream, name: &str) -> Result<Trial, Report> {
     let line = spinner(name)?;
-    let trial = trials.run_and_tell(stop, &mut |status| line.set_message(status.to_owned()));
+    let trial = trials.run_with_progress(stop, &mut |status| line.set_message(status.to_owned()));
     line.finish_and_clear();
     trial.into_diagnostic()
 }

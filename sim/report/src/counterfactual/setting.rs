@@ -136,7 +136,7 @@ impl Setting {
         Ok(before)
     }
 
-    /// The same of an item of a list. One is changed or taken away; none is added.
+    /// Changes or removes an item of a list. It never adds one.
     fn replace_item(
         &self,
         list: &mut Item,
@@ -202,7 +202,7 @@ fn read_value(text: &str) -> Result<Value, SettingError> {
     }
 }
 
-/// What a table or a list has under a name; a section that is not there yet is made, if it may be.
+/// Returns the entry `name` of a table or a list. Creates a missing section if `may_make` is set.
 fn below<'a>(
     place: &'a mut Item,
     name: &str,
@@ -247,7 +247,7 @@ fn dotted(key: &[String]) -> String {
     names.collect::<Vec<_>>().join(".")
 }
 
-/// An item as TOML has it in one line, without what stands around it.
+/// Returns an item as one line of TOML, without comments and spaces around it.
 fn shown(item: &Item) -> String {
     let value = item.clone().into_value();
     let text = value.map(|value| value.decorated("", "").to_string()).unwrap_or_default();

@@ -1,7 +1,7 @@
 //! Numbers the placements: first the one without faults, then those with one fault, and so on. So
 //! any range of numbers can run by itself.
 
-/// How many ways there are to choose so many of `places`; as many as fit where it is more.
+/// Returns the binomial coefficient, or `u64::MAX` if it is larger.
 fn choose(places: u64, of: u32) -> u64 {
     let mut ways: u128 = 1;
     for step in 0..u128::from(of) {
@@ -34,7 +34,7 @@ pub fn places(number: u64, of: u64) -> Vec<u64> {
     places
 }
 
-/// The greatest number below a bound for which something holds that holds up to some number; 0 is one.
+/// Returns the greatest number below `bound` for which `holds` is true. It must be true from 0 up to that number.
 fn greatest(bound: u64, holds: impl Fn(u64) -> bool) -> u64 {
     let (mut low, mut high) = (0, bound);
     while high - low > 1 {

@@ -12,8 +12,9 @@ use std::time::Duration;
 use fencepost_faults::toml::{Keys, Row, same_name};
 use fencepost_models::note::Name;
 use fencepost_models::redis::server::RedisSettings;
-pub use fencepost_product::Protocol;
-use fencepost_product::{Count, Operator, Servers, Setup, System, Topology};
+#[doc(hidden)]
+pub use fencepost_product::protocol;
+use fencepost_product::{Behaviour, Count, Operator, Servers, Setup, System, Topology};
 
 pub use self::deployment::Deployment;
 pub(crate) use self::version::versions;
@@ -208,6 +209,19 @@ impl Backend {
         each!(self, S, it => S::granted_lease(it, asked))
     }
 
+    /// See [`System::behaviour`].
+    #[doc(hidden)]
+    pub fn behaviour(&self) -> Behaviour {
+        each!(self, S, it => S::behaviour(it))
+    }
+
+    /// Returns whether another server can take the place of a dead master or leader.
+    #[doc(hidden)]
+    pub fn can_replace_master(&self) -> bool {
+        let is_ensemble = self.behaviour().leader_event.is_some() && self.server_names().len() > 2;
+        self.replicas() > 0 || is_ensemble
+    }
+
     /// See [`System::grantors`].
     #[doc(hidden)]
     pub fn grantors(&self, key: Option<&Name>) -> Vec<String> {
@@ -237,9 +251,15 @@ impl Backend {
         }
     }
 
+    /// See [`System::HEADING`].
+    #[doc(hidden)]
+    pub const fn heading(&self) -> &'static str {
+        each!(self, S, _it => S::HEADING)
+    }
+
     /// See [`System::PROTOCOL`].
     #[doc(hidden)]
-    pub const fn protocol(&self) -> Option<Protocol> {
+    pub const fn protocol(&self) -> Option<&'static dyn protocol::ClientProtocol> {
         each!(self, S, _it => S::PROTOCOL)
     }
 

@@ -6,8 +6,8 @@
 //! * A client waited for the lock, no client believed that it held the lock, and no client got it.
 //! * No fault was active, and none began or ended.
 //!
-//! A client can give up and try again, as with `tryLock`. If the lock is nobody's meanwhile and the next try begins
-//! within a tenth of the bound, it is one wait.
+//! A client can give up and try again, as with `tryLock`. The tries count as one wait if no client holds the lock
+//! meanwhile and the next try begins within a tenth of the bound.
 //!
 //! There is no verdict in these cases:
 //!
@@ -51,30 +51,30 @@ pub struct StuckLock<'h> {
 
 type Key = (LockId, Option<NodeId>);
 
-/// What a lock is measured by.
+/// The history and its periods without faults, in which a lock's idle time counts.
 struct Measure<'h> {
     history: &'h History,
     calms: Calms,
 }
 
-/// What becomes of a lock.
+/// The state of a lock.
 struct Lock<'h> {
     name: &'h Name,
     /// It is in the memory of a process.
     is_own: bool,
-    /// Who waits, as often as it does.
+    /// The waiting clients, with one entry for each wait.
     waiting: Vec<NodeId>,
     /// How many believe that they hold it, each as often as it acquired it.
     holds: usize,
-    /// Since when somebody waits for it though nobody holds it.
+    /// The time since which a client waits for the lock although no client holds it.
     wanted_since: Option<SimTime>,
     /// The longest such time before, as far as no fault was in force.
     idle: Duration,
-    /// It has been stuck since then, and that has been said.
-    is_told: bool,
+    /// Whether the judge has reported this wait as a stuck lock.
+    is_reported: bool,
     /// The last client that waited has given up.
     given_up: Option<GivenUp>,
-    /// Whose hold ended last, and when.
+    /// The client whose hold ended last, and the time of that end.
     last: Option<(NodeId, SimTime)>,
 }
 
@@ -84,7 +84,7 @@ struct GivenUp {
     /// When the wait began.
     since: SimTime,
     at: SimTime,
-    is_told: bool,
+    is_reported: bool,
 }
 
 impl<'h> Lock<'h> {
@@ -96,7 +96,7 @@ impl<'h> Lock<'h> {
             holds: 0,
             wanted_since: None,
             idle: Duration::ZERO,
-            is_told: false,
+            is_reported: false,
             given_up: None,
             last: None,
         }
@@ -150,8 +150,8 @@ impl<'h> StuckLock<'h> {
         let since = lock.wanted_since;
         let found = self.measure.change(lock, record.at, |lock| lock.leave(node));
         if let (Some(since), None) = (since, lock.wanted_since) {
-            let is_told = std::mem::take(&mut lock.is_told);
-            lock.given_up = Some(GivenUp { since, at: record.at, is_told });
+            let is_reported = std::mem::take(&mut lock.is_reported);
+            lock.given_up = Some(GivenUp { since, at: record.at, is_reported });
         }
         found
     }
@@ -194,7 +194,7 @@ impl<'h> StuckLock<'h> {
         self.measure.calms.long_enough(since, now)
     }
 
-    /// Returns the reason why the run could not show a lock that nobody gets, if there is one.
+    /// Returns the reason why the run could not show a stuck lock, if there is one.
     pub fn unjudged(&self) -> Option<String> {
         self.measure.calms.unjudged()
     }
@@ -246,11 +246,11 @@ impl Measure<'_> {
             lock.idle = self.idle(lock, at);
             lock.wanted_since = None;
         } else if lock.wanted_since.is_none() {
-            (lock.wanted_since, lock.is_told) = match lock.given_up {
-                Some(GivenUp { since, at: last, is_told })
+            (lock.wanted_since, lock.is_reported) = match lock.given_up {
+                Some(GivenUp { since, at: last, is_reported })
                     if at.saturating_since(last) <= self.calms.bound / 10 =>
                 {
-                    (Some(since), is_told)
+                    (Some(since), is_reported)
                 }
                 _ => (Some(at), false),
             };
@@ -261,7 +261,7 @@ impl Measure<'_> {
         found
     }
 
-    /// How long a lock was idle at most until now: wanted, held by nobody, and without a fault.
+    /// Returns the longest time so far in which a lock was wanted, not held, and without a fault.
     fn idle(&self, lock: &Lock<'_>, now: SimTime) -> Duration {
         match lock.wanted_since {
             // Nearly always, and cheaper than a look at what was calm.
@@ -274,7 +274,7 @@ impl Measure<'_> {
 
     /// That a lock has been stuck, if it has by now and that has not been said.
     fn look(&self, lock: &mut Lock<'_>, now: SimTime) -> Option<Violation> {
-        let since = lock.wanted_since.filter(|_| !lock.is_told)?;
+        let since = lock.wanted_since.filter(|_| !lock.is_reported)?;
         // Nearly always, and cheaper than a look at what was calm.
         if now.saturating_since(since) <= self.calms.bound {
             return None;
@@ -284,7 +284,7 @@ impl Measure<'_> {
             lock.holds == 0 && !lock.waiting.is_empty(),
             "a stuck lock is free and wanted"
         );
-        lock.is_told = true;
+        lock.is_reported = true;
         Some(violation(self.history, lock, from, self.calms.bound))
     }
 }

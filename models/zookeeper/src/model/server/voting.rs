@@ -3,11 +3,10 @@
 use super::core::note;
 use super::{Role, Server, timer};
 use crate::machine::Context;
-use crate::model::election::{Election, Notification, PeerState, Told, Vote};
+use crate::model::election::{Election, Notification, Outbox, PeerState, Vote};
 use crate::model::zab::{Follower, Leader};
 
 impl Server {
-    /// Looks for a leader.
     pub(super) fn look(&mut self, context: &mut Context<'_>) {
         debug_assert!(!self.serves(), "a server without a leader serves no client");
         debug_assert!(self.core.storage.is_idle(), "a server votes with a log that is on disk");
@@ -15,18 +14,18 @@ impl Server {
         let zxid = self.core.database.tree.last_zxid();
         note("looking", format!("last transaction {zxid}"), context);
         let epoch = self.core.storage.current_epoch();
-        self.vote_on(context, |election, told| election.start(zxid, epoch, told));
+        self.vote_on(context, |election, outbox| election.start(zxid, epoch, outbox));
     }
 
     /// Goes on with the election, and leads or follows once it is over.
     pub(super) fn vote_on(
         &mut self,
         context: &mut Context<'_>,
-        act: impl FnOnce(&mut Election, &mut Told) -> Option<Vote>,
+        act: impl FnOnce(&mut Election, &mut Outbox) -> Option<Vote>,
     ) {
-        let mut told = Vec::new();
-        let elected = act(&mut self.election, &mut told);
-        for (to, notification) in told {
+        let mut outbox = Vec::new();
+        let elected = act(&mut self.election, &mut outbox);
+        for (to, notification) in outbox {
             self.links.send(to, notification, context);
         }
         match elected {
@@ -49,7 +48,7 @@ impl Server {
         }
     }
 
-    /// What it says of itself in elections.
+    /// Returns the state that the server reports in elections.
     pub(super) const fn state(&self) -> PeerState {
         match self.role {
             Role::Stopping(state, _) => state,
@@ -61,16 +60,17 @@ impl Server {
 
     pub(super) fn hear_vote(&mut self, heard: Notification, context: &mut Context<'_>) {
         if matches!(self.role, Role::Looking) {
-            return self.vote_on(context, |election, told| election.hear(heard, told));
+            return self.vote_on(context, |election, outbox| election.hear(heard, outbox));
         }
-        let mut told = Vec::new();
-        self.election.answer(&heard, self.state(), self.vote(), &mut told);
-        for (to, notification) in told {
+        let mut outbox = Vec::new();
+        self.election.answer(&heard, self.state(), self.vote(), &mut outbox);
+        for (to, notification) in outbox {
             self.links.send(to, notification, context);
         }
     }
 
-    /// What it tells those who look for a leader: once the epoch has begun, that. Source: `updateElectionVote`.
+    /// Returns the vote for servers that look for a leader. Once the epoch has begun, the vote has
+    /// that epoch. Source: `updateElectionVote`.
     fn vote(&self) -> Vote {
         let established = match &self.role {
             Role::Leading(leader) => leader.established(),

@@ -6,7 +6,7 @@ use fencepost_faults::{FaultKind, FaultLimits, FaultTargets, RandomFaults};
 use crate::keys::ZERO;
 use crate::scenario::Scenario;
 
-/// More than hunts can use: a plan in which everything fails shows nothing.
+/// A hunt has no use for more faults: a run in which everything fails shows nothing.
 const MAX_RANDOM_FAULTS: u32 = 100;
 
 const GROUPS: [(&str, FaultTargets); 2] = [
@@ -26,7 +26,7 @@ struct Draw {
     limits: FaultLimits,
 }
 
-/// An empty section. Three faults are enough for most failures, and few enough to tell which of them did it.
+/// An empty section. Three faults are enough for most failures, and few enough to see which one was the cause.
 fn empty() -> Draw {
     Draw {
         kinds: None,
