@@ -1,5 +1,6 @@
 //! What fencepost claims, told as tests: a module for each subject. `cargo test --test claims laws::` runs one of them.
 
+mod consul;
 mod corpus;
 mod early_end;
 mod empty_disks;

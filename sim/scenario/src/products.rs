@@ -7,6 +7,7 @@
 pub(crate) use fencepost_databases as databases;
 pub(crate) use fencepost_models::locks::shedlock;
 use fencepost_product::Product;
+pub(crate) use fencepost_raft as raft;
 pub(crate) use fencepost_redis as redis;
 pub(crate) use fencepost_zookeeper as zookeeper;
 
@@ -14,7 +15,8 @@ use crate::backends::{Deployment, backends, versions};
 pub(crate) use crate::recipes as builtin;
 use crate::recipes::recipes;
 
-pub const PRODUCTS: &[Product] = &[redis::PRODUCT, zookeeper::PRODUCT, databases::PRODUCT];
+pub const PRODUCTS: &[Product] =
+    &[redis::PRODUCT, zookeeper::PRODUCT, databases::PRODUCT, raft::CONSUL];
 
 versions! {
     /// A release of Redis or Valkey.
@@ -37,6 +39,8 @@ backends! { $
     Rows(databases::rows::RowsSettings) = databases::backends::rows::Rows;
     /// PostgreSQL with its own locks, and with standbys and a pooler if you ask for them.
     PostgreSql(databases::backends::postgresql::PostgreSql) = databases::backends::postgresql::Database;
+    /// The servers of Consul. Each client has an agent on its host.
+    Consul(raft::consul::backend::Consul) = raft::consul::backend::Datacenter;
 }
 
 recipes! { $
@@ -113,11 +117,14 @@ recipes! { $
     RedisSemaphore(redis::locks::redis_semaphore::RedisSemaphoreSettings) = redis::recipes::semaphore::RedisSemaphore;
     /// Curator's `InterProcessSemaphoreV2`.
     CuratorSemaphore(zookeeper::locks::curator::CuratorSemaphoreSettings) = zookeeper::recipes::semaphore::CuratorSemaphore;
+    /// `api.Lock` of Consul's Go library.
+    ConsulLock(raft::consul::lock::ConsulLockSettings) = raft::consul::recipe::ApiLock;
 }
 
 /// The settings that users find in the module `scenario`.
 pub(crate) mod settings {
     pub use fencepost_databases::backends::postgresql::PostgreSql;
+    pub use fencepost_raft::consul::backend::Consul;
     pub use fencepost_redis::backends::{RedisCluster, RedisIndependent, RedisSentinel};
     pub use fencepost_redis::recipes::redisson::RedissonMulti;
     pub use fencepost_zookeeper::backend::ZooKeeper;

@@ -1,11 +1,40 @@
-//! Consul and its locks.
+//! Consul's servers, the agent on each client's host, and the lock of its Go library.
+//!
+//! The model follows Consul 1.7.3. `consul/FIDELITY.md` compares it with the real servers.
+
+mod agent;
+pub mod backend;
+pub mod lock;
+mod protocol;
+pub mod recipe;
+mod server;
+mod store;
+#[cfg(test)]
+mod tests;
+
+use std::time::Duration;
 
 use fencepost_product::Product;
 
 pub const CONSUL: Product = Product {
     catalogue: include_str!("../../consul/catalogue.toml"),
-    messages: || crate::raft::MESSAGES.to_vec(),
-
-    events: crate::raft::EVENTS,
+    messages: || [crate::raft::MESSAGES, protocol::MESSAGES].concat(),
+    events: server::EVENTS,
     timeline: None,
 };
+
+/// How long a request waits for a leader. Source: `RPCHoldTimeout` in `agent/consul/config.go`.
+const RPC_HOLD_TIMEOUT: Duration = Duration::from_secs(7);
+/// A random wait is at most this fraction of its timeout. Source: `jitterFraction` in `agent/consul/rpc.go`.
+const JITTER_FRACTION: u32 = 16;
+/// Source: `defaultDialTimeout` in `agent/pool/pool.go`.
+const DIAL_TIMEOUT: Duration = Duration::from_secs(10);
+/// A request has no timeout of its own. Only the keepalive of its connection ends the wait for a silent
+/// server. Source: `KeepAliveInterval` and `ConnectionWriteTimeout` in yamux's `DefaultConfig`.
+const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(30);
+const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(10);
+/// Source: `ProbeInterval` in memberlist's `DefaultLANConfig`. A probe has failed when its interval is over.
+const PROBE_INTERVAL: Duration = Duration::from_secs(1);
+/// How many probe intervals a suspect has to refute the suspicion. Source: `SuspicionMult` and
+/// `suspicionTimeout` of memberlist, for up to ten members that confirm each other.
+const SUSPICION_MULT: u32 = 4;

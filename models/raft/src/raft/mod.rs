@@ -40,8 +40,8 @@ use self::packet::{Body, Packet};
 
 /// The names of the notes that Raft writes.
 pub const EVENTS: &[&str] = &[ELECTED, STEPS_DOWN];
-const ELECTED: &str = "leader-elected";
-const STEPS_DOWN: &str = "leader-steps-down";
+pub const ELECTED: &str = "leader-elected";
+pub const STEPS_DOWN: &str = "leader-steps-down";
 
 const TICK: TimerId = TimerId(0);
 const LEASE: TimerId = TimerId(1);

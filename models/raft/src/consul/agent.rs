@@ -1,0 +1,193 @@
+//! The agent on a client's host. It passes the application's calls to one server, and moves on to the next
+//! server after an error. Sources: `RPC` in `agent/consul/client.go`, and `agent/router/manager.go`.
+
+use std::cell::{Cell, RefCell};
+use std::future::poll_fn;
+use std::rc::Rc;
+use std::task::{Poll, Waker};
+use std::time::Duration;
+
+use fencepost_core::lean::VecMap;
+use fencepost_core::machine::NodeId;
+use fencepost_core::process::{Connection, Host};
+
+use super::protocol::{Answer, Call, Failure, Packet};
+use super::{
+    DIAL_TIMEOUT, JITTER_FRACTION, KEEPALIVE_INTERVAL, KEEPALIVE_TIMEOUT, PROBE_INTERVAL,
+    RPC_HOLD_TIMEOUT, SUSPICION_MULT,
+};
+
+pub struct Agent {
+    host: Host,
+    servers: Vec<Server>,
+    /// The place of the server that gets the next call.
+    first: Cell<usize>,
+    last_number: Cell<u32>,
+    calls: RefCell<VecMap<u32, Pending>>,
+}
+
+struct Server {
+    node: NodeId,
+    link: RefCell<Link>,
+    /// The number of probes in a row without an answer.
+    misses: Cell<u32>,
+}
+
+enum Link {
+    Closed,
+    Dialling(Vec<Packet>),
+    Open(Rc<Connection>),
+}
+
+struct Pending {
+    server: usize,
+    answer: Option<Answer>,
+    waker: Option<Waker>,
+}
+
+impl Pending {
+    fn end(&mut self, answer: Answer) {
+        self.answer.get_or_insert(answer);
+        self.waker.take().into_iter().for_each(Waker::wake);
+    }
+}
+
+/// Forgets a call when its caller does.
+struct Ticket<'a>(&'a Agent, u32);
+
+impl Drop for Ticket<'_> {
+    fn drop(&mut self) {
+        self.0.calls.borrow_mut().remove(&self.1);
+    }
+}
+
+impl Agent {
+    pub fn start(host: &Host, servers: &[NodeId]) -> Rc<Self> {
+        let server =
+            |&node| Server { node, link: RefCell::new(Link::Closed), misses: Cell::new(0) };
+        let mut servers: Vec<Server> = servers.iter().map(server).collect();
+        host.random(|random| random.shuffle(&mut servers));
+        let agent = Rc::new(Self {
+            host: host.clone(),
+            servers,
+            first: Cell::new(0),
+            last_number: Cell::new(0),
+            calls: RefCell::default(),
+        });
+        host.spawn_daemon(Rc::clone(&agent).gossip());
+        agent
+    }
+
+    pub async fn call(self: &Rc<Self>, call: Call) -> Answer {
+        let (began, count) = (self.host.mono(), self.servers.len());
+        loop {
+            let mut places = (0..count).map(|step| (self.first.get() + step) % count);
+            let is_member = |place: &usize| self.servers[*place].misses.get() <= SUSPICION_MULT;
+            let Some(place) = places.find(is_member) else {
+                return Answer::Failed(Failure::Unreachable);
+            };
+            self.first.set(place);
+            let answer = self.ask(place, call.clone()).await;
+            let Answer::Failed(failure) = answer else { return answer };
+            if self.first.get() == place {
+                self.first.set((place + 1) % count);
+            }
+            if !call.can_retry(failure) || self.host.mono() >= began + RPC_HOLD_TIMEOUT {
+                return answer;
+            }
+            self.host.work(Duration::ZERO..=RPC_HOLD_TIMEOUT / JITTER_FRACTION).await;
+        }
+    }
+
+    async fn ask(self: &Rc<Self>, server: usize, call: Call) -> Answer {
+        let number = self.last_number.get() + 1;
+        self.last_number.set(number);
+        self.calls.borrow_mut().insert(number, Pending { server, answer: None, waker: None });
+        let _ticket = Ticket(self, number);
+        let packet = Packet::Request { number, call, is_forwarded: false };
+        match &mut *self.servers[server].link.borrow_mut() {
+            Link::Open(connection) => connection.send(packet.into()),
+            Link::Dialling(waiting) => waiting.push(packet),
+            closed @ Link::Closed => {
+                *closed = Link::Dialling(vec![packet]);
+                self.host.spawn_daemon(Rc::clone(self).keep_link(server));
+            }
+        }
+        poll_fn(|context| {
+            let mut calls = self.calls.borrow_mut();
+            let Some(pending) = calls.get_mut(&number) else { return Poll::Pending };
+            pending.waker = Some(context.waker().clone());
+            pending.answer.map_or(Poll::Pending, Poll::Ready)
+        })
+        .await
+    }
+
+    async fn keep_link(self: Rc<Self>, place: usize) {
+        let server = &self.servers[place];
+        let mut failure = Failure::Unreachable;
+        if let Ok(Ok(connection)) =
+            self.host.timeout(DIAL_TIMEOUT, self.host.connect(server.node)).await
+        {
+            let connection = Rc::new(connection);
+            if let Link::Dialling(waiting) = server.link.replace(Link::Open(Rc::clone(&connection)))
+            {
+                waiting.into_iter().for_each(|packet| connection.send(packet.into()));
+            }
+            while self.host.timeout(KEEPALIVE_INTERVAL, self.read(&connection)).await.is_err() {
+                connection.send(Packet::Ping.into());
+                if self.host.timeout(KEEPALIVE_TIMEOUT, self.read(&connection)).await != Ok(true) {
+                    break;
+                }
+            }
+            failure = Failure::ConnectionLost;
+        }
+        server.link.replace(Link::Closed);
+        for pending in self.calls.borrow_mut().values_mut().filter(|it| it.server == place) {
+            pending.end(Answer::Failed(failure));
+        }
+    }
+
+    /// Hands out answers until a pong comes. Returns false if the connection ends first.
+    async fn read(&self, connection: &Connection) -> bool {
+        while let Ok(message) = connection.receive().await {
+            let Some(Packet::Reply { number, answer }) = message.get() else { return true };
+            if let Some(pending) = self.calls.borrow_mut().get_mut(number) {
+                pending.end(*answer);
+            }
+        }
+        false
+    }
+
+    /// Probes the servers in turn, and each suspect in every interval. A failed server gets no new calls.
+    async fn gossip(self: Rc<Self>) {
+        for turn in (0..self.servers.len()).cycle() {
+            self.host.sleep(PROBE_INTERVAL).await;
+            for (place, server) in self.servers.iter().enumerate() {
+                if place == turn || server.misses.get() > 0 {
+                    self.host.spawn_daemon(Rc::clone(&self).probe(place));
+                }
+            }
+        }
+    }
+
+    async fn probe(self: Rc<Self>, place: usize) {
+        let server = &self.servers[place];
+        let ping = async {
+            let connection = self.host.connect(server.node).await?;
+            connection.send(Packet::Ping.into());
+            connection.receive().await
+        };
+        // A late answer refutes the suspicion too.
+        let mut ping = std::pin::pin!(ping);
+        let mut answer = self.host.timeout(PROBE_INTERVAL, &mut ping).await;
+        if !matches!(answer, Ok(Ok(_))) {
+            server.misses.set(server.misses.get().saturating_add(1));
+        }
+        if answer.is_err() {
+            answer = self.host.timeout(PROBE_INTERVAL * SUSPICION_MULT, ping).await;
+        }
+        if matches!(answer, Ok(Ok(_))) {
+            server.misses.set(0);
+        }
+    }
+}
