@@ -1,6 +1,8 @@
 //! What a script must not leave behind, and how it ends. Its replies are compared with a real
 //! server's in the engine's tests.
 
+use proptest::prelude::*;
+
 use super::*;
 use crate::model::engine::Engine;
 use crate::time::Wall;
@@ -63,14 +65,14 @@ fn keys_and_arguments_arrive_however_many_there_are() {
     let mut engine = Engine::default();
     let list =
         "return {#KEYS, #ARGV, KEYS[1] or '', KEYS[#KEYS] or '', ARGV[1] or '', ARGV[#ARGV] or ''}";
-    let plain = "return {0, 0, KEYS[1] or '', '', ARGV[1] or '', ''}";
+    let simple = "return {0, 0, KEYS[1] or '', '', ARGV[1] or '', ''}";
     for (keys, others) in [(0, 0), (1, 0), (0, 1), (2, 3), (32, 32), (33, 32), (0, 9000), (9000, 1)]
     {
         let name = |letter: char, count: usize, at: usize| match at {
             at if at <= count && at > 0 => Bytes::from(format!("{letter}\u{e4}{at}")),
             _ => Bytes::new(),
         };
-        for (script, last) in [(list, 1), (plain, 0)] {
+        for (script, last) in [(list, 1), (simple, 0)] {
             let mut call = vec![Bytes::from("EVAL"), script.into(), keys.to_string().into()];
             call.extend((1..=keys).map(|at| name('k', keys, at)));
             call.extend((1..=others).map(|at| name('a', others, at)));
@@ -90,7 +92,7 @@ fn keys_and_arguments_arrive_however_many_there_are() {
 }
 
 #[test]
-fn what_a_plain_script_sees_is_what_this_call_passed() {
+fn what_a_simple_script_sees_is_what_this_call_passed() {
     let mut engine = Engine::default();
     let mut call = |keys: &[&'static str]| {
         let mut call = vec![
@@ -107,18 +109,16 @@ fn what_a_plain_script_sees_is_what_this_call_passed() {
 }
 
 #[test]
-fn a_plain_script_sees_the_same_sandbox() {
+fn a_simple_script_sees_the_same_sandbox() {
     let shown = |script: &str| error_of(eval(&mut Engine::default(), script));
     let text = |script: &str| shown(script).split(" script: ").next().expect("text").to_owned();
-    assert_eq!(text("return nothing"), text("return nothing -- for"));
-    assert_eq!(text("return redis.call('X')"), text("return redis.call('X') -- for"));
-    assert_eq!(text("return redis.nothing()"), text("return redis.nothing() -- for"));
+    assert_eq!(text("return nothing"), text("return nothing -- in Lua"));
+    assert_eq!(text("return redis.call('X')"), text("return redis.call('X') -- in Lua"));
+    assert_eq!(text("return redis.nothing()"), text("return redis.nothing() -- in Lua"));
 }
 
-/// The comment takes a script out of the plain ones, and with them out of the numbered calls. Each
-/// is called several times, with other words and with other numbers of them.
 #[test]
-fn a_plain_script_does_what_the_same_script_does_in_the_sandbox() {
+fn a_simple_script_does_what_the_same_script_does_in_the_sandbox() {
     const SCRIPTS: [&str; 18] = [
         "if redis.call('SET', KEYS[1], ARGV[1], 'NX', 'PX', ARGV[2]) then return redis.call('INCR', KEYS[2]) end return false",
         "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end return 0",
@@ -139,7 +139,15 @@ fn a_plain_script_does_what_the_same_script_does_in_the_sandbox() {
         "return {pcall(redis.call, 'GET'), redis.call('GET', KEYS[2]), #ARGV[1] .. 'redis.call(\"GET\", KEYS[1])'}",
         "local x = 1\nreturn {x,\nredis.call('HGET', KEYS[1], ARGV[1])}",
     ];
-    let calls: [(usize, &[&'static str]); 7] = [
+    for script in SCRIPTS.into_iter().chain(crate::locks::scripts().map(|(_, script)| script)) {
+        assert_runs_as_in_lua(script);
+    }
+}
+
+/// Compares the replies and the data with those of the same script with a comment, which only Lua runs. Each script
+/// runs several times, with other words and with other numbers of them.
+fn assert_runs_as_in_lua(script: &str) {
+    let calls: [(usize, &[&'static str]); 11] = [
         (2, &["k", "n", "GET", "5000"]),
         (2, &["k", "n", "DEL", "5000"]),
         (2, &["k", "m", "DEL", "x"]),
@@ -147,31 +155,129 @@ fn a_plain_script_does_what_the_same_script_does_in_the_sandbox() {
         (1, &["k", "GET", "n", "n"]),
         (0, &[]),
         (3, &["k", "n", "m", "INCR", "9000"]),
+        (2, &["h", "t", "5000", "me", "5000", "7"]),
+        (2, &["h", "t", "5000", "you", "0x10", "1.5"]),
+        (3, &["h", "c", "a", "0", "5000", "me", "publish", "9000"]),
+        (3, &["h", "c", "b", "-0", " 7", "me", "publish", "99999999999999"]),
     ];
-    for script in SCRIPTS {
+    let run = |script: &str| -> Vec<Reply> {
         // The digests differ, and error texts name them.
-        let in_sandbox = format!("{script} -- for");
-        let run = |script: &str| -> Vec<Reply> {
-            let (mut engine, digest) = (Engine::default(), Digest::of(script.as_bytes()));
-            let mut reply = |(keys, words): &(usize, &[&'static str])| {
-                let mut call = vec![Bytes::from("EVAL"), script.to_owned().into()];
-                call.push(keys.to_string().into());
-                call.extend(words.iter().map(|word| Bytes::from(*word)));
-                match engine.execute(&call, Wall::default()) {
-                    Reply::Error(text) => {
-                        let text = String::from_utf8_lossy(&text).into_owned();
-                        Reply::Error(text.replace(&digest.to_string(), "DIGEST").into())
-                    }
-                    reply => reply,
+        let (mut engine, digest) = (Engine::default(), Digest::of(script.as_bytes()).to_string());
+        let mut replies = Vec::new();
+        for (keys, words) in calls.iter().chain(&calls) {
+            let mut call = vec!["EVAL".into(), script.to_owned().into(), keys.to_string().into()];
+            call.extend(words.iter().map(|word| Bytes::from(*word)));
+            replies.push(match engine.execute(&call, Wall::default()) {
+                Reply::Error(text) => {
+                    Reply::Error(String::from_utf8_lossy(&text).replace(&digest, "DIGEST").into())
                 }
-            };
-            calls.iter().chain(&calls).map(&mut reply).collect()
+                reply => reply,
+            });
+            for (look, key) in ["GET", "HGETALL", "PTTL"]
+                .into_iter()
+                .flat_map(|look| words[..*keys].iter().map(move |key| (look, *key)))
+            {
+                replies.push(engine.execute(&[look.into(), key.into()], Wall::default()));
+            }
+        }
+        replies
+    };
+    assert_eq!(run(script), run(&format!("{script} -- in Lua")), "{script}");
+}
+
+fn expressions() -> impl Strategy<Value = String> {
+    let operands =
+        "nil|true|false|0|1|-1|007|99999999999999|'1'|'a'|''|x|KEYS\\[[12]\\]|ARGV\\[[1-4]\\]";
+    operands.prop_recursive(4, 16, 2, |inner| {
+        let forms = vec![
+            "A or B",
+            "A and B",
+            "A == B",
+            "A ~= B",
+            "A < B",
+            "A > B",
+            "A .. B",
+            "A + B",
+            "A - B",
+            "not A",
+            "(A)",
+            "tonumber(A)",
+            "math.max(A, B)",
+            "redis.call('incrby', 'n', A)",
+            "redis.call('set', 'k', A)",
+            "redis.call('get', A)",
+            "redis.call('keys', A)",
+        ];
+        let fill = |(form, a, b): (&str, String, String)| {
+            form.replace('B', "\0").replace('A', &a).replace('\0', &b)
         };
-        assert_eq!(run(script), run(&in_sandbox), "{script}");
+        (proptest::sample::select(forms), inner.clone(), inner).prop_map(fill)
+    })
+}
+
+proptest! {
+    #[test]
+    fn generated_scripts_run_as_in_lua([a, b, c, d] in [(); 4].map(|()| expressions())) {
+        let script = format!(
+            "local x = redis.call('incr', 'n') if {a} then local x = {b} if x then return {{x, 1}} end \
+             elseif {c} then return x else local y = 2 end local z = {d} return z"
+        );
+        prop_assert!(parse::parse(script.as_bytes()).is_some());
+        assert_runs_as_in_lua(&script);
     }
 }
 
-/// A thread keeps only so many plain scripts, and only so many shapes of each.
+/// The speed of hunts depends on this.
+#[test]
+fn the_scripts_of_locks_need_lua_only_for_loops() {
+    for (name, script) in crate::locks::scripts() {
+        assert_eq!(parse::parse(script.as_bytes()).is_none(), script.contains(" do\n"), "{name}");
+    }
+}
+
+#[test]
+fn all_other_syntax_is_left_to_lua() {
+    let long = format!("return 1{}", " + 1".repeat(100_000));
+    for script in [
+        "KEYS[1] = 'x'",
+        "redis=nil",
+        "return KEYS",
+        "return KEYS[0]",
+        "return KEYS[-1]",
+        "return KEYS[[1]]",
+        "return 2 --1",
+        "return -0",
+        "return 1.5",
+        "return 1e3",
+        "return 0x10",
+        "return 1 + 2 * 3",
+        "return 1 <= 2",
+        "return 1, 2",
+        "return {1} and 2",
+        "return {ok = 'x'}",
+        "return '\\n'",
+        "return '\\'' .. 'x'",
+        "return [[x]]",
+        "return ('x'):upper()",
+        "return tonumber('10', 16)",
+        "return redis.call()",
+        "return redis.pcall('GET', 'k')",
+        "return redis.call('SET', 'k', 'v').ok",
+        "local x, y = 1, 2",
+        "local x = 1 x = 2",
+        "local x = x",
+        "if true then local x = 1 end return x",
+        "local function f() end",
+        "local redis = 1 return redis.call('PING')",
+        "local KEYS = 'x' return KEYS[1]",
+        "local tonumber = 1 return tonumber('1')",
+        "while true do end",
+        &long,
+    ] {
+        assert!(parse::parse(script.as_bytes()).is_none(), "{script}");
+    }
+}
+
 #[test]
 fn there_is_no_end_to_scripts_and_shapes() {
     let mut engine = Engine::default();
@@ -289,7 +395,7 @@ fn a_runaway_script_ends_at_the_same_instruction_whatever_ran_before() {
 /// More instructions in all than one script may have, after one that they were counted for.
 #[test]
 #[ignore = "second tier"]
-fn plain_scripts_do_not_use_up_what_one_script_may_take() {
+fn short_scripts_do_not_use_up_what_one_script_may_take() {
     let mut engine = Engine::default();
     eval(&mut engine, "for i = 1, 10 do local x = i end");
     let script = "do local x = #ARGV[1] end ".repeat(4000) + "return 1";
