@@ -98,7 +98,8 @@ impl System for Datacenter {
     }
 
     fn behaviour(_: &Consul) -> Behaviour {
-        Behaviour { leader_event: Some(raft::ELECTED), ..Behaviour::default() }
+        let (leader_event, renewal) = (Some(raft::ELECTED), Some("session-renew"));
+        Behaviour { leader_event, renewal, ..Behaviour::default() }
     }
 
     fn keys(it: &mut Consul, keys: &mut Keys<'_, '_>, _: u16) {
