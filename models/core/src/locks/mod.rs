@@ -74,7 +74,8 @@ pub enum Origin {
     /// recipes.
     #[default]
     LastMessage,
-    /// An earlier message, given by the input that brought it.
+    /// An earlier message, given by the input that brought it. It can also be the input at which a server
+    /// decided on the grant.
     Message(Option<InputId>),
     /// No message, because the lock is in the process's own memory.
     Memory,

@@ -162,7 +162,12 @@ impl<'h> Beliefs<'h> {
         };
         let holder = (record.node, *thread);
         let entered = if *reentered { self.entered(holder, lock) } else { None };
-        let sent = || sent_by(self.history, RecordId((*granted_by)?.0));
+        let sent = || {
+            let input = RecordId((*granted_by)?.0);
+            // A recipe can name the input at which a server decided, if another server tells the client.
+            let is_of_server = self.history.record(input)?.node != record.node;
+            if is_of_server { Some(input) } else { sent_by(self.history, input) }
+        };
         let granted = entered.or_else(sent).unwrap_or(id);
         let own = (record.node, *hold);
         let permitted = self.permitted_next.take().filter(|(next, _)| *next == own);

@@ -28,7 +28,8 @@ pub fn check(history: &History, holds: &[Hold]) -> Vec<Violation> {
         .filter(|hold| !hold.reentered)
         .filter_map(|hold| Some((hold.token?, hold)))
         .collect();
-    grants.order_by_key(|(_, hold)| hold.granted);
+    // A server can decide on several grants at one input.
+    grants.order_by_key(|(token, hold)| (hold.granted, *token));
     // By whether a grant is shared: a shared one is compared with those that were not.
     let mut highest: BTreeMap<(&Name, bool), (u64, &Hold)> = BTreeMap::new();
     let mut violations = Vec::new();
