@@ -33,7 +33,7 @@ pub fn master(history: &History, first: NodeId) -> NodeId {
             Note::KeySet { key, .. } | Note::MemberSet { key, .. } => {
                 locks.contains(&key) && is_asked_by_client(history, record)
             }
-            Note::Granted { .. } => true,
+            Note::Granted { .. } | Note::Event { event: "leader-elected", .. } => true,
             Note::PostgreSql { event, .. } => *event == STANDBY_PROMOTED,
             note => owners::has_new_leader(note),
         };
