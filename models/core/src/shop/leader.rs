@@ -44,11 +44,12 @@ pub async fn lead_under<L: Lock>(
     if let Some(lock) = lock.name() {
         host.note(Note::Candidate { lock });
     }
+    let database = lock.database();
     let mut lock = Guarded::new(host.clone(), lock);
     // A leader does not stand for the role that it has.
     let settings = BuyerSettings { reenters: false, ..settings };
     let lock_use = LockUse { commit: Commit::UnderLock, ..lock_use };
-    let mut shop = Shop::new(host, shop, settings, &lock_use);
+    let mut shop = Shop::new(host, shop, settings, &lock_use).through(database);
     loop {
         let Some(held) = lock.acquire_within(lock_use.try_for).await else {
             if give_up(&mut shop, &lock, lock_use.without_lock).await {
