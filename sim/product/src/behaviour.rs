@@ -15,6 +15,12 @@ pub struct Behaviour {
     /// The note that a new leader writes, if the servers elect one. Clients then have a session on any server, and a new
     /// leader gives each session its whole time-out again.
     pub leader_event: Option<&'static str>,
+    /// The name of the message that renews a lease, if clients spread their other requests over all servers.
+    pub renewal: Option<&'static str>,
+    /// Whether a waiting client loses its place in the queue with its lease, and may not notice.
+    pub waiters_expire: bool,
+    /// Whether a leader that waits for its disk sends no heartbeats, so that another server replaces it.
+    pub disk_stops_leader: bool,
     /// The times of silence after which a server sends keepalives. It ends the session if they get no answer.
     pub keepalives: Vec<Duration>,
     /// Notes that explain two holders, each with its explanation.

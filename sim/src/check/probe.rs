@@ -7,6 +7,7 @@ mod after_cut;
 use std::time::Duration;
 
 use fencepost_faults::{Action, Fault, Groups, Start};
+use fencepost_models::message::Sort;
 use fencepost_models::note::Note;
 use fencepost_models::shop::LockUse;
 use fencepost_product::Behaviour;
@@ -89,8 +90,8 @@ pub struct Probe {
     pub sells: bool,
 }
 
-/// A message: when it was sent, and the name and role of the other side.
-type Sent<'h> = (Duration, &'h str, Option<Role>);
+/// A message: when it was sent, and the name of the other side.
+type Sent<'h> = (Duration, &'h str);
 
 impl Probe {
     /// `None` if the holder never comes to its write.
@@ -114,11 +115,22 @@ impl Probe {
         let granted = first.as_ref().map_or(scenario.opens_after(), |hold| time(hold.from));
         let until = first.as_ref().map_or(scenario.duration, |hold| time(hold.until));
 
-        let sent = history.messages().iter().filter(|it| it.from == holder);
-        let sent =
-            sent.map(|it| (time(history.sent_at(it)), history.name(it.to), history.role(it.to)));
-        let is_store = |it: &Sent<'_>| it.2 == Some(Role::Store) || scenario.lock.has_stock();
-        let (to_store, to_servers): (Vec<Sent<'_>>, Vec<Sent<'_>>) = sent.partition(is_store);
+        let renewal = behaviour(&scenario).renewal;
+        let (mut to_store, mut to_servers) = (Vec::<Sent<'_>>::new(), Vec::<Sent<'_>>::new());
+        let mut renews_on = None;
+        for it in history.messages().iter().filter(|it| it.from == holder) {
+            let sent = (time(history.sent_at(it)), history.name(it.to));
+            if renewal.is_some_and(|name| it.message.name() == name) {
+                renews_on = Some(sent.1);
+                to_servers.push(sent);
+            } else if renewal.is_some() && it.message.sort() == Sort::Chatter {
+                // A ping renews nothing.
+            } else if history.role(it.to) == Some(Role::Store) || scenario.lock.has_stock() {
+                to_store.push(sent);
+            } else {
+                to_servers.push(sent);
+            }
+        }
         let asked = to_servers.iter().map(|it| it.0).rfind(|at| *at <= granted).unwrap_or(granted);
         let watchers = scenario.backend.as_ref().map(Backend::watcher_names).unwrap_or_default();
         let renewals = renewals(&to_servers, &watchers, asked, granted..until);
@@ -145,7 +157,7 @@ impl Probe {
             hold,
             holder: history.name(holder).to_owned(),
             store: write.1.to_owned(),
-            is_on_master: to_servers.last().map(|it| it.1) == master.as_deref(),
+            is_on_master: renews_on.or(to_servers.last().map(|it| it.1)) == master.as_deref(),
             master,
             due: first_note(|note| matches!(note, Note::JobDue { .. })).unwrap_or(granted),
             granted,

@@ -140,6 +140,9 @@ fn cases_of(fault: &Fault, stage: &Stage) -> Vec<CaseName> {
             vec![CaseName::ServerKilled]
         }
         Action::PowerLoss { .. } if hits_server => vec![CaseName::ServerPowerLoss],
+        Action::SlowDisk { by, .. } if hits_server && *by >= stage.ttl => {
+            return vec![CaseName::MasterDiskHangs];
+        }
         Action::Crash { .. } => return vec![CaseName::HolderKilled],
         Action::PowerLoss { .. } => return vec![CaseName::HolderHostLost],
         Action::Partition(_) | Action::OneWayPartition(_)

@@ -6,10 +6,12 @@ pub enum CaseName {
     NoFault,
     HolderKilled,
     HolderHostLost,
+    WaiterPaused,
     PlannedFailover,
     MasterDies,
     ReplicaBehind,
     MasterCutOff,
+    MasterDiskHangs,
     ServerKilled,
     ServerPowerLoss,
     LongOutage,
@@ -18,14 +20,16 @@ pub enum CaseName {
 }
 
 impl CaseName {
-    pub const ALL: [Self; 12] = [
+    pub const ALL: [Self; 14] = [
         Self::NoFault,
         Self::HolderKilled,
         Self::HolderHostLost,
+        Self::WaiterPaused,
         Self::PlannedFailover,
         Self::MasterDies,
         Self::ReplicaBehind,
         Self::MasterCutOff,
+        Self::MasterDiskHangs,
         Self::ServerKilled,
         Self::ServerPowerLoss,
         Self::LongOutage,
@@ -39,12 +43,14 @@ impl CaseName {
             Self::NoFault => ("no-fault", "ordinary operation"),
             Self::HolderKilled => ("holder-killed", "a killed holder"),
             Self::HolderHostLost => ("holder-host-lost", "the loss of a holder's host"),
+            Self::WaiterPaused => ("waiter-paused", "a waiting client that outlasts its lease"),
             Self::PlannedFailover => ("planned-failover", "a planned failover"),
             Self::MasterDies => ("master-dies", "the master's death"),
             Self::ReplicaBehind => {
                 ("master-dies-replica-behind", "a failover to a replica that lags")
             }
             Self::MasterCutOff => ("master-cut-off", "a master that is cut off"),
+            Self::MasterDiskHangs => ("master-disk-hangs", "a master whose disk hangs"),
             Self::ServerKilled => ("server-killed", "a killed server"),
             Self::ServerPowerLoss => ("server-power-loss", "a server's power loss"),
             Self::LongOutage => ("long-outage", "an outage that outlasts the lease"),

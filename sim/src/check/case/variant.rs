@@ -92,6 +92,10 @@ pub fn variants(case: CaseName, probe: &Probe, assumed: &Assumed) -> Vec<Variant
         CaseName::PlannedFailover | CaseName::MasterCutOff if !probe.scenario.lock.is_role() => {
             vec![worst, probe.released + AFTER_RELEASE]
         }
+        // The rival's first request makes the master write to its disk.
+        CaseName::MasterDiskHangs => vec![probe.granted],
+        // The rival stands in the queue.
+        CaseName::WaiterPaused => vec![probe.granted + (3 * probe.lead()).min(probe.hold / 2)],
         _ => vec![worst],
     };
     let servers = probe.scenario.backend.as_ref().zip(probe.master.as_ref());
@@ -183,6 +187,8 @@ impl Servers<'_> {
             }
             CaseName::ReplicaBehind if has_replicas => LAGS.map(|lag| self.behind(lag)).to_vec(),
             CaseName::MasterCutOff if is_replaceable => self.cut_off(),
+            CaseName::MasterDiskHangs if is_replaceable => Vec::from_iter(self.disk_hangs()),
+            CaseName::WaiterPaused => self.waiter_paused().unwrap_or_default(),
             CaseName::ServerKilled | CaseName::ServerPowerLoss => {
                 let mut groups = vec![vec![self.master.clone()], self.probe.quorum()];
                 groups.extend(self.backend.is_majority().then(|| self.backend.server_names()));
@@ -221,6 +227,50 @@ impl Servers<'_> {
             }
             _ => Vec::new(),
         }
+    }
+
+    /// Returns a time after which the servers have ended a lease that is not renewed, even if they change their leader.
+    fn beyond_lease(&self) -> Option<Duration> {
+        let election = self.backend.replaces_after().unwrap_or_default();
+        Some(times::lease_in_reach(&self.probe.scenario)? + 2 * election + SECOND)
+    }
+
+    /// Lets one write of the master take longer than a lease.
+    fn disk_hangs(&self) -> Option<Variant> {
+        let by = self.beyond_lease().filter(|_| self.backend.behaviour().disk_stops_leader)?;
+        let slow = Action::SlowDisk { node: self.master.clone(), by };
+        let faults = vec![fault(self.at, Some(by / 2), slow)];
+        let detail = format!("for {}", about(millis(by)));
+        Some(Variant { detail, ..variant(self.probe, self.at, by, faults) })
+    }
+
+    /// Lets a waiting client lose its lease, by a pause or else by a cut. Another client holds the lock when it is back.
+    fn waiter_paused(&self) -> Option<Vec<Variant>> {
+        let length = self.beyond_lease().filter(|_| self.backend.behaviour().waiters_expire)?;
+        let allows = |limit: Option<Duration>| limit.is_none_or(|limit| limit >= length);
+        let (probe, is_role) = (self.probe, self.probe.scenario.lock.is_role());
+        let is_pause = allows(self.assumed.limits.pause);
+        let can_die = !self.assumed.never.contains(&CaseName::HolderKilled);
+        if !is_pause && !allows(self.assumed.limits.cut) || is_role && !can_die {
+            return None;
+        }
+        let stop = |node: String| {
+            let sides = Groups { one: vec![node.clone()], other: self.backend.server_names() };
+            let action = if is_pause { Action::Pause { node } } else { Action::Partition(sides) };
+            let mut faults = vec![fault(self.at, Some(length), action)];
+            // A leader makes room only by its death, so a third client has to take its place.
+            faults.extend(is_role.then(|| fault(self.at, None, death(true, &probe.holder))));
+            let how = if is_pause { "paused" } else { "cut off" };
+            Variant {
+                has_more_rivals: is_role,
+                idle: (!is_role).then_some((AFTER_RELEASE, AFTER_RELEASE)),
+                detail: format!("{how} for {}", about(millis(length))),
+                ..variant(probe, self.at, length, faults)
+            }
+        };
+        let all =
+            probe.scenario.clone().but(|s| s.shop.buyers += u16::from(is_role)).stage().buyers;
+        Some(all.into_iter().filter(|buyer| *buyer != probe.holder).map(stop).collect())
     }
 
     /// Lets each request of the holder take longer during an outage, so that a rival is back before it.
