@@ -4,6 +4,7 @@ mod corpus;
 mod early_end;
 mod empty_disks;
 mod ensemble;
+mod etcd;
 mod exhaustive;
 mod exports;
 mod found;

@@ -7,6 +7,7 @@
 pub(crate) use fencepost_databases as databases;
 pub(crate) use fencepost_models::locks::shedlock;
 use fencepost_product::Product;
+pub(crate) use fencepost_raft::etcd;
 pub(crate) use fencepost_redis as redis;
 pub(crate) use fencepost_zookeeper as zookeeper;
 
@@ -14,12 +15,14 @@ use crate::backends::{Deployment, backends, versions};
 pub(crate) use crate::recipes as builtin;
 use crate::recipes::recipes;
 
-pub const PRODUCTS: &[Product] = &[redis::PRODUCT, zookeeper::PRODUCT, databases::PRODUCT];
+pub const PRODUCTS: &[Product] =
+    &[redis::PRODUCT, zookeeper::PRODUCT, databases::PRODUCT, etcd::ETCD];
 
 versions! {
     /// A release of Redis or Valkey.
     Redis(redis::model::Release);
     ZooKeeper(zookeeper::model::Release);
+    Etcd(etcd::Release);
 }
 
 backends! { $
@@ -37,6 +40,8 @@ backends! { $
     Rows(databases::rows::RowsSettings) = databases::backends::rows::Rows;
     /// PostgreSQL with its own locks, and with standbys and a pooler if you ask for them.
     PostgreSql(databases::backends::postgresql::PostgreSql) = databases::backends::postgresql::Database;
+    /// An etcd cluster.
+    Etcd(etcd::backend::Etcd) = etcd::backend::Members;
 }
 
 recipes! { $
@@ -113,11 +118,17 @@ recipes! { $
     RedisSemaphore(redis::locks::redis_semaphore::RedisSemaphoreSettings) = redis::recipes::semaphore::RedisSemaphore;
     /// Curator's `InterProcessSemaphoreV2`.
     CuratorSemaphore(zookeeper::locks::curator::CuratorSemaphoreSettings) = zookeeper::recipes::semaphore::CuratorSemaphore;
+    /// The `Mutex` of etcd's Go client: each client creates a key with its lease, and the oldest key holds the lock.
+    EtcdMutex(etcd::EtcdLockSettings) = etcd::recipe::Mutex;
+    /// The `Election` of etcd's Go client: a role, with the same queue of keys.
+    EtcdElection(etcd::EtcdLockSettings) = etcd::recipe::Election;
 }
 
 /// The settings that users find in the module `scenario`.
 pub(crate) mod settings {
     pub use fencepost_databases::backends::postgresql::PostgreSql;
+    pub use fencepost_raft::etcd::backend::Etcd;
+    pub use fencepost_raft::etcd::{EtcdLockSettings, Release as EtcdRelease};
     pub use fencepost_redis::backends::{RedisCluster, RedisIndependent, RedisSentinel};
     pub use fencepost_redis::recipes::redisson::RedissonMulti;
     pub use fencepost_zookeeper::backend::ZooKeeper;

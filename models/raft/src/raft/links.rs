@@ -67,6 +67,11 @@ impl Links {
         link.waiting.push(message);
     }
 
+    pub fn is_connected(&self, peer: NodeId) -> bool {
+        let is_up = |link: &Link| !link.open.is_empty() || link.dialling.is_some();
+        self.links.iter().any(|link| link.peer == peer && is_up(link))
+    }
+
     /// Returns the peer that has sent a message on this connection. `None` stands for a client.
     pub fn heard(&mut self, connection: ConnectionId) -> Option<NodeId> {
         let link = self.links.iter_mut().find(|link| link.has(connection))?;

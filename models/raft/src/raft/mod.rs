@@ -40,8 +40,8 @@ use self::packet::{Body, Packet};
 
 /// The names of the notes that Raft writes.
 pub const EVENTS: &[&str] = &[ELECTED, STEPS_DOWN];
-const ELECTED: &str = "leader-elected";
-const STEPS_DOWN: &str = "leader-steps-down";
+pub const ELECTED: &str = "leader-elected";
+pub const STEPS_DOWN: &str = "leader-steps-down";
 
 const TICK: TimerId = TimerId(0);
 const LEASE: TimerId = TimerId(1);
@@ -243,6 +243,11 @@ impl Raft {
     /// Sends a message of the product to another server. It does not wait for the disk, and can get lost.
     pub fn tell(&mut self, to: NodeId, message: Message, context: &mut Context<'_>) {
         self.links.send(to, message, context);
+    }
+
+    /// Returns whether a connection to another server is open or being opened.
+    pub fn is_connected(&self, peer: NodeId) -> bool {
+        self.links.is_connected(peer)
     }
 
     /// Returns the leader of the last [`Event::Leader`]. It is out of date while the disk hangs.

@@ -295,6 +295,7 @@ impl Recipe {
     pub const fn has_stock(&self) -> bool {
         match self {
             Self::PgAdvisory(it) | Self::PgRow(it) => matches!(it.stock_in, StockIn::Database),
+            Self::EtcdMutex(it) | Self::EtcdElection(it) => it.has_stock,
             _ => false,
         }
     }

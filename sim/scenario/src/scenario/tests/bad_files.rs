@@ -177,7 +177,7 @@ fn what_does_not_fit_together() {
                 "a buyer that is a thread",
                 format!("{JVM}\n[[faults]]\nkind = \"pause\"\nat = \"1s\"\nnode = \"buyer-1\""),
             ),
-            ("an unknown backend", GOOD.replace("redis", "etcd")),
+            ("an unknown backend", GOOD.replace("redis", "chubby")),
             ("an unknown recipe", GOOD.replace("set-nx", "set-n")),
             (
                 "a load on nothing",

@@ -125,6 +125,7 @@ fn backend_for(lock: &Recipe, redis: RedisSettings, choice: usize, buyers: u16) 
         Some(Backend::Memory { processes }),
         Some(Backend::Rows(RowsSettings::default())),
         Some(Backend::PostgreSql(database)),
+        Backend::named("etcd"),
     ];
     all.retain(|backend| lock.fits(backend.as_ref()));
     all.swap_remove(choice % all.len())

@@ -1,0 +1,50 @@
+//! etcd's locks: a write that compares the lock's key is safe, and the lock alone is not.
+
+use fencepost::claim::Claims as _;
+use fencepost::judge::ViolationKind::{self, Oversell, TokenRegression, TwoHolders};
+use fencepost::scenario::{Outcome, Recipe, Scenario, Version};
+use fencepost_stories::of_corpus;
+
+fn lacks(kind: ViolationKind) -> impl Fn(&Outcome) -> Result<(), String> + Sync {
+    move |outcome| outcome.verdict.first(kind).map_or(Ok(()), |it| Err(it.detail.clone()))
+}
+
+/// Returns the hunt with the mutex and with the election, on each release.
+fn variants() -> Vec<Scenario> {
+    let hunt = of_corpus("etcd");
+    let Recipe::EtcdMutex(lock) = hunt.lock.clone() else { panic!("{:?}", hunt.lock) };
+    let election = hunt.clone().but(|s| s.lock = Recipe::EtcdElection(lock));
+    let on = |scenario: Scenario| {
+        ["etcd-3.4", "etcd-3.6"]
+            .map(|release| scenario.clone().but(|s| s.deployment.version = Version::named(release)))
+    };
+    [hunt, election].into_iter().flat_map(on).collect()
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_write_that_compares_the_key_never_oversells() {
+    for scenario in variants() {
+        scenario.clone().sweep(0..200).must_find(TwoHolders);
+        scenario.sweep(0..200).must_hold("the books are right", lacks(Oversell));
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn the_same_faults_oversell_with_a_plain_write() {
+    let plain = of_corpus("etcd").but(|s| {
+        if let Recipe::EtcdMutex(lock) = &mut s.lock {
+            lock.compares_key = false;
+        }
+    });
+    plain.sweep(0..200).must_find(Oversell);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn create_revisions_grow_from_holder_to_holder() {
+    for scenario in variants() {
+        scenario.sweep(0..200).must_hold("tokens grow", lacks(TokenRegression));
+    }
+}
