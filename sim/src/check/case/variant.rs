@@ -111,7 +111,7 @@ pub fn variants(case: CaseName, probe: &Probe, assumed: &Assumed) -> Vec<Variant
     };
     let mut all: Vec<Variant> = moments.into_iter().flat_map(at_moment).collect();
     // A rival that has met the dead server may wait for a time-out. One that comes later gets through at once.
-    let can_be_late = !probe.rival_waits() || has_keepalives;
+    let can_be_late = !probe.rival_waits() || has_keepalives || behaviour.renewal.is_some();
     let is_held = |it: &&Variant| it.over > it.at && (it.is_busy || it.back < probe.write.at);
     let late = all.iter().filter(|_| can_be_late).filter(is_held);
     let late: Vec<Variant> =
