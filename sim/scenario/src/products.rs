@@ -7,7 +7,7 @@
 pub(crate) use fencepost_databases as databases;
 pub(crate) use fencepost_models::locks::shedlock;
 use fencepost_product::Product;
-pub(crate) use fencepost_raft as raft;
+pub(crate) use fencepost_raft::{consul, etcd};
 pub(crate) use fencepost_redis as redis;
 pub(crate) use fencepost_zookeeper as zookeeper;
 
@@ -16,12 +16,13 @@ pub(crate) use crate::recipes as builtin;
 use crate::recipes::recipes;
 
 pub const PRODUCTS: &[Product] =
-    &[redis::PRODUCT, zookeeper::PRODUCT, databases::PRODUCT, raft::CONSUL];
+    &[redis::PRODUCT, zookeeper::PRODUCT, databases::PRODUCT, etcd::ETCD, consul::CONSUL];
 
 versions! {
     /// A release of Redis or Valkey.
     Redis(redis::model::Release);
     ZooKeeper(zookeeper::model::Release);
+    Etcd(etcd::Release);
 }
 
 backends! { $
@@ -39,8 +40,10 @@ backends! { $
     Rows(databases::rows::RowsSettings) = databases::backends::rows::Rows;
     /// PostgreSQL with its own locks, and with standbys and a pooler if you ask for them.
     PostgreSql(databases::backends::postgresql::PostgreSql) = databases::backends::postgresql::Database;
+    /// An etcd cluster.
+    Etcd(etcd::backend::Etcd) = etcd::backend::Members;
     /// The servers of Consul. Each client has an agent on its host.
-    Consul(raft::consul::backend::Consul) = raft::consul::backend::Datacenter;
+    Consul(consul::backend::Consul) = consul::backend::Datacenter;
 }
 
 recipes! { $
@@ -117,14 +120,21 @@ recipes! { $
     RedisSemaphore(redis::locks::redis_semaphore::RedisSemaphoreSettings) = redis::recipes::semaphore::RedisSemaphore;
     /// Curator's `InterProcessSemaphoreV2`.
     CuratorSemaphore(zookeeper::locks::curator::CuratorSemaphoreSettings) = zookeeper::recipes::semaphore::CuratorSemaphore;
+    /// The `Mutex` of etcd's Go client: each client creates a key with its lease, and the oldest key holds the lock.
+    EtcdMutex(etcd::EtcdLockSettings) = etcd::recipe::Mutex;
+    /// The `Election` of etcd's Go client: a role, with the same queue of keys.
+    EtcdElection(etcd::EtcdLockSettings) = etcd::recipe::Election;
     /// `api.Lock` of Consul's Go library.
-    ConsulLock(raft::consul::lock::ConsulLockSettings) = raft::consul::recipe::ApiLock;
+    ConsulLock(consul::lock::ConsulLockSettings) = consul::recipe::ApiLock;
 }
 
 /// The settings that users find in the module `scenario`.
 pub(crate) mod settings {
     pub use fencepost_databases::backends::postgresql::PostgreSql;
     pub use fencepost_raft::consul::backend::Consul;
+    pub use fencepost_raft::consul::lock::{ConsulLockSettings, Token as ConsulToken};
+    pub use fencepost_raft::etcd::backend::Etcd;
+    pub use fencepost_raft::etcd::{EtcdLockSettings, Release as EtcdRelease};
     pub use fencepost_redis::backends::{RedisCluster, RedisIndependent, RedisSentinel};
     pub use fencepost_redis::recipes::redisson::RedissonMulti;
     pub use fencepost_zookeeper::backend::ZooKeeper;
