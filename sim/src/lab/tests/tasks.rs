@@ -29,6 +29,7 @@ pub const SOLUTIONS: [(&str, &[&[&str]]); 21] = [
     ("sessions", &[&["shop.fencing=reads-and-writes"]]),
     ("curator", &[&["lock.protection=true"]]),
     ("leaders", &[&["lock.version=v5.7"]]),
+    ("consensus", &[&["lock.token=modify-index"]]),
     ("read-write", &[&["shop.orders=with-stock"]]),
     ("database", &[&["lock.stock_in=database"]]),
     ("choosing", &[&["lock=conditional-update"]]),
