@@ -245,6 +245,11 @@ impl Raft {
         self.links.send(to, message, context);
     }
 
+    /// Returns whether a connection to another server is open or being opened.
+    pub fn is_connected(&self, peer: NodeId) -> bool {
+        self.links.is_connected(peer)
+    }
+
     /// Returns the leader of the last [`Event::Leader`]. It is out of date while the disk hangs.
     pub const fn leader(&self) -> Option<NodeId> {
         self.announced.1
