@@ -3,11 +3,11 @@
 use std::cell::Cell;
 use std::time::Duration;
 
-use super::*;
 use crate::claim::Claims as _;
 use crate::determinism;
 use crate::judge::ViolationKind::{self, Oversell, TwoHolders};
 use crate::judge::{Invariant, Moment};
+use crate::own::*;
 use crate::scenario::{FaultKind, Fencing, Recipe, Scenario};
 
 const KEY: &str = "lock:stock";
@@ -184,7 +184,7 @@ fn a_panic_of_theirs_is_a_finding_with_its_seed() {
         }
     }
     let scenario = sale().but(|s| s.lock = recipe("mine", async |_| Panics).into());
-    let failure = crate::quiet::quietly(|| scenario.run(3)).0.unwrap_err();
+    let failure = fencepost_scenario::quiet::quietly(|| scenario.run(3)).0.unwrap_err();
     assert!(failure.to_string().contains("not written yet"), "{failure}");
 }
 
@@ -211,7 +211,7 @@ fn a_failing_claim_says_how_to_see_it_and_leaves_a_page() {
     assert!(said.contains("The smallest run that fails in the same way"), "{said}");
     assert!(said.contains("recipe = \"own\"") && said.contains("[[faults]]"), "{said}");
     assert!(said.contains("# In code, and in no file: the recipe of \"lock:stock\"."), "{said}");
-    let test = "engine::own::tests::a_failing_claim_says_how_to_see_it_and_leaves_a_page";
+    let test = "claim::own_locks::a_failing_claim_says_how_to_see_it_and_leaves_a_page";
     assert!(said.contains("FENCEPOST_SEED=") && said.contains(test), "{said}");
     let file = |what| said.lines().find_map(|line| line.strip_prefix(what)).unwrap();
     let path = file("look at: ");
