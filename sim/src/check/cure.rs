@@ -137,6 +137,7 @@ mod tests {
             ("leaderlatch", None, "version=5.4.0"),
             ("dynamodb", None, "version=1.2.0"),
             ("client-go", None, "lock.stops_after=9s"),
+            ("etcd", None, "version=etcd-3.4"),
             ("django-pglock", None, "backend.pooler=transaction"),
             ("django-pglock", None, "backend.replicas=1"),
             ("redis-py", Some("redis"), "backend.maxmemory_policy=allkeys-lru"),

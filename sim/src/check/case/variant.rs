@@ -111,9 +111,14 @@ pub fn variants(case: CaseName, probe: &Probe, assumed: &Assumed) -> Vec<Variant
     };
     let mut all: Vec<Variant> = moments.into_iter().flat_map(at_moment).collect();
     // A rival that has met the dead server may wait for a time-out. One that comes later gets through at once.
-    let can_be_late = !probe.rival_waits() || has_keepalives || behaviour.renewal.is_some();
-    let is_held = |it: &&Variant| it.over > it.at && (it.is_busy || it.back < probe.write.at);
-    let late = all.iter().filter(|_| can_be_late).filter(is_held);
+    let uses_all_servers = behaviour.renewal.is_some();
+    let can_be_late = !probe.rival_waits() || has_keepalives || uses_all_servers;
+    let holds_on = uses_all_servers && probe.scenario.lock.is_role();
+    let is_held =
+        |it: &&Variant| it.over > it.at && (it.is_busy || holds_on || it.back < probe.write.at);
+    // These cases need a rival that is there from the start.
+    let is_of_rival = matches!(case, CaseName::WaiterPaused | CaseName::MasterDiskHangs);
+    let late = all.iter().filter(|_| can_be_late && !is_of_rival).filter(is_held);
     let late: Vec<Variant> =
         late.map(|it| Variant { rivals: it.back, is_late: true, ..it.clone() }).collect();
     // A cluster may notice the loss of a master half a time-out later. Until then it sends the rival to that master.
