@@ -173,7 +173,12 @@ def etcdctl(port: int, *words: str) -> Iterator[tuple[subprocess.Popen[str], thr
     environment = {**os.environ, "ETCDCTL_API": "3"}
     process = subprocess.Popen(command, env=environment, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
     holds = threading.Event()
-    threading.Thread(target=lambda: process.stdout and process.stdout.readline() and holds.set(), daemon=True).start()
+
+    def listen() -> None:
+        if process.stdout and process.stdout.readline():
+            holds.set()
+
+    threading.Thread(target=listen, daemon=True).start()
     try:
         yield process, holds
     finally:

@@ -252,3 +252,22 @@ fn two_masters_can_give_out_the_same_token() {
     let cases = answered("redisson-fenced", "cluster", settings, "").cases;
     assert_eq!(level(&cases, "master-cut-off"), Level::LosesData);
 }
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn the_newer_etcd_survives_a_paused_waiter_and_a_hanging_disk() {
+    for case in ["waiter-paused", "master-disk-hangs"] {
+        let old = "version=etcd-3.4 WithTTL=20 work=40s";
+        assert_cured("etcd", old, case, Level::LosesData, "etcd 3.6");
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_client_of_etcd_needs_pings_to_leave_a_silent_member() {
+    for (lock, settings) in
+        [("etcd", "WithTTL=30 work=60s"), ("concurrency.Election", "WithTTL=30")]
+    {
+        assert_cured(lock, settings, "master-dies", Level::LosesData, "client pings");
+    }
+}
