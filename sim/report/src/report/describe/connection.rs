@@ -10,7 +10,7 @@ use super::sentence::{LATE, Sentence, Weight, sentence};
 use super::state::State;
 use super::state::View;
 use crate::world::history::{Event, Record};
-use crate::world::{FaultOutcome, SimTime};
+use crate::world::{FaultOutcome, Role, SimTime};
 use crate::writing::words;
 
 /// Describes a record about a connection. `state` is the state before the record.
@@ -23,6 +23,9 @@ pub fn say(state: &State<'_>, record: &Record) -> Option<Sentence> {
     let waited = |connection: ConnectionId| {
         Some(record.at.saturating_since(state.asked_since(record.node, connection)?))
     };
+    if is_probe(state, record) {
+        return None;
+    }
     match record.event {
         Event::Connecting { connection, peer } => {
             let answered = state.answered_at(connection);
@@ -67,6 +70,19 @@ pub fn say(state: &State<'_>, record: &Record) -> Option<Sentence> {
         }
         _ => None,
     }
+}
+
+/// Whether a server tries to connect to a client. Clients do not listen, so it only wants to know whether the host is up.
+fn is_probe(state: &State<'_>, record: &Record) -> bool {
+    let asked = match record.event {
+        Event::Connecting { peer, .. } => Some(peer),
+        Event::Closed(connection) | Event::ConnectionLost { connection, .. } => {
+            state.asked_since(record.node, connection).and(state.peer(record.node, connection))
+        }
+        _ => None,
+    };
+    let is_client = |node| state.history().role(node) == Some(Role::Client);
+    asked.is_some_and(is_client) && !is_client(record.node)
 }
 
 /// Why a request is not granted at once, as far as the plan tells.
