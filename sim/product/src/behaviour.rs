@@ -21,6 +21,8 @@ pub struct Behaviour {
     pub waiters_expire: bool,
     /// Whether a leader that waits for its disk sends no heartbeats, so that another server replaces it.
     pub disk_stops_leader: bool,
+    /// Whether a holder that is cut off can hear of it long after a rival has got the lock.
+    pub holder_hears_late: bool,
     /// The times of silence after which a server sends keepalives. It ends the session if they get no answer.
     pub keepalives: Vec<Duration>,
     /// Notes that explain two holders, each with its explanation.

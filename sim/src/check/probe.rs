@@ -191,6 +191,12 @@ impl Probe {
         times.map(|at| Moment { at, renewed: self.granted }).collect()
     }
 
+    /// Returns the moment for a cut that the holder hears of last, if it can hear late: its connection is new then.
+    pub fn longest_unaware(&self) -> Option<Moment> {
+        let hears_late = behaviour(&self.scenario).holder_hears_late && self.renews();
+        hears_late.then(|| Moment { at: self.granted + self.lead(), renewed: self.granted })
+    }
+
     /// Returns the time that a rival needs to connect and to get a free lock.
     pub fn lead(&self) -> Duration {
         // The rivals for a semaphore with a queue get their permits one after the other.

@@ -348,6 +348,9 @@ impl Servers<'_> {
         let session =
             self.probe.scenario.granted_lease().filter(|_| behaviour.leader_event.is_some());
         let length = replaced.over - self.at + 10 * SECOND + session.unwrap_or_default();
+        // A holder that does not hear of its loss does harm only if the rival can finish its work.
+        let rival_works = times::round(&self.probe.scenario) + self.probe.hold;
+        let length = if behaviour.holder_hears_late { length + rival_works } else { length };
         let (master, holder) = (self.master.clone(), self.probe.holder.clone());
         let rest = [self.others(), self.probe.rivals()].concat();
         let with_holder = Groups { one: vec![master.clone(), holder.clone()], other: rest.clone() };

@@ -205,6 +205,21 @@ impl Search<'_, '_> {
             probe.before_keepalives().into_iter().for_each(|moment| at(self, probe, moment));
         }
         at(self, probe, probe.write);
+        if self.kind == SizedFault::Cut && only.is_none() {
+            self.before_holder_hears(probe);
+        }
+    }
+
+    /// Tries holders that write just before they hear of a cut: one without end, and the shortest with two holders.
+    fn before_holder_hears(&mut self, probe: &Probe) {
+        let Some(moment) = probe.longest_unaware() else { return };
+        let Some(least) = self.least(Goal::TwoHolders).map(|it| it.size) else { return };
+        for length in [None, Some(least)] {
+            let cut = super::probe::fault(moment.at, length, probe.cut());
+            if let Some(late) = probe.after_cut(moment, &cut, self.runner) {
+                attempts(self.kind, &late, moment).iter().for_each(|it| self.attempt(it, true));
+            }
+        }
     }
 
     fn least(&self, goal: Goal) -> Option<&Tried> {
