@@ -29,8 +29,7 @@ pub struct Agent {
 struct Server {
     node: NodeId,
     link: RefCell<Link>,
-    /// The number of probes in a row without an answer.
-    misses: Cell<u32>,
+    has_failed: Cell<bool>,
 }
 
 enum Link {
@@ -64,7 +63,7 @@ impl Drop for Ticket<'_> {
 impl Agent {
     pub fn start(host: &Host, servers: &[NodeId]) -> Rc<Self> {
         let server =
-            |&node| Server { node, link: RefCell::new(Link::Closed), misses: Cell::new(0) };
+            |&node| Server { node, link: RefCell::new(Link::Closed), has_failed: Cell::new(false) };
         let mut servers: Vec<Server> = servers.iter().map(server).collect();
         host.random(|random| random.shuffle(&mut servers));
         let agent = Rc::new(Self {
@@ -74,7 +73,9 @@ impl Agent {
             last_number: Cell::new(0),
             calls: RefCell::default(),
         });
-        host.spawn_daemon(Rc::clone(&agent).gossip());
+        for place in 0..agent.servers.len() {
+            host.spawn_daemon(Rc::clone(&agent).gossip(place));
+        }
         agent
     }
 
@@ -82,7 +83,7 @@ impl Agent {
         let (began, count) = (self.host.mono(), self.servers.len());
         loop {
             let mut places = (0..count).map(|step| (self.first.get() + step) % count);
-            let is_member = |place: &usize| self.servers[*place].misses.get() <= SUSPICION_MULT;
+            let is_member = |place: &usize| !self.servers[*place].has_failed.get();
             let Some(place) = places.find(is_member) else {
                 return Answer::Failed(Failure::Unreachable);
             };
@@ -158,36 +159,30 @@ impl Agent {
         false
     }
 
-    /// Probes the servers in turn, and each suspect in every interval. A failed server gets no new calls.
-    async fn gossip(self: Rc<Self>) {
-        for turn in (0..self.servers.len()).cycle() {
-            self.host.sleep(PROBE_INTERVAL).await;
-            for (place, server) in self.servers.iter().enumerate() {
-                if place == turn || server.misses.get() > 0 {
-                    self.host.spawn_daemon(Rc::clone(&self).probe(place));
-                }
-            }
-        }
-    }
-
-    async fn probe(self: Rc<Self>, place: usize) {
-        let server = &self.servers[place];
-        let ping = async {
-            let connection = self.host.connect(server.node).await?;
-            connection.send(Packet::Ping.into());
-            connection.receive().await
-        };
-        // A late answer refutes the suspicion too.
-        let mut ping = std::pin::pin!(ping);
-        let mut answer = self.host.timeout(PROBE_INTERVAL, &mut ping).await;
-        if !matches!(answer, Ok(Ok(_))) {
-            server.misses.set(server.misses.get().saturating_add(1));
-        }
-        if answer.is_err() {
-            answer = self.host.timeout(PROBE_INTERVAL * SUSPICION_MULT, ping).await;
-        }
-        if matches!(answer, Ok(Ok(_))) {
-            server.misses.set(0);
+    /// Probes one server. The agent probes one of them in each interval. A failed server gets no new calls.
+    async fn gossip(self: Rc<Self>, place: usize) {
+        let (host, server) = (&self.host, &self.servers[place]);
+        let patience = PROBE_INTERVAL * (1 + SUSPICION_MULT);
+        let (mut open, mut is_suspect) = (None, false);
+        host.sleep(PROBE_INTERVAL * (1 + place as u32)).await;
+        loop {
+            let (deadline, known) = (host.mono() + patience, open.take());
+            let ping = async {
+                let connection: Connection = match known {
+                    Some(connection) => connection,
+                    None => host.connect(server.node).await.ok()?,
+                };
+                connection.send(Packet::Ping.into());
+                connection.receive().await.ok()?;
+                Some(connection)
+            };
+            let answer = host.timeout(patience, ping).await;
+            server.has_failed.set(answer.as_ref().map_or(true, |it| it.is_none() && is_suspect));
+            open = answer.ok().flatten();
+            is_suspect = open.is_none();
+            let round = PROBE_INTERVAL * self.servers.len() as u32;
+            host.sleep(if is_suspect { deadline.saturating_since(host.mono()) } else { round })
+                .await;
         }
     }
 }
