@@ -1,9 +1,11 @@
 //! What fencepost claims, told as tests: a module for each subject. `cargo test --test claims laws::` runs one of them.
 
+mod consul;
 mod corpus;
 mod early_end;
 mod empty_disks;
 mod ensemble;
+mod etcd;
 mod exhaustive;
 mod exports;
 mod found;
