@@ -40,6 +40,12 @@ impl Witness {
         self.requests.insert(id, asked);
     }
 
+    /// A single server with a new disk gives the same revisions out again.
+    pub fn forget_revisions(&mut self) {
+        self.keys.clear();
+        self.turns.clear();
+    }
+
     /// Returns the input of a server at which it was the turn of the key with this create revision. A client
     /// can learn of its turn much later, and from a server that lags.
     pub fn turn(&self, created: u64) -> Option<InputId> {

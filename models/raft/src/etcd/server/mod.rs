@@ -71,9 +71,9 @@ impl Server {
             pre_vote: cluster.release.has_pre_vote(),
         };
         let is_alone = cluster.nodes.len() == 1;
-        if is_alone {
-            // The revisions may begin again.
-            cluster.witness.take();
+        let has_new_disk = boot.files.contains_key(LOST_AND_FOUND);
+        if is_alone && has_new_disk {
+            cluster.witness.borrow_mut().forget_revisions();
         }
         Self {
             raft: Raft::new(&mut boot, &cluster.nodes, settings),
@@ -81,7 +81,7 @@ impl Server {
             started: boot.clock.mono,
             last_id: u64::from(boot.node.0) << 48 | u64::from(boot.incarnation) << 32,
             is_first_start: boot.incarnation == 0 && cluster.nodes.first() == Some(&boot.node),
-            is_broken: !is_alone && boot.files.contains_key(LOST_AND_FOUND),
+            is_broken: !is_alone && has_new_disk,
             is_serving: false,
             clients: VecMap::new(),
             pending: Vec::new(),
