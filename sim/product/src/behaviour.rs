@@ -17,6 +17,8 @@ pub struct Behaviour {
     pub leader_event: Option<&'static str>,
     /// The times of silence after which a server sends keepalives. It ends the session if they get no answer.
     pub keepalives: Vec<Duration>,
+    /// The silence after which a server ends a session whose client still runs. It limits a pause like a lease.
+    pub idle_timeout: Option<Duration>,
     /// Notes that explain two holders, each with its explanation.
     pub causes: &'static [(&'static str, &'static str)],
     pub eviction: Option<Eviction>,

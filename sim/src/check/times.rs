@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::catalogue::UsedFor;
-use super::probe::Probe;
+use super::probe::{Probe, behaviour};
 use super::question::Question;
 use super::runner::Runner;
 use crate::scenario::{Scenario, Shop};
@@ -37,6 +37,11 @@ pub fn lease_in_reach(scenario: &Scenario) -> Option<Duration> {
 /// Returns the lock's second lease, as far as runs can last.
 pub fn second_lease(scenario: &Scenario) -> Option<Duration> {
     scenario.lock.second_lease().map(|lease| lease.min(LONGEST_LEASE))
+}
+
+/// Returns the silence after which the servers end a session, if runs can last for this long.
+pub fn idle_timeout_in_reach(scenario: &Scenario) -> Option<Duration> {
+    behaviour(scenario).idle_timeout.filter(|timeout| *timeout <= LONGEST_LEASE)
 }
 
 /// Returns the time between two ticks of the job. It is zero without a schedule.

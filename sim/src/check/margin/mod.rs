@@ -10,7 +10,7 @@ use serde::Serialize;
 
 use self::attempt::{Attempt, Target, attempts};
 use super::cause;
-use super::probe::{Moment, Probe, only_overlaps};
+use super::probe::{Moment, Probe, behaviour, only_overlaps};
 use super::runner::Runner;
 use super::times::{self, TEN_MINUTES, about, millis};
 use crate::judge::{Level, ViolationKind};
@@ -151,6 +151,7 @@ pub fn margin(
     runner: &mut Runner<'_>,
 ) -> Margin {
     let reach = times::lease_in_reach(base).max(times::second_lease(base));
+    let reach = reach.max(times::idle_timeout_in_reach(base).filter(|_| kind == SizedFault::Pause));
     let reach = reach.map(|lease| 2 * (lease + times::every(base)));
     let limit = TEN_MINUTES.max(reach.unwrap_or_default()).max(assumed.unwrap_or_default());
     let mut search = Search { runner, kind, limit, assumed, tried: Vec::new() };
@@ -295,7 +296,9 @@ impl Search<'_, '_> {
         let is_lease_longer =
             probe.scenario.granted_lease().is_some_and(|lease| lease > self.limit);
         let ends_lease = matches!(self.kind, SizedFault::Pause | SizedFault::Clock);
-        let is_open = self.assumed.is_none() && is_lease_longer && ends_lease;
+        let outlasts_pauses = self.kind == SizedFault::Pause
+            && behaviour(&probe.scenario).idle_timeout.is_some_and(|timeout| timeout > self.limit);
+        let is_open = self.assumed.is_none() && (is_lease_longer && ends_lease || outlasts_pauses);
         let has_failed = self.runner.failure.is_some();
         let least = if has_failed || is_open { Level::NotJudged } else { Level::Holds };
         let sentence = |it: &Tried| {
