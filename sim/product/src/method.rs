@@ -123,6 +123,11 @@ pub trait Method {
         None
     }
 
+    /// Returns why the model cannot run these settings on that backend. The scenario is then refused.
+    fn unfit(_: &Self::Settings, _: Topology<'_>) -> Option<&'static str> {
+        None
+    }
+
     /// Returns a description of each setting that cannot work on that backend.
     fn misplaced(_: &Self::Settings, _: Topology<'_>) -> Vec<String> {
         Vec::new()

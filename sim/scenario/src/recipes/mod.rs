@@ -25,6 +25,7 @@ use crate::backends::{Backend, Version, is_same};
 pub use crate::products::Recipe;
 use crate::products::each_recipe as each;
 use crate::products::settings::RedissonMulti;
+use crate::scenario::Failure;
 
 /// Makes `Recipe` from the list of recipes, and the macro `each_recipe!(recipe, M, it => value)`. In its
 /// value, `M` implements `Method` and `it` has the settings. The first token has to be `$`.
@@ -332,6 +333,15 @@ impl Recipe {
     /// See [`Method::check`].
     pub(crate) fn check(&self, table: &mut Table<'_>) {
         each!(self, M, it => M::check(it, table));
+    }
+
+    /// See [`Method::unfit`].
+    pub(crate) fn check_fit(&self, backend: Option<&Backend>) -> Result<(), Failure> {
+        let topology = backend.map_or(Topology::NONE, Backend::topology);
+        let why = each!(self, M, it => M::unfit(it, topology));
+        why.map_or(Ok(()), |why| {
+            Err(Failure::Unfit { recipe: self.as_str(), backend: why.to_owned() })
+        })
     }
 
     /// See [`Method::misplaced`].

@@ -392,6 +392,7 @@ impl Scenario {
             let backend = self.backend.as_ref().map_or("no backend", Backend::as_str).to_owned();
             return Err(Failure::Unfit { recipe: self.lock.as_str(), backend });
         }
+        self.lock.check_fit(self.backend.as_ref())?;
         self.check_version()?;
         for (place, invariant) in self.invariants.iter().enumerate() {
             if let Some(reason) = invariant.misnamed(&self.invariants[..place]) {

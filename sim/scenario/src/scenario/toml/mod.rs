@@ -278,6 +278,9 @@ fn read(mut root: Table<'_>, code: Option<&Scenario>, others: &[String]) -> Scen
     check_duration(&mut root, &scenario);
     if let Some((value, recipe)) = recipe {
         scenario.lock = recipe;
+        if let Err(failure) = scenario.lock.check_fit(scenario.backend.as_ref()) {
+            value.problem(failure.to_string(), "expected other keys in [lock] or [backend]", None);
+        }
         if let Err(failure) = scenario.check_version() {
             value.problem(failure.to_string(), "expected another `version` in [backend]", None);
         }
