@@ -160,7 +160,6 @@ pub type Found = (KnownLock, Recipe, Backend);
 ///
 /// The catalogue has no such lock, or the lock does not run on these servers.
 pub fn find(name: &str, on: Option<&Backend>) -> Result<Found, UnknownLock> {
-    // Before the usual comparison, which takes `GET_LOCK` for Redisson's `getLock`.
     let is_absent =
         |it: &&Absent| it.names.iter().any(|known| known.eq_ignore_ascii_case(name.trim()));
     if let Some(absent) = catalogue().absent.iter().find(is_absent) {
@@ -172,7 +171,9 @@ pub fn find(name: &str, on: Option<&Backend>) -> Result<Found, UnknownLock> {
     let locks = &catalogue().locks;
     // Two entries may have one name, for different servers.
     let names: BTreeSet<&str> = locks.iter().flat_map(KnownLock::names).collect();
-    let same = same_name(name, names.iter().copied());
+    // Two names may differ only in their punctuation, which the usual comparison ignores.
+    let same = names.iter().copied().find(|known| known.eq_ignore_ascii_case(name.trim()));
+    let same = same.or_else(|| same_name(name, names.iter().copied()));
     let is_meant = |lock: &&KnownLock| same.is_some_and(|same| lock.names().any(|it| it == same));
     let found: Vec<&KnownLock> = locks.iter().filter(is_meant).collect();
     let Some(first) = found.first() else {
