@@ -34,7 +34,11 @@ pub fn master(history: &History, first: NodeId) -> NodeId {
                 locks.contains(&key) && is_asked_by_client(history, record)
             }
             Note::Granted { .. } => true,
-            Note::PostgreSql { event, .. } => *event == STANDBY_PROMOTED,
+            Note::PostgreSql { event, .. } | Note::Event { event, .. }
+                if *event == STANDBY_PROMOTED =>
+            {
+                true
+            }
             note => owners::has_new_leader(note),
         };
         if has_lock {
