@@ -14,6 +14,7 @@ mod lease_check;
 mod libraries;
 mod load;
 mod locks_that_meet;
+mod mysql;
 mod paused_holder;
 mod persistence;
 mod postgresql;

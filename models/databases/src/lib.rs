@@ -1,8 +1,10 @@
-//! PostgreSQL, a table with conditional updates, and the locks in them. `postgresql/FIDELITY.md` and
-//! `rows/FIDELITY.md` compare the models with the real servers.
+//! PostgreSQL, MySQL, a table with conditional updates, and the locks in them. A `FIDELITY.md` in
+//! `postgresql/`, `mysql/` and `rows/` compares each model with the real servers.
 
 pub mod backends;
+mod dialect;
 pub mod locks;
+pub mod mysql;
 pub mod postgresql;
 pub mod recipes;
 pub mod rows;
@@ -15,9 +17,9 @@ use fencepost_product::Product;
 
 pub const PRODUCT: Product = Product {
     catalogue: include_str!("../catalogue.toml"),
-    messages: || [ROWS, postgresql::MESSAGES].concat(),
-    events: &[],
-    timeline: Some(&timeline::PostgreSql),
+    messages: || [ROWS, postgresql::MESSAGES, mysql::MESSAGES].concat(),
+    events: &[mysql::LOCK_REFUSED],
+    timeline: Some(&timeline::Databases),
 };
 
 /// The statements of a database with rows.

@@ -20,6 +20,8 @@ versions! {
     /// A release of Redis or Valkey.
     Redis(redis::model::Release);
     ZooKeeper(zookeeper::model::Release);
+    /// A release of MySQL or MariaDB.
+    MySql(databases::mysql::Release);
 }
 
 backends! { $
@@ -37,6 +39,8 @@ backends! { $
     Rows(databases::rows::RowsSettings) = databases::backends::rows::Rows;
     /// PostgreSQL with its own locks, and with standbys and a pooler if you ask for them.
     PostgreSql(databases::backends::postgresql::PostgreSql) = databases::backends::postgresql::Database;
+    /// MySQL or MariaDB, with replicas, as a Galera cluster or behind a pool if you ask for that.
+    MySql(databases::backends::mysql::MySql) = databases::backends::mysql::Database;
 }
 
 recipes! { $
@@ -113,10 +117,13 @@ recipes! { $
     RedisSemaphore(redis::locks::redis_semaphore::RedisSemaphoreSettings) = redis::recipes::semaphore::RedisSemaphore;
     /// Curator's `InterProcessSemaphoreV2`.
     CuratorSemaphore(zookeeper::locks::curator::CuratorSemaphoreSettings) = zookeeper::recipes::semaphore::CuratorSemaphore;
+    /// `GET_LOCK` of MySQL and MariaDB.
+    GetLock(databases::recipes::mysql::GetLockSettings) = databases::recipes::mysql::GetLock;
 }
 
 /// The settings that users find in the module `scenario`.
 pub(crate) mod settings {
+    pub use fencepost_databases::backends::mysql::{Balance, MySql};
     pub use fencepost_databases::backends::postgresql::PostgreSql;
     pub use fencepost_redis::backends::{RedisCluster, RedisIndependent, RedisSentinel};
     pub use fencepost_redis::recipes::redisson::RedissonMulti;

@@ -24,7 +24,7 @@ use super::{Ending, Failed, compare, hunt, new, output, progress, source};
 pub struct Arguments {
     /// The lock: a name such as redis-py or redisson, or a scenario file. Without it, the command lists all names.
     lock: Option<PathBuf>,
-    /// The servers that the lock runs on: redis, sentinel, cluster, independent, zookeeper, rows or postgresql. The default are those on which most
+    /// The servers that the lock runs on: redis, sentinel, cluster, independent, zookeeper, rows, postgresql or mysql. The default are those on which most
     /// people use the lock.
     #[arg(long, value_name = "SERVERS", value_parser = new::read_backend, requires = "lock")]
     on: Option<Backend>,

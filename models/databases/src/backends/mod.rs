@@ -1,4 +1,5 @@
-//! The backends: PostgreSQL, and a table with conditional updates.
+//! The backends: PostgreSQL, MySQL, and a table with conditional updates.
 
+pub mod mysql;
 pub mod postgresql;
 pub mod rows;

@@ -38,8 +38,6 @@ impl PostgreSql {
 
     /// Returns the longest timeout that the scenario sets to end the session of a silent client.
     const fn ends_sessions_after(&self) -> Duration {
-        /// The default keepalives take hours. A lock that stays for so long is stuck.
-        const TOO_LONG: Duration = Duration::from_secs(600);
         let timeouts = [
             self.server.idle_in_transaction_session_timeout,
             self.server.idle_session_timeout,
@@ -49,7 +47,9 @@ impl PostgreSql {
         ];
         let (mut longest, mut rest) = (ZERO, timeouts.as_slice());
         while let [timeout, others @ ..] = rest {
-            if longest.as_nanos() < timeout.as_nanos() && timeout.as_nanos() < TOO_LONG.as_nanos() {
+            if longest.as_nanos() < timeout.as_nanos()
+                && timeout.as_nanos() < STUCK_AFTER.as_nanos()
+            {
                 longest = *timeout;
             }
             rest = others;
@@ -85,7 +85,10 @@ impl PostgreSql {
 }
 
 /// The pooler stands between the primary and the standbys, because replicas have to come last.
-const POOLER_PLACE: usize = 1;
+pub(super) const POOLER_PLACE: usize = 1;
+
+/// The default timeouts take hours. A lock that stays for this long is stuck.
+pub(super) const STUCK_AFTER: Duration = Duration::from_secs(600);
 
 const POOLERS: &[(&str, Option<PoolMode>)] = &[
     ("none", None),

@@ -14,6 +14,8 @@
 //! * **Entering the lock again** needs no statement, because the session has the lock.
 //! * **The fencing token** is the next value of a sequence, which the locking statement returns. Django
 //!   and Rails have none. A client whose stock is in the same database does not use it.
+//!
+//! MySQL's `GET_LOCK` has the same client, which sends other statements. Its token needs a statement of its own.
 
 use std::rc::Rc;
 use std::time::Duration;
@@ -57,6 +59,8 @@ pub struct PgLockSettings {
     ///
     /// Source: Active Record 7.2.3 and 8.1.3, `begin_db_transaction`, which repeats `BEGIN` on a new connection.
     pub reconnects: bool,
+    /// Whether a holder of `GET_LOCK` takes a token.
+    pub(crate) counts_tokens: bool,
 }
 
 impl PgLockSettings {
@@ -72,6 +76,7 @@ impl PgLockSettings {
             timeouts: Timeouts::default(),
             ignores_failure: false,
             reconnects: false,
+            counts_tokens: false,
         }
     }
 }
@@ -117,6 +122,9 @@ impl PgLock {
         let reply = ask.await;
         self.is_granted = matches!(reply, Some(Reply::Number(_)));
         match reply {
+            Some(Reply::Number(_)) if kind == LockKind::Named => {
+                self.held = self.with_token().await
+            }
             Some(Reply::Number(token)) => {
                 let is_needed = self.settings.stock_in == StockIn::Store;
                 self.held = Some(Grant::new(is_needed.then_some(token)));
@@ -126,6 +134,18 @@ impl PgLock {
             _ => {}
         }
         self.held
+    }
+
+    /// Completes the grant of `GET_LOCK`. A statement without an answer has ended the connection, and the lock with it.
+    async fn with_token(&self) -> Option<Grant> {
+        if !self.settings.counts_tokens || self.settings.stock_in == StockIn::Database {
+            return Some(Grant::new(None));
+        }
+        let origin = Origin::Message(self.host.last_taken());
+        let Reply::Number(token) = self.client.ask(Statement::NextToken).await? else {
+            return None;
+        };
+        Some(Grant { origin, ..Grant::new(Some(token)) })
     }
 
     /// Begins a hold without a grant. A client with a timeout of its own has a savepoint, which keeps its
@@ -177,10 +197,12 @@ impl Lock for PgLock {
             return ReleaseOutcome::Removed;
         }
         self.held = None;
+        let name = self.settings.name.clone();
         let statement = match self.settings.kind.is_of_transaction() {
             true => Statement::Commit,
             false if !self.is_granted => return ReleaseOutcome::NotHeld,
-            false => Statement::Unlock { name: self.settings.name.clone() },
+            false if self.settings.kind == LockKind::Named => Statement::ReleaseLock { name },
+            false => Statement::Unlock { name },
         };
         let reply = self.client.ask(statement).await;
         reply.map(|reply| matches!(reply, Reply::Committed | Reply::Unlocked(true))).into()

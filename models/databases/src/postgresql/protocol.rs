@@ -44,12 +44,15 @@ pub enum LockKind {
     AdvisoryXact,
     /// `SELECT … FOR UPDATE`: a row, until the transaction ends.
     Row,
+    /// MySQL's `GET_LOCK`: like [`Self::Advisory`], but it takes no token.
+    #[doc(hidden)]
+    Named,
 }
 
 impl LockKind {
     /// Returns whether the lock ends with its transaction.
     pub const fn is_of_transaction(self) -> bool {
-        !matches!(self, Self::Advisory)
+        !matches!(self, Self::Advisory | Self::Named)
     }
 }
 
@@ -98,6 +101,14 @@ pub enum Statement {
     },
     /// Counts the committed orders.
     CountOrders,
+    /// MySQL's `RELEASE_LOCK`.
+    #[doc(hidden)]
+    ReleaseLock {
+        name: Name,
+    },
+    /// Increments a row, as a fencing token: `UPDATE tokens SET last = LAST_INSERT_ID(last + 1)`.
+    #[doc(hidden)]
+    NextToken,
 }
 
 /// A statement on its way to a server.
@@ -139,6 +150,9 @@ impl Protocol for Query {
             Statement::Read => "read",
             Statement::Write { .. } => "write",
             Statement::CountOrders => "count-orders",
+            Statement::Lock { kind: LockKind::Named, .. } => "get-lock",
+            Statement::ReleaseLock { .. } => "release-lock",
+            Statement::NextToken => "next-token",
         })
     }
 
@@ -187,6 +201,9 @@ pub enum Error {
     IdleInTransactionSessionTimeout,
     IdleSessionTimeout,
     QueryWaitTimeout,
+    /// MariaDB's error 1235.
+    #[doc(hidden)]
+    NotSupportedYet,
 }
 
 impl Error {
@@ -198,12 +215,13 @@ impl Error {
             Self::IdleInTransactionSessionTimeout => "25P03",
             Self::IdleSessionTimeout => "57P05",
             Self::QueryWaitTimeout => "08P01",
+            Self::NotSupportedYet => "42000",
         }
     }
 
     /// Returns whether the connection ends after this error.
     pub const fn is_fatal(self) -> bool {
-        !matches!(self, Self::LockNotAvailable | Self::InFailedTransaction)
+        !matches!(self, Self::LockNotAvailable | Self::InFailedTransaction | Self::NotSupportedYet)
     }
 }
 

@@ -3,6 +3,7 @@
 pub mod dynamodb;
 pub mod kubernetes;
 pub mod lease_row;
+pub mod mysql;
 pub mod postgresql;
 pub mod quartz;
 pub mod s3;

@@ -9,7 +9,7 @@ use fencepost_product::keys::{MILLISECOND, read_name, write_name};
 use fencepost_product::{Client, Method, Servers, Topology};
 
 use crate::locks::postgresql::{PgLock, PgLockSettings, StockIn};
-use crate::postgresql::{IfTaken, LockKind};
+use crate::postgresql::{IfTaken, LockKind, Timeouts};
 
 /// The recipe `pg-advisory`.
 pub type Advisory = Locks<false>;
@@ -23,6 +23,21 @@ const SCOPES: &[(&str, LockKind)] =
 const ADVISORY: &[(&str, IfTaken)] = &[("wait", IfTaken::Wait), ("try", IfTaken::Skip)];
 const ROW: &[(&str, IfTaken)] =
     &[("wait", IfTaken::Wait), ("nowait", IfTaken::Fail), ("skip-locked", IfTaken::Skip)];
+
+pub(super) fn stock_key(keys: &mut Keys<'_, '_>, stock_in: &mut StockIn) {
+    let stock = "where the stock is: in the shop's store, or in the lock's database, where the \
+                 buyer uses the lock's connection";
+    keys.key("stock_in", stock, OneOf("place", StockIn::ALL), stock_in);
+}
+
+pub(super) fn timeout_keys(keys: &mut Keys<'_, '_>, timeouts: &mut Timeouts) {
+    let time = Time::from(MILLISECOND);
+    let connect = "how long a client waits for a session on one server";
+    keys.key("connect_timeout", connect, time, &mut timeouts.connect);
+    let answer = "how long a client waits for an answer before it closes its connection; \
+                  without the key, it waits without end";
+    keys.key("timeout", answer, Maybe(time), &mut timeouts.answer);
+}
 
 impl<const IS_ROW: bool> Locks<IS_ROW> {
     pub const fn lease(_: &PgLockSettings) -> Option<Duration> {
@@ -63,16 +78,9 @@ impl<const IS_ROW: bool> Method for Locks<IS_ROW> {
         let taken = "whether a statement waits for a lock that is taken, or returns at once";
         let ways = OneOf("way to ask", if IS_ROW { ROW } else { ADVISORY });
         keys.key("if_taken", taken, ways, &mut it.if_taken);
-        let stock = "where the stock is: in the shop's store, or in the lock's database, where the \
-                     buyer uses the lock's connection";
-        keys.key("stock_in", stock, OneOf("place", StockIn::ALL), &mut it.stock_in);
+        stock_key(keys, &mut it.stock_in);
         keys.key("poll", "how long a client waits before it tries again", Times, &mut it.poll);
-        let time = Time::from(MILLISECOND);
-        let connect = "how long a client waits for a session on one server";
-        keys.key("connect_timeout", connect, time, &mut it.timeouts.connect);
-        let answer = "how long a client waits for an answer before it closes its connection; \
-                      without the key, it waits without end";
-        keys.key("timeout", answer, Maybe(time), &mut it.timeouts.answer);
+        timeout_keys(keys, &mut it.timeouts);
         let name = Text {
             says: "a text in one line",
             read: |value| read_name(value, "the lock's name"),

@@ -97,7 +97,7 @@ impl Backend {
     /// use fencepost::scenario::Backend;
     ///
     /// assert_eq!(Backend::named("sentinel"), Backend::named("redis-sentinel"));
-    /// assert_eq!(Backend::named("mysql"), None);
+    /// assert_eq!(Backend::named("oracle"), None);
     /// ```
     pub fn named(name: &str) -> Option<Self> {
         let is_meant = |backend: &&Self| {

@@ -296,6 +296,7 @@ impl Recipe {
     pub const fn has_stock(&self) -> bool {
         match self {
             Self::PgAdvisory(it) | Self::PgRow(it) => matches!(it.stock_in, StockIn::Database),
+            Self::GetLock(it) => matches!(it.stock_in, StockIn::Database),
             _ => false,
         }
     }

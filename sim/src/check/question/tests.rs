@@ -130,9 +130,12 @@ fn a_setting_that_would_do_nothing_or_cannot_be_read_is_refused_by_its_own_words
 
 #[test]
 fn locks_of_other_servers_are_not_taken_for_known_ones() {
-    for (name, nearest) in [("GET_LOCK", "pg_advisory_lock"), ("etcd", "zookeeper")] {
+    for (name, nearest) in [("sp_getapplock", "pg_advisory_lock"), ("etcd", "zookeeper")] {
         let refused = asked(name, &[]).unwrap_err().to_string();
         assert!(refused.contains("is not modelled") && refused.contains(nearest), "{refused}");
+    }
+    for name in ["GET_LOCK", "get_lock", "GET_LOCK()", "MySQL", "mariadb"] {
+        assert_eq!(asked(name, &[]).unwrap().name(), "GET_LOCK");
     }
     assert_eq!(asked("getLock", &[]).unwrap().name(), "redisson");
     assert_eq!(asked("pg_advisory_lock", &[]).unwrap().name(), "pg-advisory");

@@ -3,6 +3,7 @@
 
 use std::collections::VecDeque;
 
+use crate::dialect::Dialect;
 use crate::lean::VecMap;
 use crate::machine::{ConnectionId, Context, InputId, NodeId};
 use crate::note::{Freed, Name, Note};
@@ -70,24 +71,32 @@ impl Lock {
     }
 }
 
-/// The locks by their names, and by whether they are rows.
-#[derive(Debug, Default)]
-pub struct Locks(VecMap<(Name, bool), Lock>);
+#[derive(Debug)]
+pub struct Locks {
+    /// The locks by their names, and by whether they are rows.
+    all: VecMap<(Name, bool), Lock>,
+    dialect: Dialect,
+}
 
 impl Locks {
+    pub const fn new(dialect: Dialect) -> Self {
+        Self { all: VecMap::new(), dialect }
+    }
+
     fn get(&mut self, name: &Name, kind: LockKind) -> &mut Lock {
-        self.0.entry((name.clone(), kind == LockKind::Row)).or_default()
+        self.all.entry((name.clone(), kind == LockKind::Row)).or_default()
     }
 
     /// Takes a lock. Returns false if another session has it.
     pub fn take(&mut self, name: &Name, entry: Entry, context: &mut Context<'_>) -> bool {
+        let dialect = self.dialect;
         let lock = self.get(name, entry.kind);
         match (lock.entries.first(), entry.client) {
             (None, _) => entry.note_grant(name, context),
             (Some(first), _) if first.session != entry.session => return false,
             (Some(first), Some(peer)) if first.client.is_some_and(|client| client != peer) => {
                 let (event, detail) = (event::SESSION_SHARED, name.to_string());
-                context.note(Note::PostgreSql { event, peer, detail });
+                context.note(dialect.note(event, peer, detail));
             }
             _ => {}
         }
@@ -101,7 +110,7 @@ impl Locks {
 
     pub fn join_queue(&mut self, name: &Name, entry: Entry) {
         debug_assert!(
-            self.0.values().all(|lock| !lock.queue.contains(&entry.session)),
+            self.all.values().all(|lock| !lock.queue.contains(&entry.session)),
             "a session waits for one lock at a time"
         );
         self.get(name, entry.kind).queue.push_back(entry.session);
@@ -110,20 +119,20 @@ impl Locks {
     /// Returns the lock for which the session has waited.
     pub fn leave_queue(&mut self, session: ConnectionId) -> Option<Name> {
         let ((name, _), lock) =
-            self.0.iter_mut().find(|(_, lock)| lock.queue.contains(&session))?;
+            self.all.iter_mut().find(|(_, lock)| lock.queue.contains(&session))?;
         lock.queue.retain(|waiting| *waiting != session);
         Some(name.clone())
     }
 
     /// Takes the first session out of the queue of a free lock.
     pub fn next_in_turn(&mut self) -> Option<ConnectionId> {
-        let mut free = self.0.values_mut().filter(|lock| lock.entries.is_empty());
+        let mut free = self.all.values_mut().filter(|lock| lock.entries.is_empty());
         free.find_map(|lock| lock.queue.pop_front())
     }
 
     /// Returns a session that has become the first in the queue of a row.
     pub fn moved_up(&mut self) -> Option<ConnectionId> {
-        self.0.iter_mut().filter(|((_, is_row), _)| *is_row).find_map(|(_, lock)| {
+        self.all.iter_mut().filter(|((_, is_row), _)| *is_row).find_map(|(_, lock)| {
             let before = std::mem::replace(&mut lock.front, lock.queue.front().copied());
             lock.front.filter(|front| Some(*front) != before)
         })
@@ -131,7 +140,7 @@ impl Locks {
 
     /// Returns the sessions that wait for a row.
     pub fn queue_of_row(&self, name: &Name) -> impl Iterator<Item = ConnectionId> {
-        self.0.get(&(name.clone(), true)).into_iter().flat_map(|lock| lock.queue.iter().copied())
+        self.all.get(&(name.clone(), true)).into_iter().flat_map(|lock| lock.queue.iter().copied())
     }
 
     /// Undoes one `pg_advisory_lock` of a session. Returns false if there is none.
@@ -154,7 +163,7 @@ impl Locks {
         }
         if lock.entries.first().is_some_and(|first| first.session != session) {
             let (event, detail) = (event::UNLOCK_MISSED, name.to_string());
-            context.note(Note::PostgreSql { event, peer, detail });
+            context.note(self.dialect.note(event, peer, detail));
         }
         false
     }
@@ -166,7 +175,7 @@ impl Locks {
         ends: fn(LockKind) -> bool,
         context: &mut Context<'_>,
     ) {
-        for ((name, _), lock) in &mut self.0 {
+        for ((name, _), lock) in &mut self.all {
             lock.release(name, |entry| entry.session == session && ends(entry.kind), context);
         }
     }
@@ -178,7 +187,7 @@ impl Locks {
         context: &mut Context<'_>,
     ) {
         self.leave_queue(session);
-        for ((name, _), lock) in &mut self.0 {
+        for ((name, _), lock) in &mut self.all {
             let first = lock.entries.first().filter(|first| first.session == session);
             if let Some(owner) = first.and_then(Entry::owner) {
                 context.note(Note::SessionEnded { lock: name.clone(), owner, reason });

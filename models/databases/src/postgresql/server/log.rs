@@ -4,8 +4,6 @@ use serde::Serialize;
 
 use crate::machine::{Context, DiskOperation, DiskToken, Files, NodeId};
 
-const FILE: &str = "postgresql/wal";
-
 /// The time of one primary. Each promotion begins a greater timeline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct Timeline {
@@ -61,6 +59,7 @@ impl Record {
 
 #[derive(Debug)]
 pub struct Log {
+    file: &'static str,
     records: Vec<Record>,
     timeline: Timeline,
     /// How many records are known to be on disk.
@@ -76,9 +75,10 @@ impl Log {
     pub const SYNCED: DiskToken = DiskToken(1);
 
     /// Reads the file up to its last whole record. `timeline` is that of an empty log.
-    pub fn read(files: &Files, timeline: Timeline) -> Self {
-        let mut log = Self { records: Vec::new(), timeline, flushed: 0, wanted: 0, syncing: None };
-        let mut file = files.get(FILE).map_or(&[][..], |bytes| bytes);
+    pub fn read(files: &Files, file: &'static str, timeline: Timeline) -> Self {
+        let mut log =
+            Self { file, records: Vec::new(), timeline, flushed: 0, wanted: 0, syncing: None };
+        let mut file = files.get(file).map_or(&[][..], |bytes| bytes);
         while let Some(record) = Record::read(&mut file) {
             log.append(record);
         }
@@ -122,11 +122,11 @@ impl Log {
         let words = self.records[self.flushed..].iter().flat_map(Record::words);
         let bytes = words.flat_map(u64::to_be_bytes).collect();
         let write = match self.flushed {
-            0 => DiskOperation::Replace { file: FILE, bytes },
-            _ => DiskOperation::Append { file: FILE, bytes },
+            0 => DiskOperation::Replace { file: self.file, bytes },
+            _ => DiskOperation::Append { file: self.file, bytes },
         };
         context.disk(Self::WRITTEN, write);
-        context.disk(Self::SYNCED, DiskOperation::Sync { file: FILE });
+        context.disk(Self::SYNCED, DiskOperation::Sync { file: self.file });
         self.syncing = Some(self.wanted);
     }
 

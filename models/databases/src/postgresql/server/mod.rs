@@ -1,5 +1,5 @@
 //! A server. Its log says whether it is a primary or a standby. Locks are only in the memory of a
-//! primary.
+//! primary. The server is that of MySQL too, with another [`Dialect`].
 
 mod locks;
 mod log;
@@ -19,6 +19,7 @@ pub use self::replication::WAL_RETRIEVE_RETRY_INTERVAL;
 use self::sessions::Session;
 use self::tables::Tables;
 use super::protocol::{Promote, STOCK_ROW};
+use crate::dialect::Dialect;
 use crate::lean::VecMap;
 use crate::machine::{Boot, ConnectionId, Context, Input, Machine, NodeId, TimerId};
 use crate::note::Note;
@@ -54,6 +55,7 @@ pub struct Stock {
 pub struct Cluster {
     nodes: Rc<[NodeId]>,
     settings: ServerSettings,
+    dialect: Dialect,
     stock: Option<Stock>,
     /// The orders that the history has. Several servers can find one order in their logs, and the judge
     /// has to count it once. No answer of a server depends on this.
@@ -63,7 +65,12 @@ pub struct Cluster {
 impl Cluster {
     /// Describes the servers of one run. The first node begins as the primary.
     pub fn new(nodes: &[NodeId], settings: ServerSettings, stock: Option<Stock>) -> Self {
-        Self { nodes: nodes.into(), settings, stock, noted: Rc::default() }
+        let dialect = Dialect::PostgreSql;
+        Self { nodes: nodes.into(), settings, dialect, stock, noted: Rc::default() }
+    }
+
+    pub(crate) fn speaking(self, dialect: Dialect) -> Self {
+        Self { dialect, ..self }
     }
 }
 
@@ -90,14 +97,15 @@ impl Server {
     /// Creates a server with the log on its disk.
     pub fn new(boot: &Boot, cluster: Cluster) -> Self {
         let primary = cluster.nodes.first().copied().unwrap_or(boot.node);
+        let dialect = cluster.dialect;
         Self {
             node: boot.node,
             is_first_start: boot.incarnation == 0,
             cluster,
-            log: Log::read(&boot.files, Timeline { number: 1, primary }),
+            log: Log::read(&boot.files, dialect.log_file(), Timeline { number: 1, primary }),
             durable: 0,
             tables: Tables::default(),
-            locks: Locks::default(),
+            locks: Locks::new(dialect),
             sessions: VecMap::new(),
             committing: VecMap::new(),
             standbys: VecMap::new(),
@@ -166,7 +174,9 @@ impl Server {
 
 impl Machine for Server {
     fn handle(&mut self, input: Input<'_>, context: &mut Context<'_>) {
-        self.end_overdue_sessions(context);
+        if self.cluster.dialect.idles_by_wall_clock() {
+            self.end_overdue_sessions(context);
+        }
         match input {
             Input::Started if self.is_primary() => {
                 if let Some(stock) = self.cluster.stock.filter(|_| self.is_first_start) {

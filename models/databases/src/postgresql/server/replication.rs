@@ -13,7 +13,6 @@ use super::log::{Record, Timeline};
 use super::{RETRY, Server};
 use crate::lean::Order as _;
 use crate::machine::{ConnectionId, Context, NodeId};
-use crate::note::Note;
 use crate::payload::Protocol;
 use crate::postgresql::event;
 
@@ -150,7 +149,7 @@ impl Server {
             let lost = self.log.records()[common.count()..].iter();
             let detail = lost.filter(|it| matches!(it, Record::Order { .. })).count().to_string();
             let (event, peer) = (event::PRIMARY_CHANGED, timeline.primary);
-            context.note(Note::PostgreSql { event, peer, detail });
+            context.note(self.cluster.dialect.note(event, peer, detail));
             self.end_sessions(context);
             std::mem::take(&mut self.standbys).into_keys().for_each(|id| context.close(id));
             context.cancel_timer(RETRY);
@@ -179,7 +178,7 @@ impl Server {
         let Timeline { number, primary: peer } = self.log.timeline();
         self.log.append(Record::Promotion(Timeline { number: number + 1, primary: self.node }));
         let (event, detail) = (event::STANDBY_PROMOTED, String::new());
-        context.note(Note::PostgreSql { event, peer, detail });
+        context.note(self.cluster.dialect.note(event, peer, detail));
         self.open(context);
     }
 }

@@ -5,13 +5,18 @@ use std::time::Duration;
 use super::Server;
 use super::locks::Entry;
 use super::log::Record;
+use crate::dialect::Dialect;
 use crate::machine::{CloseReason, ConnectionId, Context, InputId, NodeId, TimerId};
+use crate::mysql;
 use crate::note::{Name, Note};
 use crate::postgresql::event;
 use crate::postgresql::protocol::{
     Answer, Error, IfTaken, LockKind, Query, Reply, STOCK_ROW, Statement,
 };
 use crate::time::LocalClock;
+
+/// The row that [`Statement::NextToken`] increments.
+const TOKEN_ROW: Name = Name::from_static("token-row");
 
 #[derive(Debug)]
 pub struct Session {
@@ -53,6 +58,8 @@ struct Changes {
     is_logged: bool,
     /// The order and the new stock.
     write: Option<(u64, u64)>,
+    /// The new value of [`TOKEN_ROW`].
+    token: Option<u64>,
 }
 
 impl Session {
@@ -69,10 +76,10 @@ impl Session {
         }
     }
 
-    fn roll_back(&mut self, context: &mut Context<'_>) {
+    fn roll_back(&mut self, dialect: Dialect, context: &mut Context<'_>) {
         if std::mem::take(&mut self.changes).write.is_some() {
             let (event, detail) = (event::ROLLED_BACK, String::new());
-            context.note(Note::PostgreSql { event, peer: self.client, detail });
+            context.note(dialect.note(event, self.client, detail));
         }
     }
 }
@@ -121,7 +128,7 @@ impl Server {
     fn reply(&mut self, id: ConnectionId, context: &mut Context<'_>) -> Option<Reply> {
         let session = self.sessions.get_mut(&id)?;
         let Activity::Executing(statement) = &session.activity else { return None };
-        let (client, input) = (session.client, session.input);
+        let (client, input, dialect) = (session.client, session.input, self.cluster.dialect);
         Some(match statement.clone() {
             Statement::Commit if session.block != Block::Failed => {
                 session.block = Block::None;
@@ -129,7 +136,7 @@ impl Server {
             }
             Statement::Commit | Statement::Rollback => {
                 session.block = Block::None;
-                session.roll_back(context);
+                session.roll_back(self.cluster.dialect, context);
                 Reply::RolledBack
             }
             _ if session.block == Block::Failed => Reply::Error(Error::InFailedTransaction),
@@ -138,14 +145,23 @@ impl Server {
                 session.block = Block::Open;
                 Reply::Begun
             }
-            Statement::Lock { name, kind, if_taken, .. } => {
+            Statement::Lock { .. } | Statement::ReleaseLock { .. } if dialect.refuses_locks() => {
+                let detail = String::new();
+                context.note(dialect.note(mysql::LOCK_REFUSED, client, detail));
+                Reply::Error(Error::NotSupportedYet)
+            }
+            Statement::Lock { name, kind, if_taken, timeout } => {
                 let entry = Entry { session: id, kind, client: Some(client), input };
                 if !self.locks.take(&name, entry, context) {
+                    let has_time = timeout.is_none_or(|asked| dialect.wait(asked).is_some());
                     return match if_taken {
-                        IfTaken::Wait => self.wait(&name, entry, context),
-                        IfTaken::Skip => Some(Reply::NoRow),
+                        IfTaken::Wait if has_time => self.wait(&name, entry, context),
+                        IfTaken::Wait | IfTaken::Skip => Some(Reply::NoRow),
                         IfTaken::Fail => Some(Reply::Error(Error::LockNotAvailable)),
                     };
+                }
+                if kind == LockKind::Named {
+                    return Some(Reply::Number(1));
                 }
                 let (token, record) = self.tables.next_token();
                 let place = record.map(|record| self.log.append(record));
@@ -153,7 +169,7 @@ impl Server {
                 session.changes.is_logged |= place.is_some() || kind == LockKind::Row;
                 Reply::Number(token)
             }
-            Statement::Unlock { name } => {
+            Statement::Unlock { name } | Statement::ReleaseLock { name } => {
                 Reply::Unlocked(self.locks.unlock(&name, id, client, context))
             }
             Statement::DiscardAll => {
@@ -171,8 +187,16 @@ impl Server {
                 if !self.locks.take(&row, entry, context) {
                     return self.wait(&row, entry, context);
                 }
-                session.changes = Changes { is_logged: true, write: Some((order, stock)) };
+                (session.changes.is_logged, session.changes.write) = (true, Some((order, stock)));
                 Reply::Updated
+            }
+            Statement::NextToken => {
+                debug_assert!(session.block == Block::None, "a token has a commit of its own");
+                let entry = Entry { session: id, kind: LockKind::Row, client: None, input };
+                if !self.locks.take(&TOKEN_ROW, entry, context) {
+                    return self.wait(&TOKEN_ROW, entry, context);
+                }
+                Reply::Number(*session.changes.token.insert(self.tables.token_after_increment()))
             }
             Statement::CountOrders => Reply::Number(self.tables.orders),
         })
@@ -187,7 +211,9 @@ impl Server {
 
     pub(super) fn start_lock_timeout(&self, id: ConnectionId, context: &mut Context<'_>) {
         let timeout = match self.sessions.get(&id).map(|session| &session.activity) {
-            Some(Activity::Executing(Statement::Lock { timeout: Some(own), .. })) => *own,
+            Some(Activity::Executing(Statement::Lock { timeout: Some(own), .. })) => {
+                self.cluster.dialect.wait(*own).unwrap_or_default()
+            }
             _ => self.cluster.settings.lock_timeout,
         };
         set_timeout(id, timeout, context);
@@ -198,7 +224,7 @@ impl Server {
         let Some(session) = self.sessions.get_mut(&id) else { return };
         session.activity = Activity::Answering(reply);
         if let Reply::Error(_) = reply {
-            session.roll_back(context);
+            session.roll_back(self.cluster.dialect, context);
             if session.block == Block::Open {
                 session.block = Block::Failed;
             }
@@ -206,11 +232,12 @@ impl Server {
         if session.block == Block::Open {
             return self.answer(id, context);
         }
-        let Changes { is_logged, write } = std::mem::take(&mut session.changes);
-        let record = match write {
-            Some((order, after)) => Record::Order { order, before: self.tables.stock, after },
-            None if is_logged => Record::Commit,
-            None => return self.end_transaction(id, context),
+        let Changes { is_logged, write, token } = std::mem::take(&mut session.changes);
+        let record = match (write, token) {
+            (Some((order, after)), _) => Record::Order { order, before: self.tables.stock, after },
+            (None, Some(up_to)) => Record::Sequence { up_to },
+            (None, None) if is_logged => Record::Commit,
+            (None, None) => return self.end_transaction(id, context),
         };
         self.committing.insert(self.log.append(record), id);
         self.log.flush(context);
@@ -259,17 +286,17 @@ impl Server {
 
     pub(super) fn time_out(&mut self, id: ConnectionId, context: &mut Context<'_>) {
         let Some(session) = self.sessions.get(&id) else { return };
+        let dialect = self.cluster.dialect;
         if let Some(lock) = self.locks.leave_queue(id) {
             let (event, detail) = (event::LOCK_TIMEOUT, lock.to_string());
-            context.note(Note::PostgreSql { event, peer: session.client, detail });
+            context.note(dialect.note(event, session.client, detail));
             self.resume(id, context);
-            return self.finish(id, Reply::Error(Error::LockNotAvailable), context);
+            return self.finish(id, dialect.after_wait(), context);
         }
-        let (error, reason) = match session.block {
-            Block::None => (Error::IdleSessionTimeout, "idle for too long"),
-            _ => (Error::IdleInTransactionSessionTimeout, "idle in a transaction for too long"),
-        };
-        context.send(id, Answer::new(Reply::Error(error), false).into());
+        let (error, reason) = dialect.after_idling(session.block != Block::None);
+        if let Some(error) = error {
+            context.send(id, Answer::new(Reply::Error(error), false).into());
+        }
         context.close(id);
         self.end_session(id, reason, context);
     }
@@ -313,7 +340,7 @@ impl Server {
         context.cancel_timer(TimerId(id.0));
         self.locks.end_session(id, reason, context);
         if let Some(mut session) = self.sessions.remove(&id) {
-            session.roll_back(context);
+            session.roll_back(self.cluster.dialect, context);
         }
     }
 }

@@ -30,6 +30,11 @@ impl Tables {
         }
     }
 
+    /// Returns the token that the commit of [`Record::Sequence`] stores, for a counter in a row.
+    pub const fn token_after_increment(&self) -> u64 {
+        self.token + 1
+    }
+
     /// `nextval`. Returns a record too if the log does not cover the value yet.
     pub const fn next_token(&mut self) -> (u64, Option<Record>) {
         self.token += 1;
