@@ -44,6 +44,11 @@ pub fn idle_timeout_in_reach(scenario: &Scenario) -> Option<Duration> {
     behaviour(scenario).idle_timeout.filter(|timeout| *timeout <= LONGEST_LEASE)
 }
 
+/// Returns how long the grant of a silent holder lasts, by its lease or by its session.
+pub fn grant_in_reach(scenario: &Scenario) -> Option<Duration> {
+    lease_in_reach(scenario).or_else(|| idle_timeout_in_reach(scenario))
+}
+
 /// Returns the time between two ticks of the job. It is zero without a schedule.
 pub fn every(scenario: &Scenario) -> Duration {
     scenario.shop.lock_use.job.as_ref().map(|job| job.every).unwrap_or_default()

@@ -98,7 +98,7 @@ pub fn attempts(kind: SizedFault, probe: &Probe, moment: Moment) -> Vec<Attempt<
         SizedFault::Cut => {
             add(has_servers, Target::CutHolder, first, moment);
             if let Some(reply) = probe.reply.filter(|_| is_write && has_servers) {
-                add(times::lease_in_reach(scenario).is_some(), Target::CutGrant, first, reply);
+                add(times::grant_in_reach(scenario).is_some(), Target::CutGrant, first, reply);
             }
         }
         SizedFault::Clock => {
@@ -129,7 +129,7 @@ impl Attempt<'_> {
         if self.rival == Rival::Together {
             let every = times::every(scenario);
             sizes.extend([hold + ABOVE, every / 2, every.saturating_sub(SECOND)]);
-        } else if let Some(lease) = times::lease_in_reach(scenario) {
+        } else if let Some(lease) = times::grant_in_reach(scenario) {
             let used = if self.target == Target::CutGrant { hold } else { self.moment.used() };
             let late = if self.rival == Rival::AtEnd { self.probe.lead() } else { Duration::ZERO };
             sizes.push(lease.saturating_sub(used) + ABOVE + late);
@@ -182,7 +182,7 @@ impl Attempt<'_> {
     /// TCP sends a message again at few times, so only a run shows when it arrives.
     pub fn with_rival_at_grant(&self, outcome: &Outcome) -> Option<Self> {
         let (probe, history) = (self.probe, &outcome.run.history);
-        let lease = times::lease_in_reach(&probe.scenario)?;
+        let lease = times::grant_in_reach(&probe.scenario)?;
         let is_job = probe.scenario.shop.lock_use.job.is_some();
         if self.target != Target::CutGrant || is_job || probe.scenario.lock.is_role() {
             return None;
