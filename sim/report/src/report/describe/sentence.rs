@@ -219,7 +219,9 @@ fn say_note(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence>
             None,
             format!("{name} has finished the job of {}", as_right_clocks_show(*tick_ms)),
         ),
-        Note::Event { event, detail } => (Ordinary, None, format!("{name}: {event} {detail}")),
+        Note::Event { event, detail } if product(note).is_none() => {
+            (Ordinary, None, format!("{name}: {event} {detail}"))
+        }
         Note::Remark { text } => (Notable, None, format!("{name}: {text}")),
         // The sentence about the grant says so.
         Note::Sharing { .. } | Note::Permitted { .. } | Note::StockServed { .. } => return None,
