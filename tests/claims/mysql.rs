@@ -91,11 +91,14 @@ fn checked(settings: &str) -> CheckReport {
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn check_finds_each_failure_with_its_cure() {
     use Level::{GetsStuck, LosesData};
+    const POOL_WITH_TOKENS: &str =
+        "backend.pool=true lock.counts_tokens=true shop.fencing=reads-and-writes work=200ms";
     for (settings, name, level, cure) in [
         ("backend.wait_timeout=30s", "no-fault", LosesData, "wait_timeout of"),
         ("work=2s", "holder-host-lost", GetsStuck, "wait_timeout of"),
         ("work=2s", "server-killed", LosesData, "data on the connection"),
         ("backend.pool=true work=2s", "no-fault", LosesData, "one connection"),
+        (POOL_WITH_TOKENS, "no-fault", GetsStuck, "one connection"),
         ("backend.replicas=1 work=20s", "planned-failover", LosesData, "store checks a token"),
         ("backend.galera_nodes=3 work=2s", "no-fault", LosesData, "all clients on one node"),
         ("backend.galera_nodes=3 backend.balance=first", "master-cut-off", LosesData, "no lock"),
@@ -123,5 +126,9 @@ fn the_margin_of_a_pause_is_wait_timeout_without_the_work() {
         let found = pause(settings).two_holders_ms.expect("a size");
         assert!(found.abs_diff(expected) <= expected / 100, "{settings}: {found}");
     }
+    // A grant that is held up for longer arrives when its connection is closed.
+    let margins = checked("backend.wait_timeout=30s work=10s").margins;
+    let cut = margins.iter().find(|it| it.fault == "cut").and_then(|it| it.two_holders_ms);
+    assert!(cut.is_some_and(|size| size <= 30_000), "{cut:?}");
     assert_eq!(pause("backend.wait_timeout=24h work=10s").level, Level::NotJudged);
 }
