@@ -25,6 +25,10 @@ pub struct Behaviour {
     pub holder_hears_late: bool,
     /// The times of silence after which a server sends keepalives. It ends the session if they get no answer.
     pub keepalives: Vec<Duration>,
+    /// The silence after which a server ends a session whose client still runs. It limits a pause like a lease.
+    pub idle_timeout: Option<Duration>,
+    /// Whether a release can miss its lock without any fault, so that the lock stays taken.
+    pub misses_releases: bool,
     /// Notes that explain two holders, each with its explanation.
     pub causes: &'static [(&'static str, &'static str)],
     pub eviction: Option<Eviction>,
