@@ -10,7 +10,7 @@ const AFTER_THE_READ: &str =
 const AT_A_TIME: &str = "add=pause node=buyer-1 at=1900ms for=15s";
 
 /// The changes that the hint of each task suggests, in the order of the tasks.
-pub const SOLUTIONS: [(&str, &[&[&str]]); 21] = [
+pub const SOLUTIONS: [(&str, &[&[&str]]); 22] = [
     ("race", &[&["lock=set-nx"]]),
     ("jvm", &[&["backend.processes=2"]]),
     ("expiry", &[&["lock=set-nx"]]),
