@@ -84,7 +84,7 @@ fn a_restart_counts_if_the_server_keeps_its_data() {
     // The only renewal within the lease is refused.
     let lost = found("redis-leader", "backend.persistence=aof-always");
     assert!(!lost.forgotten_at_restart);
-    assert_within(&lost, 10..=3_030);
+    assert_within(&lost, 10..=10);
 }
 
 #[test]
