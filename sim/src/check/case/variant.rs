@@ -136,6 +136,12 @@ pub fn variants(case: CaseName, probe: &Probe, assumed: &Assumed) -> Vec<Variant
     all.extend(late.into_iter().chain(later).chain(settled));
     // Between two ticks of a job, all nodes may keep a connection to a server that has forgotten it.
     let restarts = matches!(case, CaseName::ServerKilled | CaseName::ServerPowerLoss);
+    // A rival that checks in at the same time as the holder meets the same restart, and then judges no other node.
+    if restarts && probe.scenario.lock.judges_others() {
+        let half = times::lease_in_reach(&probe.scenario).unwrap_or_default() / 2;
+        let rivals = worst.saturating_sub(half).max(probe.granted + probe.lead());
+        all.extend(at_moment(worst).into_iter().map(|it| Variant { rivals, ..it }));
+    }
     if restarts && !times::every(&probe.scenario).is_zero() {
         let between = at_moment(probe.released + SECOND / 10);
         all.extend(between.into_iter().map(|it| Variant { rivals: Duration::ZERO, ..it }));

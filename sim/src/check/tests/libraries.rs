@@ -89,6 +89,11 @@ fn quartz_starts_a_running_job_again_after_a_long_outage_of_its_database() {
 }
 
 #[test]
+fn quartz_declares_a_node_failed_whose_check_in_met_a_short_restart() {
+    assert_eq!(case_level("quartz", "work=60s", "server-killed"), Level::LosesData);
+}
+
+#[test]
 fn quartz_without_a_cluster_has_no_lock() {
     assert_eq!(case_level("quartz", "isClustered=false", "no-fault"), Level::LosesData);
 }
