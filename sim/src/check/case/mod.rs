@@ -6,6 +6,7 @@ mod variant;
 
 use std::time::Duration;
 
+use fencepost_faults::{Action, Groups};
 use fencepost_models::shop::SecondLock;
 use serde::Serialize;
 
@@ -15,7 +16,7 @@ pub use self::variant::{RESTARTS, death, longest_restart};
 use self::variant::{Variant, variants};
 use super::assume::Assumed;
 use super::cause::{cause, result};
-use super::probe::{Probe, holding, last_until, only_overlaps, pace, time};
+use super::probe::{Probe, fault, holding, last_until, only_overlaps, pace, time};
 use super::question::changed;
 use super::runner::Runner;
 use super::times::{self, millis};
@@ -34,6 +35,12 @@ const CALM_SEEDS: u64 = 4;
 
 /// Clients that poll all the time hold the lock for this time at most. A run with one rival has the whole hold.
 const LONGEST_BUSY_HOLD: Duration = Duration::from_secs(2);
+
+/// A follower lags by this much, which starts no election. The holds are shorter, so that many reads follow a write closely.
+const FOLLOWER_LAG: Duration = Duration::from_millis(400);
+const LAGS_FOR: Duration = Duration::from_secs(10);
+/// A client chooses the server for its read by chance.
+const LAG_SEEDS: u64 = 8;
 
 const FILLED_AFTER: Duration = Duration::from_secs(3);
 const LONGEST_HOLD_UNDER_LOAD: Duration = Duration::from_secs(60);
@@ -176,6 +183,9 @@ pub fn case(
 ) -> Option<Case> {
     if name == CaseName::Eviction {
         return eviction(base, probe.hold, runner);
+    }
+    if name == CaseName::FollowerBehind {
+        return follower_behind(base, probe, runner);
     }
     let lease = times::lease_in_reach(base).unwrap_or(probe.hold);
     let shorter = probe.shortened(base, times::TEN_MINUTES.max(3 * lease), runner);
@@ -335,6 +345,26 @@ fn blocked(
             Blocked { time: scenario.duration.saturating_sub(free), stays: true, is_settled: false }
         }
     }
+}
+
+/// Lets a follower lag, if clients read the stock from any of the lock's servers.
+fn follower_behind(base: &Scenario, probe: &Probe, runner: &mut Runner<'_>) -> Option<Case> {
+    let backend = base.backend.as_ref().filter(|it| it.behaviour().renewal.is_some())?;
+    let master = probe.master.clone().filter(|_| base.lock.has_stock())?;
+    let follower = backend.server_names().into_iter().find(|server| *server != master)?;
+    let groups = Groups { one: vec![master], other: vec![follower] };
+    let lag = Action::Delay { groups, by: FOLLOWER_LAG };
+    let mut case = Case::new(CaseName::FollowerBehind, probe.hold);
+    for seed in 0..LAG_SEEDS {
+        let scenario = holding(base, probe.hold.min(FOLLOWER_LAG / 2)).but(|s| {
+            s.seed = seed;
+            s.faults = vec![fault(s.opens_after(), None, lag.clone())];
+            last_until(s, s.opens_after() + 3 * times::every(s) + LAGS_FOR);
+        });
+        let Some(outcome) = runner.run(&scenario) else { break };
+        case.add(scenario, &outcome, "", Blocked::default());
+    }
+    Some(case.not_judged(runner.failure.clone()))
 }
 
 /// Fills the server's memory, if the user has set a policy that evicts keys.

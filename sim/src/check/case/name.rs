@@ -12,6 +12,7 @@ pub enum CaseName {
     ReplicaBehind,
     MasterCutOff,
     MasterDiskHangs,
+    FollowerBehind,
     ServerKilled,
     ServerPowerLoss,
     LongOutage,
@@ -20,7 +21,7 @@ pub enum CaseName {
 }
 
 impl CaseName {
-    pub const ALL: [Self; 14] = [
+    pub const ALL: [Self; 15] = [
         Self::NoFault,
         Self::HolderKilled,
         Self::HolderHostLost,
@@ -30,6 +31,7 @@ impl CaseName {
         Self::ReplicaBehind,
         Self::MasterCutOff,
         Self::MasterDiskHangs,
+        Self::FollowerBehind,
         Self::ServerKilled,
         Self::ServerPowerLoss,
         Self::LongOutage,
@@ -51,6 +53,7 @@ impl CaseName {
             }
             Self::MasterCutOff => ("master-cut-off", "a master that is cut off"),
             Self::MasterDiskHangs => ("master-disk-hangs", "a master whose disk hangs"),
+            Self::FollowerBehind => ("follower-behind", "a follower that lags"),
             Self::ServerKilled => ("server-killed", "a killed server"),
             Self::ServerPowerLoss => ("server-power-loss", "a server's power loss"),
             Self::LongOutage => ("long-outage", "an outage that outlasts the lease"),
