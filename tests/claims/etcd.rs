@@ -1,4 +1,4 @@
-//! etcd's locks: a write that compares the lock's key is safe, and the lock alone is not.
+//! etcd's locks: a write that compares the key of a mutex is safe, and the lock alone is not.
 
 use fencepost::claim::Claims as _;
 use fencepost::judge::ViolationKind::{self, Oversell, TokenRegression, TwoHolders};
@@ -23,10 +23,19 @@ fn variants() -> Vec<Scenario> {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
-fn a_write_that_compares_the_key_never_oversells() {
-    for scenario in variants() {
+fn a_write_that_compares_the_key_of_a_mutex_never_oversells() {
+    for scenario in variants().into_iter().filter(|it| !it.lock.is_role()) {
         scenario.clone().sweep(0..200).must_find(TwoHolders);
         scenario.sweep(0..200).must_hold("the books are right", lacks(Oversell));
+    }
+}
+
+/// A write that has timed out can take effect later, and the leader's key is still the same then.
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn the_key_of_a_leader_does_not_stop_its_own_late_write() {
+    for scenario in variants().into_iter().filter(|it| it.lock.is_role()) {
+        scenario.sweep(0..200).must_find(Oversell);
     }
 }
 

@@ -21,8 +21,7 @@ pub type Election = Concurrency<true>;
 pub struct Concurrency<const IS_ELECTION: bool>;
 
 const SECONDS: Unit = Unit { one: SECOND, name: "seconds", why: "etcd accepts no fractions" };
-/// Source: `MaxLeaseTTL`.
-const TTL: Time = Time::whole(&SECONDS).up_to(Duration::from_secs(9_000_000_000));
+const TTL: Time = Time::whole(&SECONDS);
 /// Source: `KeepaliveMinPingTime` of grpc-go.
 const SHORTEST_SILENCE: Duration = Duration::from_secs(10);
 const PLACES: &[(&str, bool)] = &[("store", false), ("database", true)];

@@ -271,3 +271,11 @@ fn a_client_of_etcd_needs_pings_to_leave_a_silent_member() {
         assert_cured(lock, settings, "master-dies", Level::LosesData, "client pings");
     }
 }
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_write_that_compares_the_key_in_etcd_needs_a_linearizable_read() {
+    let stale = "WithTTL=10 work=200ms lock.stock_in=database lock.compares_key=true \
+                 lock.serializable_reads=true";
+    assert_cured("etcd", stale, "follower-behind", Level::LosesData, "data in etcd");
+}
