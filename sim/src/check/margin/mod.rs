@@ -210,15 +210,20 @@ impl Search<'_, '_> {
         }
     }
 
-    /// Tries holders that write just before they hear of a cut: one without end, and the shortest with two holders.
-    fn before_holder_hears(&mut self, probe: &Probe) {
-        let Some(moment) = probe.longest_unaware() else { return };
-        let Some(least) = self.least(Goal::TwoHolders).map(|it| it.size) else { return };
-        for length in [None, Some(least)] {
+    /// Tries holders that write just before they hear of a cut. A holder hears of a shorter cut earlier, so each
+    /// smaller margin gets a holder with less work.
+    fn before_holder_hears(&mut self, probe: &Probe) -> Option<()> {
+        let (moment, mut length) = (probe.longest_unaware()?, None);
+        self.least(Goal::TwoHolders)?;
+        loop {
             let cut = super::probe::fault(moment.at, length, probe.cut());
-            if let Some(late) = probe.after_cut(moment, &cut, self.runner) {
-                attempts(self.kind, &late, moment).iter().for_each(|it| self.attempt(it, true));
+            let late = probe.after_cut(moment, &cut, self.runner)?;
+            attempts(self.kind, &late, moment).iter().for_each(|it| self.attempt(it, true));
+            let least = self.least(Goal::LostData)?.size;
+            if length.is_some_and(|length| least > length) {
+                return None;
             }
+            length = Some(least.checked_sub(tolerance(least))?);
         }
     }
 

@@ -11,7 +11,7 @@ fn renewal_period(lock: &KnownLock, lease: u64) -> Option<u64> {
         (_, "zookeeper") => Some(lease / 3),
         (name, _) if name.starts_with("redisson") => Some(lease / 3),
         ("redis-semaphore" | "redis-semaphore-mutex", _) => Some(lease * 8 / 10),
-        ("redis-leader" | "redlock.net", _) => Some(lease / 2),
+        ("redis-leader" | "redlock.net" | "consul", _) => Some(lease / 2),
         ("distributedlock.redis", _) => Some(lease * 3 / 10),
         ("aioredlock", _) => Some(lease * 6 / 10),
         ("rq" | "rq-2.10", _) => Some(1_000),
@@ -33,6 +33,8 @@ fn tolerance(lock: &KnownLock, lease: u64) -> (u64, u64) {
         // A node counts as failed 7.5 s after its check-in was due. Another node looks once in each interval.
         ("quartz", _) => (lease, 7_500 + lease),
         ("litestream" | "terraform-s3", _) => (100, 1_100),
+        // The search is exact to 0.5 % of a margin that is several leases long.
+        ("consul", _) => (500, 500),
         ("laravel", "rows") => (100, 300),
         _ => (lease / 100, lease / 100),
     }
@@ -68,7 +70,9 @@ fn the_pause_margin_is_the_lease_less_the_renewal_period_or_the_hold() {
                     margin(&base, &probe, SizedFault::Pause, None, &mut runner).two_holders_ms;
                 // A leader keeps its role beyond one order.
                 let held = if base.lock.is_role() { u64::MAX } else { hold };
-                let formula = lease - period.unwrap_or(held).min(held);
+                // Consul waits for a second TTL, and then for its lock delay.
+                let grace = if lock.name == "consul" { lease + 15_000 } else { 0 };
+                let formula = lease - period.unwrap_or(held).min(held) + grace;
                 let (below, above) = tolerance(&lock, lease);
                 if !found.is_some_and(|found| {
                     (formula.saturating_sub(below)..=formula + above).contains(&found)

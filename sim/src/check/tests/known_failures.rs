@@ -22,6 +22,16 @@ fn a_cut_loses_data_as_soon_as_a_holder_that_works_on_has_lost_its_lease() {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_holder_that_hears_of_a_cut_late_loses_data() {
+    let report = answered("consul", "", "work=60s", "");
+    let cut = report.margins.iter().find(|it| it.fault == "cut").unwrap();
+    // The health check fails after 5 to 8 s. TCP sends that news again 12.6 s and 25.4 s later.
+    assert!(cut.lost_data_ms.is_some_and(|it| it < 21_000), "{cut:?}");
+    assert_eq!(level(&report.cases, "master-cut-off"), Level::LosesData);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_power_loss_between_two_ticks_makes_all_nodes_skip_the_job() {
     let settings = "job.every=10s work=2s lockAtLeastFor=8s lockAtMostFor=9s";
     let report = answered("shedlock-jdbc", "", settings, "pause=1s,cut=1s,clock=1s,late-write=1s");
