@@ -5,6 +5,7 @@
 //! comes last, because released programs and saved searches depend on the order.
 
 pub(crate) use fencepost_databases as databases;
+use fencepost_databases::locks::postgresql::StockIn;
 pub(crate) use fencepost_models::locks::shedlock;
 use fencepost_product::Product;
 pub(crate) use fencepost_raft::{consul, etcd};
@@ -23,6 +24,8 @@ versions! {
     Redis(redis::model::Release);
     ZooKeeper(zookeeper::model::Release);
     Etcd(etcd::Release);
+    /// A release of MySQL or MariaDB.
+    MySql(databases::mysql::Release);
 }
 
 backends! { $
@@ -44,6 +47,8 @@ backends! { $
     Etcd(etcd::backend::Etcd) = etcd::backend::Members;
     /// The servers of Consul. Each client has an agent on its host.
     Consul(consul::backend::Consul) = consul::backend::Datacenter;
+    /// MySQL or MariaDB, with replicas, as a Galera cluster or behind a pool if you ask for that.
+    MySql(databases::backends::mysql::MySql) = databases::backends::mysql::Database;
 }
 
 recipes! { $
@@ -126,10 +131,13 @@ recipes! { $
     EtcdElection(etcd::EtcdLockSettings) = etcd::recipe::Election;
     /// `api.Lock` of Consul's Go library.
     ConsulLock(consul::lock::ConsulLockSettings) = consul::recipe::ApiLock;
+    /// `GET_LOCK` of MySQL and MariaDB.
+    GetLock(databases::recipes::mysql::GetLockSettings) = databases::recipes::mysql::GetLock;
 }
 
 /// The settings that users find in the module `scenario`.
 pub(crate) mod settings {
+    pub use fencepost_databases::backends::mysql::{Balance, MySql};
     pub use fencepost_databases::backends::postgresql::PostgreSql;
     pub use fencepost_raft::consul::backend::Consul;
     pub use fencepost_raft::consul::lock::{ConsulLockSettings, Token as ConsulToken};
@@ -138,6 +146,20 @@ pub(crate) mod settings {
     pub use fencepost_redis::backends::{RedisCluster, RedisIndependent, RedisSentinel};
     pub use fencepost_redis::recipes::redisson::RedissonMulti;
     pub use fencepost_zookeeper::backend::ZooKeeper;
+}
+
+// A released `const fn` asks this, so it cannot be a method of the trait.
+impl Recipe {
+    /// Whether the stock is in the lock's database, and not in the store.
+    #[doc(hidden)]
+    pub const fn has_stock(&self) -> bool {
+        match self {
+            Self::PgAdvisory(it) | Self::PgRow(it) => matches!(it.stock_in, StockIn::Database),
+            Self::EtcdMutex(it) | Self::EtcdElection(it) => it.has_stock,
+            Self::GetLock(it) => matches!(it.stock_in, StockIn::Database),
+            _ => false,
+        }
+    }
 }
 
 impl Deployment {

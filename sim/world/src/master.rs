@@ -34,7 +34,9 @@ pub fn master(history: &History, first: NodeId) -> NodeId {
                 locks.contains(&key) && is_asked_by_client(history, record)
             }
             Note::Granted { .. } | Note::Event { event: "leader-elected", .. } => true,
-            Note::PostgreSql { event, .. } => *event == STANDBY_PROMOTED,
+            Note::PostgreSql { event, .. } | Note::Event { event, .. } => {
+                *event == STANDBY_PROMOTED
+            }
             note => owners::has_new_leader(note),
         };
         if has_lock {

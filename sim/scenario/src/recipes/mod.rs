@@ -8,7 +8,6 @@ use std::sync::LazyLock;
 use std::time::Duration;
 
 use fencepost_faults::toml::{Keys, Table, same_name};
-use fencepost_models::locks::postgresql::StockIn;
 use fencepost_models::locks::redis::RedisLockSettings;
 use fencepost_models::locks::redis::set_nx_ifeq::IfeqLockSettings;
 use fencepost_models::locks::redis::set_nx_renewed::RenewedLockSettings;
@@ -25,6 +24,7 @@ use crate::backends::{Backend, Version, is_same};
 pub use crate::products::Recipe;
 use crate::products::each_recipe as each;
 use crate::products::settings::RedissonMulti;
+use crate::scenario::Failure;
 
 /// Makes `Recipe` from the list of recipes, and the macro `each_recipe!(recipe, M, it => value)`. In its
 /// value, `M` implements `Method` and `it` has the settings. The first token has to be `$`.
@@ -290,16 +290,6 @@ impl Recipe {
         each!(self, M, it => M::permits(it))
     }
 
-    /// Whether the stock is in the lock's database, and not in the store.
-    #[doc(hidden)]
-    pub const fn has_stock(&self) -> bool {
-        match self {
-            Self::PgAdvisory(it) | Self::PgRow(it) => matches!(it.stock_in, StockIn::Database),
-            Self::EtcdMutex(it) | Self::EtcdElection(it) => it.has_stock,
-            _ => false,
-        }
-    }
-
     /// See [`Method::LATE_REQUEST_HARMS`].
     #[doc(hidden)]
     pub const fn late_request_harms(&self) -> bool {
@@ -333,6 +323,15 @@ impl Recipe {
     /// See [`Method::check`].
     pub(crate) fn check(&self, table: &mut Table<'_>) {
         each!(self, M, it => M::check(it, table));
+    }
+
+    /// See [`Method::unfit`].
+    pub(crate) fn check_fit(&self, backend: Option<&Backend>) -> Result<(), Failure> {
+        let topology = backend.map_or(Topology::NONE, Backend::topology);
+        let why = each!(self, M, it => M::unfit(it, topology));
+        why.map_or(Ok(()), |why| {
+            Err(Failure::Unfit { recipe: self.as_str(), backend: why.to_owned() })
+        })
     }
 
     /// See [`Method::misplaced`].
