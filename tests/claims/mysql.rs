@@ -91,14 +91,11 @@ fn checked(settings: &str) -> CheckReport {
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn check_finds_each_failure_with_its_cure() {
     use Level::{GetsStuck, LosesData};
-    const POOL_WITH_TOKENS: &str =
-        "backend.pool=true lock.counts_tokens=true shop.fencing=reads-and-writes work=200ms";
     for (settings, name, level, cure) in [
         ("backend.wait_timeout=30s", "no-fault", LosesData, "wait_timeout of"),
         ("work=2s", "holder-host-lost", GetsStuck, "wait_timeout of"),
         ("work=2s", "server-killed", LosesData, "data on the connection"),
         ("backend.pool=true work=2s", "no-fault", LosesData, "one connection"),
-        (POOL_WITH_TOKENS, "no-fault", GetsStuck, "one connection"),
         ("backend.replicas=1 work=20s", "planned-failover", LosesData, "store checks a token"),
         ("backend.galera_nodes=3 work=2s", "no-fault", LosesData, "all clients on one node"),
         ("backend.galera_nodes=3 backend.balance=first", "master-cut-off", LosesData, "no lock"),

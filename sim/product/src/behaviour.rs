@@ -19,8 +19,6 @@ pub struct Behaviour {
     pub keepalives: Vec<Duration>,
     /// The silence after which a server ends a session whose client still runs. It limits a pause like a lease.
     pub idle_timeout: Option<Duration>,
-    /// Whether a release can miss its lock without any fault, so that the lock stays taken.
-    pub misses_releases: bool,
     /// Notes that explain two holders, each with its explanation.
     pub causes: &'static [(&'static str, &'static str)],
     pub eviction: Option<Eviction>,

@@ -151,7 +151,6 @@ impl System for Database {
         Behaviour {
             keepalives: vec![Keepalive::default().idle],
             idle_timeout: Some(it.wait_timeout),
-            misses_releases: it.pool,
             causes: match it.spreads_clients() && it.galera_nodes > 1 {
                 true => &[("granted", APART)],
                 false => &[(event::SESSION_SHARED, SHARED)],

@@ -15,7 +15,7 @@ pub use self::variant::{RESTARTS, death, longest_restart};
 use self::variant::{Variant, variants};
 use super::assume::Assumed;
 use super::cause::{cause, result};
-use super::probe::{Probe, behaviour, holding, last_until, only_overlaps, pace, time};
+use super::probe::{Probe, holding, last_until, only_overlaps, pace, time};
 use super::question::changed;
 use super::runner::Runner;
 use super::times::{self, millis};
@@ -130,9 +130,7 @@ pub fn no_fault(
     let is_whole = probe.is_none() || !every.is_zero();
     let busy = if is_whole { hold } else { hold.min(LONGEST_BUSY_HOLD) };
     // Clients that wait for each other are a deadlock only after this time too.
-    let may_stick = probe.is_none()
-        || behaviour(base).misses_releases
-        || base.shop.lock_use.second_lock == SecondLock::OppositeOrder;
+    let may_stick = probe.is_none() || base.shop.lock_use.second_lock == SecondLock::OppositeOrder;
     let stuck = if may_stick { times::stuck_after(base) + recovery(base) } else { Duration::ZERO };
     scenarios.extend((0..if probe.is_none() { 1 } else { CALM_SEEDS }).map(|seed| {
         holding(base, busy).but(|s| {
