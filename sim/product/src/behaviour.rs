@@ -19,6 +19,12 @@ pub struct Behaviour {
     pub renewal: Option<&'static str>,
     /// Whether a waiting client loses its place in the queue with its lease, and may not notice.
     pub waiters_expire: bool,
+    /// Whether a client's lease begins before its wait. A grant can then come at any time between two renewals.
+    pub lease_begins_early: bool,
+    /// Whether the server frees a lock as soon as the holder's connection is gone.
+    pub ends_with_connection: bool,
+    /// Whether a client that cannot reach its server takes another one, which grants the lock by itself.
+    pub servers_grant_apart: bool,
     /// Whether a leader that waits for its disk sends no heartbeats, so that another server replaces it.
     pub disk_stops_leader: bool,
     /// Whether a holder that is cut off can hear of it long after a rival has got the lock.

@@ -138,6 +138,8 @@ mod tests {
             ("leaderlatch", None, "version=5.4.0"),
             ("dynamodb", None, "version=1.2.0"),
             ("client-go", None, "lock.stops_after=9s"),
+            ("GET_LOCK", None, "backend.pool=true"),
+            ("GET_LOCK", None, "backend.galera_nodes=3"),
             ("etcd", None, "version=etcd-3.4"),
             ("django-pglock", None, "backend.pooler=transaction"),
             ("django-pglock", None, "backend.replicas=1"),

@@ -3,6 +3,7 @@
 //! A run with the same seed is the same until the first fault. So the times of this run hold in the others.
 
 mod after_cut;
+mod after_wait;
 
 use std::time::Duration;
 
@@ -205,6 +206,16 @@ impl Probe {
         turns * Duration::from_millis(20).max(4 * link)
     }
 
+    /// Returns a time in which a new client gets a free lock, and is not done with its work. Zero where
+    /// [`Probe::lead`] is enough.
+    pub fn takes(&self) -> Duration {
+        if behaviour(&self.scenario).lease_begins_early {
+            (self.hold / 2).min(10 * BURST)
+        } else {
+            Duration::ZERO
+        }
+    }
+
     /// Returns how long the holder took to connect, if the network is so slow that this matters.
     pub fn connects_in(&self) -> Duration {
         let asked = self.reply.filter(|_| !self.rival_waits()).map(|reply| reply.renewed);
@@ -310,7 +321,7 @@ impl Probe {
     /// Returns a run with faults, in which the rivals ask for the lock from `rivals` on.
     pub fn with(&self, faults: Vec<Fault>, rivals: Duration, end: Duration) -> Scenario {
         self.scenario.clone().but(|s| {
-            s.faults = faults;
+            s.faults.extend(faults);
             s.shop.lock_use.rivals_after = rivals.saturating_sub(s.opens_after());
             last_until(s, end);
             pace(s);
@@ -429,7 +440,8 @@ fn alone(base: &Scenario, hold: Duration, seed: u64, spare: Duration) -> Scenari
         } else {
             Duration::ZERO
         };
-        last_until(s, begins + waits + hold + leading + spare);
+        let stopped: Duration = s.faults.iter().filter_map(|fault| fault.length).sum();
+        last_until(s, begins + waits + stopped + hold + leading + spare);
         s.shop.lock_use.rivals_after = s.duration;
     })
 }

@@ -143,6 +143,7 @@ fn cases_of(fault: &Fault, stage: &Stage) -> Vec<CaseName> {
         Action::SlowDisk { by, .. } if hits_server && *by >= stage.ttl => {
             return vec![CaseName::MasterDiskHangs];
         }
+        Action::DropConnection(_) if hits_server => return vec![CaseName::ConnectionReset],
         Action::Crash { .. } => return vec![CaseName::HolderKilled],
         Action::PowerLoss { .. } => return vec![CaseName::HolderHostLost],
         Action::Partition(_) | Action::OneWayPartition(_)

@@ -128,7 +128,12 @@ impl System for Database {
     fn behaviour(it: &PostgreSql) -> Behaviour {
         const SHARED: &str = "the pooler gives the session that has the lock to a second client";
         let keepalives = vec![it.keepalive.idle, it.pooler_keepalive.idle];
-        Behaviour { keepalives, causes: &[("session-shared", SHARED)], ..Behaviour::default() }
+        Behaviour {
+            keepalives,
+            causes: &[("session-shared", SHARED)],
+            ends_with_connection: true,
+            ..Behaviour::default()
+        }
     }
 
     fn servers(it: &PostgreSql) -> Vec<String> {

@@ -99,7 +99,13 @@ impl System for Datacenter {
 
     fn behaviour(_: &Consul) -> Behaviour {
         let (leader_event, renewal) = (Some(raft::ELECTED), Some("session-renew"));
-        Behaviour { leader_event, renewal, holder_hears_late: true, ..Behaviour::default() }
+        Behaviour {
+            leader_event,
+            renewal,
+            holder_hears_late: true,
+            lease_begins_early: true,
+            ..Behaviour::default()
+        }
     }
 
     fn keys(it: &mut Consul, keys: &mut Keys<'_, '_>, _: u16) {

@@ -87,6 +87,7 @@ impl System for Members {
         Behaviour {
             leader_event: Some(ELECTED),
             renewal: Some(KEEP_ALIVE),
+            lease_begins_early: true,
             waiters_expire: true,
             disk_stops_leader: true,
             ..Behaviour::default()

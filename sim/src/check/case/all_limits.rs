@@ -73,6 +73,7 @@ fn all_orders(
 
     let renewal = probe.latest_renewal();
     let shorter = renewal.and_then(|renewal| probe.ending_before(base, renewal, runner));
+    let shorter = shorter.or_else(|| probe.after_wait(base, runner));
     let probes = || shorter.iter().chain([probe]);
     let moments = renewal.map(|it| (probe, it)).into_iter();
     let moments = moments.chain(probes().map(|it| (it, it.write)));

@@ -6,6 +6,7 @@ pub enum CaseName {
     NoFault,
     HolderKilled,
     HolderHostLost,
+    ConnectionReset,
     WaiterPaused,
     PlannedFailover,
     MasterDies,
@@ -21,10 +22,11 @@ pub enum CaseName {
 }
 
 impl CaseName {
-    pub const ALL: [Self; 15] = [
+    pub const ALL: [Self; 16] = [
         Self::NoFault,
         Self::HolderKilled,
         Self::HolderHostLost,
+        Self::ConnectionReset,
         Self::WaiterPaused,
         Self::PlannedFailover,
         Self::MasterDies,
@@ -45,6 +47,7 @@ impl CaseName {
             Self::NoFault => ("no-fault", "ordinary operation"),
             Self::HolderKilled => ("holder-killed", "a killed holder"),
             Self::HolderHostLost => ("holder-host-lost", "the loss of a holder's host"),
+            Self::ConnectionReset => ("connection-reset", "a reset of the holder's connection"),
             Self::WaiterPaused => ("waiter-paused", "a waiting client that outlasts its lease"),
             Self::PlannedFailover => ("planned-failover", "a planned failover"),
             Self::MasterDies => ("master-dies", "the master's death"),

@@ -92,6 +92,8 @@ pub fn variants(case: CaseName, probe: &Probe, assumed: &Assumed) -> Vec<Variant
         CaseName::PlannedFailover | CaseName::MasterCutOff if !probe.scenario.lock.is_role() => {
             vec![worst, probe.released + AFTER_RELEASE]
         }
+        // The holder has read the stock, and the rival waits.
+        CaseName::ConnectionReset => vec![after_grant],
         // The rival's first request makes the master write to its disk.
         CaseName::MasterDiskHangs => vec![probe.granted],
         // The rival stands in the queue.
@@ -103,6 +105,11 @@ pub fn variants(case: CaseName, probe: &Probe, assumed: &Assumed) -> Vec<Variant
         (CaseName::HolderKilled | CaseName::HolderHostLost, _) => {
             let dies = death(case == CaseName::HolderKilled, &probe.holder);
             vec![variant(probe, at, Duration::ZERO, vec![fault(at, None, dies)])]
+        }
+        (CaseName::ConnectionReset, _) => {
+            let reset = fault(at, None, Action::DropConnection(probe.sides()));
+            let applies = behaviour.ends_with_connection && probe.scenario.lock.is_lock();
+            Vec::from_iter(applies.then(|| variant(probe, at, Duration::ZERO, vec![reset])))
         }
         (_, Some((backend, master))) => {
             Servers { probe, assumed, backend, master, at }.variants(case)

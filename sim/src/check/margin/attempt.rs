@@ -2,17 +2,19 @@
 
 use std::time::Duration;
 
-use fencepost_faults::{Action, Fault};
+use fencepost_faults::{Action, Fault, Groups};
 
 use super::SizedFault;
-use crate::check::probe::{Moment, Probe, TRIP, fault, time};
+use crate::check::probe::{Moment, Probe, TRIP, behaviour, fault, time};
 use crate::check::times;
 use crate::judge::holds;
-use crate::scenario::{Outcome, Scenario};
+use crate::scenario::{Outcome, Scenario, Shop};
 
 /// The first size lies this far above the expected margin.
 const ABOVE: Duration = Duration::from_millis(15);
 
+/// A client has given up a server after this time. Linux gives up after 127 s.
+const LONGEST_CONNECT: Duration = Duration::from_secs(130);
 const SECOND: Duration = Duration::from_secs(1);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,6 +25,8 @@ pub enum Target {
     CutHolder,
     /// The grant itself comes late, with a part of its lease used.
     CutGrant,
+    /// The rival cannot reach the server that has the lock, and asks another one.
+    CutRival,
     ServerAhead,
     RivalAhead,
     RivalBehind,
@@ -38,7 +42,7 @@ impl Target {
     pub const fn in_words(self) -> &'static str {
         match self {
             Self::PausedHolder | Self::PausedRival => "a process pause of",
-            Self::CutHolder | Self::CutGrant => "a network cut of",
+            Self::CutHolder | Self::CutGrant | Self::CutRival => "a network cut of",
             Self::ServerAhead => "a server's clock step of",
             Self::RivalAhead => "a client's clock that is ahead by",
             Self::RivalBehind | Self::HolderBehind => "a client's clock that is behind by",
@@ -97,6 +101,12 @@ pub fn attempts(kind: SizedFault, probe: &Probe, moment: Moment) -> Vec<Attempt<
         }
         SizedFault::Cut => {
             add(has_servers, Target::CutHolder, first, moment);
+            add(
+                is_write && behaviour(scenario).servers_grant_apart,
+                Target::CutRival,
+                Early,
+                moment,
+            );
             if let Some(reply) = probe.reply.filter(|_| is_write && has_servers) {
                 add(times::grant_in_reach(scenario).is_some(), Target::CutGrant, first, reply);
             }
@@ -125,6 +135,9 @@ impl Attempt<'_> {
     /// one, since its client gives up after a time-out.
     pub fn sizes(&self, limit: Duration) -> Vec<Duration> {
         let (scenario, hold) = (&self.probe.scenario, self.probe.hold);
+        if self.target == Target::CutRival {
+            return vec![LONGEST_CONNECT.min(limit)];
+        }
         let mut sizes = Vec::new();
         if self.rival == Rival::Together {
             let every = times::every(scenario);
@@ -154,6 +167,9 @@ impl Attempt<'_> {
     pub fn scenario(&self, size: Duration) -> Scenario {
         let (probe, at) = (self.probe, self.moment.at);
         let scenario = &probe.scenario;
+        if self.target == Target::CutRival {
+            return self.with_rival_cut_off(size);
+        }
         let lease = times::lease_in_reach(scenario).unwrap_or_default();
         let is_clock = self.step().is_some();
         let stepped = at.saturating_sub(probe.lead()).max(probe.granted);
@@ -162,7 +178,7 @@ impl Attempt<'_> {
             Rival::Together => scenario.opens_after() + TRIP,
             Rival::Early => probe.granted + TRIP,
             Rival::AtExpiry => probe.at_expiry(self.moment, lease).max(probe.granted),
-            Rival::Before(arrival) => arrival.saturating_sub(probe.lead()),
+            Rival::Before(arrival) => arrival.saturating_sub(probe.lead().max(probe.takes())),
             Rival::AtEnd if is_clock => stepped,
             Rival::AtEnd => (at + size).saturating_sub(probe.lead()).max(probe.granted),
         };
@@ -178,6 +194,18 @@ impl Attempt<'_> {
         probe.with(self.faults(size, stepped), rivals, written + probe.tail())
     }
 
+    /// Returns the run in which the rivals start without a way to the holder's server. All clients keep buying, since
+    /// the rivals stay with the server that they find.
+    fn with_rival_cut_off(&self, size: Duration) -> Scenario {
+        let probe = self.probe;
+        let sides = Groups { one: probe.rivals(), other: probe.master.iter().cloned().collect() };
+        let cut = fault(probe.granted, Some(size), Action::Partition(sides));
+        let end = probe.granted + size + 3 * probe.tail();
+        probe
+            .with(vec![cut], probe.granted + TRIP, end)
+            .but(|s| s.shop.buyer.browse = Shop::default().buyer.browse)
+    }
+
     /// Returns the attempt whose rival is at work when a late grant arrives, if this run's grant came after its lease.
     /// TCP sends a message again at few times, so only a run shows when it arrives.
     pub fn with_rival_at_grant(&self, outcome: &Outcome) -> Option<Self> {
@@ -188,7 +216,11 @@ impl Attempt<'_> {
             return None;
         }
         let own = holds(history).into_iter().find(|it| history.name(it.node) == probe.holder)?;
-        let is_late = time(own.from) > self.moment.renewed + lease + probe.lead();
+        // A health check can end a session before its lease is over.
+        let lease =
+            if behaviour(&probe.scenario).lease_begins_early { Duration::ZERO } else { lease };
+        let is_late =
+            time(own.from) > (self.moment.renewed + lease).max(probe.granted) + probe.lead();
         is_late.then(|| Self { rival: Rival::Before(time(own.from)), ..*self })
     }
 

@@ -157,6 +157,9 @@ pub fn margin(
     let mut search = Search { runner, kind, limit, assumed, tried: Vec::new() };
     search.at_worst_moments(base, probe, probe.latest_renewal(), None);
 
+    if let Some(late) = probe.after_wait(base, search.runner) {
+        search.at_worst_moments(base, &late, None, None);
+    }
     let budget = if probe.rival_waits() { EVENTS_ELSEWHERE } else { EVENTS_WITH_EXPIRY };
     for seed in 1..MOST_SEEDS {
         let goals = [Goal::TwoHolders, Goal::LostData];

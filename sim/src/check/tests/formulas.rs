@@ -4,11 +4,13 @@ use super::super::margin::{SizedFault, margin};
 use super::super::probe::Probe;
 use super::super::runner::Runner;
 use super::*;
+use crate::check::probe::behaviour;
 
 /// Returns the time between two renewals in milliseconds, as the library's source has it. `None` for a fixed lease.
 fn renewal_period(lock: &KnownLock, lease: u64) -> Option<u64> {
     match (lock.name.as_str(), lock.on[0].as_str()) {
-        (_, "zookeeper") => Some(lease / 3),
+        (_, "zookeeper" | "etcd") => Some(lease / 3),
+        (_, "consul") => Some(lease / 2),
         (name, _) if name.starts_with("redisson") => Some(lease / 3),
         ("redis-semaphore" | "redis-semaphore-mutex", _) => Some(lease * 8 / 10),
         ("redis-leader" | "redlock.net" | "consul", _) => Some(lease / 2),
@@ -27,6 +29,8 @@ fn tolerance(lock: &KnownLock, lease: u64) -> (u64, u64) {
     match (lock.name.as_str(), lock.on[0].as_str()) {
         // The leader hears of a ping up to half a tick late, and expires sessions at ticks of 2 s.
         (_, "zookeeper") => (1_500, 3_000),
+        // The client looks for due renewals, and the leader for expired leases, every 500 ms.
+        (_, "etcd" | "consul") => (600, 600),
         // The rival sees each change of the lock up to one poll late.
         ("client-go", _) => (100, 4_400),
         ("dynamodb-lock-client", _) => (100, 2_000),

@@ -63,7 +63,8 @@ fn problems(driver: &Driver, run: &Run) -> Vec<String> {
         let fits = sizes.map(|sizes| fit(sizes, real.tried_up_to_ms, tolerance));
         results.insert(model.fault, (fits[0].max(fits[1]), shown));
     }
-    for model in &found.cases {
+    // `try` has no such case.
+    for model in found.cases.iter().filter(|it| it.name != "connection-reset") {
         let real = run.recorded.cases.iter().find(|it| it.name == model.name);
         let judged = [Level::Holds, Level::Overlaps, Level::GetsStuck, Level::LosesData];
         let real = real.and_then(|real| judged.into_iter().find(|it| it.to_string() == real.level));
