@@ -43,3 +43,17 @@ fn the_longest_lock_delay_outlasts_the_wait_of_a_holder_that_is_cut_off() {
     cut_off(15).sweep(0..30).must_find(TwoHolders);
     cut_off(60).sweep(0..30).must_never(TwoHolders);
 }
+
+#[test]
+fn a_holder_releases_its_own_lock_after_a_restart_of_the_server() {
+    let text = r#"
+        title = "A restart under the holder"
+        duration = "20s"
+        backend = { kind = "consul", servers = 1 }
+        lock = { recipe = "consul-lock" }
+        shop = { stock = 100, buyers = 2, hold = "5s" }
+        faults = [{ kind = "crash", node = "consul-1", when = { event = "stock-seen", after = "2s" }, for = "1ms" }]
+    "#;
+    let sale = fencepost::scenario::Scenario::from_toml("restart.toml", text).unwrap();
+    assert_eq!(sale.run(271).unwrap().verdict.violations, []);
+}

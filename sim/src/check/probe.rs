@@ -75,6 +75,9 @@ pub struct Probe {
     pub master: Option<String>,
     /// Whether the holder has asked that server itself.
     is_on_master: bool,
+    /// The server that got the last request before the grant, and the one that gets the renewals.
+    asked_of: Option<String>,
+    renews_on: Option<String>,
     /// When the holder's job is due. Without a job, when it gets the lock.
     pub due: Duration,
     /// When the holder learns that it has the lock.
@@ -118,7 +121,7 @@ impl Probe {
 
         let renewal = behaviour(&scenario).renewal;
         let (mut to_store, mut to_servers) = (Vec::<Sent<'_>>::new(), Vec::<Sent<'_>>::new());
-        let mut renews_on = None;
+        let (mut renews_on, mut asked_of) = (None, None);
         for it in history.messages().iter().filter(|it| it.from == holder) {
             let sent = (time(history.sent_at(it)), history.name(it.to));
             if renewal.is_some_and(|name| it.message.name() == name) {
@@ -129,6 +132,7 @@ impl Probe {
             } else if history.role(it.to) == Some(Role::Store) || scenario.lock.has_stock() {
                 to_store.push(sent);
             } else {
+                asked_of = if sent.0 < granted { Some(sent.1) } else { asked_of };
                 to_servers.push(sent);
             }
         }
@@ -160,6 +164,8 @@ impl Probe {
             store: write.1.to_owned(),
             is_on_master: renews_on.or(to_servers.last().map(|it| it.1)) == master.as_deref(),
             master,
+            asked_of: asked_of.map(str::to_owned),
+            renews_on: renews_on.map(str::to_owned),
             due: first_note(|note| matches!(note, Note::JobDue { .. })).unwrap_or(granted),
             granted,
             released: first_note(|note| matches!(note, Note::Released { .. })).unwrap_or(until),

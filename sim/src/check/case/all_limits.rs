@@ -48,7 +48,11 @@ pub fn all_limits(
     // Where rivals poll or servers work in ticks, the seed decides when the lock passes on.
     for seed in 0..if probe.rival_waits() { MOST_SEEDS } else { 1 } {
         let Some(probe) = Probe::new(base, probe.hold, seed, runner) else { continue };
-        for scenario in all_orders(base, &probe, sizes, runner) {
+        let mut all = all_orders(base, &probe, sizes, runner);
+        if let Some(older) = probe.with_older_lease(base, runner) {
+            all.extend(all_orders(base, &older, sizes, runner));
+        }
+        for scenario in all {
             let Some(outcome) = runner.run(&scenario) else { break };
             case.add(scenario, &outcome, "", Blocked::default());
             if case.level == Level::LosesData {
@@ -73,7 +77,6 @@ fn all_orders(
 
     let renewal = probe.latest_renewal();
     let shorter = renewal.and_then(|renewal| probe.ending_before(base, renewal, runner));
-    let shorter = shorter.or_else(|| probe.after_wait(base, runner));
     let probes = || shorter.iter().chain([probe]);
     let moments = renewal.map(|it| (probe, it)).into_iter();
     let moments = moments.chain(probes().map(|it| (it, it.write)));

@@ -15,6 +15,9 @@ const ABOVE: Duration = Duration::from_millis(15);
 
 /// A client has given up a server after this time. Linux gives up after 127 s.
 const LONGEST_CONNECT: Duration = Duration::from_secs(130);
+/// TCP sends a lost message again after this time, and doubles its wait so many times.
+const FIRST_RESEND: Duration = Duration::from_millis(200);
+const RESENDS: u32 = 11;
 const SECOND: Duration = Duration::from_secs(1);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -146,6 +149,11 @@ impl Attempt<'_> {
             let used = if self.target == Target::CutGrant { hold } else { self.moment.used() };
             let late = if self.rival == Rival::AtEnd { self.probe.lead() } else { Duration::ZERO };
             sizes.push(lease.saturating_sub(used) + ABOVE + late);
+            // TCP doubles its wait, and the servers may end the session before or after its lease.
+            if self.target == Target::CutGrant && behaviour(scenario).lease_begins_early {
+                let tries = (4..RESENDS).map(|tries| FIRST_RESEND * ((1 << tries) - 1) + ABOVE);
+                sizes.extend(tries.filter(|size| (lease / 8..4 * lease).contains(size)));
+            }
             if self.probe.rival_waits() {
                 sizes.push(lease + lease / 4 + times::round(scenario) + times::every(scenario));
             }

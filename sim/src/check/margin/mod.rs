@@ -155,11 +155,8 @@ pub fn margin(
     let reach = reach.map(|lease| 2 * (lease + times::every(base)));
     let limit = TEN_MINUTES.max(reach.unwrap_or_default()).max(assumed.unwrap_or_default());
     let mut search = Search { runner, kind, limit, assumed, tried: Vec::new() };
-    search.at_worst_moments(base, probe, probe.latest_renewal(), None);
+    search.with_worst_holders(base, probe, probe.latest_renewal(), None);
 
-    if let Some(late) = probe.after_wait(base, search.runner) {
-        search.at_worst_moments(base, &late, None, None);
-    }
     let budget = if probe.rival_waits() { EVENTS_ELSEWHERE } else { EVENTS_WITH_EXPIRY };
     for seed in 1..MOST_SEEDS {
         let goals = [Goal::TwoHolders, Goal::LostData];
@@ -169,7 +166,7 @@ pub fn margin(
         }
         let Some(probe) = Probe::new(base, probe.hold, seed, search.runner) else { continue };
         let renewal = probe.renewals.iter().cycle().nth(seed as usize).copied();
-        search.at_worst_moments(base, &probe, renewal, target);
+        search.with_worst_holders(base, &probe, renewal, target);
     }
     search.close(probe)
 }
@@ -211,6 +208,35 @@ impl Search<'_, '_> {
         at(self, probe, probe.write);
         if self.kind == SizedFault::Cut && only.is_none() {
             self.before_holder_hears(probe);
+        }
+    }
+
+    /// Tries the holder of a probe, or the worse ones that a lease allows which begins before the wait.
+    fn with_worst_holders(
+        &mut self,
+        base: &Scenario,
+        probe: &Probe,
+        renewal: Option<Moment>,
+        only: Option<Target>,
+    ) {
+        if self.kind != SizedFault::Cut {
+            return match probe.with_older_lease(base, self.runner) {
+                Some(older) => self.at_worst_moments(base, &older, older.latest_renewal(), only),
+                None => self.at_worst_moments(base, probe, renewal, only),
+            };
+        }
+        self.at_worst_moments(base, probe, renewal, only);
+        if only.is_none() {
+            let others = [
+                probe.with_late_request(base, self.runner),
+                probe.with_no_answer(base, self.runner),
+            ];
+            for other in others.iter().flatten() {
+                let all = attempts(self.kind, other, other.write);
+                all.iter()
+                    .filter(|it| it.target == Target::CutGrant)
+                    .for_each(|it| self.attempt(it, true));
+            }
         }
     }
 

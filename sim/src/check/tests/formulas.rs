@@ -1,16 +1,14 @@
 //! Holds the margins of all known locks against arithmetic.
 
 use super::super::margin::{SizedFault, margin};
-use super::super::probe::Probe;
+use super::super::probe::{Probe, behaviour};
 use super::super::runner::Runner;
 use super::*;
-use crate::check::probe::behaviour;
 
 /// Returns the time between two renewals in milliseconds, as the library's source has it. `None` for a fixed lease.
 fn renewal_period(lock: &KnownLock, lease: u64) -> Option<u64> {
     match (lock.name.as_str(), lock.on[0].as_str()) {
         (_, "zookeeper" | "etcd") => Some(lease / 3),
-        (_, "consul") => Some(lease / 2),
         (name, _) if name.starts_with("redisson") => Some(lease / 3),
         ("redis-semaphore" | "redis-semaphore-mutex", _) => Some(lease * 8 / 10),
         ("redis-leader" | "redlock.net" | "consul", _) => Some(lease / 2),
@@ -30,7 +28,7 @@ fn tolerance(lock: &KnownLock, lease: u64) -> (u64, u64) {
         // The leader hears of a ping up to half a tick late, and expires sessions at ticks of 2 s.
         (_, "zookeeper") => (1_500, 3_000),
         // The client looks for due renewals, and the leader for expired leases, every 500 ms.
-        (_, "etcd" | "consul") => (600, 600),
+        (_, "etcd") => (600, 600),
         // The rival sees each change of the lock up to one poll late.
         ("client-go", _) => (100, 4_400),
         ("dynamodb-lock-client", _) => (100, 2_000),
@@ -72,8 +70,9 @@ fn the_pause_margin_is_the_lease_less_the_renewal_period_or_the_hold() {
                     .expect(&lock.name);
                 let found =
                     margin(&base, &probe, SizedFault::Pause, None, &mut runner).two_holders_ms;
-                // A leader keeps its role beyond one order.
-                let held = if base.lock.is_role() { u64::MAX } else { hold };
+                // A leader keeps its role beyond one order, and some leases begin before the wait.
+                let is_older = base.lock.is_role() || behaviour(&base).lease_begins_early;
+                let held = if is_older { u64::MAX } else { hold };
                 // Consul waits for a second TTL, and then for its lock delay.
                 let grace = if lock.name == "consul" { lease + 15_000 } else { 0 };
                 let formula = lease - period.unwrap_or(held).min(held) + grace;

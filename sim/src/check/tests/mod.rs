@@ -5,6 +5,7 @@ mod limits;
 mod lost_lock;
 mod recorded;
 mod rest;
+mod sessions;
 
 use super::*;
 use crate::judge::ViolationKind::{self, Oversell, StuckLock, TokenRegression, TwoHolders};

@@ -6,7 +6,9 @@ mod requests;
 
 use bytes::Bytes;
 use fencepost_core::lean::VecMap;
-use fencepost_core::machine::{Boot, ConnectionId, Context, Input, Machine, NodeId, TimerId};
+use fencepost_core::machine::{
+    Boot, ConnectionId, Context, Input, InputId, Machine, NodeId, TimerId,
+};
 use fencepost_core::note::{Freed, Name, Note};
 use fencepost_core::random::Random;
 use serde::{Deserialize, Serialize};
@@ -57,6 +59,7 @@ pub struct Server {
     replay: Option<Vec<(u64, Bytes)>>,
     /// The grants that this server has noted as a leader. It notes their ends too.
     noted: VecMap<String, SessionId>,
+    first_input: Option<InputId>,
 }
 
 impl Server {
@@ -74,6 +77,7 @@ impl Server {
             unsorted: VecMap::new(),
             replay: Some(Vec::new()),
             noted: VecMap::new(),
+            first_input: None,
         }
     }
 
@@ -228,7 +232,14 @@ impl Server {
             let timer = self.expiry_of(id).unwrap_or_else(|| self.new_timer());
             self.expiries.insert(timer, id);
             context.set_timer(timer, ttl.saturating_mul(TTL_MULTIPLIER));
-            self.store.keys_of(id).into_iter().for_each(|key| self.note_grant(key, id, context));
+            let cause = context.input;
+            for key in self.store.keys_of(id) {
+                // A new leader's grants are old. The judge would take the renewal for their request.
+                let is_old = !self.noted.contains_key(&key);
+                context.because(if is_old { self.first_input } else { cause });
+                self.note_grant(key, id, context);
+            }
+            context.because(cause);
         }
         true
     }
@@ -268,6 +279,7 @@ fn names(key: &str, owner: SessionId) -> (Name, Name) {
 
 impl Machine for Server {
     fn handle(&mut self, input: Input<'_>, context: &mut Context<'_>) {
+        self.first_input = self.first_input.or(context.input);
         if !self.pass_to_raft(input, context) {
             self.take_input(input, context);
         }
