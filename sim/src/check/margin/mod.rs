@@ -21,6 +21,8 @@ use crate::scenario::{Outcome, Scenario};
 const EVENTS_WITH_EXPIRY: u64 = 5_000;
 const EVENTS_ELSEWHERE: u64 = 60_000;
 const MOST_SEEDS: u64 = 40;
+/// The idle messages of Raft use up these events at once. This many more seeds meet a tick of 500 ms at its worst.
+const PHASES: u64 = 2;
 
 /// A rival has read the stock this long after its grant.
 const AFTER_RIVAL: Duration = Duration::from_secs(1);
@@ -158,10 +160,13 @@ pub fn margin(
     search.with_worst_holders(base, probe, probe.latest_renewal(), None);
 
     let budget = if probe.rival_waits() { EVENTS_ELSEWHERE } else { EVENTS_WITH_EXPIRY };
+    let least_seeds =
+        if kind == SizedFault::Pause && behaviour(base).lease_begins_early { PHASES } else { 0 };
     for seed in 1..MOST_SEEDS {
         let goals = [Goal::TwoHolders, Goal::LostData];
         let target = goals.into_iter().find_map(|goal| Some(search.least(goal)?.target));
-        if search.runner.events > budget || search.runner.is_over() || target.is_none() {
+        let is_spent = search.runner.events > budget && seed > least_seeds;
+        if is_spent || search.runner.is_over() || target.is_none() {
             break;
         }
         let Some(probe) = Probe::new(base, probe.hold, seed, search.runner) else { continue };

@@ -125,8 +125,8 @@ fn backend_for(lock: &Recipe, redis: RedisSettings, choice: usize, buyers: u16) 
         Some(Backend::Memory { processes }),
         Some(Backend::Rows(RowsSettings::default())),
         Some(Backend::PostgreSql(database)),
-        Backend::named("etcd"),
     ];
+    all.extend(Backend::list().iter().skip(8).cloned().map(Some));
     all.retain(|backend| lock.fits(backend.as_ref()));
     all.swap_remove(choice % all.len())
 }
