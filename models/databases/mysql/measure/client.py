@@ -69,6 +69,11 @@ class Client:
         except pymysql.MySQLError as error:
             return "closed" if error.args[0] in CLOSED else f"error-{error.args[0]}"
 
+    def own_port(self) -> int:
+        if not (self.connection and self.connection._sock):
+            raise SystemExit("only a client with an open connection of its own can be cut off")
+        return int(self.connection._sock.getsockname()[1])
+
     def kill(self) -> None:
         """Ends the connection without a goodbye, as the kernel does for a killed process."""
         if self.connection and self.connection._sock:

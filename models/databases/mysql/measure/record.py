@@ -4,6 +4,7 @@
     python3 models/databases/mysql/measure/record.py PATH-OF-MYSQLD TRANSCRIPT...
 
 Needs PyMySQL and SQLAlchemy. Each case gets new servers. models/databases/mysql/FIDELITY.md describes the transcripts.
+A transcript with a cut needs root, iproute2 and iptables. Each of its cases gets a new network namespace.
 """
 
 from __future__ import annotations
@@ -17,9 +18,11 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from client import STATEMENTS, Client, new_pool
+from network import Network
 from servers import Program, Servers
 
 HEAD = "Recorded from "
+CUT, CUT_ENDS = "is-cut-off", "is-reachable"
 
 
 @dataclass
@@ -35,9 +38,11 @@ class Step:
 
 
 class Case:
-    def __init__(self, group: Servers, steps: list[Step]) -> None:
+    def __init__(self, group: Servers, steps: list[Step], network: Network | None) -> None:
         self.group = group
         self.steps = steps
+        self.network = network
+        self.cut_ports: dict[str, int] = {}
         ports = [server.port for server in group.all.values()]
         pool = new_pool(ports) if "pool" in group.keys else None
         is_spread = "galera_nodes" in group.keys and group.keys.get("balance") != "first"
@@ -67,6 +72,11 @@ class Case:
         elif name in self.clients and what == "is-killed":
             self.gone.add(name)
             self.clients[name].kill()
+        elif self.network and name in self.clients and name not in self.cut_ports and what == CUT:
+            self.cut_ports[name] = self.clients[name].own_port()
+            self.network.set_cut(self.cut_ports[name], True)
+        elif self.network and name in self.cut_ports and what == CUT_ENDS:
+            self.network.set_cut(self.cut_ports.pop(name), False)
         elif server and what == "is-killed":
             server.kill()
         elif server and what == "restarts":
@@ -91,16 +101,17 @@ class Case:
                 self.disturb(step)
 
 
-def record(program: Program, text: str) -> str:
+def record(program: Program, text: str, has_cuts: bool) -> str:
     title, *lines = text.splitlines()
     print(title, flush=True)
     settings = [line for line in lines if " = " in line]
     words = [line.split() for line in lines if line not in settings]
     steps = [Step(int(at), who, what) for at, who, what, *_ in words]
+    network = Network() if has_cuts else None
     group = Servers(program, dict(line.replace('"', "").split(" = ") for line in settings))
     try:
         group.start()
-        Case(group, steps).run()
+        Case(group, steps, network).run()
     finally:
         group.stop()
     return "\n".join([title, *settings, *map(str, steps)])
@@ -115,7 +126,9 @@ def main() -> None:
         program = Program(sys.argv[1], Path(name))
         for file in files:
             cases = [case for case in file.read_text().strip().split("\n\n") if not case.startswith(HEAD)]
-            file.write_text("\n\n".join([HEAD + program.version, *(record(program, case) for case in cases)]) + "\n")
+            has_cuts = any(CUT in case.split() for case in cases)
+            recorded = [record(program, case, has_cuts) for case in cases]
+            file.write_text("\n\n".join([HEAD + program.version, *recorded]) + "\n")
 
 
 if __name__ == "__main__":

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 use std::time::Duration;
 
-use fencepost_faults::{Action, Fault, Start};
+use fencepost_faults::{Action, Fault, Groups, Start};
 use fencepost_world::{Keepalive, Latency, World};
 
 use super::Release;
@@ -20,6 +20,9 @@ const TOLERANCE: Duration = Duration::from_millis(300);
 
 /// The servers have connected to each other before the first step.
 const SETTLED: Duration = Duration::from_secs(1);
+
+/// The step that ends a cut. The simulator has it as the length of the fault.
+const CUT_ENDS: &str = "is-reachable";
 
 type Answer = Option<(String, Duration)>;
 
@@ -73,9 +76,21 @@ impl Step {
         }
     }
 
-    fn fault(&self) -> Fault {
+    fn fault(&self, steps: &[Self]) -> Fault {
         let node = self.who.to_owned();
         let (action, length_ms) = match self.what {
+            "is-cut-off" => {
+                let groups = Groups { one: vec![node], other: vec!["mysql-1".to_owned()] };
+                let end = steps
+                    .iter()
+                    .find(|it| (it.who, it.what) == (self.who, CUT_ENDS) && it.at > self.at);
+                let length = end.map(|end| end.at.saturating_sub(self.at));
+                return Fault {
+                    start: Start::At(self.at),
+                    length,
+                    action: Action::Partition(groups),
+                };
+            }
             "is-killed" => (Action::Crash { node }, None),
             "restarts" => (Action::Crash { node }, Some(100)),
             "is-paused" => (Action::Pause { node }, None),
@@ -125,6 +140,7 @@ fn backend(keys: &[&str]) -> MySql {
     for key in keys {
         match *key {
             "wait_timeout = \"2s\"" => it.wait_timeout = Duration::from_secs(2),
+            "wait_timeout = \"4s\"" => it.wait_timeout = Duration::from_secs(4),
             "replicas = 1" => it.replicas = 1,
             "galera_nodes = 3" => it.galera_nodes = 3,
             "balance = \"first\"" => it.balance = Balance::First,
@@ -157,7 +173,8 @@ fn simulate(release: Release, case: &'static str) -> Rc<[Step]> {
         });
         servers.rotate_left(usize::from(backend.spreads_clients()));
     }
-    world.inject(steps.iter().filter(|step| !step.is_statement).map(Step::fault).collect());
+    let faults = steps.iter().filter(|step| !step.is_statement && step.what != CUT_ENDS);
+    world.inject(faults.map(|step| step.fault(&steps)).collect());
     world.run(end).expect("runs");
     steps
 }
@@ -188,15 +205,21 @@ fn compare(release: Release, transcript: &'static str) -> (Vec<String>, Vec<Dura
 
 const MYSQL: &str = include_str!("../../mysql/recorded/mysql.txt");
 const MARIADB: &str = include_str!("../../mysql/recorded/mariadb.txt");
+const MYSQL_CUTS: &str = include_str!("../../mysql/recorded/mysql-cuts.txt");
+const MARIADB_CUTS: &str = include_str!("../../mysql/recorded/mariadb-cuts.txt");
 const GALERA: &str = include_str!("../../mysql/recorded/galera.txt");
 
 /// With `--nocapture`, it prints the figures of `FIDELITY.md`.
 #[test]
 fn the_model_answers_what_the_real_servers_answered_and_when() {
     let mut all = Vec::new();
-    for (release, transcript) in
-        [(Release::MySql9, MYSQL), (Release::MariaDb10, MARIADB), (Release::MariaDb10, GALERA)]
-    {
+    for (release, transcript) in [
+        (Release::MySql9, MYSQL),
+        (Release::MariaDb10, MARIADB),
+        (Release::MariaDb10, GALERA),
+        (Release::MySql9, MYSQL_CUTS),
+        (Release::MariaDb10, MARIADB_CUTS),
+    ] {
         let (differences, gaps) = compare(release, transcript);
         assert!(differences.is_empty(), "{release:?}: {differences:#?}");
         all.extend(gaps);
@@ -216,5 +239,31 @@ fn the_recordings_tell_the_releases_apart() {
     assert!(differs(Release::MariaDb10, MYSQL) && differs(Release::MySql9, MARIADB));
     assert!(
         differs(Release::MariaDb10May2023, GALERA) && !differs(Release::MariaDb10May2023, MARIADB)
+    );
+}
+
+/// `FIDELITY.md` explains these differences. Any other one fails the test, and so does the end of one.
+#[test]
+fn a_grant_that_meets_a_cut_differs_only_as_documented() {
+    let check = |release, transcript, known: &[[&str; 2]]| {
+        let (differences, _) = compare(release, transcript);
+        println!("{release:?}: {differences:#?}");
+        assert_eq!(differences.len(), known.len());
+        for (difference, parts) in differences.iter().zip(known) {
+            assert!(parts.iter().all(|part| difference.contains(part)), "{parts:?}");
+        }
+    };
+    let grant = r#"model Some(("1", 5.5002s))"#;
+    // Linux retransmits later than the simulated kernel.
+    check(
+        Release::MySql9,
+        include_str!("../../mysql/recorded/mysql-late-grant.txt"),
+        &[[r#"b lock: real Some(("1", 5.8"#, grant]],
+    );
+    // MariaDB resets the connection, which discards the grant. So `b` never sends its write.
+    check(
+        Release::MariaDb10,
+        include_str!("../../mysql/recorded/mariadb-late-grant.txt"),
+        &[["b lock: real None", grant], ["b write-4: real None", r#"model Some(("closed", 6.5"#]],
     );
 }
