@@ -1,4 +1,4 @@
-"""Consul's servers and client agents on 127.0.0.1. They contact no other host."""
+"""Consul's servers and client agents on loopback addresses. They contact no other host."""
 
 from __future__ import annotations
 
@@ -11,6 +11,8 @@ import urllib.error
 import urllib.request
 from pathlib import Path
 
+from network import Host
+
 CONSUL = os.environ.get("CONSUL", "consul")
 # Below the range from which Linux gives ports to outgoing connections.
 PORTS = itertools.count(27000)
@@ -21,28 +23,31 @@ class Agent:
     """One process of Consul. `servers` is the size of the cluster for a server, and 0 for a client agent."""
 
     def __init__(self, folder: Path, name: str, servers: int, first: Agent | None) -> None:
-        self.name = name
+        self.name, self.host = name, Host()
         self.ports = {port: next(PORTS) for port in ("http", "server", "serf_lan")}
         self.address = f"127.0.0.1:{self.ports['http']}"
         config = {
             "node_name": name,
             "data_dir": str(folder / name),
-            "bind_addr": "127.0.0.1",
+            "bind_addr": self.host.address,
             "client_addr": "127.0.0.1",
             "ports": self.ports | {"dns": -1, "serf_wan": -1},
             "disable_update_check": True,
             "server": servers > 0,
             "bootstrap_expect": servers,
-            "retry_join": [f"127.0.0.1:{first.ports['serf_lan']}"] if first else [],
+            "retry_join": [f"{first.host.address}:{first.ports['serf_lan']}"] if first else [],
             "retry_interval": "1s",
         }
+        (folder / name).mkdir()
+        os.chown(folder / name, self.host.user, -1)
         self.file = folder / f"{name}.json"
         self.file.write_text(json.dumps(config))
         self.start()
 
     def start(self) -> None:
         with self.file.with_suffix(".log").open("a") as log:
-            self.process = subprocess.Popen([CONSUL, "agent", "-config-file", self.file], stdout=log, stderr=log)
+            command = [CONSUL, "agent", "-config-file", str(self.file)]
+            self.process = subprocess.Popen(command, stdout=log, stderr=log, user=self.host.user)
 
     def kill(self) -> None:
         self.process.kill()

@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from agents import CONSUL, Agent, leader_of
+from network import Cut, enter_new_network
 
 CASES_AT_ONCE = 6
 # `consul lock` adds `.lock` to its prefix.
@@ -27,7 +28,7 @@ SESSIONS: dict[str, dict[str, object]] = {
 }
 ERRORS = {"No cluster leader": "no-leader", "invalid session": "invalid-session"}
 SIGNALS = {"is-paused": signal.SIGSTOP, "goes-on": signal.SIGCONT}
-FAULTS = [*SIGNALS, "hangs", "is-killed", "restarts", "ends"]
+FAULTS = [*SIGNALS, "is-cut-off", "is-cut-from-servers", "is-back", "hangs", "is-killed", "restarts", "ends"]
 
 
 @dataclass
@@ -113,6 +114,8 @@ def play(steps: list[Step], servers: list[Agent], clients: dict[str, Client]) ->
     leader = leader_of(servers)
     groups = {"leader": [leader], "followers": [it for it in servers if it is not leader], "cluster": servers, "case": []}
     groups |= {name: [client.agent] for name, client in clients.items()}
+    others = {"is-cut-off": servers + [client.agent for client in clients.values()], "is-cut-from-servers": servers}
+    cuts: dict[str, Cut] = {}
     began = time.monotonic()
 
     def wait_for(step: Step) -> None:
@@ -133,7 +136,13 @@ def play(steps: list[Step], servers: list[Agent], clients: dict[str, Client]) ->
     for step in steps:
         if step.what in FAULTS:
             wait_for(step)
-            inject(step, groups[step.who], clients.get(step.who))
+            group = groups[step.who]
+            if step.what in others:
+                cuts[step.who] = Cut([it.host for it in group], [it.host for it in others[step.what] if it not in group])
+            elif step.what == "is-back":
+                cuts.pop(step.who).end()
+            else:
+                inject(step, group, clients.get(step.who))
 
 
 def record(case: str) -> str:
@@ -143,6 +152,8 @@ def record(case: str) -> str:
     clients: dict[str, Client] = {}
     owners: dict[str, str] = {}
     with tempfile.TemporaryDirectory(dir="/dev/shm") as folder:
+        # Each agent runs as a user of its own.
+        Path(folder).chmod(0o755)
         try:
             for number in (1, 2, 3):
                 servers.append(Agent(Path(folder), f"consul-{number}", 3, servers[0] if servers else None))
@@ -160,6 +171,7 @@ def record(case: str) -> str:
 
 
 def main() -> None:
+    enter_new_network()
     with ThreadPoolExecutor(CASES_AT_ONCE) as pool:
         files = [(file, pool.map(record, file.read_text().split("\n\n"))) for file in map(Path, sys.argv[1:])]
         for file, cases in files:

@@ -24,6 +24,7 @@ const TOLERANCE: Duration = Duration::from_millis(500);
 const LONGEST_START: Duration = Duration::from_secs(15);
 
 const SERVERS: [&str; 3] = ["consul-1", "consul-2", "consul-3"];
+const CLIENTS: [&str; 2] = ["a", "b"];
 
 type Timed = Option<(String, Duration)>;
 
@@ -58,8 +59,16 @@ fn faults(steps: &[Step], began: Duration) -> Vec<Fault> {
             "cluster" => &SERVERS,
             _ => std::slice::from_ref(&step.who),
         };
-        let end = steps.iter().find(|it| (it.who, it.what) == (step.who, "goes-on"));
-        let paused = end.map(|end| end.at.saturating_sub(step.at));
+        let until = |what| {
+            let end =
+                steps.iter().find(|it| (it.who, it.what) == (step.who, what) && it.at >= step.at);
+            end.map(|end| end.at - step.at)
+        };
+        let paused = until("goes-on");
+        let cut_from = |node, others: &[&str]| {
+            let other = others.iter().filter(|it| !nodes.contains(it)).map(|it| (*it).to_owned());
+            Action::Partition(Groups { one: vec![node], other: other.collect() })
+        };
         let mut add = |length, action| {
             faults.push(Fault { start: Start::At(began + step.at), length, action });
         };
@@ -72,12 +81,18 @@ fn faults(steps: &[Step], began: Duration) -> Vec<Fault> {
                 // The recording has paused the agent too, so the host is silent. Its kernel took all
                 // packets, so the cut lasts only until the health check has failed.
                 "is-paused" => {
-                    let other = SERVERS.map(str::to_owned).to_vec();
                     let cut = paused.map(|length| length.min(10 * SECOND));
-                    add(cut, Action::Partition(Groups { one: vec![node.clone()], other }));
+                    add(cut, cut_from(node.clone(), &SERVERS));
                     add(paused, Action::Pause { node });
                 }
-                what => assert!(step.is_call || ["goes-on", "ends"].contains(&what), "{what}"),
+                "is-cut-off" => {
+                    add(until("is-back"), cut_from(node, &[&SERVERS[..], &CLIENTS].concat()))
+                }
+                "is-cut-from-servers" => add(until("is-back"), cut_from(node, &SERVERS)),
+                what => assert!(
+                    step.is_call || ["goes-on", "is-back", "ends"].contains(&what),
+                    "{what}"
+                ),
             }
         }
     }
@@ -126,6 +141,7 @@ async fn talk(host: Host, servers: Vec<NodeId>, name: &'static str, run: Rc<Run>
     let mut lock = ConsulLock::new(&host, &servers, settings);
     let (agent, began): (Rc<Agent>, _) = (lock.agent(), host.mono() + run.began);
     let (mut session, mut after) = (SessionId(0), 0);
+    let mut grant = None;
     agent.call(call("get", host.node(), session, after)).await;
     for (place, step) in own() {
         host.sleep((began + step.at).saturating_since(host.mono())).await;
@@ -133,7 +149,7 @@ async fn talk(host: Host, servers: Vec<NodeId>, name: &'static str, run: Rc<Run>
             lock.lost().await;
             "lost".to_owned()
         } else if retries.is_some() {
-            lock.acquire().await;
+            grant = Some(lock.acquire().await);
             "held".to_owned()
         } else {
             match agent.call(call(step.what, host.node(), session, after)).await {
@@ -159,6 +175,10 @@ async fn talk(host: Host, servers: Vec<NodeId>, name: &'static str, run: Rc<Run>
             }
         };
         run.answers.borrow_mut()[place] = Some((text, host.mono().saturating_since(began)));
+        // `consul lock` releases a lock that it has lost.
+        if let Some(grant) = grant.take_if(|_| step.what == "loses") {
+            lock.release(grant).await;
+        }
     }
     std::future::pending().await
 }
@@ -170,7 +190,7 @@ fn simulate(case: &'static str, seed: u32, seeds: u32) -> Vec<Timed> {
     let run = Rc::new(Run { steps, began, answers, owners: RefCell::default() });
     let mut world = World::new(seed.into(), Latency::Fixed(Duration::from_micros(100)));
     let servers = Consul::default().add(&mut world);
-    for name in ["a", "b"] {
+    for name in CLIENTS {
         let (servers, run) = (servers.clone(), Rc::clone(&run));
         world.add_client(name, move |boot| {
             Process::new(boot, |host| talk(host, servers.clone(), name, Rc::clone(&run)))
@@ -182,7 +202,7 @@ fn simulate(case: &'static str, seed: u32, seeds: u32) -> Vec<Timed> {
 }
 
 /// With `--nocapture`, it prints the times of `FIDELITY.md`.
-fn compare(transcript: &'static str, seeds: u32) {
+fn differences(transcript: &'static str, seeds: u32) -> Vec<String> {
     let mut differences = Vec::new();
     for case in transcript.split("\n\n") {
         let (title, steps) = (case.lines().next().expect("a title"), steps(case));
@@ -212,6 +232,11 @@ fn compare(transcript: &'static str, seeds: u32) {
             }
         }
     }
+    differences
+}
+
+fn compare(transcript: &'static str, seeds: u32) {
+    let differences = differences(transcript, seeds);
     assert!(differences.is_empty(), "{differences:#?}");
 }
 
@@ -230,4 +255,25 @@ fn new_leaders_behave_as_recorded() {
 #[ignore = "second tier"]
 fn the_lock_behaves_as_recorded() {
     compare(include_str!("../../../../tests/transcripts/consul/lock.txt"), 20);
+}
+
+#[test]
+#[ignore = "second tier"]
+fn cuts_behave_as_recorded() {
+    compare(include_str!("../../../../tests/transcripts/consul/cuts.txt"), 20);
+}
+
+/// `FIDELITY.md` explains these. A case that the model comes to agree with belongs in `cuts.txt`.
+#[test]
+#[ignore = "second tier"]
+fn the_known_differences_remain() {
+    let found =
+        differences(include_str!("../../../../tests/transcripts/consul/differences.txt"), 20);
+    let known = [
+        "# The lock when the leader is cut from the other servers: 1 runs agree",
+        "# The session of a host that is cut from the servers only: b watch: real 20.0s, model 7.1s to 9.4s",
+        "# The lock of a host that is cut from the servers only: b lock-with-0-retries: real 45.2s, model 26.0s to 28.9s",
+    ];
+    assert_eq!(found.len(), known.len(), "{found:#?}");
+    assert!(found.iter().zip(known).all(|(it, known)| it.starts_with(known)), "{found:#?}");
 }
