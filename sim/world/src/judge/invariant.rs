@@ -20,12 +20,11 @@ use crate::history::{Envelope, Event, History, Record, RecordId};
 ///
 /// ```
 /// # use fencepost_scenario as fencepost;
-/// use fencepost::claim::Claims as _;
 /// use fencepost::judge::{Breach, Invariant, Moment};
 /// use fencepost::own::Note;
 /// use fencepost::scenario::{Recipe, Scenario};
 ///
-/// // Somebody who has bought does not come again.
+/// // A buyer that has bought does not come again.
 /// let once_each = Invariant::new("once-each", || {
 ///     let mut buyers = Vec::new();
 ///     move |moment: &Moment<'_>| {
@@ -41,8 +40,10 @@ use crate::history::{Envelope, Event, History, Record, RecordId};
 ///     (s.lock, s.backend, s.shop.stock) = (Recipe::ConditionalUpdate, None, 3);
 ///     s.invariants.push(once_each.clone());
 /// });
-/// let found = sale.sweep(0..20).must_find(&once_each).shrunk_to(0);
-/// assert!(found.timeline().contains("VIOLATION once-each: buyer-1 has bought before"));
+/// let verdict = sale.run(0)?.verdict;
+/// let breach = verdict.first(once_each.kind()).expect("two buyers take three pieces");
+/// assert!(breach.detail.ends_with("has bought before"));
+/// # Ok::<(), fencepost::scenario::Failure>(())
 /// ```
 #[derive(Clone)]
 pub struct Invariant {
