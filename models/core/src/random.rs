@@ -162,7 +162,7 @@ impl Random {
     }
 
     /// Returns a number of the range, each equally likely, and the start if the range is empty.
-    #[inline]
+    #[inline(always)]
     pub fn range(&mut self, range: RangeInclusive<u64>) -> u64 {
         let (start, end) = range.into_inner();
         match end.saturating_sub(start).checked_add(1) {

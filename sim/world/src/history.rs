@@ -260,6 +260,7 @@ impl History {
         &self.lists.messages
     }
 
+    #[inline]
     pub fn message(&self, id: MessageId) -> &Envelope {
         let place = id.0.wrapping_sub(self.forgotten.messages) as usize;
         self.lists.messages.get(place).unwrap_or_else(|| &self.forgotten.kept[&id])

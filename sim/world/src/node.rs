@@ -126,6 +126,12 @@ impl Node {
         matches!(self.body, Body::Foreign(_))
     }
 
+    /// Returns whether a process is there and takes its inputs.
+    #[inline]
+    pub fn runs(&self) -> bool {
+        self.machine.is_some() && !self.is_paused()
+    }
+
     pub fn is_paused(&self) -> bool {
         !self.pauses.is_empty()
     }

@@ -134,7 +134,7 @@ impl Queue {
         self.heap.peek().map(|key| at(key.0))
     }
 
-    #[inline]
+    #[inline(always)]
     pub fn pop(&mut self) -> Option<(SimTime, Upcoming)> {
         let Reverse(first) = self.heap.pop()?;
         let place = place(first);

@@ -75,11 +75,17 @@ impl Running {
     }
 
     /// Runs the next event.
+    #[inline]
     pub fn happen_next(&mut self) -> Result<(), LimitReached> {
         if let Some((at, upcoming)) = self.kernel.queue.pop() {
             debug_assert!(cfg!(madsim) || at >= self.kernel.now, "no event lies in the past");
             self.kernel.now = self.kernel.now.max(at);
-            self.happen(upcoming);
+            match self.network.usual_arrival(&upcoming) {
+                Some((node, connection, message)) if self.node(node).runs() => {
+                    self.handle(node, Pending::Message { connection, message });
+                }
+                _ => self.happen(upcoming),
+            }
         }
         self.count_event()
     }
@@ -194,6 +200,9 @@ impl Running {
     }
 
     /// Lets a process handle an input, and does what it asks for.
+    ///
+    /// It is always inlined, so that the loop has a copy for messages alone.
+    #[inline(always)]
     fn handle(&mut self, id: NodeId, pending: Pending) {
         debug_assert!(!self.node(id).is_paused(), "a paused process gets no input");
         debug_assert!(self.node(id).down.is_empty(), "a dead process gets no input");
@@ -254,6 +263,7 @@ impl Running {
     }
 
     /// Carries out the effects that a process has asked for.
+    #[inline(always)]
     pub fn carry_out(&mut self, id: NodeId, record: RecordId) {
         let mut cause = Some(record);
         // Most inputs have one effect or none.
@@ -263,6 +273,11 @@ impl Running {
             }
             return;
         }
+        self.carry_out_all(id, cause);
+    }
+
+    #[inline(never)]
+    fn carry_out_all(&mut self, id: NodeId, mut cause: Option<RecordId>) {
         let mut outbox = std::mem::take(&mut self.outbox);
         for effect in outbox.drain(..) {
             self.carry_out_one(id, &mut cause, effect);

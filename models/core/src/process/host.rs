@@ -36,6 +36,7 @@ impl Host {
         Self { shared: Rc::new(RefCell::new(mailbox)), thread: 0 }
     }
 
+    #[inline]
     pub(super) fn mailbox(&self) -> RefMut<'_, Mailbox> {
         self.shared.borrow_mut()
     }
@@ -63,6 +64,7 @@ impl Host {
     }
 
     /// Returns the time of the host's monotonic clock.
+    #[inline]
     pub fn mono(&self) -> Mono {
         self.mailbox().local_clock().mono
     }

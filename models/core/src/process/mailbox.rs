@@ -121,6 +121,7 @@ impl Mailbox {
     }
 
     /// Lets an input be seen by the futures.
+    #[inline]
     pub fn accept(&mut self, input: Input<'_>, context: &Context<'_>) {
         self.clock = context.clock;
         match input {
@@ -148,12 +149,21 @@ impl Mailbox {
         }
     }
 
+    #[inline]
     pub fn socket(&mut self, connection: ConnectionId) -> Option<&mut Socket> {
         let place = self.place_of(connection).ok()?;
         self.sockets.get_mut(place)
     }
 
+    #[inline]
     fn place_of(&self, connection: ConnectionId) -> Result<usize, usize> {
+        /// Up to this many sockets, a plain search is the faster one.
+        const FEW: usize = 8;
+        if self.sockets.len() <= FEW
+            && let Some(place) = self.sockets.iter().position(|it| it.connection == connection)
+        {
+            return Ok(place);
+        }
         self.sockets.binary_search_by_key(&connection, |socket| socket.connection)
     }
 
@@ -240,10 +250,12 @@ impl Mailbox {
     }
 
     /// The clocks: those of the input in hand, or the outside's where futures run between inputs.
+    #[inline]
     pub fn local_clock(&self) -> LocalClock {
         self.outside.as_ref().map_or(self.clock, |outside| outside.clock())
     }
 
+    #[inline]
     pub fn add_deadline(&mut self, deadline: Mono) {
         self.deadlines.push(deadline);
         if let Some(outside) = &self.outside {
@@ -251,6 +263,7 @@ impl Mailbox {
         }
     }
 
+    #[inline]
     pub fn remove_deadline(&mut self, deadline: Mono) {
         debug_assert!(
             self.deadlines.contains(&deadline),
@@ -263,6 +276,7 @@ impl Mailbox {
 
     /// Keeps a timer set to the earliest deadline, or to an earlier moment: an answer in time
     /// does not cost a timer event then, and the timer moves on when it fires.
+    #[inline]
     fn arm(&mut self) {
         let Some(earliest) = self.deadlines.iter().copied().min() else {
             return;

@@ -21,7 +21,7 @@ pub(super) struct Draws {
 
 impl Draws {
     /// Returns the latency of the next message, in nanoseconds.
-    #[inline]
+    #[inline(always)]
     pub fn next(&mut self, latency: &Latency, new_random: impl FnOnce() -> Random) -> u64 {
         if self.left == 0 {
             self.fill(*latency, new_random);
@@ -38,7 +38,7 @@ impl Draws {
     #[inline(never)]
     fn fill(&mut self, latency: Latency, new_random: impl FnOnce() -> Random) {
         let random = self.random.get_or_insert_with(|| Box::new(new_random()));
-        self.ahead.iter_mut().rev().for_each(|nanos| *nanos = latency.draw(random));
+        latency.draw_all(random, self.ahead.iter_mut().rev());
         self.left = AHEAD;
     }
 }

@@ -91,6 +91,10 @@ struct Hold {
 }
 
 impl Holds {
+    pub const fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
     /// Returns the moment until which a message is held, if a fault has waited for it.
     #[inline]
     pub fn take(
@@ -100,7 +104,7 @@ impl Holds {
         to: NodeId,
         message: MessageId,
     ) -> Option<SimTime> {
-        if self.0.is_empty() {
+        if self.is_empty() {
             return None;
         }
         let name = kernel.history.message(message).message.name().into_owned();

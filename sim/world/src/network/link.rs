@@ -52,6 +52,21 @@ pub enum Latency {
 }
 
 impl Latency {
+    /// Draws the times of several messages. The default, a uniform latency, converts its ends only once.
+    #[inline]
+    pub(super) fn draw_all<'a>(
+        self,
+        random: &mut Random,
+        times: impl Iterator<Item = &'a mut u64>,
+    ) {
+        if let Self::Uniform { min, max } = self {
+            let range = nanos(min)..=nanos(max);
+            times.for_each(|time| *time = random.range(range.clone()));
+        } else {
+            times.for_each(|time| *time = self.draw(random));
+        }
+    }
+
     /// In nanoseconds: to make a [`Duration`] of them and take it apart again is a division and a
     /// multiplication per message.
     #[inline]
@@ -131,14 +146,27 @@ impl Links {
         self.draws.iter_mut().for_each(Draws::forget);
     }
 
-    /// Returns when a message that leaves now arrives.
+    /// Returns whether no fault cuts or slows a link.
     #[inline]
-    pub fn arrival(&mut self, kernel: &mut Kernel, from: NodeId, to: NodeId) -> SimTime {
+    pub fn is_usual(&self, from: NodeId, to: NodeId) -> bool {
+        let link = self.way(from, to);
+        !link.is_cut() && link.delays.is_empty()
+    }
+
+    /// Returns when a message that leaves `now` arrives, if no fault slows the link.
+    #[inline(always)]
+    pub fn usual_arrival(&mut self, now: SimTime, from: NodeId, to: NodeId) -> SimTime {
         let place = self.place(from, to);
         let link = self.changed.get(place).and_then(Option::as_deref).unwrap_or(&self.usual);
         // The stream depends on the two ends alone: a node more or less leaves the other links' draws as they are.
         let random = || Random::new(self.seed, Purpose::Link.stream(from.0.into(), to.0.into()));
-        let mut arrival = kernel.now.plus_nanos(self.draws[place].next(&link.latency, random));
+        now.plus_nanos(self.draws[place].next(&link.latency, random))
+    }
+
+    /// Returns when a message that leaves now arrives.
+    pub fn arrival(&mut self, kernel: &mut Kernel, from: NodeId, to: NodeId) -> SimTime {
+        let mut arrival = self.usual_arrival(kernel.now, from, to);
+        let link = self.way(from, to);
         for (_, by) in &link.delays {
             arrival = arrival + *by;
         }

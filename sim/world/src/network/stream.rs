@@ -42,6 +42,12 @@ struct Disorder {
 }
 
 impl Stream {
+    /// Returns whether no segment is out of order, and the sender is there.
+    #[inline]
+    pub const fn is_in_order(&self) -> bool {
+        self.disorder.is_none()
+    }
+
     /// Returns `arrival`, or a later time if earlier segments arrive later.
     #[inline]
     pub fn line_up(&mut self, arrival: SimTime) -> SimTime {

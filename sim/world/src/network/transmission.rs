@@ -7,7 +7,7 @@ use fencepost_core::message::Message;
 use super::connection::{Connection, End};
 use super::link::Links;
 use super::{Handover, HostState, Network};
-use crate::history::{Event, LossReason, RecordId};
+use crate::history::{Event, LossReason, MessageId, RecordId};
 use crate::kernel::Kernel;
 use crate::queue::{Direction, Segment, Upcoming};
 use crate::time::SimTime;
@@ -27,6 +27,7 @@ enum Answer {
 
 impl Network {
     /// Sends a message for a process.
+    #[inline(always)]
     pub fn send(
         &mut self,
         kernel: &mut Kernel,
@@ -42,8 +43,16 @@ impl Network {
         let direction = one.direction_from(from);
         let (to, open) = (one.peer_of(from), one.end_of(from) == End::Open);
         let id = kernel.history.push_sent(kernel.now, cause, [from, to], connection, message);
-        if open {
-            self.transmit(kernel, connection, direction, Segment::Message(id));
+        let (stream, segment) = (one.stream_mut(direction), Segment::Message(id));
+        if open && stream.is_in_order() && self.holds.is_empty() && self.links.is_usual(from, to) {
+            // This is what `transmit` does with a message that no fault touches.
+            let arrival = stream.line_up(self.links.usual_arrival(kernel.now, from, to));
+            let left_at = kernel.now;
+            kernel
+                .queue
+                .push(arrival, Upcoming::Arrival { connection, direction, segment, left_at });
+        } else if open {
+            self.transmit(kernel, connection, direction, segment);
         } else {
             kernel.lose(from, id, LossReason::ConnectionGone);
         }
@@ -87,6 +96,30 @@ impl Network {
         };
         let upcoming = Upcoming::Arrival { connection, direction, segment, left_at };
         kernel.queue.push(arrival, upcoming);
+    }
+
+    /// Returns the receiver of a message that arrives in order, over a working link and an open connection. Most events
+    /// are of this kind, and they change nothing in the network. So they need not go through [`Network::arrive`].
+    #[inline(always)]
+    pub fn usual_arrival(
+        &mut self,
+        upcoming: &Upcoming,
+    ) -> Option<(NodeId, ConnectionId, MessageId)> {
+        let Upcoming::Arrival { connection, direction, segment: Segment::Message(message), .. } =
+            *upcoming
+        else {
+            return None;
+        };
+        let one = self.connections.get_mut(connection)?;
+        let is_usual = !self.keepalives.are_used()
+            && one.stream_mut(direction).is_in_order()
+            && answer(&self.links, &self.hosts, one, direction) == Answer::Taken;
+        let (_, to) = one.ends_of(direction);
+        debug_assert!(
+            !is_usual || one.end_of(to) == End::Open,
+            "a connection delivers only while it is open"
+        );
+        is_usual.then_some((to, connection, message))
     }
 
     /// A segment has come to the other host, or to the cut on its way there.
@@ -233,7 +266,7 @@ pub(super) fn hit_cuts(
     }
 }
 
-#[inline]
+#[inline(always)]
 fn answer(links: &Links, hosts: &[HostState], one: &Connection, direction: Direction) -> Answer {
     let (from, to) = one.ends_of(direction);
     if one.is_over() {
