@@ -215,6 +215,13 @@ pub trait Machine {
         false
     }
 
+    /// Returns true if the process has set `SO_LINGER` to zero for a connection that it has just closed. The
+    /// kernel then drops the unsent data and sends a reset. For `fencepost` alone: no promise.
+    #[doc(hidden)]
+    fn resets(&self, _closed: ConnectionId) -> bool {
+        false
+    }
+
     /// Returns true if the process has no work left, whatever it gets. It may still keep its
     /// connections and its session alive.
     fn is_finished(&self) -> bool {

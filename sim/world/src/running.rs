@@ -301,7 +301,8 @@ impl Running {
             Effect::Close { connection } => {
                 kernel.record(*cause, id, Event::Closed(connection));
                 let unread = node.forget(connection);
-                if unread.is_empty() {
+                let resets = node.machine.as_ref().is_some_and(|it| it.resets(connection));
+                if unread.is_empty() && !resets {
                     network.close(kernel, id, connection);
                 } else {
                     for message in unread {
