@@ -129,6 +129,7 @@ pub struct World {
     latency: Latency,
     link_latencies: Vec<(LinkId, Latency)>,
     keepalives: Vec<(NodeId, Keepalive)>,
+    has_loss_probes: bool,
     names: Vec<String>,
     roles: Vec<Role>,
     first_master: Option<NodeId>,
@@ -152,6 +153,7 @@ impl World {
             latency,
             link_latencies: Vec::new(),
             keepalives: Vec::new(),
+            has_loss_probes: false,
             names: Vec::new(),
             roles: Vec::new(),
             first_master: None,
@@ -247,6 +249,14 @@ impl World {
     /// connection probes too, at the default times.
     pub fn set_keepalive(&mut self, node: NodeId, keepalive: Keepalive) {
         self.keepalives.push((node, keepalive));
+    }
+
+    /// Lets all kernels send a loss probe before they back off, as Linux does (`tcp_schedule_loss_probe`). They
+    /// then retransmit after 0.21, 0.42, 0.83 and 1.66 s, and not after 0.2, 0.6 and 1.4 s. It is off by
+    /// default, because it would change released runs.
+    #[doc(hidden)]
+    pub const fn send_loss_probes(&mut self) {
+        self.has_loss_probes = true;
     }
 
     /// Sets a node's clocks wrong.
@@ -354,6 +364,7 @@ impl World {
         injector.first_master = self.first_master;
         let ahead = self.fork.map(|fork| Ahead::new(fork, &self.names)).transpose()?;
         let mut network = Network::new(self.nodes.len(), self.seed, self.latency);
+        network.has_loss_probes = self.has_loss_probes;
         for (link, latency) in self.link_latencies {
             network.set_latency(link, latency);
         }

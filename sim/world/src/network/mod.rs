@@ -89,6 +89,8 @@ pub struct Network {
     hosts: Vec<HostState>,
     holds: Holds,
     keepalives: Keepalives,
+    /// See [`World::send_loss_probes`](crate::World::send_loss_probes).
+    pub has_loss_probes: bool,
 }
 
 impl Network {
@@ -100,6 +102,7 @@ impl Network {
             hosts: vec![HostState { powered: true, listening: false }; nodes],
             holds: Holds::default(),
             keepalives: Keepalives::default(),
+            has_loss_probes: false,
         }
     }
 

@@ -14,6 +14,10 @@ use crate::history::LossReason;
 use crate::queue::Segment;
 use crate::time::SimTime;
 
+/// The first timeout of a kernel with loss probes. Linux adds the round trip to its minimum, and rounds up to
+/// its ticks. Source: a socket on loopback, which retransmitted after 0.21, 0.41, 0.84, 1.67 and 3.34 s.
+const LOSS_PROBE_TIMEOUT: Duration = Duration::from_millis(208);
+
 #[derive(Default)]
 pub(super) struct Stream {
     /// When the last segment so far arrives: none may overtake it.
@@ -29,6 +33,8 @@ struct Disorder {
     waiting: VecDeque<Segment>,
     /// How often the first of them has been sent again in vain.
     attempts: u8,
+    /// How many of the attempts are loss probes, which do not double the timeout.
+    probes: u8,
     /// Retransmitted or held segments on their way. Later segments may overtake them.
     late: VecDeque<Segment>,
     /// At the receiver: came ahead of their turn.
@@ -72,8 +78,9 @@ impl Stream {
     /// retransmission, since no timer is set yet.
     ///
     /// A segment that was under way when the link was cut goes before those that were sent since.
-    pub fn wait(&mut self, segment: Segment) -> Option<Duration> {
+    pub fn wait(&mut self, segment: Segment, has_loss_probe: bool) -> Option<Duration> {
         let disorder = self.disorder.get_or_insert_default();
+        disorder.probes = has_loss_probe.into();
         debug_assert!(disorder.waiting.binary_search(&segment).is_err(), "a segment waits once");
         debug_assert!(disorder.sender_gone.is_none(), "a sender that is gone retransmits nothing");
         insert(&mut disorder.waiting, segment);
@@ -83,20 +90,24 @@ impl Stream {
     /// Counts a failed retransmission. Returns the time until the next one.
     pub fn back_off(&mut self) -> Duration {
         let disorder = self.disorder.get_or_insert_default();
-        debug_assert!(disorder.attempts < MAX_RETRANSMISSIONS, "a kernel gives up in the end");
+        debug_assert!(
+            disorder.attempts < MAX_RETRANSMISSIONS + disorder.probes,
+            "a kernel gives up in the end"
+        );
         disorder.attempts += 1;
         disorder.timeout()
     }
 
     /// Returns how long the first segment has waited, when the timer of a retransmission fires.
     pub fn waited(&self) -> Duration {
-        let attempts = self.disorder.as_ref().map_or(0, |disorder| disorder.attempts);
-        (0..=attempts.into()).map(timeout_after).sum()
+        let (attempts, probes) =
+            self.disorder.as_ref().map_or((0, 0), |it| (it.attempts, it.probes));
+        (0..=attempts).map(|attempt| timeout_after(attempt, probes)).sum()
     }
 
     /// Returns whether the last retransmission has failed too.
     pub fn has_given_up(&self) -> bool {
-        self.disorder.as_ref().is_some_and(|disorder| disorder.attempts == MAX_RETRANSMISSIONS)
+        self.disorder.as_ref().is_some_and(|it| it.attempts == MAX_RETRANSMISSIONS + it.probes)
     }
 
     /// Returns all waiting segments, to be sent again. They count as late.
@@ -248,14 +259,15 @@ impl Stream {
     }
 }
 
-fn timeout_after(attempts: u32) -> Duration {
-    (RETRANSMISSION_TIMEOUT * (1 << attempts.min(16))).min(MAX_RETRANSMISSION_TIMEOUT)
+fn timeout_after(attempts: u8, probes: u8) -> Duration {
+    let first = if probes > 0 { LOSS_PROBE_TIMEOUT } else { RETRANSMISSION_TIMEOUT };
+    (first * (1 << attempts.saturating_sub(probes).min(16))).min(MAX_RETRANSMISSION_TIMEOUT)
 }
 
 impl Disorder {
     /// The time until the next retransmission: doubled with each attempt, up to the kernel's limit.
     fn timeout(&self) -> Duration {
-        timeout_after(self.attempts.into())
+        timeout_after(self.attempts, self.probes)
     }
 
     fn misses_one_before(&self, segment: Segment) -> bool {

@@ -81,7 +81,7 @@ impl Network {
             if !is_behind {
                 kernel.hit(&link.cuts);
             }
-            wait(kernel, one, connection, direction, segment);
+            wait(kernel, one, connection, direction, segment, self.has_loss_probes);
             return;
         }
         let left_at = kernel.now;
@@ -154,7 +154,7 @@ impl Network {
             hit_cuts(kernel, &self.links, &self.hosts, from, to);
             match stream.sender_gone() {
                 Some(reason) => kernel.lose_all(from, stream.lose(segment), reason),
-                None => wait(kernel, one, connection, direction, segment),
+                None => wait(kernel, one, connection, direction, segment, self.has_loss_probes),
             }
             return None;
         }
@@ -289,11 +289,12 @@ fn wait(
     connection: ConnectionId,
     direction: Direction,
     segment: Segment,
+    has_loss_probe: bool,
 ) {
     if let Segment::Message(message) = segment {
         kernel.record(None, one.ends_of(direction).0, Event::Blocked(message));
     }
-    if let Some(timeout) = one.stream_mut(direction).wait(segment) {
+    if let Some(timeout) = one.stream_mut(direction).wait(segment, has_loss_probe) {
         let at = kernel.now + timeout;
         kernel.queue.push(at, Upcoming::Retransmission { connection, direction });
     }

@@ -63,6 +63,22 @@ fn the_back_off_doubles_up_to_120_seconds_and_ends_after_15_retransmissions() {
 }
 
 #[test]
+fn a_loss_probe_comes_before_the_back_off() {
+    let run = |length| {
+        let mut world = world();
+        world.send_loss_probes();
+        let server = world.add_server("server", sink);
+        world.add_client("client", sends(server, &[150]));
+        world.inject(vec![fault(100, length, cut())]);
+        world.run(ms(1_000_000)).unwrap()
+    };
+    for (length, got) in [(100, 368), (300, 576), (500, 992), (900, 1824)] {
+        assert_eq!(only(&run(length), "server", "got"), [format!("{got}ms got 150")]);
+    }
+    assert_eq!(only(&run(950_000), "client", "timed out"), ["933142ms timed out"]);
+}
+
+#[test]
 fn a_sender_that_gave_up_answers_what_comes_later_with_a_reset() {
     let mut world = world();
     let server = world.add_server("server", echo);
