@@ -61,6 +61,12 @@ impl Dialect {
         }
     }
 
+    /// Returns whether the end of an idle session discards the answers that have not got through. Source:
+    /// MariaDB calls `vio_set_linger` with 0 s when a read times out, as `strace` confirms.
+    pub const fn resets_after_idling(self) -> bool {
+        matches!(self, Self::MySql { release: Release::MariaDb10 | Release::MariaDb10May2023, .. })
+    }
+
     /// Returns whether a step of the wall clock can end an idle session. MySQL leaves `wait_timeout` to the kernel,
     /// as the timeout of a read.
     pub const fn idles_by_wall_clock(self) -> bool {

@@ -92,6 +92,7 @@ impl MySql {
         let dialect = Dialect::MySql { release, is_galera: self.is_galera() };
         let cluster = |nodes: &[NodeId]| Cluster::new(nodes, settings, stock).speaking(dialect);
         let replicated = cluster(&nodes);
+        world.send_loss_probes();
         for name in names {
             let node = world.next_node();
             if pool == Some(node) {

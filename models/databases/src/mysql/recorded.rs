@@ -207,6 +207,8 @@ const MYSQL: &str = include_str!("../../mysql/recorded/mysql.txt");
 const MARIADB: &str = include_str!("../../mysql/recorded/mariadb.txt");
 const MYSQL_CUTS: &str = include_str!("../../mysql/recorded/mysql-cuts.txt");
 const MARIADB_CUTS: &str = include_str!("../../mysql/recorded/mariadb-cuts.txt");
+const MYSQL_LATE_GRANT: &str = include_str!("../../mysql/recorded/mysql-late-grant.txt");
+const MARIADB_LATE_GRANT: &str = include_str!("../../mysql/recorded/mariadb-late-grant.txt");
 const GALERA: &str = include_str!("../../mysql/recorded/galera.txt");
 
 /// With `--nocapture`, it prints the figures of `FIDELITY.md`.
@@ -219,6 +221,8 @@ fn the_model_answers_what_the_real_servers_answered_and_when() {
         (Release::MariaDb10, GALERA),
         (Release::MySql9, MYSQL_CUTS),
         (Release::MariaDb10, MARIADB_CUTS),
+        (Release::MySql9, MYSQL_LATE_GRANT),
+        (Release::MariaDb10, MARIADB_LATE_GRANT),
     ] {
         let (differences, gaps) = compare(release, transcript);
         assert!(differences.is_empty(), "{release:?}: {differences:#?}");
@@ -238,32 +242,10 @@ fn the_recordings_tell_the_releases_apart() {
     let differs = |release, transcript| !compare(release, transcript).0.is_empty();
     assert!(differs(Release::MariaDb10, MYSQL) && differs(Release::MySql9, MARIADB));
     assert!(
+        differs(Release::MariaDb10, MYSQL_LATE_GRANT)
+            && differs(Release::MySql9, MARIADB_LATE_GRANT)
+    );
+    assert!(
         differs(Release::MariaDb10May2023, GALERA) && !differs(Release::MariaDb10May2023, MARIADB)
-    );
-}
-
-/// `FIDELITY.md` explains these differences. Any other one fails the test, and so does the end of one.
-#[test]
-fn a_grant_that_meets_a_cut_differs_only_as_documented() {
-    let check = |release, transcript, known: &[[&str; 2]]| {
-        let (differences, _) = compare(release, transcript);
-        println!("{release:?}: {differences:#?}");
-        assert_eq!(differences.len(), known.len());
-        for (difference, parts) in differences.iter().zip(known) {
-            assert!(parts.iter().all(|part| difference.contains(part)), "{parts:?}");
-        }
-    };
-    let grant = r#"model Some(("1", 5.5002s))"#;
-    // Linux retransmits later than the simulated kernel.
-    check(
-        Release::MySql9,
-        include_str!("../../mysql/recorded/mysql-late-grant.txt"),
-        &[[r#"b lock: real Some(("1", 5.8"#, grant]],
-    );
-    // MariaDB resets the connection, which discards the grant. So `b` never sends its write.
-    check(
-        Release::MariaDb10,
-        include_str!("../../mysql/recorded/mariadb-late-grant.txt"),
-        &[["b lock: real None", grant], ["b write-4: real None", r#"model Some(("closed", 6.5"#]],
     );
 }

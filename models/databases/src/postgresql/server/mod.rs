@@ -91,6 +91,8 @@ pub struct Server {
     standbys: VecMap<ConnectionId, Standby>,
     /// The connection on which a standby gets the log.
     upstream: Option<ConnectionId>,
+    /// The last connection that the server has closed with a reset.
+    reset: Option<ConnectionId>,
 }
 
 impl Server {
@@ -110,6 +112,7 @@ impl Server {
             committing: VecMap::new(),
             standbys: VecMap::new(),
             upstream: None,
+            reset: None,
         }
     }
 
@@ -173,6 +176,10 @@ impl Server {
 }
 
 impl Machine for Server {
+    fn resets(&self, closed: ConnectionId) -> bool {
+        self.reset == Some(closed)
+    }
+
     fn handle(&mut self, input: Input<'_>, context: &mut Context<'_>) {
         if self.cluster.dialect.idles_by_wall_clock() {
             self.end_overdue_sessions(context);

@@ -297,6 +297,7 @@ impl Server {
         if let Some(error) = error {
             context.send(id, Answer::new(Reply::Error(error), false).into());
         }
+        self.reset = dialect.resets_after_idling().then_some(id);
         context.close(id);
         self.end_session(id, reason, context);
     }
