@@ -353,7 +353,12 @@ impl Probe {
 
     /// Returns the fault that cuts the holder off from the servers.
     pub fn cut(&self) -> Action {
-        Action::Partition(self.sides())
+        let mut sides = self.sides();
+        // Consul's agents probe each other, so a rival within reach would keep the holder's session alive.
+        if behaviour(&self.scenario).holder_hears_late {
+            sides.other.extend(self.rivals());
+        }
+        Action::Partition(sides)
     }
 
     /// Returns the fault that delays the holder's write.
