@@ -11,17 +11,25 @@ use fencepost_core::lean::VecMap;
 use fencepost_core::machine::NodeId;
 use fencepost_core::process::{Connection, Host};
 
+use super::members::{Member, Members};
 use super::protocol::{Answer, Call, Failure, Packet};
 use super::{
-    DIAL_TIMEOUT, JITTER_FRACTION, KEEPALIVE_INTERVAL, KEEPALIVE_TIMEOUT, PROBE_INTERVAL,
-    RPC_HOLD_TIMEOUT, SUSPICION_MULT,
+    DIAL_TIMEOUT, JITTER_FRACTION, KEEPALIVE_INTERVAL, KEEPALIVE_TIMEOUT, RPC_HOLD_TIMEOUT,
 };
+
+/// Source: `sync_coordinate_interval_min` in `agent/config/default.go`.
+const COORDINATE_INTERVAL: Duration = Duration::from_secs(15);
+
+/// Source: `serverUpIntv` in `agent/ae/ae.go`.
+const SERVER_UP_INTERVAL: Duration = Duration::from_secs(3);
 
 pub struct Agent {
     host: Host,
     servers: Vec<Server>,
     /// The place of the server that gets the next call.
     first: Cell<usize>,
+    /// The term of the last leader that the agent has heard of.
+    term: Cell<Option<u64>>,
     last_number: Cell<u32>,
     calls: RefCell<VecMap<u32, Pending>>,
 }
@@ -29,11 +37,14 @@ pub struct Agent {
 struct Server {
     node: NodeId,
     link: RefCell<Link>,
+    /// A failed server gets no new calls.
     has_failed: Cell<bool>,
 }
 
 enum Link {
     Closed,
+    /// The connection has ended without a call. The pool notices that only when it fails the next one.
+    Stale,
     Dialling(Vec<Packet>),
     Open(Rc<Connection>),
 }
@@ -61,22 +72,56 @@ impl Drop for Ticket<'_> {
 }
 
 impl Agent {
-    pub fn start(host: &Host, servers: &[NodeId]) -> Rc<Self> {
-        let server =
-            |&node| Server { node, link: RefCell::new(Link::Closed), has_failed: Cell::new(false) };
-        let mut servers: Vec<Server> = servers.iter().map(server).collect();
-        host.random(|random| random.shuffle(&mut servers));
+    pub fn start(host: &Host, members: &Members) -> Rc<Self> {
+        let mut members = members.clone();
+        host.random(|random| random.shuffle(&mut members));
+        let server = |it: &Rc<Member>| Server {
+            node: it.node,
+            link: RefCell::new(Link::Closed),
+            has_failed: Cell::new(false),
+        };
+        let servers = members.iter().map(server).collect();
         let agent = Rc::new(Self {
             host: host.clone(),
             servers,
             first: Cell::new(0),
+            term: Cell::new(None),
             last_number: Cell::new(0),
             calls: RefCell::default(),
         });
-        for place in 0..agent.servers.len() {
-            host.spawn_daemon(Rc::clone(&agent).gossip(place));
+        host.spawn_daemon(Rc::clone(&agent).send_coordinates());
+        for (place, member) in members.into_iter().enumerate() {
+            host.spawn_daemon(member.watch(
+                host.clone(),
+                place,
+                agent.servers.len(),
+                Rc::clone(&agent),
+            ));
         }
         agent
+    }
+
+    /// Takes the result of a probe of a server. After an election, the agent compares its services with those of the
+    /// servers. That call finds a stale connection or a dead server before the application does.
+    pub fn hear_gossip(self: &Rc<Self>, place: usize, has_failed: bool, term: Option<u64>) {
+        self.servers[place].has_failed.set(has_failed);
+        if term > self.term.get() && self.term.replace(term).is_some() {
+            self.host.spawn_daemon(Rc::clone(self).sync());
+        }
+    }
+
+    pub async fn sync(self: Rc<Self>) {
+        self.host.work(Duration::ZERO..=SERVER_UP_INTERVAL).await;
+        self.call(Call::ListServices).await;
+    }
+
+    /// In a cut, such a call begins TCP's back-off, and the application's calls wait behind it. Source:
+    /// `sendCoordinate` in `agent/agent.go`.
+    async fn send_coordinates(self: Rc<Self>) {
+        loop {
+            self.host.work(COORDINATE_INTERVAL..=2 * COORDINATE_INTERVAL).await;
+            self.call(Call::UpdateCoordinate).await;
+        }
     }
 
     pub async fn call(self: &Rc<Self>, call: Call) -> Answer {
@@ -109,6 +154,10 @@ impl Agent {
         match &mut *self.servers[server].link.borrow_mut() {
             Link::Open(connection) => connection.send(packet.into()),
             Link::Dialling(waiting) => waiting.push(packet),
+            stale @ Link::Stale => {
+                *stale = Link::Closed;
+                return Answer::Failed(Failure::StreamClosed);
+            }
             closed @ Link::Closed => {
                 *closed = Link::Dialling(vec![packet]);
                 self.host.spawn_daemon(Rc::clone(self).keep_link(server));
@@ -142,7 +191,9 @@ impl Agent {
             }
             failure = Failure::ConnectionLost;
         }
-        server.link.replace(Link::Closed);
+        let is_idle = self.calls.borrow().values().all(|it| it.server != place);
+        let is_stale = is_idle && failure == Failure::ConnectionLost;
+        server.link.replace(if is_stale { Link::Stale } else { Link::Closed });
         for pending in self.calls.borrow_mut().values_mut().filter(|it| it.server == place) {
             pending.end(Answer::Failed(failure));
         }
@@ -157,32 +208,5 @@ impl Agent {
             }
         }
         false
-    }
-
-    /// Probes one server. The agent probes one of them in each interval. A failed server gets no new calls.
-    async fn gossip(self: Rc<Self>, place: usize) {
-        let (host, server) = (&self.host, &self.servers[place]);
-        let patience = PROBE_INTERVAL * (1 + SUSPICION_MULT);
-        let (mut open, mut is_suspect) = (None, false);
-        host.sleep(PROBE_INTERVAL * (1 + place as u32)).await;
-        loop {
-            let (deadline, known) = (host.mono() + patience, open.take());
-            let ping = async {
-                let connection: Connection = match known {
-                    Some(connection) => connection,
-                    None => host.connect(server.node).await.ok()?,
-                };
-                connection.send(Packet::Ping.into());
-                connection.receive().await.ok()?;
-                Some(connection)
-            };
-            let answer = host.timeout(patience, ping).await;
-            server.has_failed.set(answer.as_ref().map_or(true, |it| it.is_none() && is_suspect));
-            open = answer.ok().flatten();
-            is_suspect = open.is_none();
-            let round = PROBE_INTERVAL * self.servers.len() as u32;
-            host.sleep(if is_suspect { deadline.saturating_since(host.mono()) } else { round })
-                .await;
-        }
     }
 }

@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
-use fencepost_core::machine::NodeId;
 use fencepost_core::note::Name;
 use fencepost_faults::toml::Keys;
 use fencepost_product::keys::SECOND;
 use fencepost_product::{Behaviour, Count, Servers, Setup, System, next_nodes, numbered};
 use fencepost_world::World;
 
+use super::members::{Member, Members};
 use super::server::Server;
 use super::{KEEPALIVE_INTERVAL, KEEPALIVE_TIMEOUT};
 use crate::raft::{self, Library};
@@ -40,7 +40,7 @@ impl Consul {
     }
 
     /// Adds the servers to a world.
-    pub(super) fn add(&self, world: &mut World) -> Vec<NodeId> {
+    pub(super) fn add(&self, world: &mut World) -> Members {
         let election_timeout = self.election_timeout();
         // Sources: `LeaderLeaseTimeout` and `heartbeat` of `hashicorp/raft` 1.1.2, which has no pre-votes.
         let settings = raft::Settings {
@@ -50,11 +50,12 @@ impl Consul {
             pre_vote: false,
         };
         let nodes = next_nodes(world, self.servers);
+        world.send_loss_probes();
         for name in Datacenter::servers(self) {
             let nodes = nodes.clone();
             world.add_server(&name, move |boot| Server::new(boot, &nodes, settings));
         }
-        nodes
+        nodes.into_iter().map(Member::new).collect()
     }
 }
 
@@ -120,6 +121,7 @@ impl System for Datacenter {
     }
 
     fn add(it: &Consul, _: Setup<'_>, world: &mut World) -> Option<Servers> {
-        Servers::of(it.add(world))
+        let members = it.add(world);
+        Servers::with(members.iter().map(|it| it.node).collect(), members)
     }
 }

@@ -15,12 +15,13 @@ use std::time::Duration;
 
 use fencepost_core::locks::standing::Standing;
 use fencepost_core::locks::{Grant, Lock, Lost, Origin, Reaction};
-use fencepost_core::machine::{InputId, NodeId};
+use fencepost_core::machine::InputId;
 use fencepost_core::note::{Name, Note, ReleaseOutcome};
 use fencepost_core::process::Host;
 use fencepost_core::time::Mono;
 
 use super::agent::Agent;
+use super::members::Members;
 use super::protocol::{Answer, Call, Entry, Session, SessionId};
 
 /// Source: `DefaultLockWaitTime`.
@@ -202,8 +203,8 @@ impl Client {
 }
 
 impl ConsulLock {
-    pub fn new(host: &Host, servers: &[NodeId], settings: ConsulLockSettings) -> Self {
-        let client = Client { host: host.clone(), agent: Agent::start(host, servers), settings };
+    pub fn new(host: &Host, members: &Members, settings: ConsulLockSettings) -> Self {
+        let client = Client { host: host.clone(), agent: Agent::start(host, members), settings };
         Self { client: Rc::new(client), session: None, standing: Standing::default() }
     }
 
@@ -212,7 +213,8 @@ impl ConsulLock {
         Rc::clone(&self.client.agent)
     }
 
-    async fn lock(&mut self, end: Option<Mono>) -> Option<Grant> {
+    /// One call of `Lock()`.
+    pub(super) async fn lock(&mut self, end: Option<Mono>) -> Option<Grant> {
         let session = self.client.create_session().await?;
         let grant = self.client.take(session.id, end).await?;
         self.standing = Standing::default();

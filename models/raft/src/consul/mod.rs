@@ -5,6 +5,7 @@
 mod agent;
 pub mod backend;
 pub mod lock;
+mod members;
 mod protocol;
 pub mod recipe;
 mod server;
@@ -35,6 +36,10 @@ const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(30);
 const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Source: `ProbeInterval` in memberlist's `DefaultLANConfig`. A probe has failed when its interval is over.
 const PROBE_INTERVAL: Duration = Duration::from_secs(1);
+/// How long a member waits for an answer before it asks others. Source: `ProbeTimeout`, in the same place.
+const PROBE_TIMEOUT: Duration = Duration::from_millis(500);
+/// How many others it asks. Source: `IndirectChecks`, in the same place.
+const INDIRECT_CHECKS: usize = 3;
 /// How many probe intervals a suspect has to refute the suspicion. Source: `SuspicionMult` and
 /// `suspicionTimeout` of memberlist, for up to ten members that confirm each other.
 const SUSPICION_MULT: u32 = 4;

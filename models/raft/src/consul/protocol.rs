@@ -16,8 +16,14 @@ pub(super) const MESSAGES: &[&str] = &[
     "kv-acquire",
     "kv-release",
     "kv-get",
+    "coordinate-update",
+    "service-list",
     "reply",
     "ping",
+    "probe",
+    "ack",
+    "indirect-ping",
+    "indirect-ack",
     "pong",
     "gossip",
 ];
@@ -59,6 +65,10 @@ pub enum Call {
     Destroy(SessionId),
     Acquire(String, SessionId),
     Release(String, SessionId),
+    /// The agent's estimate of its place in the network. The model keeps none.
+    UpdateCoordinate,
+    /// The agent reads the services of its node. The model has none.
+    ListServices,
     /// A blocking query. The server answers when the key's index is above `after`, or after `wait`.
     Get {
         key: String,
@@ -83,6 +93,8 @@ pub enum Answer {
         entry: Option<Entry>,
         index: u64,
     },
+    /// The answer to a call of the agent itself.
+    Noted,
     Failed(Failure),
 }
 
@@ -94,15 +106,20 @@ pub enum Failure {
     NotLeader,
     InvalidSession,
     Unreachable,
+    /// The connection has ended during the call.
     ConnectionLost,
+    /// The connection had ended before the call.
+    StreamClosed,
 }
 
 impl Call {
-    /// Returns whether an agent or a server repeats the call after this failure. Source: `canRetry` in
-    /// `agent/consul/rpc.go`.
+    /// Returns whether an agent or a server repeats the call after this failure. Sources: `canRetry` in
+    /// `agent/consul/rpc.go`, and `IsErrEOF` in `lib/eof.go`. That knows the text `stream closed`. Only later
+    /// releases know the text `EOF` of a call that was under way.
     pub(super) fn can_retry(&self, failure: Failure) -> bool {
         failure == Failure::NoLeader
-            || failure == Failure::ConnectionLost && matches!(self, Self::Get { .. })
+            || failure == Failure::StreamClosed
+                && matches!(self, Self::Get { .. } | Self::Renew(_) | Self::ListServices)
     }
 }
 
@@ -119,6 +136,22 @@ pub(super) enum Packet {
         answer: Answer,
     },
     Ping,
+    /// A client's ping for the health of a server.
+    Probe {
+        from: NodeId,
+    },
+    /// The answer, with the term of the leader that the server knows. Consul gossips the event `new-leader`.
+    Ack {
+        term: Option<u64>,
+    },
+    /// A server asks a client to probe another client.
+    IndirectPing {
+        node: NodeId,
+    },
+    /// That client has answered.
+    IndirectAck {
+        node: NodeId,
+    },
     Pong,
     /// A server tells another one whether a client's host has answered.
     Gossip {
@@ -137,9 +170,15 @@ impl Protocol for Packet {
                 Call::Acquire(..) => "kv-acquire",
                 Call::Release(..) => "kv-release",
                 Call::Get { .. } => "kv-get",
+                Call::UpdateCoordinate => "coordinate-update",
+                Call::ListServices => "service-list",
             },
             Self::Reply { .. } => "reply",
             Self::Ping => "ping",
+            Self::Probe { .. } => "probe",
+            Self::Ack { .. } => "ack",
+            Self::IndirectPing { .. } => "indirect-ping",
+            Self::IndirectAck { .. } => "indirect-ack",
             Self::Pong => "pong",
             Self::Gossip { .. } => "gossip",
         })
@@ -147,9 +186,17 @@ impl Protocol for Packet {
 
     fn sort(&self) -> Sort {
         match self {
+            Self::Request { call: Call::UpdateCoordinate | Call::ListServices, .. }
+            | Self::Reply { answer: Answer::Noted, .. } => Sort::Chatter,
             Self::Request { .. } => Sort::Plain,
             Self::Reply { .. } => Sort::Answer,
-            Self::Ping | Self::Pong | Self::Gossip { .. } => Sort::Chatter,
+            Self::Ping
+            | Self::Probe { .. }
+            | Self::Ack { .. }
+            | Self::IndirectPing { .. }
+            | Self::IndirectAck { .. }
+            | Self::Pong
+            | Self::Gossip { .. } => Sort::Chatter,
         }
     }
 

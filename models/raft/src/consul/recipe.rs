@@ -1,5 +1,6 @@
 //! The recipe of `api.Lock`.
 
+use std::rc::Rc;
 use std::time::Duration;
 
 use fencepost_core::locks::Reaction;
@@ -10,6 +11,7 @@ use fencepost_product::keys::{KEY, MAX_RETRIES, MILLISECOND, ZERO};
 use fencepost_product::{Client, Method, Servers, Topology};
 
 use super::lock::{ConsulLock, ConsulLockSettings, LOCK_RETRY_TIME, Token};
+use super::members::Members;
 use super::server::TTL_MULTIPLIER;
 
 /// Sources: `SessionTTLMin` in `agent/consul/config.go`, and `SessionTTLMax` in `agent/structs/structs.go`.
@@ -83,7 +85,10 @@ impl Method for ApiLock {
     }
 
     fn start(it: &ConsulLockSettings, boot: Boot, client: &Client, servers: &Servers) -> Process {
-        let (servers, settings) = (servers.nodes.clone(), it.clone());
-        client.buys_under(boot, move |host| ConsulLock::new(host, &servers, settings.clone()))
+        let Ok(members) = Rc::clone(&servers.details).downcast::<Members>() else {
+            return Process::new(boot, |_| async {});
+        };
+        let settings = it.clone();
+        client.buys_under(boot, move |host| ConsulLock::new(host, &members, settings.clone()))
     }
 }

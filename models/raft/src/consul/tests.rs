@@ -1,7 +1,11 @@
 //! The model gives the answers that Consul gave. Elections, probes and keepalives have random phases. So
 //! each case runs with several seeds, and a real time has to lie between those of the model.
+//!
+//! Each run must have the real answers. A case whose answers depend on chance is recorded many times, and
+//! the model has to give each answer about as often as Consul.
 
 use std::cell::RefCell;
+use std::collections::BTreeSet;
 use std::rc::Rc;
 use std::time::Duration;
 
@@ -15,14 +19,18 @@ use fencepost_world::{Latency, World};
 use super::agent::Agent;
 use super::backend::Consul;
 use super::lock::{ConsulLock, ConsulLockSettings};
+use super::members::Members;
 use super::protocol::{Answer, Call, Failure, Session, SessionId};
 
 /// `consul lock` takes up to 400 ms to start.
 const TOLERANCE: Duration = Duration::from_millis(500);
 
-/// The real agents had connections to their servers for up to this long before a case began.
-const LONGEST_START: Duration = Duration::from_secs(15);
+/// The real agents had waited for the first election before a case began. The keepalives count from their start.
+const SHORTEST_START: Duration = Duration::from_secs(3);
+const LONGEST_START: Duration = Duration::from_secs(10);
 
+/// With this many recordings of a case, the test compares how often each answer comes.
+const RECORDINGS_FOR_SHARES: usize = 10;
 const SERVERS: [&str; 3] = ["consul-1", "consul-2", "consul-3"];
 const CLIENTS: [&str; 2] = ["a", "b"];
 
@@ -51,7 +59,7 @@ fn steps(case: &'static str) -> Vec<Step> {
 }
 
 fn faults(steps: &[Step], began: Duration) -> Vec<Fault> {
-    let mut faults = Vec::new();
+    let (mut faults, everyone) = (Vec::new(), [&SERVERS[..], &CLIENTS].concat());
     for step in steps {
         let nodes = match step.who {
             "leader" => &SERVERS[..1],
@@ -82,12 +90,10 @@ fn faults(steps: &[Step], began: Duration) -> Vec<Fault> {
                 // packets, so the cut lasts only until the health check has failed.
                 "is-paused" => {
                     let cut = paused.map(|length| length.min(10 * SECOND));
-                    add(cut, cut_from(node.clone(), &SERVERS));
+                    add(cut, cut_from(node.clone(), &everyone));
                     add(paused, Action::Pause { node });
                 }
-                "is-cut-off" => {
-                    add(until("is-back"), cut_from(node, &[&SERVERS[..], &CLIENTS].concat()))
-                }
+                "is-cut-off" => add(until("is-back"), cut_from(node, &everyone)),
                 "is-cut-from-servers" => add(until("is-back"), cut_from(node, &SERVERS)),
                 what => assert!(
                     step.is_call || ["goes-on", "is-back", "ends"].contains(&what),
@@ -131,26 +137,33 @@ fn call(what: &str, node: NodeId, id: SessionId, after: u64) -> Call {
     }
 }
 
-async fn talk(host: Host, servers: Vec<NodeId>, name: &'static str, run: Rc<Run>) {
+async fn talk(host: Host, members: Members, name: &'static str, run: Rc<Run>) {
     let own = || run.steps.iter().enumerate().filter(|(_, it)| it.who == name && it.is_call);
     let retries =
         own().find_map(|(_, it)| it.what.strip_prefix("lock-with-")?.strip_suffix("-retries"));
     let monitor_retries = retries.map_or(0, |count| count.parse().expect("a number"));
     let settings =
         ConsulLockSettings { monitor_retries, monitor_retry_time: SECOND, ..Default::default() };
-    let mut lock = ConsulLock::new(&host, &servers, settings);
+    let mut lock = ConsulLock::new(&host, &members, settings);
     let (agent, began): (Rc<Agent>, _) = (lock.agent(), host.mono() + run.began);
     let (mut session, mut after) = (SessionId(0), 0);
     let mut grant = None;
     agent.call(call("get", host.node(), session, after)).await;
+    // A real case began right after the first election.
+    let (first_election, syncing) =
+        (host.sleep(began.saturating_since(host.mono())), Rc::clone(&agent));
+    host.spawn_daemon(async move {
+        first_election.await;
+        syncing.sync().await;
+    });
     for (place, step) in own() {
         host.sleep((began + step.at).saturating_since(host.mono())).await;
         let text = if step.what == "loses" {
             lock.lost().await;
             "lost".to_owned()
         } else if retries.is_some() {
-            grant = Some(lock.acquire().await);
-            "held".to_owned()
+            grant = lock.lock(None).await;
+            if grant.is_some() { "held" } else { "error" }.to_owned()
         } else {
             match agent.call(call(step.what, host.node(), session, after)).await {
                 Answer::Created(id) => {
@@ -171,7 +184,7 @@ async fn talk(host: Host, servers: Vec<NodeId>, name: &'static str, run: Rc<Run>
                 }
                 Answer::Failed(Failure::NoLeader) => "no-leader".to_owned(),
                 Answer::Failed(Failure::InvalidSession) => "invalid-session".to_owned(),
-                Answer::Failed(_) => "error".to_owned(),
+                Answer::Failed(_) | Answer::Noted => "error".to_owned(),
             }
         };
         run.answers.borrow_mut()[place] = Some((text, host.mono().saturating_since(began)));
@@ -184,16 +197,17 @@ async fn talk(host: Host, servers: Vec<NodeId>, name: &'static str, run: Rc<Run>
 }
 
 fn simulate(case: &'static str, seed: u32, seeds: u32) -> Vec<Timed> {
-    let (steps, began) = (steps(case), SECOND + LONGEST_START * seed / seeds);
+    let (steps, began) =
+        (steps(case), SHORTEST_START + LONGEST_START.saturating_sub(SHORTEST_START) * seed / seeds);
     let end = began + steps.last().expect("`case ends`").at;
     let answers = RefCell::new(vec![None; steps.len()]);
     let run = Rc::new(Run { steps, began, answers, owners: RefCell::default() });
     let mut world = World::new(seed.into(), Latency::Fixed(Duration::from_micros(100)));
-    let servers = Consul::default().add(&mut world);
+    let members = Consul::default().add(&mut world);
     for name in CLIENTS {
-        let (servers, run) = (servers.clone(), Rc::clone(&run));
+        let (members, run) = (members.clone(), Rc::clone(&run));
         world.add_client(name, move |boot| {
-            Process::new(boot, |host| talk(host, servers.clone(), name, Rc::clone(&run)))
+            Process::new(boot, |host| talk(host, members.clone(), name, Rc::clone(&run)))
         });
     }
     world.inject(faults(&run.steps, began));
@@ -201,33 +215,55 @@ fn simulate(case: &'static str, seed: u32, seeds: u32) -> Vec<Timed> {
     run.answers.take()
 }
 
-/// With `--nocapture`, it prints the times of `FIDELITY.md`.
-fn differences(transcript: &'static str, seeds: u32) -> Vec<String> {
-    let mut differences = Vec::new();
-    for case in transcript.split("\n\n") {
-        let (title, steps) = (case.lines().next().expect("a title"), steps(case));
-        let text = |timed: &Timed| timed.as_ref().map(|it| it.0.clone());
-        let mut runs: Vec<Vec<Timed>> =
-            (0..seeds).map(|seed| simulate(case, seed, seeds)).collect();
-        let first = runs[0].clone();
-        runs.retain(|run| run.iter().zip(&steps).all(|(own, step)| text(own) == text(&step.real)));
-        println!("{title}: {} of {seeds} runs have the real answers", runs.len());
-        // Some answers depend on which of the three servers the agent has chosen.
-        if 4 * runs.len() < seeds as usize {
-            differences
-                .push(format!("{title}: {} runs agree; the first has {first:?}", runs.len()));
-            continue;
-        }
-        for (place, Step { who, what, real, .. }) in steps.iter().enumerate() {
-            let times = || runs.iter().filter_map(|run| Some(run[place].as_ref()?.1));
-            let (Some((_, real)), Some(least), Some(most)) = (real, times().min(), times().max())
-            else {
-                continue;
+fn text(timed: &Timed) -> Option<&str> {
+    timed.as_ref().map(|it| &*it.0)
+}
+
+/// Returns whether two shares, each a count and its total, differ by at most two standard errors.
+fn are_alike((a, of_a): (usize, usize), (b, of_b): (usize, usize)) -> bool {
+    let (both, all) = (a + b, of_a + of_b);
+    (a * of_b).abs_diff(b * of_a).pow(2) * all <= 4 * both * (all - both) * of_a * of_b
+}
+
+/// Compares the recordings of one case with the model. With `--nocapture`, it prints the figures.
+fn differences(recordings: &[&'static str], seeds: u32) -> Vec<String> {
+    let (case, mut differences) = (recordings[0], Vec::new());
+    let (title, plan) = (title(case), steps(case));
+    let answers = |case: &&'static str| {
+        let steps = steps(case);
+        let script = |it: &Step| (it.at, it.who, it.what);
+        assert!(steps.iter().map(script).eq(plan.iter().map(script)), "{title} has other steps");
+        steps.into_iter().map(|step| step.real).collect()
+    };
+    let reals: Vec<Vec<Timed>> = recordings.iter().map(answers).collect();
+    let is_same = |one: &[Timed], other: &[Timed]| one.iter().map(text).eq(other.iter().map(text));
+    let varies = reals.len() >= RECORDINGS_FOR_SHARES;
+    let runs: Vec<Vec<Timed>> = (0..seeds).map(|seed| simulate(case, seed, seeds)).collect();
+    println!("{title}");
+    for real in reals.iter().filter(|real| !runs.iter().any(|run| is_same(run, real))) {
+        differences.push(format!("{title}: no run has the answers {real:?}"));
+    }
+    for (place, Step { who, what, .. }) in plan.iter().enumerate() {
+        let all: BTreeSet<_> = reals.iter().chain(&runs).map(|it| text(&it[place])).collect();
+        for answer in all {
+            let times = |runs: &[Vec<Timed>]| {
+                let fitting = runs.iter().map(|run| &run[place]).filter(|it| text(it) == answer);
+                let times = || fitting.clone().flatten().map(|it| it.1);
+                ((fitting.clone().count(), runs.len()), times().min().zip(times().max()))
             };
-            let line = format!("{who} {what}: real {real:.1?}, model {least:.1?} to {most:.1?}");
-            if *real + TOLERANCE < least || *real > most + TOLERANCE {
+            let ((real, real_times), (own, own_times)) = (times(&reals), times(&runs));
+            let line = format!(
+                "{who} {what} => {}: real {real:?} at {real_times:.1?}, model {own:?} at {own_times:.1?}",
+                answer.unwrap_or("nothing")
+            );
+            let is_as_frequent =
+                if varies { are_alike(real, own) } else { real.0 > 0 && own.0 == own.1 };
+            let is_in_time = real_times.zip(own_times).is_none_or(|(real, own)| {
+                own.0 <= real.0 + TOLERANCE && real.1 <= own.1 + TOLERANCE
+            });
+            if !is_as_frequent || !is_in_time {
                 differences.push(format!("{title}: {line}"));
-            } else if most > least + TOLERANCE {
+            } else if own.0 < own.1 || own_times.is_some_and(|it| it.1 > it.0 + TOLERANCE) {
                 println!("    {line}");
             }
         }
@@ -235,9 +271,26 @@ fn differences(transcript: &'static str, seeds: u32) -> Vec<String> {
     differences
 }
 
+fn title(case: &str) -> &str {
+    case.lines().next().expect("a title")
+}
+
+/// The recordings of a case follow each other, and have the same title.
+fn all_differences(transcript: &'static str, seeds: u32) -> Vec<String> {
+    let recordings: Vec<&str> = transcript.split("\n\n").collect();
+    let cases = recordings.chunk_by(|one, other| title(one) == title(other));
+    cases.flat_map(|case| differences(case, seeds)).collect()
+}
+
 fn compare(transcript: &'static str, seeds: u32) {
-    let differences = differences(transcript, seeds);
+    let differences = all_differences(transcript, seeds);
     assert!(differences.is_empty(), "{differences:#?}");
+}
+
+#[test]
+fn shares_are_alike_within_their_sampling_error() {
+    assert!(are_alike((8, 12), (30, 60)) && are_alike((12, 12), (60, 60)));
+    assert!(!are_alike((8, 12), (6, 60)) && !are_alike((0, 12), (20, 60)));
 }
 
 #[test]
@@ -248,32 +301,28 @@ fn sessions_and_keys_behave_as_recorded() {
 #[test]
 #[ignore = "second tier"]
 fn new_leaders_behave_as_recorded() {
-    compare(include_str!("../../../../tests/transcripts/consul/leaders.txt"), 20);
+    compare(include_str!("../../../../tests/transcripts/consul/leaders.txt"), 100);
 }
 
 #[test]
 #[ignore = "second tier"]
 fn the_lock_behaves_as_recorded() {
-    compare(include_str!("../../../../tests/transcripts/consul/lock.txt"), 20);
+    compare(include_str!("../../../../tests/transcripts/consul/lock.txt"), 100);
 }
 
 #[test]
 #[ignore = "second tier"]
 fn cuts_behave_as_recorded() {
-    compare(include_str!("../../../../tests/transcripts/consul/cuts.txt"), 20);
+    compare(include_str!("../../../../tests/transcripts/consul/cuts.txt"), 100);
 }
 
-/// `FIDELITY.md` explains these. A case that the model comes to agree with belongs in `cuts.txt`.
 #[test]
 #[ignore = "second tier"]
-fn the_known_differences_remain() {
+fn answers_that_depend_on_chance_come_as_often_as_recorded() {
     let found =
-        differences(include_str!("../../../../tests/transcripts/consul/differences.txt"), 20);
-    let known = [
-        "# The lock when the leader is cut from the other servers: 1 runs agree",
-        "# The session of a host that is cut from the servers only: b watch: real 20.0s, model 7.1s to 9.4s",
-        "# The lock of a host that is cut from the servers only: b lock-with-0-retries: real 45.2s, model 26.0s to 28.9s",
-    ];
-    assert_eq!(found.len(), known.len(), "{found:#?}");
-    assert!(found.iter().zip(known).all(|(it, known)| it.starts_with(known)), "{found:#?}");
+        all_differences(include_str!("../../../../tests/transcripts/consul/chances.txt"), 200);
+    // One real renewal came later than any of the model. `FIDELITY.md` has this difference.
+    let known = "# An agent that reaches another client waits for its servers: a renew => ok: \
+                 real (12, 12) at Some((20.4s, 31.3s)), model (196, 200) at Some((20.0s, 26.6s))";
+    assert_eq!(found, [known]);
 }

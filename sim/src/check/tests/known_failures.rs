@@ -25,7 +25,7 @@ fn a_cut_loses_data_as_soon_as_a_holder_that_works_on_has_lost_its_lease() {
 fn a_holder_that_hears_of_a_cut_late_loses_data() {
     let report = answered("consul", "", "work=60s", "");
     let cut = report.margins.iter().find(|it| it.fault == "cut").unwrap();
-    // The health check fails after 5 to 8 s. TCP sends that news again 12.6 s and 25.4 s later.
+    // The health check fails after 5 to 8 s. TCP sends that news again 13.3 s and 26.6 s later.
     assert!(cut.lost_data_ms.is_some_and(|it| it < 21_000), "{cut:?}");
     assert_eq!(level(&report.cases, "master-cut-off"), Level::LosesData);
 }

@@ -32,10 +32,11 @@ fn a_holder_that_had_to_wait_has_less_of_its_lease() {
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_grant_can_arrive_after_its_session_has_ended() {
     // TCP sends a message again after 6.2 s, 12.6 s and 25.4 s. A cut that outlasts one try waits for the next.
+    // With the loss probes of Consul's kernels, those times are 6.7 s, 13.3 s and 26.6 s.
     let at_most =
         |found: Option<u64>, most| assert!(found.is_some_and(|it| it <= most), "{found:?}");
     at_most(margins("consul", "lock.lock_delay=0s", 2_000, SizedFault::Cut)[0], 6_500);
-    assert_near(margins("consul", "", 3_000, SizedFault::Cut)[0], 12_600);
+    assert_near(margins("consul", "", 3_000, SizedFault::Cut)[0], 13_300);
     at_most(margins("etcd", "WithTTL=10", 1_000, SizedFault::Cut)[1], 6_500);
     assert_near(margins("etcd", "", 200, SizedFault::Cut)[0], 25_400);
 }

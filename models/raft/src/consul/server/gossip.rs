@@ -3,8 +3,9 @@
 //! An agent is a process of its own, so it answers while its application is paused or dead. In the model the
 //! host's kernel answers for it: a probe is an attempt to connect, and a refusal is a sign of life.
 //!
-//! A server that gets no answer suspects the host and tells the other servers. An answer to any of them ends
-//! the suspicion. Source: `state.go` of `hashicorp/memberlist`.
+//! A server that gets no answer asks other clients to probe the host. If that fails too, it suspects the host
+//! and tells the other servers. An answer to any of them ends the suspicion.
+//! Source: `state.go` of `hashicorp/memberlist`.
 
 use std::time::Duration;
 
@@ -14,21 +15,21 @@ use fencepost_core::time::Mono;
 
 use super::{Command, Server};
 use crate::consul::protocol::Packet;
-use crate::consul::{PROBE_INTERVAL, SUSPICION_MULT};
+use crate::consul::{INDIRECT_CHECKS, PROBE_INTERVAL, PROBE_TIMEOUT, SUSPICION_MULT};
 use crate::raft::FIRST_FREE;
 
 const ROUND: TimerId = TimerId(FIRST_FREE);
 const LOOK: TimerId = TimerId(FIRST_FREE + 1);
 pub const LAST_TIMER: TimerId = LOOK;
 
-/// The time between two probes of a suspect. Source: `ProbeTimeout` in memberlist's `DefaultLANConfig`.
-const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 /// The answer to a probe counts until this many later probes are under way.
 const MOST_PROBES: usize = 8;
 
 #[derive(Default)]
 pub struct Gossip {
     hosts: VecMap<NodeId, Host>,
+    /// The connection of each client's last probe.
+    clients: VecMap<NodeId, ConnectionId>,
     has_round: bool,
     has_look: bool,
 }
@@ -87,13 +88,17 @@ impl Server {
 
     pub(super) fn probe(&mut self, timer: TimerId, context: &mut Context<'_>) {
         let now = context.clock.mono;
+        let mut silent = Vec::new();
         if timer == ROUND {
             for (node, host) in self.gossip.hosts.iter_mut() {
                 host.probe(*node, context);
                 if host.health == Health::Alive {
                     host.health = Health::Probed(now);
+                } else {
+                    silent.push(*node);
                 }
             }
+            self.probe_indirectly(silent, context);
             self.gossip.has_round = !self.gossip.hosts.is_empty();
             if self.gossip.has_round {
                 context.set_timer(ROUND, self.round());
@@ -108,6 +113,7 @@ impl Server {
                     host.health = Health::Suspect(now);
                     suspects.push(*node);
                 }
+                Health::Probed(at) if now >= at + PROBE_TIMEOUT => silent.push(*node),
                 Health::Suspect(at) if now >= at + PROBE_INTERVAL * SUSPICION_MULT => {
                     (host.health, has_failure) = (Health::Failed, true);
                 }
@@ -115,6 +121,7 @@ impl Server {
                 _ => {}
             }
         }
+        self.probe_indirectly(silent, context);
         suspects.into_iter().for_each(|node| self.spread(node, false, context));
         if has_failure {
             self.report_failed_hosts(context);
@@ -122,11 +129,33 @@ impl Server {
         self.plan_look(context);
     }
 
+    fn probe_indirectly(&mut self, silent: Vec<NodeId>, context: &mut Context<'_>) {
+        for node in silent {
+            let others = self.gossip.clients.iter().filter(|(client, _)| **client != node);
+            let mut relays: Vec<ConnectionId> = others.map(|(_, connection)| *connection).collect();
+            self.random.shuffle(&mut relays);
+            for relay in relays.into_iter().take(INDIRECT_CHECKS) {
+                context.send(relay, Packet::IndirectPing { node }.into());
+            }
+        }
+    }
+
+    pub(super) fn answer_probe(
+        &mut self,
+        client: NodeId,
+        connection: ConnectionId,
+        context: &mut Context<'_>,
+    ) {
+        self.gossip.clients.insert(client, connection);
+        let term = self.raft.leader().map(|_| self.raft.term());
+        context.send(connection, Packet::Ack { term }.into());
+    }
+
     fn plan_look(&mut self, context: &mut Context<'_>) {
         let is_open = |host: &Host| matches!(host.health, Health::Probed(_) | Health::Suspect(_));
         if !self.gossip.has_look && self.gossip.hosts.values().any(is_open) {
             self.gossip.has_look = true;
-            context.set_timer(LOOK, LOOK_INTERVAL);
+            context.set_timer(LOOK, PROBE_TIMEOUT);
         }
     }
 
@@ -140,9 +169,19 @@ impl Server {
         }
     }
 
+    pub(super) fn forget_client(&mut self, closed: ConnectionId) {
+        self.gossip.clients.retain(|_, connection| *connection != closed);
+    }
+
     pub(super) fn host_answers(&mut self, probe: ConnectionId, context: &mut Context<'_>) {
-        let found = self.gossip.hosts.iter_mut().find(|(_, host)| host.probes.contains(&probe));
-        let Some((&node, host)) = found else { return };
+        let found = self.gossip.hosts.iter().find(|(_, host)| host.probes.contains(&probe));
+        if let Some((&node, _)) = found {
+            self.finds_alive(node, context);
+        }
+    }
+
+    pub(super) fn finds_alive(&mut self, node: NodeId, context: &mut Context<'_>) {
+        let Some(host) = self.gossip.hosts.get_mut(&node) else { return };
         let was_suspect = matches!(host.health, Health::Suspect(_) | Health::Failed);
         host.clear(context);
         if was_suspect {

@@ -116,7 +116,10 @@ impl Server {
                 }
                 Some(Packet::Ping) => context.send(connection, Packet::Pong.into()),
                 Some(Packet::Pong) => self.upstream_answers(connection, context),
-                Some(Packet::Gossip { .. }) | None => {}
+                Some(&Packet::Probe { from }) => self.answer_probe(from, connection, context),
+                Some(&Packet::IndirectAck { node }) => self.finds_alive(node, context),
+                Some(Packet::Gossip { .. } | Packet::Ack { .. } | Packet::IndirectPing { .. })
+                | None => {}
             },
             Input::Connected { connection } => {
                 self.upstream_answers(connection, context);
@@ -124,6 +127,7 @@ impl Server {
             }
             Input::Closed { connection, .. } => {
                 self.upstream_closes(connection, context);
+                self.forget_client(connection);
                 self.host_answers(connection, context);
             }
             Input::Timer(timer) if timer <= gossip::LAST_TIMER => self.probe(timer, context),

@@ -109,6 +109,9 @@ impl Server {
                 let exists = self.renew(session, context);
                 return self.reply(id, Answer::Done(exists), context);
             }
+            Call::UpdateCoordinate | Call::ListServices => {
+                return self.reply(id, Answer::Noted, context);
+            }
             Call::Destroy(session) => Command::Destroy(session),
             // The leader looks at the lock delay before the log does, because the servers' clocks differ.
             Call::Acquire(key, session) => match self.store.delay_ends(&key) {
