@@ -12,9 +12,9 @@ fn fenced() -> Scenario {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_store_that_checks_the_lock_index_is_safe_although_holders_overlap() {
-    of_corpus("consul").sweep(0..300).must_find(Oversell);
-    fenced().sweep(0..300).must_find(TwoHolders);
-    fenced().sweep(0..300).must_never(Oversell);
+    of_corpus("consul").sweep(500..800).must_find(Oversell);
+    fenced().sweep(500..800).must_find(TwoHolders);
+    fenced().sweep(500..800).must_never(Oversell);
 }
 
 #[test]
