@@ -81,7 +81,9 @@ pub fn session_ended(
     let owner = node.map_or("a client", |owner| state.name(owner));
     let belief = node.map_or_else(String::new, |owner| state.yet_believes(owner, lock));
     let text = format!("{server} ends the session of {owner} ({reason}) and frees {lock}{belief}");
-    sentence(Weight::Notable, Some(Glyph::Expired), text)
+    // This line explains the two holders that follow, however much happens between them.
+    let weight = if belief.is_empty() { Weight::Notable } else { Weight::Turn };
+    sentence(weight, Some(Glyph::Expired), text)
 }
 
 /// Returns a server's grant of a lock under a mark.
