@@ -131,7 +131,8 @@ fn measure_hunts(rounds: usize) {
     );
     println!("|---|--:|--:|--:|");
     for (name, seeds) in HUNTS {
-        let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("seeds/hunts/{name}.toml"));
+        let file =
+            Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../seeds/hunts/{name}.toml"));
         let scenario = Scenario::read(&file).unwrap_or_else(|error| panic!("{error}"));
         let seeds = if rounds == 0 { 2 } else { seeds };
         let rate = |jobs| {

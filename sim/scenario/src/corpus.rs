@@ -13,21 +13,10 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
+#[doc(inline)]
+pub use fencepost_corpus::Known;
+use fencepost_corpus::{HUNTS, SCENARIOS, TASKS};
 use fencepost_faults::toml::same_name;
-
-/// A scenario that comes with fencepost.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Known {
-    /// The name for `fencepost run`, such as `paused-holder`.
-    pub name: &'static str,
-    /// The folder of the file under `seeds/`, such as `basics`, `redis/sentinel` or `hunts`.
-    pub group: &'static str,
-    /// The text of the scenario file.
-    pub toml: &'static str,
-}
-
-include!(concat!(env!("OUT_DIR"), "/corpus.rs"));
 
 /// Returns the scenarios of known failures and cures, sorted by name. Each one lists the violations
 /// that its run must show.
@@ -78,7 +67,7 @@ mod tests {
 
     #[test]
     fn every_file_under_seeds_is_there_under_a_name_of_its_own() {
-        let seeds = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("seeds");
+        let seeds = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../seeds");
         let (mut folders, mut files) = (vec![seeds.clone()], BTreeSet::new());
         while let Some(folder) = folders.pop() {
             for path in std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()) {

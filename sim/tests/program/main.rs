@@ -42,7 +42,7 @@ fn fencepost(arguments: &[&str]) -> Output {
 
 /// A scenario of the corpus.
 fn seed(name: &str) -> PathBuf {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("seeds").join(name);
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../seeds").join(name);
     fencepost::scenario::Scenario::moved_file(&path).unwrap_or(path)
 }
 

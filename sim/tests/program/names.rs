@@ -58,7 +58,8 @@ fn a_group_is_listed_with_each_cure_below_its_failure() {
 
 #[test]
 fn the_path_of_the_first_release_finds_a_file_in_its_folder() {
-    let (checkout, empty) = (Path::new(env!("CARGO_MANIFEST_DIR")), folder("names/moved"));
+    let checkout = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the checkout");
+    let empty = folder("names/moved");
     for known in corpus::scenarios() {
         let old = checkout.join(format!("seeds/{}.toml", known.name));
         assert_eq!(Scenario::read_text(&old).expect("a moved file"), known.toml);

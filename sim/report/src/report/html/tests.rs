@@ -10,7 +10,7 @@ use crate::judge::ViolationKind;
 use crate::report::testing;
 
 fn seed_files() -> Vec<PathBuf> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("seeds");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../seeds");
     let file = |known: &crate::corpus::Known| format!("{}/{}.toml", known.group, known.name);
     crate::corpus::scenarios().iter().map(|known| folder.join(file(known))).collect()
 }
@@ -107,7 +107,7 @@ fn every_violation_and_every_fault_that_began_is_drawn() {
 fn a_brief_chart_leaves_out_only_what_servers_say_among_themselves() {
     for name in ["sentinel-lost-lock", "cluster-minority", "zookeeper-leader-crash", "evicted-lock"]
     {
-        let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("seeds/{name}.toml"));
+        let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../../seeds/{name}.toml"));
         let scenario = Scenario::read(&file).unwrap();
         let outcome = scenario.run(scenario.seed).unwrap();
         let whole = data(&outcome);
@@ -166,7 +166,7 @@ fn names_and_texts_are_text_wherever_they_stand() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_page_of_a_run_that_goes_wrong_shows_the_cure_and_the_curve() {
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("seeds/basics/paused-holder.toml");
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../seeds/basics/paused-holder.toml");
     let scenario = Scenario::read(&file).unwrap();
     let outcome = scenario.run(scenario.seed).unwrap();
     let besides = Besides::of(&scenario, &outcome);
@@ -211,8 +211,8 @@ fn the_page_has_the_warnings_about_settings() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn what_is_left_out_of_the_list_is_counted() {
-    let file =
-        Path::new(env!("CARGO_MANIFEST_DIR")).join("seeds/redis/sentinel/sentinel-minority.toml");
+    let file = Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("../../seeds/redis/sentinel/sentinel-minority.toml");
     let scenario = Scenario::read(&file).unwrap();
     let outcome = scenario.run(scenario.seed).unwrap();
     let data = data(&outcome);
@@ -230,7 +230,7 @@ fn what_is_left_out_of_the_list_is_counted() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_page_of_a_long_run_shows_the_part_around_the_violation_and_says_so() {
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("seeds/basics/paused-holder.toml");
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../seeds/basics/paused-holder.toml");
     let busy = Scenario::read(&file).unwrap().but(|s| {
         (s.shop.stock, s.shop.buyers, s.duration) = (1_000_000, 30, Duration::from_secs(100));
     });
