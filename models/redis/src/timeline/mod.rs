@@ -165,14 +165,15 @@ fn set(
             Some(_) => (Weight::Quiet, format!("{name} puts off the expiry of {key} of {whose}")),
         },
         Some(whose) if is_shared => (Weight::Quiet, format!("{name} lets {whose} share {key}")),
-        Some(whose) if let Some(robbed) = robbed => {
-            let robbed = state.name(robbed);
-            (Weight::Notable, format!("{name} sets {key} for {whose}, though it is {robbed}'s"))
-        }
-        Some(whose) => {
-            let rest = if expires_at_ms.is_none() { ", without an expiry" } else { "" };
-            (Weight::Quiet, format!("{name} sets {key} for {whose}{rest}"))
-        }
+        Some(whose) => match robbed.map(|robbed| state.name(robbed)) {
+            Some(robbed) => {
+                (Weight::Notable, format!("{name} sets {key} for {whose}, though it is {robbed}'s"))
+            }
+            None => {
+                let rest = if expires_at_ms.is_none() { ", without an expiry" } else { "" };
+                (Weight::Quiet, format!("{name} sets {key} for {whose}{rest}"))
+            }
+        },
         None => (Weight::Quiet, format!("{name} sets {key}")),
     };
     Some(sentence(weight, None, text))

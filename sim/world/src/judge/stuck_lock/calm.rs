@@ -121,12 +121,11 @@ fn disturbances(history: &History, servers: &[NodeId]) -> Vec<Disturbance> {
                 in_force.insert(fault, all.len());
                 all.push(Disturbance { from: at, until: FOR_EVER });
             }
-            Event::FaultEnded(fault) if let Some(place) = in_force.remove(&fault) => {
-                all[place].until = at.max(history.slowed_until(fault));
-            }
-            Event::FaultBegan(_) | Event::FaultEnded(_) => {
-                all.push(Disturbance { from: at, until: at });
-            }
+            Event::FaultBegan(_) => all.push(Disturbance { from: at, until: at }),
+            Event::FaultEnded(fault) => match in_force.remove(&fault) {
+                Some(place) => all[place].until = at.max(history.slowed_until(fault)),
+                None => all.push(Disturbance { from: at, until: at }),
+            },
             _ => {}
         }
     }
