@@ -43,7 +43,8 @@
 //! The command `fencepost` does the same from a shell: see `fencepost --help`.
 //!
 //! The features `cli` (the command), `lab`, `serve` and `try` (the module `trial`) are on by default. Tests
-//! of locks need none of them, and compile sooner with `default-features = false`.
+//! of locks need none of them, and compile sooner with `default-features = false`. The module `serve` exists
+//! only on Unix, and `trial` only on Linux.
 //!
 //! # A single run
 //!
@@ -87,7 +88,7 @@
 //! [`Scenario`]: scenario::Scenario
 
 #![cfg_attr(
-    not(all(feature = "lab", feature = "serve", feature = "try")),
+    not(all(feature = "lab", feature = "serve", feature = "try", target_os = "linux")),
     allow(dead_code, unused_imports, reason = "some helpers serve only the parts that are off")
 )]
 
@@ -131,16 +132,16 @@ pub mod gallery;
 pub mod lab;
 #[doc(hidden)]
 pub mod lessons;
-#[cfg(feature = "serve")]
+#[cfg(all(feature = "serve", unix))]
 #[doc(hidden)]
 pub mod processes;
-#[cfg(feature = "serve")]
+#[cfg(all(feature = "serve", unix))]
 #[doc(hidden)]
 pub mod serve;
-#[cfg(feature = "try")]
+#[cfg(all(feature = "try", target_os = "linux"))]
 pub mod trial;
 
 /// The allocator of the command, which makes the runs of the tests faster.
-#[cfg(all(test, feature = "cli", not(madsim)))]
+#[cfg(all(test, feature = "cli", target_os = "linux", not(madsim)))]
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

@@ -1,7 +1,5 @@
 //! The commands and their arguments, with the texts of `--help`.
 
-use std::ffi::OsString;
-use std::net::SocketAddr;
 use std::num::{NonZeroU64, NonZeroUsize};
 use std::ops::Range;
 use std::path::PathBuf;
@@ -10,8 +8,6 @@ use clap::{Parser, Subcommand, ValueEnum};
 use fencepost::counterfactual::Setting;
 use fencepost::hunt::Shard;
 use fencepost::judge::ViolationKind;
-use fencepost::scenario::Backend;
-use fencepost::serve::Listen;
 use fencepost_faults::FaultKind;
 
 use super::{
@@ -135,7 +131,7 @@ pub enum Command {
     /// It prints the address of each node and serves until Ctrl-C. To inject a fault, type a line such as `pause node=redis-1 for=5s`.
     /// `node=client` means all programs that connect. `heal` ends all faults, `status` lists the nodes, and `help` lists the commands.
     #[command(after_help = "Example: fencepost serve redis-sentinel --control 127.0.0.1:7070")]
-    Serve(ServeArguments),
+    Serve(serve::Arguments),
     /// Judges a real program in any language: runs copies of it against simulated servers and a shop, under faults.
     ///
     /// The program prints `fencepost: acquired` when it has the lock, and `fencepost: released` when it no longer has it. The exit code is 0
@@ -152,32 +148,6 @@ pub enum Command {
     /// Prints the manual page of fencepost, or of one command.
     #[command(after_help = "Example: fencepost man hunt | man -l -")]
     Man(shell::ManArguments),
-}
-
-#[derive(clap::Args)]
-pub struct ServeArguments {
-    #[arg(value_parser = serve::read_backend, help = format!("The servers: {}", serve::backends()))]
-    pub backend: Backend,
-    /// The release that the simulated servers run, such as redis-8.4, valkey-9 or zookeeper-3.9.
-    #[arg(long, value_name = "VERSION", conflicts_with = "with")]
-    pub release: Option<String>,
-    /// The address of the first node. Without a port, each node has its own address and its product's port: 127.0.0.1:6379,
-    /// 127.0.0.2:6379. With a port, all nodes have this address and consecutive ports: 127.0.0.1:7000, 127.0.0.1:7001. Port 0 means any
-    /// free ports.
-    #[arg(long, value_name = "ADDR", default_value = "127.0.0.1")]
-    pub listen: Listen,
-    /// Accepts console commands on this address and port too.
-    #[arg(long, value_name = "ADDR:PORT")]
-    pub control: Option<SocketAddr>,
-    /// Takes the backend, the network and the faults of this scenario. Its simulated clients do not take part.
-    #[arg(long, value_name = "SCENARIO")]
-    pub scenario: Option<PathBuf>,
-    /// The seed, instead of the one in the file.
-    #[arg(long, allow_negative_numbers = true)]
-    pub seed: Option<u64>,
-    /// Runs your own Redis or Valkey server in place of the simulated one, for commands that the model does not have: redis-server.
-    #[arg(long, value_name = "PROGRAM")]
-    pub with: Option<OsString>,
 }
 
 #[derive(clap::Args)]

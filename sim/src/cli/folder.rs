@@ -39,7 +39,8 @@ impl Folder {
         let cannot = || format!("cannot use {} as a hunt's folder", path.display());
         let open = || {
             fs::create_dir_all(path)?;
-            File::options().create(true).append(true).open(path.join(LOCK))
+            // Windows cannot lock a file that is open only to append.
+            File::options().create(true).read(true).append(true).open(path.join(LOCK))
         };
         let lock = open().into_diagnostic().wrap_err_with(cannot)?;
         match lock.try_lock() {

@@ -1,9 +1,11 @@
 //! `fencepost lab`.
 
-use std::io::{self, Read as _, Write as _};
+use std::io::{self, Write as _};
 use std::net::SocketAddr;
-use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
 use fencepost::lab::{Lab, LabError, Start};
 use fencepost::scenario::Scenario;
@@ -27,10 +29,9 @@ pub struct Arguments {
 
 pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
     let start = start(&arguments.scenario)?;
-    let (mut stop, signal) = UnixStream::pair().into_diagnostic()?;
+    let stop = Arc::new(AtomicBool::new(false));
     for number in [SIGINT, SIGTERM] {
-        let copy = signal.try_clone().into_diagnostic()?;
-        let registered = signal_hook::low_level::pipe::register(number, copy);
+        let registered = signal_hook::flag::register(number, stop.clone());
         registered.into_diagnostic().wrap_err("cannot listen for Ctrl-C")?;
     }
     let lab = Lab::open(arguments.listen, start).map_err(explain)?;
@@ -39,8 +40,10 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
     if !arguments.no_open && open::that_detached(lab.url()).is_err() {
         eprintln!("No browser could be opened. Open this address yourself.");
     }
-    // The first byte is the signal.
-    stop.read_exact(&mut [0]).into_diagnostic()?;
+    // On Windows, a signal can only set a flag.
+    while !stop.load(Ordering::Relaxed) {
+        std::thread::park_timeout(Duration::from_millis(50));
+    }
     Ok(Ending::AsExpected)
 }
 

@@ -27,18 +27,19 @@ mod resume;
 mod run;
 mod scenarios;
 mod schema;
+#[cfg(unix)]
 mod serve;
 mod shell;
 mod shrink;
 mod source;
+#[cfg(target_os = "linux")]
 mod try_program;
+mod unavailable;
 
-use std::ffi::OsStr;
 use std::process::ExitCode;
 
 use clap::{CommandFactory as _, FromArgMatches as _};
 use fencepost::determinism::Divergence;
-use fencepost::processes::{reaper, starter};
 use fencepost::scenario::render;
 use miette::Report;
 use tracing_subscriber::filter::Targets;
@@ -48,8 +49,12 @@ use tracing_subscriber::util::SubscriberInitExt as _;
 use self::arguments::{
     Arguments, Command, CompareArguments, CompareFormat, CounterfactualArguments, DemoArguments,
     ExhaustArguments, Format, HuntArguments, HuntFormat, LikelihoodArguments, MergeArguments,
-    RunArguments, ServeArguments, ShrinkArguments,
+    RunArguments, ShrinkArguments,
 };
+#[cfg(not(unix))]
+use self::unavailable::serve;
+#[cfg(not(target_os = "linux"))]
+use self::unavailable::try_program;
 
 /// The result of a command that has not failed.
 enum Ending {
@@ -78,14 +83,9 @@ impl From<Report> for Failed {
 
 /// Runs the command that the arguments ask for.
 pub fn main() -> ExitCode {
-    // These are no commands for people, so neither the help nor the completions have them.
-    match std::env::args_os().nth(1).as_deref().and_then(OsStr::to_str) {
-        Some(reaper::ARGUMENT) => {
-            reaper::reap();
-            return ExitCode::SUCCESS;
-        }
-        Some(starter::ARGUMENT) => return starter::start(std::env::args_os().skip(2)),
-        _ => {}
+    #[cfg(target_os = "linux")]
+    if let Some(code) = help_with_processes() {
+        return code;
     }
     let matches = help::in_groups(Arguments::command()).get_matches();
     let arguments = Arguments::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
@@ -111,6 +111,22 @@ pub fn main() -> ExitCode {
         Command::Man(arguments) => shell::man(&arguments),
     };
     ExitCode::from(conclude(result))
+}
+
+/// Runs the starter or the reaper, if the first argument names one. These are no commands for people, so neither the
+/// help nor the completions have them.
+#[cfg(target_os = "linux")]
+fn help_with_processes() -> Option<ExitCode> {
+    use fencepost::processes::{reaper, starter};
+
+    match std::env::args_os().nth(1)?.to_str()? {
+        reaper::ARGUMENT => {
+            reaper::reap();
+            Some(ExitCode::SUCCESS)
+        }
+        starter::ARGUMENT => Some(starter::start(std::env::args_os().skip(2))),
+        _ => None,
+    }
 }
 
 /// Logs the simulation if `RUST_LOG` asks for it. The lines have simulated times, because a

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::fs::{self, File, OpenOptions, Permissions};
 use std::io::{self, BufWriter, IsTerminal, Write};
-use std::path::{Path, PathBuf};
+use std::path::{MAIN_SEPARATOR, Path, PathBuf};
 
 use clap::builder::{PathBufValueParser, TypedValueParser};
 use fencepost::report::{self, TextOptions};
@@ -38,7 +38,24 @@ const PAGE_WIDTH: usize = 100;
 pub fn wants_colour(stream: &impl IsTerminal) -> bool {
     let refused = std::env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty());
     let can = std::env::var_os("TERM").is_none_or(|value| value != "dumb");
-    stream.is_terminal() && can && !refused
+    stream.is_terminal() && can && !refused && enable_colours()
+}
+
+/// A console of Windows prints the codes of colours as text, unless the program switches them on.
+#[cfg(windows)]
+fn enable_colours() -> bool {
+    // The terminal of Git Bash is no console, and sets `TERM`.
+    anstyle_query::windows::enable_ansi_colors() == Some(true) || std::env::var_os("TERM").is_some()
+}
+
+#[cfg(not(windows))]
+const fn enable_colours() -> bool {
+    true
+}
+
+/// Returns a path with `/` between its parts, which every system and every shell takes.
+pub fn with_slashes(path: &Path) -> String {
+    path.to_string_lossy().replace(MAIN_SEPARATOR, "/")
 }
 
 /// Returns the shell command that runs a scenario, without ` --seed N`.
@@ -48,8 +65,8 @@ pub fn replay(scenario: &Path) -> String {
 
 /// Quotes a path for a shell.
 pub fn quoted(path: &Path) -> String {
-    let path = path.to_string_lossy();
-    let path = if path.starts_with('-') { format!("./{path}") } else { path.into_owned() };
+    let path = with_slashes(path);
+    let path = if path.starts_with('-') { format!("./{path}") } else { path };
     // A path with a null byte cannot be quoted.
     shlex::try_quote(&path).map_or_else(|_| path.clone(), Cow::into_owned)
 }

@@ -58,7 +58,7 @@ fn groups(is_wanted: impl Fn(&str) -> bool) -> BTreeSet<&'static str> {
 
 /// Returns the groups that have `name` in their path: `redis`, `sentinel/` or `seeds/redis/sentinel`.
 fn groups_named(name: &Path) -> BTreeSet<&'static str> {
-    let name = name.to_string_lossy().to_lowercase();
+    let name = output::with_slashes(name).to_lowercase();
     let name = format!("/{}/", name.trim_start_matches("./").trim_end_matches('/'));
     groups(|group| format!("/seeds/{group}/").contains(&name))
 }

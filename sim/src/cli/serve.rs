@@ -1,14 +1,46 @@
 //! `fencepost serve`.
 
+use std::ffi::OsString;
 use std::io::{self, BufRead, BufReader, Write as _};
+use std::net::SocketAddr;
 use std::os::unix::net::UnixStream;
+use std::path::PathBuf;
 
 use fencepost::scenario::{Backend, Deployment, Version};
-use fencepost::serve::{self, Serving, Settings};
+use fencepost::serve::{self, Listen, Serving, Settings};
 use miette::{IntoDiagnostic as _, Report, WrapErr as _, miette};
 use signal_hook::consts::{SIGINT, SIGTERM};
 
-use super::{Ending, Failed, ServeArguments, output, source};
+use super::{Ending, Failed, output, source, unavailable};
+
+/// Only Linux has the addresses after 127.0.0.1 without a change of its settings.
+const LISTEN: &str = if cfg!(target_os = "linux") { "127.0.0.1" } else { "127.0.0.1:0" };
+
+#[derive(clap::Args)]
+pub struct Arguments {
+    #[arg(value_parser = read_backend, help = format!("The servers: {}", backends()))]
+    pub backend: Backend,
+    /// The release that the simulated servers run, such as redis-8.4, valkey-9 or zookeeper-3.9.
+    #[arg(long, value_name = "VERSION", conflicts_with = "with")]
+    pub release: Option<String>,
+    /// The address of the first node. Without a port, each node has its own address and its product's port: 127.0.0.1:6379,
+    /// 127.0.0.2:6379. With a port, all nodes have this address and consecutive ports: 127.0.0.1:7000, 127.0.0.1:7001. Port 0 means any
+    /// free ports.
+    #[arg(long, value_name = "ADDR", default_value = LISTEN)]
+    pub listen: Listen,
+    /// Accepts console commands on this address and port too.
+    #[arg(long, value_name = "ADDR:PORT")]
+    pub control: Option<SocketAddr>,
+    /// Takes the backend, the network and the faults of this scenario. Its simulated clients do not take part.
+    #[arg(long, value_name = "SCENARIO")]
+    pub scenario: Option<PathBuf>,
+    /// The seed, instead of the one in the file.
+    #[arg(long, allow_negative_numbers = true)]
+    pub seed: Option<u64>,
+    /// Runs your own Redis or Valkey server in place of the simulated one, for commands that the model does not have: redis-server.
+    #[arg(long, value_name = "PROGRAM")]
+    pub with: Option<OsString>,
+}
 
 /// Returns the names of the backends that can be served.
 pub fn backends() -> String {
@@ -31,7 +63,10 @@ pub fn read_release(name: &str, backend: &Backend) -> Result<Version, Report> {
     })
 }
 
-pub fn main(arguments: &ServeArguments) -> Result<Ending, Failed> {
+pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
+    if arguments.with.is_some() && !cfg!(target_os = "linux") {
+        return Err(unavailable::refusal("serve --with", "Linux"));
+    }
     let (mut settings, mut deployment) = settings(arguments)?;
     if let Some(name) = &arguments.release {
         deployment.version = Some(read_release(name, &settings.backend)?);
@@ -58,7 +93,7 @@ pub fn main(arguments: &ServeArguments) -> Result<Ending, Failed> {
 }
 
 /// Returns the settings of the scenario, or the defaults of the backend without one.
-fn settings(arguments: &ServeArguments) -> Result<(Settings, Deployment), Report> {
+fn settings(arguments: &Arguments) -> Result<(Settings, Deployment), Report> {
     let Some(path) = &arguments.scenario else {
         let settings = Settings::new(arguments.backend.clone());
         let seed = arguments.seed.unwrap_or(settings.seed);

@@ -96,13 +96,13 @@ fn file(named: &Path) -> Option<PathBuf> {
 
 /// The scenario that comes with fencepost, by its name or by its path in a checkout.
 fn known(named: &Path) -> Option<&'static Known> {
-    let path = named.to_str()?;
+    let path = output::with_slashes(named);
     let path = match path.trim_start_matches("./").strip_prefix("seeds/") {
         // The path means a file in this folder, and a missing file must not become another scenario.
         Some(_) if Path::new("seeds").is_dir() => return None,
         Some(below) => below,
         None if path.trim_start_matches("hunts/").contains('/') => return None,
-        None => path,
+        None => &path,
     };
     let (group, name) = path.rsplit_once('/').unwrap_or(("", path));
     let known = corpus::find(name.strip_suffix(".toml").unwrap_or(name))?;

@@ -27,7 +27,15 @@ pub struct Reaper {
 
 impl Reaper {
     /// Starts the reaper. `fencepost` is the path of the program.
+    ///
+    /// # Errors
+    ///
+    /// Fails on other systems than Linux, so no process starts there. They have no `/proc` that leads to all
+    /// descendants, so a pause could miss some. On macOS, `waitid` can also report a paused process as ended.
     pub fn start(fencepost: &Path) -> io::Result<Self> {
+        if !cfg!(target_os = "linux") {
+            return Err(io::Error::new(io::ErrorKind::Unsupported, "a real server needs Linux"));
+        }
         let mut command = Command::new(fencepost);
         command.arg(ARGUMENT).stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null());
         // A signal to the process group of fencepost must not end the reaper.

@@ -10,7 +10,7 @@ use std::path::Path;
 use std::process::{Command, ExitCode, Stdio};
 
 use rustix::io::Errno;
-use rustix::process::{Pid, WaitOptions, getpid, set_child_subreaper, setsid, wait};
+use rustix::process::{Pid, WaitOptions, getpid, setsid, wait};
 
 use super::tree;
 
@@ -26,7 +26,8 @@ pub fn start(mut arguments: impl Iterator<Item = OsString>) -> ExitCode {
     // When fencepost dies, the kernel sends SIGHUP to the stopped process groups of its session. That
     // would end this process before the reaper has found its descendants.
     let _ = setsid();
-    let _ = set_child_subreaper(Some(getpid()));
+    #[cfg(target_os = "linux")]
+    let _ = rustix::process::set_child_subreaper(Some(getpid()));
     let may_start = io::stdin().read(&mut [0]).is_ok_and(|count| count == 1);
     let Some(program) = arguments.next().filter(|_| may_start) else {
         return ExitCode::from(NOT_STARTED);

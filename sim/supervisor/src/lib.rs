@@ -28,9 +28,9 @@ mod linux;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 pub use linux::{Supervisor, probe};
 
-#[cfg(not(all(target_os = "linux", target_arch = "x86_64")))]
+#[cfg(all(unix, not(all(target_os = "linux", target_arch = "x86_64"))))]
 mod unavailable;
-#[cfg(not(all(target_os = "linux", target_arch = "x86_64")))]
+#[cfg(all(unix, not(all(target_os = "linux", target_arch = "x86_64"))))]
 pub use unavailable::{Supervisor, probe};
 
 /// One start of a command, with all its descendants. A supervisor counts its programs from 0.

@@ -4,10 +4,17 @@ use std::fs;
 use std::num::NonZeroUsize;
 use std::path::Path;
 
+/// The memory of a small laptop, for systems that do not have Linux's files.
+const ASSUMED_BYTES: u64 = 8 << 30;
+
 /// Returns how many runs fit into the memory if each takes as much as its limit allows. At least one does: its limit
 /// or the operating system ends it.
 pub fn runs_that_fit(limit: u64) -> NonZeroUsize {
-    let fit = available().map_or(u64::MAX, |available| available / limit.max(1));
+    fit(available(), limit)
+}
+
+fn fit(available: Option<u64>, limit: u64) -> NonZeroUsize {
+    let fit = available.unwrap_or(ASSUMED_BYTES) / limit.max(1);
     NonZeroUsize::new(usize::try_from(fit).unwrap_or(usize::MAX)).unwrap_or(NonZeroUsize::MIN)
 }
 
@@ -53,6 +60,12 @@ mod tests {
         };
         assert_eq!(address_space(&limits("1048576")), Some(1_048_576));
         assert_eq!(address_space(&limits("unlimited")), None);
+    }
+
+    #[test]
+    fn a_system_that_names_no_memory_has_a_bound_too() {
+        assert_eq!(fit(None, 2 << 30).get(), 4);
+        assert_eq!(fit(Some(32 << 30), 2 << 30).get(), 16);
     }
 
     #[test]

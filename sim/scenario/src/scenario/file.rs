@@ -115,12 +115,12 @@ fn decode(bytes: Vec<u8>) -> Result<String, String> {
 
 /// Reads a file up to the limit of size. It counts while it reads, because a pipe or a device reports no size.
 fn read_bounded(path: &Path) -> io::Result<Vec<u8>> {
-    let file = File::open(path)?;
-    let metadata = file.metadata()?;
-    if metadata.is_dir() {
+    // Windows refuses to open a folder, as if the user had no permission.
+    if path.is_dir() {
         return Err(io::ErrorKind::IsADirectory.into());
     }
-    if metadata.len() > MAX_FILE_BYTES {
+    let file = File::open(path)?;
+    if file.metadata()?.len() > MAX_FILE_BYTES {
         return Err(io::ErrorKind::FileTooLarge.into());
     }
     let mut bytes = Vec::new();
