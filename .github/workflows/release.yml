@@ -1,0 +1,32 @@
+# Builds the files of a release for a tag, and keeps them with the run. It publishes nothing.
+name: release
+
+on:
+  push:
+    tags: ["v*"]
+
+permissions:
+  contents: read
+
+jobs:
+  build:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+      - name: Compare the tag with the version
+        run: |
+          version=$(cargo metadata --no-deps --format-version 1 | jq -r '.packages[] | select(.name == "fencepost") | .version')
+          if [ "$GITHUB_REF_NAME" != "v$version" ]; then
+            echo "the tag is $GITHUB_REF_NAME, but Cargo.toml has the version $version" >&2
+            exit 1
+          fi
+      - run: .ci/release
+      - uses: actions/upload-artifact@v4
+        with:
+          name: fencepost-${{ github.ref_name }}
+          path: target/dist
+          if-no-files-found: error
