@@ -11,6 +11,7 @@
 
 mod any_lock;
 mod behaviour;
+mod case;
 mod client;
 pub mod keys;
 mod method;
@@ -18,7 +19,8 @@ pub mod protocol;
 mod system;
 pub mod timeline;
 
-pub use self::behaviour::{Behaviour, Eviction, Request};
+pub use self::behaviour::{Behaviour, Request};
+pub use self::case::{Conditions, OwnCase, Plan, Variant, Watched};
 pub use self::client::{Buyers, Client, second};
 pub use self::method::{Method, Topology};
 pub use self::system::{Count, Operator, Servers, Setup, System, next_nodes, numbered};

@@ -35,7 +35,7 @@ impl Assumed {
 
     fn add(&mut self, name: &str, value: &str) -> Result<(), String> {
         let faults = SizedFault::ALL.map(SizedFault::as_str);
-        let cases = || CaseName::ALL.into_iter().filter(|case| *case != CaseName::NoFault);
+        let cases = || CaseName::all().into_iter().filter(|case| *case != CaseName::NoFault);
         let is_never = value.eq_ignore_ascii_case("never");
         let same = same_name(name, faults.into_iter().chain(cases().map(CaseName::as_str)));
         if let Some(case) = cases().find(|case| Some(case.as_str()) == same) {

@@ -51,6 +51,15 @@ impl Findings {
             Runner::new(watch, question.has_token() || base.shop.fencing != Fencing::Off);
         let is_renewed = times::is_renewed(base, &runner);
         let holds = times::holds(question, is_renewed);
+        if let Some(why) = times::too_long(base, &mut runner.fresh()) {
+            let hold = holds.first().copied().unwrap_or_default();
+            let calm = Case::new(CaseName::NoFault, hold).not_judged(Some(why.clone()));
+            let margins = SizedFault::ALL.map(|kind| without_fault(kind, &calm, hold, assumed));
+            let (margins, cases, failure) = (margins.to_vec(), vec![calm], Some(why));
+            let lost_lock = is_renewed.then(LostLock::default);
+            let all = Self { is_renewed, holds, lost_lock, finishes_work: true, ..Self::default() };
+            return Self { margins, cases, failure, ..all };
+        }
         let usual = holds.first().filter(|_| is_renewed);
         let (parts, lost_lock): (Vec<Self>, _) = rayon::join(
             || holds.par_iter().map(|hold| Self::at(base, *hold, assumed, &runner)).collect(),
@@ -61,9 +70,9 @@ impl Findings {
         all.margins.sort_by_key(|it| {
             (SizedFault::ALL.iter().position(|kind| kind.as_str() == it.fault), it.hold_ms)
         });
-        all.cases.sort_by_key(|it| {
-            (CaseName::ALL.iter().position(|case| case.as_str() == it.name), it.hold_ms)
-        });
+        let names = CaseName::all();
+        all.cases
+            .sort_by_key(|it| (names.iter().position(|case| case.as_str() == it.name), it.hold_ms));
 
         let is_broken =
             |it: &Case| it.name == CaseName::NoFault.as_str() && it.level != Level::Holds;
@@ -134,12 +143,15 @@ impl Findings {
             kinds.retain(|kind| Level::of([*kind]) <= margin.level);
             Self { margins: vec![margin], kinds, ..part(runner) }
         });
+        let mut chooser = runner.fresh();
+        let other = probe.on_other_server(base, &mut chooser);
+        all.failure = all.failure.or(chooser.failure);
         let of_case = |name: CaseName, margins: &[Margin]| {
             let mut runner = runner.fresh();
             let search = |runner: &mut Runner<'_>| match name {
                 _ if assumed.never.contains(&name) => None,
                 CaseName::AllLimits => all_limits(base, &probe, margins, runner),
-                _ => case(base, &probe, (name, assumed), runner),
+                _ => case(base, (&probe, other.as_ref()), (name, assumed), runner),
             };
             let case = runner.confirmed(search, |found| {
                 let failed = found.as_ref().filter(|it| it.level > Level::NotJudged)?;
@@ -149,7 +161,7 @@ impl Findings {
             Self { cases, kinds: runner.kinds.clone(), ..part(runner) }
         };
         let is_plain = |name: &CaseName| !matches!(name, CaseName::NoFault | CaseName::AllLimits);
-        let cases = CaseName::ALL.into_par_iter().filter(is_plain).map(|name| of_case(name, &[]));
+        let cases = CaseName::all().into_par_iter().filter(is_plain).map(|name| of_case(name, &[]));
         let parts: Vec<Self> = margins.chain(cases).collect();
         all.cases.push(calm);
         parts.into_iter().for_each(|part| all.add(part));

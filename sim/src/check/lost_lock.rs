@@ -33,6 +33,10 @@ const ASKING: Duration = Duration::from_secs(1);
 const EVENTS: u64 = 60_000;
 const MOST_SEEDS: u64 = 8;
 
+/// Elections and the clients' waits after a restart are random, so that a rare seed is much worse than the others.
+const RESTART_EVENTS: u64 = 300_000;
+const RESTART_SEEDS: u64 = 100;
+
 /// The ways in which all servers of a lock can be away.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
@@ -88,6 +92,14 @@ fn search(base: &Scenario, hold: Duration, runner: &mut Runner<'_>) -> Option<Lo
         }
         let Some(other) = holder(seed, runner) else { continue };
         outages.iter().for_each(|outage| other.lower(*outage, &mut least, runner));
+    }
+    for seed in (MOST_SEEDS..RESTART_SEEDS).filter(|_| behaviour(base).leader_event.is_some()) {
+        let is_open = least.as_ref().is_some_and(|it| it.size > SHORTEST);
+        if runner.events > RESTART_EVENTS || !is_open || forgotten_at_restart {
+            break;
+        }
+        let Some(other) = holder(seed, runner) else { continue };
+        other.lower(Outage::Down, &mut least, runner);
     }
     // A hold that ends without the outage too says nothing about the outage.
     let least = least.filter(|it| {

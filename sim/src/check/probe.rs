@@ -10,7 +10,7 @@ use std::time::Duration;
 use fencepost_faults::{Action, Fault, Groups, Start};
 use fencepost_models::message::Sort;
 use fencepost_models::note::Note;
-use fencepost_models::shop::LockUse;
+use fencepost_models::shop::{LockUse, ShopRequest};
 use fencepost_product::Behaviour;
 
 use super::runner::Runner;
@@ -47,6 +47,9 @@ const DEAR_HOLD: Duration = Duration::from_secs(2);
 /// A client of an ensemble chooses its server by chance. One of this many seeds gives it the leader.
 const SEEDS_FOR_SERVER: u64 = 100;
 
+/// The ticks of all servers repeat after this time.
+const TICKS: Duration = Duration::from_secs(2);
+
 /// A time at which a fault can begin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Moment {
@@ -75,9 +78,8 @@ pub struct Probe {
     pub master: Option<String>,
     /// Whether the holder has asked that server itself.
     is_on_master: bool,
-    /// The server that got the last request before the grant, and the one that gets the renewals.
-    asked_of: Option<String>,
-    renews_on: Option<String>,
+    /// How long the holder has waited for another one, and when that one had given the lock back.
+    pub waited: Option<(Duration, Duration)>,
     /// When the holder's job is due. Without a job, when it gets the lock.
     pub due: Duration,
     /// When the holder learns that it has the lock.
@@ -105,36 +107,47 @@ impl Probe {
         seed: u64,
         runner: &mut Runner<'_>,
     ) -> Option<Self> {
-        let mut scenario = alone(base, hold, seed, Duration::ZERO);
+        Self::watch(base, hold, None, seed, runner)
+    }
+
+    /// Watches the first holder, or the second one after this wait.
+    fn watch(
+        base: &Scenario,
+        hold: Duration,
+        wait: Option<Duration>,
+        seed: u64,
+        runner: &mut Runner<'_>,
+    ) -> Option<Self> {
+        let with_spare = |spare| match wait {
+            Some(wait) => after_wait::behind_another(base, (hold, wait), seed, spare),
+            None => alone(base, hold, seed, spare),
+        };
+        let mut scenario = with_spare(Duration::ZERO);
         let mut outcome = runner.run(&scenario)?;
-        if outcome.verdict.books.sold == 0 {
-            scenario = alone(base, hold, seed, SLOW_ORDER);
+        if outcome.verdict.books.sold <= u64::from(wait.is_some()) {
+            scenario = with_spare(SLOW_ORDER);
             outcome = runner.run(&scenario)?;
         }
         let history = &outcome.run.history;
-        let first = holds(history).into_iter().next();
+        let mut all = holds(history).into_iter();
+        let earlier = wait.and_then(|_| all.next()).map(|it| it.node);
+        let first = all.find(|it| Some(it.node) != earlier);
         let is_client = |node| history.role(node) == Some(Role::Client);
         let sender = || history.messages().iter().map(|it| it.from).find(|it| is_client(*it));
-        let holder = first.as_ref().map(|hold| hold.node).or_else(sender)?;
+        let holder =
+            first.as_ref().map(|hold| hold.node).or_else(|| sender().filter(|_| wait.is_none()))?;
         let granted = first.as_ref().map_or(scenario.opens_after(), |hold| time(hold.from));
         let until = first.as_ref().map_or(scenario.duration, |hold| time(hold.until));
 
-        let renewal = behaviour(&scenario).renewal;
         let (mut to_store, mut to_servers) = (Vec::<Sent<'_>>::new(), Vec::<Sent<'_>>::new());
-        let (mut renews_on, mut asked_of) = (None, None);
-        for it in history.messages().iter().filter(|it| it.from == holder) {
-            let sent = (time(history.sent_at(it)), history.name(it.to));
-            if renewal.is_some_and(|name| it.message.name() == name) {
-                renews_on = Some(sent.1);
-                to_servers.push(sent);
-            } else if renewal.is_some() && it.message.sort() == Sort::Chatter {
-                // A ping renews nothing.
-            } else if history.role(it.to) == Some(Role::Store) || scenario.lock.has_stock() {
-                to_store.push(sent);
-            } else {
-                asked_of = if sent.0 < granted { Some(sent.1) } else { asked_of };
-                to_servers.push(sent);
-            }
+        // A ping renews nothing.
+        let own = history.messages().iter().filter(|it| it.from == holder);
+        for it in own.filter(|it| it.message.sort() != Sort::Chatter) {
+            let is_of_order = !scenario.lock.is_renewed() || ShopRequest::of(&it.message).is_some();
+            let is_store = history.role(it.to) == Some(Role::Store)
+                || scenario.lock.has_stock() && is_of_order;
+            let sent = if is_store { &mut to_store } else { &mut to_servers };
+            sent.push((time(history.sent_at(it)), history.name(it.to)));
         }
         let asked = to_servers.iter().map(|it| it.0).rfind(|at| *at <= granted).unwrap_or(granted);
         let watchers = scenario.backend.as_ref().map(Backend::watcher_names).unwrap_or_default();
@@ -152,29 +165,43 @@ impl Probe {
         let request = to_servers.iter().map(|it| it.0).rfind(|at| *at < granted).unwrap_or(asked);
         let reply =
             replies.map(|it| time(history.sent_at(it))).rfind(|at| (request..granted).contains(at));
-        let first_note = |is_it: fn(&Note) -> bool| {
+        let note_of = |node, is_it: fn(&Note) -> bool| {
             let found =
-                history.notes().find(|(_, record, note)| record.node == holder && is_it(note));
+                history.notes().find(|(_, record, note)| record.node == node && is_it(note));
             found.map(|(_, record, _)| time(record.at))
         };
+        let released = |node| note_of(node, |note| matches!(note, Note::Released { .. }));
         let master = master(&scenario, history);
+        // A client may spread its other requests over all servers.
+        let renewal =
+            renewals.first().and_then(|first| to_servers.iter().find(|it| it.0 > first.at));
         Some(Self {
             hold,
             holder: history.name(holder).to_owned(),
             store: write.1.to_owned(),
-            is_on_master: renews_on.or(to_servers.last().map(|it| it.1)) == master.as_deref(),
+            is_on_master: renewal.or(to_servers.last()).map(|it| it.1) == master.as_deref(),
             master,
-            asked_of: asked_of.map(str::to_owned),
-            renews_on: renews_on.map(str::to_owned),
-            due: first_note(|note| matches!(note, Note::JobDue { .. })).unwrap_or(granted),
+            waited: if wait.is_some() { Some(wait.zip(released(earlier?))?) } else { None },
+            due: note_of(holder, |note| matches!(note, Note::JobDue { .. })).unwrap_or(granted),
             granted,
-            released: first_note(|note| matches!(note, Note::Released { .. })).unwrap_or(until),
+            released: released(holder).unwrap_or(until),
             reply: reply.map(|at| Moment { at: at + Duration::from_nanos(1), renewed: request }),
             write: before(write.0),
             renewals,
             sells: outcome.verdict.books.sold > 0,
             scenario,
         })
+    }
+
+    /// Returns the probe of the same holder with other work, or under another seed.
+    pub fn again(
+        &self,
+        base: &Scenario,
+        hold: Duration,
+        seed: u64,
+        runner: &mut Runner<'_>,
+    ) -> Option<Self> {
+        Self::watch(base, hold, self.waited.map(|(wait, _)| wait), seed, runner)
     }
 
     pub const fn renews(&self) -> bool {
@@ -198,28 +225,12 @@ impl Probe {
         times.map(|at| Moment { at, renewed: self.granted }).collect()
     }
 
-    /// Returns the moment for a cut that the holder hears of last, if it can hear late: its connection is new then.
-    pub fn longest_unaware(&self) -> Option<Moment> {
-        let hears_late = behaviour(&self.scenario).holder_hears_late && self.renews();
-        hears_late.then(|| Moment { at: self.granted + self.lead(), renewed: self.granted })
-    }
-
     /// Returns the time that a rival needs to connect and to get a free lock.
     pub fn lead(&self) -> Duration {
         // The rivals for a semaphore with a queue get their permits one after the other.
         let turns = if self.rival_waits() && self.scenario.lock.permits() > 1 { 10 } else { 1 };
         let link = self.write.at.saturating_sub(self.granted + self.hold).min(self.hold);
         turns * Duration::from_millis(20).max(4 * link)
-    }
-
-    /// Returns a time in which a new client gets a free lock, and is not done with its work. Zero where
-    /// [`Probe::lead`] is enough.
-    pub fn takes(&self) -> Duration {
-        if behaviour(&self.scenario).lease_begins_early {
-            (self.hold / 2).min(10 * BURST)
-        } else {
-            Duration::ZERO
-        }
     }
 
     /// Returns how long the holder took to connect, if the network is so slow that this matters.
@@ -260,7 +271,7 @@ impl Probe {
     ) -> Option<Self> {
         let hold = renewal.at.saturating_sub(self.granted + self.around_work());
         let is_shorter = hold < self.hold && !base.lock.is_role();
-        is_shorter.then(|| Self::new(base, hold, self.scenario.seed, runner)).flatten()
+        is_shorter.then(|| self.again(base, hold, self.scenario.seed, runner)).flatten()
     }
 
     /// Returns the probe of a holder that works for a shorter time, if each renewal is like the one before it.
@@ -279,9 +290,12 @@ impl Probe {
         behaviour(base).leader_event?;
         base.backend.as_ref().filter(|it| it.server_names().len() > 1)?;
         let mut with = |hold, seed| Self::new(base, hold, seed, runner);
-        // The holder chooses its server before its work, so a short run shows the choice.
-        let is_other = |it: Self| it.is_on_master != self.is_on_master;
-        let seed = (1..SEEDS_FOR_SERVER).find(|seed| with(BURST, *seed).is_some_and(is_other))?;
+        // The holder's first renewal shows its choice.
+        let lease = times::lease_in_reach(base).filter(|_| !base.lock.is_role());
+        let short = lease.unwrap_or(self.hold.min(DEAR_HOLD));
+        let own = with(short, self.scenario.seed)?.is_on_master;
+        let is_other = |it: Self| it.is_on_master != own;
+        let seed = (1..SEEDS_FOR_SERVER).find(|seed| with(short, *seed).is_some_and(is_other))?;
         with(self.hold, seed)
     }
 
@@ -291,7 +305,8 @@ impl Probe {
         !self.rival_waits() && lock.is_lock() && !lock.is_role()
     }
 
-    /// Whether [`Probe::run`] may end a run before the last rival has written.
+    /// Whether the runs of a case may end before the last rival has written. Elsewhere a fault can cost a rival its
+    /// session while it waits.
     pub fn ends_early(&self) -> bool {
         self.is_plain() && self.hold > DEAR_HOLD
     }
@@ -304,7 +319,8 @@ impl Probe {
         seeks_harm: bool,
         runner: &mut Runner<'_>,
     ) -> Option<(Scenario, Outcome)> {
-        if !self.ends_early() {
+        let (lock, job) = (&self.scenario.lock, &self.scenario.shop.lock_use.job);
+        if self.hold <= DEAR_HOLD || !lock.is_lock() || lock.is_role() || job.is_some() {
             return runner.run(&whole).map(|outcome| (whole, outcome));
         }
         let short = whole.clone().but(|s| s.duration = s.duration.saturating_sub(self.hold));
@@ -328,7 +344,13 @@ impl Probe {
     pub fn with(&self, faults: Vec<Fault>, rivals: Duration, end: Duration) -> Scenario {
         self.scenario.clone().but(|s| {
             s.faults.extend(faults);
-            s.shop.lock_use.rivals_after = rivals.saturating_sub(s.opens_after());
+            if let Some((wait, left)) = self.waited {
+                // The first holder comes back. If it did so at once, it would buy all the time.
+                let back = if rivals > self.granted + BURST { rivals } else { rivals + wait / 2 };
+                s.shop.buyer.browse = (back.saturating_sub(left), back.saturating_sub(left));
+            } else {
+                s.shop.lock_use.rivals_after = rivals.saturating_sub(s.opens_after());
+            }
             last_until(s, end);
             pace(s);
         })
@@ -337,7 +359,12 @@ impl Probe {
     /// Returns the clients that come after the holder.
     pub fn rivals(&self) -> Vec<String> {
         let first = usize::try_from(self.scenario.lock.permits()).unwrap_or(usize::MAX);
-        self.scenario.stage().buyers.into_iter().skip(first).collect()
+        let mut buyers = self.scenario.stage().buyers;
+        if self.waited.is_some() {
+            buyers.retain(|buyer| *buyer != self.holder);
+            return buyers;
+        }
+        buyers.into_iter().skip(first).collect()
     }
 
     /// Whether a rival has to wait from the start. See [`Behaviour::expires_locks`].
@@ -351,14 +378,10 @@ impl Probe {
         Groups { one: vec![self.holder.clone()], other: [stage.servers, stage.watchers].concat() }
     }
 
-    /// Returns the fault that cuts the holder off from the servers.
+    /// Returns the fault that cuts the holder off from the servers, and from the rivals, which could pass on news of it.
     pub fn cut(&self) -> Action {
-        let mut sides = self.sides();
-        // Consul's agents probe each other, so a rival within reach would keep the holder's session alive.
-        if behaviour(&self.scenario).holder_hears_late {
-            sides.other.extend(self.rivals());
-        }
-        Action::Partition(sides)
+        let Groups { one, other } = self.sides();
+        Action::Partition(Groups { one, other: [other, self.rivals()].concat() })
     }
 
     /// Returns the fault that delays the holder's write.
@@ -432,7 +455,7 @@ fn alone(base: &Scenario, hold: Duration, seed: u64, spare: Duration) -> Scenari
     holding(base, hold).but(|s| {
         s.seed = seed;
         // Servers expire sessions at ticks of their own. Each seed meets these at another phase.
-        let phase = Duration::from_millis(seed * 737 % 2_000);
+        let phase = Duration::from_millis(seed * 737 % times::millis(TICKS));
         s.shop.opens = Some(s.opens_after() + phase).filter(|_| seed > 0).or(s.shop.opens);
         s.shop.readers = s.lock.is_read_write().then_some(0);
         // A semaphore needs one rival for each permit: the other holders may have left.
@@ -451,8 +474,7 @@ fn alone(base: &Scenario, hold: Duration, seed: u64, spare: Duration) -> Scenari
         } else {
             Duration::ZERO
         };
-        let stopped: Duration = s.faults.iter().filter_map(|fault| fault.length).sum();
-        last_until(s, begins + waits + stopped + hold + leading + spare);
+        last_until(s, begins + waits + hold + leading + spare);
         s.shop.lock_use.rivals_after = s.duration;
     })
 }

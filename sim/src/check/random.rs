@@ -10,7 +10,7 @@ use serde::Serialize;
 use super::assume::Assumed;
 use super::case::CaseName;
 use super::cause::{cause, result};
-use super::probe::{holding, last_until, only_overlaps, pace};
+use super::probe::{behaviour, holding, last_until, only_overlaps, pace};
 use super::rates::Trouble;
 use super::rest;
 use super::runner::Runner;
@@ -93,11 +93,12 @@ pub fn random_runs(
     let budget = if has_failed { EVENTS_AFTER_FAILURE } else { EVENTS_AFTER_PASS };
     let (budget, seeds) =
         known.seeds.clone().map_or((budget, 0..MOST_SEEDS), |seeds| (u64::MAX, seeds));
-    let stage = mixed.stage();
+    let (stage, own) = (mixed.stage(), behaviour(base).cases);
     for seed in seeds {
         let mut faults = mixed.plan(seed);
         faults.retain(|fault| {
-            cases_of(fault, &stage).iter().all(|it| !known.assumed.never.contains(it))
+            let own = own.iter().filter(|it| (it.covers)(&fault.action, &stage)).map(CaseName::of);
+            own.chain(cases_of(fault, &stage)).all(|it| !known.assumed.never.contains(&it))
         });
         let scenario = calm.clone().but(|s| (s.seed, s.faults) = (seed, faults));
         // The safety net relies on no short cut of the margins and cases.
@@ -140,9 +141,6 @@ fn cases_of(fault: &Fault, stage: &Stage) -> Vec<CaseName> {
             vec![CaseName::ServerKilled]
         }
         Action::PowerLoss { .. } if hits_server => vec![CaseName::ServerPowerLoss],
-        Action::SlowDisk { by, .. } if hits_server && *by >= stage.ttl => {
-            return vec![CaseName::MasterDiskHangs];
-        }
         Action::DropConnection(_) if hits_server => return vec![CaseName::ConnectionReset],
         Action::Crash { .. } => return vec![CaseName::HolderKilled],
         Action::PowerLoss { .. } => return vec![CaseName::HolderHostLost],

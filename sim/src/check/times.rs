@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::catalogue::UsedFor;
-use super::probe::{Probe, behaviour};
+use super::probe::{Probe, behaviour, last_until};
 use super::question::Question;
 use super::runner::Runner;
 use crate::scenario::{Scenario, Shop};
@@ -22,6 +22,10 @@ pub const TEN_MINUTES: Duration = Duration::from_secs(600);
 
 /// A check does not wait for the end of a longer lease, since such runs take minutes of real time.
 const LONGEST_LEASE: Duration = Duration::from_secs(12 * 3600);
+
+/// A check has hundreds of runs that outlast a lease. It refuses a lock if the idle servers alone would take more events in one.
+const MOST_IDLE_EVENTS: u32 = 60_000;
+const IDLE_SAMPLE: Duration = Duration::from_secs(60);
 
 /// The longest time that a user can give for a lease, a hold, a schedule or a limit.
 pub const LONGEST_TIME: Duration = Duration::from_secs(400 * 24 * 3600);
@@ -64,6 +68,29 @@ pub fn stuck_after(scenario: &Scenario) -> Duration {
     let spare = Duration::from_secs(30);
     let lease = lease_in_reach(scenario).map(|lease| lease + round(scenario) + spare);
     scenario.stuck_after.unwrap_or_else(|| lease.unwrap_or_default().max(TEN_MINUTES))
+}
+
+/// Says why a check would take minutes or hours, if the servers talk all the time and a rival has to wait for long.
+pub fn too_long(scenario: &Scenario, runner: &mut Runner<'_>) -> Option<String> {
+    let wait = lease_in_reach(scenario).unwrap_or_default() + round(scenario);
+    if behaviour(scenario).expires_locks || wait <= TEN_MINUTES {
+        return None;
+    }
+    let idle = scenario.clone().but(|s| {
+        s.shop.opens = Some(IDLE_SAMPLE);
+        last_until(s, IDLE_SAMPLE);
+    });
+    let events = u32::try_from(runner.run(&idle)?.run.events).unwrap_or(u32::MAX);
+    let most = TEN_MINUTES.max((IDLE_SAMPLE * MOST_IDLE_EVENTS).checked_div(events)?);
+    let [wait, most] = [wait, most].map(millis);
+    (wait > most).then(|| {
+        format!(
+            "a dead holder can block the lock for {}, and a check follows the heartbeats of these servers for at most {}. \
+             Set a shorter lease",
+            about(wait),
+            about(most)
+        )
+    })
 }
 
 /// Returns the longest hold that the user has set.

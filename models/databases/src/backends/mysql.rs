@@ -152,8 +152,6 @@ impl System for Database {
         Behaviour {
             keepalives: vec![Keepalive::default().idle],
             idle_timeout: Some(it.wait_timeout),
-            ends_with_connection: true,
-            servers_grant_apart: it.galera_nodes > 1,
             causes: match it.spreads_clients() && it.galera_nodes > 1 {
                 true => &[("granted", APART)],
                 false => &[(event::SESSION_SHARED, SHARED)],

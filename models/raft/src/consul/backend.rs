@@ -11,6 +11,7 @@ use fencepost_world::World;
 use super::members::{Member, Members};
 use super::server::Server;
 use super::{KEEPALIVE_INTERVAL, KEEPALIVE_TIMEOUT};
+use crate::cases::{MASTER_DISK_HANGS, WAITER_PAUSED};
 use crate::raft::{self, Library};
 
 /// The servers of Consul: the nodes `consul-1`, `consul-2`, … The first one leads when a run begins.
@@ -99,14 +100,8 @@ impl System for Datacenter {
     }
 
     fn behaviour(_: &Consul) -> Behaviour {
-        let (leader_event, renewal) = (Some(raft::ELECTED), Some("session-renew"));
-        Behaviour {
-            leader_event,
-            renewal,
-            holder_hears_late: true,
-            lease_begins_early: true,
-            ..Behaviour::default()
-        }
+        let cases = &[WAITER_PAUSED, MASTER_DISK_HANGS];
+        Behaviour { leader_event: Some(raft::ELECTED), cases, ..Behaviour::default() }
     }
 
     fn keys(it: &mut Consul, keys: &mut Keys<'_, '_>, _: u16) {

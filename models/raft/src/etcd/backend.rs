@@ -11,8 +11,8 @@ use fencepost_product::keys::{MILLISECOND, SECOND};
 use fencepost_product::{Behaviour, Count, Servers, Setup, System, next_nodes, numbered};
 use fencepost_world::World;
 
+use super::cases::CASES;
 use super::client::LONGEST_BACKOFF;
-use super::protocol::KEEP_ALIVE;
 use super::server::{Cluster, Server};
 use super::{LEASE_EXPIRED, Release};
 use crate::raft::{ELECTED, STEPS_DOWN};
@@ -84,14 +84,7 @@ impl System for Members {
     const EVENTS: &'static [&'static str] = &[ELECTED, STEPS_DOWN, LEASE_EXPIRED];
 
     fn behaviour(_: &Etcd) -> Behaviour {
-        Behaviour {
-            leader_event: Some(ELECTED),
-            renewal: Some(KEEP_ALIVE),
-            lease_begins_early: true,
-            waiters_expire: true,
-            disk_stops_leader: true,
-            ..Behaviour::default()
-        }
+        Behaviour { leader_event: Some(ELECTED), cases: CASES, ..Behaviour::default() }
     }
 
     fn servers(it: &Etcd) -> Vec<String> {

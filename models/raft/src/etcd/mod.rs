@@ -2,6 +2,7 @@
 //! real server.
 
 pub mod backend;
+mod cases;
 mod client;
 mod lock;
 mod protocol;

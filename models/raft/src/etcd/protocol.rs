@@ -7,9 +7,8 @@ use fencepost_core::payload::Protocol;
 use fencepost_core::shop::ShopRequest;
 use serde::{Deserialize, Serialize};
 
-pub const KEEP_ALIVE: &str = "lease-keep-alive";
 pub const MESSAGES: &[&str] =
-    &["lease-grant", KEEP_ALIVE, "lease-revoke", "txn", "range", "watch", "ping", "reply"];
+    &["lease-grant", "lease-keep-alive", "lease-revoke", "txn", "range", "watch", "ping", "reply"];
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -123,7 +122,7 @@ impl Protocol for Call {
             Request::Change(Change::Revoke { .. }) => "lease-revoke",
             Request::Change(_) => "txn",
             Request::Range { .. } => "range",
-            Request::KeepAlive { .. } => KEEP_ALIVE,
+            Request::KeepAlive { .. } => "lease-keep-alive",
             Request::Watch { .. } => "watch",
             Request::Ping => "ping",
         })

@@ -2,6 +2,7 @@
 
 mod cluster;
 mod conf;
+mod eviction;
 mod independent;
 mod replication;
 mod sentinel;
@@ -9,7 +10,7 @@ mod single;
 
 use fencepost_core::machine::NodeId;
 use fencepost_core::message::Message;
-use fencepost_product::{Behaviour, Eviction, Request, Servers, Setup};
+use fencepost_product::{Behaviour, Request, Servers, Setup};
 
 use crate::model::client::Address;
 use crate::model::server::RedisSettings;
@@ -35,11 +36,9 @@ pub struct Details {
 }
 
 fn behaviour(redis: &RedisSettings) -> Behaviour {
-    // A larger memory only takes longer to fill.
-    let fill = &["backend.maxmemory=1MiB", "load.keys_per_second=40", "load.value_bytes=16384"];
     Behaviour {
         expires_locks: true,
-        eviction: Some(Eviction { off: "backend.maxmemory_policy=noeviction", fill }),
+        cases: &[eviction::EVICTION],
         // With a time-out, a server closes idle connections.
         rest: (redis.timeout_s == 0).then_some(request),
         ..Behaviour::default()

@@ -316,7 +316,8 @@ impl Backend {
         each!(self, S, it => S::operator(it, key))
     }
 
-    pub(crate) fn topology(&self) -> Topology<'_> {
+    #[doc(hidden)]
+    pub fn topology(&self) -> Topology<'_> {
         Topology {
             replicas: self.replicas(),
             has_watchers: !self.watcher_names().is_empty(),

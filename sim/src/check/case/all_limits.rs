@@ -12,12 +12,10 @@ use crate::check::runner::Runner;
 use crate::check::times;
 use crate::judge::Level;
 use crate::scenario::Scenario;
+use crate::world::RETRANSMISSION_TIMEOUT;
 
 /// The cut and the delay of the write begin this long before the pause ends.
 const OVERLAP: Duration = Duration::from_micros(50);
-
-/// TCP sends a lost message again after this time, so no shorter cut differs from it.
-const SHORTEST_CUT: Duration = Duration::from_millis(200);
 
 /// The case tries further seeds until its runs have taken this many events.
 const MOST_EVENTS: u64 = 300_000;
@@ -45,12 +43,14 @@ pub fn all_limits(
         return None;
     }
     let mut case = Case::new(CaseName::AllLimits, probe.hold);
+    let waiter = (!probe.renews()).then(|| probe.after_wait(base, runner)).flatten();
+    let before = runner.events;
     // Where rivals poll or servers work in ticks, the seed decides when the lock passes on.
     for seed in 0..if probe.rival_waits() { MOST_SEEDS } else { 1 } {
         let Some(probe) = Probe::new(base, probe.hold, seed, runner) else { continue };
         let mut all = all_orders(base, &probe, sizes, runner);
-        if let Some(older) = probe.with_older_lease(base, runner) {
-            all.extend(all_orders(base, &older, sizes, runner));
+        if let Some(waiter) = waiter.as_ref().and_then(|it| it.again(base, it.hold, seed, runner)) {
+            all.extend(all_orders(base, &waiter, sizes, runner));
         }
         for scenario in all {
             let Some(outcome) = runner.run(&scenario) else { break };
@@ -59,7 +59,7 @@ pub fn all_limits(
                 return Some(case);
             }
         }
-        if runner.events > MOST_EVENTS {
+        if runner.events - before > MOST_EVENTS {
             break;
         }
     }
@@ -114,8 +114,10 @@ fn early_cuts(probe: &Probe, cut: Duration) -> Vec<(Moment, Fault)> {
     // A grant that is later than its lease breaks the lock alone.
     let lease = times::lease_in_reach(&probe.scenario).unwrap_or_default();
     let sent = reply.renewed + Duration::from_nanos(1);
-    let mut size = lease.min(cut).max(SHORTEST_CUT.min(cut));
-    while size >= SHORTEST_CUT.min(cut) {
+    // No shorter cut differs from one that lasts until TCP sends again.
+    let shortest = RETRANSMISSION_TIMEOUT.min(cut);
+    let mut size = lease.min(cut).max(shortest);
+    while size >= shortest {
         let slow = Action::Delay { groups: probe.sides(), by: size };
         all.push((reply, fault(reply.at, Some(size), probe.cut())));
         all.push((reply, fault(sent, Some(probe.granted.saturating_sub(sent)), slow)));

@@ -2,22 +2,22 @@
 
 mod all_limits;
 mod name;
+mod own;
 mod variant;
 
 use std::time::Duration;
 
-use fencepost_faults::{Action, Groups};
 use fencepost_models::shop::SecondLock;
+use fencepost_product::{Plan, Variant};
 use serde::Serialize;
 
 pub use self::all_limits::all_limits;
 pub use self::name::CaseName;
+use self::variant::variants;
 pub use self::variant::{RESTARTS, death, longest_restart};
-use self::variant::{Variant, variants};
 use super::assume::Assumed;
 use super::cause::{cause, result};
-use super::probe::{Probe, fault, holding, last_until, only_overlaps, pace, time};
-use super::question::changed;
+use super::probe::{Probe, holding, last_until, only_overlaps, pace, time};
 use super::runner::Runner;
 use super::times::{self, millis};
 use crate::judge::{Hold, HoldEnd, Level, ViolationKind, holds};
@@ -36,14 +36,9 @@ const CALM_SEEDS: u64 = 4;
 /// Clients that poll all the time hold the lock for this time at most. A run with one rival has the whole hold.
 const LONGEST_BUSY_HOLD: Duration = Duration::from_secs(2);
 
-/// A follower lags by this much, which starts no election. The holds are shorter, so that many reads follow a write closely.
-const FOLLOWER_LAG: Duration = Duration::from_millis(400);
-const LAGS_FOR: Duration = Duration::from_secs(10);
-/// A client chooses the server for its read by chance.
-const LAG_SEEDS: u64 = 8;
-
-const FILLED_AFTER: Duration = Duration::from_secs(3);
-const LONGEST_HOLD_UNDER_LOAD: Duration = Duration::from_secs(60);
+/// Clients come seldom under this number of seeds. They wait for up to this many times the bound of a stuck lock.
+const SELDOM_SEEDS: u64 = 8;
+const SELDOM: u32 = 8;
 
 /// The worst result of a fault that has no size.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -153,6 +148,17 @@ pub fn no_fault(
             break;
         }
     }
+    // Two holders at once can leave a lock without a lease taken. That shows only if its owner stays away.
+    let may_stay_taken = case.level == Level::Overlaps && base.granted_lease().is_none();
+    for seed in (0..SELDOM_SEEDS).filter(|_| may_stay_taken && every.is_zero()) {
+        let away = SELDOM * (times::stuck_after(base) + recovery(base));
+        let scenario = holding(base, busy).but(|s| {
+            (s.seed, s.shop.buyer.browse) = (seed, (Duration::ZERO, away));
+            last_until(s, s.opens_after() + away);
+        });
+        let Some(outcome) = runner.run(&scenario) else { break };
+        case.add(scenario, &outcome, "", Blocked::default());
+    }
     let sells = probe.is_some_and(|probe| probe.sells);
     let idle = (!sells).then(|| "no order was finished".to_owned());
     case.not_judged(runner.failure.clone().or(idle))
@@ -174,29 +180,31 @@ fn with_one_rival(probe: &Probe) -> Vec<Scenario> {
     arrivals.map(|rivals| probe.with(Vec::new(), rivals, end)).collect()
 }
 
-/// Runs a case. `None` if it cannot happen to this lock.
+/// Runs a case. `None` if it cannot happen to this lock. `other` is the holder on another kind of server.
 pub fn case(
     base: &Scenario,
-    probe: &Probe,
+    (probe, other): (&Probe, Option<&Probe>),
     (name, assumed): (CaseName, &Assumed),
     runner: &mut Runner<'_>,
 ) -> Option<Case> {
-    if name == CaseName::Eviction {
-        return eviction(base, probe.hold, runner);
-    }
-    if name == CaseName::FollowerBehind {
-        return follower_behind(base, probe, runner);
-    }
+    let plan = |probe: &Probe| match name {
+        CaseName::Own(..) => own::plan(name, probe, assumed),
+        _ => Some(Plan::Faults(variants(name, probe, assumed))),
+    };
     let lease = times::lease_in_reach(base).unwrap_or(probe.hold);
     let shorter = probe.shortened(base, times::TEN_MINUTES.max(3 * lease), runner);
-    let (hold, probe) = (probe.hold, shorter.as_ref().unwrap_or(probe));
-    let all = variants(name, probe, assumed);
-    let mut case = all.first().map(|_| Case::new(name, hold))?;
-    add_variants(&mut case, all, (base, probe), runner);
+    let (mut case, probe) = (Case::new(name, probe.hold), shorter.as_ref().unwrap_or(probe));
+    match plan(probe)? {
+        Plan::Faults(all) if all.is_empty() => return None,
+        Plan::Faults(all) => add_variants(&mut case, all, (base, probe), runner),
+        Plan::Conditions(it) => return Some(own::under(&it, case, (base, probe.hold), runner)),
+        Plan::NotJudged(why) => return Some(case.not_judged(Some(why.to_owned()))),
+    }
     let is_of_holder = matches!(name, CaseName::HolderKilled | CaseName::HolderHostLost);
-    let may_be_worse = case.level < Level::LosesData && !is_of_holder;
-    if let Some(other) = may_be_worse.then(|| probe.on_other_server(base, runner)).flatten() {
-        add_variants(&mut case, variants(name, &other, assumed), (base, &other), runner);
+    if let Some(other) = other.filter(|_| case.level < Level::LosesData && !is_of_holder)
+        && let Some(Plan::Faults(all)) = plan(other)
+    {
+        add_variants(&mut case, all, (base, other), runner);
     }
     if case.level == Level::Overlaps && probe.renews() && !only_overlaps(base) {
         add_end_of_hold(&mut case, probe, runner);
@@ -263,7 +271,9 @@ fn until_settled(
     let freed = lease + times::round(base) + 10 * SECOND;
     let stuck = times::stuck_after(base) + recovery(base);
     let work = probe.hold + 2 * times::every(base) + 3 * SECOND;
-    let mut waits = vec![least, freed.max(least)];
+    // A fault at the release delays the next grant, so that the first run of a long hold would be too short.
+    let is_delayed = probe.rival_waits() && variant.at >= probe.write.at && probe.hold > freed;
+    let mut waits = vec![if is_delayed { freed.max(least) } else { least }, freed.max(least)];
     waits.extend((!is_stuck).then_some(stuck.max(least)));
     waits.dedup();
     let mut last = None;
@@ -285,7 +295,7 @@ fn until_settled(
         if wait >= stuck {
             scenario.max_wait = scenario.max_wait.or(scenario.stuck_after);
         }
-        let (mut scenario, mut outcome) = if variant.is_busy {
+        let (mut scenario, mut outcome) = if variant.is_busy || !probe.ends_early() {
             runner.run(&scenario).map(|outcome| (scenario, outcome))?
         } else {
             probe.run(scenario, true, runner)?
@@ -345,52 +355,4 @@ fn blocked(
             Blocked { time: scenario.duration.saturating_sub(free), stays: true, is_settled: false }
         }
     }
-}
-
-/// Lets a follower lag, if clients read the stock from any of the lock's servers.
-fn follower_behind(base: &Scenario, probe: &Probe, runner: &mut Runner<'_>) -> Option<Case> {
-    let backend = base.backend.as_ref().filter(|it| it.behaviour().renewal.is_some())?;
-    let master = probe.master.clone().filter(|_| base.lock.has_stock())?;
-    let follower = backend.server_names().into_iter().find(|server| *server != master)?;
-    let groups = Groups { one: vec![master], other: vec![follower] };
-    let lag = Action::Delay { groups, by: FOLLOWER_LAG };
-    let mut case = Case::new(CaseName::FollowerBehind, probe.hold);
-    for seed in 0..LAG_SEEDS {
-        let scenario = holding(base, probe.hold.min(FOLLOWER_LAG / 2)).but(|s| {
-            s.seed = seed;
-            s.faults = vec![fault(s.opens_after(), None, lag.clone())];
-            last_until(s, s.opens_after() + 3 * times::every(s) + LAGS_FOR);
-        });
-        let Some(outcome) = runner.run(&scenario) else { break };
-        case.add(scenario, &outcome, "", Blocked::default());
-    }
-    Some(case.not_judged(runner.failure.clone()))
-}
-
-/// Fills the server's memory, if the user has set a policy that evicts keys.
-fn eviction(base: &Scenario, hold: Duration, runner: &mut Runner<'_>) -> Option<Case> {
-    let backend = base.backend.as_ref()?;
-    let eviction = backend.behaviour().eviction?;
-    let unevicted = changed(base, &[eviction.off.to_owned()]).ok()?;
-    if unevicted.backend.as_ref() == Some(backend) {
-        return None;
-    }
-    let mut case = Case::new(CaseName::Eviction, hold);
-    let fill: Vec<String> = eviction.fill.iter().copied().map(str::to_owned).collect();
-    let full = changed(base, &fill).ok();
-    let full = full.filter(|_| backend.takes_load() && backend.masters() == 1);
-    let Some(full) =
-        full.map(|full| full.but(|s| s.shop.opens = Some(s.opens_after() + FILLED_AFTER)))
-    else {
-        return Some(
-            case.not_judged(Some("the check cannot fill the memory of several masters".to_owned())),
-        );
-    };
-    let probe = Probe::new(&full, hold.min(LONGEST_HOLD_UNDER_LOAD), 0, runner);
-    for scenario in probe.iter().flat_map(with_one_rival) {
-        let Some(outcome) = runner.run(&scenario) else { break };
-        case.add(scenario, &outcome, "the memory is full", Blocked::default());
-    }
-    let refused = probe.is_none().then(|| "no client got the lock from the full server".to_owned());
-    Some(case.not_judged(runner.failure.clone().or(refused)))
 }

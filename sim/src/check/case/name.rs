@@ -1,5 +1,11 @@
 //! The names of the faults that have no size.
 
+use std::collections::BTreeSet;
+
+use fencepost_product::OwnCase;
+
+use crate::scenario::Backend;
+
 /// A fault without a size.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum CaseName {
@@ -7,39 +13,44 @@ pub enum CaseName {
     HolderKilled,
     HolderHostLost,
     ConnectionReset,
-    WaiterPaused,
     PlannedFailover,
     MasterDies,
     ReplicaBehind,
     MasterCutOff,
-    MasterDiskHangs,
-    FollowerBehind,
     ServerKilled,
     ServerPowerLoss,
     LongOutage,
-    Eviction,
+    /// The name and the words of a product's own case.
+    Own(&'static str, &'static str),
     AllLimits,
 }
 
 impl CaseName {
-    pub const ALL: [Self; 16] = [
+    /// The cases that belong to no product.
+    pub const GENERAL: [Self; 12] = [
         Self::NoFault,
         Self::HolderKilled,
         Self::HolderHostLost,
         Self::ConnectionReset,
-        Self::WaiterPaused,
         Self::PlannedFailover,
         Self::MasterDies,
         Self::ReplicaBehind,
         Self::MasterCutOff,
-        Self::MasterDiskHangs,
-        Self::FollowerBehind,
         Self::ServerKilled,
         Self::ServerPowerLoss,
         Self::LongOutage,
-        Self::Eviction,
         Self::AllLimits,
     ];
+
+    /// Returns the cases of all products, in the order of an answer.
+    pub fn all() -> Vec<Self> {
+        let own = Backend::list().iter().flat_map(|backend| backend.behaviour().cases);
+        BTreeSet::from_iter(own.map(Self::of).chain(Self::GENERAL)).into_iter().collect()
+    }
+
+    pub const fn of(own: &OwnCase) -> Self {
+        Self::Own(own.name, own.in_words)
+    }
 
     /// Returns the name in commands, and the case as the subject of a sentence.
     const fn names(self) -> (&'static str, &'static str) {
@@ -48,19 +59,16 @@ impl CaseName {
             Self::HolderKilled => ("holder-killed", "a killed holder"),
             Self::HolderHostLost => ("holder-host-lost", "the loss of a holder's host"),
             Self::ConnectionReset => ("connection-reset", "a reset of the holder's connection"),
-            Self::WaiterPaused => ("waiter-paused", "a waiting client that outlasts its lease"),
             Self::PlannedFailover => ("planned-failover", "a planned failover"),
             Self::MasterDies => ("master-dies", "the master's death"),
             Self::ReplicaBehind => {
                 ("master-dies-replica-behind", "a failover to a replica that lags")
             }
             Self::MasterCutOff => ("master-cut-off", "a master that is cut off"),
-            Self::MasterDiskHangs => ("master-disk-hangs", "a master whose disk hangs"),
-            Self::FollowerBehind => ("follower-behind", "a follower that lags"),
             Self::ServerKilled => ("server-killed", "a killed server"),
             Self::ServerPowerLoss => ("server-power-loss", "a server's power loss"),
             Self::LongOutage => ("long-outage", "an outage that outlasts the lease"),
-            Self::Eviction => ("eviction", "a full memory"),
+            Self::Own(name, in_words) => (name, in_words),
             Self::AllLimits => ("all-limits", "the sum of your limits"),
         }
     }

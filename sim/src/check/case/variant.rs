@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use fencepost_faults::{Action, Fault, Groups, Start, Trigger};
+use fencepost_product::Variant;
 
 use super::CaseName;
 use crate::check::assume::Assumed;
@@ -40,30 +41,6 @@ const SETTLED: Duration = Duration::from_secs(15);
 /// only cost time.
 const LONGEST_ASKING: Duration = Duration::from_secs(120);
 
-/// One way in which a case happens.
-#[derive(Clone, Debug)]
-pub struct Variant {
-    pub faults: Vec<Fault>,
-    /// When the case begins.
-    pub at: Duration,
-    /// When a server may grant the lock again.
-    back: Duration,
-    /// When the case is over.
-    pub over: Duration,
-    /// Whether the rivals come only when a server is back, so that their wait says nothing.
-    pub is_late: bool,
-    /// When the rivals begin to ask.
-    pub rivals: Duration,
-    /// Whether the clients keep coming back. Two masters and old sessions harm later holders too.
-    pub is_busy: bool,
-    /// Whether one more rival asks than the lock has permits.
-    pub has_more_rivals: bool,
-    /// The least and the most time for which a client waits before its next order, if not as long as usual.
-    pub idle: Option<(Duration, Duration)>,
-    /// The difference from the other variants of the case. It may be empty.
-    pub detail: String,
-}
-
 /// Returns the variants of a case. There are none if the servers cannot have it.
 pub fn variants(case: CaseName, probe: &Probe, assumed: &Assumed) -> Vec<Variant> {
     let after_grant = probe.granted + probe.lead().min(probe.hold / 2);
@@ -94,10 +71,6 @@ pub fn variants(case: CaseName, probe: &Probe, assumed: &Assumed) -> Vec<Variant
         }
         // The holder has read the stock, and the rival waits.
         CaseName::ConnectionReset => vec![after_grant],
-        // The rival's first request makes the master write to its disk.
-        CaseName::MasterDiskHangs => vec![probe.granted],
-        // The rival stands in the queue.
-        CaseName::WaiterPaused => vec![probe.granted + (3 * probe.lead()).min(probe.hold / 2)],
         _ => vec![worst],
     };
     let servers = probe.scenario.backend.as_ref().zip(probe.master.as_ref());
@@ -108,7 +81,7 @@ pub fn variants(case: CaseName, probe: &Probe, assumed: &Assumed) -> Vec<Variant
         }
         (CaseName::ConnectionReset, _) => {
             let reset = fault(at, None, Action::DropConnection(probe.sides()));
-            let applies = behaviour.ends_with_connection && probe.scenario.lock.is_lock();
+            let applies = servers.is_some() && probe.scenario.lock.is_lock();
             Vec::from_iter(applies.then(|| variant(probe, at, Duration::ZERO, vec![reset])))
         }
         (_, Some((backend, master))) => {
@@ -118,14 +91,10 @@ pub fn variants(case: CaseName, probe: &Probe, assumed: &Assumed) -> Vec<Variant
     };
     let mut all: Vec<Variant> = moments.into_iter().flat_map(at_moment).collect();
     // A rival that has met the dead server may wait for a time-out. One that comes later gets through at once.
-    let uses_all_servers = behaviour.renewal.is_some();
-    let can_be_late = !probe.rival_waits() || has_keepalives || uses_all_servers;
-    let holds_on = uses_all_servers && probe.scenario.lock.is_role();
+    let holds_on = probe.scenario.lock.is_role();
     let is_held =
         |it: &&Variant| it.over > it.at && (it.is_busy || holds_on || it.back < probe.write.at);
-    // These cases need a rival that is there from the start.
-    let is_of_rival = matches!(case, CaseName::WaiterPaused | CaseName::MasterDiskHangs);
-    let late = all.iter().filter(|_| can_be_late && !is_of_rival).filter(is_held);
+    let late = all.iter().filter(is_held);
     let late: Vec<Variant> =
         late.map(|it| Variant { rivals: it.back, is_late: true, ..it.clone() }).collect();
     // A cluster may notice the loss of a master half a time-out later. Until then it sends the rival to that master.
@@ -157,21 +126,7 @@ pub fn variants(case: CaseName, probe: &Probe, assumed: &Assumed) -> Vec<Variant
 }
 
 fn variant(probe: &Probe, at: Duration, length: Duration, faults: Vec<Fault>) -> Variant {
-    let rivals = if probe.rival_waits() { probe.granted } else { at };
-    let rivals = rivals + Duration::from_millis(1);
-    let (over, back) = (at + length, at + length + Duration::from_millis(5));
-    Variant {
-        faults,
-        at,
-        back,
-        over,
-        rivals,
-        is_late: false,
-        is_busy: false,
-        has_more_rivals: false,
-        idle: None,
-        detail: String::new(),
-    }
+    Variant::new(faults, at, length, if probe.rival_waits() { probe.granted } else { at })
 }
 
 /// Returns the longest outage that counts as a restart, if it is longer than [`RESTARTS`]. A longer one is the case
@@ -205,8 +160,6 @@ impl Servers<'_> {
             }
             CaseName::ReplicaBehind if has_replicas => LAGS.map(|lag| self.behind(lag)).to_vec(),
             CaseName::MasterCutOff if is_replaceable => self.cut_off(),
-            CaseName::MasterDiskHangs if is_replaceable => Vec::from_iter(self.disk_hangs()),
-            CaseName::WaiterPaused => self.waiter_paused().unwrap_or_default(),
             CaseName::ServerKilled | CaseName::ServerPowerLoss => {
                 let mut groups = vec![vec![self.master.clone()], self.probe.quorum()];
                 groups.extend(self.backend.is_majority().then(|| self.backend.server_names()));
@@ -245,50 +198,6 @@ impl Servers<'_> {
             }
             _ => Vec::new(),
         }
-    }
-
-    /// Returns a time after which the servers have ended a lease that is not renewed, even if they change their leader.
-    fn beyond_lease(&self) -> Option<Duration> {
-        let election = self.backend.replaces_after().unwrap_or_default();
-        Some(times::lease_in_reach(&self.probe.scenario)? + 2 * election + SECOND)
-    }
-
-    /// Lets one write of the master take longer than a lease.
-    fn disk_hangs(&self) -> Option<Variant> {
-        let by = self.beyond_lease().filter(|_| self.backend.behaviour().disk_stops_leader)?;
-        let slow = Action::SlowDisk { node: self.master.clone(), by };
-        let faults = vec![fault(self.at, Some(by / 2), slow)];
-        let detail = format!("for {}", about(millis(by)));
-        Some(Variant { detail, ..variant(self.probe, self.at, by, faults) })
-    }
-
-    /// Lets a waiting client lose its lease, by a pause or else by a cut. Another client holds the lock when it is back.
-    fn waiter_paused(&self) -> Option<Vec<Variant>> {
-        let length = self.beyond_lease().filter(|_| self.backend.behaviour().waiters_expire)?;
-        let allows = |limit: Option<Duration>| limit.is_none_or(|limit| limit >= length);
-        let (probe, is_role) = (self.probe, self.probe.scenario.lock.is_role());
-        let is_pause = allows(self.assumed.limits.pause);
-        let can_die = !self.assumed.never.contains(&CaseName::HolderKilled);
-        if !is_pause && !allows(self.assumed.limits.cut) || is_role && !can_die {
-            return None;
-        }
-        let stop = |node: String| {
-            let sides = Groups { one: vec![node.clone()], other: self.backend.server_names() };
-            let action = if is_pause { Action::Pause { node } } else { Action::Partition(sides) };
-            let mut faults = vec![fault(self.at, Some(length), action)];
-            // A leader makes room only by its death, so a third client has to take its place.
-            faults.extend(is_role.then(|| fault(self.at, None, death(true, &probe.holder))));
-            let how = if is_pause { "paused" } else { "cut off" };
-            Variant {
-                has_more_rivals: is_role,
-                idle: (!is_role).then_some((AFTER_RELEASE, AFTER_RELEASE)),
-                detail: format!("{how} for {}", about(millis(length))),
-                ..variant(probe, self.at, length, faults)
-            }
-        };
-        let all =
-            probe.scenario.clone().but(|s| s.shop.buyers += u16::from(is_role)).stage().buyers;
-        Some(all.into_iter().filter(|buyer| *buyer != probe.holder).map(stop).collect())
     }
 
     /// Lets each request of the holder take longer during an outage, so that a rival is back before it.
@@ -356,14 +265,14 @@ impl Servers<'_> {
 
     fn cut_off(&self) -> Vec<Variant> {
         let replaced = self.replaced(Vec::new());
-        // A new leader gives each session its whole time-out again.
+        // A new leader gives each session its whole time-out again. A holder that does not hear of its loss then does
+        // harm only if the rival can finish its work.
         let behaviour = self.backend.behaviour();
+        let rival_works = times::round(&self.probe.scenario) + self.probe.hold;
         let session =
             self.probe.scenario.granted_lease().filter(|_| behaviour.leader_event.is_some());
-        let length = replaced.over - self.at + 10 * SECOND + session.unwrap_or_default();
-        // A holder that does not hear of its loss does harm only if the rival can finish its work.
-        let rival_works = times::round(&self.probe.scenario) + self.probe.hold;
-        let length = if behaviour.holder_hears_late { length + rival_works } else { length };
+        let session = session.map(|session| session + rival_works).unwrap_or_default();
+        let length = replaced.over - self.at + 10 * SECOND + session;
         let (master, holder) = (self.master.clone(), self.probe.holder.clone());
         let rest = [self.others(), self.probe.rivals()].concat();
         let with_holder = Groups { one: vec![master.clone(), holder.clone()], other: rest.clone() };

@@ -5,18 +5,18 @@ use std::time::Duration;
 use fencepost_faults::{Action, Fault, Groups};
 
 use super::SizedFault;
-use crate::check::probe::{Moment, Probe, TRIP, behaviour, fault, time};
+use crate::check::probe::{Moment, Probe, TRIP, fault, time};
 use crate::check::times;
-use crate::judge::holds;
+use crate::judge::{Hold, holds};
 use crate::scenario::{Outcome, Scenario, Shop};
+use crate::world::RETRANSMISSION_TIMEOUT;
 
 /// The first size lies this far above the expected margin.
 const ABOVE: Duration = Duration::from_millis(15);
 
 /// A client has given up a server after this time. Linux gives up after 127 s.
 const LONGEST_CONNECT: Duration = Duration::from_secs(130);
-/// TCP sends a lost message again after this time, and doubles its wait so many times.
-const FIRST_RESEND: Duration = Duration::from_millis(200);
+/// TCP doubles its wait so many times before it reaches the longest one.
 const RESENDS: u32 = 11;
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -77,6 +77,8 @@ pub struct Attempt<'p> {
     moment: Moment,
     pub target: Target,
     rival: Rival,
+    /// Whether this is a cut at a grant, of a holder whose lease has begun before that grant.
+    pub has_older_lease: bool,
 }
 
 /// Returns the attempts of a fault at one moment.
@@ -91,7 +93,13 @@ pub fn attempts(kind: SizedFault, probe: &Probe, moment: Moment) -> Vec<Attempt<
     };
     let mut all = Vec::new();
     let mut add = |when: bool, target, rival, moment| {
-        all.extend(when.then_some(Attempt { probe, moment, target, rival }));
+        all.extend(when.then_some(Attempt {
+            probe,
+            moment,
+            target,
+            rival,
+            has_older_lease: false,
+        }));
     };
     match kind {
         SizedFault::Pause | SizedFault::LateWrite => {
@@ -104,12 +112,6 @@ pub fn attempts(kind: SizedFault, probe: &Probe, moment: Moment) -> Vec<Attempt<
         }
         SizedFault::Cut => {
             add(has_servers, Target::CutHolder, first, moment);
-            add(
-                is_write && behaviour(scenario).servers_grant_apart,
-                Target::CutRival,
-                Early,
-                moment,
-            );
             if let Some(reply) = probe.reply.filter(|_| is_write && has_servers) {
                 add(times::grant_in_reach(scenario).is_some(), Target::CutGrant, first, reply);
             }
@@ -133,7 +135,20 @@ pub fn attempts(kind: SizedFault, probe: &Probe, moment: Moment) -> Vec<Attempt<
     all
 }
 
-impl Attempt<'_> {
+impl<'p> Attempt<'p> {
+    /// Returns a cut between the rivals and the master. A quorum grants as one, but a replica may grant by itself.
+    pub fn of_rival(probe: &'p Probe) -> Option<Self> {
+        probe.scenario.backend.as_ref().filter(|it| it.replicas() > 0)?;
+        let (target, rival) = (Target::CutRival, Rival::Early);
+        Some(Self { probe, moment: probe.write, target, rival, has_older_lease: false })
+    }
+
+    /// Returns a cut at the grant of a holder whose lease has begun earlier.
+    pub fn with_older_lease(probe: &'p Probe) -> Option<Self> {
+        let (target, rival) = (Target::CutGrant, Rival::Early);
+        Some(Self { probe, moment: probe.reply?, target, rival, has_older_lease: true })
+    }
+
     /// Returns the sizes to try, in ascending order. A lock that survives a large fault may still fail at a smaller
     /// one, since its client gives up after a time-out.
     pub fn sizes(&self, limit: Duration) -> Vec<Duration> {
@@ -150,9 +165,10 @@ impl Attempt<'_> {
             let late = if self.rival == Rival::AtEnd { self.probe.lead() } else { Duration::ZERO };
             sizes.push(lease.saturating_sub(used) + ABOVE + late);
             // TCP doubles its wait, and the servers may end the session before or after its lease.
-            if self.target == Target::CutGrant && behaviour(scenario).lease_begins_early {
-                let tries = (4..RESENDS).map(|tries| FIRST_RESEND * ((1 << tries) - 1) + ABOVE);
-                sizes.extend(tries.filter(|size| (lease / 8..4 * lease).contains(size)));
+            if self.has_older_lease {
+                let tries = (4..RESENDS)
+                    .map(|tries| RETRANSMISSION_TIMEOUT * ((1 << tries) - 1) + 3 * ABOVE);
+                sizes.extend(tries.filter(|size| *size < 4 * lease));
             }
             if self.probe.rival_waits() {
                 sizes.push(lease + lease / 4 + times::round(scenario) + times::every(scenario));
@@ -186,7 +202,7 @@ impl Attempt<'_> {
             Rival::Together => scenario.opens_after() + TRIP,
             Rival::Early => probe.granted + TRIP,
             Rival::AtExpiry => probe.at_expiry(self.moment, lease).max(probe.granted),
-            Rival::Before(arrival) => arrival.saturating_sub(probe.lead().max(probe.takes())),
+            Rival::Before(arrival) => arrival.saturating_sub(probe.lead()),
             Rival::AtEnd if is_clock => stepped,
             Rival::AtEnd => (at + size).saturating_sub(probe.lead()).max(probe.granted),
         };
@@ -224,12 +240,21 @@ impl Attempt<'_> {
             return None;
         }
         let own = holds(history).into_iter().find(|it| history.name(it.node) == probe.holder)?;
-        // A health check can end a session before its lease is over.
-        let lease =
-            if behaviour(&probe.scenario).lease_begins_early { Duration::ZERO } else { lease };
+        // A lease that began before the grant can end at any time.
+        let lease = if self.has_older_lease { Duration::ZERO } else { lease };
         let is_late =
             time(own.from) > (self.moment.renewed + lease).max(probe.granted) + probe.lead();
         is_late.then(|| Self { rival: Rival::Before(time(own.from)), ..*self })
+    }
+
+    /// Whether a write that is late by this size arrived after all holds of its sender.
+    pub fn outlasts_holder(&self, size: Duration, outcome: &Outcome) -> bool {
+        let (probe, history) = (self.probe, &outcome.run.history);
+        let is_over = |it: &Hold| {
+            history.name(it.node) != probe.holder || time(it.until) + SECOND < self.moment.at + size
+        };
+        let is_apart = self.target == Target::Write && !probe.scenario.lock.has_stock();
+        is_apart && holds(history).iter().all(is_over)
     }
 
     /// Returns the nodes whose clock steps, and the direction.

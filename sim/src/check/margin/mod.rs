@@ -21,7 +21,7 @@ use crate::scenario::{Outcome, Scenario};
 const EVENTS_WITH_EXPIRY: u64 = 5_000;
 const EVENTS_ELSEWHERE: u64 = 60_000;
 const MOST_SEEDS: u64 = 40;
-/// The idle messages of Raft use up these events at once. This many more seeds meet a tick of 500 ms at its worst.
+/// Heartbeats can use up these events at once. A pause gets this many more seeds, to meet the servers' ticks at their worst.
 const PHASES: u64 = 2;
 
 /// A rival has read the stock this long after its grant.
@@ -127,6 +127,8 @@ struct Tried {
     size: Duration,
     target: Target,
     kinds: Vec<ViolationKind>,
+    /// Whether the holder's hold ended while its write was still on the way.
+    has_left: bool,
     scenario: Scenario,
 }
 
@@ -157,21 +159,46 @@ pub fn margin(
     let reach = reach.map(|lease| 2 * (lease + times::every(base)));
     let limit = TEN_MINUTES.max(reach.unwrap_or_default()).max(assumed.unwrap_or_default());
     let mut search = Search { runner, kind, limit, assumed, tried: Vec::new() };
-    search.with_worst_holders(base, probe, probe.latest_renewal(), None);
+    // A holder that renews during its work is as bad as one that had to wait, apart from a cut at its grant.
+    let may_be_worse = kind == SizedFault::Cut || !probe.renews();
+    let waiter = may_be_worse.then(|| probe.after_wait(base, search.runner)).flatten();
+    let waiter = waiter.as_ref();
+    if let Some(waiter) = waiter.filter(|_| kind == SizedFault::Cut) {
+        let others = [
+            probe.with_two_answers(base, search.runner),
+            waiter.writing_first(base, search.runner),
+        ];
+        let all = [others[0].as_ref(), Some(waiter), others[1].as_ref()].into_iter().flatten();
+        all.filter_map(Attempt::with_older_lease).for_each(|it| search.attempt(&it, true));
+    }
+    let before = search.runner.events;
+    let worst = waiter.filter(|_| kind == SizedFault::Pause).unwrap_or(probe);
+    search.at_worst_moments(base, worst, worst.latest_renewal(), None);
 
     let budget = if probe.rival_waits() { EVENTS_ELSEWHERE } else { EVENTS_WITH_EXPIRY };
-    let least_seeds =
-        if kind == SizedFault::Pause && behaviour(base).lease_begins_early { PHASES } else { 0 };
+    let least_seeds = if kind == SizedFault::Pause && probe.rival_waits() { PHASES } else { 0 };
     for seed in 1..MOST_SEEDS {
-        let goals = [Goal::TwoHolders, Goal::LostData];
-        let target = goals.into_iter().find_map(|goal| Some(search.least(goal)?.target));
-        let is_spent = search.runner.events > budget && seed > least_seeds;
+        let target = search.target();
+        let is_spent = search.runner.events - before > budget && seed > least_seeds;
         if is_spent || search.runner.is_over() || target.is_none() {
             break;
         }
-        let Some(probe) = Probe::new(base, probe.hold, seed, search.runner) else { continue };
+        let Some(probe) = worst.again(base, probe.hold, seed, search.runner) else { continue };
         let renewal = probe.renewals.iter().cycle().nth(seed as usize).copied();
-        search.with_worst_holders(base, &probe, renewal, target);
+        search.at_worst_moments(base, &probe, renewal, target);
+    }
+    match (kind, waiter) {
+        // These need one seed only. They come last, so that they leave the budget to the others.
+        (SizedFault::Cut, _) => {
+            Attempt::of_rival(probe).iter().for_each(|it| search.attempt(it, true));
+            search.before_holder_hears(probe);
+        }
+        (SizedFault::Clock | SizedFault::LateWrite, Some(waiter)) => {
+            if let Some(target) = search.target() {
+                search.at_worst_moments(base, waiter, waiter.latest_renewal(), Some(target));
+            }
+        }
+        _ => {}
     }
     search.close(probe)
 }
@@ -211,45 +238,21 @@ impl Search<'_, '_> {
             probe.before_keepalives().into_iter().for_each(|moment| at(self, probe, moment));
         }
         at(self, probe, probe.write);
-        if self.kind == SizedFault::Cut && only.is_none() {
-            self.before_holder_hears(probe);
-        }
-    }
-
-    /// Tries the holder of a probe, or the worse ones that a lease allows which begins before the wait.
-    fn with_worst_holders(
-        &mut self,
-        base: &Scenario,
-        probe: &Probe,
-        renewal: Option<Moment>,
-        only: Option<Target>,
-    ) {
-        if self.kind != SizedFault::Cut {
-            return match probe.with_older_lease(base, self.runner) {
-                Some(older) => self.at_worst_moments(base, &older, older.latest_renewal(), only),
-                None => self.at_worst_moments(base, probe, renewal, only),
-            };
-        }
-        self.at_worst_moments(base, probe, renewal, only);
-        if only.is_none() {
-            let others = [
-                probe.with_late_request(base, self.runner),
-                probe.with_no_answer(base, self.runner),
-            ];
-            for other in others.iter().flatten() {
-                let all = attempts(self.kind, other, other.write);
-                all.iter()
-                    .filter(|it| it.target == Target::CutGrant)
-                    .for_each(|it| self.attempt(it, true));
-            }
-        }
     }
 
     /// Tries holders that write just before they hear of a cut. A holder hears of a shorter cut earlier, so each
     /// smaller margin gets a holder with less work.
     fn before_holder_hears(&mut self, probe: &Probe) -> Option<()> {
-        let (moment, mut length) = (probe.longest_unaware()?, None);
-        self.least(Goal::TwoHolders)?;
+        let two_holders = self.least(Goal::TwoHolders).filter(|_| probe.renews())?.size;
+        if self
+            .least(Goal::LostData)
+            .is_some_and(|it| it.size <= two_holders + tolerance(two_holders))
+        {
+            return None;
+        }
+        // Just after its grant, a holder has had no time to notice a bad connection.
+        let moment = Moment { at: probe.granted + probe.lead(), renewed: probe.granted };
+        let mut length = None;
         loop {
             let cut = super::probe::fault(moment.at, length, probe.cut());
             let late = probe.after_cut(moment, &cut, self.runner)?;
@@ -260,6 +263,11 @@ impl Search<'_, '_> {
             }
             length = Some(least.checked_sub(tolerance(least))?);
         }
+    }
+
+    /// Returns the way in which the smallest fault breaks the lock.
+    fn target(&self) -> Option<Target> {
+        Some(self.least(Goal::TwoHolders).or_else(|| self.least(Goal::LostData))?.target)
     }
 
     fn least(&self, goal: Goal) -> Option<&Tried> {
@@ -283,10 +291,16 @@ impl Search<'_, '_> {
             for size in sizes {
                 let mut shows = |size| self.shows(attempt, size, goal, &mut seen);
                 if shows(size) {
-                    narrow(survived, size, shows);
+                    // Such a size is one of TCP's times, so the margin is mostly close to it.
+                    narrow(survived.filter(|_| !attempt.has_older_lease), size, shows);
                     break;
                 }
                 survived = Some(size);
+                // A holder that has given up on its write has left. A later write can only lose data.
+                let has_left = seen.get(&millis(size)).is_some_and(|it| self.tried[*it].has_left);
+                if has_left && goal == Goal::TwoHolders {
+                    break;
+                }
             }
         }
         if let Some(assumed) = self.assumed.filter(|_| is_first) {
@@ -335,7 +349,8 @@ impl Search<'_, '_> {
         let kinds = outcome.iter().flat_map(|it| it.verdict.kinds());
         // Every long fault makes clients wait. The cases say for how long.
         let kinds = kinds.filter(|kind| Level::of([*kind]) != Level::GetsStuck).collect();
-        (Tried { size, target: attempt.target, kinds, scenario }, outcome)
+        let has_left = outcome.as_ref().is_some_and(|it| attempt.outlasts_holder(size, it));
+        (Tried { size, target: attempt.target, kinds, has_left, scenario }, outcome)
     }
 
     fn close(self, probe: &Probe) -> Margin {

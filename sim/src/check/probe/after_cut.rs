@@ -31,12 +31,12 @@ impl Probe {
         Some(at_write(self.holding(hold), at))
     }
 
-    /// Returns the first hold under a fault and without rivals, and the times of that holder's writes.
+    /// Returns the holder's first hold under a fault and without rivals, and the times of its writes.
     fn under(&self, fault: &Fault, runner: &mut Runner<'_>) -> Option<(Hold, Vec<Duration>)> {
         let lease = times::lease_in_reach(&self.scenario).unwrap_or_default();
         let end = self.write.at + 2 * lease + self.tail();
         let history = runner.run(&self.with(vec![fault.clone()], end, end))?.run.history;
-        let first = holds(&history).into_iter().next()?;
+        let first = holds(&history).into_iter().find(|it| history.name(it.node) == self.holder)?;
         let own = history.messages().iter().filter(|it| it.from == first.node);
         let writes =
             own.filter(|it| matches!(it.message, Message::Shop(ShopRequest::Write { .. })));

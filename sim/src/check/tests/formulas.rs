@@ -1,7 +1,7 @@
 //! Holds the margins of all known locks against arithmetic.
 
 use super::super::margin::{SizedFault, margin};
-use super::super::probe::{Probe, behaviour};
+use super::super::probe::Probe;
 use super::super::runner::Runner;
 use super::*;
 
@@ -71,7 +71,8 @@ fn the_pause_margin_is_the_lease_less_the_renewal_period_or_the_hold() {
                 let found =
                     margin(&base, &probe, SizedFault::Pause, None, &mut runner).two_holders_ms;
                 // A leader keeps its role beyond one order, and some leases begin before the wait.
-                let is_older = base.lock.is_role() || behaviour(&base).lease_begins_early;
+                let is_older =
+                    base.lock.is_role() || ["etcd", "consul"].contains(&lock.on[0].as_str());
                 let held = if is_older { u64::MAX } else { hold };
                 // Consul waits for a second TTL, and then for its lock delay.
                 let grace = if lock.name == "consul" { lease + 15_000 } else { 0 };

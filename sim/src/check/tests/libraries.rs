@@ -74,7 +74,7 @@ fn a_wait_for_a_row_outlasts_its_lock_timeout_while_other_clients_update_the_row
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn quartz_starts_a_running_job_again_after_a_long_outage_of_its_database() {
     for work in ["work=60s", "work=61s", "work=2m"] {
-        assert_cured("quartz", work, "long-outage", Level::LosesData, "HikariCP");
+        assert_eq!(case_level("quartz", work, "long-outage"), Level::LosesData, "{work}");
     }
     let outage =
         Scenario::from_toml("outage", include_str!("../../../../seeds/jobs/quartz-outage.toml"))
@@ -85,6 +85,14 @@ fn quartz_starts_a_running_job_again_after_a_long_outage_of_its_database() {
     };
     // Real clusters: 8 of 12, and none after an outage of 5 s.
     assert!((8..=20).contains(&twice(&outage)), "{}", twice(&outage));
+    // HikariCP cures that for nodes that run through the outage. A node that starts after it knows of no outage.
+    let hikari = offered("quartz", "work=60s", "HikariCP").unwrap();
+    let lock = question("quartz", "", &hikari).unwrap().scenario.lock;
+    assert_eq!(twice(&outage.clone().but(|s| s.lock = lock)), 0);
+    let report = answered("quartz", "", &hikari, "");
+    let run =
+        report.cases.iter().find(|it| it.name == "long-outage").unwrap().run.as_ref().unwrap();
+    assert!(twice(run) > 0 && run.shop.lock_use.rivals_after > run.faults[0].length.unwrap());
     assert_eq!(twice(&outage.but(|s| s.faults[0].length = Some(Duration::from_secs(5)))), 0);
 }
 

@@ -61,6 +61,13 @@ fn a_curator_session_lasts_as_long_as_its_timeout_allows() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_rare_seed_gives_the_margin_of_a_restart_of_etcd() {
+    // The client tries to connect after 1 s, 2.6 s and 5.2 s, each ± 20 %. Its next try is too late.
+    assert_within(&found("etcd", "WithTTL=10"), 4_000..=5_000);
+}
+
+#[test]
 fn redissons_watchdog_has_two_thirds_of_its_timeout() {
     for timeout in [30_000, 90_000] {
         let lost = found("redisson", &format!("lockWatchdogTimeout={timeout}"));

@@ -39,6 +39,25 @@ fn a_grant_can_arrive_after_its_session_has_ended() {
     assert_near(margins("consul", "", 3_000, SizedFault::Cut)[0], 13_300);
     at_most(margins("etcd", "WithTTL=10", 1_000, SizedFault::Cut)[1], 6_500);
     assert_near(margins("etcd", "", 200, SizedFault::Cut)[0], 25_400);
+    // The holder's monitor waits behind a renewal, so the holder writes before it hears of its loss.
+    at_most(margins("consul", "", 200, SizedFault::Cut)[1], 13_700);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_client_of_etcd_stops_its_renewals_if_the_first_one_is_late() {
+    // TCP tries again after 3 s and 6.2 s, and the client waits for 5 s.
+    assert_near(margins("etcd", "", 120_000, SizedFault::Cut)[1], 3_000);
+    // Pings close the connection after 13 s, and the grant comes after 12.6 s.
+    let pings = "WithTTL=10 lock.dial_keep_alive_time=10s lock.dial_keep_alive_timeout=3s";
+    assert_near(margins("etcd", pings, 1_000, SizedFault::Cut)[1], 6_200);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_rival_that_comes_after_an_outage_takes_the_lock_of_dynamodb() {
+    let report = answered("dynamodb", "", "work=60s", "");
+    assert_eq!(level(&report.cases, "long-outage"), Level::LosesData);
 }
 
 #[test]
@@ -54,5 +73,69 @@ fn a_reset_connection_takes_its_lock_along() {
     for lock in ["GET_LOCK", "django-pglock"] {
         let report = answered(lock, "", "work=50ms", "");
         assert_eq!(level(&report.cases, "connection-reset"), Level::LosesData, "{lock}");
+    }
+}
+
+#[test]
+fn every_lock_on_servers_meets_a_reset_connection() {
+    let report = answered("redis-py", "", "timeout=10s work=50ms", "");
+    assert_eq!(level(&report.cases, "connection-reset"), Level::Holds);
+}
+
+#[test]
+fn a_run_shows_whether_a_lease_begins_before_the_wait() {
+    let waiter = |lock, settings| {
+        let (base, watch) = (question(lock, "", settings).unwrap().scenario, Watch::default());
+        let runner = &mut Runner::new(&watch, false);
+        Probe::new(&base, Duration::from_millis(200), 0, runner).unwrap().after_wait(&base, runner)
+    };
+    for (lock, settings) in [("etcd", "WithTTL=5"), ("consul", "SessionTTL=10s")] {
+        let waiter = waiter(lock, settings).expect(lock);
+        assert_eq!(waiter.holder, "buyer-2");
+        assert!(waiter.renewals[0].at < waiter.granted + Duration::from_millis(50), "{waiter:?}");
+    }
+    // Each request renews a session of ZooKeeper, also the one that ends the wait.
+    assert!(waiter("curator", "sessionTimeoutMs=6000").is_none());
+}
+
+#[test]
+fn the_search_for_a_pause_outlasts_an_idle_timeout() {
+    for (lock, setting) in [
+        ("GET_LOCK", "backend.wait_timeout=1h"),
+        ("django-pglock", "backend.idle_session_timeout=1h"),
+    ] {
+        let lost = margins(lock, setting, 200, SizedFault::Pause)[1];
+        assert!(lost.is_some_and(|it| it.abs_diff(3_600_000) <= 18_000), "{lock}: {lost:?}");
+    }
+}
+
+#[test]
+fn a_lease_that_would_take_hours_of_heartbeats_is_not_judged() {
+    for (lock, setting) in [("consul", "SessionTTL=24h"), ("etcd", "WithTTL=3600")] {
+        let report = check_of(lock, "", setting, "").run().unwrap();
+        assert_eq!((report.level, report.random.runs), (Level::NotJudged, 0), "{lock}");
+        assert!(report.answer().ends_with("Set a shorter lease."), "{}", report.answer());
+        assert!(report.margins.iter().all(|it| it.tried_up_to_ms == 0), "{lock}");
+    }
+}
+
+#[test]
+fn a_pool_keeps_the_lock_from_a_client_that_comes_alone() {
+    let settings =
+        "backend.pool=true lock.counts_tokens=true shop.fencing=reads-and-writes work=200ms";
+    let report = answered("GET_LOCK", "", settings, "");
+    assert_eq!(level(&report.cases, "no-fault"), Level::GetsStuck);
+    let run = report.cases[0].run.as_deref().unwrap();
+    let outcome = run.run(run.seed).unwrap();
+    assert!(outcome.plan.is_empty() && outcome.verdict.kinds().contains(&StuckLock));
+}
+
+#[test]
+fn the_cases_of_all_products_have_names_of_their_own() {
+    let all = super::super::case::CaseName::all();
+    let names: std::collections::BTreeSet<&str> = all.iter().map(|it| it.as_str()).collect();
+    assert_eq!(names.len(), all.len());
+    for name in ["eviction", "waiter-paused", "master-disk-hangs", "follower-behind"] {
+        assert!(format!("{name}=never").parse::<Assumed>().is_ok(), "{name}");
     }
 }

@@ -160,7 +160,7 @@ fn under_faults(
     assumed: &Assumed,
 ) -> Result<Vec<Part>, TrialError> {
     let is_wanted = |name: &CaseName| *name != CaseName::NoFault && !assumed.never.contains(name);
-    let names: Vec<CaseName> = CaseName::ALL.into_iter().filter(is_wanted).collect();
+    let names: Vec<CaseName> = CaseName::GENERAL.into_iter().filter(is_wanted).collect();
     workers.each(trials, SizedFault::ALL.len() + names.len(), &|trials, task| {
         let runs = Runs { workers, trials };
         if let Some(fault) = SizedFault::ALL.get(task) {
