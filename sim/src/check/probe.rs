@@ -21,7 +21,7 @@ use crate::world::history::History;
 use crate::world::{Role, SimTime};
 
 /// Requests that follow each other within this time belong to one renewal.
-const BURST: Duration = Duration::from_millis(20);
+pub const BURST: Duration = Duration::from_millis(20);
 
 /// The time in which a request reaches a server, and a little more.
 pub const TRIP: Duration = Duration::from_millis(2);

@@ -5,7 +5,7 @@ use std::time::Duration;
 use fencepost_faults::{Action, Fault, Groups};
 
 use super::SizedFault;
-use crate::check::probe::{Moment, Probe, TRIP, fault, time};
+use crate::check::probe::{BURST, Moment, Probe, TRIP, fault, time};
 use crate::check::times;
 use crate::judge::{Hold, holds};
 use crate::scenario::{Outcome, Scenario, Shop};
@@ -202,6 +202,10 @@ impl<'p> Attempt<'p> {
             Rival::Together => scenario.opens_after() + TRIP,
             Rival::Early => probe.granted + TRIP,
             Rival::AtExpiry => probe.at_expiry(self.moment, lease).max(probe.granted),
+            // A first holder that comes back has its connections.
+            Rival::Before(arrival) if probe.waited.is_some() => {
+                arrival.saturating_sub(probe.lead() / 2 + BURST / 2)
+            }
             Rival::Before(arrival) => arrival.saturating_sub(probe.lead()),
             Rival::AtEnd if is_clock => stepped,
             Rival::AtEnd => (at + size).saturating_sub(probe.lead()).max(probe.granted),

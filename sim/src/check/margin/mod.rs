@@ -172,7 +172,10 @@ pub fn margin(
         all.filter_map(Attempt::with_older_lease).for_each(|it| search.attempt(&it, true));
     }
     let before = search.runner.events;
-    let worst = waiter.filter(|_| kind == SizedFault::Pause).unwrap_or(probe);
+    let renewing = waiter
+        .filter(|_| kind == SizedFault::Pause)
+        .and_then(|it| it.renewing(base, search.runner));
+    let worst = renewing.as_ref().or(waiter.filter(|_| kind == SizedFault::Pause)).unwrap_or(probe);
     search.at_worst_moments(base, worst, worst.latest_renewal(), None);
 
     let budget = if probe.rival_waits() { EVENTS_ELSEWHERE } else { EVENTS_WITH_EXPIRY };
@@ -183,7 +186,7 @@ pub fn margin(
         if is_spent || search.runner.is_over() || target.is_none() {
             break;
         }
-        let Some(probe) = worst.again(base, probe.hold, seed, search.runner) else { continue };
+        let Some(probe) = worst.again(base, worst.hold, seed, search.runner) else { continue };
         let renewal = probe.renewals.iter().cycle().nth(seed as usize).copied();
         search.at_worst_moments(base, &probe, renewal, target);
     }

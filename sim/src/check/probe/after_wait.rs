@@ -34,6 +34,13 @@ impl Probe {
         (left < period * 3 / 4).then(|| Self::watch(base, self.hold, Some(wait), seed, runner))?
     }
 
+    /// Returns the probe of a holder that works until that renewal, if this one is done before. It stands for one with
+    /// a later grant.
+    pub fn renewing(&self, base: &Scenario, runner: &mut Runner<'_>) -> Option<Self> {
+        let hold = self.hold + 2 * (self.lead() + BURST);
+        (!self.renews()).then(|| self.again(base, hold, self.scenario.seed, runner))?
+    }
+
     /// Returns the probe of a holder that has waited for less, so that it writes just before that renewal.
     pub fn writing_first(&self, base: &Scenario, runner: &mut Runner<'_>) -> Option<Self> {
         let wait = self.waited?.0.checked_sub(self.hold)?;

@@ -26,6 +26,10 @@ fn a_holder_that_had_to_wait_has_less_of_its_lease() {
     // The TTL less the time between two renewals. Consul adds a second TTL and its lock delay.
     assert_near(margins("etcd", "", 10_000, SizedFault::Pause)[1], 39_500);
     assert_near(margins("consul", "", 3_000, SizedFault::Pause)[1], 37_500);
+    // On a slow network, and with work that ends before the next renewal could begin.
+    let slow = "WithTTL=30 network.latency=30ms";
+    assert!(margins("etcd", slow, 200, SizedFault::Pause)[1].is_some_and(|it| it <= 20_100));
+    assert_near(margins("etcd", slow, 200, SizedFault::Cut)[1], 13_000);
 }
 
 #[test]
