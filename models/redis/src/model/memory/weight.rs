@@ -163,7 +163,7 @@ pub(super) fn listpack_entry_bytes(word: &[u8]) -> u64 {
 
 /// A string of its own: a header, the text, a zero byte. Source: `sds.c`, `sdsReqType`.
 pub(super) fn string_bytes(length: usize) -> u64 {
-    let header = match length {
+    let header = match length as u64 {
         0 => 3,
         1..32 => 1,
         32..256 => 3,

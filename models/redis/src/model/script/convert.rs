@@ -13,7 +13,8 @@ const DEPTH_MAX: usize = 200;
 /// What a script sees of a reply.
 pub(super) fn reply_to_lua(lua: &Lua, strings: &mut Strings, reply: Reply) -> mlua::Result<Value> {
     Ok(match reply {
-        Reply::Int(number) => Value::Integer(number),
+        // Lua 5.1 keeps every number as a double. Its integers have only 32 bits in WebAssembly.
+        Reply::Int(number) => Value::Number(number as f64),
         Reply::Bulk(bytes) | Reply::Verbatim(bytes) => {
             Value::String(strings.lua_string(lua, &bytes)?)
         }
@@ -81,7 +82,7 @@ fn to_reply(value: &Value, depth: usize) -> mlua::Result<Reply> {
     Ok(match value {
         Value::String(text) => Reply::Bulk(Bytes::copy_from_slice(&text.as_bytes())),
         Value::Boolean(true) => Reply::Int(1),
-        Value::Integer(number) => Reply::Int(*number),
+        Value::Integer(number) => Reply::Int(widened(*number)),
         Value::Number(number) => Reply::Int(truncated(*number)),
         Value::Table(table) => table_to_reply(table, depth)?,
         _ => Reply::Nil,
@@ -111,6 +112,11 @@ pub(super) fn one_line(text: &[u8]) -> Bytes {
         .iter()
         .map(|byte| if matches!(byte, b'\r' | b'\n') { b' ' } else { *byte })
         .collect()
+}
+
+/// Lua's integers have the width of a pointer. mlua hands over a larger one as a `Value::Number`.
+pub(super) fn widened(number: impl Into<i64>) -> i64 {
+    number.into()
 }
 
 /// A number without its fraction. What does not fit becomes the smallest number, as on x86-64,

@@ -9,7 +9,7 @@ use mlua::{Function, Lua, LuaString, MultiValue, Table, Value};
 use smallvec::SmallVec;
 
 use super::Digest;
-use super::convert::{error_table, reply_to_lua, truncated, with_code};
+use super::convert::{error_table, reply_to_lua, truncated, widened, with_code};
 use super::vm::{Raised, Running, convert, frame, handle};
 use crate::model::Release;
 use crate::model::commands::{NotForScripts, UNKNOWN_TO_SCRIPTS, find_for_script};
@@ -117,8 +117,8 @@ fn call_command(
     for argument in arguments {
         command.push(match argument {
             Value::String(text) => running.strings.bytes(text),
-            Value::Integer(number) if number.unsigned_abs() < 100_000_000_000_000_000 => {
-                Decimal::new(*number).to_bytes()
+            Value::Integer(number) if widened(*number).unsigned_abs() < 100_000_000_000_000_000 => {
+                Decimal::new(widened(*number)).to_bytes()
             }
             Value::Integer(_) | Value::Number(_) => {
                 // Source: `script_lua.c`, `luaArgsToRedisArgv`.

@@ -11,7 +11,7 @@ use mlua::state::{GcIncParams, GcMode};
 use mlua::{Function, HookTriggers, Lua, LuaOptions, StdLib, Table, Value, Variadic, VmState};
 
 use super::Digest;
-use super::convert::{c_string, error_table, lua_to_reply, with_code};
+use super::convert::{c_string, error_table, lua_to_reply, widened, with_code};
 use super::library;
 use super::native::{self, Statement};
 use super::parse::parse;
@@ -290,7 +290,7 @@ fn failure(digest: Digest, error: &Table) -> mlua::Result<Reply> {
     let field = |name: &str| -> mlua::Result<Option<Vec<u8>>> {
         Ok(match error.raw_get(name)? {
             Value::String(text) => Some(c_string(&text.as_bytes()).to_vec()),
-            Value::Integer(number) => Some(Decimal::new(number).as_bytes().to_vec()),
+            Value::Integer(number) => Some(Decimal::new(widened(number)).as_bytes().to_vec()),
             _ => None,
         })
     };
