@@ -58,13 +58,15 @@ pub use self::random::{RandomRun, RandomRuns};
 use self::rates::measure;
 pub use self::rates::{Trouble, TroubleReport, Worst};
 pub use self::report::{Base, CheckReport, Cost, CureReport, LockReport};
-use self::runner::Watch;
+use self::runner::{Watch, pool};
 #[cfg(test)]
 use self::show::questions;
 pub use self::show::{Overview, TextOptions, cures_text, overview, page, text};
+#[doc(hidden)]
+pub use self::show::{PAGE_STYLE, page_body};
 use self::times::millis;
 use crate::compare::{crash_cost, load_cost};
-use crate::hunt::{HuntError, HuntReport, Series, pool_of};
+use crate::hunt::{HuntError, HuntReport, Series};
 use crate::judge::Level;
 use crate::scenario::{Backend, Failure, Scenario};
 
@@ -164,7 +166,7 @@ impl Check {
             Ok(_) | Err(Failure::Run(_)) => {}
             Err(unfit) => return Err(HuntError::from(unfit).into()),
         }
-        let found = Watch::over(&self.pool()?, scenario, progress, |watch| {
+        let found = Watch::over(&*pool(self.jobs)?, scenario, progress, |watch| {
             Findings::of(&self.question, &self.assumed, self.seeds.clone(), false, watch)
         })?;
         let mut series = Series::new(self.rate_seeds(), self.jobs, progress);
@@ -215,7 +217,7 @@ impl Check {
         report: &mut CheckReport,
         progress: Progress<'_>,
     ) -> Result<(), CheckError> {
-        let (pool, scenario) = (self.pool()?, &self.question.scenario);
+        let (pool, scenario) = (pool(self.jobs)?, &self.question.scenario);
         // A lock that holds needs no cure. The rates have one line for each change in any case.
         let is_wanted = self.has_rates || report.level != Level::Holds;
         let cures = if is_wanted { cures(&self.question) } else { Vec::new() };
@@ -264,10 +266,6 @@ impl Check {
         report.cures.extend(ranked.into_iter().map(|(_, cure)| cure));
         report.cost = Some(self.cost(scenario, &pool));
         Ok(())
-    }
-
-    fn pool(&self) -> Result<ThreadPool, HuntError> {
-        Ok(pool_of(self.jobs)?)
     }
 
     fn rate_seeds(&self) -> Range<u64> {

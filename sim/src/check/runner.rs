@@ -1,21 +1,36 @@
 //! Runs the scenarios of a check, and counts what they cost.
 
 use std::collections::BTreeSet;
+use std::num::NonZeroUsize;
 use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use rayon::ThreadPool;
+use rayon::{ThreadPool, ThreadPoolBuilder};
 
 use super::rest::{self, Noticed};
 use super::{CheckError, Progress};
-use crate::hunt::HuntReport;
+use crate::hunt::{HuntError, HuntReport, pool_of};
 use crate::judge::{Level, ViolationKind};
 use crate::scenario::{Failure, Outcome, Scenario};
 
 /// The time between two calls of the progress function.
 const REPORT_EVERY: Duration = Duration::from_millis(100);
+
+/// The WebAssembly of the site cannot start threads.
+const HAS_THREADS: bool = !cfg!(target_family = "wasm");
+
+/// Returns the threads for a check. Without threads, the calling one is the pool, and it can join only one.
+pub fn pool(jobs: Option<NonZeroUsize>) -> Result<Arc<ThreadPool>, HuntError> {
+    static OWN: OnceLock<Option<Arc<ThreadPool>>> = OnceLock::new();
+    let own = || ThreadPoolBuilder::new().num_threads(1).use_current_thread().build();
+    match if HAS_THREADS { &None } else { OWN.get_or_init(|| own().ok().map(Arc::new)) } {
+        Some(own) => Ok(Arc::clone(own)),
+        None => Ok(Arc::new(pool_of(jobs)?)),
+    }
+}
 
 /// The state that the threads of a check share with the progress function.
 #[derive(Debug, Default)]
@@ -32,6 +47,9 @@ impl Watch {
         progress: Progress<'_>,
         work: impl FnOnce(&Self) -> T + Send,
     ) -> Result<T, CheckError> {
+        if !HAS_THREADS {
+            return Ok(pool.install(|| work(&Self::default())));
+        }
         let (watch, (done, result)) = (&Self::default(), mpsc::channel());
         let mut so_far = HuntReport::new(scenario, 0..0);
         let result = pool.in_place_scope(|scope| {

@@ -10,5 +10,5 @@ mod text;
 #[cfg(test)]
 pub(super) use self::overview::questions;
 pub use self::overview::{Overview, overview};
-pub use self::page::page;
+pub use self::page::{PAGE_STYLE, page, page_body};
 pub use self::text::{TextOptions, cures_text, tables, text};

@@ -10,12 +10,24 @@ use crate::check::rates::table as rates;
 use crate::check::report::CheckReport;
 use crate::check::times::about;
 use crate::judge::Level;
+use crate::scenario::Scenario;
 use crate::writing::web;
 
-const STYLE: &str = include_str!("page.css");
+pub const PAGE_STYLE: &str = include_str!("page.css");
 
 /// Returns a check as an HTML page.
 pub fn page(report: &CheckReport) -> String {
+    let body = html! { h1 { "Is this lock safe?" } (page_body(report, &|_, _| None)) };
+    let name = format!("fencepost: is {} safe?", report.lock.name);
+    web::page(&name, PAGE_STYLE, &body, &Markup::default())
+}
+
+/// Returns the page below its heading. `address` gets the name and the scenario of each run, and can give it a link.
+pub fn page_body(
+    report: &CheckReport,
+    address: &dyn Fn(&str, &Scenario) -> Option<String>,
+) -> Markup {
+    let link = |name: &str, run: Option<&Scenario>| address(name, run?);
     let verdict = match report.level {
         Level::Holds => "safe",
         Level::NotJudged | Level::Overlaps => "open",
@@ -23,23 +35,25 @@ pub fn page(report: &CheckReport) -> String {
     };
     let margins = rows::margins(report);
     let is_bad = |level| level > Level::NotJudged;
-    let body = html! {
-        h1 { "Is this lock safe?" }
+    html! {
         p { (rows::title(report)) }
         @for warning in &report.warnings { p class="open" { "Warning: " (warning) } }
         p class={ "answer " (verdict) } { (report.answer()) }
         h2 { "Margins" }
         (bars(report, &margins))
-        (table(&MARGIN_COLUMNS, margins.iter().map(|(name, it)| (rows::margin_cells(name, it), is_bad(it.level)))))
-        @if let Some(lost) = &report.lost_lock { p { b { (LostLock::NAME) } ": " (rows::lost_lock(lost)) "." } }
+        (table(&MARGIN_COLUMNS, margins.iter().map(|(name, it)| (rows::margin_cells(name, it), is_bad(it.level), link(it.fault, it.run.as_deref())))))
+        @if let Some(lost) = &report.lost_lock { p { b { (linked(LostLock::NAME, link(LostLock::NAME, lost.run.as_deref()))) } ": " (rows::lost_lock(lost)) "." } }
         h2 { "Cases" }
-        (table(&CASE_COLUMNS, rows::cases(report).iter().map(|(name, it)| (rows::case_cells(name, it), is_bad(it.level)))))
-        @for line in rows::random(report) { p class="dim" { (line) } }
+        (table(&CASE_COLUMNS, rows::cases(report).iter().map(|(name, it)| (rows::case_cells(name, it), is_bad(it.level), link(it.name, it.run.as_deref())))))
+        @for (place, line) in rows::random(report).iter().enumerate() {
+            @let found = report.random.found.get(place);
+            p class="dim" { (linked(line, found.and_then(|it| address(&format!("random-{}", it.seed), &it.run)))) }
+        }
         @if !report.cures.is_empty() && report.level != Level::Holds { (cures(report)) }
         @if !report.troubles.is_empty() {
             h2 { "Rates under random faults" }
             (table(&[vec!["trouble"], rates::columns(report)].concat(), report.troubles.iter().map(|it| {
-                ([vec![it.kind.label().to_owned()], rates::cells(report, it)].concat(), it.violating > 0)
+                ([vec![it.kind.label().to_owned()], rates::cells(report, it)].concat(), it.violating > 0, None)
             })))
             p class="dim" { (rates::base(report)) }
         }
@@ -47,9 +61,7 @@ pub fn page(report: &CheckReport) -> String {
             h2 { "Differences between the library and its model" }
             ul { @for difference in &report.lock.differs { li { (difference) } } }
         }
-    };
-    let name = format!("fencepost: is {} safe?", report.lock.name);
-    web::page(&name, STYLE, &body, &Markup::default())
+    }
 }
 
 /// Draws each margin as a bar, with marks for the lease and for the user's limit.
@@ -89,7 +101,7 @@ fn cures(report: &CheckReport) -> Markup {
     let cures = [None].into_iter().chain(helping().map(|it| Some(it.cure)));
     html! {
         h2 { "What would help" }
-        (table(rows::cure_columns(report), cures.map(|cure| (rows::cure_cells(report, cure), false))))
+        (table(rows::cure_columns(report), cures.map(|cure| (rows::cure_cells(report, cure), false, None))))
         p class="dim" {
             "Latency: the time to get a free lock. Messages: for each grant. "
             "Blocked: how long a killed holder keeps the lock from other clients."
@@ -106,15 +118,22 @@ fn cures(report: &CheckReport) -> Markup {
     }
 }
 
+fn linked(text: &str, address: Option<String>) -> Markup {
+    html! { @if let Some(address) = address { a href=(address) { (text) } } @else { (text) } }
+}
+
 /// A table that becomes a list of cards on a phone: each cell carries the name of its column.
-fn table(columns: &[&str], rows: impl Iterator<Item = (Vec<String>, bool)>) -> Markup {
+fn table(
+    columns: &[&str],
+    rows: impl Iterator<Item = (Vec<String>, bool, Option<String>)>,
+) -> Markup {
     html! {
         table {
             thead { tr { @for column in columns { th scope="col" { (column) } } } }
             tbody {
-                @for (cells, is_bad) in rows {
+                @for (cells, is_bad, address) in rows {
                     tr class=[is_bad.then_some("bad")] {
-                        @for name in cells.iter().take(1) { th scope="row" { (name) } }
+                        @if let Some(name) = cells.first() { th scope="row" { (linked(name, address)) } }
                         @for (cell, column) in cells.iter().zip(columns).skip(1) { td data-column=(column) { (cell) } }
                     }
                 }
