@@ -2,6 +2,7 @@
 //!
 //! ```text
 //! cargo bench --bench lab
+//! cargo bench --bench lab -- http://127.0.0.1:8000/lab.html   # the lab of the static site
 //! ```
 //!
 //! The changes follow each other while the page still runs the other seeds, as those of a reader do.
@@ -38,15 +39,20 @@ fn main() {
     if !std::env::args().any(|argument| argument == "--bench") {
         return;
     }
+    let site = std::env::args().find(|argument| argument.starts_with("http"));
     let browser = Browser::start(Window { width: 1280, height: 900, dark: false });
     println!(
         "| lesson | median | longest | median ÷ that of the first lesson |\n|---|--:|--:|--:|"
     );
     let mut first = None;
     for lesson in lessons::all() {
-        let start = Start::known(lesson.name).expect("a lesson");
-        let lab = Lab::open(SocketAddr::from(([127, 0, 0, 1], 0)), start).expect("it listens");
-        browser.open(&lab.url());
+        let local = || {
+            let start = Start::known(lesson.name).expect("a lesson");
+            Lab::open(SocketAddr::from(([127, 0, 0, 1], 0)), start).expect("it listens").url()
+        };
+        // Each lesson begins with a new page, and so with code that the browser has not optimised yet.
+        browser.open("about:blank");
+        browser.open(&site.as_ref().map_or_else(local, |site| format!("{site}#{}", lesson.name)));
         browser.until("document.documentElement.dataset.took");
         let mut times: Vec<u64> = serde_json::from_value(browser.run(CHANGES)).expect("times");
         times.sort_unstable();

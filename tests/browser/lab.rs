@@ -16,10 +16,10 @@ use super::{DESK, NIGHT, PHONE, number};
 const ENTER: &str = "\u{e007}";
 
 /// Nothing runs, and nothing waits to run.
-const QUIET: &str = "document.querySelector('#run1[aria-busy=false]')";
+pub const QUIET: &str = "document.querySelector('#run1[aria-busy=false]')";
 
 /// All seeds have run.
-const LOOKED: &str = "document.documentElement.dataset.looked === location.hash";
+pub const LOOKED: &str = "document.documentElement.dataset.looked === location.hash";
 
 /// A pause for longer than the lease, and no task.
 const PAUSE: &str = "title = 'A pause'
@@ -40,7 +40,7 @@ fn lab_of(start: Start) -> Lab {
     Lab::open(SocketAddr::from(([127, 0, 0, 1], 0)), start).expect("it listens")
 }
 
-fn lab(name: &str) -> Lab {
+pub fn lab(name: &str) -> Lab {
     lab_of(Start::known(name).expect("a lesson"))
 }
 
@@ -51,16 +51,16 @@ fn open(window: Window, lab: &Lab) -> Browser {
     browser
 }
 
-fn text(browser: &Browser, selector: &str) -> String {
+pub fn text(browser: &Browser, selector: &str) -> String {
     let text = browser.run(&format!("return document.querySelector('{selector}').innerText"));
     text.as_str().expect("a text").to_owned()
 }
 
-fn address(browser: &Browser) -> String {
+pub fn address(browser: &Browser) -> String {
     browser.run("return location.hash").as_str().expect("a text").to_owned()
 }
 
-fn assert_no_errors(browser: &Browser) {
+pub fn assert_no_errors(browser: &Browser) {
     let errors = browser.errors();
     assert!(errors.is_empty(), "{errors:?}");
 }
@@ -77,7 +77,7 @@ fn middle(browser: &Browser, selector: &str) -> [i64; 2] {
 }
 
 /// Sets a control as a user does.
-fn choose(browser: &Browser, key: &str, value: &str) {
+pub fn choose(browser: &Browser, key: &str, value: &str) {
     browser.run(&format!(
         "const control = document.forms.settings.elements['{key}'];
          control.value = '{value}';
@@ -96,7 +96,7 @@ fn pause_after_the_read(browser: &Browser) {
     browser.press("#adding button", ENTER);
 }
 
-fn level(browser: &Browser) -> Value {
+pub fn level(browser: &Browser) -> Value {
     browser.run("return document.getElementById('headline').dataset.level")
 }
 

@@ -2,12 +2,13 @@
 //! and `chromium-driver`), so they are ignored by default:
 //!
 //! ```text
-//! cargo test --workspace --test browser -- --ignored
+//! cargo test --workspace --test browser -- --ignored --skip site::
 //! ```
 
 mod compare;
 mod driver;
 mod lab;
+mod site;
 
 use std::path::PathBuf;
 

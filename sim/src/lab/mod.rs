@@ -13,7 +13,7 @@
 //! of the page has the same, so a bookmark gives the same run.
 //!
 //! ```text
-//! server     answers requests               run       runs a state, and describes it for the page
+//! server     receives requests              run       runs a state, and describes it for the page
 //! state      a scenario with its changes    controls  the settings that the page shows
 //! change     makes one change               faults    the faults of a run, and those to add
 //! fit        adapts what a change breaks    said      says what a change did
@@ -21,7 +21,7 @@
 //! moments    the steps of a buyer's turn    cure      tells a cure from luck
 //! tie        keeps a fault with its event   http      reads requests, writes answers
 //! timing     tries a cure with other times  page      the page
-//! page/      its style and its script
+//! requests   works on a request             page/     its style and its script
 //! ```
 
 mod change;
@@ -32,6 +32,7 @@ mod fit;
 mod http;
 mod moments;
 mod page;
+mod requests;
 mod run;
 mod said;
 mod seeds;
@@ -46,6 +47,10 @@ mod timing;
 use std::io;
 use std::net::{SocketAddr, TcpListener};
 
+#[doc(hidden)]
+pub use self::page::{ADDRESSES, page, script};
+#[doc(hidden)]
+pub use self::requests::answer;
 pub use self::state::Start;
 
 /// A lab that answers requests until the process ends.

@@ -12,8 +12,12 @@ use crate::writing::web;
 
 const STYLE: &str = include_str!("page/lab.css");
 
+/// The part of the script that reads and writes addresses. The site's form links to the lab with it.
+pub const ADDRESSES: &str = include_str!("page/address.js");
+
 /// The script's files, in the order in which they need each other. Those that draw come first, from the page of a run.
-const SCRIPT: [&str; 9] = [
+const SCRIPT: [&str; 10] = [
+    ADDRESSES,
     include_str!("page/state.js"),
     include_str!("page/parts.js"),
     include_str!("page/settings.js"),
@@ -25,9 +29,9 @@ const SCRIPT: [&str; 9] = [
     include_str!("page/lab.js"),
 ];
 
-/// Returns the script of the page.
-pub fn script() -> String {
-    format!("(() => {{\n\"use strict\";\n{}{}}})();", drawing::script(), SCRIPT.concat())
+/// Returns the script of the page. `ask` is the JavaScript that defines the function of this name, as `page/ask.js` does.
+pub fn script(ask: &str) -> String {
+    format!("(() => {{\n\"use strict\";\n{}{ask}{}}})();", drawing::script(), SCRIPT.concat())
 }
 
 /// Returns the page, which begins with this scenario unless its address names another.

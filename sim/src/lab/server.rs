@@ -8,13 +8,15 @@ use std::net::{IpAddr, SocketAddr, TcpListener};
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use rayon::{ThreadPool, ThreadPoolBuilder};
-use serde::Deserialize;
-use serde::de::DeserializeOwned;
 
 use super::http::{self, Request, Response};
-use super::state::{Edited, Start, State};
-use super::{page, run, seeds};
+use super::page;
+use super::requests::answer;
+use super::state::Start;
 use crate::scenario::MAX_FILE_BYTES;
+
+/// The part of the script that sends requests here.
+const ASK: &str = include_str!("page/ask.js");
 
 /// A scenario file takes up to twice its size in JSON, and the changes need some room.
 const MOST_BYTES: u64 = 2 * MAX_FILE_BYTES + (1 << 16);
@@ -22,24 +24,6 @@ const MOST_BYTES: u64 = 2 * MAX_FILE_BYTES + (1 << 16);
 /// The page fetches nothing from elsewhere, and no other page may show it.
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'unsafe-inline'; connect-src 'self'; img-src data:; \
                       base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
-
-/// A request to run other seeds.
-#[derive(Debug, Deserialize)]
-struct SeedsRequest {
-    #[serde(flatten)]
-    state: State,
-    /// The first seed, and the one after the last.
-    seeds: [u64; 2],
-}
-
-/// A request for the moments to which a fault snaps.
-#[derive(Debug, Deserialize)]
-struct MomentsRequest {
-    #[serde(flatten)]
-    state: State,
-    /// The number of the fault, counted from 1.
-    fault: usize,
-}
 
 struct Shared {
     address: SocketAddr,
@@ -74,17 +58,14 @@ impl Shared {
         let json = "application/json";
         let (kind, result) = match (request.method.as_str(), request.path.as_str()) {
             ("GET", "/") => ("text/html", Ok(self.page.clone())),
-            ("GET", "/lab.js") => ("text/javascript", Ok(page::script())),
+            ("GET", "/lab.js") => ("text/javascript", Ok(page::script(ASK))),
             ("POST", "/run") => {
                 self.runs.fetch_add(1, Ordering::Relaxed);
-                (json, in_turn(&self.runner, request, run::run))
+                (json, self.in_turn(&self.runner, request))
             }
-            ("POST", "/moments") => {
-                let snaps = |it: &MomentsRequest| run::snaps(&it.state, it.fault);
-                (json, in_turn(&self.runner, request, snaps))
-            }
-            ("POST", "/page") => ("text/html", in_turn(&self.background, request, run::page)),
-            ("POST", "/seeds") => (json, self.other_seeds(request)),
+            ("POST", "/moments") => (json, self.in_turn(&self.runner, request)),
+            ("POST", "/page") => ("text/html", self.in_turn(&self.background, request)),
+            ("POST", "/seeds") => (json, self.in_turn(&self.background, request)),
             (_, path) => {
                 return respond("404 Not Found", "text/plain", format!("there is no {path}\n"));
             }
@@ -95,31 +76,16 @@ impl Shared {
         }
     }
 
-    fn other_seeds(&self, request: &Request<'_>) -> Result<String, String> {
+    /// Works on a request when the thread is free. The tab may be closed by then.
+    fn in_turn(&self, thread: &ThreadPool, request: &Request<'_>) -> Result<String, String> {
         let runs = || self.runs.load(Ordering::Relaxed);
         let before = runs();
-        in_turn(&self.background, request, |asked: &SeedsRequest| {
-            let scenario = run::limited(&Edited::new(&asked.state)?.scenario);
-            let [from, to] = asked.seeds;
-            let is_wanted = || runs() == before && !request.is_abandoned();
-            let seen = seeds::run(&scenario, from..to, is_wanted);
-            serde_json::to_string(&seen).map_err(|error| error.to_string())
+        let is_wanted = || runs() == before && !request.is_abandoned();
+        thread.install(|| match request.is_abandoned() {
+            true => Err("the connection was closed before the run began".to_owned()),
+            false => answer(request.path.trim_start_matches('/'), &request.body, &is_wanted),
         })
     }
-}
-
-/// Reads the JSON of a request, and works on it when the thread is free. The tab may be closed by then.
-fn in_turn<T: DeserializeOwned + Sync>(
-    thread: &ThreadPool,
-    request: &Request<'_>,
-    work: impl FnOnce(&T) -> Result<String, String> + Send,
-) -> Result<String, String> {
-    let asked: T = serde_json::from_slice(&request.body)
-        .map_err(|error| format!("the request is not valid: {error}"))?;
-    thread.install(|| match request.is_abandoned() {
-        true => Err("the connection was closed before the run began".to_owned()),
-        false => work(&asked),
-    })
 }
 
 /// Refuses requests that another website has caused.

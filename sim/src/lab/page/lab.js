@@ -1,4 +1,4 @@
-// The lab: each change goes to the server, and the run comes back.
+// The lab: each change goes to the simulator, and the run comes back.
 
 const byId = (id) => document.getElementById(id);
 
@@ -103,9 +103,17 @@ class Lab {
     byId("refusal").textContent = error.message;
     byId("refusal").hidden = false;
     if (isText) this.keepDraft(error.message);
+    if (error.isBroken) this.hideRun();
     if (!this.state) return;
     if (this.next?.how.change) this.next.state = changed(this.state, this.next.how.change);
     this.wanted = this.next?.state ?? this.state;
+  }
+
+  // A simulator that has failed says nothing about the change. The last run would look like its answer.
+  hideRun() {
+    document.body.classList.add("broken");
+    byId("headline").textContent = "The lab has no run to show.";
+    delete byId("headline").dataset.level;
   }
 
   // A text that was refused stays in its place until the reader has corrected or discarded it.
@@ -117,6 +125,7 @@ class Lab {
 
   // `isSame`: only the number of events on the chart is another.
   show(state, answer, { isStill = false, isText = false, isSame = false }) {
+    document.body.classList.remove("broken");
     byId("left-out").textContent = answer.left_out ?? "";
     byId("left-out").hidden = !answer.left_out;
     if (isSame) return this.player.refine(answer.data);
@@ -168,7 +177,11 @@ class Lab {
     const isCurrent = () => this.state === state && !this.next;
     clearTimeout(this.later);
     this.later = setTimeout(async () => {
-      const others = await this.others.show(state, seed.value, seed.is_kept, isCurrent).catch(() => null);
+      const others = await this.others.show(state, seed.value, seed.is_kept, isCurrent).catch((error) => {
+        if (!isCurrent()) return;
+        this.others.refuse(error);
+        this.range.clear();
+      });
       if (others) await this.range.show(state, isCurrent, others);
       if (others && isCurrent()) document.documentElement.dataset.looked = toAddress(state);
     }, 150);

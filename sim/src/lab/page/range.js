@@ -109,6 +109,11 @@ class Range {
     this.isWhole = true;
   }
 
+  clear() {
+    Object.assign(this, { basis: null, again: null, points: new Map() });
+    this.draw();
+  }
+
   add(value, text, runs) {
     if (runs.length === 0 || !Number.isFinite(value)) return;
     const waited = Math.max(...runs.map((one) => one.waited_ms));

@@ -33,6 +33,13 @@ class Others {
     for (const place of [this.examples, this.cells]) place.addEventListener("click", open);
   }
 
+  // The cells of the state before would look like those of this one.
+  refuse(error) {
+    this.count.textContent = `No other seeds: ${error.message}`;
+    this.cells.replaceChildren();
+    this.examples.hidden = true;
+  }
+
   // Returns the runs of the other seeds. `isKept`: the task needs the seed as it is.
   async show(state, own, isKept, isCurrent) {
     this.isKept = isKept;

@@ -1,27 +1,12 @@
-// The state of the lab: where it began, and what was changed since. The address holds it in words that people can read.
+// The state of the lab: where it began, and what was changed since.
 
 const NO_VALUE = ["add", "remove", "task"];
 // What these changes do decides what other keys mean.
 const FAR_REACHING = /^(add|remove|task|text|lock|servers|lock\.recipe|backend\.[^=]*|shop\.buyers)=/;
 
-const pack = (text) => encodeURIComponent(text).replaceAll("%20", "+").replace(/%3D|%2C|%3A|%5B|%5D/g, decodeURIComponent);
-const unpack = (text) => decodeURIComponent(text.replaceAll("+", " "));
-
-function toAddress({ from, name, text, changes }) {
-  const start = from ? [from] : [...(name ? [`name=${name}`] : []), `text=${text}`];
-  return `#${[...start, ...changes].map(pack).join("&")}`;
-}
-
-// Throws an error for the user if the address is cut inside an escape.
 function fromAddress(address) {
   if (address.length < 2) return null;
-  const [start, ...changes] = address.slice(1).split("&").map((part) => {
-    try {
-      return unpack(part);
-    } catch {
-      throw new Error(`The address is cut or damaged in its part "${part.length > 40 ? `…${part.slice(-40)}` : part}". Copy the whole address again, or remove that part.`);
-    }
-  });
+  const [start, ...changes] = partsOf(address);
   const name = start.startsWith("name=") ? start.slice(5) : undefined;
   const text = name === undefined ? start : changes.shift() ?? "";
   return text.startsWith("text=") ? { name, text: text.slice(5), changes } : { from: text, changes };
@@ -43,12 +28,4 @@ function rewritten(state, { file, task }, text) {
   if (!task) return { name: file, text, changes: [] };
   const begin = state.changes.findLastIndex((change) => change.startsWith("task="));
   return { ...state, changes: [...state.changes.slice(0, begin + 1), `text=${text}`] };
-}
-
-// Asks the lab's server. An error has a message for the user.
-async function ask(path, body) {
-  const answer = await fetch(path, { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) })
-    .catch(() => { throw new Error("The lab does not answer. Is `fencepost lab` still running?"); });
-  if (!answer.ok) throw new Error(await answer.text());
-  return answer;
 }
