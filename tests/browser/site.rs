@@ -170,7 +170,7 @@ fn the_address_of_a_local_lab_opens_the_same_run() {
 fn a_trap_takes_the_old_run_away_and_the_next_change_runs() {
     let (site, browser) = (Site::serve("trap"), Browser::start(DESK));
     site.trap_at("ttl=7s");
-    site.open(&browser, "lab.html#paused-holder&add=pause+node=buyer-1+at=2s+for=9s");
+    site.open(&browser, "lab.html#paused-holder&add=pause+node=buyer-1+at=2s+for=15s&lock.ttl=30s");
     browser.until(LOOKED);
     assert_eq!(level(&browser), "holds");
     choose(&browser, "lock.ttl", "7s");
@@ -180,7 +180,7 @@ fn a_trap_takes_the_old_run_away_and_the_next_change_runs() {
         level(&browser).is_null() && !is_shown(&browser, "#run1") && !is_shown(&browser, "#task")
     );
 
-    choose(&browser, "lock.ttl", "5s");
+    choose(&browser, "lock.ttl", "10s");
     browser.until("document.getElementById('headline').dataset.level === 'loses-data'");
     assert!(is_shown(&browser, ".diagram") && !is_shown(&browser, "#refusal"));
 }

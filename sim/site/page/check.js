@@ -57,7 +57,8 @@ function show({ html, runs, command }) {
   }
   links[focused]?.focus();
   const element = (name, className, textContent) => Object.assign(document.createElement(name), { className, textContent });
-  if (links.length > 0) answer.querySelector("table").before(element("p", "dim", "The name of a margin or a case opens its run in the lab."));
+  const hint = "The name of a margin or a case opens its run in the lab. That run is timed for these settings, so check other settings here.";
+  if (links.length > 0) answer.querySelector("table").before(element("p", "dim", hint));
   answer.append(element("p", "dim", "This command gives the same answer:"), element("pre", "command", command));
 }
 
