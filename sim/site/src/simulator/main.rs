@@ -5,11 +5,15 @@
 
 mod check;
 
+use std::time::{Duration, Instant};
 use std::{fs, io};
 
 use fencepost::scenario::Scenario;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
+
+/// A busy worker cannot learn of a change in the lab. So other seeds answer soon, and leave the core to the new run.
+const PATIENCE: Duration = Duration::from_millis(50);
 
 /// A request for the digest of a run, which the tests compare with the native one.
 #[derive(Deserialize)]
@@ -23,13 +27,21 @@ fn main() -> io::Result<()> {
     let answer = match fs::read_to_string("name")?.as_str() {
         "check" => read(&request).and_then(|asked| check::answer(&asked, |it| reply("part", it))),
         "digest" => read(&request).and_then(|asked| digest(&asked)),
-        // A worker learns nothing while it works. The lab has another one for the run that it shows.
-        name => fencepost::lab::answer(name, &request, &|| true),
+        name => lab(name, &request),
     };
     match answer {
         Ok(answer) => reply("answer", &answer),
         Err(refusal) => reply("refusal", &refusal),
     }
+}
+
+#[expect(
+    clippy::disallowed_methods,
+    reason = "the time decides how many seeds run, and never how a run goes"
+)]
+fn lab(name: &str, request: &[u8]) -> Result<String, String> {
+    let began = Instant::now();
+    fencepost::lab::answer(name, request, &|| began.elapsed() < PATIENCE)
 }
 
 fn reply(kind: &str, text: &str) -> io::Result<()> {
