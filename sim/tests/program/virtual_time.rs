@@ -181,6 +181,7 @@ fn the_margins_of_a_program_follow_from_its_lease_and_its_work() {
         assert_eq!(margin["level"], "holds");
     }
     assert_eq!(named(&report, "cases", "all-limits")["level"], "loses-data");
+    assert_eq!(named(&report, "cases", "connection-reset")["level"], "holds");
     let killed = named(&report, "cases", "holder-killed");
     assert!(
         killed["level"] == "holds"

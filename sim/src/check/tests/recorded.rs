@@ -63,9 +63,12 @@ fn problems(driver: &Driver, run: &Run) -> Vec<String> {
         let fits = sizes.map(|sizes| fit(sizes, real.tried_up_to_ms, tolerance));
         results.insert(model.fault, (fits[0].max(fits[1]), shown));
     }
-    // `try` has no such case.
-    for model in found.cases.iter().filter(|it| it.name != "connection-reset") {
+    for model in &found.cases {
         let real = run.recorded.cases.iter().find(|it| it.name == model.name);
+        // Most recordings lack this case: sim/drivers/README.md.
+        if real.is_none() && model.name == "connection-reset" {
+            continue;
+        }
         let judged = [Level::Holds, Level::Overlaps, Level::GetsStuck, Level::LosesData];
         let real = real.and_then(|real| judged.into_iter().find(|it| it.to_string() == real.level));
         let fit = match real {

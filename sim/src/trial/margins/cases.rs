@@ -182,6 +182,11 @@ fn variants(name: CaseName, probe: &Probe, backend: &Backend, assumed: &Assumed)
             };
             moments.into_iter().map(at).collect()
         }
+        CaseName::ConnectionReset => {
+            let at = probe.granted + TICK;
+            let faults = vec![fault(at, None, Action::DropConnection(probe.sides()))];
+            vec![Variant { faults, back: at, over: at, detail: String::new() }]
+        }
         CaseName::ServerKilled | CaseName::ServerPowerLoss => {
             let mut groups = vec![master, quorum.clone()];
             groups.dedup();
