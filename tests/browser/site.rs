@@ -187,6 +187,20 @@ fn a_trap_takes_the_old_run_away_and_the_next_change_runs() {
 
 #[test]
 #[ignore = "needs the site, chromium and chromedriver"]
+fn another_address_leaves_no_old_value_and_no_old_run() {
+    let (site, browser) = (Site::serve("addresses"), Browser::start(DESK));
+    site.open(&browser, "lab.html#paused-holder&lock.ttl=30s");
+    browser.until(LOOKED);
+    browser.run("document.querySelector('[name=\"lock.ttl\"]').focus(); location.hash = '#paused-holder&lock.ttl=9s'");
+    browser.until("document.activeElement.value === '9s'");
+
+    browser.run("location.hash = '#nope'");
+    browser.until("!document.getElementById('refusal').hidden");
+    assert!(level(&browser).is_null() && !is_shown(&browser, "#run1"));
+}
+
+#[test]
+#[ignore = "needs the site, chromium and chromedriver"]
 fn a_file_that_is_missing_or_cut_gives_an_error() {
     let browser = Browser::start(DESK);
     let damages = [

@@ -18,7 +18,8 @@ function fill(question) {
   const servers = JSON.parse(known.on ?? "[]");
   fields.on.replaceChildren(...servers.map((name) => new Option(name, name)));
   if (servers.length === 0) fields.on.add(new Option("the most usual", ""));
-  choose(fields.on, question.on || fields.on.value);
+  const long = `redis-${question.on}`;
+  choose(fields.on, servers.includes(long) ? long : question.on || fields.on.value);
   for (const field of FIELDS.filter((field) => field !== "on")) fields[field].value = question[field];
   const names = [known.options, "clients", "keys of a scenario file such as shop.fencing=reads-and-writes"];
   options.textContent = `Times have a unit, as in 10s or 200ms. More settings are: ${names.filter(Boolean).join(", ")}.`;
@@ -99,8 +100,11 @@ function follow() {
 
 form.addEventListener("input", () => clear("Press Check for the new answer."));
 form.addEventListener("change", ({ target }) => {
-  // The servers and the options of one library do not fit another.
-  if (target === fields.lock) fill({ ...read(), on: "", set: "" });
+  if (target === fields.lock) {
+    // The settings stay, and the simulator refuses those that the new library does not have.
+    const servers = JSON.parse(target.selectedOptions[0].dataset.on ?? "[]");
+    fill({ ...read(), on: servers.includes(fields.on.value) ? fields.on.value : "" });
+  }
   submit();
 });
 form.addEventListener("submit", (event) => {

@@ -17,7 +17,7 @@ function questionOf(address) {
   for (const part of parts) {
     const [, field, value] = /^([^=]*)=(.*)$/.exec(part) ?? [];
     if (!FIELDS.includes(field)) throw new Error(`The address has the part "${part}". It accepts: ${FIELDS.map((one) => `${one}=…`).join(", ")}.`);
-    if (question[field] && field !== "set") throw new Error(`The address has ${field}= twice. Remove one of them.`);
+    if (question[field] && field !== "set") throw new Error(`The address has ${field}= twice. ${field === "assume" ? "Join them with a comma" : "Remove one of them"}.`);
     question[field] = lines(`${question[field]}\n${value}`).join("\n");
   }
   return question;

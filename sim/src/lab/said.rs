@@ -44,6 +44,12 @@ pub fn said(change: &str, edited: &Edited, outcome: &Outcome, before: &Summary) 
     }
     let mut clauses: Vec<String> = waits(outcome, before, &now).into_iter().collect();
     let effects = effects(&outcome.verdict);
+    if now.sold == 0 && before.sold > 0 && now.kinds.is_empty() {
+        return capitalised(&format!(
+            "{}, the run ends before anything is sold.",
+            cause(change, edited)
+        ));
+    }
     let has_gone = |kind: ViolationKind| {
         before.kinds.contains(kind.as_str()) && !now.kinds.contains(kind.as_str())
     };

@@ -88,6 +88,7 @@ fn no_answer_stays_beside_another_question() {
     let wrong = [
         (format!("{safe}&leas=1s"), "It accepts: on=…"),
         (format!("{safe}&lease=1s"), "lease= twice"),
+        (format!("{safe}&set=timeout=60"), "sets the lease or the work again"),
         (format!("{safe}&on=oracle"), "no servers `oracle`"),
         (format!("{safe}%2"), "cut or damaged"),
         ("#no-such-lock".to_owned(), "no-such-lock"),

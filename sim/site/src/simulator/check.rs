@@ -48,6 +48,7 @@ pub fn answer(
         NoQuestion::Invalid(invalid) => render(&invalid, false, WIDTH),
         other => other.to_string(),
     })?;
+    refuse_overrides(asked, &question)?;
     let assumed: Assumed = asked.assume.parse().map_err(|why| format!("Your limits: {why}"))?;
     let mut command = format!("fencepost check {}", question.asked);
     if !asked.assume.is_empty() {
@@ -60,6 +61,20 @@ pub fn answer(
     early(&shown(&command, &report)?).map_err(|error| error.to_string())?;
     check.add_cures(&mut report, go_on).map_err(|error| error.to_string())?;
     shown(&command, &report)
+}
+
+/// Refuses a further setting that replaces the lease or the work. The form would show a value that the check does not use.
+fn refuse_overrides(asked: &Request, question: &Question) -> Result<(), String> {
+    let is_field = |it: &&String| it.starts_with("lease=") || it.starts_with("work=");
+    let fields = asked.set.iter().take(2).filter(is_field);
+    let fields_last: Vec<String> = asked.set.iter().chain(fields).cloned().collect();
+    let times = |it: &Question| (it.scenario.lock.lease(), it.scenario.shop.lock_use.hold);
+    match Question::about(&asked.lock, servers(&asked.on)?.as_ref(), &fields_last) {
+        Ok(other) if times(&other) != times(question) => {
+            Err("A line of More settings sets the lease or the work again. Remove one of the two values.".to_owned())
+        }
+        _ => Ok(()),
+    }
 }
 
 fn servers(name: &str) -> Result<Option<Backend>, String> {

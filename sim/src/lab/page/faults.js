@@ -13,11 +13,11 @@ class FaultList {
   }
 
   // New values into the old fields, so that a text that is being typed stays. `areKept`: the task needs the faults as they are.
-  show(faults, offers, moments, areKept) {
+  show(faults, offers, moments, areKept, typed) {
     const shape = JSON.stringify(faults.map(({ number, text, can_last, is_random }) => [number, text, can_last, is_random]));
     if (shape !== this.shape) this.build(faults);
     this.shape = shape;
-    faults.forEach((fault, place) => this.items[place].set(fault, areKept));
+    faults.forEach((fault, place) => this.items[place].set(fault, areKept, typed));
     for (const control of this.form.elements) control.disabled = areKept;
     this.form.hidden = areKept;
     this.showMoments(moments);
@@ -56,10 +56,10 @@ class FaultList {
       root.append(remove);
     }
     root.append(note);
-    const set = (fault, areKept) => {
+    const set = (fault, areKept, typed) => {
       for (const [input, value, empty] of [[at, fault.at, fault.when ? "event" : ""], [length, fault.length, "ever"]]) {
         input.dataset.value = value ?? "";
-        if (input !== document.activeElement) input.value = value ?? "";
+        if (input !== typed) input.value = value ?? "";
         input.placeholder = empty;
       }
       for (const control of [at, length, remove]) control.disabled = areKept;

@@ -24,7 +24,7 @@ class Lab {
       const state = fromAddress(location.hash) ?? usual;
       if (state && (!this.state || !byId("refusal").hidden || toAddress(state) !== toAddress(this.state))) this.open(state, true);
     } catch (error) {
-      this.refuse(error);
+      this.refuse(error, { isOld: true });
       if (!this.isRunning) this.section.setAttribute("aria-busy", "false");
     }
   }
@@ -98,18 +98,18 @@ class Lab {
     this.section.setAttribute("aria-busy", "false");
   }
 
-  // The last run stays on the page. The next change starts from it, also if it came meanwhile.
-  refuse(error, { isText = false } = {}) {
+  // After a refused change, the last run stays on the page. The next change starts from it, also if it came meanwhile.
+  refuse(error, { isText = false, isOld = false } = {}) {
     byId("refusal").textContent = error.message;
     byId("refusal").hidden = false;
     if (isText) this.keepDraft(error.message);
-    if (error.isBroken) this.hideRun();
+    if (error.isBroken || (isOld && this.state)) this.hideRun();
     if (!this.state) return;
     if (this.next?.how.change) this.next.state = changed(this.state, this.next.how.change);
     this.wanted = this.next?.state ?? this.state;
   }
 
-  // A simulator that has failed says nothing about the change. The last run would look like its answer.
+  // The simulator has failed, or the address is bad. The last run would look like the answer.
   hideRun() {
     document.body.classList.add("broken");
     byId("headline").textContent = "The lab has no run to show.";
@@ -157,8 +157,10 @@ class Lab {
   // The controls and the address follow a frame after the run: they take the browser as long as the chart does.
   showRest(state, answer, { isStill = false, isOld = false }) {
     document.title = `${answer.title} · fencepost lab`;
-    this.list.show(answer.faults, answer.offers, answer.moments, answer.keeps_faults);
-    this.settings.show(answer.controls);
+    // The reader may still type in a field, unless the state comes from an address.
+    const typed = isOld ? null : document.activeElement;
+    this.list.show(answer.faults, answer.offers, answer.moments, answer.keeps_faults, typed);
+    this.settings.show(answer.controls, typed);
     this.range.showValue(answer.sliders, answer.controls, isStill);
     if (isStill) return;
     this.settled = state;
@@ -166,7 +168,7 @@ class Lab {
     this.task.show(answer.task, answer.lesson);
     byId("command").textContent = answer.command;
     for (const id of ["save-file", "save-page"]) byId(id).disabled = false;
-    if (!this.isDraft && document.activeElement !== byId("text")) byId("text").value = answer.text;
+    if (!this.isDraft && typed !== byId("text")) byId("text").value = answer.text;
     const address = toAddress(state);
     if (address !== location.hash) history[isOld ? "replaceState" : "pushState"](null, "", address);
     this.look(state, answer.controls.find(({ key }) => key === "seed"));

@@ -10,7 +10,7 @@ class Settings {
   }
 
   // New values into the old controls, so that the one in use keeps the focus.
-  show(controls) {
+  show(controls, typed) {
     const shape = JSON.stringify(controls.map(({ key, accepts }) => [key, accepts]));
     if (shape !== this.shape) {
       const focused = document.activeElement?.name;
@@ -20,7 +20,7 @@ class Settings {
     }
     for (const { key, value, is_kept } of controls) {
       const input = this.form.elements[key];
-      if (input !== document.activeElement || input.tagName === "SELECT") input.value = value;
+      if (input !== typed || input.tagName === "SELECT") input.value = value;
       input.disabled = is_kept;
       input.title = is_kept ? "This task needs this setting as it is." : input.dataset.meaning;
     }
