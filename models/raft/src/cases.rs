@@ -30,11 +30,18 @@ fn beyond(lease: Duration, it: &Watched<'_>) -> Duration {
 
 /// Lets one write of the master take longer than a lease. The rival's first request causes that write.
 fn disk_hangs(it: &Watched<'_>) -> Option<Plan> {
-    let by = beyond(it.replaces_after.and(it.lease)?, it);
-    let action = Action::SlowDisk { node: it.master.to_owned(), by };
-    let slow = Fault { start: Start::At(it.granted), length: Some(by / 2), action };
-    let variant = Variant::new(vec![slow], it.granted, by, it.granted);
-    Some(Plan::Faults(vec![Variant { detail: format!("for {}", show(by)), ..variant }]))
+    let lease = it.replaces_after.and(it.lease)?;
+    let by = beyond(lease, it);
+    let from = |at: Duration| {
+        let action = Action::SlowDisk { node: it.master.to_owned(), by };
+        let slow = Fault { start: Start::At(at), length: Some(by / 2), action };
+        let (detail, is_busy) = (format!("for {}", show(by)), at > it.granted);
+        Variant { detail, is_busy, ..Variant::new(vec![slow], at, by, at) }
+    };
+    // A rival that comes near the end of the hold gets the lock while its renewals still go to the old master.
+    let late = [lease / 6, lease / 3].into_iter().map(|left| it.writes.saturating_sub(left));
+    let moments = [it.granted].into_iter().chain(late.filter(|at| *at > it.granted));
+    Some(Plan::Faults(moments.map(from).collect()))
 }
 
 /// Lets a waiting client lose its lease, by a pause or else by a cut. Another client holds the lock when it is back.

@@ -42,6 +42,8 @@ pub struct Watched<'a> {
     pub granted: Duration,
     /// When it still works, and a rival has begun to wait.
     pub rival_waits: Duration,
+    /// When it sends its write.
+    pub writes: Duration,
     /// The user's limits for the faults that have a size.
     pub limits: FaultLimits,
     /// Whether the user expects holders to be killed.

@@ -1,5 +1,7 @@
 //! Answers the question in two sentences.
 
+use std::collections::BTreeSet;
+
 use super::case::CaseName;
 use super::margin::Margin;
 use super::report::CheckReport;
@@ -104,8 +106,9 @@ impl CheckReport {
             .find(|it| it.level == Level::NotJudged)
             .and_then(|it| it.cause.clone());
         self.failure.clone().or(case).unwrap_or_else(|| {
-            "the lease is longer than the faults that were tried; set your limits with --assume"
-                .to_owned()
+            let open = self.margins.iter().filter(|it| it.level == Level::NotJudged);
+            let open = Vec::from_iter(BTreeSet::from_iter(open.map(|it| it.fault))).join(", ");
+            format!("the lease is longer than the faults that were tried; set your limits with --assume ({open})")
         })
     }
 }

@@ -146,11 +146,11 @@ impl Findings {
         let mut chooser = runner.fresh();
         let other = probe.on_other_server(base, &mut chooser);
         all.failure = all.failure.or(chooser.failure);
-        let of_case = |name: CaseName, margins: &[Margin]| {
+        let of_case = |name: CaseName, found: (&[Margin], &[Case])| {
             let mut runner = runner.fresh();
             let search = |runner: &mut Runner<'_>| match name {
                 _ if assumed.never.contains(&name) => None,
-                CaseName::AllLimits => all_limits(base, &probe, margins, runner),
+                CaseName::AllLimits => all_limits(base, &probe, found, assumed, runner),
                 _ => case(base, (&probe, other.as_ref()), (name, assumed), runner),
             };
             let case = runner.confirmed(search, |found| {
@@ -161,11 +161,12 @@ impl Findings {
             Self { cases, kinds: runner.kinds.clone(), ..part(runner) }
         };
         let is_plain = |name: &CaseName| !matches!(name, CaseName::NoFault | CaseName::AllLimits);
-        let cases = CaseName::all().into_par_iter().filter(is_plain).map(|name| of_case(name, &[]));
+        let cases =
+            CaseName::all().into_par_iter().filter(is_plain).map(|name| of_case(name, (&[], &[])));
         let parts: Vec<Self> = margins.chain(cases).collect();
         all.cases.push(calm);
         parts.into_iter().for_each(|part| all.add(part));
-        all.add(of_case(CaseName::AllLimits, &all.margins));
+        all.add(of_case(CaseName::AllLimits, (&all.margins, &all.cases)));
         all
     }
 }

@@ -141,7 +141,12 @@ fn cases_of(fault: &Fault, stage: &Stage) -> Vec<CaseName> {
             vec![CaseName::ServerKilled]
         }
         Action::PowerLoss { .. } if hits_server => vec![CaseName::ServerPowerLoss],
-        Action::DropConnection(_) if hits_server => return vec![CaseName::ConnectionReset],
+        // An empty side stands for all other nodes.
+        Action::DropConnection(sides)
+            if hits_server || sides.one.is_empty() || sides.other.is_empty() =>
+        {
+            return vec![CaseName::ConnectionReset];
+        }
         Action::Crash { .. } => return vec![CaseName::HolderKilled],
         Action::PowerLoss { .. } => return vec![CaseName::HolderHostLost],
         Action::Partition(_) | Action::OneWayPartition(_)

@@ -30,6 +30,7 @@ pub fn plan(name: CaseName, probe: &Probe, assumed: &Assumed) -> Option<Plan> {
         opens: scenario.opens_after(),
         granted: probe.granted,
         rival_waits: probe.granted + (3 * probe.lead()).min(probe.hold / 2),
+        writes: probe.write.at,
         limits: assumed.limits,
         holder_may_die: !assumed.never.contains(&CaseName::HolderKilled),
     })

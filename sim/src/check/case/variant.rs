@@ -81,7 +81,10 @@ pub fn variants(case: CaseName, probe: &Probe, assumed: &Assumed) -> Vec<Variant
         }
         (CaseName::ConnectionReset, _) => {
             let reset = fault(at, None, Action::DropConnection(probe.sides()));
-            let applies = servers.is_some() && probe.scenario.lock.is_lock();
+            // A server that expires its locks does not look at connections. Its simulated clients lose their next
+            // command after a reset, where ioredis connects again at once, so the case would blame sound locks.
+            let applies =
+                servers.is_some() && probe.scenario.lock.is_lock() && !behaviour.expires_locks;
             Vec::from_iter(applies.then(|| variant(probe, at, Duration::ZERO, vec![reset])))
         }
         (_, Some((backend, master))) => {

@@ -168,6 +168,9 @@ impl<'p> Attempt<'p> {
             if self.has_older_lease {
                 let tries = (4..RESENDS)
                     .map(|tries| RETRANSMISSION_TIMEOUT * ((1 << tries) - 1) + 3 * ABOVE);
+                // The renewal of a holder that has waited comes up to a hold after its grant, and has its own tries.
+                let more = if self.probe.waited.is_some() { hold } else { Duration::ZERO };
+                let tries = tries.map(|size| size + more.min(size - size / 10));
                 sizes.extend(tries.filter(|size| *size < 4 * lease));
             }
             if self.probe.rival_waits() {

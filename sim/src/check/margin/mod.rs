@@ -24,6 +24,9 @@ const MOST_SEEDS: u64 = 40;
 /// Heartbeats can use up these events at once. A pause gets this many more seeds, to meet the servers' ticks at their worst.
 const PHASES: u64 = 2;
 
+/// A cut meets holders that have waited for up to this many more renewals.
+const LONGER_WAITS: u32 = 8;
+
 /// A rival has read the stock this long after its grant.
 const AFTER_RIVAL: Duration = Duration::from_secs(1);
 
@@ -168,8 +171,12 @@ pub fn margin(
             probe.with_two_answers(base, search.runner),
             waiter.writing_first(base, search.runner),
         ];
-        let all = [others[0].as_ref(), Some(waiter), others[1].as_ref()].into_iter().flatten();
-        all.filter_map(Attempt::with_older_lease).for_each(|it| search.attempt(&it, true));
+        // A first holder counts too: its connection is new, so no keepalive ends it before the grant arrives.
+        let all = [others[0].as_ref(), Some(waiter), others[1].as_ref(), Some(probe)];
+        all.into_iter()
+            .flatten()
+            .filter_map(Attempt::with_older_lease)
+            .for_each(|it| search.attempt(&it, true));
     }
     let before = search.runner.events;
     let renewing = waiter
@@ -194,6 +201,9 @@ pub fn margin(
         // These need one seed only. They come last, so that they leave the budget to the others.
         (SizedFault::Cut, _) => {
             Attempt::of_rival(probe).iter().for_each(|it| search.attempt(it, true));
+            if let Some(waiter) = waiter {
+                search.at_other_phases(base, waiter);
+            }
             search.before_holder_hears(probe);
         }
         (SizedFault::Clock | SizedFault::LateWrite, Some(waiter)) => {
@@ -241,6 +251,20 @@ impl Search<'_, '_> {
             probe.before_keepalives().into_iter().for_each(|moment| at(self, probe, moment));
         }
         at(self, probe, probe.write);
+    }
+
+    /// Tries holders that have waited for longer, if no cut has given two holders. A holder hears of a cut from the
+    /// keepalives of its connection, and each renewal meets these at another phase.
+    fn at_other_phases(&mut self, base: &Scenario, waiter: &Probe) -> Option<()> {
+        for renewals in 1..=LONGER_WAITS {
+            if self.least(Goal::TwoHolders).is_some() {
+                break;
+            }
+            let probe = waiter.waiting_longer(base, renewals, self.runner)?;
+            let renewal = *probe.renewals.first()?;
+            attempts(self.kind, &probe, renewal).iter().for_each(|it| self.attempt(it, true));
+        }
+        None
     }
 
     /// Tries holders that write just before they hear of a cut. A holder hears of a shorter cut earlier, so each

@@ -47,6 +47,19 @@ impl Probe {
         Self::watch(base, self.hold, Some(wait), self.scenario.seed, runner)
     }
 
+    /// Returns the probe of a holder that has waited for this many more renewals.
+    pub fn waiting_longer(
+        &self,
+        base: &Scenario,
+        renewals: u32,
+        runner: &mut Runner<'_>,
+    ) -> Option<Self> {
+        // The first wait lasts until the first renewal.
+        let wait = self.waited?.0;
+        let period = wait + self.lead() + BURST / 2;
+        Self::watch(base, self.hold, Some(wait + period * renewals), self.scenario.seed, runner)
+    }
+
     /// Returns the probe of a first holder whose cut stops one more answer than its grant, if a seed has two of them on
     /// the way. A client that gets no answer to its first renewal may send no other one.
     pub fn with_two_answers(&self, base: &Scenario, runner: &mut Runner<'_>) -> Option<Self> {

@@ -72,6 +72,19 @@ fn limits_hide_no_deadlock_no_half_order_and_no_permit_that_ends_early() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_restart_harms_a_holder_that_is_slow_within_its_limits() {
+    // A node of a cluster grants no lock for 2 s after its start. A holder that does not pause has finished by then.
+    for limits in
+        [LIMITS, "pause=3s,cut=0s,clock=0s,late-write=0s", "pause=0s,cut=0s,clock=0s,late-write=3s"]
+    {
+        let report = answered("redis-py", "redis-cluster", "timeout=15 work=2s", limits);
+        assert_eq!(level(&report.cases, "server-power-loss"), Level::Holds, "{limits}");
+        assert_eq!(level(&report.cases, "all-limits"), Level::LosesData, "{limits}");
+    }
+}
+
+#[test]
 fn wrong_limits_say_what_is_accepted() {
     for (text, reason) in [
         ("pause=4", "write a time with its unit"),

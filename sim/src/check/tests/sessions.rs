@@ -73,6 +73,43 @@ fn a_client_that_misses_the_first_node_of_galera_locks_on_another() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_long_ttl_does_not_hide_a_grant_that_comes_after_the_health_check_has_failed() {
+    // The session ends after 6 s and the lock delay after 21 s. A cut from 13.3 s on delays the grant until 26.6 s.
+    assert_near(margins("consul", "lease=120s", 10_000, SizedFault::Cut)[0], 13_300);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_hanging_disk_ends_the_lease_of_the_next_holder() {
+    let report = answered("etcd", "", "work=120s", "");
+    assert_eq!(level(&report.cases, "master-disk-hangs"), Level::LosesData);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_cut_can_delay_both_a_grant_and_the_next_renewal() {
+    let found = margins("etcd", "lease=300s", 10_000, SizedFault::Cut)[0];
+    assert!(found.is_some_and(|it| it <= 120_000), "{found:?}");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_holder_hears_of_a_cut_latest_just_after_a_keepalive() {
+    // The session ends two TTLs after the last renewal, which was half a TTL ago. The lock delay follows.
+    let found = margins("consul", "lock.health_check=false", 60_000, SizedFault::Cut)[0];
+    assert!(found.is_some_and(|it| it <= 38_000), "{found:?}");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn random_faults_reset_no_connection_if_the_user_rules_that_out() {
+    let limits = "pause=1s,cut=1s,clock=1s,late-write=1s,connection-reset=never,server-killed=never,server-power-loss=never";
+    let report = answered("GET_LOCK", "", "backend.wait_timeout=60s work=10s", limits);
+    assert!(report.random.found.is_empty(), "{}", report.answer());
+}
+
+#[test]
 fn a_reset_connection_takes_its_lock_along() {
     for lock in ["GET_LOCK", "django-pglock"] {
         let report = answered(lock, "", "work=50ms", "");
@@ -81,8 +118,9 @@ fn a_reset_connection_takes_its_lock_along() {
 }
 
 #[test]
-fn every_lock_on_servers_meets_a_reset_connection() {
-    let report = answered("redis-py", "", "timeout=10s work=50ms", "");
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_session_outlasts_a_reset_connection() {
+    let report = answered("kazoo", "", "work=50ms", "");
     assert_eq!(level(&report.cases, "connection-reset"), Level::Holds);
 }
 
