@@ -269,10 +269,11 @@ fn two_masters_can_give_out_the_same_token() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_newer_etcd_survives_a_paused_waiter_and_a_hanging_disk() {
-    for case in ["waiter-paused", "master-disk-hangs"] {
-        let old = "version=etcd-3.4 WithTTL=20 work=40s";
-        assert_cured("etcd", old, case, Level::LosesData, "etcd 3.6");
-    }
+    let old = "version=etcd-3.4 WithTTL=20 work=40s";
+    assert_cured("etcd", old, "waiter-paused", Level::LosesData, "etcd 3.6");
+    // In every release, renewals that go to the hanging member are lost. So the holder has to watch its session.
+    let watches = format!("{old} lock.on_lost=stops");
+    assert_cured("etcd", &watches, "master-disk-hangs", Level::LosesData, "etcd 3.6");
 }
 
 #[test]
