@@ -189,9 +189,9 @@ fn a_trap_takes_the_old_run_away_and_the_next_change_runs() {
 #[ignore = "needs the site, chromium and chromedriver"]
 fn another_address_leaves_no_old_value_and_no_old_run() {
     let (site, browser) = (Site::serve("addresses"), Browser::start(DESK));
-    site.open(&browser, "lab.html#paused-holder&lock.ttl=30s");
+    site.open(&browser, "lab.html#paused-holder-reads-and-writes&lock.ttl=30s");
     browser.until(LOOKED);
-    browser.run("document.querySelector('[name=\"lock.ttl\"]').focus(); location.hash = '#paused-holder&lock.ttl=9s'");
+    browser.run("document.querySelector('[name=\"lock.ttl\"]').focus(); location.hash = '#paused-holder-reads-and-writes&lock.ttl=9s'");
     browser.until("document.activeElement.value === '9s'");
 
     browser.run("location.hash = '#nope'");
