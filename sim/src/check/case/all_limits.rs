@@ -65,10 +65,8 @@ fn with_slow_holder(
     ];
     let slow: Vec<Fault> =
         slow.into_iter().filter(|it| it.length != Some(Duration::ZERO)).collect();
-    let is_of_holder = |name| matches!(name, CaseName::HolderKilled | CaseName::HolderHostLost);
     let mut worst: Option<Case> = None;
-    for name in
-        CaseName::GENERAL.into_iter().filter(|name| !slow.is_empty() && !is_of_holder(*name))
+    for name in CaseName::GENERAL.into_iter().filter(|name| !slow.is_empty() && !name.ends_holder())
     {
         let is_open = |it: &&Case| it.name == name.as_str() && it.level < Level::LosesData;
         let Some(alone) = cases.iter().find(is_open) else { continue };

@@ -200,8 +200,7 @@ pub fn case(
         Plan::Conditions(it) => return Some(own::under(&it, case, (base, probe.hold), runner)),
         Plan::NotJudged(why) => return Some(case.not_judged(Some(why.to_owned()))),
     }
-    let is_of_holder = matches!(name, CaseName::HolderKilled | CaseName::HolderHostLost);
-    if let Some(other) = other.filter(|_| case.level < Level::LosesData && !is_of_holder)
+    if let Some(other) = other.filter(|_| case.level < Level::LosesData && !name.ends_holder())
         && let Some(Plan::Faults(all)) = plan(other)
     {
         add_variants(&mut case, all, (base, other), runner);

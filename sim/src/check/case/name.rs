@@ -52,6 +52,11 @@ impl CaseName {
         Self::Own(own.name, own.in_words)
     }
 
+    /// Whether the holder dies.
+    pub(super) const fn ends_holder(self) -> bool {
+        matches!(self, Self::HolderKilled | Self::HolderHostLost)
+    }
+
     /// Returns the name in commands, and the case as the subject of a sentence.
     const fn names(self) -> (&'static str, &'static str) {
         match self {
