@@ -127,7 +127,9 @@ impl Browser {
             }
             thread::sleep(Duration::from_millis(50));
         }
-        let said = self.run("return document.body.innerText.slice(0, 1000)");
+        let said = self.run(
+            "return (document.querySelector('#refusal:not([hidden])') ?? document.body).innerText.slice(0, 1000)",
+        );
         panic!("after a minute, this is not true: {condition}\n{said}");
     }
 

@@ -7,6 +7,7 @@ use std::fs::{self, File};
 use std::io::{BufRead as _, BufReader};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
+use std::time::UNIX_EPOCH;
 
 use fencepost::lessons;
 use serde_json::json;
@@ -224,6 +225,9 @@ fn a_file_that_is_missing_or_cut_gives_an_error() {
             assert!(refusal.contains(said), "{page} without {file}: {refusal}");
         }
         fs::write(site.file(file), whole).expect("the copy is ours");
+        // The browser's cache has the cut file, and the server says that it is current.
+        let mended = File::options().write(true).open(site.file(file)).expect("the copy is ours");
+        mended.set_modified(UNIX_EPOCH).expect("a time");
         browser.run("document.querySelector('form button').click()");
         browser.until("document.querySelector('#answer .answer')");
     }

@@ -3,9 +3,9 @@
 // The simulator could not be loaded, or it has crashed. A page must show no older answer then.
 const broken = (message) => Object.assign(new Error(message), { isBroken: true });
 
-async function download() {
+async function download(cache) {
   if (location.protocol === "file:") throw new Error("a browser runs it only from a file server, such as `python3 -m http.server`");
-  const response = await fetch("simulator.wasm.gz");
+  const response = await fetch("simulator.wasm.gz", { cache });
   if (!response.ok) throw new Error(`the server answers ${response.status} for simulator.wasm.gz`);
   const bytes = new Uint8Array(await response.arrayBuffer());
   // Some servers tell the browser to unpack such a file.
@@ -16,9 +16,11 @@ async function download() {
 
 // All workers share one module, and so the code that the browser has optimised. After a failure, the next request tries again.
 let loaded = null;
+let hasFailed = false;
 function load() {
-  loaded ??= download().catch((error) => {
-    loaded = null;
+  // The browser's cache may hold the damaged file.
+  loaded ??= download(hasFailed ? "reload" : "default").catch((error) => {
+    [loaded, hasFailed] = [null, true];
     throw broken(`The simulator could not be loaded: ${error.message}.`);
   });
   return loaded;
