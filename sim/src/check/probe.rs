@@ -8,6 +8,7 @@ mod after_wait;
 use std::time::Duration;
 
 use fencepost_faults::{Action, Fault, Groups, Start};
+use fencepost_models::machine::NodeId;
 use fencepost_models::message::Sort;
 use fencepost_models::note::Note;
 use fencepost_models::shop::{LockUse, ShopRequest};
@@ -17,7 +18,7 @@ use super::runner::Runner;
 use super::times::{self, TEN_MINUTES};
 use crate::judge::holds;
 use crate::scenario::{Backend, Outcome, Scenario, Shop};
-use crate::world::history::History;
+use crate::world::history::{Event, History, Record};
 use crate::world::{Role, SimTime};
 
 /// Requests that follow each other within this time belong to one renewal.
@@ -128,10 +129,20 @@ impl Probe {
             scenario = with_spare(SLOW_ORDER);
             outcome = runner.run(&scenario)?;
         }
+        // The pause of the first holder has ended its session. A fault that comes later would get the blame.
+        if wait.is_some() && !outcome.verdict.violations.is_empty() {
+            return None;
+        }
         let history = &outcome.run.history;
         let mut all = holds(history).into_iter();
         let earlier = wait.and_then(|_| all.next()).map(|it| it.node);
         let first = all.find(|it| Some(it.node) != earlier);
+        // The second client has overtaken the first one, whose pause would then hit the watched holder.
+        if earlier.is_some_and(|it| {
+            scenario.stage().buyers.first().is_none_or(|first| first != history.name(it))
+        }) {
+            return None;
+        }
         let is_client = |node| history.role(node) == Some(Role::Client);
         let sender = || history.messages().iter().map(|it| it.from).find(|it| is_client(*it));
         let holder =
@@ -151,7 +162,8 @@ impl Probe {
         }
         let asked = to_servers.iter().map(|it| it.0).rfind(|at| *at <= granted).unwrap_or(granted);
         let watchers = scenario.backend.as_ref().map(Backend::watcher_names).unwrap_or_default();
-        let renewals = renewals(&to_servers, &watchers, asked, granted..until);
+        let heard = deliveries(history, holder);
+        let renewals = renewals(&to_servers, (&watchers, &heard), asked, granted..until);
         let before = |at: Duration| {
             let renewed = renewals.iter().map(|it| it.at + BEFORE_RENEWAL).rfind(|it| *it < at);
             Moment { at: at.saturating_sub(BEFORE_WRITE), renewed: renewed.unwrap_or(asked) }
@@ -229,7 +241,11 @@ impl Probe {
     pub fn lead(&self) -> Duration {
         // The rivals for a semaphore with a queue get their permits one after the other.
         let turns = if self.rival_waits() && self.scenario.lock.permits() > 1 { 10 } else { 1 };
-        let link = self.write.at.saturating_sub(self.granted + self.hold).min(self.hold);
+        // The holder has read the stock in this time. A leader can also have done other things.
+        let trip =
+            self.reply.map(|reply| self.granted.saturating_sub(reply.at)).unwrap_or_default();
+        let link =
+            self.write.at.saturating_sub(self.granted + self.hold).min(self.hold.max(4 * trip));
         turns * Duration::from_millis(20).max(4 * link)
     }
 
@@ -479,16 +495,24 @@ fn alone(base: &Scenario, hold: Duration, seed: u64, spare: Duration) -> Scenari
     })
 }
 
+/// Returns the times at which messages have reached a node.
+fn deliveries(history: &History, node: NodeId) -> Vec<Duration> {
+    let is_own =
+        |it: &&Record| matches!(it.event, Event::Delivered(id) if history.message(id).to == node);
+    history.records().iter().filter(is_own).map(|it| time(it.at)).collect()
+}
+
+/// A timer starts a renewal. A request that follows an answer at once continues what has begun before.
 fn renewals(
     sent: &[Sent<'_>],
-    watchers: &[String],
+    (watchers, heard): (&[String], &[Duration]),
     asked: Duration,
     hold: std::ops::Range<Duration>,
 ) -> Vec<Moment> {
     let (mut moments, mut renewed, mut last) = (Vec::new(), asked, hold.start);
     let to_servers = sent.iter().filter(|it| !watchers.iter().any(|watcher| watcher == it.1));
     for at in to_servers.map(|it| it.0).filter(|at| hold.contains(at)) {
-        if at > last + BURST {
+        if at > last + BURST && heard.binary_search(&at).is_err() {
             moments.push(Moment { at: at - BEFORE_RENEWAL, renewed });
             renewed = at;
         }

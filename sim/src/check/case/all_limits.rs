@@ -4,12 +4,11 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use fencepost_faults::{Action, Fault};
-use fencepost_product::Variant;
 
-use super::variant::variants;
-use super::{Blocked, Case, CaseName, add_variants};
+use super::slow_holder::with_slow_holder;
+use super::{Blocked, Case, CaseName};
 use crate::check::assume::Assumed;
-use crate::check::margin::{Margin, SizedFault};
+use crate::check::margin::Margin;
 use crate::check::probe::{Moment, Probe, TRIP, fault};
 use crate::check::runner::Runner;
 use crate::check::times;
@@ -18,7 +17,7 @@ use crate::scenario::Scenario;
 use crate::world::RETRANSMISSION_TIMEOUT;
 
 /// The cut and the delay of the write begin this long before the pause ends.
-const OVERLAP: Duration = Duration::from_micros(50);
+pub(super) const OVERLAP: Duration = Duration::from_micros(50);
 
 /// The case tries further seeds until its runs have taken this many events.
 const MOST_EVENTS: u64 = 300_000;
@@ -40,56 +39,6 @@ pub fn all_limits(
         return sum;
     };
     sum.filter(|sum| sum.level >= slow.level).or(Some(slow))
-}
-
-/// Runs the cases of the servers again, while the holder stops before its write and the write is late. A lock that
-/// a case frees does harm only if the holder has not finished by then.
-fn with_slow_holder(
-    base: &Scenario,
-    probe: &Probe,
-    (margins, cases): (&[Margin], &[Case]),
-    assumed: &Assumed,
-    runner: &mut Runner<'_>,
-) -> Option<Case> {
-    // A fault that loses data alone would do so in every case.
-    let size = |kind: SizedFault| {
-        let margin =
-            margins.iter().find(|it| it.fault == kind.as_str() && it.level < Level::GetsStuck);
-        Duration::from_millis(margin.and_then(|it| it.assumed_ms).unwrap_or_default())
-    };
-    let (pause, late) = (size(SizedFault::Pause), size(SizedFault::LateWrite));
-    let at = probe.write.at;
-    let slow = [
-        fault(at, Some(pause), Action::Pause { node: probe.holder.clone() }),
-        fault((at + pause).saturating_sub(OVERLAP), Some(late), probe.late_write()),
-    ];
-    let slow: Vec<Fault> =
-        slow.into_iter().filter(|it| it.length != Some(Duration::ZERO)).collect();
-    let mut worst: Option<Case> = None;
-    for name in CaseName::GENERAL.into_iter().filter(|name| !slow.is_empty() && !name.ends_holder())
-    {
-        let is_open = |it: &&Case| it.name == name.as_str() && it.level < Level::LosesData;
-        let Some(alone) = cases.iter().find(is_open) else { continue };
-        let slowed = |it: Variant| Variant {
-            faults: [it.faults.as_slice(), &slow].concat(),
-            over: it.over.max(at + pause + late),
-            detail: format!("{}, while the holder is slow", name.in_words()),
-            is_late: true,
-            ..it
-        };
-        let all = variants(name, probe, assumed).into_iter().filter(|it| it.at <= at);
-        let mut case = Case::new(CaseName::AllLimits, probe.hold);
-        add_variants(&mut case, all.map(slowed).collect(), (base, probe), runner);
-        // The other case has its own row.
-        let is_news = case.level == Level::Holds || case.level > alone.level;
-        if case.run.is_some() && is_news && worst.as_ref().is_none_or(|it| case.level > it.level) {
-            worst = Some(case);
-        }
-        if worst.as_ref().is_some_and(|it| it.level == Level::LosesData) {
-            break;
-        }
-    }
-    worst.map(|it| it.not_judged(runner.failure.clone()))
 }
 
 /// Adds up the faults that have a size. `None` if the user has set no limit, or only one fault has a size and that is no cut.

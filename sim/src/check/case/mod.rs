@@ -3,6 +3,7 @@
 mod all_limits;
 mod name;
 mod own;
+mod slow_holder;
 mod variant;
 
 use std::time::Duration;
@@ -187,21 +188,17 @@ pub fn case(
     (name, assumed): (CaseName, &Assumed),
     runner: &mut Runner<'_>,
 ) -> Option<Case> {
-    let plan = |probe: &Probe| match name {
-        CaseName::Own(..) => own::plan(name, probe, assumed),
-        _ => Some(Plan::Faults(variants(name, probe, assumed))),
-    };
     let lease = times::lease_in_reach(base).unwrap_or(probe.hold);
     let shorter = probe.shortened(base, times::TEN_MINUTES.max(3 * lease), runner);
     let (mut case, probe) = (Case::new(name, probe.hold), shorter.as_ref().unwrap_or(probe));
-    match plan(probe)? {
+    match plan(name, probe, assumed)? {
         Plan::Faults(all) if all.is_empty() => return None,
         Plan::Faults(all) => add_variants(&mut case, all, (base, probe), runner),
         Plan::Conditions(it) => return Some(own::under(&it, case, (base, probe.hold), runner)),
         Plan::NotJudged(why) => return Some(case.not_judged(Some(why.to_owned()))),
     }
     if let Some(other) = other.filter(|_| case.level < Level::LosesData && !name.ends_holder())
-        && let Some(Plan::Faults(all)) = plan(other)
+        && let Some(Plan::Faults(all)) = plan(name, other, assumed)
     {
         add_variants(&mut case, all, (base, other), runner);
     }
@@ -210,6 +207,13 @@ pub fn case(
     }
     let is_open = case.stays_blocked.then(|| "no client got the lock after the fault".to_owned());
     Some(case.not_judged(runner.failure.clone().or(is_open)))
+}
+
+fn plan(name: CaseName, probe: &Probe, assumed: &Assumed) -> Option<Plan> {
+    match name {
+        CaseName::Own(..) => own::plan(name, probe, assumed),
+        _ => Some(Plan::Faults(variants(name, probe, assumed))),
+    }
 }
 
 fn add_variants(

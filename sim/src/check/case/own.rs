@@ -36,6 +36,15 @@ pub fn plan(name: CaseName, probe: &Probe, assumed: &Assumed) -> Option<Plan> {
     })
 }
 
+/// Returns a scenario under other conditions, or why it cannot have them.
+pub fn with(conditions: &Conditions, base: &Scenario) -> Result<Scenario, String> {
+    let settings: Vec<String> = conditions.settings.iter().copied().map(str::to_owned).collect();
+    let mut base = changed(base, &settings).map_err(|refused| refused.to_string())?;
+    base.shop.opens = Some(base.opens_after() + conditions.later);
+    base.faults.clone_from(&conditions.faults);
+    Ok(base)
+}
+
 /// Adds the runs of ordinary operation under other conditions.
 pub fn under(
     conditions: &Conditions,
@@ -43,13 +52,10 @@ pub fn under(
     (base, hold): (&Scenario, Duration),
     runner: &mut Runner<'_>,
 ) -> Case {
-    let settings: Vec<String> = conditions.settings.iter().copied().map(str::to_owned).collect();
-    let mut base = match changed(base, &settings) {
+    let base = match with(conditions, base) {
         Ok(base) => base,
-        Err(refused) => return case.not_judged(Some(refused.to_string())),
+        Err(refused) => return case.not_judged(Some(refused)),
     };
-    base.shop.opens = Some(base.opens_after() + conditions.later);
-    base.faults.clone_from(&conditions.faults);
     let hold = hold.min(conditions.longest_hold);
     let probe = Probe::new(&base, hold, 0, runner);
     let contention = conditions.contention.iter().zip(0..).map(|(length, seed)| {

@@ -121,6 +121,15 @@ pub fn variants(case: CaseName, probe: &Probe, assumed: &Assumed) -> Vec<Variant
         let rivals = worst.saturating_sub(half).max(probe.granted + probe.lead());
         all.extend(at_moment(worst).into_iter().map(|it| Variant { rivals, ..it }));
     }
+    // The answer to a release is lost. The holder may wait for ever, or send the release again when another client has the lock.
+    if case == CaseName::ServerPowerLoss && !holds_on {
+        let freed =
+            Trigger { node: None, event: "freed".to_owned(), nth: 1, after: Duration::ZERO };
+        all.extend(at_moment(probe.released).into_iter().take(1).map(|mut it| {
+            it.faults.iter_mut().for_each(|fault| fault.start = Start::When(freed.clone()));
+            Variant { detail: format!("{} at a release", it.detail), ..it }
+        }));
+    }
     if restarts && !times::every(&probe.scenario).is_zero() {
         let between = at_moment(probe.released + SECOND / 10);
         all.extend(between.into_iter().map(|it| Variant { rivals: Duration::ZERO, ..it }));

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use fencepost_faults::{Action, Fault, Groups};
+use fencepost_faults::{Action, Fault, Groups, Start, Trigger};
 
 use super::SizedFault;
-use crate::check::probe::{BURST, Moment, Probe, TRIP, fault, time};
+use crate::check::probe::{BURST, Moment, Probe, TRIP, behaviour, fault, time};
 use crate::check::times;
 use crate::judge::{Hold, holds};
 use crate::scenario::{Outcome, Scenario, Shop};
@@ -30,6 +30,8 @@ pub enum Target {
     CutGrant,
     /// The rival cannot reach the server that has the lock, and asks another one.
     CutRival,
+    /// The rival stops while it connects to that server, and then asks another one.
+    PausedNewRival,
     ServerAhead,
     RivalAhead,
     RivalBehind,
@@ -44,7 +46,7 @@ impl Target {
     /// Returns the fault as the subject of a sentence. The size follows it.
     pub const fn in_words(self) -> &'static str {
         match self {
-            Self::PausedHolder | Self::PausedRival => "a process pause of",
+            Self::PausedHolder | Self::PausedRival | Self::PausedNewRival => "a process pause of",
             Self::CutHolder | Self::CutGrant | Self::CutRival => "a network cut of",
             Self::ServerAhead => "a server's clock step of",
             Self::RivalAhead => "a client's clock that is ahead by",
@@ -136,11 +138,24 @@ pub fn attempts(kind: SizedFault, probe: &Probe, moment: Moment) -> Vec<Attempt<
 }
 
 impl<'p> Attempt<'p> {
-    /// Returns a cut between the rivals and the master. A quorum grants as one, but a replica may grant by itself.
-    pub fn of_rival(probe: &'p Probe) -> Option<Self> {
+    /// Returns a fault that keeps the rivals from the master. A quorum grants as one, but a replica may grant by itself.
+    pub fn of_rival(kind: SizedFault, probe: &'p Probe) -> Option<Self> {
         probe.scenario.backend.as_ref().filter(|it| it.replicas() > 0)?;
-        let (target, rival) = (Target::CutRival, Rival::Early);
-        Some(Self { probe, moment: probe.write, target, rival, has_older_lease: false })
+        let target = match kind {
+            SizedFault::Cut => Target::CutRival,
+            // Only such a server limits the time for a login.
+            SizedFault::Pause if !behaviour(&probe.scenario).expires_locks => {
+                Target::PausedNewRival
+            }
+            _ => return None,
+        };
+        Some(Self {
+            probe,
+            moment: probe.write,
+            target,
+            rival: Rival::Early,
+            has_older_lease: false,
+        })
     }
 
     /// Returns a cut at the grant of a holder whose lease has begun earlier.
@@ -153,7 +168,7 @@ impl<'p> Attempt<'p> {
     /// one, since its client gives up after a time-out.
     pub fn sizes(&self, limit: Duration) -> Vec<Duration> {
         let (scenario, hold) = (&self.probe.scenario, self.probe.hold);
-        if self.target == Target::CutRival {
+        if matches!(self.target, Target::CutRival | Target::PausedNewRival) {
             return vec![LONGEST_CONNECT.min(limit)];
         }
         let mut sizes = Vec::new();
@@ -194,8 +209,8 @@ impl<'p> Attempt<'p> {
     pub fn scenario(&self, size: Duration) -> Scenario {
         let (probe, at) = (self.probe, self.moment.at);
         let scenario = &probe.scenario;
-        if self.target == Target::CutRival {
-            return self.with_rival_cut_off(size);
+        if matches!(self.target, Target::CutRival | Target::PausedNewRival) {
+            return self.with_rival_elsewhere(size);
         }
         let lease = times::lease_in_reach(scenario).unwrap_or_default();
         let is_clock = self.step().is_some();
@@ -210,6 +225,11 @@ impl<'p> Attempt<'p> {
                 arrival.saturating_sub(probe.lead() / 2 + BURST / 2)
             }
             Rival::Before(arrival) => arrival.saturating_sub(probe.lead()),
+            // A rival that began to connect only then would miss a very short hold.
+            Rival::AtEnd if is_clock && stepped == probe.granted && !probe.rival_waits() => {
+                let asked = probe.reply.map_or(stepped, |reply| reply.renewed);
+                stepped.saturating_sub(asked.saturating_sub(scenario.opens_after()))
+            }
             Rival::AtEnd if is_clock => stepped,
             Rival::AtEnd => (at + size).saturating_sub(probe.lead()).max(probe.granted),
         };
@@ -220,20 +240,29 @@ impl<'p> Attempt<'p> {
             // TCP may wait as long again before it sends the grant.
             Target::CutGrant => at + 2 * size + probe.hold,
             _ if is_clock => probe.write.at.max(at),
+            _ if at < probe.granted => probe.write.at + size,
             _ => probe.write.at.max(at + size),
         };
         probe.with(self.faults(size, stepped), rivals, written + probe.tail())
     }
 
-    /// Returns the run in which the rivals start without a way to the holder's server. All clients keep buying, since
+    /// Returns the run in which the rivals do not reach the holder's server at their start. All clients keep buying, since
     /// the rivals stay with the server that they find.
-    fn with_rival_cut_off(&self, size: Duration) -> Scenario {
+    fn with_rival_elsewhere(&self, size: Duration) -> Scenario {
         let probe = self.probe;
         let sides = Groups { one: probe.rivals(), other: probe.master.iter().cloned().collect() };
-        let cut = fault(probe.granted, Some(size), Action::Partition(sides));
+        let while_it_connects = |node: String| {
+            let (event, after) = ("acquiring".to_owned(), Duration::ZERO);
+            let start = Start::When(Trigger { node: Some(node.clone()), event, nth: 1, after });
+            Fault { start, length: Some(size), action: Action::Pause { node } }
+        };
+        let faults = match self.target {
+            Target::CutRival => vec![fault(probe.granted, Some(size), Action::Partition(sides))],
+            _ => probe.rivals().into_iter().map(while_it_connects).collect(),
+        };
         let end = probe.granted + size + 3 * probe.tail();
         probe
-            .with(vec![cut], probe.granted + TRIP, end)
+            .with(faults, probe.granted + TRIP, end)
             .but(|s| s.shop.buyer.browse = Shop::default().buyer.browse)
     }
 
@@ -251,7 +280,17 @@ impl<'p> Attempt<'p> {
         let lease = if self.has_older_lease { Duration::ZERO } else { lease };
         let is_late =
             time(own.from) > (self.moment.renewed + lease).max(probe.granted) + probe.lead();
-        is_late.then(|| Self { rival: Rival::Before(time(own.from)), ..*self })
+        let arrival = Some(time(own.from)).filter(|_| is_late)?;
+        let Rival::Before(aim) = self.rival else {
+            return Some(Self { rival: Rival::Before(arrival), ..*self });
+        };
+        // Short work can be over before the grant arrives, and on a slow network it can begin too late.
+        let others = holds(history).into_iter().filter(|it| it.node != own.node);
+        let starts = others.map(|it| time(it.from)).filter(|at| *at > self.moment.at);
+        let start = starts.min_by_key(|at| at.abs_diff(arrival))?;
+        let is_off = start.abs_diff(arrival) > probe.hold / 2;
+        let aim = (aim + arrival).checked_sub(start + probe.hold / 4).filter(|_| is_off)?;
+        Some(Self { rival: Rival::Before(aim), ..*self })
     }
 
     /// Whether a write that is late by this size arrived after all holds of its sender.

@@ -6,6 +6,7 @@ use fencepost_faults::Fault;
 use fencepost_models::message::Message;
 use fencepost_models::shop::ShopRequest;
 
+use super::after_wait::let_wait;
 use super::{BEFORE_WRITE, BURST, Moment, Probe, time};
 use crate::check::runner::Runner;
 use crate::check::times;
@@ -46,7 +47,12 @@ impl Probe {
     }
 
     fn holding(&self, hold: Duration) -> Self {
-        let scenario = self.scenario.clone().but(|s| s.shop.lock_use.hold = Some((hold, hold)));
+        let scenario = self.scenario.clone().but(|s| match self.waited {
+            Some((wait, _)) => {
+                let_wait(s, s.opens_after() + s.shop.lock_use.rivals_after, (hold, wait));
+            }
+            None => s.shop.lock_use.hold = Some((hold, hold)),
+        });
         Self { scenario, hold, ..self.clone() }
     }
 }

@@ -5,14 +5,17 @@ use std::time::Duration;
 use fencepost_faults::{Action, Fault, Start, Trigger};
 use fencepost_models::shop::WithoutLock;
 
-use super::{BURST, Moment, Probe, TICKS, alone, last_until, time};
+use super::{BURST, Moment, Probe, TICKS, TRIP, alone, last_until, time};
 use crate::check::runner::Runner;
 use crate::check::times;
 use crate::scenario::Scenario;
+use crate::world::Latency;
 use crate::world::history::Event;
 
-/// The first holder asks this much earlier than the one that waits.
+/// The first holder asks at least this much earlier than the one that waits.
 const HEAD_START: Duration = Duration::from_millis(100);
+/// On a slow network it asks this many trips earlier, since its server may be further from the leader.
+const TRIPS_AHEAD: u32 = 10;
 
 /// A client spreads its requests over the servers by chance.
 const SEEDS: u64 = 12;
@@ -27,11 +30,15 @@ impl Probe {
         let may_be_early = can_wait && lock.is_renewed() && self.rival_waits();
         let lease = times::lease_in_reach(base).filter(|_| may_be_early)?;
         let seed = self.scenario.seed;
-        let period = Self::watch(base, lease, None, seed, runner)?.renewals.first()?.used();
-        let halfway = Self::watch(base, period, Some(period / 2), seed, runner)?;
-        let left = halfway.renewals.first()?.at - halfway.granted;
-        let wait = (period / 2 + left).checked_sub(self.lead() + BURST / 2)?;
-        (left < period * 3 / 4).then(|| Self::watch(base, self.hold, Some(wait), seed, runner))?
+        let period = Self::watch(base, lease, None, seed, runner)?.latest_renewal()?.used();
+        // On a slow network, the way to a grant can take half a period too.
+        let tries = if self.lead() > BURST { 2 } else { 1 };
+        let wait = (1..=tries).map(|halves| period * halves / 2).find_map(|wait| {
+            let trial = Self::watch(base, period, Some(wait), seed, runner)?;
+            let left = trial.renewals.first()?.at - trial.granted;
+            (wait + left).checked_sub(self.lead() + BURST / 2).filter(|_| left < period * 3 / 4)
+        })?;
+        Self::watch(base, self.hold, Some(wait), seed, runner)
     }
 
     /// Returns the probe of a holder that works until that renewal, if this one is done before. It stands for one with
@@ -45,6 +52,20 @@ impl Probe {
     pub fn writing_first(&self, base: &Scenario, runner: &mut Runner<'_>) -> Option<Self> {
         let wait = self.waited?.0.checked_sub(self.hold)?;
         Self::watch(base, self.hold, Some(wait), self.scenario.seed, runner)
+    }
+
+    /// Returns the probe of a holder that has waited for longer, so that this renewal is due while its grant is on the way.
+    /// Also returns the moment at which the server has sent that grant.
+    pub fn renewing_at_grant(
+        &self,
+        base: &Scenario,
+        runner: &mut Runner<'_>,
+    ) -> Option<(Self, Moment)> {
+        let later = self.renewals.first()?.at.checked_sub(self.reply?.at + TRIP)?;
+        let wait = self.waited?.0 + later;
+        let probe = Self::watch(base, self.hold, Some(wait), self.scenario.seed, runner)?;
+        let at = probe.granted.checked_sub(self.granted - self.reply?.at)?;
+        Some((probe, Moment { at, renewed: at }))
     }
 
     /// Returns the probe of a holder that has waited for this many more renewals.
@@ -99,15 +120,34 @@ pub fn behind_another(
     });
     alone(&patient, hold, seed, spare).but(|s| {
         // The second client meets the servers' ticks as a first one would.
-        s.shop.opens = Some(s.opens_after() + TICKS - HEAD_START);
-        s.shop.lock_use.rivals_after = hold.saturating_sub(wait).max(HEAD_START);
-        let first = s.stage().buyers.into_iter().next().filter(|_| hold < wait + HEAD_START);
-        s.faults.extend(first.map(|node| {
-            let (event, after) = ("stock-seen".to_owned(), Duration::ZERO);
-            let start = Start::When(Trigger { node: Some(node.clone()), event, nth: 1, after });
-            let length = Some(wait + HEAD_START);
-            Fault { start, length, action: Action::Pause { node } }
-        }));
-        last_until(s, s.duration + TICKS + hold.max(wait + HEAD_START));
+        let least = least_head_start(s);
+        let asks = s.opens_after() + TICKS - HEAD_START + hold.saturating_sub(wait).max(least);
+        let_wait(s, asks, (hold, wait));
+        last_until(s, s.duration + TICKS + hold.max(wait + least));
     })
+}
+
+fn least_head_start(scenario: &Scenario) -> Duration {
+    let trip = match scenario.network.latency {
+        Latency::Fixed(max) | Latency::Uniform { max, .. } | Latency::Spiky { max, .. } => max,
+        Latency::Exponential { min, mean_rest } => min + mean_rest,
+        _ => Duration::ZERO,
+    };
+    HEAD_START.max(TRIPS_AHEAD * trip)
+}
+
+/// Sets the work, and times the first holder so that the second client asks at `asks` and waits for `wait`.
+pub fn let_wait(scenario: &mut Scenario, asks: Duration, (hold, wait): (Duration, Duration)) {
+    let head_start = hold.saturating_sub(wait).max(least_head_start(scenario));
+    scenario.shop.lock_use.hold = Some((hold, hold));
+    scenario.shop.lock_use.rivals_after = head_start;
+    scenario.shop.opens = Some(asks.saturating_sub(head_start));
+    let first = scenario.stage().buyers.into_iter().next().filter(|_| hold < wait + head_start);
+    scenario.faults.retain(|it| !matches!(it.action, Action::Pause { .. }));
+    scenario.faults.extend(first.map(|node| {
+        // The pause is as short as possible, since the first holder renews nothing during it.
+        let (event, after) = ("stock-seen".to_owned(), hold.saturating_sub(TRIP));
+        let start = Start::When(Trigger { node: Some(node.clone()), event, nth: 1, after });
+        Fault { start, length: Some(wait + head_start - after), action: Action::Pause { node } }
+    }));
 }

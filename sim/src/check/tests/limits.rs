@@ -85,6 +85,23 @@ fn a_restart_harms_a_holder_that_is_slow_within_its_limits() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_full_memory_harms_a_holder_that_is_slow_within_its_limits() {
+    // The server replaces all keys within 2 s. A holder that does not pause has finished by then.
+    let settings =
+        "timeout=30 work=100ms backend.persistence=aof-always backend.maxmemory_policy=allkeys-lru";
+    for (limits, expected) in [
+        ("pause=10s,cut=0s,clock=0s,late-write=0s", Level::LosesData),
+        ("pause=0s,cut=0s,clock=0s,late-write=10s", Level::LosesData),
+        ("pause=10ms,cut=0s,clock=0s,late-write=10ms", Level::Holds),
+    ] {
+        let report = answered("redis-py", "redis", settings, limits);
+        assert_eq!(level(&report.cases, "eviction"), Level::Holds, "{limits}");
+        assert_eq!(level(&report.cases, "all-limits"), expected, "{limits}");
+    }
+}
+
+#[test]
 fn wrong_limits_say_what_is_accepted() {
     for (text, reason) in [
         ("pause=4", "write a time with its unit"),

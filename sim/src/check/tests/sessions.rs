@@ -34,6 +34,55 @@ fn a_holder_that_had_to_wait_has_less_of_its_lease() {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_slow_network_raises_no_margin_of_a_pause() {
+    let lost = |lock, settings, work_ms| margins(lock, settings, work_ms, SizedFault::Pause)[1];
+    // The TTL less the time between two renewals, which grows by a round trip.
+    assert_near(lost("etcd", "WithTTL=10 network.latency=150ms", 2_000), 6_000);
+    assert_near(lost("etcd", "WithTTL=10 network.latency=100ms", 50), 6_000);
+    // The monitor's second request is no renewal.
+    assert_near(lost("consul", "network.latency=100ms clients=5", 2_000), 37_700);
+    // The rival needs longer to connect than the holder works.
+    assert_near(lost("redis-py", "timeout=10 network.latency=100ms", 50), 9_800);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_holder_that_stops_before_it_reads_its_grant_works_into_the_end_of_the_lock_delay() {
+    let found = margins("consul", "lock.on_lost=goes-on", 10_000, SizedFault::Pause);
+    assert_near(found[1], 37_500 - 10_000);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_rival_hits_a_very_short_hold() {
+    let lost = |lock, settings, work_ms, fault| margins(lock, settings, work_ms, fault)[1];
+    assert_near(lost("etcd", "WithTTL=5", 10, SizedFault::Cut), 3_000);
+    assert_near(lost("GET_LOCK", "backend.wait_timeout=20s", 10, SizedFault::Cut), 13_300);
+    assert_near(lost("consul", "", 1, SizedFault::Cut), 13_300);
+    assert_near(lost("redis-py", "timeout=10", 1, SizedFault::Clock), 10_000);
+    assert_near(lost("redsync", "", 1, SizedFault::Clock), 8_000);
+    // The longer work that finds this run takes nothing from the margin.
+    assert_near(lost("redisson", "network.latency=100ms", 1, SizedFault::Clock), 29_800);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_cut_gets_no_blame_for_the_pause_of_the_first_holder() {
+    let found = margins("consul", "lock.health_check=false", 2_000, SizedFault::Cut)[0];
+    assert!(found.is_none_or(|it| it > 20_000), "{found:?}");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_power_loss_at_a_release_leaves_holder_and_rival_without_an_answer() {
+    let settings =
+        "work=2s backend.wait_timeout=20s lock.counts_tokens=true shop.fencing=reads-and-writes";
+    let report = answered("GET_LOCK", "", settings, "");
+    assert_eq!(level(&report.cases, "server-power-loss"), Level::GetsStuck);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_grant_can_arrive_after_its_session_has_ended() {
     // TCP sends a message again after 6.2 s, 12.6 s and 25.4 s. A cut that outlasts one try waits for the next.
     // With the loss probes of Consul's kernels, those times are 6.7 s, 13.3 s and 26.6 s.
@@ -70,6 +119,8 @@ fn a_client_that_misses_the_first_node_of_galera_locks_on_another() {
     let first = "backend.galera_nodes=3 backend.balance=first";
     let lost = margins("GET_LOCK", first, 2_000, SizedFault::Cut)[1];
     assert!(lost.is_some_and(|it| it <= 8_000), "{lost:?}");
+    // The server closes a connection that has not logged in within `connect_timeout`.
+    assert_near(margins("GET_LOCK", first, 2_000, SizedFault::Pause)[1], 10_000);
 }
 
 #[test]
@@ -97,8 +148,8 @@ fn a_cut_can_delay_both_a_grant_and_the_next_renewal() {
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_holder_hears_of_a_cut_latest_just_after_a_keepalive() {
     // The session ends two TTLs after the last renewal, which was half a TTL ago. The lock delay follows.
-    let found = margins("consul", "lock.health_check=false", 60_000, SizedFault::Cut)[0];
-    assert!(found.is_some_and(|it| it <= 38_000), "{found:?}");
+    let found = margins("consul", "lock.health_check=false", 60_000, SizedFault::Cut);
+    assert!(found.iter().all(|it| it.is_some_and(|it| it <= 38_000)), "{found:?}");
 }
 
 #[test]
