@@ -3,9 +3,9 @@
 use std::error::Error;
 use std::io::{self, IsTerminal as _, Write as _};
 
-use fencepost::corpus;
-use fencepost::report::{TextOptions, write_text};
-use fencepost::scenario::Scenario;
+use fencepost_scenario::corpus;
+use fencepost_scenario::scenario::Scenario;
+use fencepost_timeline::text::{TextOptions, write_text};
 
 fn main() -> Result<(), Box<dyn Error>> {
     let colour = io::stdout().is_terminal() && std::env::var_os("NO_COLOR").is_none();

@@ -66,6 +66,7 @@ fn lost_data_is_red_even_if_it_is_expected_and_an_overlap_is_amber() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn what_could_not_have_shown_a_failure_is_not_judged_and_keeps_its_exit_code() {
     let clean = "paused-holder --set expect.violations=[] --set";
     let delay = r#"faults=[{kind="delay",between=["store"],by="1ms",at="0s"}]"#;

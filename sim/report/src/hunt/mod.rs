@@ -24,7 +24,6 @@
 //! result equals that of one undivided hunt.
 
 mod digest;
-mod evidence;
 mod identity;
 mod json;
 mod ledger;
@@ -47,6 +46,7 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use fencepost_timeline::evidence;
 use rayon::{ThreadPool, ThreadPoolBuilder};
 
 pub(crate) use self::evidence::{delays_beyond, good_news};

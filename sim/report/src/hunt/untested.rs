@@ -1,47 +1,24 @@
 //! The verdict of a hunt that found nothing, and could not have found a failure.
 
-use serde::Serialize;
+pub use fencepost_timeline::evidence::Untested;
 
 use super::report::HuntReport;
-
-/// The reason why a hunt without findings says little about the lock.
-///
-/// ```
-/// use fencepost::hunt::{Hunt, Untested};
-/// use fencepost::scenario::{FaultKind, Scenario};
-///
-/// let sale = Scenario::default();
-/// let calm = Hunt::new(sale.clone(), 0..5).run()?;
-/// assert_eq!(calm.untested(), Some(Untested::NoFaultTried));
-/// let disturbed = Hunt::new(sale.under(&[FaultKind::Delay], 3), 0..5).run()?;
-/// assert_eq!(disturbed.untested(), None);
-/// # Ok::<(), fencepost::hunt::HuntError>(())
-/// ```
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
-pub enum Untested {
-    /// The scenario has no faults.
-    NoFaultTried,
-    /// The scenario has faults, but none of them had an effect in any run.
-    NoFaultFired,
-    /// No run sold anything, so no run could have lost data.
-    NothingSold,
-    /// No run had an effect from each of the scenario's own faults.
-    FaultNeverFired,
-    /// The lease is at least as long as the time that the buyers have, so no pause or cut outlasts it.
-    NoLeaseCouldEnd,
-    /// Too few buyers start within the run to break the lock.
-    NoRival,
-    /// Each run ends before a delayed write arrives, or before the judge can call a wait a deadlock.
-    TooShort,
-    /// An older fencepost wrote the report. It did not count whether the runs sold anything.
-    SalesNotCounted,
-}
 
 impl HuntReport {
     /// Returns the reason why this hunt says little about the lock. Returns `None` if the hunt found
     /// something, if its runs could have shown a failure, or if no seed has run.
+    ///
+    /// ```
+    /// use fencepost::hunt::{Hunt, Untested};
+    /// use fencepost::scenario::{FaultKind, Scenario};
+    ///
+    /// let sale = Scenario::default();
+    /// let calm = Hunt::new(sale.clone(), 0..5).run()?;
+    /// assert_eq!(calm.untested(), Some(Untested::NoFaultTried));
+    /// let disturbed = Hunt::new(sale.under(&[FaultKind::Delay], 3), 0..5).run()?;
+    /// assert_eq!(disturbed.untested(), None);
+    /// # Ok::<(), fencepost::hunt::HuntError>(())
+    /// ```
     pub fn untested(&self) -> Option<Untested> {
         if self.seeds == 0 || self.has_findings() {
             return None;
@@ -55,21 +32,6 @@ impl HuntReport {
         match self.evidence {
             Some(evidence) => evidence.untested(idle),
             None => idle.or(Some(Untested::SalesNotCounted)),
-        }
-    }
-}
-
-impl Untested {
-    pub(crate) const fn in_words(self) -> &'static str {
-        match self {
-            Self::NoFaultTried => "no fault was tried",
-            Self::NoFaultFired => "no fault had an effect",
-            Self::NothingSold => "nothing was sold",
-            Self::FaultNeverFired => "a fault of the scenario never fired",
-            Self::NoLeaseCouldEnd => "no lease could end within the time of a run",
-            Self::NoRival => "no rival asked for the lock",
-            Self::TooShort => "the time ended before a late write or a deadlock could show",
-            Self::SalesNotCounted => "the report does not say whether anything was sold",
         }
     }
 }

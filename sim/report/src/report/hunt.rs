@@ -310,19 +310,7 @@ fn untested<W: Write>(
     let colour = if report.is_as_expected() { AnsiColor::Yellow } else { AnsiColor::Red };
     let verdict = found + &expected.collect::<String>();
     painter.paragraph(&label("verdict"), colour.on_default().bold(), &verdict)?;
-    let advice = match why {
-        Untested::NoFaultTried => "To try faults, add these lines to the scenario file:",
-        Untested::NoFaultFired => {
-            "Without `kinds`, [random_faults] draws all kinds that can do something in this scenario."
-        }
-        Untested::NothingSold => "`fencepost run` shows why the buyers place no order.",
-        Untested::FaultNeverFired => "`fencepost run` shows which fault it is.",
-        Untested::NoLeaseCouldEnd => "Set `duration` to several leases.",
-        Untested::NoRival => "Raise `shop.buyers`, or lower `shop.rivals_after`.",
-        Untested::TooShort => "Raise `duration`.",
-        Untested::SalesNotCounted => "An older fencepost wrote it. Run the hunt again.",
-    };
-    painter.paragraph(&label(""), Style::new(), advice)?;
+    painter.paragraph(&label(""), Style::new(), why.advice())?;
     let lines: &[&str] = if why == Untested::NoFaultTried { &DRAW } else { &[] };
     // The lines are never wrapped, so that the user can paste them.
     lines.iter().try_for_each(|line| painter.plain(&format!("{}{line}\n", label(""))))

@@ -32,7 +32,6 @@
 
 pub(crate) mod compare;
 pub(crate) mod counterfactual;
-mod describe;
 mod excerpt;
 pub(crate) mod exhaust;
 pub mod html;
@@ -41,13 +40,12 @@ mod jsonl;
 pub(crate) mod likelihood;
 mod operations;
 mod perfetto;
-mod roles;
-mod setting;
 mod shiviz;
-#[cfg(test)]
-pub(crate) mod testing;
-mod text;
 mod trace;
+
+#[cfg(test)]
+pub(crate) use fencepost_timeline::testing;
+use fencepost_timeline::{describe, roles, setting, text};
 
 #[doc(hidden)]
 pub use self::excerpt::excerpt;

@@ -21,6 +21,7 @@ enum Fit {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_model_of_each_library_has_the_margins_and_cases_of_the_real_one() {
     let runs: Vec<(&Driver, &Run)> =
         Driver::all().iter().flat_map(|it| it.runs.iter().map(move |run| (it, run))).collect();

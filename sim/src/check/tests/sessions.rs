@@ -203,6 +203,7 @@ fn the_search_for_a_pause_outlasts_an_idle_timeout() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_lease_that_would_take_hours_of_heartbeats_is_not_judged() {
     for (lock, setting) in [("consul", "SessionTTL=24h"), ("etcd", "WithTTL=3600")] {
         let report = check_of(lock, "", setting, "").run().unwrap();

@@ -94,6 +94,7 @@ fn fencing_solves_the_paused_holder_and_zookeeper_does_not() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn luck_solves_no_task() {
     let open = |changes: &[&str]| {
         let (_, is_solved, goal) = prevented(changes);

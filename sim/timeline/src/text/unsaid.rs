@@ -7,10 +7,10 @@ use fencepost_models::machine::CloseReason;
 use fencepost_models::message::Sort;
 use fencepost_models::note::{Freed, Note};
 
-use crate::report::describe::View;
-use crate::report::describe::{Glyph, Sentence, State, Unit, product};
+use crate::describe::View;
+use crate::describe::{Glyph, Sentence, State, Unit, product};
+use crate::words;
 use crate::world::history::{Event, Record};
-use crate::writing::words;
 
 /// So many counts are named; the others are added up, for a row is to be shorter than what it hides.
 const MOST_PARTS: usize = 6;

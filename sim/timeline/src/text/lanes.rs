@@ -9,14 +9,14 @@ use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
 use unicode_width::UnicodeWidthStr;
 
-use crate::report::describe::Glyph;
-use crate::report::describe::View;
-use crate::report::describe::{Cell, State};
-use crate::report::roles::Roles;
+use crate::describe::Glyph;
+use crate::describe::View;
+use crate::describe::{Cell, State};
+use crate::paint::{Painter, short};
+use crate::roles::Roles;
 use crate::scenario::Outcome;
 use crate::world::SimTime;
 use crate::world::history::{Event, History, Record};
-use crate::writing::paint::{Painter, short};
 
 /// More buyers, or servers, are not drawn: there would be no room for words.
 const MOST_BUYERS: usize = 8;

@@ -9,9 +9,9 @@ use fencepost_models::machine::{CloseReason, ConnectionId, NodeId};
 use super::sentence::{LATE, Sentence, Weight, sentence};
 use super::state::State;
 use super::state::View;
+use crate::words;
 use crate::world::history::{Event, Record};
 use crate::world::{FaultOutcome, Role, SimTime};
-use crate::writing::words;
 
 /// Describes a record about a connection. `state` is the state before the record.
 pub fn say(state: &State<'_>, record: &Record) -> Option<Sentence> {

@@ -17,9 +17,9 @@ use super::grants;
 use super::product;
 use super::role;
 use super::state::State;
+use crate::words;
 use crate::world::as_right_clocks_show;
 use crate::world::history::{Envelope, Event, LossReason, MessageId, Record, RecordId};
-use crate::writing::words;
 
 /// The delay from which a message counts as late. Ordinary latencies are far shorter, most leases
 /// longer.

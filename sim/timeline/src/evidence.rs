@@ -6,15 +6,69 @@ use fencepost_faults::{Action, Fault};
 use fencepost_models::shop::SecondLock;
 use serde::{Deserialize, Serialize};
 
-use super::untested::Untested;
 use crate::judge::{Level, ViolationKind};
 use crate::scenario::{Outcome, Recipe, Scenario};
+use crate::words::count;
 use crate::world::SimTime;
-use crate::writing::words::count;
+
+/// The reason why a hunt without findings says little about the lock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Untested {
+    /// The scenario has no faults.
+    NoFaultTried,
+    /// The scenario has faults, but none of them had an effect in any run.
+    NoFaultFired,
+    /// No run sold anything, so no run could have lost data.
+    NothingSold,
+    /// No run had an effect from each of the scenario's own faults.
+    FaultNeverFired,
+    /// The lease is at least as long as the time that the buyers have, so no pause or cut outlasts it.
+    NoLeaseCouldEnd,
+    /// Too few buyers start within the run to break the lock.
+    NoRival,
+    /// Each run ends before a delayed write arrives, or before the judge can call a wait a deadlock.
+    TooShort,
+    /// An older fencepost wrote the report. It did not count whether the runs sold anything.
+    SalesNotCounted,
+}
+
+impl Untested {
+    /// Returns what the user can do about it.
+    #[doc(hidden)]
+    pub const fn advice(self) -> &'static str {
+        match self {
+            Self::NoFaultTried => "To try faults, add these lines to the scenario file:",
+            Self::NoFaultFired => {
+                "Without `kinds`, [random_faults] draws all kinds that can do something in this scenario."
+            }
+            Self::NothingSold => "`fencepost run` shows why the buyers place no order.",
+            Self::FaultNeverFired => "`fencepost run` shows which fault it is.",
+            Self::NoLeaseCouldEnd => "Set `duration` to several leases.",
+            Self::NoRival => "Raise `shop.buyers`, or lower `shop.rivals_after`.",
+            Self::TooShort => "Raise `duration`.",
+            Self::SalesNotCounted => "An older fencepost wrote it. Run the hunt again.",
+        }
+    }
+
+    pub const fn in_words(self) -> &'static str {
+        match self {
+            Self::NoFaultTried => "no fault was tried",
+            Self::NoFaultFired => "no fault had an effect",
+            Self::NothingSold => "nothing was sold",
+            Self::FaultNeverFired => "a fault of the scenario never fired",
+            Self::NoLeaseCouldEnd => "no lease could end within the time of a run",
+            Self::NoRival => "no rival asked for the lock",
+            Self::TooShort => "the time ended before a late write or a deadlock could show",
+            Self::SalesNotCounted => "the report does not say whether anything was sold",
+        }
+    }
+}
 
 /// Sums over the runs of one scenario, and what holds for all of them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Evidence {
+pub struct Evidence {
     /// The number of runs in which the clients did their work.
     pub seeds_with_sales: u64,
     /// The number of runs in which each of the scenario's own faults had an effect.
@@ -94,13 +148,13 @@ impl Evidence {
 }
 
 /// Whether a fault ends, and holds a client's write back for at least this time.
-pub(crate) fn delays_beyond(fault: &Fault, time: Duration) -> bool {
+pub fn delays_beyond(fault: &Fault, time: Duration) -> bool {
     matches!(fault.action, Action::Pause { .. } | Action::HoldMessage { .. })
         && fault.length.is_some_and(|length| length >= time)
 }
 
 /// The words with which the verdict on an overlap begins.
-pub(crate) fn good_news(fenced_off: u64) -> String {
+pub fn good_news(fenced_off: u64) -> String {
     match fenced_off {
         0 => "no data was lost".to_owned(),
         some => {

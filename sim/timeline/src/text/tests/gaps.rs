@@ -16,7 +16,7 @@ fn betweens(outcome: &Outcome, max_rows: usize) -> Vec<Between> {
     // Every line and every record without one, in order.
     let mut steps: Vec<(Option<(Weight, SimTime)>, Record)> = Vec::new();
     walk(outcome, &roles, |_, _, record, sentences| {
-        if !sentences.iter().any(crate::report::describe::is_of_record) {
+        if !sentences.iter().any(crate::describe::is_of_record) {
             steps.push((None, *record));
         }
         steps.extend(sentences.iter().map(|said| (Some((said.weight, record.at)), *record)));

@@ -11,7 +11,7 @@ use super::glyph::Glyph;
 use super::product;
 use super::requests::answers;
 use crate::owners::{Owners, Place, original};
-use crate::report::roles::Roles;
+use crate::roles::Roles;
 use crate::world::history::{Envelope, Event, FaultId, History, Record, RecordId};
 use crate::world::{Run, SimTime};
 

@@ -4,7 +4,7 @@ use fencepost_models::shop::Orders;
 use fencepost_models::shop::buyer::{BuyerSettings, LeaseCheck};
 
 use crate::scenario::{Backend, Recipe, Scenario, Shop};
-use crate::writing::words;
+use crate::words;
 
 /// Returns a line such as
 /// `lock set-nx on redis, lease 10s, fencing off; 1 piece for 2 buyers; seed 7`.

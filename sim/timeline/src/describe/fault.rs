@@ -6,8 +6,8 @@ use fencepost_models::machine::NodeId;
 use super::glyph::Glyph;
 use super::state::State;
 use super::state::View;
+use crate::words;
 use crate::world::history::{Event, FaultId, Record, RecordId};
-use crate::writing::words;
 
 /// Describes the begin of a fault.
 pub fn begin_of(state: &State<'_>, place: NodeId, fault: FaultId) -> String {

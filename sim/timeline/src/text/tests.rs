@@ -16,8 +16,8 @@ use unicode_width::UnicodeWidthStr;
 use super::*;
 use crate::judge::ViolationKind;
 use crate::judge::testing::{LOCK, REDIS, STORE, TestRun};
-use crate::report::testing;
 use crate::scenario::{Recipe, Scenario};
+use crate::testing;
 
 fn page(scenario: &Scenario, outcome: &Outcome, options: TextOptions<'_>) -> String {
     let mut page = String::new();

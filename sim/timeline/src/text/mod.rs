@@ -19,9 +19,9 @@ use std::fmt::{self, Write};
 use anstyle::Style;
 use fencepost_models::lean::VecSet;
 
-use crate::writing::paint::Styled as _;
+use crate::paint::Styled as _;
 
-pub(in crate::report) use self::closing::{books_line, holders_line, waits_lines};
+pub use self::closing::{books_line, holders_line, waits_lines};
 use self::lanes::{Columns, Lanes};
 use self::unsaid::Unsaid;
 use super::describe::select::{self, SILENCE};
@@ -29,10 +29,10 @@ use super::describe::{Glyph, Sentence, State, Weight, walk};
 use super::roles::Roles;
 use super::setting::setting;
 use crate::judge::Level;
+use crate::paint::{PAGE_WIDTH, Painter, wrap};
 use crate::scenario::{Outcome, Scenario};
 use crate::world::SimTime;
 use crate::world::history::{Event, Record};
-use crate::writing::paint::{PAGE_WIDTH, Painter, wrap};
 
 /// Options of [`write_text`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -9,14 +9,14 @@ use fencepost_models::lean::VecSet;
 use fencepost_models::note::Note;
 use unicode_width::UnicodeWidthStr;
 
-use crate::hunt::{Untested, good_news};
+use crate::describe::Glyph;
+use crate::evidence::{Untested, good_news};
 use crate::judge::{Books, Level, Violation};
-use crate::report::describe::Glyph;
+use crate::paint::Styled as _;
+use crate::paint::{Painter, label, printable, verdict_style};
 use crate::scenario::{Outcome, Recipe, Scenario};
+use crate::words;
 use crate::world::FaultOutcome;
-use crate::writing::paint::Styled as _;
-use crate::writing::paint::{Painter, label, printable, verdict_style};
-use crate::writing::words;
 
 /// Writes the legend of the signs in this timeline.
 pub fn legend<W: Write>(
@@ -72,7 +72,7 @@ pub fn verdict<W: Write>(
 ) -> fmt::Result {
     let violations = &outcome.verdict.violations;
     let (is_expected, level) =
-        (scenario.is_met_by(&outcome.verdict), crate::hunt::level_of(scenario, outcome));
+        (scenario.is_met_by(&outcome.verdict), crate::evidence::level_of(scenario, outcome));
     let Books { sold, fenced_off, .. } = outcome.verdict.books;
     let found = match words::kinds(&outcome.verdict.kinds()) {
         none if none.is_empty() => "nothing was wrong".to_owned(),
@@ -89,7 +89,7 @@ pub fn verdict<W: Write>(
         Some(kinds) => format!(", but expected: {}", words::kinds(kinds)),
     };
     let idle = if is_expected { idle_faults(scenario, outcome) } else { None };
-    let remark = match crate::hunt::untested_by(scenario, outcome) {
+    let remark = match crate::evidence::untested_by(scenario, outcome) {
         None | Some(Untested::NoFaultFired | Untested::FaultNeverFired) if idle.is_some() => idle,
         untested => untested.map(|untested| why_untested(scenario, untested)),
     };
@@ -150,7 +150,7 @@ fn books<W: Write>(painter: &mut Painter<'_, W>, outcome: &Outcome) -> fmt::Resu
 
 /// `median 0.002s, longest 0.109s (buyer-2); 2 grants`, and what else the waits show. Nothing if no
 /// client waited.
-pub(in crate::report) fn waits_lines(outcome: &Outcome) -> Vec<String> {
+pub fn waits_lines(outcome: &Outcome) -> Vec<String> {
     /// A client that was overtaken less often than this is no news.
     const OFTEN: u64 = 10;
     let (waits, history) = (&outcome.verdict.waits, &outcome.run.history);
@@ -174,7 +174,7 @@ pub(in crate::report) fn waits_lines(outcome: &Outcome) -> Vec<String> {
 }
 
 /// `stock 1, 0 left, 2 sold: 1 oversold; 0 requests fenced off`.
-pub(in crate::report) fn books_line(outcome: &Outcome) -> String {
+pub fn books_line(outcome: &Outcome) -> String {
     let books = &outcome.verdict.books;
     let missing = match books.missing() {
         0 => String::new(),
@@ -198,7 +198,7 @@ pub(in crate::report) fn books_line(outcome: &Outcome) -> String {
 }
 
 /// `up to 2 at once`.
-pub(in crate::report) fn holders_line(outcome: &Outcome) -> String {
+pub fn holders_line(outcome: &Outcome) -> String {
     // Readers exclude only writers.
     let mut notes = outcome.run.history.notes();
     let apart = notes.find_map(|(.., note)| match note {
