@@ -156,6 +156,7 @@ fn another_lock_brings_its_servers_and_keeps_the_lease_and_the_faults() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn every_choice_on_the_page_gives_a_scenario() {
     for name in
         ["sentinel-minority", "zookeeper-minority-stops", "jvm-two-processes", "evicted-lock"]

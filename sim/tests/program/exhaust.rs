@@ -61,6 +61,7 @@ fn a_second_call_goes_on_where_the_first_was_ended_and_another_one_does_not() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn kinds_and_moments_can_be_left_out() {
     let all = json(&exhaust("conditional-update.toml", &["--format", "json"]));
     let few = ["--format", "json", "--kinds", "pause,crash", "--at-changes"];

@@ -19,6 +19,7 @@ fn result(output: &Output) -> (String, i32) {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_run_and_a_hunt_have_the_level_of_their_worst_violation() {
     let calm = "paused-holder --set faults.1.for=1s --set expect.violations=[]";
     let stuck = "setnx-expire-crash";

@@ -43,6 +43,7 @@ fn a_hunts_finding_becomes_a_scenario_that_replays_as_expected() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_page_says_what_is_left() {
     let hunted = seed("hunts/single-redis.toml");
     let page = fencepost(&["hunt", path(&hunted), "--seeds", "0..100", "--shrink"]);

@@ -140,6 +140,7 @@ fn a_step_of_one_copys_clock_breaks_a_lock_that_trusts_it() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_hunt_names_its_first_failure_with_the_faults_that_it_needs() {
     if !has_python() {
         return;

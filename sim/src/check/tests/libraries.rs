@@ -97,6 +97,7 @@ fn quartz_starts_a_running_job_again_after_a_long_outage_of_its_database() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn quartz_declares_a_node_failed_whose_check_in_met_a_short_restart() {
     assert_eq!(case_level("quartz", "work=60s", "server-killed"), Level::LosesData);
 }

@@ -24,6 +24,7 @@ fn last_retransmission(left: u64) -> u64 {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn client_go_gives_up_after_its_last_try_before_the_renew_deadline() {
     for (settings, last_try) in [
         ("", 10_000 - 2_000),

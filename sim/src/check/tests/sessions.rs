@@ -161,6 +161,7 @@ fn random_faults_reset_no_connection_if_the_user_rules_that_out() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_reset_connection_takes_its_lock_along() {
     for lock in ["GET_LOCK", "django-pglock"] {
         let report = answered(lock, "", "work=50ms", "");

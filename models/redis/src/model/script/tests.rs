@@ -217,6 +217,7 @@ fn expressions() -> impl Strategy<Value = String> {
 
 proptest! {
     #[test]
+    #[ignore = "second tier"]
     fn generated_scripts_run_as_in_lua([a, b, c, d] in [(); 4].map(|()| expressions())) {
         let script = format!(
             "local x = redis.call('incr', 'n') if {a} then local x = {b} if x then return {{x, 1}} end \

@@ -47,6 +47,7 @@ fn the_page_of_all_rows_fits_the_screen() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn both_legends_explain_every_letter() {
     let rows = rows().into_iter().filter(|row| row.name == "none");
     let report = Compare::new(rows.collect(), 0..1).run().expect("runs");
