@@ -1,6 +1,7 @@
 //! Finds the smallest size of a fault that breaks a lock.
 
 mod attempt;
+mod busy;
 mod search;
 
 use std::time::Duration;

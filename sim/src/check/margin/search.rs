@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::attempt::{Attempt, Target, attempts};
+use super::busy::Busy;
 use super::{Goal, Margin, SizedFault, narrow, tolerance};
 use crate::check::cause;
 use crate::check::probe::{Moment, Probe, behaviour, fault, only_overlaps};
@@ -19,6 +20,10 @@ const EVENTS_ELSEWHERE: u64 = 60_000;
 const MOST_SEEDS: u64 = 40;
 /// Heartbeats can use up these events at once. A pause gets this many more seeds, to meet the servers' ticks at their worst.
 const PHASES: u64 = 2;
+
+/// The user's limit is tried on busy clients until these runs have taken this many events.
+const EVENTS_AT_LIMIT: u64 = 1_000_000;
+const MOST_BUSY_SEEDS: u64 = 60;
 
 /// A cut meets holders that have waited for up to this many more renewals.
 const LONGER_WAITS: u32 = 8;
@@ -73,6 +78,11 @@ pub fn search(
     let may_be_worse = matches!(kind, SizedFault::Cut | SizedFault::Pause) || !probe.renews();
     let waiter = may_be_worse.then(|| probe.after_wait(base, search.runner)).flatten();
     let waiter = waiter.as_ref();
+    // The lease of a leader has begun before its campaign, too.
+    if kind == SizedFault::Cut && base.lock.is_role() && probe.renews() && probe.rival_waits() {
+        let all = probe.with_earlier_answers(search.runner);
+        all.iter().filter_map(Attempt::with_older_lease).for_each(|it| search.attempt(&it, true));
+    }
     if let Some(waiter) = waiter.filter(|_| kind == SizedFault::Cut) {
         let others = [
             probe.with_two_answers(base, search.runner),
@@ -129,6 +139,9 @@ pub fn search(
             }
         }
         _ => {}
+    }
+    if let Some(limit) = assumed.filter(|limit| !limit.is_zero() && smallest.is_zero()) {
+        search.with_busy_clients(base, probe, limit);
     }
     search.close(probe)
 }
@@ -205,6 +218,45 @@ impl Search<'_, '_> {
                 return None;
             }
             length = Some(least.checked_sub(tolerance(least))?);
+        }
+    }
+
+    /// Tries the user's limit at any moment, unless a fault within it has lost data.
+    fn with_busy_clients(&mut self, base: &Scenario, probe: &Probe, limit: Duration) {
+        let target = match self.kind {
+            SizedFault::Pause => Target::PausedHolder,
+            SizedFault::Cut if !probe.quorum().is_empty() => Target::CutHolder,
+            _ => return,
+        };
+        let before = self.runner.events;
+        let is_open = |search: &Self, goal| search.least(goal).is_none_or(|it| it.size > limit);
+        let goes_on = |search: &Self| {
+            let has_events = search.runner.events - before < EVENTS_AT_LIMIT;
+            has_events && !search.runner.is_over() && is_open(search, Goal::LostData)
+        };
+        for seed in 0..MOST_BUSY_SEEDS {
+            let busy = goes_on(self).then(|| Busy::new(base, probe, (seed, limit), self.runner));
+            let Some(busy) = busy.flatten() else { continue };
+            for moment in &busy.moments {
+                if !goes_on(self) {
+                    return;
+                }
+                let goals = [Goal::LostData, Goal::TwoHolders].into_iter();
+                let goals: Vec<Goal> = goals.filter(|goal| is_open(self, *goal)).collect();
+                let mut shown = |size: Duration| {
+                    let size = Duration::from_millis(millis(size));
+                    let scenario = busy.with(self.kind, moment, size);
+                    let kinds =
+                        harm(self.runner.run(&scenario).filter(|_| !size.is_zero()).as_ref());
+                    let tried = Tried { size, target, kinds, has_left: false, scenario };
+                    let goal = goals.iter().copied().find(|goal| tried.shows(*goal));
+                    self.tried.extend(goal.and(Some(tried)));
+                    goal
+                };
+                if let Some(goal) = shown(limit) {
+                    narrow(None, limit, |size| shown(size) == Some(goal));
+                }
+            }
         }
     }
 
@@ -294,9 +346,7 @@ impl Search<'_, '_> {
         let scenario = attempt.scenario(size);
         let ran = attempt.probe.run(scenario.clone(), seeks_harm, self.runner);
         let (scenario, outcome) = ran.map_or((scenario, None), |(it, outcome)| (it, Some(outcome)));
-        let kinds = outcome.iter().flat_map(|it| it.verdict.kinds());
-        // Every long fault makes clients wait. The cases say for how long.
-        let kinds = kinds.filter(|kind| Level::of([*kind]) != Level::GetsStuck).collect();
+        let kinds = harm(outcome.as_ref());
         let has_left = outcome.as_ref().is_some_and(|it| attempt.outlasts_holder(size, it));
         (Tried { size, target: attempt.target, kinds, has_left, scenario }, outcome)
     }
@@ -332,4 +382,10 @@ impl Search<'_, '_> {
             ..Margin::untried(self.kind, probe.hold, self.assumed)
         }
     }
+}
+
+/// Returns the violations of a run, apart from waits. Every long fault makes clients wait, and the cases say for how long.
+fn harm(outcome: Option<&Outcome>) -> Vec<ViolationKind> {
+    let kinds = outcome.into_iter().flat_map(|it| it.verdict.kinds());
+    kinds.filter(|kind| Level::of([*kind]) != Level::GetsStuck).collect()
 }

@@ -81,6 +81,19 @@ impl Probe {
         Self::watch(base, self.hold, Some(wait + period * renewals), self.scenario.seed, runner)
     }
 
+    /// Returns this probe once for each answer before its grant, with a cut that stops that answer. One of them answers
+    /// the first renewal of a leader.
+    pub fn with_earlier_answers(&self, runner: &mut Runner<'_>) -> Vec<Self> {
+        let Some((reply, outcome)) = self.reply.zip(runner.run(&self.scenario)) else {
+            return Vec::new();
+        };
+        let history = &outcome.run.history;
+        let answers = history.messages().iter().filter(|it| history.name(it.to) == self.holder);
+        let times = answers.map(|it| time(history.sent_at(it)) + Duration::from_nanos(1));
+        let stopping = |at| Self { reply: Some(Moment { at, ..reply }), ..self.clone() };
+        times.filter(|at| *at < reply.at).map(stopping).collect()
+    }
+
     /// Returns the probe of a first holder whose cut stops one more answer than its grant, if a seed has two of them on
     /// the way. A client that gets no answer to its first renewal may send no other one.
     pub fn with_two_answers(&self, base: &Scenario, runner: &mut Runner<'_>) -> Option<Self> {

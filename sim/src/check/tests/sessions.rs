@@ -7,11 +7,20 @@ use super::*;
 
 /// Returns the margins for two holders and for lost data, in milliseconds.
 fn margins(lock: &str, settings: &str, work_ms: u64, fault: SizedFault) -> [Option<u64>; 2] {
+    margins_with_limit(lock, settings, work_ms, (fault, None))
+}
+
+fn margins_with_limit(
+    lock: &str,
+    settings: &str,
+    work_ms: u64,
+    (fault, limit_ms): (SizedFault, Option<u64>),
+) -> [Option<u64>; 2] {
     let base = question(lock, "", settings).unwrap().scenario;
     let watch = Watch::default();
     let mut runner = Runner::new(&watch, false);
     let probe = Probe::new(&base, Duration::from_millis(work_ms), 0, &mut runner).unwrap();
-    let found = margin(&base, &probe, fault, None, &mut runner);
+    let found = margin(&base, &probe, fault, limit_ms.map(Duration::from_millis), &mut runner);
     [found.two_holders_ms, found.lost_data_ms]
 }
 
@@ -50,6 +59,27 @@ fn a_slow_network_raises_no_margin_of_a_pause() {
 fn a_holder_that_stops_before_it_reads_its_grant_works_into_the_end_of_the_lock_delay() {
     let found = margins("consul", "lock.on_lost=goes-on", 10_000, SizedFault::Pause);
     assert_near(found[1], 37_500 - 10_000);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_limit_also_meets_waiting_clients_releases_and_later_holds() {
+    use SizedFault::{Cut, Pause};
+    for (lock, settings, work_ms, fault, limit_ms) in [
+        // A late release removes the next grant of the same thread.
+        ("redisson", "network.latency=200ms", 10, Cut, 60_000),
+        // The lease of a waiting client ends.
+        ("etcd", "lease=10s version=etcd-3.4 network.latency=100ms", 10, Cut, 4_000),
+        // The rival has its connection to the store.
+        ("GET_LOCK", "backend.wait_timeout=30s network.latency=300ms", 2_000, Cut, 23_000),
+        ("redis-py", "timeout=10 network.latency=300ms", 2_000, Pause, 7_300),
+    ] {
+        let lost = margins_with_limit(lock, settings, work_ms, (fault, Some(limit_ms)))[1];
+        assert!(lost.is_some_and(|it| it <= limit_ms), "{lock}: {lost:?}");
+    }
+    // A limit below the margin changes nothing.
+    let found = margins_with_limit("redis-py", "timeout=10", 2_000, (Pause, Some(7_900)));
+    assert!(found.iter().all(|it| it.is_some_and(|it| it > 7_900)), "{found:?}");
 }
 
 #[test]
@@ -101,6 +131,7 @@ fn a_grant_can_arrive_after_its_session_has_ended() {
 fn a_client_of_etcd_stops_its_renewals_if_the_first_one_is_late() {
     // TCP tries again after 3 s and 6.2 s, and the client waits for 5 s.
     assert_near(margins("etcd", "", 120_000, SizedFault::Cut)[1], 3_000);
+    assert_near(margins("concurrency.Election", "", 1_000, SizedFault::Cut)[1], 3_000);
     // Pings close the connection after 13 s, and the grant comes after 12.6 s.
     let pings = "WithTTL=10 lock.dial_keep_alive_time=10s lock.dial_keep_alive_timeout=3s";
     assert_near(margins("etcd", pings, 1_000, SizedFault::Cut)[1], 6_200);
