@@ -43,7 +43,7 @@ pub fn outcome(mut written: TestRun, faults: &[Fault], seconds: u64) -> Outcome 
         .under(&[], 1)
         .but(|s| s.duration = Duration::from_millis(1))
         .record(7)
-        .unwrap();
+        .expect("the default scenario runs");
     let any = run.faults[0].clone();
     let came_of = |fault: &Fault| {
         let mut outcome = any.clone();
