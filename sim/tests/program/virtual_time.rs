@@ -228,6 +228,23 @@ fn a_rival_that_sleeps_through_the_hold_hides_no_restart_of_the_server() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_restart_harms_a_copy_that_is_slow_within_its_limits() {
+    let limits = "pause=500ms,cut=0s,clock=0s,late-write=0s,holder-killed=never,holder-host-lost=never,server-power-loss=never,long-outage=never";
+    let report =
+        json(&tried(&format!("--margins --stock 6 --assume {limits} --format json"), "brief"));
+    assert_eq!(named(&report, "margins", "pause")["level"], "holds", "{report:#}");
+    // A copy that meets the dead server ends with an error.
+    assert_eq!(named(&report, "cases", "server-killed")["level"], "not-judged", "{report:#}");
+    let all = named(&report, "cases", "all-limits");
+    assert_eq!(all["level"], "loses-data", "{all:#}");
+    assert!(
+        all["cause"].as_str().is_some_and(|it| it.starts_with("a killed server, while")),
+        "{all:#}"
+    );
+}
+
+#[test]
 fn what_needs_virtual_time_is_refused_without_it() {
     for (options, reason) in [
         ("--time real --faults clock", "`clock` needs virtual time"),

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use fencepost_faults::{Action, Fault, Groups};
+use fencepost_faults::{Action, Fault, Groups, Start};
 use fencepost_models::note::Note;
 
 use super::probe::{Experiment, Probe, Runs};
@@ -214,7 +214,11 @@ fn variants(name: CaseName, probe: &Probe, backend: &Backend, assumed: &Assumed)
         CaseName::MasterCutOff if Trouble::MasterDies.fits(backend) => {
             vec![cut_off(probe, backend, worst)]
         }
-        CaseName::AllLimits => all_limits(probe, assumed),
+        CaseName::AllLimits => {
+            let mut all = all_limits(probe, assumed);
+            all.extend(with_slow_holder(probe, backend, assumed));
+            all
+        }
         _ => Vec::new(),
     }
 }
@@ -267,12 +271,9 @@ fn all_limits(probe: &Probe, assumed: &Assumed) -> Vec<Variant> {
     let moments = probe.before_write().into_iter().take(1).chain(renewal);
     let steps = &Step::ALL[..if clock.is_zero() { 1 } else { Step::ALL.len() }];
     let variant = |at: Duration, step: &Step| {
-        let order = probe.late_order(pause + late);
-        // Without the shop, a late write is a longer pause.
-        let stop = if order.is_some() { pause } else { pause + late };
-        let delays =
-            [probe.pause(at, stop), fault(at + stop, Some(cut), Action::Partition(probe.sides()))];
-        let delays = delays.into_iter().chain(order).filter(|it| it.length != Some(Duration::ZERO));
+        let (mut delays, stop) = slow_holder(probe, at, (pause, late));
+        let cut_off = fault(at + stop, Some(cut), Action::Partition(probe.sides()));
+        delays.extend((!cut.is_zero()).then_some(cut_off));
         let faults =
             step.faults(probe, at.max(probe.granted), clock).into_iter().chain(delays).collect();
         let over = probe.granted + probe.hold + pause + late + 2 * cut;
@@ -291,4 +292,44 @@ fn all_limits(probe: &Probe, assumed: &Assumed) -> Vec<Variant> {
         })
     });
     plain.chain(cut_first).collect()
+}
+
+/// Restarts the servers while the holder stops before its write and the write is late. A lock that a server forgets does
+/// harm only if the holder has not finished by then.
+fn with_slow_holder(probe: &Probe, backend: &Backend, assumed: &Assumed) -> Vec<Variant> {
+    let [pause, late] =
+        [SizedFault::Pause, SizedFault::LateWrite].map(|it| assumed.limit(it).unwrap_or_default());
+    let write = probe.before_write().first().copied().filter(|_| !(pause + late).is_zero());
+    let Some(write) = write else { return Vec::new() };
+    let slow: Vec<Fault> = slow_holder(probe, write, (pause, late)).0;
+    let names = [CaseName::ServerKilled, CaseName::ServerPowerLoss];
+    let names = names.into_iter().filter(|name| !assumed.never.contains(name));
+    let all = names.flat_map(|name| {
+        variants(name, probe, backend, assumed).into_iter().map(move |it| (name, it))
+    });
+    let is_in_time = |it: &Variant| {
+        it.faults
+            .iter()
+            .all(|fault| matches!(fault.start, Start::At(at) if at <= write + pause + late))
+    };
+    let slowed = |(name, it): (CaseName, Variant)| Variant {
+        faults: [it.faults, slow.clone()].concat(),
+        over: it.over.max(probe.granted + probe.hold + pause + late),
+        detail: format!("{}, while the holder is slow", name.in_words()),
+        ..it
+    };
+    all.filter(|(_, it)| is_in_time(it)).map(slowed).collect()
+}
+
+/// Returns the faults that stop the holder and delay its write, and how long it stops.
+fn slow_holder(
+    probe: &Probe,
+    at: Duration,
+    (pause, late): (Duration, Duration),
+) -> (Vec<Fault>, Duration) {
+    let order = probe.late_order(pause + late);
+    // Without the shop, a late write is a longer pause.
+    let stop = if order.is_some() { pause } else { pause + late };
+    let faults = [probe.pause(at, stop)].into_iter().chain(order);
+    (faults.filter(|it| it.length != Some(Duration::ZERO)).collect(), stop)
 }
