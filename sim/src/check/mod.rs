@@ -5,7 +5,7 @@
 //! use fencepost::judge::Level;
 //!
 //! let question = Question::about("redis-py", None, &["timeout=15".to_owned(), "work=2s".to_owned()])?;
-//! let limits = "pause=4s,cut=4s,clock=1s,late-write=2s,\
+//! let limits = "pause=0s,cut=0s,clock=1s,late-write=6s,\
 //!               server-killed=never,server-power-loss=never,long-outage=never";
 //! let check = Check::new(question).assume(limits.parse()?).seeds(0..2).rates(false);
 //! let report = check.troubles(&mut |_| std::ops::ControlFlow::Continue(()))?;

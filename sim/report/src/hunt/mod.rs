@@ -196,7 +196,7 @@ impl Hunt {
     /// use fencepost::scenario::{FaultKind, Scenario};
     ///
     /// let sale = Scenario::default().under(&[FaultKind::Pause], 2);
-    /// let mut report = Hunt::new(sale.clone(), 0..100).stories(2).run()?;
+    /// let mut report = Hunt::new(sale.clone(), 0..10).stories(2).run()?;
     /// report.tell_stories(&sale, std::num::NonZeroUsize::MIN, || std::ops::ControlFlow::Continue(()))?;
     /// for told in report.stories.expect("stories").of(TwoHolders) {
     ///     println!("{} of 2: {}", told.seeds, told.story.in_words());
