@@ -7,7 +7,7 @@ mod after_wait;
 
 use std::time::Duration;
 
-use fencepost_faults::{Action, Fault, Groups, Start};
+use fencepost_faults::{Action, Fault, Groups, Start, Trigger};
 use fencepost_models::machine::NodeId;
 use fencepost_models::message::Sort;
 use fencepost_models::note::Note;
@@ -241,7 +241,7 @@ impl Probe {
     pub fn lead(&self) -> Duration {
         // The rivals for a semaphore with a queue get their permits one after the other.
         let turns = if self.rival_waits() && self.scenario.lock.permits() > 1 { 10 } else { 1 };
-        // The holder has read the stock in this time. A leader can also have done other things.
+        // The read of the stock shows how slow the network is. A leader does more before its write, hence the limit.
         let trip =
             self.reply.map(|reply| self.granted.saturating_sub(reply.at)).unwrap_or_default();
         let link =
@@ -420,6 +420,11 @@ impl Probe {
 
 pub const fn fault(at: Duration, length: Option<Duration>, action: Action) -> Fault {
     Fault { start: Start::At(at), length, action }
+}
+
+/// Returns the start of a fault that follows the first such event of a node, or of any node.
+pub fn at_first(event: &str, node: Option<&str>, after: Duration) -> Start {
+    Start::When(Trigger { node: node.map(str::to_owned), event: event.to_owned(), nth: 1, after })
 }
 
 /// Sets the length of a run, and the limit for it.

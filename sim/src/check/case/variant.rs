@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
-use fencepost_faults::{Action, Fault, Groups, Start, Trigger};
+use fencepost_faults::{Action, Fault, Groups};
 use fencepost_product::Variant;
 
 use super::CaseName;
 use crate::check::assume::Assumed;
-use crate::check::probe::{Probe, behaviour, fault};
+use crate::check::probe::{Probe, at_first, behaviour, fault};
 use crate::check::times::{self, about, millis};
 use crate::scenario::{Backend, Fencing, Shop};
 
@@ -123,10 +123,9 @@ pub fn variants(case: CaseName, probe: &Probe, assumed: &Assumed) -> Vec<Variant
     }
     // The answer to a release is lost. The holder may wait for ever, or send the release again when another client has the lock.
     if case == CaseName::ServerPowerLoss && !holds_on {
-        let freed =
-            Trigger { node: None, event: "freed".to_owned(), nth: 1, after: Duration::ZERO };
+        let freed = at_first("freed", None, Duration::ZERO);
         all.extend(at_moment(probe.released).into_iter().take(1).map(|mut it| {
-            it.faults.iter_mut().for_each(|fault| fault.start = Start::When(freed.clone()));
+            it.faults.iter_mut().for_each(|fault| fault.start = freed.clone());
             Variant { detail: format!("{} at a release", it.detail), ..it }
         }));
     }
@@ -266,10 +265,8 @@ impl Servers<'_> {
         let delay = Action::Delay { groups, by: lag };
         let begins = self.probe.due.saturating_sub(SECOND / 2);
         // A client that waits for a replica gets its grant later than the probe did.
-        let granted =
-            Trigger { node: None, event: "acquired".to_owned(), nth: 1, after: Duration::ZERO };
-        let dies =
-            Fault { start: Start::When(granted), length: None, action: death(false, self.master) };
+        let granted = at_first("acquired", None, Duration::ZERO);
+        let dies = Fault { start: granted, length: None, action: death(false, self.master) };
         let faults = vec![fault(begins, Some(3 * lag + SECOND), delay), dies];
         let detail = format!("a lag of {}", about(millis(lag)));
         Variant { detail, ..self.replaced(faults) }
@@ -318,8 +315,7 @@ impl Servers<'_> {
         }
         let at = self.probe.scenario.opens_after().checked_sub(MASTER_BACK)?;
         let (node, length) = (self.probe.holder.clone(), cut.over - at + MASTER_BACK);
-        let (event, after) = ("stock-seen".to_owned(), Duration::ZERO);
-        let start = Start::When(Trigger { node: Some(node.clone()), event, nth: 1, after });
+        let start = at_first("stock-seen", Some(&node), Duration::ZERO);
         let stop = length.min(self.assumed.limits.pause.unwrap_or(Duration::MAX));
         let pause = Fault { start, length: Some(stop), action: Action::Pause { node } };
         // A master that has just started knows no replica, so a new client may wait for none.

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use fencepost_faults::{Action, Fault, Groups, Start, Trigger};
+use fencepost_faults::{Action, Fault, Groups};
 
 use super::SizedFault;
-use crate::check::probe::{BURST, Moment, Probe, TRIP, behaviour, fault, time};
+use crate::check::probe::{BURST, Moment, Probe, TRIP, at_first, behaviour, fault, time};
 use crate::check::times;
 use crate::judge::{Hold, holds};
 use crate::scenario::{Outcome, Scenario, Shop};
@@ -252,8 +252,7 @@ impl<'p> Attempt<'p> {
         let probe = self.probe;
         let sides = Groups { one: probe.rivals(), other: probe.master.iter().cloned().collect() };
         let while_it_connects = |node: String| {
-            let (event, after) = ("acquiring".to_owned(), Duration::ZERO);
-            let start = Start::When(Trigger { node: Some(node.clone()), event, nth: 1, after });
+            let start = at_first("acquiring", Some(&node), Duration::ZERO);
             Fault { start, length: Some(size), action: Action::Pause { node } }
         };
         let faults = match self.target {

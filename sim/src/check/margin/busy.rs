@@ -23,7 +23,7 @@ const IDLE_PARTS: [u32; 2] = [200, 20];
 
 /// A run without faults, and the moments in it at which a fault can hit a client.
 pub struct Busy {
-    pub scenario: Scenario,
+    scenario: Scenario,
     pub moments: Vec<(Duration, String)>,
 }
 

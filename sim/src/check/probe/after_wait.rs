@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use fencepost_faults::{Action, Fault, Start, Trigger};
+use fencepost_faults::{Action, Fault};
 use fencepost_models::shop::WithoutLock;
 
-use super::{BURST, Moment, Probe, TICKS, TRIP, alone, last_until, time};
+use super::{BURST, Moment, Probe, TICKS, TRIP, alone, at_first, last_until, time};
 use crate::check::runner::Runner;
 use crate::check::times;
 use crate::scenario::Scenario;
@@ -159,8 +159,8 @@ pub fn let_wait(scenario: &mut Scenario, asks: Duration, (hold, wait): (Duration
     scenario.faults.retain(|it| !matches!(it.action, Action::Pause { .. }));
     scenario.faults.extend(first.map(|node| {
         // The pause is as short as possible, since the first holder renews nothing during it.
-        let (event, after) = ("stock-seen".to_owned(), hold.saturating_sub(TRIP));
-        let start = Start::When(Trigger { node: Some(node.clone()), event, nth: 1, after });
+        let after = hold.saturating_sub(TRIP);
+        let start = at_first("stock-seen", Some(&node), after);
         Fault { start, length: Some(wait + head_start - after), action: Action::Pause { node } }
     }));
 }
