@@ -5,6 +5,8 @@
 
 The script checks out each release, and reads its API from rustdoc's JSON (format 57, Rust 1.95). Add a new release to
 RELEASES, and run the script again. The first run takes some minutes.
+
+The API of a release is what `cargo doc` shows through CRATES, whichever crate defines it.
 """
 
 import json
@@ -12,12 +14,18 @@ import os
 import subprocess
 from collections import deque
 from collections.abc import Iterator
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 Json = dict[str, Any]
 
-RELEASES: list[str] = ["cdb8fa208e353501e16f46ee887528fef764b7bb", "9226c9a6a79115af6fec8b6bae38328e55a4a9de"]
+RELEASES: list[str] = [
+    "cdb8fa208e353501e16f46ee887528fef764b7bb",
+    "9226c9a6a79115af6fec8b6bae38328e55a4a9de",
+    "001b6bb5fd488997410d1a342eb112e977fd5adc",
+]
+# The crates that programs use. The others are public only through their re-exports.
 CRATES: list[str] = ["fencepost_models", "fencepost_faults", "fencepost"]
 HERE: Path = Path(__file__).resolve().parent
 WORK: Path = HERE.parents[2] / "target/released-api"
@@ -47,7 +55,7 @@ HEAD: str = """\
 
 
 def documents(commit: str) -> list[Json]:
-    """Returns rustdoc's JSON of the three crates of a release."""
+    """Returns rustdoc's JSON of `fencepost` and of all its parts in a release."""
     checkout: Path = WORK / commit
     if not (checkout / "json").exists():
         checkout.mkdir(parents=True, exist_ok=True)
@@ -58,13 +66,16 @@ def documents(commit: str) -> list[Json]:
             "CARGO_TARGET_DIR": str(WORK / "target"),
             "RUSTC_BOOTSTRAP": "1",
             "RUSTFLAGS": "--cfg madsim",
-            "RUSTDOCFLAGS": "--cfg madsim -Z unstable-options --output-format json",
+            "RUSTDOCFLAGS": "--cfg madsim -Z unstable-options --output-format json --document-hidden-items",
         }
-        packages: list[str] = [f"--package={crate.replace('_', '-')}" for crate in CRATES]
+        tree: list[str] = ["cargo", "tree", "--locked", "--all-features", "--package=fencepost", "--edges=normal"]
+        listed: str = subprocess.check_output([*tree, "--prefix=none"], cwd=checkout, text=True)
+        names: set[str] = {line.split()[0] for line in listed.splitlines() if line.startswith("fencepost")}
+        packages: list[str] = [f"--package={name}" for name in sorted(names)]
         command: list[str] = ["cargo", "doc", "--locked", "--lib", "--no-deps", "--all-features", *packages]
         subprocess.run(command, cwd=checkout, env=environment, check=True)
         (WORK / "target/doc").rename(checkout / "json")
-    return [json.loads((checkout / f"json/{crate}.json").read_text()) for crate in CRATES]
+    return [json.loads(file.read_text()) for file in sorted((checkout / "json").glob("*.json"))]
 
 
 class Unnameable(Exception):
@@ -75,6 +86,11 @@ def kind_of(item: Json) -> tuple[str, Any]:
     return next(iter(item["inner"].items()))
 
 
+def has_doc(item: Json, word: str) -> bool:
+    """Returns whether an item has `#[doc(word)]`."""
+    return {"other": f"#[doc({word})]"} in item["attrs"]
+
+
 class Crate:
     """One crate of a release."""
 
@@ -82,43 +98,24 @@ class Crate:
         self.index: Json = document["index"]
         self.paths: Json = document["paths"]
         self.root: Json = self.index[str(document["root"])]
-        # The shortest public path of each item of the release, by the path of its definition.
+        # The path by which the test names each item of the release, by the path of its definition.
         self.public: dict[str, str] = public
         self.self_type: str = "Self"
-        self.exports: list[tuple[str, Json | None]] = list(self.walk())
 
     def items(self, ids: list[int | None]) -> list[Json]:
-        return [self.index[str(one)] for one in ids if str(one) in self.index]
+        """Returns those of the items that `cargo doc` shows."""
+        found: list[Json] = [self.index[str(one)] for one in ids if str(one) in self.index]
+        return [item for item in found if not has_doc(item, "hidden")]
 
     def defined_at(self, item_id: int) -> str:
         return "::".join(self.paths[str(item_id)]["path"])
-
-    def walk(self) -> Iterator[tuple[str, Json | None]]:
-        """Yields each public path. Its item is `None` if another crate or another path has the item."""
-        modules: deque[tuple[str, Json]] = deque([(self.root["name"], self.root)])
-        while modules:
-            prefix, module = modules.popleft()
-            for item in self.items(module["inner"]["module"]["items"]):
-                kind, inner = kind_of(item)
-                name: str = inner["name"] if kind == "use" else item["name"]
-                target: Json | None = self.index.get(str(inner["id"])) if kind == "use" else item
-                if kind == "use" and inner["is_glob"]:
-                    assert target is not None, inner
-                    modules.append((prefix, target))
-                    continue
-                path: str = f"{prefix}::{name}"
-                if target is not None and kind_of(target)[0] == "module":
-                    modules.append((path, target))
-                elif target is not None and self.public.setdefault(self.defined_at(target["id"]), path) != path:
-                    target = None
-                yield path, target
 
     # Types as Rust text.
 
     def path(self, path: Json) -> str:
         defined: str = self.defined_at(path["id"])
         crate, *modules = defined.split("::")
-        if crate in CRATES:
+        if crate.startswith("fencepost"):
             if defined not in self.public:
                 raise Unnameable(defined)
             name: str = self.public[defined]
@@ -290,7 +287,8 @@ class Crate:
             for one in variants:
                 arm = self.shape(f"{path}::{one['name']}", one, one["inner"]["variant"]["kind"])
                 yield f"{head} {{ match it {{ {arm} _ => {{}} }} }}"
-            if "non_exhaustive" not in item["attrs"] and item["name"] not in MAY_GROW:
+            is_whole: bool = len(variants) == len(inner["variants"])
+            if is_whole and "non_exhaustive" not in item["attrs"] and item["name"] not in MAY_GROW:
                 arms: str = " | ".join(f"E::{one['name']} {{ .. }}" for one in variants)
                 yield f"{head} {{ use {path} as E; match it {{ {arms} => {{}} }} }}"
         traits: list[str] = []
@@ -315,7 +313,10 @@ class Crate:
             if block["is_synthetic"] and any("type" in it["kind"] for it in block["generics"]["params"]):
                 return
             parameters, clause = self.generics(block["generics"])
-            trait: str = self.path(block["trait"]).replace("&", "&'static ").replace("&'static '", "&'")
+            # A bound has to name each lifetime, and a type parameter need not outlive `'static`.
+            lifetime: str = "'r" if parameters else "'static"
+            trait: str = self.path(block["trait"]).replace("&", f"&{lifetime} ").replace(f"&{lifetime} '", "&'")
+            trait = f"for<'r> {trait}" if "&'r " in trait else trait
             if not parameters and self.self_type == own:
                 traits.append(trait)
             else:
@@ -333,7 +334,8 @@ class Crate:
                 else:
                     yield f"const NAME: {self.type(inner['type'])} = {member};"
             except Unnameable:
-                yield f"fn NAME() {{ let _ = {member}; }}"
+                parameters, clause = self.generics(block["generics"])
+                yield f"fn NAME{parameters}(){clause} {{ let _ = {member}; }}"
 
     def trait(self, path: str, inner: Json) -> Iterator[str]:
         """Yields a call of each method, and an implementation that has only the required items."""
@@ -368,40 +370,126 @@ class Crate:
     def stand_in(function: Json) -> str:
         return "async { loop {} }" if "impl_trait" in (function["sig"]["output"] or {}) else "loop {}"
 
-    def uses(self) -> Iterator[str]:
-        for path, item in self.exports:
-            yield f"use {path} as _;"
-            if item is None:
+    def uses(self, path: str, item: Json) -> Iterator[str]:
+        kind, inner = kind_of(item)
+        try:
+            if kind in ("struct", "enum"):
+                yield from self.data(path, item)
+            elif kind == "trait":
+                yield from self.trait(path, inner)
+            elif kind == "function":
+                yield self.call(path, inner)
+            elif kind == "constant":
+                yield f"const NAME: {self.type(inner['type'])} = {path};"
+            elif kind == "static":
+                yield f"fn NAME() {{ let _: &{self.type(inner['type'])} = &{path}; }}"
+            elif kind == "type_alias":
+                parameters, _ = self.generics(inner["generics"])
+                alias: str = self.applied(path, inner["generics"])
+                yield f"fn NAME{parameters}(it: {alias}) -> {self.type(inner['type'])} {{ it }}"
+        except Unnameable as missing:
+            print(f"{path}: only its name is tested, because {missing} is private")
+
+
+@dataclass
+class Export:
+    """A public path."""
+
+    path: str
+    is_shown: bool
+    # The crate that defines the item.
+    crate: Crate
+    # `None` if the item is no part of fencepost.
+    item: Json | None
+
+
+class Release:
+    """All crates of a release."""
+
+    def __init__(self, commit: str) -> None:
+        self.public: dict[str, str] = {}
+        crates: list[Crate] = [Crate(document, self.public) for document in documents(commit)]
+        self.crates: dict[str, Crate] = {crate.root["name"]: crate for crate in crates}
+        # An id has a meaning only in its own document. The kind and the path of a definition are the same in all.
+        self.definitions: dict[tuple[str, ...], tuple[Crate, Json]] = {
+            (summary["kind"], *summary["path"]): (crate, crate.index[item_id])
+            for crate in crates
+            for item_id, summary in crate.paths.items()
+            if summary["crate_id"] == 0 and item_id in crate.index
+        }
+
+    def follow(self, crate: Crate, item_id: int) -> tuple[Crate, Json | None]:
+        """Returns the item behind a re-export, and the crate that defines it."""
+        if str(item_id) in crate.index:
+            return crate, crate.index[str(item_id)]
+        summary: Json = crate.paths[str(item_id)]
+        if summary["path"][0] not in self.crates:
+            return crate, None
+        return self.definitions[(summary["kind"], *summary["path"])]
+
+    def walk(self, root: str) -> Iterator[Export]:
+        """Yields each public path of a crate, hidden or not, the shortest first."""
+        modules: deque[Export] = deque([Export(root, True, self.crates[root], self.crates[root].root)])
+        seen: set[tuple[str, str]] = set()
+        while modules:
+            module: Export = modules.popleft()
+            assert module.item is not None, f"{module.path} re-exports all of a foreign module"
+            for item_id in module.item["inner"]["module"]["items"]:
+                item: Json = module.crate.index[str(item_id)]
+                kind, inner = kind_of(item)
+                crate, target = self.follow(module.crate, inner["id"] if kind == "use" else item_id)
+                is_shown: bool = module.is_shown and not has_doc(item, "hidden")
+                if kind == "use" and inner["is_glob"]:
+                    modules.append(Export(module.path, is_shown, crate, target))
+                    continue
+                if target is not None and has_doc(target, "hidden") and not has_doc(item, "inline"):
+                    is_shown = False
+                name: str = inner["name"] if kind == "use" else item["name"]
+                export: Export = Export(f"{module.path}::{name}", is_shown, crate, target)
+                target_kind: str = kind_of(target)[0] if target else ""
+                # A name of the module itself comes first, and shadows the same name from a glob.
+                if (export.path, target_kind) in seen:
+                    continue
+                seen.add((export.path, target_kind))
+                if target_kind == "module":
+                    modules.append(export)
+                yield export
+
+    def uses(self, released: dict[str, bool]) -> Iterator[str]:
+        """Yields the uses of all items that `cargo doc` shows.
+
+        `released` has the paths of the earlier releases, and gets those of this one. Its value says whether the test
+        names the item by this path. An item keeps that name, so an unchanged item gives the same lines again.
+        """
+        exports: list[Export] = [export for root in CRATES for export in self.walk(root)]
+        # A released item that is now hidden can still be a part of a signature.
+        usable: list[Export] = [export for export in exports if export.is_shown or export.path in released]
+        for export in sorted(usable, key=lambda export: (not released.get(export.path), not export.is_shown)):
+            if export.item is not None and kind_of(export.item)[0] != "module":
+                self.public.setdefault(export.crate.defined_at(export.item["id"]), export.path)
+        done: set[str] = set()
+        for export in exports:
+            if not export.is_shown:
                 continue
-            kind, inner = kind_of(item)
-            try:
-                if kind in ("struct", "enum"):
-                    yield from self.data(path, item)
-                elif kind == "trait":
-                    yield from self.trait(path, inner)
-                elif kind == "function":
-                    yield self.call(path, inner)
-                elif kind == "constant":
-                    yield f"const NAME: {self.type(inner['type'])} = {path};"
-                elif kind == "static":
-                    yield f"fn NAME() {{ let _: &{self.type(inner['type'])} = &{path}; }}"
-                elif kind == "type_alias":
-                    parameters, _ = self.generics(inner["generics"])
-                    alias: str = self.applied(path, inner["generics"])
-                    yield f"fn NAME{parameters}(it: {alias}) -> {self.type(inner['type'])} {{ it }}"
-            except Unnameable as missing:
-                print(f"{path}: only its name is tested, because {missing} is private")
+            released.setdefault(export.path, False)
+            yield f"use {export.path} as _;"
+            if export.item is None or kind_of(export.item)[0] == "module":
+                continue
+            path: str = self.public[export.crate.defined_at(export.item["id"])]
+            if path not in done:
+                done.add(path)
+                released[path] = True
+                yield from export.crate.uses(path, export.item)
 
 
 def main() -> None:
     lines: dict[str, None] = {}
+    released: dict[str, bool] = {}
     for commit in RELEASES:
-        public: dict[str, str] = {}
-        for crate in [Crate(document, public) for document in documents(commit)]:
-            for line in crate.uses():
-                has_grown: bool = any(name in line.replace(">::", "::") for name in GREW)
-                if commit != RELEASES[0] or not has_grown:
-                    lines[line] = None
+        for line in Release(commit).uses(released):
+            has_grown: bool = any(name in line.replace(">::", "::") for name in GREW)
+            if commit != RELEASES[0] or not has_grown:
+                lines[line] = None
     text: str = HEAD
     for number, line in enumerate(lines):
         needs_redis: bool = "fencepost::own::redis" in line or " redis::" in line or "<redis::" in line

@@ -2336,14 +2336,43 @@ fn i2328(it: &fencepost::world::RunError) { match it { fencepost::world::RunErro
 fn i2329(_: &fencepost::scenario::Failure) { fn has<X: std::convert::From<fencepost::world::RunError>>() {} has::<fencepost::scenario::Failure>() }
 fn i2330(_: &fencepost::serve::ServeError) { fn has<X: std::convert::From<fencepost::world::RunError>>() {} has::<fencepost::serve::ServeError>() }
 fn i2331() where fencepost::world::RunError: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::convert::From<fencepost::world::LimitReached> + std::convert::From<fencepost::world::UnknownNode> + std::error::Error + std::fmt::Debug + std::fmt::Display + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+use fencepost::faults::toml as _;
+use fencepost::faults::Choices as _;
+use fencepost::faults::Enumerator as _;
+use fencepost::faults::Recorded as _;
+use fencepost::faults::Recorder as _;
+use fencepost::faults::show as _;
+use fencepost::faults::show_signed as _;
+use fencepost::faults::RandomFaults as _;
+use fencepost::faults::draw_fault as _;
+use fencepost::faults::Action as _;
+use fencepost::faults::Fault as _;
+use fencepost::faults::FaultKind as _;
+use fencepost::faults::Groups as _;
+use fencepost::faults::Plan as _;
+use fencepost::faults::Start as _;
+use fencepost::faults::Trigger as _;
+use fencepost::faults::Stage as _;
+use fencepost::models::list as _;
+use fencepost::models::load as _;
+use fencepost::models::locks as _;
+use fencepost::models::machine as _;
+use fencepost::models::message as _;
+use fencepost::models::note as _;
+use fencepost::models::process as _;
+use fencepost::models::random as _;
+use fencepost::models::redis as _;
+use fencepost::models::shop as _;
+use fencepost::models::time as _;
+use fencepost::models::zookeeper as _;
 #[cfg(feature = "redis")] use fencepost::own::redis::ConnectionManager as _;
-#[cfg(feature = "redis")] fn i2333(it: &fencepost::own::redis::ConnectionManager) { match it { fencepost::own::redis::ConnectionManager { .. } => { } } }
-#[cfg(feature = "redis")] fn i2334() where fencepost::own::redis::ConnectionManager: redis::aio::ConnectionLike + std::clone::Clone + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+#[cfg(feature = "redis")] fn i2362(it: &fencepost::own::redis::ConnectionManager) { match it { fencepost::own::redis::ConnectionManager { .. } => { } } }
+#[cfg(feature = "redis")] fn i2363() where fencepost::own::redis::ConnectionManager: redis::aio::ConnectionLike + std::clone::Clone + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 #[cfg(feature = "redis")] use fencepost::own::redis::Connection as _;
-#[cfg(feature = "redis")] fn i2336(it: &fencepost::own::redis::Connection) { match it { fencepost::own::redis::Connection { .. } => { } } }
-#[cfg(feature = "redis")] const fn i2337(a0: fencepost::own::redis::Connection, a1: std::time::Duration) -> fencepost::own::redis::Connection { <fencepost::own::redis::Connection>::with_timeout(a0, a1) }
-#[cfg(feature = "redis")] fn i2338<'s>(a0: &'s fencepost::own::redis::Connection) -> bool { <fencepost::own::redis::Connection>::is_broken(a0) }
-#[cfg(feature = "redis")] fn i2339() where fencepost::own::redis::Connection: redis::aio::ConnectionLike + std::clone::Clone + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+#[cfg(feature = "redis")] fn i2365(it: &fencepost::own::redis::Connection) { match it { fencepost::own::redis::Connection { .. } => { } } }
+#[cfg(feature = "redis")] const fn i2366(a0: fencepost::own::redis::Connection, a1: std::time::Duration) -> fencepost::own::redis::Connection { <fencepost::own::redis::Connection>::with_timeout(a0, a1) }
+#[cfg(feature = "redis")] fn i2367<'s>(a0: &'s fencepost::own::redis::Connection) -> bool { <fencepost::own::redis::Connection>::is_broken(a0) }
+#[cfg(feature = "redis")] fn i2368() where fencepost::own::redis::Connection: redis::aio::ConnectionLike + std::clone::Clone + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::own::zookeeper::Event as _;
 use fencepost::own::zookeeper::Events as _;
 use fencepost::own::zookeeper::KeeperState as _;
@@ -2357,144 +2386,444 @@ use fencepost::own::zookeeper::Stat as _;
 use fencepost::own::zookeeper::WatchedEvent as _;
 use fencepost::own::zookeeper::Zxid as _;
 use fencepost::own::zookeeper::ZooKeeper as _;
-fn i2353(it: &fencepost::own::zookeeper::ZooKeeper) { match it { fencepost::own::zookeeper::ZooKeeper { .. } => { } } }
-async fn i2354<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper, a1: &str, a2: impl std::convert::Into<bytes::Bytes>, a3: fencepost_models::zookeeper::protocol::CreateMode) -> std::result::Result<(std::string::String,fencepost_models::zookeeper::protocol::Stat,), fencepost_models::zookeeper::protocol::ErrorCode> { <fencepost::own::zookeeper::ZooKeeper>::create(a0, a1, a2, a3).await }
-async fn i2355<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper, a1: &str, a2: std::option::Option<i32>) -> std::result::Result<(), fencepost_models::zookeeper::protocol::ErrorCode> { <fencepost::own::zookeeper::ZooKeeper>::delete(a0, a1, a2).await }
-async fn i2356<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper, a1: &str, a2: bool) -> std::result::Result<std::option::Option<fencepost_models::zookeeper::protocol::Stat>, fencepost_models::zookeeper::protocol::ErrorCode> { <fencepost::own::zookeeper::ZooKeeper>::exists(a0, a1, a2).await }
-async fn i2357<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper, a1: &str, a2: bool) -> std::result::Result<(bytes::Bytes,fencepost_models::zookeeper::protocol::Stat,), fencepost_models::zookeeper::protocol::ErrorCode> { <fencepost::own::zookeeper::ZooKeeper>::get_data(a0, a1, a2).await }
-async fn i2358<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper, a1: &str, a2: impl std::convert::Into<bytes::Bytes>, a3: std::option::Option<i32>) -> std::result::Result<fencepost_models::zookeeper::protocol::Stat, fencepost_models::zookeeper::protocol::ErrorCode> { <fencepost::own::zookeeper::ZooKeeper>::set_data(a0, a1, a2, a3).await }
-async fn i2359<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper, a1: &str, a2: bool) -> std::result::Result<(std::vec::Vec<std::string::String>,fencepost_models::zookeeper::protocol::Stat,), fencepost_models::zookeeper::protocol::ErrorCode> { <fencepost::own::zookeeper::ZooKeeper>::get_children(a0, a1, a2).await }
-async fn i2360<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper, a1: std::vec::Vec<fencepost_models::zookeeper::protocol::Op>) -> std::result::Result<std::vec::Vec<std::result::Result<fencepost_models::zookeeper::protocol::Answer, fencepost_models::zookeeper::protocol::ErrorCode>>, fencepost_models::zookeeper::protocol::ErrorCode> { <fencepost::own::zookeeper::ZooKeeper>::multi(a0, a1).await }
-async fn i2361<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper, a1: &str) -> std::result::Result<(), fencepost_models::zookeeper::protocol::ErrorCode> { <fencepost::own::zookeeper::ZooKeeper>::sync(a0, a1).await }
-async fn i2362<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper) -> std::result::Result<(), fencepost_models::zookeeper::protocol::ErrorCode> { <fencepost::own::zookeeper::ZooKeeper>::close(a0).await }
-fn i2363<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper) { <fencepost::own::zookeeper::ZooKeeper>::give_up_session(a0) }
-fn i2364<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper) -> fencepost_models::zookeeper::client::Events { <fencepost::own::zookeeper::ZooKeeper>::events(a0) }
-fn i2365<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper) -> fencepost_models::zookeeper::client::KeeperState { <fencepost::own::zookeeper::ZooKeeper>::state(a0) }
-fn i2366<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper) -> fencepost_models::zookeeper::protocol::SessionId { <fencepost::own::zookeeper::ZooKeeper>::session(a0) }
-fn i2367<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper) -> std::time::Duration { <fencepost::own::zookeeper::ZooKeeper>::session_timeout(a0) }
-fn i2368() where fencepost::own::zookeeper::ZooKeeper: std::clone::Clone + std::marker::Unpin {}
+fn i2382(it: &fencepost::own::zookeeper::ZooKeeper) { match it { fencepost::own::zookeeper::ZooKeeper { .. } => { } } }
+async fn i2383<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper, a1: &str, a2: impl std::convert::Into<bytes::Bytes>, a3: fencepost_models::zookeeper::protocol::CreateMode) -> std::result::Result<(std::string::String,fencepost_models::zookeeper::protocol::Stat,), fencepost_models::zookeeper::protocol::ErrorCode> { <fencepost::own::zookeeper::ZooKeeper>::create(a0, a1, a2, a3).await }
+async fn i2384<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper, a1: &str, a2: std::option::Option<i32>) -> std::result::Result<(), fencepost_models::zookeeper::protocol::ErrorCode> { <fencepost::own::zookeeper::ZooKeeper>::delete(a0, a1, a2).await }
+async fn i2385<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper, a1: &str, a2: bool) -> std::result::Result<std::option::Option<fencepost_models::zookeeper::protocol::Stat>, fencepost_models::zookeeper::protocol::ErrorCode> { <fencepost::own::zookeeper::ZooKeeper>::exists(a0, a1, a2).await }
+async fn i2386<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper, a1: &str, a2: bool) -> std::result::Result<(bytes::Bytes,fencepost_models::zookeeper::protocol::Stat,), fencepost_models::zookeeper::protocol::ErrorCode> { <fencepost::own::zookeeper::ZooKeeper>::get_data(a0, a1, a2).await }
+async fn i2387<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper, a1: &str, a2: impl std::convert::Into<bytes::Bytes>, a3: std::option::Option<i32>) -> std::result::Result<fencepost_models::zookeeper::protocol::Stat, fencepost_models::zookeeper::protocol::ErrorCode> { <fencepost::own::zookeeper::ZooKeeper>::set_data(a0, a1, a2, a3).await }
+async fn i2388<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper, a1: &str, a2: bool) -> std::result::Result<(std::vec::Vec<std::string::String>,fencepost_models::zookeeper::protocol::Stat,), fencepost_models::zookeeper::protocol::ErrorCode> { <fencepost::own::zookeeper::ZooKeeper>::get_children(a0, a1, a2).await }
+async fn i2389<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper, a1: std::vec::Vec<fencepost_models::zookeeper::protocol::Op>) -> std::result::Result<std::vec::Vec<std::result::Result<fencepost_models::zookeeper::protocol::Answer, fencepost_models::zookeeper::protocol::ErrorCode>>, fencepost_models::zookeeper::protocol::ErrorCode> { <fencepost::own::zookeeper::ZooKeeper>::multi(a0, a1).await }
+async fn i2390<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper, a1: &str) -> std::result::Result<(), fencepost_models::zookeeper::protocol::ErrorCode> { <fencepost::own::zookeeper::ZooKeeper>::sync(a0, a1).await }
+async fn i2391<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper) -> std::result::Result<(), fencepost_models::zookeeper::protocol::ErrorCode> { <fencepost::own::zookeeper::ZooKeeper>::close(a0).await }
+fn i2392<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper) { <fencepost::own::zookeeper::ZooKeeper>::give_up_session(a0) }
+fn i2393<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper) -> fencepost_models::zookeeper::client::Events { <fencepost::own::zookeeper::ZooKeeper>::events(a0) }
+fn i2394<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper) -> fencepost_models::zookeeper::client::KeeperState { <fencepost::own::zookeeper::ZooKeeper>::state(a0) }
+fn i2395<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper) -> fencepost_models::zookeeper::protocol::SessionId { <fencepost::own::zookeeper::ZooKeeper>::session(a0) }
+fn i2396<'s>(a0: &'s fencepost::own::zookeeper::ZooKeeper) -> std::time::Duration { <fencepost::own::zookeeper::ZooKeeper>::session_timeout(a0) }
+fn i2397() where fencepost::own::zookeeper::ZooKeeper: std::clone::Clone + std::marker::Unpin {}
+use fencepost::own::machine::NodeId as _;
+use fencepost::own::machine::ConnectionId as _;
+use fencepost::own::machine::TimerId as _;
+use fencepost::own::machine::DiskToken as _;
+use fencepost::own::machine::InputId as _;
+use fencepost::own::machine::CloseReason as _;
+use fencepost::own::machine::Input as _;
+use fencepost::own::machine::Effect as _;
+use fencepost::own::machine::DiskOperation as _;
+use fencepost::own::machine::Files as _;
+use fencepost::own::machine::Boot as _;
+use fencepost::own::machine::Machine as _;
+use fencepost::own::machine::Context as _;
 use fencepost::report::html::Beside as _;
-fn i2370(it: &fencepost::report::html::Beside) { match it { fencepost::report::html::Beside { outcome: f0, what: f1, notice: f2, parting: f3, replay: f4 } => { let _: *const fencepost::scenario::Outcome = f0; let _: *const std::string::String = f1; let _: *const std::option::Option<std::string::String> = f2; let _: *const std::option::Option<fencepost::counterfactual::Parting> = f3; let _: *const std::option::Option<std::string::String> = f4; } } }
-fn i2371() where fencepost::report::html::Beside: std::clone::Clone + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2412(it: &fencepost::report::html::Beside) { match it { fencepost::report::html::Beside { outcome: f0, what: f1, notice: f2, parting: f3, replay: f4 } => { let _: *const fencepost::scenario::Outcome = f0; let _: *const std::string::String = f1; let _: *const std::option::Option<std::string::String> = f2; let _: *const std::option::Option<fencepost::counterfactual::Parting> = f3; let _: *const std::option::Option<std::string::String> = f4; } } }
+fn i2413() where fencepost::report::html::Beside: std::clone::Clone + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::report::html::Besides as _;
-fn i2373(it: &fencepost::report::html::Besides) { match it { fencepost::report::html::Besides { fenced: f0, curve: f1 } => { let _: *const std::option::Option<fencepost::report::html::Beside> = f0; let _: *const std::option::Option<fencepost::likelihood::Curve> = f1; } } }
-fn i2374(a0: &fencepost::scenario::Scenario, a1: &fencepost::scenario::Outcome) -> fencepost::report::html::Besides { <fencepost::report::html::Besides>::of(a0, a1) }
-fn i2375<'s>(a0: &'s fencepost::report::html::Besides, a1: &fencepost::scenario::Scenario, a2: &fencepost::scenario::Outcome, a3: std::option::Option<&str>) -> std::string::String { <fencepost::report::html::Besides>::page(a0, a1, a2, a3) }
-fn i2376() where fencepost::report::html::Besides: std::clone::Clone + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2415(it: &fencepost::report::html::Besides) { match it { fencepost::report::html::Besides { fenced: f0, curve: f1 } => { let _: *const std::option::Option<fencepost::report::html::Beside> = f0; let _: *const std::option::Option<fencepost::likelihood::Curve> = f1; } } }
+fn i2416(a0: &fencepost::scenario::Scenario, a1: &fencepost::scenario::Outcome) -> fencepost::report::html::Besides { <fencepost::report::html::Besides>::of(a0, a1) }
+fn i2417<'s>(a0: &'s fencepost::report::html::Besides, a1: &fencepost::scenario::Scenario, a2: &fencepost::scenario::Outcome, a3: std::option::Option<&str>) -> std::string::String { <fencepost::report::html::Besides>::page(a0, a1, a2, a3) }
+fn i2418() where fencepost::report::html::Besides: std::clone::Clone + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::report::html::claim as _;
-fn i2378(a0: &fencepost::scenario::Outcome) -> std::string::String { fencepost::report::html::claim(a0) }
+fn i2420(a0: &fencepost::scenario::Outcome) -> std::string::String { fencepost::report::html::claim(a0) }
 use fencepost::report::html::Shown as _;
-fn i2380<'a>(it: &fencepost::report::html::Shown<'a>) { match it { fencepost::report::html::Shown { scenario: f0, outcome: f1, replay: f2, beside: f3, curve: f4, notice: f5 } => { let _: *const &'a fencepost::scenario::Scenario = f0; let _: *const &'a fencepost::scenario::Outcome = f1; let _: *const std::option::Option<&'a str> = f2; let _: *const std::option::Option<&'a fencepost::report::html::Beside> = f3; let _: *const std::option::Option<&'a fencepost::likelihood::Curve> = f4; let _: *const std::option::Option<&'a str> = f5; } } }
-const fn i2381<'a>(a0: &'a fencepost::scenario::Scenario, a1: &'a fencepost::scenario::Outcome) -> fencepost::report::html::Shown<'a> { <fencepost::report::html::Shown<'a>>::new(a0, a1) }
-fn i2382<'a>(_: &fencepost::report::html::Shown<'a>) { fn has<'a, X: std::marker::Send>() {} has::<fencepost::report::html::Shown<'a>>() }
-fn i2383<'a>(_: &fencepost::report::html::Shown<'a>) { fn has<'a, X: std::marker::Sync>() {} has::<fencepost::report::html::Shown<'a>>() }
-fn i2384<'a>(_: &fencepost::report::html::Shown<'a>) { fn has<'a, X: std::marker::Unpin>() {} has::<fencepost::report::html::Shown<'a>>() }
-fn i2385<'a>(_: &fencepost::report::html::Shown<'a>) { fn has<'a, X: std::clone::Clone>() {} has::<fencepost::report::html::Shown<'a>>() }
-fn i2386<'a>(_: &fencepost::report::html::Shown<'a>) { fn has<'a, X: std::marker::Copy>() {} has::<fencepost::report::html::Shown<'a>>() }
-fn i2387<'a>(_: &fencepost::report::html::Shown<'a>) { fn has<'a, X: std::fmt::Debug>() {} has::<fencepost::report::html::Shown<'a>>() }
+fn i2422<'a>(it: &fencepost::report::html::Shown<'a>) { match it { fencepost::report::html::Shown { scenario: f0, outcome: f1, replay: f2, beside: f3, curve: f4, notice: f5 } => { let _: *const &'a fencepost::scenario::Scenario = f0; let _: *const &'a fencepost::scenario::Outcome = f1; let _: *const std::option::Option<&'a str> = f2; let _: *const std::option::Option<&'a fencepost::report::html::Beside> = f3; let _: *const std::option::Option<&'a fencepost::likelihood::Curve> = f4; let _: *const std::option::Option<&'a str> = f5; } } }
+const fn i2423<'a>(a0: &'a fencepost::scenario::Scenario, a1: &'a fencepost::scenario::Outcome) -> fencepost::report::html::Shown<'a> { <fencepost::report::html::Shown<'a>>::new(a0, a1) }
+fn i2424<'a>(_: &fencepost::report::html::Shown<'a>) { fn has<'a, X: std::marker::Send>() {} has::<fencepost::report::html::Shown<'a>>() }
+fn i2425<'a>(_: &fencepost::report::html::Shown<'a>) { fn has<'a, X: std::marker::Sync>() {} has::<fencepost::report::html::Shown<'a>>() }
+fn i2426<'a>(_: &fencepost::report::html::Shown<'a>) { fn has<'a, X: std::marker::Unpin>() {} has::<fencepost::report::html::Shown<'a>>() }
+fn i2427<'a>(_: &fencepost::report::html::Shown<'a>) { fn has<'a, X: std::clone::Clone>() {} has::<fencepost::report::html::Shown<'a>>() }
+fn i2428<'a>(_: &fencepost::report::html::Shown<'a>) { fn has<'a, X: std::marker::Copy>() {} has::<fencepost::report::html::Shown<'a>>() }
+fn i2429<'a>(_: &fencepost::report::html::Shown<'a>) { fn has<'a, X: std::fmt::Debug>() {} has::<fencepost::report::html::Shown<'a>>() }
 use fencepost::report::html::page as _;
-fn i2389(a0: &fencepost::report::html::Shown<'_>) -> std::string::String { fencepost::report::html::page(a0) }
+fn i2431(a0: &fencepost::report::html::Shown<'_>) -> std::string::String { fencepost::report::html::page(a0) }
 use fencepost::world::history::RecordId as _;
-fn i2391(it: &fencepost::world::history::RecordId) { match it { fencepost::world::history::RecordId { 0: f0 } => { let _: *const u32 = f0; } } }
-fn i2392() where fencepost::world::history::RecordId: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::Ord + std::cmp::PartialEq + std::cmp::PartialOrd + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2433(it: &fencepost::world::history::RecordId) { match it { fencepost::world::history::RecordId { 0: f0 } => { let _: *const u32 = f0; } } }
+fn i2434() where fencepost::world::history::RecordId: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::Ord + std::cmp::PartialEq + std::cmp::PartialOrd + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::world::history::MessageId as _;
-fn i2394(it: &fencepost::world::history::MessageId) { match it { fencepost::world::history::MessageId { 0: f0 } => { let _: *const u32 = f0; } } }
-fn i2395() where fencepost::world::history::MessageId: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::Ord + std::cmp::PartialEq + std::cmp::PartialOrd + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2436(it: &fencepost::world::history::MessageId) { match it { fencepost::world::history::MessageId { 0: f0 } => { let _: *const u32 = f0; } } }
+fn i2437() where fencepost::world::history::MessageId: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::Ord + std::cmp::PartialEq + std::cmp::PartialOrd + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::world::history::NoteId as _;
-fn i2397(it: &fencepost::world::history::NoteId) { match it { fencepost::world::history::NoteId { 0: f0 } => { let _: *const u32 = f0; } } }
-fn i2398() where fencepost::world::history::NoteId: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::Ord + std::cmp::PartialEq + std::cmp::PartialOrd + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2439(it: &fencepost::world::history::NoteId) { match it { fencepost::world::history::NoteId { 0: f0 } => { let _: *const u32 = f0; } } }
+fn i2440() where fencepost::world::history::NoteId: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::Ord + std::cmp::PartialEq + std::cmp::PartialOrd + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::world::history::FaultId as _;
-fn i2400(it: &fencepost::world::history::FaultId) { match it { fencepost::world::history::FaultId { 0: f0 } => { let _: *const u32 = f0; } } }
-fn i2401() where fencepost::world::history::FaultId: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::Ord + std::cmp::PartialEq + std::cmp::PartialOrd + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2442(it: &fencepost::world::history::FaultId) { match it { fencepost::world::history::FaultId { 0: f0 } => { let _: *const u32 = f0; } } }
+fn i2443() where fencepost::world::history::FaultId: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::Ord + std::cmp::PartialEq + std::cmp::PartialOrd + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::world::history::Record as _;
-fn i2403(it: &fencepost::world::history::Record) { match it { fencepost::world::history::Record { at: f0, cause: f1, node: f2, event: f3, .. } => { let _: *const fencepost::world::SimTime = f0; let _: *const std::option::Option<fencepost::world::history::RecordId> = f1; let _: *const fencepost_models::machine::NodeId = f2; let _: *const fencepost::world::history::Event = f3; } } }
-fn i2404() where fencepost::world::history::Record: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2445(it: &fencepost::world::history::Record) { match it { fencepost::world::history::Record { at: f0, cause: f1, node: f2, event: f3, .. } => { let _: *const fencepost::world::SimTime = f0; let _: *const std::option::Option<fencepost::world::history::RecordId> = f1; let _: *const fencepost_models::machine::NodeId = f2; let _: *const fencepost::world::history::Event = f3; } } }
+fn i2446() where fencepost::world::history::Record: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::world::history::SignedNanos as _;
-fn i2406(it: &fencepost::world::history::SignedNanos) { match *it { fencepost::world::history::SignedNanos { 0: f0 } => { let _: *const i64 = &f0; } } }
-fn i2407(_: &i64) { fn has<X: std::convert::From<fencepost::world::history::SignedNanos>>() {} has::<i64>() }
-fn i2408() where fencepost::world::history::SignedNanos: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2448(it: &fencepost::world::history::SignedNanos) { match *it { fencepost::world::history::SignedNanos { 0: f0 } => { let _: *const i64 = &f0; } } }
+fn i2449(_: &i64) { fn has<X: std::convert::From<fencepost::world::history::SignedNanos>>() {} has::<i64>() }
+fn i2450() where fencepost::world::history::SignedNanos: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::world::history::LossReason as _;
-fn i2410(it: &fencepost::world::history::LossReason) { match it { fencepost::world::history::LossReason::ConnectionGone {  } => { } _ => {} } }
-fn i2411(it: &fencepost::world::history::LossReason) { match it { fencepost::world::history::LossReason::SenderLostPower {  } => { } _ => {} } }
-fn i2412(it: &fencepost::world::history::LossReason) { match it { fencepost::world::history::LossReason::GaveUp {  } => { } _ => {} } }
-fn i2413(it: &fencepost::world::history::LossReason) { match it { fencepost::world::history::LossReason::ReceiverGone {  } => { } _ => {} } }
-fn i2414() where fencepost::world::history::LossReason: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2452(it: &fencepost::world::history::LossReason) { match it { fencepost::world::history::LossReason::ConnectionGone {  } => { } _ => {} } }
+fn i2453(it: &fencepost::world::history::LossReason) { match it { fencepost::world::history::LossReason::SenderLostPower {  } => { } _ => {} } }
+fn i2454(it: &fencepost::world::history::LossReason) { match it { fencepost::world::history::LossReason::GaveUp {  } => { } _ => {} } }
+fn i2455(it: &fencepost::world::history::LossReason) { match it { fencepost::world::history::LossReason::ReceiverGone {  } => { } _ => {} } }
+fn i2456() where fencepost::world::history::LossReason: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::world::history::Event as _;
-fn i2416(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Started { incarnation: f0 } => { let _: *const u32 = f0; } _ => {} } }
-fn i2417(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Sent { 0: f0 } => { let _: *const fencepost::world::history::MessageId = f0; } _ => {} } }
-fn i2418(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Delivered { 0: f0 } => { let _: *const fencepost::world::history::MessageId = f0; } _ => {} } }
-fn i2419(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Waiting { 0: f0 } => { let _: *const fencepost::world::history::MessageId = f0; } _ => {} } }
-fn i2420(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Blocked { 0: f0 } => { let _: *const fencepost::world::history::MessageId = f0; } _ => {} } }
-fn i2421(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Held { 0: f0 } => { let _: *const fencepost::world::history::MessageId = f0; } _ => {} } }
-fn i2422(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Lost { message: f0, reason: f1 } => { let _: *const fencepost::world::history::MessageId = f0; let _: *const fencepost::world::history::LossReason = f1; } _ => {} } }
-fn i2423(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Connecting { connection: f0, peer: f1 } => { let _: *const fencepost_models::machine::ConnectionId = f0; let _: *const fencepost_models::machine::NodeId = f1; } _ => {} } }
-fn i2424(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Connected { 0: f0 } => { let _: *const fencepost_models::machine::ConnectionId = f0; } _ => {} } }
-fn i2425(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Accepted { 0: f0 } => { let _: *const fencepost_models::machine::ConnectionId = f0; } _ => {} } }
-fn i2426(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Closed { 0: f0 } => { let _: *const fencepost_models::machine::ConnectionId = f0; } _ => {} } }
-fn i2427(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::ConnectionLost { connection: f0, reason: f1 } => { let _: *const fencepost_models::machine::ConnectionId = f0; let _: *const fencepost_models::machine::CloseReason = f1; } _ => {} } }
-fn i2428(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::TimerFired {  } => { } _ => {} } }
-fn i2429(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::DiskDone {  } => { } _ => {} } }
-fn i2430(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Noted { 0: f0 } => { let _: *const fencepost::world::history::NoteId = f0; } _ => {} } }
-fn i2431(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::FaultBegan { 0: f0 } => { let _: *const fencepost::world::history::FaultId = f0; } _ => {} } }
-fn i2432(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::FaultEnded { 0: f0 } => { let _: *const fencepost::world::history::FaultId = f0; } _ => {} } }
-fn i2433(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Paused {  } => { } _ => {} } }
-fn i2434(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Resumed {  } => { } _ => {} } }
-fn i2435(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Crashed {  } => { } _ => {} } }
-fn i2436(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::PowerLost {  } => { } _ => {} } }
-fn i2437(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::ClockJumped { by_nanos: f0 } => { let _: *const fencepost::world::history::SignedNanos = f0; } _ => {} } }
-fn i2438(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::ClockDrifts { ppm: f0 } => { let _: *const i32 = f0; } _ => {} } }
-fn i2439(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::TasksRan {  } => { } _ => {} } }
-fn i2440(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::OperatorAsked {  } => { } _ => {} } }
-const fn i2441(a0: fencepost::world::history::Event) -> &'static str { <fencepost::world::history::Event>::name(a0) }
-fn i2442() where fencepost::world::history::Event: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2458(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Started { incarnation: f0 } => { let _: *const u32 = f0; } _ => {} } }
+fn i2459(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Sent { 0: f0 } => { let _: *const fencepost::world::history::MessageId = f0; } _ => {} } }
+fn i2460(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Delivered { 0: f0 } => { let _: *const fencepost::world::history::MessageId = f0; } _ => {} } }
+fn i2461(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Waiting { 0: f0 } => { let _: *const fencepost::world::history::MessageId = f0; } _ => {} } }
+fn i2462(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Blocked { 0: f0 } => { let _: *const fencepost::world::history::MessageId = f0; } _ => {} } }
+fn i2463(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Held { 0: f0 } => { let _: *const fencepost::world::history::MessageId = f0; } _ => {} } }
+fn i2464(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Lost { message: f0, reason: f1 } => { let _: *const fencepost::world::history::MessageId = f0; let _: *const fencepost::world::history::LossReason = f1; } _ => {} } }
+fn i2465(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Connecting { connection: f0, peer: f1 } => { let _: *const fencepost_models::machine::ConnectionId = f0; let _: *const fencepost_models::machine::NodeId = f1; } _ => {} } }
+fn i2466(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Connected { 0: f0 } => { let _: *const fencepost_models::machine::ConnectionId = f0; } _ => {} } }
+fn i2467(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Accepted { 0: f0 } => { let _: *const fencepost_models::machine::ConnectionId = f0; } _ => {} } }
+fn i2468(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Closed { 0: f0 } => { let _: *const fencepost_models::machine::ConnectionId = f0; } _ => {} } }
+fn i2469(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::ConnectionLost { connection: f0, reason: f1 } => { let _: *const fencepost_models::machine::ConnectionId = f0; let _: *const fencepost_models::machine::CloseReason = f1; } _ => {} } }
+fn i2470(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::TimerFired {  } => { } _ => {} } }
+fn i2471(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::DiskDone {  } => { } _ => {} } }
+fn i2472(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Noted { 0: f0 } => { let _: *const fencepost::world::history::NoteId = f0; } _ => {} } }
+fn i2473(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::FaultBegan { 0: f0 } => { let _: *const fencepost::world::history::FaultId = f0; } _ => {} } }
+fn i2474(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::FaultEnded { 0: f0 } => { let _: *const fencepost::world::history::FaultId = f0; } _ => {} } }
+fn i2475(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Paused {  } => { } _ => {} } }
+fn i2476(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Resumed {  } => { } _ => {} } }
+fn i2477(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::Crashed {  } => { } _ => {} } }
+fn i2478(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::PowerLost {  } => { } _ => {} } }
+fn i2479(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::ClockJumped { by_nanos: f0 } => { let _: *const fencepost::world::history::SignedNanos = f0; } _ => {} } }
+fn i2480(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::ClockDrifts { ppm: f0 } => { let _: *const i32 = f0; } _ => {} } }
+fn i2481(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::TasksRan {  } => { } _ => {} } }
+fn i2482(it: &fencepost::world::history::Event) { match it { fencepost::world::history::Event::OperatorAsked {  } => { } _ => {} } }
+const fn i2483(a0: fencepost::world::history::Event) -> &'static str { <fencepost::world::history::Event>::name(a0) }
+fn i2484() where fencepost::world::history::Event: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::world::history::Envelope as _;
-fn i2444(it: &fencepost::world::history::Envelope) { match it { fencepost::world::history::Envelope { message: f0, from: f1, to: f2, connection: f3, sent: f4 } => { let _: *const fencepost_models::message::Message = f0; let _: *const fencepost_models::machine::NodeId = f1; let _: *const fencepost_models::machine::NodeId = f2; let _: *const fencepost_models::machine::ConnectionId = f3; let _: *const fencepost::world::history::RecordId = f4; } } }
-fn i2445() where fencepost::world::history::Envelope: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2486(it: &fencepost::world::history::Envelope) { match it { fencepost::world::history::Envelope { message: f0, from: f1, to: f2, connection: f3, sent: f4 } => { let _: *const fencepost_models::message::Message = f0; let _: *const fencepost_models::machine::NodeId = f1; let _: *const fencepost_models::machine::NodeId = f2; let _: *const fencepost_models::machine::ConnectionId = f3; let _: *const fencepost::world::history::RecordId = f4; } } }
+fn i2487() where fencepost::world::history::Envelope: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::world::history::History as _;
-fn i2447(it: &fencepost::world::history::History) { match it { fencepost::world::history::History { nodes: f0, faults: f1, .. } => { let _: *const std::vec::Vec<std::string::String> = f0; let _: *const std::vec::Vec<fencepost_faults::FaultKind> = f1; } } }
-fn i2448<'s>(a0: &'s fencepost::world::history::History) -> fencepost::world::Digest { <fencepost::world::history::History>::digest(a0) }
-fn i2449<'s>(a0: &'s fencepost::world::history::History, a1: &mut std::vec::Vec<u8>, a2: &fencepost::world::history::Record) { <fencepost::world::history::History>::encode_record(a0, a1, a2) }
-fn i2450(a0: std::vec::Vec<std::string::String>, a1: std::vec::Vec<fencepost_faults::FaultKind>) -> fencepost::world::history::History { <fencepost::world::history::History>::new(a0, a1) }
-fn i2451<'s>(a0: &'s fencepost::world::history::History) -> &'s [fencepost::world::history::Record] { <fencepost::world::history::History>::records(a0) }
-fn i2452<'s>(a0: &'s fencepost::world::history::History) -> &'s [fencepost::world::history::Envelope] { <fencepost::world::history::History>::messages(a0) }
-fn i2453<'s>(a0: &'s fencepost::world::history::History, a1: fencepost::world::history::MessageId) -> &'s fencepost::world::history::Envelope { <fencepost::world::history::History>::message(a0, a1) }
-fn i2454<'s>(a0: &'s fencepost::world::history::History, a1: fencepost::world::history::RecordId) -> std::option::Option<&'s fencepost::world::history::Record> { <fencepost::world::history::History>::record(a0, a1) }
-fn i2455<'s>(a0: &'s fencepost::world::history::History, a1: &fencepost::world::history::Record) -> std::option::Option<&'s fencepost_models::note::Note> { <fencepost::world::history::History>::note_of(a0, a1) }
-fn i2456<'s>(a0: &'s fencepost::world::history::History, a1: fencepost::world::history::NoteId) -> &'s fencepost_models::note::Note { <fencepost::world::history::History>::note(a0, a1) }
-fn i2457<'s>(a0: &'s fencepost::world::history::History) -> impl std::iter::Iterator<Item = (fencepost::world::history::RecordId,&'s fencepost::world::history::Record,&'s fencepost_models::note::Note,)> { <fencepost::world::history::History>::notes(a0) }
-fn i2458<'s>(a0: &'s fencepost::world::history::History) -> impl std::iter::Iterator<Item = (fencepost::world::history::RecordId,&'s fencepost::world::history::Record,)> { <fencepost::world::history::History>::incidents(a0) }
-fn i2459<'s>(a0: &'s fencepost::world::history::History) -> impl std::iter::Iterator<Item = (fencepost::world::history::RecordId,&'s fencepost::world::history::Record,)> { <fencepost::world::history::History>::deaths(a0) }
-fn i2460<'s>(a0: &'s fencepost::world::history::History, a1: fencepost_models::machine::NodeId) -> &'s str { <fencepost::world::history::History>::name(a0, a1) }
-fn i2461<'s>(a0: &'s fencepost::world::history::History, a1: fencepost_models::machine::NodeId, a2: u32) -> std::string::String { <fencepost::world::history::History>::thread_name(a0, a1, a2) }
-const fn i2462<'s>(a0: &'s fencepost::world::history::History) -> u64 { <fencepost::world::history::History>::delivered(a0) }
-fn i2463<'s>(a0: &'s fencepost::world::history::History) -> u64 { <fencepost::world::history::History>::memory(a0) }
-fn i2464<'s>(a0: &'s fencepost::world::history::History, a1: &fencepost::world::history::Envelope) -> fencepost::world::SimTime { <fencepost::world::history::History>::sent_at(a0, a1) }
-fn i2465<'s>(a0: &'s fencepost::world::history::History, a1: &fencepost::world::history::Record) -> std::option::Option<fencepost::world::history::MessageId> { <fencepost::world::history::History>::brought_by(a0, a1) }
-fn i2466<'s>(a0: &'s fencepost::world::history::History, a1: &fencepost::world::history::Envelope, a2: fencepost::world::SimTime) -> std::time::Duration { <fencepost::world::history::History>::under_way(a0, a1, a2) }
-fn i2467<'s>(a0: &'s fencepost::world::history::History) -> fencepost::world::SimTime { <fencepost::world::history::History>::end(a0) }
-fn i2468<'s>(a0: &'s fencepost::world::history::History, a1: fencepost::world::history::FaultId) -> fencepost::world::SimTime { <fencepost::world::history::History>::slowed_until(a0, a1) }
-fn i2469() where fencepost::world::history::History: std::clone::Clone + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2489(it: &fencepost::world::history::History) { match it { fencepost::world::history::History { nodes: f0, faults: f1, .. } => { let _: *const std::vec::Vec<std::string::String> = f0; let _: *const std::vec::Vec<fencepost_faults::FaultKind> = f1; } } }
+fn i2490<'s>(a0: &'s fencepost::world::history::History) -> fencepost::world::Digest { <fencepost::world::history::History>::digest(a0) }
+fn i2491<'s>(a0: &'s fencepost::world::history::History, a1: &mut std::vec::Vec<u8>, a2: &fencepost::world::history::Record) { <fencepost::world::history::History>::encode_record(a0, a1, a2) }
+fn i2492(a0: std::vec::Vec<std::string::String>, a1: std::vec::Vec<fencepost_faults::FaultKind>) -> fencepost::world::history::History { <fencepost::world::history::History>::new(a0, a1) }
+fn i2493<'s>(a0: &'s fencepost::world::history::History) -> &'s [fencepost::world::history::Record] { <fencepost::world::history::History>::records(a0) }
+fn i2494<'s>(a0: &'s fencepost::world::history::History) -> &'s [fencepost::world::history::Envelope] { <fencepost::world::history::History>::messages(a0) }
+fn i2495<'s>(a0: &'s fencepost::world::history::History, a1: fencepost::world::history::MessageId) -> &'s fencepost::world::history::Envelope { <fencepost::world::history::History>::message(a0, a1) }
+fn i2496<'s>(a0: &'s fencepost::world::history::History, a1: fencepost::world::history::RecordId) -> std::option::Option<&'s fencepost::world::history::Record> { <fencepost::world::history::History>::record(a0, a1) }
+fn i2497<'s>(a0: &'s fencepost::world::history::History, a1: &fencepost::world::history::Record) -> std::option::Option<&'s fencepost_models::note::Note> { <fencepost::world::history::History>::note_of(a0, a1) }
+fn i2498<'s>(a0: &'s fencepost::world::history::History, a1: fencepost::world::history::NoteId) -> &'s fencepost_models::note::Note { <fencepost::world::history::History>::note(a0, a1) }
+fn i2499<'s>(a0: &'s fencepost::world::history::History) -> impl std::iter::Iterator<Item = (fencepost::world::history::RecordId,&'s fencepost::world::history::Record,&'s fencepost_models::note::Note,)> { <fencepost::world::history::History>::notes(a0) }
+fn i2500<'s>(a0: &'s fencepost::world::history::History) -> impl std::iter::Iterator<Item = (fencepost::world::history::RecordId,&'s fencepost::world::history::Record,)> { <fencepost::world::history::History>::incidents(a0) }
+fn i2501<'s>(a0: &'s fencepost::world::history::History) -> impl std::iter::Iterator<Item = (fencepost::world::history::RecordId,&'s fencepost::world::history::Record,)> { <fencepost::world::history::History>::deaths(a0) }
+fn i2502<'s>(a0: &'s fencepost::world::history::History, a1: fencepost_models::machine::NodeId) -> &'s str { <fencepost::world::history::History>::name(a0, a1) }
+fn i2503<'s>(a0: &'s fencepost::world::history::History, a1: fencepost_models::machine::NodeId, a2: u32) -> std::string::String { <fencepost::world::history::History>::thread_name(a0, a1, a2) }
+const fn i2504<'s>(a0: &'s fencepost::world::history::History) -> u64 { <fencepost::world::history::History>::delivered(a0) }
+fn i2505<'s>(a0: &'s fencepost::world::history::History) -> u64 { <fencepost::world::history::History>::memory(a0) }
+fn i2506<'s>(a0: &'s fencepost::world::history::History, a1: &fencepost::world::history::Envelope) -> fencepost::world::SimTime { <fencepost::world::history::History>::sent_at(a0, a1) }
+fn i2507<'s>(a0: &'s fencepost::world::history::History, a1: &fencepost::world::history::Record) -> std::option::Option<fencepost::world::history::MessageId> { <fencepost::world::history::History>::brought_by(a0, a1) }
+fn i2508<'s>(a0: &'s fencepost::world::history::History, a1: &fencepost::world::history::Envelope, a2: fencepost::world::SimTime) -> std::time::Duration { <fencepost::world::history::History>::under_way(a0, a1, a2) }
+fn i2509<'s>(a0: &'s fencepost::world::history::History) -> fencepost::world::SimTime { <fencepost::world::history::History>::end(a0) }
+fn i2510<'s>(a0: &'s fencepost::world::history::History, a1: fencepost::world::history::FaultId) -> fencepost::world::SimTime { <fencepost::world::history::History>::slowed_until(a0, a1) }
+fn i2511() where fencepost::world::history::History: std::clone::Clone + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::world::live::Outside as _;
-fn i2471<'s, This: fencepost::world::live::Outside>(a0: &'s mut This, a1: std::option::Option<fencepost::world::SimTime>) -> std::option::Option<fencepost::world::SimTime> { This::wait(a0, a1) }
-fn i2472<'s, This: fencepost::world::live::Outside>(a0: &'s mut This, a1: &fencepost::world::history::History, a2: &[fencepost::world::history::Record]) { This::hear(a0, a1, a2) }
-fn i2473<'s, This: fencepost::world::live::Outside>(a0: &'s mut This, a1: &mut fencepost::world::live::Live<'_>) -> bool { This::take_turn(a0, a1) }
-mod i2474 { struct Mine<X>(X); impl<X> fencepost::world::live::Outside for Mine<X> where X: Sized { fn wait(self: &mut Self, a1: std::option::Option<fencepost::world::SimTime>) -> std::option::Option<fencepost::world::SimTime> { loop {} } fn hear(self: &mut Self, a1: &fencepost::world::history::History, a2: &[fencepost::world::history::Record]) { loop {} } fn take_turn(self: &mut Self, a1: &mut fencepost::world::live::Live<'_>) -> bool { loop {} } } }
+fn i2513<'s, This: fencepost::world::live::Outside>(a0: &'s mut This, a1: std::option::Option<fencepost::world::SimTime>) -> std::option::Option<fencepost::world::SimTime> { This::wait(a0, a1) }
+fn i2514<'s, This: fencepost::world::live::Outside>(a0: &'s mut This, a1: &fencepost::world::history::History, a2: &[fencepost::world::history::Record]) { This::hear(a0, a1, a2) }
+fn i2515<'s, This: fencepost::world::live::Outside>(a0: &'s mut This, a1: &mut fencepost::world::live::Live<'_>) -> bool { This::take_turn(a0, a1) }
+mod i2516 { struct Mine<X>(X); impl<X> fencepost::world::live::Outside for Mine<X> where X: Sized { fn wait(self: &mut Self, a1: std::option::Option<fencepost::world::SimTime>) -> std::option::Option<fencepost::world::SimTime> { loop {} } fn hear(self: &mut Self, a1: &fencepost::world::history::History, a2: &[fencepost::world::history::Record]) { loop {} } fn take_turn(self: &mut Self, a1: &mut fencepost::world::live::Live<'_>) -> bool { loop {} } } }
 use fencepost::world::live::Live as _;
-fn i2476<'w>(it: &fencepost::world::live::Live<'w>) { match it { fencepost::world::live::Live { .. } => { } } }
-const i2477: usize = <fencepost::world::live::Live<'_>>::REMEMBERED;
-fn i2478<'s>(a0: &'s fencepost::world::live::Live<'_>) -> fencepost::world::SimTime { <fencepost::world::live::Live<'_>>::now(a0) }
-fn i2479<'s>(a0: &'s mut fencepost::world::live::Live<'_>, a1: impl std::ops::FnOnce(&mut fencepost_models::machine::Context<'_>)) { <fencepost::world::live::Live<'_>>::speak(a0, a1) }
-fn i2480<'s>(a0: &'s mut fencepost::world::live::Live<'_>, a1: fencepost_models::machine::NodeId) -> fencepost::world::live::Health { <fencepost::world::live::Live<'_>>::health(a0, a1) }
-fn i2481<'s>(a0: &'s mut fencepost::world::live::Live<'_>, a1: &fencepost_faults::Plan) -> std::result::Result<(), fencepost::world::UnknownNode> { <fencepost::world::live::Live<'_>>::inject(a0, a1) }
-fn i2482<'s>(a0: &'s mut fencepost::world::live::Live<'_>) -> usize { <fencepost::world::live::Live<'_>>::heal(a0) }
-fn i2483<'s>(a0: &'s fencepost::world::live::Live<'_>) -> impl std::iter::Iterator<Item = (&'s fencepost_faults::Fault,std::option::Option<fencepost::world::SimTime>,)> { <fencepost::world::live::Live<'_>>::faults(a0) }
-fn i2484<'w>(_: &fencepost::world::live::Live<'w>) { fn has<'w, X: std::marker::Unpin>() {} has::<fencepost::world::live::Live<'w>>() }
+fn i2518<'w>(it: &fencepost::world::live::Live<'w>) { match it { fencepost::world::live::Live { .. } => { } } }
+const i2519: usize = <fencepost::world::live::Live<'_>>::REMEMBERED;
+fn i2520<'s>(a0: &'s fencepost::world::live::Live<'_>) -> fencepost::world::SimTime { <fencepost::world::live::Live<'_>>::now(a0) }
+fn i2521<'s>(a0: &'s mut fencepost::world::live::Live<'_>, a1: impl std::ops::FnOnce(&mut fencepost_models::machine::Context<'_>)) { <fencepost::world::live::Live<'_>>::speak(a0, a1) }
+fn i2522<'s>(a0: &'s mut fencepost::world::live::Live<'_>, a1: fencepost_models::machine::NodeId) -> fencepost::world::live::Health { <fencepost::world::live::Live<'_>>::health(a0, a1) }
+fn i2523<'s>(a0: &'s mut fencepost::world::live::Live<'_>, a1: &fencepost_faults::Plan) -> std::result::Result<(), fencepost::world::UnknownNode> { <fencepost::world::live::Live<'_>>::inject(a0, a1) }
+fn i2524<'s>(a0: &'s mut fencepost::world::live::Live<'_>) -> usize { <fencepost::world::live::Live<'_>>::heal(a0) }
+fn i2525<'s>(a0: &'s fencepost::world::live::Live<'_>) -> impl std::iter::Iterator<Item = (&'s fencepost_faults::Fault,std::option::Option<fencepost::world::SimTime>,)> { <fencepost::world::live::Live<'_>>::faults(a0) }
+fn i2526<'w>(_: &fencepost::world::live::Live<'w>) { fn has<'w, X: std::marker::Unpin>() {} has::<fencepost::world::live::Live<'w>>() }
 use fencepost::world::live::Health as _;
-fn i2486(it: &fencepost::world::live::Health) { match it { fencepost::world::live::Health::Up {  } => { } _ => {} } }
-fn i2487(it: &fencepost::world::live::Health) { match it { fencepost::world::live::Health::Paused {  } => { } _ => {} } }
-fn i2488(it: &fencepost::world::live::Health) { match it { fencepost::world::live::Health::Down {  } => { } _ => {} } }
-fn i2489(it: &fencepost::world::live::Health) { match it { fencepost::world::live::Health::Dark {  } => { } _ => {} } }
-fn i2490() where fencepost::world::live::Health: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2528(it: &fencepost::world::live::Health) { match it { fencepost::world::live::Health::Up {  } => { } _ => {} } }
+fn i2529(it: &fencepost::world::live::Health) { match it { fencepost::world::live::Health::Paused {  } => { } _ => {} } }
+fn i2530(it: &fencepost::world::live::Health) { match it { fencepost::world::live::Health::Down {  } => { } _ => {} } }
+fn i2531(it: &fencepost::world::live::Health) { match it { fencepost::world::live::Health::Dark {  } => { } _ => {} } }
+fn i2532() where fencepost::world::live::Health: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+use fencepost::faults::toml::Document as _;
+use fencepost::faults::toml::Nodes as _;
+use fencepost::faults::toml::plan_from_toml as _;
+use fencepost::faults::toml::read_plan as _;
+use fencepost::faults::toml::Problem as _;
+use fencepost::faults::toml::Problems as _;
+use fencepost::faults::toml::listing as _;
+use fencepost::faults::toml::near_miss as _;
+use fencepost::faults::toml::quoted as _;
+use fencepost::faults::toml::MAX_DURATION as _;
+use fencepost::faults::toml::QuantityError as _;
+use fencepost::faults::toml::parse_duration as _;
+use fencepost::faults::toml::parse_size as _;
+use fencepost::faults::toml::show_size as _;
+use fencepost::faults::toml::Table as _;
+use fencepost::faults::toml::Value as _;
+use fencepost::faults::toml::duration as _;
+use fencepost::faults::toml::plan_to_toml as _;
+use fencepost::faults::toml::string as _;
+use fencepost::faults::toml::strings as _;
+use fencepost::models::list::push as _;
+use fencepost::models::load::LoadSettings as _;
+use fencepost::models::load::set_keys as _;
+use fencepost::models::load::KEY_PREFIX as _;
+use fencepost::models::locks::curator as _;
+use fencepost::models::locks::jvm as _;
+use fencepost::models::locks::none as _;
+use fencepost::models::locks::own as _;
+use fencepost::models::locks::redis as _;
+use fencepost::models::locks::redisson as _;
+use fencepost::models::locks::redlock as _;
+use fencepost::models::locks::zookeeper as _;
+use fencepost::models::locks::Lost as _;
+use fencepost::models::locks::scripts as _;
+use fencepost::models::locks::Grant as _;
+use fencepost::models::locks::Origin as _;
+use fencepost::models::locks::Lock as _;
+use fencepost::models::locks::Guarded as _;
+use fencepost::models::locks::Held as _;
+use fencepost::models::machine::NodeId as _;
+use fencepost::models::machine::ConnectionId as _;
+use fencepost::models::machine::TimerId as _;
+use fencepost::models::machine::DiskToken as _;
+use fencepost::models::machine::InputId as _;
+use fencepost::models::machine::CloseReason as _;
+use fencepost::models::machine::Input as _;
+use fencepost::models::machine::Effect as _;
+use fencepost::models::machine::DiskOperation as _;
+use fencepost::models::machine::Files as _;
+use fencepost::models::machine::Boot as _;
+use fencepost::models::machine::Machine as _;
+use fencepost::models::machine::Context as _;
+use fencepost::models::message::Message as _;
+use fencepost::models::note::Name as _;
+use fencepost::models::note::ReleaseOutcome as _;
+use fencepost::models::note::Note as _;
+use fencepost::models::process::Connection as _;
+use fencepost::models::process::Host as _;
+use fencepost::models::process::Sleep as _;
+use fencepost::models::process::TimedOut as _;
+use fencepost::models::process::BoxedFuture as _;
+use fencepost::models::process::Process as _;
+use fencepost::models::process::Outside as _;
+use fencepost::models::process::Hosted as _;
+use fencepost::models::random::Random as _;
+use fencepost::models::random::OtherFuture as _;
+use fencepost::models::redis::address as _;
+use fencepost::models::redis::client as _;
+use fencepost::models::redis::cluster as _;
+use fencepost::models::redis::engine as _;
+use fencepost::models::redis::keyspace as _;
+use fencepost::models::redis::resp as _;
+use fencepost::models::redis::sentinel as _;
+use fencepost::models::redis::server as _;
+use fencepost::models::redis::supervised as _;
+use fencepost::models::shop::buyer as _;
+use fencepost::models::shop::ids as _;
+use fencepost::models::shop::orders as _;
+use fencepost::models::shop::protocol as _;
+use fencepost::models::shop::store as _;
+use fencepost::models::shop::Fencing as _;
+use fencepost::models::shop::Orders as _;
+use fencepost::models::shop::ShopReply as _;
+use fencepost::models::shop::ShopRequest as _;
+use fencepost::models::time::Wall as _;
+use fencepost::models::time::Mono as _;
+use fencepost::models::time::LocalClock as _;
+use fencepost::models::time::nanos as _;
+use fencepost::models::zookeeper::client as _;
+use fencepost::models::zookeeper::election as _;
+use fencepost::models::zookeeper::jute as _;
+use fencepost::models::zookeeper::protocol as _;
+use fencepost::models::zookeeper::server as _;
+use fencepost::models::zookeeper::tree as _;
+use fencepost::models::zookeeper::txn as _;
+use fencepost::models::zookeeper::EnsembleSettings as _;
+use fencepost::models::zookeeper::is_path as _;
+use fencepost::models::locks::curator::InterProcessMutex as _;
+use fencepost::models::locks::curator::MAX_RETRIES_LIMIT as _;
+use fencepost::models::locks::curator::Reaction as _;
+use fencepost::models::locks::curator::OnReconnected as _;
+use fencepost::models::locks::curator::CuratorSettings as _;
+use fencepost::models::locks::jvm::JvmLockSettings as _;
+use fencepost::models::locks::jvm::JvmLock as _;
+use fencepost::models::locks::jvm::JvmThread as _;
+use fencepost::models::locks::none::NoLock as _;
+use fencepost::models::locks::own::OwnLock as _;
+use fencepost::models::locks::own::Own as _;
+use fencepost::models::locks::own::work_under as _;
+use fencepost::models::locks::redis::set_nx as _;
+use fencepost::models::locks::redis::set_nx_plain_del as _;
+use fencepost::models::locks::redis::setnx_expire as _;
+use fencepost::models::locks::redis::RedisLockSettings as _;
+use fencepost::models::locks::redisson::multi as _;
+use fencepost::models::locks::redisson::rlock as _;
+use fencepost::models::locks::redisson::RedissonSettings as _;
+use fencepost::models::locks::redlock::AskNodes as _;
+use fencepost::models::locks::redlock::Clock as _;
+use fencepost::models::locks::redlock::RedlockSettings as _;
+use fencepost::models::locks::redlock::ReleaseAfter as _;
+use fencepost::models::locks::redlock::Tokens as _;
+use fencepost::models::locks::redlock::WaitFor as _;
+use fencepost::models::locks::redlock::Redlock as _;
+use fencepost::models::locks::zookeeper::WriteLock as _;
+use fencepost::models::locks::zookeeper::Watching as _;
+use fencepost::models::locks::zookeeper::OnDisconnect as _;
+use fencepost::models::locks::zookeeper::Leftover as _;
+use fencepost::models::locks::zookeeper::Token as _;
+use fencepost::models::locks::zookeeper::ZooKeeperLockSettings as _;
+use fencepost::models::redis::address::REDIS_PORT as _;
+use fencepost::models::redis::address::SENTINEL_PORT as _;
+use fencepost::models::redis::address::AddressBook as _;
+use fencepost::models::redis::address::host as _;
+use fencepost::models::redis::address::redis_port as _;
+use fencepost::models::redis::address::sentinel_port as _;
+use fencepost::models::redis::address::node as _;
+use fencepost::models::redis::client::reshard as _;
+use fencepost::models::redis::client::Address as _;
+use fencepost::models::redis::client::Discovery as _;
+use fencepost::models::redis::client::PubSub as _;
+use fencepost::models::redis::client::Subscription as _;
+use fencepost::models::redis::client::CallError as _;
+use fencepost::models::redis::client::unless_refused as _;
+use fencepost::models::redis::client::Script as _;
+use fencepost::models::redis::client::ScriptCall as _;
+use fencepost::models::redis::client::ClientSettings as _;
+use fencepost::models::redis::client::Client as _;
+use fencepost::models::redis::cluster::Body as _;
+use fencepost::models::redis::cluster::BusMessage as _;
+use fencepost::models::redis::cluster::Gossip as _;
+use fencepost::models::redis::cluster::GossipEntry as _;
+use fencepost::models::redis::cluster::Flags as _;
+use fencepost::models::redis::cluster::NodeName as _;
+use fencepost::models::redis::cluster::ClusterSettings as _;
+use fencepost::models::redis::cluster::KnownNode as _;
+use fencepost::models::redis::cluster::SLOTS as _;
+use fencepost::models::redis::cluster::SlotSet as _;
+use fencepost::models::redis::cluster::key_slot as _;
+use fencepost::models::redis::engine::Data as _;
+use fencepost::models::redis::engine::Change as _;
+use fencepost::models::redis::engine::Engine as _;
+use fencepost::models::redis::keyspace::Hash as _;
+use fencepost::models::redis::keyspace::ListLimits as _;
+use fencepost::models::redis::keyspace::Value as _;
+use fencepost::models::redis::keyspace::Keyspace as _;
+use fencepost::models::redis::resp::CommandDecoder as _;
+use fencepost::models::redis::resp::encode_command as _;
+use fencepost::models::redis::resp::ReplyDecoder as _;
+use fencepost::models::redis::resp::Reply as _;
+use fencepost::models::redis::resp::ProtocolError as _;
+use fencepost::models::redis::sentinel::EVENTS as _;
+use fencepost::models::redis::sentinel::SentinelSettings as _;
+use fencepost::models::redis::sentinel::Sentinel as _;
+use fencepost::models::redis::server::AppendFsync as _;
+use fencepost::models::redis::server::EventClasses as _;
+use fencepost::models::redis::server::MaxmemoryPolicy as _;
+use fencepost::models::redis::server::Persistence as _;
+use fencepost::models::redis::server::RedisSettings as _;
+use fencepost::models::redis::server::ReplicationSettings as _;
+use fencepost::models::redis::server::Server as _;
+use fencepost::models::redis::supervised::Supervised as _;
+use fencepost::models::shop::buyer::BuyerSettings as _;
+use fencepost::models::shop::buyer::LeaseCheck as _;
+use fencepost::models::shop::buyer::ShopAddress as _;
+use fencepost::models::shop::buyer::buy_under as _;
+use fencepost::models::shop::buyer::buy_conditionally as _;
+use fencepost::models::shop::ids::OrderIds as _;
+use fencepost::models::shop::orders::OrderStore as _;
+use fencepost::models::shop::protocol::Fencing as _;
+use fencepost::models::shop::protocol::Orders as _;
+use fencepost::models::shop::protocol::ShopRequest as _;
+use fencepost::models::shop::protocol::ShopReply as _;
+use fencepost::models::shop::store::StoreSettings as _;
+use fencepost::models::shop::store::Store as _;
+use fencepost::models::shop::store::Books as _;
+use fencepost::models::zookeeper::client::ClientSettings as _;
+use fencepost::models::zookeeper::client::KeeperState as _;
+use fencepost::models::zookeeper::client::Event as _;
+use fencepost::models::zookeeper::client::Reply as _;
+use fencepost::models::zookeeper::client::ZooKeeper as _;
+use fencepost::models::zookeeper::client::Events as _;
+use fencepost::models::zookeeper::election::PeerState as _;
+use fencepost::models::zookeeper::election::Candidate as _;
+use fencepost::models::zookeeper::election::Vote as _;
+use fencepost::models::zookeeper::election::Notification as _;
+use fencepost::models::zookeeper::jute::client as _;
+use fencepost::models::zookeeper::jute::door as _;
+use fencepost::models::zookeeper::jute::kind as _;
+use fencepost::models::zookeeper::jute::server as _;
+use fencepost::models::zookeeper::jute::BadLength as _;
+use fencepost::models::zookeeper::jute::Frames as _;
+use fencepost::models::zookeeper::jute::MAX_FRAME_BYTES as _;
+use fencepost::models::zookeeper::jute::Asked as _;
+use fencepost::models::zookeeper::jute::MARSHALLING_ERROR as _;
+use fencepost::models::zookeeper::jute::UNIMPLEMENTED as _;
+use fencepost::models::zookeeper::jute::RECONFIG_DISABLED as _;
+use fencepost::models::zookeeper::jute::INVALID_ACL as _;
+use fencepost::models::zookeeper::jute::AUTH_FAILED as _;
+use fencepost::models::zookeeper::protocol::ErrorCode as _;
+use fencepost::models::zookeeper::protocol::NoZxid as _;
+use fencepost::models::zookeeper::protocol::Password as _;
+use fencepost::models::zookeeper::protocol::Path as _;
+use fencepost::models::zookeeper::protocol::ServerId as _;
+use fencepost::models::zookeeper::protocol::SessionId as _;
+use fencepost::models::zookeeper::protocol::Zxid as _;
+use fencepost::models::zookeeper::protocol::Answer as _;
+use fencepost::models::zookeeper::protocol::CreateMode as _;
+use fencepost::models::zookeeper::protocol::EventKind as _;
+use fencepost::models::zookeeper::protocol::Op as _;
+use fencepost::models::zookeeper::protocol::SetWatches as _;
+use fencepost::models::zookeeper::protocol::Stat as _;
+use fencepost::models::zookeeper::protocol::WatchedEvent as _;
+use fencepost::models::zookeeper::protocol::Connect as _;
+use fencepost::models::zookeeper::protocol::Connected as _;
+use fencepost::models::zookeeper::protocol::Forwarded as _;
+use fencepost::models::zookeeper::protocol::Packet as _;
+use fencepost::models::zookeeper::protocol::Quorum as _;
+use fencepost::models::zookeeper::protocol::SnapshotTree as _;
+use fencepost::models::zookeeper::server::Server as _;
+use fencepost::models::zookeeper::tree::DataTree as _;
+use fencepost::models::zookeeper::txn::Proposal as _;
+use fencepost::models::zookeeper::txn::Txn as _;
+use fencepost::models::locks::redis::set_nx::SetNx as _;
+use fencepost::models::locks::redis::set_nx_plain_del::SetNxPlainDel as _;
+use fencepost::models::locks::redis::setnx_expire::SetnxExpire as _;
+use fencepost::models::locks::redisson::multi::Needs as _;
+use fencepost::models::locks::redisson::multi::RedissonMultiLock as _;
+use fencepost::models::locks::redisson::rlock::RLock as _;
+use fencepost::models::redis::client::reshard::move_slot as _;
+use fencepost::models::zookeeper::jute::client::connect as _;
+use fencepost::models::zookeeper::jute::client::request as _;
+use fencepost::models::zookeeper::jute::client::read_connected as _;
+use fencepost::models::zookeeper::jute::client::read_xid as _;
+use fencepost::models::zookeeper::jute::client::read_reply as _;
+use fencepost::models::zookeeper::jute::client::read_event as _;
+use fencepost::models::zookeeper::jute::door::MOST_EXPECTED as _;
+use fencepost::models::zookeeper::jute::door::Next as _;
+use fencepost::models::zookeeper::jute::door::Door as _;
+use fencepost::models::zookeeper::jute::door::NotForClients as _;
+use fencepost::models::zookeeper::jute::kind::CREATE as _;
+use fencepost::models::zookeeper::jute::kind::DELETE as _;
+use fencepost::models::zookeeper::jute::kind::EXISTS as _;
+use fencepost::models::zookeeper::jute::kind::GET_DATA as _;
+use fencepost::models::zookeeper::jute::kind::SET_DATA as _;
+use fencepost::models::zookeeper::jute::kind::GET_ACL as _;
+use fencepost::models::zookeeper::jute::kind::GET_CHILDREN as _;
+use fencepost::models::zookeeper::jute::kind::SYNC as _;
+use fencepost::models::zookeeper::jute::kind::PING as _;
+use fencepost::models::zookeeper::jute::kind::GET_CHILDREN2 as _;
+use fencepost::models::zookeeper::jute::kind::CHECK as _;
+use fencepost::models::zookeeper::jute::kind::MULTI as _;
+use fencepost::models::zookeeper::jute::kind::CREATE2 as _;
+use fencepost::models::zookeeper::jute::kind::CREATE_CONTAINER as _;
+use fencepost::models::zookeeper::jute::kind::AUTH as _;
+use fencepost::models::zookeeper::jute::kind::SET_WATCHES as _;
+use fencepost::models::zookeeper::jute::kind::SET_WATCHES2 as _;
+use fencepost::models::zookeeper::jute::kind::CLOSE_SESSION as _;
+use fencepost::models::zookeeper::jute::kind::ERROR as _;
+use fencepost::models::zookeeper::jute::kind::of as _;
+use fencepost::models::zookeeper::jute::kind::of_parts as _;
+use fencepost::models::zookeeper::jute::server::read_connect as _;
+use fencepost::models::zookeeper::jute::server::read_request as _;
+use fencepost::models::zookeeper::jute::server::connected as _;
+use fencepost::models::zookeeper::jute::server::reply as _;
+use fencepost::models::zookeeper::jute::server::bare_reply as _;
+use fencepost::models::zookeeper::jute::server::open_acl as _;
+use fencepost::models::zookeeper::jute::server::event as _;
 use fencepost_models::payload as _;
 use fencepost_models::postgresql as _;
 use fencepost_models::rows as _;
@@ -2506,1205 +2835,1658 @@ use fencepost_models::locks::redis_semaphore as _;
 use fencepost_models::locks::rows as _;
 use fencepost_models::locks::shedlock as _;
 use fencepost_models::locks::ReadWrite as _;
-fn i2502<L>(it: &fencepost_models::locks::ReadWrite<L>) { match it { fencepost_models::locks::ReadWrite { read: f0, write: f1, .. } => { let _: *const L = f0; let _: *const L = f1; } } }
-fn i2503(a0: fencepost_models::locks::ReadWrite<fencepost_models::locks::redisson::rlock::RLock>, a1: fencepost_models::locks::redisson::Retries) -> fencepost_models::locks::ReadWrite<fencepost_models::locks::redisson::rlock::RLock> { <fencepost_models::locks::ReadWrite<fencepost_models::locks::redisson::rlock::RLock>>::retrying(a0, a1) }
-fn i2504(a0: fencepost_models::locks::ReadWrite<fencepost_models::locks::redisson::rlock::RLock>, a1: fencepost_models::locks::redisson::Subscriptions) -> fencepost_models::locks::ReadWrite<fencepost_models::locks::redisson::rlock::RLock> { <fencepost_models::locks::ReadWrite<fencepost_models::locks::redisson::rlock::RLock>>::sharing(a0, a1) }
-fn i2505<L: std::clone::Clone>(_: &fencepost_models::locks::ReadWrite<L>) { fn has<L: std::clone::Clone, X: std::clone::Clone>() {} has::<L, fencepost_models::locks::ReadWrite<L>>() }
-fn i2506<L: std::fmt::Debug>(_: &fencepost_models::locks::ReadWrite<L>) { fn has<L: std::fmt::Debug, X: std::fmt::Debug>() {} has::<L, fencepost_models::locks::ReadWrite<L>>() }
-fn i2507(it: &fencepost_models::locks::Grant) { match it { fencepost_models::locks::Grant { token: f0, valid_until: f1, reentered: f2, shared: f3, origin: f4, .. } => { let _: *const std::option::Option<u64> = f0; let _: *const std::option::Option<fencepost_models::time::Mono> = f1; let _: *const bool = f2; let _: *const bool = f3; let _: *const fencepost_models::locks::Origin = f4; } } }
-fn i2508<'s, This: fencepost_models::locks::Lock>(a0: &'s This) -> u32 { This::permits(a0) }
-async fn i2509<'s, This: fencepost_models::locks::Lock>(a0: &'s mut This, a1: &fencepost_models::process::Host, a2: std::time::Duration) -> std::option::Option<fencepost_models::locks::Grant> { This::try_acquire(a0, a1, a2).await }
-fn i2510<'s, This: fencepost_models::locks::Lock>(a0: &'s This) -> std::option::Option<fencepost_models::shop::Database> { This::database(a0) }
-async fn i2511<'s, L: fencepost_models::locks::Lock>(a0: &'s mut fencepost_models::locks::Guarded<L>, a1: std::option::Option<std::time::Duration>) -> std::option::Option<fencepost_models::locks::Held> { <fencepost_models::locks::Guarded<L>>::acquire_within(a0, a1).await }
-fn i2512<'s, L: fencepost_models::locks::Lock>(a0: &'s fencepost_models::locks::Guarded<L>) -> u32 { <fencepost_models::locks::Guarded<L>>::permits(a0) }
+fn i2831<L>(it: &fencepost_models::locks::ReadWrite<L>) { match it { fencepost_models::locks::ReadWrite { read: f0, write: f1, .. } => { let _: *const L = f0; let _: *const L = f1; } } }
+fn i2832(a0: fencepost_models::locks::ReadWrite<fencepost_models::locks::redisson::rlock::RLock>, a1: fencepost_models::locks::redisson::Retries) -> fencepost_models::locks::ReadWrite<fencepost_models::locks::redisson::rlock::RLock> { <fencepost_models::locks::ReadWrite<fencepost_models::locks::redisson::rlock::RLock>>::retrying(a0, a1) }
+fn i2833(a0: fencepost_models::locks::ReadWrite<fencepost_models::locks::redisson::rlock::RLock>, a1: fencepost_models::locks::redisson::Subscriptions) -> fencepost_models::locks::ReadWrite<fencepost_models::locks::redisson::rlock::RLock> { <fencepost_models::locks::ReadWrite<fencepost_models::locks::redisson::rlock::RLock>>::sharing(a0, a1) }
+fn i2834<L: std::clone::Clone>(_: &fencepost_models::locks::ReadWrite<L>) { fn has<L: std::clone::Clone, X: std::clone::Clone>() {} has::<L, fencepost_models::locks::ReadWrite<L>>() }
+fn i2835<L: std::fmt::Debug>(_: &fencepost_models::locks::ReadWrite<L>) { fn has<L: std::fmt::Debug, X: std::fmt::Debug>() {} has::<L, fencepost_models::locks::ReadWrite<L>>() }
+fn i2836(it: &fencepost_models::locks::Grant) { match it { fencepost_models::locks::Grant { token: f0, valid_until: f1, reentered: f2, shared: f3, origin: f4, .. } => { let _: *const std::option::Option<u64> = f0; let _: *const std::option::Option<fencepost_models::time::Mono> = f1; let _: *const bool = f2; let _: *const bool = f3; let _: *const fencepost_models::locks::Origin = f4; } } }
+fn i2837<'s, This: fencepost_models::locks::Lock>(a0: &'s This) -> u32 { This::permits(a0) }
+async fn i2838<'s, This: fencepost_models::locks::Lock>(a0: &'s mut This, a1: &fencepost_models::process::Host, a2: std::time::Duration) -> std::option::Option<fencepost_models::locks::Grant> { This::try_acquire(a0, a1, a2).await }
+fn i2839<'s, This: fencepost_models::locks::Lock>(a0: &'s This) -> std::option::Option<fencepost_models::shop::Database> { This::database(a0) }
+async fn i2840<'s, L: fencepost_models::locks::Lock>(a0: &'s mut fencepost_models::locks::Guarded<L>, a1: std::option::Option<std::time::Duration>) -> std::option::Option<fencepost_models::locks::Held> { <fencepost_models::locks::Guarded<L>>::acquire_within(a0, a1).await }
+fn i2841<'s, L: fencepost_models::locks::Lock>(a0: &'s fencepost_models::locks::Guarded<L>) -> u32 { <fencepost_models::locks::Guarded<L>>::permits(a0) }
 use fencepost_models::machine::LOST_AND_FOUND as _;
-const i2514: &str = fencepost_models::machine::LOST_AND_FOUND;
-fn i2515<'s, This: fencepost_models::machine::Machine>(a0: &'s This) -> bool { This::is_finished(a0) }
+const i2843: &str = fencepost_models::machine::LOST_AND_FOUND;
+fn i2844<'s, This: fencepost_models::machine::Machine>(a0: &'s This) -> bool { This::is_finished(a0) }
 use fencepost_models::message::names as _;
-fn i2517(it: &fencepost_models::message::Message) { match it { fencepost_models::message::Message::Other { 0: f0 } => { let _: *const fencepost_models::payload::Payload = f0; } _ => {} } }
-fn i2518<'s>(a0: &'s fencepost_models::message::Message) -> fencepost_models::message::Sort { <fencepost_models::message::Message>::sort(a0) }
-fn i2519<'s>(a0: &'s fencepost_models::message::Message) -> std::borrow::Cow<'s, str> { <fencepost_models::message::Message>::word(a0) }
-const fn i2520<'s>(a0: &'s fencepost_models::message::Message) -> fencepost_models::message::Readable<'s> { <fencepost_models::message::Message>::readable(a0) }
-fn i2521<'s>(a0: &'s fencepost_models::message::Message) -> bool { <fencepost_models::message::Message>::is_passed_on(a0) }
-fn i2522<'s, T: fencepost_models::payload::Protocol>(a0: &'s fencepost_models::message::Message) -> std::option::Option<&'s T> { <fencepost_models::message::Message>::get::<T>(a0) }
-fn i2523<T: fencepost_models::payload::Protocol>(_: &fencepost_models::message::Message) { fn has<T: fencepost_models::payload::Protocol, X: std::convert::From<T>>() {} has::<T, fencepost_models::message::Message>() }
+fn i2846(it: &fencepost_models::message::Message) { match it { fencepost_models::message::Message::Other { 0: f0 } => { let _: *const fencepost_models::payload::Payload = f0; } _ => {} } }
+fn i2847<'s>(a0: &'s fencepost_models::message::Message) -> fencepost_models::message::Sort { <fencepost_models::message::Message>::sort(a0) }
+fn i2848<'s>(a0: &'s fencepost_models::message::Message) -> std::borrow::Cow<'s, str> { <fencepost_models::message::Message>::word(a0) }
+const fn i2849<'s>(a0: &'s fencepost_models::message::Message) -> fencepost_models::message::Readable<'s> { <fencepost_models::message::Message>::readable(a0) }
+fn i2850<'s>(a0: &'s fencepost_models::message::Message) -> bool { <fencepost_models::message::Message>::is_passed_on(a0) }
+fn i2851<'s, T: fencepost_models::payload::Protocol>(a0: &'s fencepost_models::message::Message) -> std::option::Option<&'s T> { <fencepost_models::message::Message>::get::<T>(a0) }
+fn i2852<T: fencepost_models::payload::Protocol>(_: &fencepost_models::message::Message) { fn has<T: fencepost_models::payload::Protocol, X: std::convert::From<T>>() {} has::<T, fencepost_models::message::Message>() }
 use fencepost_models::message::Sort as _;
-fn i2525(it: &fencepost_models::message::Sort) { match it { fencepost_models::message::Sort::Plain {  } => { } _ => {} } }
-fn i2526(it: &fencepost_models::message::Sort) { match it { fencepost_models::message::Sort::Poll {  } => { } _ => {} } }
-fn i2527(it: &fencepost_models::message::Sort) { match it { fencepost_models::message::Sort::Answer {  } => { } _ => {} } }
-fn i2528(it: &fencepost_models::message::Sort) { match it { fencepost_models::message::Sort::Unasked {  } => { } _ => {} } }
-fn i2529(it: &fencepost_models::message::Sort) { match it { fencepost_models::message::Sort::Chatter {  } => { } _ => {} } }
-fn i2530() where fencepost_models::message::Sort: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2854(it: &fencepost_models::message::Sort) { match it { fencepost_models::message::Sort::Plain {  } => { } _ => {} } }
+fn i2855(it: &fencepost_models::message::Sort) { match it { fencepost_models::message::Sort::Poll {  } => { } _ => {} } }
+fn i2856(it: &fencepost_models::message::Sort) { match it { fencepost_models::message::Sort::Answer {  } => { } _ => {} } }
+fn i2857(it: &fencepost_models::message::Sort) { match it { fencepost_models::message::Sort::Unasked {  } => { } _ => {} } }
+fn i2858(it: &fencepost_models::message::Sort) { match it { fencepost_models::message::Sort::Chatter {  } => { } _ => {} } }
+fn i2859() where fencepost_models::message::Sort: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::message::Readable as _;
-fn i2532<'m>(it: &fencepost_models::message::Readable<'m>) { match it { fencepost_models::message::Readable { .. } => { } } }
-fn i2533<'m>(_: &fencepost_models::message::Readable<'m>) { fn has<'m, X: std::marker::Send>() {} has::<fencepost_models::message::Readable<'m>>() }
-fn i2534<'m>(_: &fencepost_models::message::Readable<'m>) { fn has<'m, X: std::marker::Sync>() {} has::<fencepost_models::message::Readable<'m>>() }
-fn i2535<'m>(_: &fencepost_models::message::Readable<'m>) { fn has<'m, X: std::marker::Unpin>() {} has::<fencepost_models::message::Readable<'m>>() }
-fn i2536<'m>(_: &fencepost_models::message::Readable<'m>) { fn has<'m, X: std::clone::Clone>() {} has::<fencepost_models::message::Readable<'m>>() }
-fn i2537<'m>(_: &fencepost_models::message::Readable<'m>) { fn has<'m, X: std::marker::Copy>() {} has::<fencepost_models::message::Readable<'m>>() }
-fn i2538<'m>(_: &fencepost_models::message::Readable<'m>) { fn has<'m, X: std::fmt::Debug>() {} has::<fencepost_models::message::Readable<'m>>() }
-fn i2539(_: &fencepost_models::message::Readable<'_>) { fn has<X: serde::Serialize>() {} has::<fencepost_models::message::Readable<'_>>() }
-fn i2540(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::Sharing { lock: f0, hold: f1 } => { let _: *const fencepost_models::note::Name = f0; let _: *const u32 = f1; } _ => {} } }
-fn i2541(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::Granted { lock: f0, owner: f1, shared: f2, until_ms: f3 } => { let _: *const fencepost_models::note::Name = f0; let _: *const fencepost_models::note::Name = f1; let _: *const bool = f2; let _: *const std::option::Option<u64> = f3; } _ => {} } }
-fn i2542(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::Freed { lock: f0, owner: f1, cause: f2 } => { let _: *const fencepost_models::note::Name = f0; let _: *const fencepost_models::note::Name = f1; let _: *const fencepost_models::note::Freed = f2; } _ => {} } }
-fn i2543(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::Event { event: f0, detail: f1 } => { let _: *const &'static str = f0; let _: *const std::string::String = f1; } _ => {} } }
-fn i2544(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::Candidate { lock: f0 } => { let _: *const fencepost_models::note::Name = f0; } _ => {} } }
-fn i2545(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::BooksSeen { thread: f0, stock: f1, orders: f2, stock_by: f3, orders_by: f4 } => { let _: *const u32 = f0; let _: *const u64 = f1; let _: *const u64 = f2; let _: *const std::option::Option<fencepost_models::machine::InputId> = f3; let _: *const std::option::Option<fencepost_models::machine::InputId> = f4; } _ => {} } }
-fn i2546(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::ReadDropped { thread: f0 } => { let _: *const u32 = f0; } _ => {} } }
-fn i2547(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::JobDue { thread: f0, tick_ms: f1 } => { let _: *const u32 = f0; let _: *const u64 = f1; } _ => {} } }
-fn i2548(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::JobStarted { thread: f0, tick_ms: f1 } => { let _: *const u32 = f0; let _: *const u64 = f1; } _ => {} } }
-fn i2549(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::JobSkipped { thread: f0, tick_ms: f1 } => { let _: *const u32 = f0; let _: *const u64 = f1; } _ => {} } }
-fn i2550(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::JobEnded { thread: f0, tick_ms: f1 } => { let _: *const u32 = f0; let _: *const u64 = f1; } _ => {} } }
-fn i2551(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::Permitted { lock: f0, hold: f1, permits: f2 } => { let _: *const fencepost_models::note::Name = f0; let _: *const u32 = f1; let _: *const u32 = f2; } _ => {} } }
-fn i2552(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::MemberSet { key: f0, member: f1 } => { let _: *const fencepost_models::note::Name = f0; let _: *const fencepost_models::note::Name = f1; } _ => {} } }
-fn i2553(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::MemberRemoved { key: f0, member: f1, by_score: f2 } => { let _: *const fencepost_models::note::Name = f0; let _: *const fencepost_models::note::Name = f1; let _: *const bool = f2; } _ => {} } }
-fn i2554(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::SessionEnded { lock: f0, owner: f1, reason: f2 } => { let _: *const fencepost_models::note::Name = f0; let _: *const fencepost_models::note::Name = f1; let _: *const &'static str = f2; } _ => {} } }
-fn i2555(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::PostgreSql { event: f0, peer: f1, detail: f2 } => { let _: *const &'static str = f0; let _: *const fencepost_models::machine::NodeId = f1; let _: *const std::string::String = f2; } _ => {} } }
+fn i2861<'m>(it: &fencepost_models::message::Readable<'m>) { match it { fencepost_models::message::Readable { .. } => { } } }
+fn i2862<'m>(_: &fencepost_models::message::Readable<'m>) { fn has<'m, X: std::marker::Send>() {} has::<fencepost_models::message::Readable<'m>>() }
+fn i2863<'m>(_: &fencepost_models::message::Readable<'m>) { fn has<'m, X: std::marker::Sync>() {} has::<fencepost_models::message::Readable<'m>>() }
+fn i2864<'m>(_: &fencepost_models::message::Readable<'m>) { fn has<'m, X: std::marker::Unpin>() {} has::<fencepost_models::message::Readable<'m>>() }
+fn i2865<'m>(_: &fencepost_models::message::Readable<'m>) { fn has<'m, X: std::clone::Clone>() {} has::<fencepost_models::message::Readable<'m>>() }
+fn i2866<'m>(_: &fencepost_models::message::Readable<'m>) { fn has<'m, X: std::marker::Copy>() {} has::<fencepost_models::message::Readable<'m>>() }
+fn i2867<'m>(_: &fencepost_models::message::Readable<'m>) { fn has<'m, X: std::fmt::Debug>() {} has::<fencepost_models::message::Readable<'m>>() }
+fn i2868(_: &fencepost_models::message::Readable<'_>) { fn has<X: serde::Serialize>() {} has::<fencepost_models::message::Readable<'_>>() }
+fn i2869(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::Sharing { lock: f0, hold: f1 } => { let _: *const fencepost_models::note::Name = f0; let _: *const u32 = f1; } _ => {} } }
+fn i2870(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::Granted { lock: f0, owner: f1, shared: f2, until_ms: f3 } => { let _: *const fencepost_models::note::Name = f0; let _: *const fencepost_models::note::Name = f1; let _: *const bool = f2; let _: *const std::option::Option<u64> = f3; } _ => {} } }
+fn i2871(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::Freed { lock: f0, owner: f1, cause: f2 } => { let _: *const fencepost_models::note::Name = f0; let _: *const fencepost_models::note::Name = f1; let _: *const fencepost_models::note::Freed = f2; } _ => {} } }
+fn i2872(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::Event { event: f0, detail: f1 } => { let _: *const &'static str = f0; let _: *const std::string::String = f1; } _ => {} } }
+fn i2873(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::Candidate { lock: f0 } => { let _: *const fencepost_models::note::Name = f0; } _ => {} } }
+fn i2874(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::BooksSeen { thread: f0, stock: f1, orders: f2, stock_by: f3, orders_by: f4 } => { let _: *const u32 = f0; let _: *const u64 = f1; let _: *const u64 = f2; let _: *const std::option::Option<fencepost_models::machine::InputId> = f3; let _: *const std::option::Option<fencepost_models::machine::InputId> = f4; } _ => {} } }
+fn i2875(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::ReadDropped { thread: f0 } => { let _: *const u32 = f0; } _ => {} } }
+fn i2876(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::JobDue { thread: f0, tick_ms: f1 } => { let _: *const u32 = f0; let _: *const u64 = f1; } _ => {} } }
+fn i2877(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::JobStarted { thread: f0, tick_ms: f1 } => { let _: *const u32 = f0; let _: *const u64 = f1; } _ => {} } }
+fn i2878(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::JobSkipped { thread: f0, tick_ms: f1 } => { let _: *const u32 = f0; let _: *const u64 = f1; } _ => {} } }
+fn i2879(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::JobEnded { thread: f0, tick_ms: f1 } => { let _: *const u32 = f0; let _: *const u64 = f1; } _ => {} } }
+fn i2880(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::Permitted { lock: f0, hold: f1, permits: f2 } => { let _: *const fencepost_models::note::Name = f0; let _: *const u32 = f1; let _: *const u32 = f2; } _ => {} } }
+fn i2881(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::MemberSet { key: f0, member: f1 } => { let _: *const fencepost_models::note::Name = f0; let _: *const fencepost_models::note::Name = f1; } _ => {} } }
+fn i2882(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::MemberRemoved { key: f0, member: f1, by_score: f2 } => { let _: *const fencepost_models::note::Name = f0; let _: *const fencepost_models::note::Name = f1; let _: *const bool = f2; } _ => {} } }
+fn i2883(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::SessionEnded { lock: f0, owner: f1, reason: f2 } => { let _: *const fencepost_models::note::Name = f0; let _: *const fencepost_models::note::Name = f1; let _: *const &'static str = f2; } _ => {} } }
+fn i2884(it: &fencepost_models::note::Note) { match it { fencepost_models::note::Note::PostgreSql { event: f0, peer: f1, detail: f2 } => { let _: *const &'static str = f0; let _: *const fencepost_models::machine::NodeId = f1; let _: *const std::string::String = f2; } _ => {} } }
 use fencepost_models::note::Freed as _;
-fn i2557(it: &fencepost_models::note::Freed) { match it { fencepost_models::note::Freed::Released {  } => { } _ => {} } }
-fn i2558(it: &fencepost_models::note::Freed) { match it { fencepost_models::note::Freed::Expired {  } => { } _ => {} } }
-fn i2559(it: &fencepost_models::note::Freed) { match it { fencepost_models::note::Freed::Evicted {  } => { } _ => {} } }
-fn i2560(it: &fencepost_models::note::Freed) { use fencepost_models::note::Freed as E; match it { E::Released { .. } | E::Expired { .. } | E::Evicted { .. } => {} } }
-fn i2561() where fencepost_models::note::Freed: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::Ord + std::cmp::PartialEq + std::cmp::PartialOrd + std::fmt::Debug + std::hash::Hash + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2886(it: &fencepost_models::note::Freed) { match it { fencepost_models::note::Freed::Released {  } => { } _ => {} } }
+fn i2887(it: &fencepost_models::note::Freed) { match it { fencepost_models::note::Freed::Expired {  } => { } _ => {} } }
+fn i2888(it: &fencepost_models::note::Freed) { match it { fencepost_models::note::Freed::Evicted {  } => { } _ => {} } }
+fn i2889(it: &fencepost_models::note::Freed) { use fencepost_models::note::Freed as E; match it { E::Released { .. } | E::Expired { .. } | E::Evicted { .. } => {} } }
+fn i2890() where fencepost_models::note::Freed: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::Ord + std::cmp::PartialEq + std::cmp::PartialOrd + std::fmt::Debug + std::hash::Hash + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::note::SHOP_KINDS as _;
-const i2563: [&str; 22] = fencepost_models::note::SHOP_KINDS;
+const i2892: [&str; 22] = fencepost_models::note::SHOP_KINDS;
 use fencepost_models::note::NOTE_KINDS as _;
-const i2565: [&str; 121] = fencepost_models::note::NOTE_KINDS;
+const i2894: [&str; 121] = fencepost_models::note::NOTE_KINDS;
 use fencepost_models::payload::Protocol as _;
-fn i2567<'s, This: fencepost_models::payload::Protocol>(a0: &'s This) -> std::borrow::Cow<'s, str> { This::name(a0) }
-fn i2568<'s, This: fencepost_models::payload::Protocol>(a0: &'s This) -> fencepost_models::message::Sort { This::sort(a0) }
-fn i2569<'s, This: fencepost_models::payload::Protocol>(a0: &'s This) -> usize { This::bytes(a0) }
-fn i2570<'s, This: fencepost_models::payload::Protocol>(a0: &'s This) -> bool { This::is_passed_on(a0) }
-mod i2571 { struct Mine<X>(X); impl<X> fencepost_models::payload::Protocol for Mine<X> where Mine<X>: std::fmt::Debug + std::cmp::PartialEq + serde::Serialize + std::marker::Send + std::marker::Sync + 'static { fn name(self: &Self) -> std::borrow::Cow<'_, str> { loop {} } } }
+fn i2896<'s, This: fencepost_models::payload::Protocol>(a0: &'s This) -> std::borrow::Cow<'s, str> { This::name(a0) }
+fn i2897<'s, This: fencepost_models::payload::Protocol>(a0: &'s This) -> fencepost_models::message::Sort { This::sort(a0) }
+fn i2898<'s, This: fencepost_models::payload::Protocol>(a0: &'s This) -> usize { This::bytes(a0) }
+fn i2899<'s, This: fencepost_models::payload::Protocol>(a0: &'s This) -> bool { This::is_passed_on(a0) }
+mod i2900 { struct Mine<X>(X); impl<X> fencepost_models::payload::Protocol for Mine<X> where Mine<X>: std::fmt::Debug + std::cmp::PartialEq + serde::Serialize + std::marker::Send + std::marker::Sync + 'static { fn name(self: &Self) -> std::borrow::Cow<'_, str> { loop {} } } }
 use fencepost_models::payload::Payload as _;
-fn i2573(it: &fencepost_models::payload::Payload) { match it { fencepost_models::payload::Payload { .. } => { } } }
-fn i2574<'s>(a0: &'s fencepost_models::payload::Payload) -> std::borrow::Cow<'s, str> { <fencepost_models::payload::Payload>::name(a0) }
-fn i2575<'s>(a0: &'s fencepost_models::payload::Payload) -> fencepost_models::message::Sort { <fencepost_models::payload::Payload>::sort(a0) }
-fn i2576<'s>(a0: &'s fencepost_models::payload::Payload) -> usize { <fencepost_models::payload::Payload>::bytes(a0) }
-fn i2577() where fencepost_models::payload::Payload: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2902(it: &fencepost_models::payload::Payload) { match it { fencepost_models::payload::Payload { .. } => { } } }
+fn i2903<'s>(a0: &'s fencepost_models::payload::Payload) -> std::borrow::Cow<'s, str> { <fencepost_models::payload::Payload>::name(a0) }
+fn i2904<'s>(a0: &'s fencepost_models::payload::Payload) -> fencepost_models::message::Sort { <fencepost_models::payload::Payload>::sort(a0) }
+fn i2905<'s>(a0: &'s fencepost_models::payload::Payload) -> usize { <fencepost_models::payload::Payload>::bytes(a0) }
+fn i2906() where fencepost_models::payload::Payload: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::postgresql::event as _;
 use fencepost_models::postgresql::Client as _;
-fn i2580(it: &fencepost_models::postgresql::Client) { match it { fencepost_models::postgresql::Client { .. } => { } } }
-fn i2581(a0: fencepost_models::process::Host, a1: &[fencepost_models::machine::NodeId], a2: fencepost_models::postgresql::Timeouts) -> fencepost_models::postgresql::Client { <fencepost_models::postgresql::Client>::new(a0, a1, a2) }
-async fn i2582<'s>(a0: &'s fencepost_models::postgresql::Client) -> bool { <fencepost_models::postgresql::Client>::connect(a0).await }
-async fn i2583<'s>(a0: &'s fencepost_models::postgresql::Client, a1: fencepost_models::postgresql::Statement) -> std::option::Option<fencepost_models::postgresql::Reply> { <fencepost_models::postgresql::Client>::ask(a0, a1).await }
-fn i2584() where fencepost_models::postgresql::Client: std::clone::Clone + std::marker::Unpin {}
+fn i2909(it: &fencepost_models::postgresql::Client) { match it { fencepost_models::postgresql::Client { .. } => { } } }
+fn i2910(a0: fencepost_models::process::Host, a1: &[fencepost_models::machine::NodeId], a2: fencepost_models::postgresql::Timeouts) -> fencepost_models::postgresql::Client { <fencepost_models::postgresql::Client>::new(a0, a1, a2) }
+async fn i2911<'s>(a0: &'s fencepost_models::postgresql::Client) -> bool { <fencepost_models::postgresql::Client>::connect(a0).await }
+async fn i2912<'s>(a0: &'s fencepost_models::postgresql::Client, a1: fencepost_models::postgresql::Statement) -> std::option::Option<fencepost_models::postgresql::Reply> { <fencepost_models::postgresql::Client>::ask(a0, a1).await }
+fn i2913() where fencepost_models::postgresql::Client: std::clone::Clone + std::marker::Unpin {}
 use fencepost_models::postgresql::Timeouts as _;
-fn i2586(it: &fencepost_models::postgresql::Timeouts) { match it { fencepost_models::postgresql::Timeouts { connect: f0, answer: f1, .. } => { let _: *const std::time::Duration = f0; let _: *const std::option::Option<std::time::Duration> = f1; } } }
-fn i2587() where fencepost_models::postgresql::Timeouts: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2915(it: &fencepost_models::postgresql::Timeouts) { match it { fencepost_models::postgresql::Timeouts { connect: f0, answer: f1, .. } => { let _: *const std::time::Duration = f0; let _: *const std::option::Option<std::time::Duration> = f1; } } }
+fn i2916() where fencepost_models::postgresql::Timeouts: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::postgresql::PoolMode as _;
-fn i2589(it: &fencepost_models::postgresql::PoolMode) { match it { fencepost_models::postgresql::PoolMode::Session {  } => { } _ => {} } }
-fn i2590(it: &fencepost_models::postgresql::PoolMode) { match it { fencepost_models::postgresql::PoolMode::Transaction {  } => { } _ => {} } }
-fn i2591() where fencepost_models::postgresql::PoolMode: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2918(it: &fencepost_models::postgresql::PoolMode) { match it { fencepost_models::postgresql::PoolMode::Session {  } => { } _ => {} } }
+fn i2919(it: &fencepost_models::postgresql::PoolMode) { match it { fencepost_models::postgresql::PoolMode::Transaction {  } => { } _ => {} } }
+fn i2920() where fencepost_models::postgresql::PoolMode: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::postgresql::Pooler as _;
-fn i2593(it: &fencepost_models::postgresql::Pooler) { match it { fencepost_models::postgresql::Pooler { .. } => { } } }
-const fn i2594(a0: fencepost_models::postgresql::PoolMode, a1: fencepost_models::postgresql::PoolerSettings, a2: std::vec::Vec<fencepost_models::machine::NodeId>) -> fencepost_models::postgresql::Pooler { <fencepost_models::postgresql::Pooler>::new(a0, a1, a2) }
-fn i2595() where fencepost_models::postgresql::Pooler: fencepost_models::machine::Machine + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2922(it: &fencepost_models::postgresql::Pooler) { match it { fencepost_models::postgresql::Pooler { .. } => { } } }
+const fn i2923(a0: fencepost_models::postgresql::PoolMode, a1: fencepost_models::postgresql::PoolerSettings, a2: std::vec::Vec<fencepost_models::machine::NodeId>) -> fencepost_models::postgresql::Pooler { <fencepost_models::postgresql::Pooler>::new(a0, a1, a2) }
+fn i2924() where fencepost_models::postgresql::Pooler: fencepost_models::machine::Machine + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::postgresql::PoolerSettings as _;
-fn i2597(it: &fencepost_models::postgresql::PoolerSettings) { match it { fencepost_models::postgresql::PoolerSettings { pool_size: f0, query_wait_timeout: f1, server_idle_timeout: f2, server_lifetime: f3, .. } => { let _: *const u16 = f0; let _: *const std::time::Duration = f1; let _: *const std::time::Duration = f2; let _: *const std::time::Duration = f3; } } }
-fn i2598() where fencepost_models::postgresql::PoolerSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2926(it: &fencepost_models::postgresql::PoolerSettings) { match it { fencepost_models::postgresql::PoolerSettings { pool_size: f0, query_wait_timeout: f1, server_idle_timeout: f2, server_lifetime: f3, .. } => { let _: *const u16 = f0; let _: *const std::time::Duration = f1; let _: *const std::time::Duration = f2; let _: *const std::time::Duration = f3; } } }
+fn i2927() where fencepost_models::postgresql::PoolerSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::postgresql::SERVER_LOGIN_RETRY as _;
-const i2600: std::time::Duration = fencepost_models::postgresql::SERVER_LOGIN_RETRY;
+const i2929: std::time::Duration = fencepost_models::postgresql::SERVER_LOGIN_RETRY;
 use fencepost_models::postgresql::Error as _;
-fn i2602(it: &fencepost_models::postgresql::Error) { match it { fencepost_models::postgresql::Error::LockNotAvailable {  } => { } _ => {} } }
-fn i2603(it: &fencepost_models::postgresql::Error) { match it { fencepost_models::postgresql::Error::InFailedTransaction {  } => { } _ => {} } }
-fn i2604(it: &fencepost_models::postgresql::Error) { match it { fencepost_models::postgresql::Error::IdleInTransactionSessionTimeout {  } => { } _ => {} } }
-fn i2605(it: &fencepost_models::postgresql::Error) { match it { fencepost_models::postgresql::Error::IdleSessionTimeout {  } => { } _ => {} } }
-fn i2606(it: &fencepost_models::postgresql::Error) { match it { fencepost_models::postgresql::Error::QueryWaitTimeout {  } => { } _ => {} } }
-const fn i2607(a0: fencepost_models::postgresql::Error) -> &'static str { <fencepost_models::postgresql::Error>::code(a0) }
-const fn i2608(a0: fencepost_models::postgresql::Error) -> bool { <fencepost_models::postgresql::Error>::is_fatal(a0) }
-fn i2609() where fencepost_models::postgresql::Error: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2931(it: &fencepost_models::postgresql::Error) { match it { fencepost_models::postgresql::Error::LockNotAvailable {  } => { } _ => {} } }
+fn i2932(it: &fencepost_models::postgresql::Error) { match it { fencepost_models::postgresql::Error::InFailedTransaction {  } => { } _ => {} } }
+fn i2933(it: &fencepost_models::postgresql::Error) { match it { fencepost_models::postgresql::Error::IdleInTransactionSessionTimeout {  } => { } _ => {} } }
+fn i2934(it: &fencepost_models::postgresql::Error) { match it { fencepost_models::postgresql::Error::IdleSessionTimeout {  } => { } _ => {} } }
+fn i2935(it: &fencepost_models::postgresql::Error) { match it { fencepost_models::postgresql::Error::QueryWaitTimeout {  } => { } _ => {} } }
+const fn i2936(a0: fencepost_models::postgresql::Error) -> &'static str { <fencepost_models::postgresql::Error>::code(a0) }
+const fn i2937(a0: fencepost_models::postgresql::Error) -> bool { <fencepost_models::postgresql::Error>::is_fatal(a0) }
+fn i2938() where fencepost_models::postgresql::Error: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::postgresql::IfTaken as _;
-fn i2611(it: &fencepost_models::postgresql::IfTaken) { match it { fencepost_models::postgresql::IfTaken::Wait {  } => { } _ => {} } }
-fn i2612(it: &fencepost_models::postgresql::IfTaken) { match it { fencepost_models::postgresql::IfTaken::Skip {  } => { } _ => {} } }
-fn i2613(it: &fencepost_models::postgresql::IfTaken) { match it { fencepost_models::postgresql::IfTaken::Fail {  } => { } _ => {} } }
-fn i2614(it: &fencepost_models::postgresql::IfTaken) { use fencepost_models::postgresql::IfTaken as E; match it { E::Wait { .. } | E::Skip { .. } | E::Fail { .. } => {} } }
-fn i2615() where fencepost_models::postgresql::IfTaken: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2940(it: &fencepost_models::postgresql::IfTaken) { match it { fencepost_models::postgresql::IfTaken::Wait {  } => { } _ => {} } }
+fn i2941(it: &fencepost_models::postgresql::IfTaken) { match it { fencepost_models::postgresql::IfTaken::Skip {  } => { } _ => {} } }
+fn i2942(it: &fencepost_models::postgresql::IfTaken) { match it { fencepost_models::postgresql::IfTaken::Fail {  } => { } _ => {} } }
+fn i2943(it: &fencepost_models::postgresql::IfTaken) { use fencepost_models::postgresql::IfTaken as E; match it { E::Wait { .. } | E::Skip { .. } | E::Fail { .. } => {} } }
+fn i2944() where fencepost_models::postgresql::IfTaken: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::postgresql::LockKind as _;
-fn i2617(it: &fencepost_models::postgresql::LockKind) { match it { fencepost_models::postgresql::LockKind::Advisory {  } => { } _ => {} } }
-fn i2618(it: &fencepost_models::postgresql::LockKind) { match it { fencepost_models::postgresql::LockKind::AdvisoryXact {  } => { } _ => {} } }
-fn i2619(it: &fencepost_models::postgresql::LockKind) { match it { fencepost_models::postgresql::LockKind::Row {  } => { } _ => {} } }
-const fn i2620(a0: fencepost_models::postgresql::LockKind) -> bool { <fencepost_models::postgresql::LockKind>::is_of_transaction(a0) }
-fn i2621() where fencepost_models::postgresql::LockKind: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2946(it: &fencepost_models::postgresql::LockKind) { match it { fencepost_models::postgresql::LockKind::Advisory {  } => { } _ => {} } }
+fn i2947(it: &fencepost_models::postgresql::LockKind) { match it { fencepost_models::postgresql::LockKind::AdvisoryXact {  } => { } _ => {} } }
+fn i2948(it: &fencepost_models::postgresql::LockKind) { match it { fencepost_models::postgresql::LockKind::Row {  } => { } _ => {} } }
+const fn i2949(a0: fencepost_models::postgresql::LockKind) -> bool { <fencepost_models::postgresql::LockKind>::is_of_transaction(a0) }
+fn i2950() where fencepost_models::postgresql::LockKind: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::postgresql::Promote as _;
-fn i2623(it: &fencepost_models::postgresql::Promote) { match it { fencepost_models::postgresql::Promote {  } => { } } }
-fn i2624() where fencepost_models::postgresql::Promote: fencepost_models::payload::Protocol + serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2952(it: &fencepost_models::postgresql::Promote) { match it { fencepost_models::postgresql::Promote {  } => { } } }
+fn i2953() where fencepost_models::postgresql::Promote: fencepost_models::payload::Protocol + serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::postgresql::Query as _;
-fn i2626(it: &fencepost_models::postgresql::Query) { match it { fencepost_models::postgresql::Query { .. } => { } } }
-fn i2627() where fencepost_models::postgresql::Query: fencepost_models::payload::Protocol + serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::convert::From<fencepost_models::postgresql::Statement> + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2955(it: &fencepost_models::postgresql::Query) { match it { fencepost_models::postgresql::Query { .. } => { } } }
+fn i2956() where fencepost_models::postgresql::Query: fencepost_models::payload::Protocol + serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::convert::From<fencepost_models::postgresql::Statement> + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::postgresql::Reply as _;
-fn i2629(it: &fencepost_models::postgresql::Reply) { match it { fencepost_models::postgresql::Reply::Ready {  } => { } _ => {} } }
-fn i2630(it: &fencepost_models::postgresql::Reply) { match it { fencepost_models::postgresql::Reply::InRecovery {  } => { } _ => {} } }
-fn i2631(it: &fencepost_models::postgresql::Reply) { match it { fencepost_models::postgresql::Reply::Begun {  } => { } _ => {} } }
-fn i2632(it: &fencepost_models::postgresql::Reply) { match it { fencepost_models::postgresql::Reply::Committed {  } => { } _ => {} } }
-fn i2633(it: &fencepost_models::postgresql::Reply) { match it { fencepost_models::postgresql::Reply::RolledBack {  } => { } _ => {} } }
-fn i2634(it: &fencepost_models::postgresql::Reply) { match it { fencepost_models::postgresql::Reply::Updated {  } => { } _ => {} } }
-fn i2635(it: &fencepost_models::postgresql::Reply) { match it { fencepost_models::postgresql::Reply::Number { 0: f0 } => { let _: *const u64 = f0; } _ => {} } }
-fn i2636(it: &fencepost_models::postgresql::Reply) { match it { fencepost_models::postgresql::Reply::NoRow {  } => { } _ => {} } }
-fn i2637(it: &fencepost_models::postgresql::Reply) { match it { fencepost_models::postgresql::Reply::Unlocked { 0: f0 } => { let _: *const bool = f0; } _ => {} } }
-fn i2638(it: &fencepost_models::postgresql::Reply) { match it { fencepost_models::postgresql::Reply::Error { 0: f0 } => { let _: *const fencepost_models::postgresql::Error = f0; } _ => {} } }
-fn i2639() where fencepost_models::postgresql::Reply: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2958(it: &fencepost_models::postgresql::Reply) { match it { fencepost_models::postgresql::Reply::Ready {  } => { } _ => {} } }
+fn i2959(it: &fencepost_models::postgresql::Reply) { match it { fencepost_models::postgresql::Reply::InRecovery {  } => { } _ => {} } }
+fn i2960(it: &fencepost_models::postgresql::Reply) { match it { fencepost_models::postgresql::Reply::Begun {  } => { } _ => {} } }
+fn i2961(it: &fencepost_models::postgresql::Reply) { match it { fencepost_models::postgresql::Reply::Committed {  } => { } _ => {} } }
+fn i2962(it: &fencepost_models::postgresql::Reply) { match it { fencepost_models::postgresql::Reply::RolledBack {  } => { } _ => {} } }
+fn i2963(it: &fencepost_models::postgresql::Reply) { match it { fencepost_models::postgresql::Reply::Updated {  } => { } _ => {} } }
+fn i2964(it: &fencepost_models::postgresql::Reply) { match it { fencepost_models::postgresql::Reply::Number { 0: f0 } => { let _: *const u64 = f0; } _ => {} } }
+fn i2965(it: &fencepost_models::postgresql::Reply) { match it { fencepost_models::postgresql::Reply::NoRow {  } => { } _ => {} } }
+fn i2966(it: &fencepost_models::postgresql::Reply) { match it { fencepost_models::postgresql::Reply::Unlocked { 0: f0 } => { let _: *const bool = f0; } _ => {} } }
+fn i2967(it: &fencepost_models::postgresql::Reply) { match it { fencepost_models::postgresql::Reply::Error { 0: f0 } => { let _: *const fencepost_models::postgresql::Error = f0; } _ => {} } }
+fn i2968() where fencepost_models::postgresql::Reply: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::postgresql::STOCK_ROW as _;
-const i2641: fencepost_models::note::Name = fencepost_models::postgresql::STOCK_ROW;
+const i2970: fencepost_models::note::Name = fencepost_models::postgresql::STOCK_ROW;
 use fencepost_models::postgresql::Statement as _;
-fn i2643(it: &fencepost_models::postgresql::Statement) { match it { fencepost_models::postgresql::Statement::Startup {  } => { } _ => {} } }
-fn i2644(it: &fencepost_models::postgresql::Statement) { match it { fencepost_models::postgresql::Statement::Begin {  } => { } _ => {} } }
-fn i2645(it: &fencepost_models::postgresql::Statement) { match it { fencepost_models::postgresql::Statement::Commit {  } => { } _ => {} } }
-fn i2646(it: &fencepost_models::postgresql::Statement) { match it { fencepost_models::postgresql::Statement::Rollback {  } => { } _ => {} } }
-fn i2647(it: &fencepost_models::postgresql::Statement) { match it { fencepost_models::postgresql::Statement::Lock { name: f0, kind: f1, if_taken: f2, timeout: f3 } => { let _: *const fencepost_models::note::Name = f0; let _: *const fencepost_models::postgresql::LockKind = f1; let _: *const fencepost_models::postgresql::IfTaken = f2; let _: *const std::option::Option<std::time::Duration> = f3; } _ => {} } }
-fn i2648(it: &fencepost_models::postgresql::Statement) { match it { fencepost_models::postgresql::Statement::Unlock { name: f0 } => { let _: *const fencepost_models::note::Name = f0; } _ => {} } }
-fn i2649(it: &fencepost_models::postgresql::Statement) { match it { fencepost_models::postgresql::Statement::DiscardAll {  } => { } _ => {} } }
-fn i2650(it: &fencepost_models::postgresql::Statement) { match it { fencepost_models::postgresql::Statement::Read {  } => { } _ => {} } }
-fn i2651(it: &fencepost_models::postgresql::Statement) { match it { fencepost_models::postgresql::Statement::Write { order: f0, stock: f1 } => { let _: *const u64 = f0; let _: *const u64 = f1; } _ => {} } }
-fn i2652(it: &fencepost_models::postgresql::Statement) { match it { fencepost_models::postgresql::Statement::CountOrders {  } => { } _ => {} } }
-fn i2653(_: &fencepost_models::postgresql::Query) { fn has<X: std::convert::From<fencepost_models::postgresql::Statement>>() {} has::<fencepost_models::postgresql::Query>() }
-fn i2654() where fencepost_models::postgresql::Statement: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2972(it: &fencepost_models::postgresql::Statement) { match it { fencepost_models::postgresql::Statement::Startup {  } => { } _ => {} } }
+fn i2973(it: &fencepost_models::postgresql::Statement) { match it { fencepost_models::postgresql::Statement::Begin {  } => { } _ => {} } }
+fn i2974(it: &fencepost_models::postgresql::Statement) { match it { fencepost_models::postgresql::Statement::Commit {  } => { } _ => {} } }
+fn i2975(it: &fencepost_models::postgresql::Statement) { match it { fencepost_models::postgresql::Statement::Rollback {  } => { } _ => {} } }
+fn i2976(it: &fencepost_models::postgresql::Statement) { match it { fencepost_models::postgresql::Statement::Lock { name: f0, kind: f1, if_taken: f2, timeout: f3 } => { let _: *const fencepost_models::note::Name = f0; let _: *const fencepost_models::postgresql::LockKind = f1; let _: *const fencepost_models::postgresql::IfTaken = f2; let _: *const std::option::Option<std::time::Duration> = f3; } _ => {} } }
+fn i2977(it: &fencepost_models::postgresql::Statement) { match it { fencepost_models::postgresql::Statement::Unlock { name: f0 } => { let _: *const fencepost_models::note::Name = f0; } _ => {} } }
+fn i2978(it: &fencepost_models::postgresql::Statement) { match it { fencepost_models::postgresql::Statement::DiscardAll {  } => { } _ => {} } }
+fn i2979(it: &fencepost_models::postgresql::Statement) { match it { fencepost_models::postgresql::Statement::Read {  } => { } _ => {} } }
+fn i2980(it: &fencepost_models::postgresql::Statement) { match it { fencepost_models::postgresql::Statement::Write { order: f0, stock: f1 } => { let _: *const u64 = f0; let _: *const u64 = f1; } _ => {} } }
+fn i2981(it: &fencepost_models::postgresql::Statement) { match it { fencepost_models::postgresql::Statement::CountOrders {  } => { } _ => {} } }
+fn i2982(_: &fencepost_models::postgresql::Query) { fn has<X: std::convert::From<fencepost_models::postgresql::Statement>>() {} has::<fencepost_models::postgresql::Query>() }
+fn i2983() where fencepost_models::postgresql::Statement: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::postgresql::Cluster as _;
-fn i2656(it: &fencepost_models::postgresql::Cluster) { match it { fencepost_models::postgresql::Cluster { .. } => { } } }
-fn i2657(a0: &[fencepost_models::machine::NodeId], a1: fencepost_models::postgresql::ServerSettings, a2: std::option::Option<fencepost_models::postgresql::Stock>) -> fencepost_models::postgresql::Cluster { <fencepost_models::postgresql::Cluster>::new(a0, a1, a2) }
-fn i2658() where fencepost_models::postgresql::Cluster: std::clone::Clone + std::fmt::Debug + std::marker::Unpin {}
+fn i2985(it: &fencepost_models::postgresql::Cluster) { match it { fencepost_models::postgresql::Cluster { .. } => { } } }
+fn i2986(a0: &[fencepost_models::machine::NodeId], a1: fencepost_models::postgresql::ServerSettings, a2: std::option::Option<fencepost_models::postgresql::Stock>) -> fencepost_models::postgresql::Cluster { <fencepost_models::postgresql::Cluster>::new(a0, a1, a2) }
+fn i2987() where fencepost_models::postgresql::Cluster: std::clone::Clone + std::fmt::Debug + std::marker::Unpin {}
 use fencepost_models::postgresql::Server as _;
-fn i2660(it: &fencepost_models::postgresql::Server) { match it { fencepost_models::postgresql::Server { .. } => { } } }
-fn i2661(a0: &fencepost_models::machine::Boot, a1: fencepost_models::postgresql::Cluster) -> fencepost_models::postgresql::Server { <fencepost_models::postgresql::Server>::new(a0, a1) }
-fn i2662() where fencepost_models::postgresql::Server: fencepost_models::machine::Machine + std::fmt::Debug + std::marker::Unpin {}
+fn i2989(it: &fencepost_models::postgresql::Server) { match it { fencepost_models::postgresql::Server { .. } => { } } }
+fn i2990(a0: &fencepost_models::machine::Boot, a1: fencepost_models::postgresql::Cluster) -> fencepost_models::postgresql::Server { <fencepost_models::postgresql::Server>::new(a0, a1) }
+fn i2991() where fencepost_models::postgresql::Server: fencepost_models::machine::Machine + std::fmt::Debug + std::marker::Unpin {}
 use fencepost_models::postgresql::ServerSettings as _;
-fn i2664(it: &fencepost_models::postgresql::ServerSettings) { match it { fencepost_models::postgresql::ServerSettings { lock_timeout: f0, idle_in_transaction_session_timeout: f1, idle_session_timeout: f2, synchronous_standbys: f3, .. } => { let _: *const std::time::Duration = f0; let _: *const std::time::Duration = f1; let _: *const std::time::Duration = f2; let _: *const u16 = f3; } } }
-fn i2665() where fencepost_models::postgresql::ServerSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2993(it: &fencepost_models::postgresql::ServerSettings) { match it { fencepost_models::postgresql::ServerSettings { lock_timeout: f0, idle_in_transaction_session_timeout: f1, idle_session_timeout: f2, synchronous_standbys: f3, .. } => { let _: *const std::time::Duration = f0; let _: *const std::time::Duration = f1; let _: *const std::time::Duration = f2; let _: *const u16 = f3; } } }
+fn i2994() where fencepost_models::postgresql::ServerSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::postgresql::Stock as _;
-fn i2667(it: &fencepost_models::postgresql::Stock) { match it { fencepost_models::postgresql::Stock { pieces: f0, orders: f1 } => { let _: *const u64 = f0; let _: *const fencepost_models::shop::Orders = f1; } } }
-fn i2668() where fencepost_models::postgresql::Stock: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i2996(it: &fencepost_models::postgresql::Stock) { match it { fencepost_models::postgresql::Stock { pieces: f0, orders: f1 } => { let _: *const u64 = f0; let _: *const fencepost_models::shop::Orders = f1; } } }
+fn i2997() where fencepost_models::postgresql::Stock: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::postgresql::WAL_RETRIEVE_RETRY_INTERVAL as _;
-const i2670: std::time::Duration = fencepost_models::postgresql::WAL_RETRIEVE_RETRY_INTERVAL;
+const i2999: std::time::Duration = fencepost_models::postgresql::WAL_RETRIEVE_RETRY_INTERVAL;
 use fencepost_models::redis::Feature as _;
-fn i2672(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::SetIfEqual {  } => { } _ => {} } }
-fn i2673(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::SetIfNotEqual {  } => { } _ => {} } }
-fn i2674(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::Delex {  } => { } _ => {} } }
-fn i2675(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::Delifeq {  } => { } _ => {} } }
-fn i2676(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::WaitAof {  } => { } _ => {} } }
-fn i2677(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::WaitsForOwnWrites {  } => { } _ => {} } }
-fn i2678(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::SyncsByMilliseconds {  } => { } _ => {} } }
-fn i2679(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::ClientSetInfo {  } => { } _ => {} } }
-fn i2680(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::NamesValkey {  } => { } _ => {} } }
-fn i2681(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::CountsReportsAtOnce {  } => { } _ => {} } }
-fn i2682(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::ElectsInTurn {  } => { } _ => {} } }
-fn i2683(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::ElectsAgainSooner {  } => { } _ => {} } }
-fn i2684(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::ElectsAtOnce {  } => { } _ => {} } }
-const i2685: &'static [fencepost_models::redis::Feature] = <fencepost_models::redis::Feature>::ALL;
-const fn i2686(a0: fencepost_models::redis::Feature) -> &'static str { <fencepost_models::redis::Feature>::text(a0) }
-const fn i2687(a0: fencepost_models::redis::Feature) -> &'static str { <fencepost_models::redis::Feature>::source(a0) }
-fn i2688() where fencepost_models::redis::Feature: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3001(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::SetIfEqual {  } => { } _ => {} } }
+fn i3002(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::SetIfNotEqual {  } => { } _ => {} } }
+fn i3003(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::Delex {  } => { } _ => {} } }
+fn i3004(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::Delifeq {  } => { } _ => {} } }
+fn i3005(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::WaitAof {  } => { } _ => {} } }
+fn i3006(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::WaitsForOwnWrites {  } => { } _ => {} } }
+fn i3007(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::SyncsByMilliseconds {  } => { } _ => {} } }
+fn i3008(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::ClientSetInfo {  } => { } _ => {} } }
+fn i3009(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::NamesValkey {  } => { } _ => {} } }
+fn i3010(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::CountsReportsAtOnce {  } => { } _ => {} } }
+fn i3011(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::ElectsInTurn {  } => { } _ => {} } }
+fn i3012(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::ElectsAgainSooner {  } => { } _ => {} } }
+fn i3013(it: &fencepost_models::redis::Feature) { match it { fencepost_models::redis::Feature::ElectsAtOnce {  } => { } _ => {} } }
+const i3014: &'static [fencepost_models::redis::Feature] = <fencepost_models::redis::Feature>::ALL;
+const fn i3015(a0: fencepost_models::redis::Feature) -> &'static str { <fencepost_models::redis::Feature>::text(a0) }
+const fn i3016(a0: fencepost_models::redis::Feature) -> &'static str { <fencepost_models::redis::Feature>::source(a0) }
+fn i3017() where fencepost_models::redis::Feature: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::redis::Installation as _;
-fn i2690(it: &fencepost_models::redis::Installation) { match it { fencepost_models::redis::Installation { release: f0, save: f1, .. } => { let _: *const fencepost_models::redis::Release = f0; let _: *const std::option::Option<fencepost_models::redis::SavePoints> = f1; } } }
-fn i2691(a0: fencepost_models::redis::Release) -> fencepost_models::redis::Installation { <fencepost_models::redis::Installation>::of(a0) }
-fn i2692() where fencepost_models::redis::Installation: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3019(it: &fencepost_models::redis::Installation) { match it { fencepost_models::redis::Installation { release: f0, save: f1, .. } => { let _: *const fencepost_models::redis::Release = f0; let _: *const std::option::Option<fencepost_models::redis::SavePoints> = f1; } } }
+fn i3020(a0: fencepost_models::redis::Release) -> fencepost_models::redis::Installation { <fencepost_models::redis::Installation>::of(a0) }
+fn i3021() where fencepost_models::redis::Installation: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::redis::SavePoints as _;
-fn i2694(it: &fencepost_models::redis::SavePoints) { match it { fencepost_models::redis::SavePoints { .. } => { } } }
-const i2695: fencepost_models::redis::SavePoints = <fencepost_models::redis::SavePoints>::NONE;
-fn i2696(a0: &str) -> std::option::Option<fencepost_models::redis::SavePoints> { <fencepost_models::redis::SavePoints>::parse(a0) }
-fn i2697() where fencepost_models::redis::SavePoints: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::fmt::Display + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3023(it: &fencepost_models::redis::SavePoints) { match it { fencepost_models::redis::SavePoints { .. } => { } } }
+const i3024: fencepost_models::redis::SavePoints = <fencepost_models::redis::SavePoints>::NONE;
+fn i3025(a0: &str) -> std::option::Option<fencepost_models::redis::SavePoints> { <fencepost_models::redis::SavePoints>::parse(a0) }
+fn i3026() where fencepost_models::redis::SavePoints: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::fmt::Display + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::redis::Release as _;
-fn i2699(it: &fencepost_models::redis::Release) { match it { fencepost_models::redis::Release::Redis70 {  } => { } _ => {} } }
-fn i2700(it: &fencepost_models::redis::Release) { match it { fencepost_models::redis::Release::Redis72 {  } => { } _ => {} } }
-fn i2701(it: &fencepost_models::redis::Release) { match it { fencepost_models::redis::Release::Redis82 {  } => { } _ => {} } }
-fn i2702(it: &fencepost_models::redis::Release) { match it { fencepost_models::redis::Release::Redis84 {  } => { } _ => {} } }
-fn i2703(it: &fencepost_models::redis::Release) { match it { fencepost_models::redis::Release::Valkey8 {  } => { } _ => {} } }
-fn i2704(it: &fencepost_models::redis::Release) { match it { fencepost_models::redis::Release::Valkey9 {  } => { } _ => {} } }
-const fn i2705(a0: fencepost_models::redis::Release, a1: fencepost_models::redis::Feature) -> bool { <fencepost_models::redis::Release>::has(a0, a1) }
-const i2706: &'static [(&'static str,fencepost_models::redis::Release,)] = <fencepost_models::redis::Release>::ALL;
-const fn i2707(a0: fencepost_models::redis::Release) -> &'static str { <fencepost_models::redis::Release>::as_str(a0) }
-const i2708: fencepost_models::redis::Release = <fencepost_models::redis::Release>::CURRENT;
-const fn i2709(a0: fencepost_models::redis::Release) -> &'static str { <fencepost_models::redis::Release>::version(a0) }
-const fn i2710(a0: fencepost_models::redis::Release) -> &'static str { <fencepost_models::redis::Release>::product(a0) }
-fn i2711() where fencepost_models::redis::Release: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3028(it: &fencepost_models::redis::Release) { match it { fencepost_models::redis::Release::Redis70 {  } => { } _ => {} } }
+fn i3029(it: &fencepost_models::redis::Release) { match it { fencepost_models::redis::Release::Redis72 {  } => { } _ => {} } }
+fn i3030(it: &fencepost_models::redis::Release) { match it { fencepost_models::redis::Release::Redis82 {  } => { } _ => {} } }
+fn i3031(it: &fencepost_models::redis::Release) { match it { fencepost_models::redis::Release::Redis84 {  } => { } _ => {} } }
+fn i3032(it: &fencepost_models::redis::Release) { match it { fencepost_models::redis::Release::Valkey8 {  } => { } _ => {} } }
+fn i3033(it: &fencepost_models::redis::Release) { match it { fencepost_models::redis::Release::Valkey9 {  } => { } _ => {} } }
+const fn i3034(a0: fencepost_models::redis::Release, a1: fencepost_models::redis::Feature) -> bool { <fencepost_models::redis::Release>::has(a0, a1) }
+const i3035: &'static [(&'static str,fencepost_models::redis::Release,)] = <fencepost_models::redis::Release>::ALL;
+const fn i3036(a0: fencepost_models::redis::Release) -> &'static str { <fencepost_models::redis::Release>::as_str(a0) }
+const i3037: fencepost_models::redis::Release = <fencepost_models::redis::Release>::CURRENT;
+const fn i3038(a0: fencepost_models::redis::Release) -> &'static str { <fencepost_models::redis::Release>::version(a0) }
+const fn i3039(a0: fencepost_models::redis::Release) -> &'static str { <fencepost_models::redis::Release>::product(a0) }
+fn i3040() where fencepost_models::redis::Release: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::rows::RowsSettings as _;
-fn i2713(it: &fencepost_models::rows::RowsSettings) { match it { fencepost_models::rows::RowsSettings { synchronous_commit: f0 } => { let _: *const bool = f0; } } }
-fn i2714() where fencepost_models::rows::RowsSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3042(it: &fencepost_models::rows::RowsSettings) { match it { fencepost_models::rows::RowsSettings { synchronous_commit: f0 } => { let _: *const bool = f0; } } }
+fn i3043() where fencepost_models::rows::RowsSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::rows::Server as _;
-fn i2716(it: &fencepost_models::rows::Server) { match it { fencepost_models::rows::Server { .. } => { } } }
-fn i2717(a0: fencepost_models::machine::Boot, a1: fencepost_models::rows::RowsSettings) -> fencepost_models::rows::Server { <fencepost_models::rows::Server>::new(a0, a1) }
-fn i2718() where fencepost_models::rows::Server: fencepost_models::machine::Machine + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3045(it: &fencepost_models::rows::Server) { match it { fencepost_models::rows::Server { .. } => { } } }
+fn i3046(a0: fencepost_models::machine::Boot, a1: fencepost_models::rows::RowsSettings) -> fencepost_models::rows::Server { <fencepost_models::rows::Server>::new(a0, a1) }
+fn i3047() where fencepost_models::rows::Server: fencepost_models::machine::Machine + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::rows::Answer as _;
-fn i2720(it: &fencepost_models::rows::Answer) { match it { fencepost_models::rows::Answer { row: f0 } => { let _: *const std::option::Option<fencepost_models::rows::Row> = f0; } } }
-fn i2721() where fencepost_models::rows::Answer: fencepost_models::payload::Protocol + serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3049(it: &fencepost_models::rows::Answer) { match it { fencepost_models::rows::Answer { row: f0 } => { let _: *const std::option::Option<fencepost_models::rows::Row> = f0; } } }
+fn i3050() where fencepost_models::rows::Answer: fencepost_models::payload::Protocol + serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::rows::Change as _;
-fn i2723(it: &fencepost_models::rows::Change) { match it { fencepost_models::rows::Change { row: f0, now: f1, set: f2, conditions: f3 } => { let _: *const fencepost_models::note::Name = f0; let _: *const fencepost_models::rows::Now = f1; let _: *const std::vec::Vec<fencepost_models::rows::Set> = f2; let _: *const std::vec::Vec<fencepost_models::rows::Condition> = f3; } } }
-fn i2724() where fencepost_models::rows::Change: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3052(it: &fencepost_models::rows::Change) { match it { fencepost_models::rows::Change { row: f0, now: f1, set: f2, conditions: f3 } => { let _: *const fencepost_models::note::Name = f0; let _: *const fencepost_models::rows::Now = f1; let _: *const std::vec::Vec<fencepost_models::rows::Set> = f2; let _: *const std::vec::Vec<fencepost_models::rows::Condition> = f3; } } }
+fn i3053() where fencepost_models::rows::Change: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::rows::Condition as _;
-fn i2726(it: &fencepost_models::rows::Condition) { match it { fencepost_models::rows::Condition::OwnerIs { 0: f0 } => { let _: *const fencepost_models::note::Name = f0; } _ => {} } }
-fn i2727(it: &fencepost_models::rows::Condition) { match it { fencepost_models::rows::Condition::IsOver {  } => { } _ => {} } }
-fn i2728(it: &fencepost_models::rows::Condition) { match it { fencepost_models::rows::Condition::Lasts {  } => { } _ => {} } }
-fn i2729() where fencepost_models::rows::Condition: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3055(it: &fencepost_models::rows::Condition) { match it { fencepost_models::rows::Condition::OwnerIs { 0: f0 } => { let _: *const fencepost_models::note::Name = f0; } _ => {} } }
+fn i3056(it: &fencepost_models::rows::Condition) { match it { fencepost_models::rows::Condition::IsOver {  } => { } _ => {} } }
+fn i3057(it: &fencepost_models::rows::Condition) { match it { fencepost_models::rows::Condition::Lasts {  } => { } _ => {} } }
+fn i3058() where fencepost_models::rows::Condition: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::rows::Now as _;
-fn i2731(it: &fencepost_models::rows::Now) { match it { fencepost_models::rows::Now::Server {  } => { } _ => {} } }
-fn i2732(it: &fencepost_models::rows::Now) { match it { fencepost_models::rows::Now::Client { 0: f0 } => { let _: *const fencepost_models::time::Wall = f0; } _ => {} } }
-fn i2733(it: &fencepost_models::rows::Now) { use fencepost_models::rows::Now as E; match it { E::Server { .. } | E::Client { .. } => {} } }
-fn i2734() where fencepost_models::rows::Now: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3060(it: &fencepost_models::rows::Now) { match it { fencepost_models::rows::Now::Server {  } => { } _ => {} } }
+fn i3061(it: &fencepost_models::rows::Now) { match it { fencepost_models::rows::Now::Client { 0: f0 } => { let _: *const fencepost_models::time::Wall = f0; } _ => {} } }
+fn i3062(it: &fencepost_models::rows::Now) { use fencepost_models::rows::Now as E; match it { E::Server { .. } | E::Client { .. } => {} } }
+fn i3063() where fencepost_models::rows::Now: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::rows::Request as _;
-fn i2736(it: &fencepost_models::rows::Request) { match it { fencepost_models::rows::Request::Update { 0: f0 } => { let _: *const fencepost_models::rows::Change = f0; } _ => {} } }
-fn i2737(it: &fencepost_models::rows::Request) { match it { fencepost_models::rows::Request::Insert { 0: f0 } => { let _: *const fencepost_models::rows::Change = f0; } _ => {} } }
-const fn i2738<'s>(a0: &'s fencepost_models::rows::Request) -> &'s fencepost_models::rows::Change { <fencepost_models::rows::Request>::change(a0) }
-fn i2739<'s>(a0: &'s fencepost_models::rows::Request, a1: std::option::Option<&fencepost_models::rows::Row>, a2: fencepost_models::time::Wall) -> std::option::Option<fencepost_models::rows::Row> { <fencepost_models::rows::Request>::carry_out(a0, a1, a2) }
-fn i2740() where fencepost_models::rows::Request: fencepost_models::payload::Protocol + serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3065(it: &fencepost_models::rows::Request) { match it { fencepost_models::rows::Request::Update { 0: f0 } => { let _: *const fencepost_models::rows::Change = f0; } _ => {} } }
+fn i3066(it: &fencepost_models::rows::Request) { match it { fencepost_models::rows::Request::Insert { 0: f0 } => { let _: *const fencepost_models::rows::Change = f0; } _ => {} } }
+const fn i3067<'s>(a0: &'s fencepost_models::rows::Request) -> &'s fencepost_models::rows::Change { <fencepost_models::rows::Request>::change(a0) }
+fn i3068<'s>(a0: &'s fencepost_models::rows::Request, a1: std::option::Option<&fencepost_models::rows::Row>, a2: fencepost_models::time::Wall) -> std::option::Option<fencepost_models::rows::Row> { <fencepost_models::rows::Request>::carry_out(a0, a1, a2) }
+fn i3069() where fencepost_models::rows::Request: fencepost_models::payload::Protocol + serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::rows::Row as _;
-fn i2742(it: &fencepost_models::rows::Row) { match it { fencepost_models::rows::Row { owner: f0, until: f1, version: f2, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const fencepost_models::time::Wall = f1; let _: *const u64 = f2; } } }
-fn i2743() where fencepost_models::rows::Row: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3071(it: &fencepost_models::rows::Row) { match it { fencepost_models::rows::Row { owner: f0, until: f1, version: f2, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const fencepost_models::time::Wall = f1; let _: *const u64 = f2; } } }
+fn i3072() where fencepost_models::rows::Row: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::rows::Set as _;
-fn i2745(it: &fencepost_models::rows::Set) { match it { fencepost_models::rows::Set::Owner { 0: f0 } => { let _: *const fencepost_models::note::Name = f0; } _ => {} } }
-fn i2746(it: &fencepost_models::rows::Set) { match it { fencepost_models::rows::Set::Until { 0: f0 } => { let _: *const std::time::Duration = f0; } _ => {} } }
-fn i2747(it: &fencepost_models::rows::Set) { match it { fencepost_models::rows::Set::NextVersion {  } => { } _ => {} } }
-fn i2748(it: &fencepost_models::rows::Set) { match it { fencepost_models::rows::Set::Sooner { 0: f0 } => { let _: *const std::time::Duration = f0; } _ => {} } }
-fn i2749() where fencepost_models::rows::Set: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3074(it: &fencepost_models::rows::Set) { match it { fencepost_models::rows::Set::Owner { 0: f0 } => { let _: *const fencepost_models::note::Name = f0; } _ => {} } }
+fn i3075(it: &fencepost_models::rows::Set) { match it { fencepost_models::rows::Set::Until { 0: f0 } => { let _: *const std::time::Duration = f0; } _ => {} } }
+fn i3076(it: &fencepost_models::rows::Set) { match it { fencepost_models::rows::Set::NextVersion {  } => { } _ => {} } }
+fn i3077(it: &fencepost_models::rows::Set) { match it { fencepost_models::rows::Set::Sooner { 0: f0 } => { let _: *const std::time::Duration = f0; } _ => {} } }
+fn i3078() where fencepost_models::rows::Set: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::shop::conversion as _;
 use fencepost_models::shop::job as _;
 use fencepost_models::shop::leader as _;
 use fencepost_models::shop::reader as _;
 use fencepost_models::shop::Database as _;
-fn i2755(it: &fencepost_models::shop::Database) { match it { fencepost_models::shop::Database { .. } => { } } }
-fn i2756() where fencepost_models::shop::Database: std::clone::Clone + std::marker::Unpin {}
+fn i3084(it: &fencepost_models::shop::Database) { match it { fencepost_models::shop::Database { .. } => { } } }
+fn i3085() where fencepost_models::shop::Database: std::clone::Clone + std::marker::Unpin {}
 use fencepost_models::shop::Commit as _;
-fn i2758(it: &fencepost_models::shop::Commit) { match it { fencepost_models::shop::Commit::UnderLock {  } => { } _ => {} } }
-fn i2759(it: &fencepost_models::shop::Commit) { match it { fencepost_models::shop::Commit::AfterRelease {  } => { } _ => {} } }
-fn i2760(it: &fencepost_models::shop::Commit) { use fencepost_models::shop::Commit as E; match it { E::UnderLock { .. } | E::AfterRelease { .. } => {} } }
-const i2761: &'static [(&'static str,fencepost_models::shop::Commit,)] = <fencepost_models::shop::Commit>::ALL;
-const fn i2762(a0: fencepost_models::shop::Commit) -> &'static str { <fencepost_models::shop::Commit>::as_str(a0) }
-fn i2763() where fencepost_models::shop::Commit: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3087(it: &fencepost_models::shop::Commit) { match it { fencepost_models::shop::Commit::UnderLock {  } => { } _ => {} } }
+fn i3088(it: &fencepost_models::shop::Commit) { match it { fencepost_models::shop::Commit::AfterRelease {  } => { } _ => {} } }
+fn i3089(it: &fencepost_models::shop::Commit) { use fencepost_models::shop::Commit as E; match it { E::UnderLock { .. } | E::AfterRelease { .. } => {} } }
+const i3090: &'static [(&'static str,fencepost_models::shop::Commit,)] = <fencepost_models::shop::Commit>::ALL;
+const fn i3091(a0: fencepost_models::shop::Commit) -> &'static str { <fencepost_models::shop::Commit>::as_str(a0) }
+fn i3092() where fencepost_models::shop::Commit: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::shop::Conversion as _;
-fn i2765(it: &fencepost_models::shop::Conversion) { match it { fencepost_models::shop::Conversion::None {  } => { } _ => {} } }
-fn i2766(it: &fencepost_models::shop::Conversion) { match it { fencepost_models::shop::Conversion::Upgrade {  } => { } _ => {} } }
-fn i2767(it: &fencepost_models::shop::Conversion) { match it { fencepost_models::shop::Conversion::Downgrade {  } => { } _ => {} } }
-fn i2768(it: &fencepost_models::shop::Conversion) { use fencepost_models::shop::Conversion as E; match it { E::None { .. } | E::Upgrade { .. } | E::Downgrade { .. } => {} } }
-const i2769: &'static [(&'static str,fencepost_models::shop::Conversion,)] = <fencepost_models::shop::Conversion>::ALL;
-const fn i2770(a0: fencepost_models::shop::Conversion) -> &'static str { <fencepost_models::shop::Conversion>::as_str(a0) }
-fn i2771() where fencepost_models::shop::Conversion: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3094(it: &fencepost_models::shop::Conversion) { match it { fencepost_models::shop::Conversion::None {  } => { } _ => {} } }
+fn i3095(it: &fencepost_models::shop::Conversion) { match it { fencepost_models::shop::Conversion::Upgrade {  } => { } _ => {} } }
+fn i3096(it: &fencepost_models::shop::Conversion) { match it { fencepost_models::shop::Conversion::Downgrade {  } => { } _ => {} } }
+fn i3097(it: &fencepost_models::shop::Conversion) { use fencepost_models::shop::Conversion as E; match it { E::None { .. } | E::Upgrade { .. } | E::Downgrade { .. } => {} } }
+const i3098: &'static [(&'static str,fencepost_models::shop::Conversion,)] = <fencepost_models::shop::Conversion>::ALL;
+const fn i3099(a0: fencepost_models::shop::Conversion) -> &'static str { <fencepost_models::shop::Conversion>::as_str(a0) }
+fn i3100() where fencepost_models::shop::Conversion: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::shop::LockUse as _;
-fn i2773(it: &fencepost_models::shop::LockUse) { match it { fencepost_models::shop::LockUse { try_for: f0, redisson: f1, set_nx_on_extend: f2, without_lock: f3, commit: f4, second_lock: f5, conversion: f6, session_end: f7, job: f8, subscriptions: f9, .. } => { let _: *const std::option::Option<std::time::Duration> = f0; let _: *const fencepost_models::locks::redisson::RedissonOptions = f1; let _: *const bool = f2; let _: *const fencepost_models::shop::WithoutLock = f3; let _: *const fencepost_models::shop::Commit = f4; let _: *const fencepost_models::shop::SecondLock = f5; let _: *const fencepost_models::shop::Conversion = f6; let _: *const fencepost_models::zookeeper::client::SessionEnd = f7; let _: *const std::option::Option<fencepost_models::shop::Schedule> = f8; let _: *const fencepost_models::locks::redisson::Subscriptions = f9; } } }
-fn i2774() where fencepost_models::shop::LockUse: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3102(it: &fencepost_models::shop::LockUse) { match it { fencepost_models::shop::LockUse { try_for: f0, redisson: f1, set_nx_on_extend: f2, without_lock: f3, commit: f4, second_lock: f5, conversion: f6, session_end: f7, job: f8, subscriptions: f9, .. } => { let _: *const std::option::Option<std::time::Duration> = f0; let _: *const fencepost_models::locks::redisson::RedissonOptions = f1; let _: *const bool = f2; let _: *const fencepost_models::shop::WithoutLock = f3; let _: *const fencepost_models::shop::Commit = f4; let _: *const fencepost_models::shop::SecondLock = f5; let _: *const fencepost_models::shop::Conversion = f6; let _: *const fencepost_models::zookeeper::client::SessionEnd = f7; let _: *const std::option::Option<fencepost_models::shop::Schedule> = f8; let _: *const fencepost_models::locks::redisson::Subscriptions = f9; } } }
+fn i3103() where fencepost_models::shop::LockUse: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::shop::SecondLock as _;
-fn i2776(it: &fencepost_models::shop::SecondLock) { match it { fencepost_models::shop::SecondLock::None {  } => { } _ => {} } }
-fn i2777(it: &fencepost_models::shop::SecondLock) { match it { fencepost_models::shop::SecondLock::SameOrder {  } => { } _ => {} } }
-fn i2778(it: &fencepost_models::shop::SecondLock) { match it { fencepost_models::shop::SecondLock::OppositeOrder {  } => { } _ => {} } }
-fn i2779(it: &fencepost_models::shop::SecondLock) { use fencepost_models::shop::SecondLock as E; match it { E::None { .. } | E::SameOrder { .. } | E::OppositeOrder { .. } => {} } }
-const i2780: &'static [(&'static str,fencepost_models::shop::SecondLock,)] = <fencepost_models::shop::SecondLock>::ALL;
-const fn i2781(a0: fencepost_models::shop::SecondLock) -> &'static str { <fencepost_models::shop::SecondLock>::as_str(a0) }
-fn i2782() where fencepost_models::shop::SecondLock: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3105(it: &fencepost_models::shop::SecondLock) { match it { fencepost_models::shop::SecondLock::None {  } => { } _ => {} } }
+fn i3106(it: &fencepost_models::shop::SecondLock) { match it { fencepost_models::shop::SecondLock::SameOrder {  } => { } _ => {} } }
+fn i3107(it: &fencepost_models::shop::SecondLock) { match it { fencepost_models::shop::SecondLock::OppositeOrder {  } => { } _ => {} } }
+fn i3108(it: &fencepost_models::shop::SecondLock) { use fencepost_models::shop::SecondLock as E; match it { E::None { .. } | E::SameOrder { .. } | E::OppositeOrder { .. } => {} } }
+const i3109: &'static [(&'static str,fencepost_models::shop::SecondLock,)] = <fencepost_models::shop::SecondLock>::ALL;
+const fn i3110(a0: fencepost_models::shop::SecondLock) -> &'static str { <fencepost_models::shop::SecondLock>::as_str(a0) }
+fn i3111() where fencepost_models::shop::SecondLock: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::shop::WithoutLock as _;
-fn i2784(it: &fencepost_models::shop::WithoutLock) { match it { fencepost_models::shop::WithoutLock::Leaves {  } => { } _ => {} } }
-fn i2785(it: &fencepost_models::shop::WithoutLock) { match it { fencepost_models::shop::WithoutLock::GoesOn {  } => { } _ => {} } }
-fn i2786(it: &fencepost_models::shop::WithoutLock) { use fencepost_models::shop::WithoutLock as E; match it { E::Leaves { .. } | E::GoesOn { .. } => {} } }
-const i2787: &'static [(&'static str,fencepost_models::shop::WithoutLock,)] = <fencepost_models::shop::WithoutLock>::ALL;
-const fn i2788(a0: fencepost_models::shop::WithoutLock) -> &'static str { <fencepost_models::shop::WithoutLock>::as_str(a0) }
-fn i2789() where fencepost_models::shop::WithoutLock: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
-fn i2790(a0: &fencepost_models::message::Message) -> std::option::Option<fencepost_models::shop::ShopRequest> { <fencepost_models::shop::ShopRequest>::of(a0) }
+fn i3113(it: &fencepost_models::shop::WithoutLock) { match it { fencepost_models::shop::WithoutLock::Leaves {  } => { } _ => {} } }
+fn i3114(it: &fencepost_models::shop::WithoutLock) { match it { fencepost_models::shop::WithoutLock::GoesOn {  } => { } _ => {} } }
+fn i3115(it: &fencepost_models::shop::WithoutLock) { use fencepost_models::shop::WithoutLock as E; match it { E::Leaves { .. } | E::GoesOn { .. } => {} } }
+const i3116: &'static [(&'static str,fencepost_models::shop::WithoutLock,)] = <fencepost_models::shop::WithoutLock>::ALL;
+const fn i3117(a0: fencepost_models::shop::WithoutLock) -> &'static str { <fencepost_models::shop::WithoutLock>::as_str(a0) }
+fn i3118() where fencepost_models::shop::WithoutLock: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3119(a0: &fencepost_models::message::Message) -> std::option::Option<fencepost_models::shop::ShopRequest> { <fencepost_models::shop::ShopRequest>::of(a0) }
 use fencepost_models::shop::Schedule as _;
-fn i2792(it: &fencepost_models::shop::Schedule) { match it { fencepost_models::shop::Schedule { every: f0, scheduler: f1, .. } => { let _: *const std::time::Duration = f0; let _: *const fencepost_models::shop::Scheduler = f1; } } }
-fn i2793() where fencepost_models::shop::Schedule: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3121(it: &fencepost_models::shop::Schedule) { match it { fencepost_models::shop::Schedule { every: f0, scheduler: f1, .. } => { let _: *const std::time::Duration = f0; let _: *const fencepost_models::shop::Scheduler = f1; } } }
+fn i3122() where fencepost_models::shop::Schedule: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::shop::Scheduler as _;
-fn i2795(it: &fencepost_models::shop::Scheduler) { match it { fencepost_models::shop::Scheduler::Spring {  } => { } _ => {} } }
-fn i2796(it: &fencepost_models::shop::Scheduler) { match it { fencepost_models::shop::Scheduler::Laravel {  } => { } _ => {} } }
-fn i2797(it: &fencepost_models::shop::Scheduler) { use fencepost_models::shop::Scheduler as E; match it { E::Spring { .. } | E::Laravel { .. } => {} } }
-const i2798: &'static [(&'static str,fencepost_models::shop::Scheduler,)] = <fencepost_models::shop::Scheduler>::ALL;
-const fn i2799(a0: fencepost_models::shop::Scheduler) -> &'static str { <fencepost_models::shop::Scheduler>::as_str(a0) }
-fn i2800() where fencepost_models::shop::Scheduler: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3124(it: &fencepost_models::shop::Scheduler) { match it { fencepost_models::shop::Scheduler::Spring {  } => { } _ => {} } }
+fn i3125(it: &fencepost_models::shop::Scheduler) { match it { fencepost_models::shop::Scheduler::Laravel {  } => { } _ => {} } }
+fn i3126(it: &fencepost_models::shop::Scheduler) { use fencepost_models::shop::Scheduler as E; match it { E::Spring { .. } | E::Laravel { .. } => {} } }
+const i3127: &'static [(&'static str,fencepost_models::shop::Scheduler,)] = <fencepost_models::shop::Scheduler>::ALL;
+const fn i3128(a0: fencepost_models::shop::Scheduler) -> &'static str { <fencepost_models::shop::Scheduler>::as_str(a0) }
+fn i3129() where fencepost_models::shop::Scheduler: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::zookeeper::Release as _;
-fn i2802(it: &fencepost_models::zookeeper::Release) { match it { fencepost_models::zookeeper::Release::ZooKeeper38 {  } => { } _ => {} } }
-fn i2803(it: &fencepost_models::zookeeper::Release) { match it { fencepost_models::zookeeper::Release::ZooKeeper39 {  } => { } _ => {} } }
-const i2804: &'static [(&'static str,fencepost_models::zookeeper::Release,)] = <fencepost_models::zookeeper::Release>::ALL;
-const fn i2805(a0: fencepost_models::zookeeper::Release) -> &'static str { <fencepost_models::zookeeper::Release>::as_str(a0) }
-const i2806: fencepost_models::zookeeper::Release = <fencepost_models::zookeeper::Release>::CURRENT;
-const fn i2807(a0: fencepost_models::zookeeper::Release) -> &'static str { <fencepost_models::zookeeper::Release>::product(a0) }
-fn i2808() where fencepost_models::zookeeper::Release: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3131(it: &fencepost_models::zookeeper::Release) { match it { fencepost_models::zookeeper::Release::ZooKeeper38 {  } => { } _ => {} } }
+fn i3132(it: &fencepost_models::zookeeper::Release) { match it { fencepost_models::zookeeper::Release::ZooKeeper39 {  } => { } _ => {} } }
+const i3133: &'static [(&'static str,fencepost_models::zookeeper::Release,)] = <fencepost_models::zookeeper::Release>::ALL;
+const fn i3134(a0: fencepost_models::zookeeper::Release) -> &'static str { <fencepost_models::zookeeper::Release>::as_str(a0) }
+const i3135: fencepost_models::zookeeper::Release = <fencepost_models::zookeeper::Release>::CURRENT;
+const fn i3136(a0: fencepost_models::zookeeper::Release) -> &'static str { <fencepost_models::zookeeper::Release>::product(a0) }
+fn i3137() where fencepost_models::zookeeper::Release: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::curator::LatchVersion as _;
-fn i2810(it: &fencepost_models::locks::curator::LatchVersion) { match it { fencepost_models::locks::curator::LatchVersion::V5_4 {  } => { } _ => {} } }
-fn i2811(it: &fencepost_models::locks::curator::LatchVersion) { match it { fencepost_models::locks::curator::LatchVersion::V5_7 {  } => { } _ => {} } }
-fn i2812(it: &fencepost_models::locks::curator::LatchVersion) { match it { fencepost_models::locks::curator::LatchVersion::V5_8 {  } => { } _ => {} } }
-const i2813: &'static [(&'static str,fencepost_models::locks::curator::LatchVersion,)] = <fencepost_models::locks::curator::LatchVersion>::ALL;
-const fn i2814(a0: fencepost_models::locks::curator::LatchVersion) -> &'static str { <fencepost_models::locks::curator::LatchVersion>::as_str(a0) }
-fn i2815() where fencepost_models::locks::curator::LatchVersion: std::clone::Clone + std::cmp::Eq + std::cmp::Ord + std::cmp::PartialEq + std::cmp::PartialOrd + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3139(it: &fencepost_models::locks::curator::LatchVersion) { match it { fencepost_models::locks::curator::LatchVersion::V5_4 {  } => { } _ => {} } }
+fn i3140(it: &fencepost_models::locks::curator::LatchVersion) { match it { fencepost_models::locks::curator::LatchVersion::V5_7 {  } => { } _ => {} } }
+fn i3141(it: &fencepost_models::locks::curator::LatchVersion) { match it { fencepost_models::locks::curator::LatchVersion::V5_8 {  } => { } _ => {} } }
+const i3142: &'static [(&'static str,fencepost_models::locks::curator::LatchVersion,)] = <fencepost_models::locks::curator::LatchVersion>::ALL;
+const fn i3143(a0: fencepost_models::locks::curator::LatchVersion) -> &'static str { <fencepost_models::locks::curator::LatchVersion>::as_str(a0) }
+fn i3144() where fencepost_models::locks::curator::LatchVersion: std::clone::Clone + std::cmp::Eq + std::cmp::Ord + std::cmp::PartialEq + std::cmp::PartialOrd + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::curator::LeaderLatch as _;
-fn i2817(it: &fencepost_models::locks::curator::LeaderLatch) { match it { fencepost_models::locks::curator::LeaderLatch { .. } => { } } }
-fn i2818(a0: &fencepost_models::process::Host, a1: &[fencepost_models::machine::NodeId], a2: fencepost_models::locks::curator::LeaderLatchSettings, a3: fencepost_models::zookeeper::client::SessionEnd) -> fencepost_models::locks::curator::LeaderLatch { <fencepost_models::locks::curator::LeaderLatch>::new(a0, a1, a2, a3) }
-fn i2819() where fencepost_models::locks::curator::LeaderLatch: fencepost_models::locks::Lock + std::marker::Unpin {}
+fn i3146(it: &fencepost_models::locks::curator::LeaderLatch) { match it { fencepost_models::locks::curator::LeaderLatch { .. } => { } } }
+fn i3147(a0: &fencepost_models::process::Host, a1: &[fencepost_models::machine::NodeId], a2: fencepost_models::locks::curator::LeaderLatchSettings, a3: fencepost_models::zookeeper::client::SessionEnd) -> fencepost_models::locks::curator::LeaderLatch { <fencepost_models::locks::curator::LeaderLatch>::new(a0, a1, a2, a3) }
+fn i3148() where fencepost_models::locks::curator::LeaderLatch: fencepost_models::locks::Lock + std::marker::Unpin {}
 use fencepost_models::locks::curator::LeaderLatchSettings as _;
-fn i2821(it: &fencepost_models::locks::curator::LeaderLatchSettings) { match it { fencepost_models::locks::curator::LeaderLatchSettings { path: f0, session_timeout: f1, connection_timeout: f2, retry_base: f3, max_retries: f4, on_suspended: f5, version: f6, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const std::time::Duration = f2; let _: *const std::time::Duration = f3; let _: *const u32 = f4; let _: *const fencepost_models::locks::curator::Reaction = f5; let _: *const fencepost_models::locks::curator::LatchVersion = f6; } } }
-fn i2822() where fencepost_models::locks::curator::LeaderLatchSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
-fn i2823(a0: &fencepost_models::process::Host, a1: &[fencepost_models::machine::NodeId], a2: &fencepost_models::locks::curator::CuratorSettings, a3: fencepost_models::zookeeper::client::SessionEnd) -> fencepost_models::locks::curator::InterProcessMutex { <fencepost_models::locks::curator::InterProcessMutex>::with_session_end(a0, a1, a2, a3) }
-fn i2824(a0: &fencepost_models::process::Host, a1: &[fencepost_models::machine::NodeId], a2: &fencepost_models::locks::curator::CuratorReadWriteSettings, a3: fencepost_models::zookeeper::client::SessionEnd) -> fencepost_models::locks::ReadWrite<fencepost_models::locks::curator::InterProcessMutex> { <fencepost_models::locks::curator::InterProcessMutex>::read_write(a0, a1, a2, a3) }
+fn i3150(it: &fencepost_models::locks::curator::LeaderLatchSettings) { match it { fencepost_models::locks::curator::LeaderLatchSettings { path: f0, session_timeout: f1, connection_timeout: f2, retry_base: f3, max_retries: f4, on_suspended: f5, version: f6, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const std::time::Duration = f2; let _: *const std::time::Duration = f3; let _: *const u32 = f4; let _: *const fencepost_models::locks::curator::Reaction = f5; let _: *const fencepost_models::locks::curator::LatchVersion = f6; } } }
+fn i3151() where fencepost_models::locks::curator::LeaderLatchSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3152(a0: &fencepost_models::process::Host, a1: &[fencepost_models::machine::NodeId], a2: &fencepost_models::locks::curator::CuratorSettings, a3: fencepost_models::zookeeper::client::SessionEnd) -> fencepost_models::locks::curator::InterProcessMutex { <fencepost_models::locks::curator::InterProcessMutex>::with_session_end(a0, a1, a2, a3) }
+fn i3153(a0: &fencepost_models::process::Host, a1: &[fencepost_models::machine::NodeId], a2: &fencepost_models::locks::curator::CuratorReadWriteSettings, a3: fencepost_models::zookeeper::client::SessionEnd) -> fencepost_models::locks::ReadWrite<fencepost_models::locks::curator::InterProcessMutex> { <fencepost_models::locks::curator::InterProcessMutex>::read_write(a0, a1, a2, a3) }
 use fencepost_models::locks::curator::LeaderSelector as _;
-fn i2826(it: &fencepost_models::locks::curator::LeaderSelector) { match it { fencepost_models::locks::curator::LeaderSelector { .. } => { } } }
-fn i2827(a0: &fencepost_models::process::Host, a1: &[fencepost_models::machine::NodeId], a2: &fencepost_models::locks::curator::LeaderSelectorSettings, a3: fencepost_models::zookeeper::client::SessionEnd) -> fencepost_models::locks::curator::LeaderSelector { <fencepost_models::locks::curator::LeaderSelector>::new(a0, a1, a2, a3) }
-fn i2828() where fencepost_models::locks::curator::LeaderSelector: fencepost_models::locks::Lock + std::marker::Unpin {}
+fn i3155(it: &fencepost_models::locks::curator::LeaderSelector) { match it { fencepost_models::locks::curator::LeaderSelector { .. } => { } } }
+fn i3156(a0: &fencepost_models::process::Host, a1: &[fencepost_models::machine::NodeId], a2: &fencepost_models::locks::curator::LeaderSelectorSettings, a3: fencepost_models::zookeeper::client::SessionEnd) -> fencepost_models::locks::curator::LeaderSelector { <fencepost_models::locks::curator::LeaderSelector>::new(a0, a1, a2, a3) }
+fn i3157() where fencepost_models::locks::curator::LeaderSelector: fencepost_models::locks::Lock + std::marker::Unpin {}
 use fencepost_models::locks::curator::LeaderSelectorSettings as _;
-fn i2830(it: &fencepost_models::locks::curator::LeaderSelectorSettings) { match it { fencepost_models::locks::curator::LeaderSelectorSettings { mutex: f0, turn: f1, auto_requeue: f2, .. } => { let _: *const fencepost_models::locks::curator::CuratorSettings = f0; let _: *const std::time::Duration = f1; let _: *const bool = f2; } } }
-fn i2831() where fencepost_models::locks::curator::LeaderSelectorSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3159(it: &fencepost_models::locks::curator::LeaderSelectorSettings) { match it { fencepost_models::locks::curator::LeaderSelectorSettings { mutex: f0, turn: f1, auto_requeue: f2, .. } => { let _: *const fencepost_models::locks::curator::CuratorSettings = f0; let _: *const std::time::Duration = f1; let _: *const bool = f2; } } }
+fn i3160() where fencepost_models::locks::curator::LeaderSelectorSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::curator::CuratorSemaphoreSettings as _;
-fn i2833(it: &fencepost_models::locks::curator::CuratorSemaphoreSettings) { match it { fencepost_models::locks::curator::CuratorSemaphoreSettings { permits: f0, client: f1, .. } => { let _: *const u32 = f0; let _: *const fencepost_models::locks::curator::CuratorSettings = f1; } } }
-fn i2834() where fencepost_models::locks::curator::CuratorSemaphoreSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3162(it: &fencepost_models::locks::curator::CuratorSemaphoreSettings) { match it { fencepost_models::locks::curator::CuratorSemaphoreSettings { permits: f0, client: f1, .. } => { let _: *const u32 = f0; let _: *const fencepost_models::locks::curator::CuratorSettings = f1; } } }
+fn i3163() where fencepost_models::locks::curator::CuratorSemaphoreSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::curator::InterProcessSemaphoreV2 as _;
-fn i2836(it: &fencepost_models::locks::curator::InterProcessSemaphoreV2) { match it { fencepost_models::locks::curator::InterProcessSemaphoreV2 { .. } => { } } }
-fn i2837(a0: &fencepost_models::process::Host, a1: &[fencepost_models::machine::NodeId], a2: &fencepost_models::locks::curator::CuratorSemaphoreSettings, a3: fencepost_models::zookeeper::client::SessionEnd) -> fencepost_models::locks::curator::InterProcessSemaphoreV2 { <fencepost_models::locks::curator::InterProcessSemaphoreV2>::new(a0, a1, a2, a3) }
-fn i2838() where fencepost_models::locks::curator::InterProcessSemaphoreV2: fencepost_models::locks::Lock + std::marker::Unpin {}
+fn i3165(it: &fencepost_models::locks::curator::InterProcessSemaphoreV2) { match it { fencepost_models::locks::curator::InterProcessSemaphoreV2 { .. } => { } } }
+fn i3166(a0: &fencepost_models::process::Host, a1: &[fencepost_models::machine::NodeId], a2: &fencepost_models::locks::curator::CuratorSemaphoreSettings, a3: fencepost_models::zookeeper::client::SessionEnd) -> fencepost_models::locks::curator::InterProcessSemaphoreV2 { <fencepost_models::locks::curator::InterProcessSemaphoreV2>::new(a0, a1, a2, a3) }
+fn i3167() where fencepost_models::locks::curator::InterProcessSemaphoreV2: fencepost_models::locks::Lock + std::marker::Unpin {}
 use fencepost_models::locks::curator::CuratorReadWriteSettings as _;
-fn i2840(it: &fencepost_models::locks::curator::CuratorReadWriteSettings) { match it { fencepost_models::locks::curator::CuratorReadWriteSettings { lock: f0, keeps_place: f1, .. } => { let _: *const fencepost_models::locks::curator::CuratorSettings = f0; let _: *const bool = f1; } } }
-fn i2841() where fencepost_models::locks::curator::CuratorReadWriteSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3169(it: &fencepost_models::locks::curator::CuratorReadWriteSettings) { match it { fencepost_models::locks::curator::CuratorReadWriteSettings { lock: f0, keeps_place: f1, .. } => { let _: *const fencepost_models::locks::curator::CuratorSettings = f0; let _: *const bool = f1; } } }
+fn i3170() where fencepost_models::locks::curator::CuratorReadWriteSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::laravel_schedule::LaravelScheduleSettings as _;
-fn i2843(it: &fencepost_models::locks::laravel_schedule::LaravelScheduleSettings) { match it { fencepost_models::locks::laravel_schedule::LaravelScheduleSettings { key: f0, without_overlapping: f1, on_one_server: f2, probe: f3, timeout: f4, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const bool = f2; let _: *const fencepost_models::locks::laravel_schedule::Probe = f3; let _: *const std::time::Duration = f4; } } }
-const i2844: std::time::Duration = <fencepost_models::locks::laravel_schedule::LaravelScheduleSettings>::OVERLAPS;
-const fn i2845<'s>(a0: &'s fencepost_models::locks::laravel_schedule::LaravelScheduleSettings) -> std::option::Option<std::time::Duration> { <fencepost_models::locks::laravel_schedule::LaravelScheduleSettings>::lease(a0) }
-fn i2846() where fencepost_models::locks::laravel_schedule::LaravelScheduleSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3172(it: &fencepost_models::locks::laravel_schedule::LaravelScheduleSettings) { match it { fencepost_models::locks::laravel_schedule::LaravelScheduleSettings { key: f0, without_overlapping: f1, on_one_server: f2, probe: f3, timeout: f4, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const bool = f2; let _: *const fencepost_models::locks::laravel_schedule::Probe = f3; let _: *const std::time::Duration = f4; } } }
+const i3173: std::time::Duration = <fencepost_models::locks::laravel_schedule::LaravelScheduleSettings>::OVERLAPS;
+const fn i3174<'s>(a0: &'s fencepost_models::locks::laravel_schedule::LaravelScheduleSettings) -> std::option::Option<std::time::Duration> { <fencepost_models::locks::laravel_schedule::LaravelScheduleSettings>::lease(a0) }
+fn i3175() where fencepost_models::locks::laravel_schedule::LaravelScheduleSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::laravel_schedule::Probe as _;
-fn i2848(it: &fencepost_models::locks::laravel_schedule::Probe) { match it { fencepost_models::locks::laravel_schedule::Probe::Takes {  } => { } _ => {} } }
-fn i2849(it: &fencepost_models::locks::laravel_schedule::Probe) { match it { fencepost_models::locks::laravel_schedule::Probe::Reads {  } => { } _ => {} } }
-fn i2850(it: &fencepost_models::locks::laravel_schedule::Probe) { use fencepost_models::locks::laravel_schedule::Probe as E; match it { E::Takes { .. } | E::Reads { .. } => {} } }
-const i2851: &'static [(&'static str,fencepost_models::locks::laravel_schedule::Probe,)] = <fencepost_models::locks::laravel_schedule::Probe>::ALL;
-const fn i2852(a0: fencepost_models::locks::laravel_schedule::Probe) -> &'static str { <fencepost_models::locks::laravel_schedule::Probe>::as_str(a0) }
-fn i2853() where fencepost_models::locks::laravel_schedule::Probe: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3177(it: &fencepost_models::locks::laravel_schedule::Probe) { match it { fencepost_models::locks::laravel_schedule::Probe::Takes {  } => { } _ => {} } }
+fn i3178(it: &fencepost_models::locks::laravel_schedule::Probe) { match it { fencepost_models::locks::laravel_schedule::Probe::Reads {  } => { } _ => {} } }
+fn i3179(it: &fencepost_models::locks::laravel_schedule::Probe) { use fencepost_models::locks::laravel_schedule::Probe as E; match it { E::Takes { .. } | E::Reads { .. } => {} } }
+const i3180: &'static [(&'static str,fencepost_models::locks::laravel_schedule::Probe,)] = <fencepost_models::locks::laravel_schedule::Probe>::ALL;
+const fn i3181(a0: fencepost_models::locks::laravel_schedule::Probe) -> &'static str { <fencepost_models::locks::laravel_schedule::Probe>::as_str(a0) }
+fn i3182() where fencepost_models::locks::laravel_schedule::Probe: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::laravel_schedule::LaravelSchedule as _;
-fn i2855(it: &fencepost_models::locks::laravel_schedule::LaravelSchedule) { match it { fencepost_models::locks::laravel_schedule::LaravelSchedule { .. } => { } } }
-fn i2856(a0: fencepost_models::process::Host, a1: impl std::convert::Into<fencepost_models::redis::client::Address>, a2: fencepost_models::locks::laravel_schedule::LaravelScheduleSettings) -> fencepost_models::locks::laravel_schedule::LaravelSchedule { <fencepost_models::locks::laravel_schedule::LaravelSchedule>::new(a0, a1, a2) }
-fn i2857() where fencepost_models::locks::laravel_schedule::LaravelSchedule: fencepost_models::locks::Lock + std::marker::Unpin {}
+fn i3184(it: &fencepost_models::locks::laravel_schedule::LaravelSchedule) { match it { fencepost_models::locks::laravel_schedule::LaravelSchedule { .. } => { } } }
+fn i3185(a0: fencepost_models::process::Host, a1: impl std::convert::Into<fencepost_models::redis::client::Address>, a2: fencepost_models::locks::laravel_schedule::LaravelScheduleSettings) -> fencepost_models::locks::laravel_schedule::LaravelSchedule { <fencepost_models::locks::laravel_schedule::LaravelSchedule>::new(a0, a1, a2) }
+fn i3186() where fencepost_models::locks::laravel_schedule::LaravelSchedule: fencepost_models::locks::Lock + std::marker::Unpin {}
 use fencepost_models::locks::lease_row::Clock as _;
-fn i2859(it: &fencepost_models::locks::lease_row::Clock) { match it { fencepost_models::locks::lease_row::Clock::Server {  } => { } _ => {} } }
-fn i2860(it: &fencepost_models::locks::lease_row::Clock) { match it { fencepost_models::locks::lease_row::Clock::Client {  } => { } _ => {} } }
-fn i2861(it: &fencepost_models::locks::lease_row::Clock) { use fencepost_models::locks::lease_row::Clock as E; match it { E::Server { .. } | E::Client { .. } => {} } }
-const i2862: &'static [(&'static str,fencepost_models::locks::lease_row::Clock,)] = <fencepost_models::locks::lease_row::Clock>::ALL;
-const fn i2863(a0: fencepost_models::locks::lease_row::Clock) -> &'static str { <fencepost_models::locks::lease_row::Clock>::as_str(a0) }
-fn i2864() where fencepost_models::locks::lease_row::Clock: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3188(it: &fencepost_models::locks::lease_row::Clock) { match it { fencepost_models::locks::lease_row::Clock::Server {  } => { } _ => {} } }
+fn i3189(it: &fencepost_models::locks::lease_row::Clock) { match it { fencepost_models::locks::lease_row::Clock::Client {  } => { } _ => {} } }
+fn i3190(it: &fencepost_models::locks::lease_row::Clock) { use fencepost_models::locks::lease_row::Clock as E; match it { E::Server { .. } | E::Client { .. } => {} } }
+const i3191: &'static [(&'static str,fencepost_models::locks::lease_row::Clock,)] = <fencepost_models::locks::lease_row::Clock>::ALL;
+const fn i3192(a0: fencepost_models::locks::lease_row::Clock) -> &'static str { <fencepost_models::locks::lease_row::Clock>::as_str(a0) }
+fn i3193() where fencepost_models::locks::lease_row::Clock: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::lease_row::LeaseRowSettings as _;
-fn i2866(it: &fencepost_models::locks::lease_row::LeaseRowSettings) { match it { fencepost_models::locks::lease_row::LeaseRowSettings { row: f0, lease: f1, poll: f2, timeout: f3, clock: f4, release_checks_owner: f5 } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const std::time::Duration = f2; let _: *const std::time::Duration = f3; let _: *const fencepost_models::locks::lease_row::Clock = f4; let _: *const bool = f5; } } }
-fn i2867() where fencepost_models::locks::lease_row::LeaseRowSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3195(it: &fencepost_models::locks::lease_row::LeaseRowSettings) { match it { fencepost_models::locks::lease_row::LeaseRowSettings { row: f0, lease: f1, poll: f2, timeout: f3, clock: f4, release_checks_owner: f5 } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const std::time::Duration = f2; let _: *const std::time::Duration = f3; let _: *const fencepost_models::locks::lease_row::Clock = f4; let _: *const bool = f5; } } }
+fn i3196() where fencepost_models::locks::lease_row::LeaseRowSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::lease_row::LeaseRow as _;
-fn i2869(it: &fencepost_models::locks::lease_row::LeaseRow) { match it { fencepost_models::locks::lease_row::LeaseRow { .. } => { } } }
-fn i2870(a0: fencepost_models::process::Host, a1: fencepost_models::machine::NodeId, a2: fencepost_models::locks::lease_row::LeaseRowSettings) -> fencepost_models::locks::lease_row::LeaseRow { <fencepost_models::locks::lease_row::LeaseRow>::new(a0, a1, a2) }
-fn i2871() where fencepost_models::locks::lease_row::LeaseRow: fencepost_models::locks::Lock + std::marker::Unpin {}
+fn i3198(it: &fencepost_models::locks::lease_row::LeaseRow) { match it { fencepost_models::locks::lease_row::LeaseRow { .. } => { } } }
+fn i3199(a0: fencepost_models::process::Host, a1: fencepost_models::machine::NodeId, a2: fencepost_models::locks::lease_row::LeaseRowSettings) -> fencepost_models::locks::lease_row::LeaseRow { <fencepost_models::locks::lease_row::LeaseRow>::new(a0, a1, a2) }
+fn i3200() where fencepost_models::locks::lease_row::LeaseRow: fencepost_models::locks::Lock + std::marker::Unpin {}
 use fencepost_models::locks::lock_registry::LockRegistrySettings as _;
-fn i2873(it: &fencepost_models::locks::lock_registry::LockRegistrySettings) { match it { fencepost_models::locks::lock_registry::LockRegistrySettings { key: f0, expire_after: f1, idle_between_tries: f2, timeout: f3, retry: f4, local_unlock: f5, threads: f6, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const std::time::Duration = f2; let _: *const std::time::Duration = f3; let _: *const std::time::Duration = f4; let _: *const fencepost_models::locks::lock_registry::LocalUnlock = f5; let _: *const u16 = f6; } } }
-fn i2874() where fencepost_models::locks::lock_registry::LockRegistrySettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3202(it: &fencepost_models::locks::lock_registry::LockRegistrySettings) { match it { fencepost_models::locks::lock_registry::LockRegistrySettings { key: f0, expire_after: f1, idle_between_tries: f2, timeout: f3, retry: f4, local_unlock: f5, threads: f6, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const std::time::Duration = f2; let _: *const std::time::Duration = f3; let _: *const std::time::Duration = f4; let _: *const fencepost_models::locks::lock_registry::LocalUnlock = f5; let _: *const u16 = f6; } } }
+fn i3203() where fencepost_models::locks::lock_registry::LockRegistrySettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::lock_registry::LocalUnlock as _;
-fn i2876(it: &fencepost_models::locks::lock_registry::LocalUnlock) { match it { fencepost_models::locks::lock_registry::LocalUnlock::Always {  } => { } _ => {} } }
-fn i2877(it: &fencepost_models::locks::lock_registry::LocalUnlock) { match it { fencepost_models::locks::lock_registry::LocalUnlock::IfHeld {  } => { } _ => {} } }
-fn i2878(it: &fencepost_models::locks::lock_registry::LocalUnlock) { use fencepost_models::locks::lock_registry::LocalUnlock as E; match it { E::Always { .. } | E::IfHeld { .. } => {} } }
-const i2879: &'static [(&'static str,fencepost_models::locks::lock_registry::LocalUnlock,)] = <fencepost_models::locks::lock_registry::LocalUnlock>::ALL;
-const fn i2880(a0: fencepost_models::locks::lock_registry::LocalUnlock) -> &'static str { <fencepost_models::locks::lock_registry::LocalUnlock>::as_str(a0) }
-fn i2881() where fencepost_models::locks::lock_registry::LocalUnlock: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3205(it: &fencepost_models::locks::lock_registry::LocalUnlock) { match it { fencepost_models::locks::lock_registry::LocalUnlock::Always {  } => { } _ => {} } }
+fn i3206(it: &fencepost_models::locks::lock_registry::LocalUnlock) { match it { fencepost_models::locks::lock_registry::LocalUnlock::IfHeld {  } => { } _ => {} } }
+fn i3207(it: &fencepost_models::locks::lock_registry::LocalUnlock) { use fencepost_models::locks::lock_registry::LocalUnlock as E; match it { E::Always { .. } | E::IfHeld { .. } => {} } }
+const i3208: &'static [(&'static str,fencepost_models::locks::lock_registry::LocalUnlock,)] = <fencepost_models::locks::lock_registry::LocalUnlock>::ALL;
+const fn i3209(a0: fencepost_models::locks::lock_registry::LocalUnlock) -> &'static str { <fencepost_models::locks::lock_registry::LocalUnlock>::as_str(a0) }
+fn i3210() where fencepost_models::locks::lock_registry::LocalUnlock: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::lock_registry::LockRegistry as _;
-fn i2883(it: &fencepost_models::locks::lock_registry::LockRegistry) { match it { fencepost_models::locks::lock_registry::LockRegistry { .. } => { } } }
-fn i2884(a0: fencepost_models::locks::lock_registry::LockRegistrySettings) -> fencepost_models::locks::lock_registry::LockRegistry { <fencepost_models::locks::lock_registry::LockRegistry>::new(a0) }
-fn i2885<'s>(a0: &'s fencepost_models::locks::lock_registry::LockRegistry, a1: fencepost_models::process::Host, a2: impl std::convert::Into<fencepost_models::redis::client::Address>) -> fencepost_models::locks::lock_registry::RegistryLock { <fencepost_models::locks::lock_registry::LockRegistry>::of_thread(a0, a1, a2) }
-fn i2886() where fencepost_models::locks::lock_registry::LockRegistry: std::clone::Clone + std::marker::Unpin {}
+fn i3212(it: &fencepost_models::locks::lock_registry::LockRegistry) { match it { fencepost_models::locks::lock_registry::LockRegistry { .. } => { } } }
+fn i3213(a0: fencepost_models::locks::lock_registry::LockRegistrySettings) -> fencepost_models::locks::lock_registry::LockRegistry { <fencepost_models::locks::lock_registry::LockRegistry>::new(a0) }
+fn i3214<'s>(a0: &'s fencepost_models::locks::lock_registry::LockRegistry, a1: fencepost_models::process::Host, a2: impl std::convert::Into<fencepost_models::redis::client::Address>) -> fencepost_models::locks::lock_registry::RegistryLock { <fencepost_models::locks::lock_registry::LockRegistry>::of_thread(a0, a1, a2) }
+fn i3215() where fencepost_models::locks::lock_registry::LockRegistry: std::clone::Clone + std::marker::Unpin {}
 use fencepost_models::locks::lock_registry::RegistryLock as _;
-fn i2888(it: &fencepost_models::locks::lock_registry::RegistryLock) { match it { fencepost_models::locks::lock_registry::RegistryLock { .. } => { } } }
-fn i2889() where fencepost_models::locks::lock_registry::RegistryLock: fencepost_models::locks::Lock + std::marker::Unpin {}
-fn i2890<'s, This: fencepost_models::locks::own::OwnLock>(a0: &'s This, a1: &This::Guard) -> bool { This::is_shared(a0, a1) }
+fn i3217(it: &fencepost_models::locks::lock_registry::RegistryLock) { match it { fencepost_models::locks::lock_registry::RegistryLock { .. } => { } } }
+fn i3218() where fencepost_models::locks::lock_registry::RegistryLock: fencepost_models::locks::Lock + std::marker::Unpin {}
+fn i3219<'s, This: fencepost_models::locks::own::OwnLock>(a0: &'s This, a1: &This::Guard) -> bool { This::is_shared(a0, a1) }
 use fencepost_models::locks::postgresql::StockIn as _;
-fn i2892(it: &fencepost_models::locks::postgresql::StockIn) { match it { fencepost_models::locks::postgresql::StockIn::Store {  } => { } _ => {} } }
-fn i2893(it: &fencepost_models::locks::postgresql::StockIn) { match it { fencepost_models::locks::postgresql::StockIn::Database {  } => { } _ => {} } }
-fn i2894(it: &fencepost_models::locks::postgresql::StockIn) { use fencepost_models::locks::postgresql::StockIn as E; match it { E::Store { .. } | E::Database { .. } => {} } }
-const i2895: &'static [(&'static str,fencepost_models::locks::postgresql::StockIn,)] = <fencepost_models::locks::postgresql::StockIn>::ALL;
-const fn i2896(a0: fencepost_models::locks::postgresql::StockIn) -> &'static str { <fencepost_models::locks::postgresql::StockIn>::as_str(a0) }
-fn i2897() where fencepost_models::locks::postgresql::StockIn: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3221(it: &fencepost_models::locks::postgresql::StockIn) { match it { fencepost_models::locks::postgresql::StockIn::Store {  } => { } _ => {} } }
+fn i3222(it: &fencepost_models::locks::postgresql::StockIn) { match it { fencepost_models::locks::postgresql::StockIn::Database {  } => { } _ => {} } }
+fn i3223(it: &fencepost_models::locks::postgresql::StockIn) { use fencepost_models::locks::postgresql::StockIn as E; match it { E::Store { .. } | E::Database { .. } => {} } }
+const i3224: &'static [(&'static str,fencepost_models::locks::postgresql::StockIn,)] = <fencepost_models::locks::postgresql::StockIn>::ALL;
+const fn i3225(a0: fencepost_models::locks::postgresql::StockIn) -> &'static str { <fencepost_models::locks::postgresql::StockIn>::as_str(a0) }
+fn i3226() where fencepost_models::locks::postgresql::StockIn: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::postgresql::PgLockSettings as _;
-fn i2899(it: &fencepost_models::locks::postgresql::PgLockSettings) { match it { fencepost_models::locks::postgresql::PgLockSettings { name: f0, kind: f1, if_taken: f2, stock_in: f3, poll: f4, timeouts: f5, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const fencepost_models::postgresql::LockKind = f1; let _: *const fencepost_models::postgresql::IfTaken = f2; let _: *const fencepost_models::locks::postgresql::StockIn = f3; let _: *const (std::time::Duration,std::time::Duration,) = f4; let _: *const fencepost_models::postgresql::Timeouts = f5; } } }
-fn i2900(a0: fencepost_models::postgresql::LockKind) -> fencepost_models::locks::postgresql::PgLockSettings { <fencepost_models::locks::postgresql::PgLockSettings>::new(a0) }
-fn i2901() where fencepost_models::locks::postgresql::PgLockSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3228(it: &fencepost_models::locks::postgresql::PgLockSettings) { match it { fencepost_models::locks::postgresql::PgLockSettings { name: f0, kind: f1, if_taken: f2, stock_in: f3, poll: f4, timeouts: f5, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const fencepost_models::postgresql::LockKind = f1; let _: *const fencepost_models::postgresql::IfTaken = f2; let _: *const fencepost_models::locks::postgresql::StockIn = f3; let _: *const (std::time::Duration,std::time::Duration,) = f4; let _: *const fencepost_models::postgresql::Timeouts = f5; } } }
+fn i3229(a0: fencepost_models::postgresql::LockKind) -> fencepost_models::locks::postgresql::PgLockSettings { <fencepost_models::locks::postgresql::PgLockSettings>::new(a0) }
+fn i3230() where fencepost_models::locks::postgresql::PgLockSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::postgresql::PgLock as _;
-fn i2903(it: &fencepost_models::locks::postgresql::PgLock) { match it { fencepost_models::locks::postgresql::PgLock { .. } => { } } }
-fn i2904(a0: fencepost_models::process::Host, a1: &[fencepost_models::machine::NodeId], a2: fencepost_models::locks::postgresql::PgLockSettings) -> fencepost_models::locks::postgresql::PgLock { <fencepost_models::locks::postgresql::PgLock>::new(a0, a1, a2) }
-fn i2905() where fencepost_models::locks::postgresql::PgLock: fencepost_models::locks::Lock + std::marker::Unpin {}
+fn i3232(it: &fencepost_models::locks::postgresql::PgLock) { match it { fencepost_models::locks::postgresql::PgLock { .. } => { } } }
+fn i3233(a0: fencepost_models::process::Host, a1: &[fencepost_models::machine::NodeId], a2: fencepost_models::locks::postgresql::PgLockSettings) -> fencepost_models::locks::postgresql::PgLock { <fencepost_models::locks::postgresql::PgLock>::new(a0, a1, a2) }
+fn i3234() where fencepost_models::locks::postgresql::PgLock: fencepost_models::locks::Lock + std::marker::Unpin {}
 use fencepost_models::locks::redis::redis_py as _;
 use fencepost_models::locks::redis::set_nx_get_del as _;
 use fencepost_models::locks::redis::set_nx_ifeq as _;
 use fencepost_models::locks::redis::set_nx_renewed as _;
 use fencepost_models::locks::redis::Release as _;
-fn i2911(it: &fencepost_models::locks::redis::Release) { match it { fencepost_models::locks::redis::Release::Compares {  } => { } _ => {} } }
-fn i2912(it: &fencepost_models::locks::redis::Release) { match it { fencepost_models::locks::redis::Release::LooksFirst {  } => { } _ => {} } }
-fn i2913(it: &fencepost_models::locks::redis::Release) { match it { fencepost_models::locks::redis::Release::Deletes {  } => { } _ => {} } }
-fn i2914(it: &fencepost_models::locks::redis::Release) { use fencepost_models::locks::redis::Release as E; match it { E::Compares { .. } | E::LooksFirst { .. } | E::Deletes { .. } => {} } }
-const i2915: &'static [(&'static str,fencepost_models::locks::redis::Release,)] = <fencepost_models::locks::redis::Release>::ALL;
-const fn i2916(a0: fencepost_models::locks::redis::Release) -> &'static str { <fencepost_models::locks::redis::Release>::as_str(a0) }
-fn i2917() where fencepost_models::locks::redis::Release: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3240(it: &fencepost_models::locks::redis::Release) { match it { fencepost_models::locks::redis::Release::Compares {  } => { } _ => {} } }
+fn i3241(it: &fencepost_models::locks::redis::Release) { match it { fencepost_models::locks::redis::Release::LooksFirst {  } => { } _ => {} } }
+fn i3242(it: &fencepost_models::locks::redis::Release) { match it { fencepost_models::locks::redis::Release::Deletes {  } => { } _ => {} } }
+fn i3243(it: &fencepost_models::locks::redis::Release) { use fencepost_models::locks::redis::Release as E; match it { E::Compares { .. } | E::LooksFirst { .. } | E::Deletes { .. } => {} } }
+const i3244: &'static [(&'static str,fencepost_models::locks::redis::Release,)] = <fencepost_models::locks::redis::Release>::ALL;
+const fn i3245(a0: fencepost_models::locks::redis::Release) -> &'static str { <fencepost_models::locks::redis::Release>::as_str(a0) }
+fn i3246() where fencepost_models::locks::redis::Release: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::redis::Renewal as _;
-fn i2919(it: &fencepost_models::locks::redis::Renewal) { match it { fencepost_models::locks::redis::Renewal::Compares {  } => { } _ => {} } }
-fn i2920(it: &fencepost_models::locks::redis::Renewal) { match it { fencepost_models::locks::redis::Renewal::LooksFirst {  } => { } _ => {} } }
-fn i2921(it: &fencepost_models::locks::redis::Renewal) { match it { fencepost_models::locks::redis::Renewal::Expires {  } => { } _ => {} } }
-fn i2922(it: &fencepost_models::locks::redis::Renewal) { match it { fencepost_models::locks::redis::Renewal::SetsAgain {  } => { } _ => {} } }
-fn i2923(it: &fencepost_models::locks::redis::Renewal) { match it { fencepost_models::locks::redis::Renewal::Retakes {  } => { } _ => {} } }
-fn i2924(it: &fencepost_models::locks::redis::Renewal) { use fencepost_models::locks::redis::Renewal as E; match it { E::Compares { .. } | E::LooksFirst { .. } | E::Expires { .. } | E::SetsAgain { .. } | E::Retakes { .. } => {} } }
-const i2925: &'static [(&'static str,fencepost_models::locks::redis::Renewal,)] = <fencepost_models::locks::redis::Renewal>::ALL;
-const fn i2926(a0: fencepost_models::locks::redis::Renewal) -> &'static str { <fencepost_models::locks::redis::Renewal>::as_str(a0) }
-fn i2927() where fencepost_models::locks::redis::Renewal: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
-const i2928: std::time::Duration = <fencepost_models::locks::redis::RedisLockSettings>::NO_EXPIRY;
-const fn i2929<'s>(a0: &'s fencepost_models::locks::redis::RedisLockSettings) -> std::option::Option<std::time::Duration> { <fencepost_models::locks::redis::RedisLockSettings>::lease(a0) }
+fn i3248(it: &fencepost_models::locks::redis::Renewal) { match it { fencepost_models::locks::redis::Renewal::Compares {  } => { } _ => {} } }
+fn i3249(it: &fencepost_models::locks::redis::Renewal) { match it { fencepost_models::locks::redis::Renewal::LooksFirst {  } => { } _ => {} } }
+fn i3250(it: &fencepost_models::locks::redis::Renewal) { match it { fencepost_models::locks::redis::Renewal::Expires {  } => { } _ => {} } }
+fn i3251(it: &fencepost_models::locks::redis::Renewal) { match it { fencepost_models::locks::redis::Renewal::SetsAgain {  } => { } _ => {} } }
+fn i3252(it: &fencepost_models::locks::redis::Renewal) { match it { fencepost_models::locks::redis::Renewal::Retakes {  } => { } _ => {} } }
+fn i3253(it: &fencepost_models::locks::redis::Renewal) { use fencepost_models::locks::redis::Renewal as E; match it { E::Compares { .. } | E::LooksFirst { .. } | E::Expires { .. } | E::SetsAgain { .. } | E::Retakes { .. } => {} } }
+const i3254: &'static [(&'static str,fencepost_models::locks::redis::Renewal,)] = <fencepost_models::locks::redis::Renewal>::ALL;
+const fn i3255(a0: fencepost_models::locks::redis::Renewal) -> &'static str { <fencepost_models::locks::redis::Renewal>::as_str(a0) }
+fn i3256() where fencepost_models::locks::redis::Renewal: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+const i3257: std::time::Duration = <fencepost_models::locks::redis::RedisLockSettings>::NO_EXPIRY;
+const fn i3258<'s>(a0: &'s fencepost_models::locks::redis::RedisLockSettings) -> std::option::Option<std::time::Duration> { <fencepost_models::locks::redis::RedisLockSettings>::lease(a0) }
 use fencepost_models::locks::redis_semaphore::Semaphore as _;
-fn i2931(it: &fencepost_models::locks::redis_semaphore::Semaphore) { match it { fencepost_models::locks::redis_semaphore::Semaphore { .. } => { } } }
-fn i2932(a0: fencepost_models::process::Host, a1: impl std::convert::Into<fencepost_models::redis::client::Address>, a2: fencepost_models::locks::redis_semaphore::RedisSemaphoreSettings) -> fencepost_models::locks::redis_semaphore::Semaphore { <fencepost_models::locks::redis_semaphore::Semaphore>::new(a0, a1, a2) }
-fn i2933() where fencepost_models::locks::redis_semaphore::Semaphore: fencepost_models::locks::Lock + std::marker::Unpin {}
+fn i3260(it: &fencepost_models::locks::redis_semaphore::Semaphore) { match it { fencepost_models::locks::redis_semaphore::Semaphore { .. } => { } } }
+fn i3261(a0: fencepost_models::process::Host, a1: impl std::convert::Into<fencepost_models::redis::client::Address>, a2: fencepost_models::locks::redis_semaphore::RedisSemaphoreSettings) -> fencepost_models::locks::redis_semaphore::Semaphore { <fencepost_models::locks::redis_semaphore::Semaphore>::new(a0, a1, a2) }
+fn i3262() where fencepost_models::locks::redis_semaphore::Semaphore: fencepost_models::locks::Lock + std::marker::Unpin {}
 use fencepost_models::locks::redis_semaphore::RedisSemaphoreSettings as _;
-fn i2935(it: &fencepost_models::locks::redis_semaphore::RedisSemaphoreSettings) { match it { fencepost_models::locks::redis_semaphore::RedisSemaphoreSettings { key: f0, permits: f1, ttl: f2, refresh_interval: f3, acquire_timeout: f4, retry_interval: f5, on_lost: f6, timeout: f7, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const u32 = f1; let _: *const std::time::Duration = f2; let _: *const std::option::Option<std::time::Duration> = f3; let _: *const std::time::Duration = f4; let _: *const std::time::Duration = f5; let _: *const fencepost_models::locks::curator::Reaction = f6; let _: *const std::time::Duration = f7; } } }
-fn i2936<'s>(a0: &'s fencepost_models::locks::redis_semaphore::RedisSemaphoreSettings) -> std::time::Duration { <fencepost_models::locks::redis_semaphore::RedisSemaphoreSettings>::refresh_interval(a0) }
-fn i2937() where fencepost_models::locks::redis_semaphore::RedisSemaphoreSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3264(it: &fencepost_models::locks::redis_semaphore::RedisSemaphoreSettings) { match it { fencepost_models::locks::redis_semaphore::RedisSemaphoreSettings { key: f0, permits: f1, ttl: f2, refresh_interval: f3, acquire_timeout: f4, retry_interval: f5, on_lost: f6, timeout: f7, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const u32 = f1; let _: *const std::time::Duration = f2; let _: *const std::option::Option<std::time::Duration> = f3; let _: *const std::time::Duration = f4; let _: *const std::time::Duration = f5; let _: *const fencepost_models::locks::curator::Reaction = f6; let _: *const std::time::Duration = f7; } } }
+fn i3265<'s>(a0: &'s fencepost_models::locks::redis_semaphore::RedisSemaphoreSettings) -> std::time::Duration { <fencepost_models::locks::redis_semaphore::RedisSemaphoreSettings>::refresh_interval(a0) }
+fn i3266() where fencepost_models::locks::redis_semaphore::RedisSemaphoreSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::redisson::fair as _;
 use fencepost_models::locks::redisson::spin as _;
 use fencepost_models::locks::redisson::FencedCall as _;
-fn i2941(it: &fencepost_models::locks::redisson::FencedCall) { match it { fencepost_models::locks::redisson::FencedCall::TryLockAndGetToken {  } => { } _ => {} } }
-fn i2942(it: &fencepost_models::locks::redisson::FencedCall) { match it { fencepost_models::locks::redisson::FencedCall::LockAndGetToken {  } => { } _ => {} } }
-const i2943: &'static [(&'static str,fencepost_models::locks::redisson::FencedCall,)] = <fencepost_models::locks::redisson::FencedCall>::ALL;
-const fn i2944(a0: fencepost_models::locks::redisson::FencedCall) -> &'static str { <fencepost_models::locks::redisson::FencedCall>::as_str(a0) }
-fn i2945() where fencepost_models::locks::redisson::FencedCall: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3270(it: &fencepost_models::locks::redisson::FencedCall) { match it { fencepost_models::locks::redisson::FencedCall::TryLockAndGetToken {  } => { } _ => {} } }
+fn i3271(it: &fencepost_models::locks::redisson::FencedCall) { match it { fencepost_models::locks::redisson::FencedCall::LockAndGetToken {  } => { } _ => {} } }
+const i3272: &'static [(&'static str,fencepost_models::locks::redisson::FencedCall,)] = <fencepost_models::locks::redisson::FencedCall>::ALL;
+const fn i3273(a0: fencepost_models::locks::redisson::FencedCall) -> &'static str { <fencepost_models::locks::redisson::FencedCall>::as_str(a0) }
+fn i3274() where fencepost_models::locks::redisson::FencedCall: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::redisson::LeaseUnit as _;
-fn i2947(it: &fencepost_models::locks::redisson::LeaseUnit) { match it { fencepost_models::locks::redisson::LeaseUnit::Milliseconds {  } => { } _ => {} } }
-fn i2948(it: &fencepost_models::locks::redisson::LeaseUnit) { match it { fencepost_models::locks::redisson::LeaseUnit::Seconds {  } => { } _ => {} } }
-fn i2949(it: &fencepost_models::locks::redisson::LeaseUnit) { match it { fencepost_models::locks::redisson::LeaseUnit::Minutes {  } => { } _ => {} } }
-const i2950: &'static [(&'static str,fencepost_models::locks::redisson::LeaseUnit,)] = <fencepost_models::locks::redisson::LeaseUnit>::ALL;
-const fn i2951(a0: fencepost_models::locks::redisson::LeaseUnit) -> &'static str { <fencepost_models::locks::redisson::LeaseUnit>::as_str(a0) }
-const fn i2952(a0: fencepost_models::locks::redisson::LeaseUnit, a1: std::time::Duration) -> bool { <fencepost_models::locks::redisson::LeaseUnit>::can_express(a0, a1) }
-fn i2953() where fencepost_models::locks::redisson::LeaseUnit: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3276(it: &fencepost_models::locks::redisson::LeaseUnit) { match it { fencepost_models::locks::redisson::LeaseUnit::Milliseconds {  } => { } _ => {} } }
+fn i3277(it: &fencepost_models::locks::redisson::LeaseUnit) { match it { fencepost_models::locks::redisson::LeaseUnit::Seconds {  } => { } _ => {} } }
+fn i3278(it: &fencepost_models::locks::redisson::LeaseUnit) { match it { fencepost_models::locks::redisson::LeaseUnit::Minutes {  } => { } _ => {} } }
+const i3279: &'static [(&'static str,fencepost_models::locks::redisson::LeaseUnit,)] = <fencepost_models::locks::redisson::LeaseUnit>::ALL;
+const fn i3280(a0: fencepost_models::locks::redisson::LeaseUnit) -> &'static str { <fencepost_models::locks::redisson::LeaseUnit>::as_str(a0) }
+const fn i3281(a0: fencepost_models::locks::redisson::LeaseUnit, a1: std::time::Duration) -> bool { <fencepost_models::locks::redisson::LeaseUnit>::can_express(a0, a1) }
+fn i3282() where fencepost_models::locks::redisson::LeaseUnit: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::redisson::RedissonOptions as _;
-fn i2955(it: &fencepost_models::locks::redisson::RedissonOptions) { match it { fencepost_models::locks::redisson::RedissonOptions { retries: f0, lease_unit: f1, call: f2, ignored_lease: f3, .. } => { let _: *const fencepost_models::locks::redisson::Retries = f0; let _: *const fencepost_models::locks::redisson::LeaseUnit = f1; let _: *const fencepost_models::locks::redisson::FencedCall = f2; let _: *const std::option::Option<std::time::Duration> = f3; } } }
-fn i2956() where fencepost_models::locks::redisson::RedissonOptions: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3284(it: &fencepost_models::locks::redisson::RedissonOptions) { match it { fencepost_models::locks::redisson::RedissonOptions { retries: f0, lease_unit: f1, call: f2, ignored_lease: f3, .. } => { let _: *const fencepost_models::locks::redisson::Retries = f0; let _: *const fencepost_models::locks::redisson::LeaseUnit = f1; let _: *const fencepost_models::locks::redisson::FencedCall = f2; let _: *const std::option::Option<std::time::Duration> = f3; } } }
+fn i3285() where fencepost_models::locks::redisson::RedissonOptions: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::redisson::Retries as _;
-fn i2958(it: &fencepost_models::locks::redisson::Retries) { match it { fencepost_models::locks::redisson::Retries { attempts: f0, interval: f1, .. } => { let _: *const u32 = f0; let _: *const std::option::Option<std::time::Duration> = f1; } } }
-fn i2959() where fencepost_models::locks::redisson::Retries: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3287(it: &fencepost_models::locks::redisson::Retries) { match it { fencepost_models::locks::redisson::Retries { attempts: f0, interval: f1, .. } => { let _: *const u32 = f0; let _: *const std::option::Option<std::time::Duration> = f1; } } }
+fn i3288() where fencepost_models::locks::redisson::Retries: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::redisson::Subscriptions as _;
-fn i2961(it: &fencepost_models::locks::redisson::Subscriptions) { match it { fencepost_models::locks::redisson::Subscriptions { connections: f0, per_connection: f1, others: f2, .. } => { let _: *const u32 = f0; let _: *const u32 = f1; let _: *const u32 = f2; } } }
-const fn i2962(a0: fencepost_models::locks::redisson::Subscriptions) -> u32 { <fencepost_models::locks::redisson::Subscriptions>::left(a0) }
-fn i2963() where fencepost_models::locks::redisson::Subscriptions: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3290(it: &fencepost_models::locks::redisson::Subscriptions) { match it { fencepost_models::locks::redisson::Subscriptions { connections: f0, per_connection: f1, others: f2, .. } => { let _: *const u32 = f0; let _: *const u32 = f1; let _: *const u32 = f2; } } }
+const fn i3291(a0: fencepost_models::locks::redisson::Subscriptions) -> u32 { <fencepost_models::locks::redisson::Subscriptions>::left(a0) }
+fn i3292() where fencepost_models::locks::redisson::Subscriptions: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::redlock::node as _;
-const fn i2965(a0: fencepost_models::locks::redlock::Redlock, a1: bool) -> fencepost_models::locks::redlock::Redlock { <fencepost_models::locks::redlock::Redlock>::with_set_nx_on_extend(a0, a1) }
+const fn i3294(a0: fencepost_models::locks::redlock::Redlock, a1: bool) -> fencepost_models::locks::redlock::Redlock { <fencepost_models::locks::redlock::Redlock>::with_set_nx_on_extend(a0, a1) }
 use fencepost_models::locks::rows::dynamodb as _;
 use fencepost_models::locks::rows::kubernetes as _;
 use fencepost_models::locks::rows::quartz as _;
 use fencepost_models::locks::rows::s3 as _;
 use fencepost_models::locks::rows::solid_queue as _;
 use fencepost_models::locks::shedlock::ShedLockSettings as _;
-fn i2972(it: &fencepost_models::locks::shedlock::ShedLockSettings) { match it { fencepost_models::locks::shedlock::ShedLockSettings { key: f0, lock_at_most_for: f1, lock_at_least_for: f2, keep_alive: f3, safe_update: f4, clock: f5, timeout: f6, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const std::time::Duration = f2; let _: *const bool = f3; let _: *const bool = f4; let _: *const fencepost_models::locks::lease_row::Clock = f5; let _: *const std::time::Duration = f6; } } }
-const i2973: std::time::Duration = <fencepost_models::locks::shedlock::ShedLockSettings>::LEAST_KEPT_ALIVE;
-fn i2974() where fencepost_models::locks::shedlock::ShedLockSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3301(it: &fencepost_models::locks::shedlock::ShedLockSettings) { match it { fencepost_models::locks::shedlock::ShedLockSettings { key: f0, lock_at_most_for: f1, lock_at_least_for: f2, keep_alive: f3, safe_update: f4, clock: f5, timeout: f6, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const std::time::Duration = f2; let _: *const bool = f3; let _: *const bool = f4; let _: *const fencepost_models::locks::lease_row::Clock = f5; let _: *const std::time::Duration = f6; } } }
+const i3302: std::time::Duration = <fencepost_models::locks::shedlock::ShedLockSettings>::LEAST_KEPT_ALIVE;
+fn i3303() where fencepost_models::locks::shedlock::ShedLockSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::shedlock::ShedLock as _;
-fn i2976(it: &fencepost_models::locks::shedlock::ShedLock) { match it { fencepost_models::locks::shedlock::ShedLock { .. } => { } } }
-fn i2977(a0: fencepost_models::process::Host, a1: impl std::convert::Into<fencepost_models::redis::client::Address>, a2: fencepost_models::locks::shedlock::ShedLockSettings) -> fencepost_models::locks::shedlock::ShedLock { <fencepost_models::locks::shedlock::ShedLock>::on_redis(a0, a1, a2) }
-fn i2978(a0: fencepost_models::process::Host, a1: fencepost_models::machine::NodeId, a2: fencepost_models::locks::shedlock::ShedLockSettings) -> fencepost_models::locks::shedlock::ShedLock { <fencepost_models::locks::shedlock::ShedLock>::on_jdbc(a0, a1, a2) }
-fn i2979() where fencepost_models::locks::shedlock::ShedLock: fencepost_models::locks::Lock + std::marker::Unpin {}
+fn i3305(it: &fencepost_models::locks::shedlock::ShedLock) { match it { fencepost_models::locks::shedlock::ShedLock { .. } => { } } }
+fn i3306(a0: fencepost_models::process::Host, a1: impl std::convert::Into<fencepost_models::redis::client::Address>, a2: fencepost_models::locks::shedlock::ShedLockSettings) -> fencepost_models::locks::shedlock::ShedLock { <fencepost_models::locks::shedlock::ShedLock>::on_redis(a0, a1, a2) }
+fn i3307(a0: fencepost_models::process::Host, a1: fencepost_models::machine::NodeId, a2: fencepost_models::locks::shedlock::ShedLockSettings) -> fencepost_models::locks::shedlock::ShedLock { <fencepost_models::locks::shedlock::ShedLock>::on_jdbc(a0, a1, a2) }
+fn i3308() where fencepost_models::locks::shedlock::ShedLock: fencepost_models::locks::Lock + std::marker::Unpin {}
 use fencepost_models::locks::zookeeper::EphemeralNode as _;
-fn i2981(it: &fencepost_models::locks::zookeeper::EphemeralNode) { match it { fencepost_models::locks::zookeeper::EphemeralNode { .. } => { } } }
-fn i2982(a0: &fencepost_models::process::Host, a1: &[fencepost_models::machine::NodeId], a2: fencepost_models::locks::zookeeper::EphemeralNodeSettings, a3: fencepost_models::zookeeper::client::SessionEnd) -> fencepost_models::locks::zookeeper::EphemeralNode { <fencepost_models::locks::zookeeper::EphemeralNode>::new(a0, a1, a2, a3) }
-fn i2983() where fencepost_models::locks::zookeeper::EphemeralNode: fencepost_models::locks::Lock + std::marker::Unpin {}
+fn i3310(it: &fencepost_models::locks::zookeeper::EphemeralNode) { match it { fencepost_models::locks::zookeeper::EphemeralNode { .. } => { } } }
+fn i3311(a0: &fencepost_models::process::Host, a1: &[fencepost_models::machine::NodeId], a2: fencepost_models::locks::zookeeper::EphemeralNodeSettings, a3: fencepost_models::zookeeper::client::SessionEnd) -> fencepost_models::locks::zookeeper::EphemeralNode { <fencepost_models::locks::zookeeper::EphemeralNode>::new(a0, a1, a2, a3) }
+fn i3312() where fencepost_models::locks::zookeeper::EphemeralNode: fencepost_models::locks::Lock + std::marker::Unpin {}
 use fencepost_models::locks::zookeeper::EphemeralNodeSettings as _;
-fn i2985(it: &fencepost_models::locks::zookeeper::EphemeralNodeSettings) { match it { fencepost_models::locks::zookeeper::EphemeralNodeSettings { path: f0, session_timeout: f1, on_disconnect: f2, protection: f3, release_checks_owner: f4, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const fencepost_models::locks::zookeeper::OnDisconnect = f2; let _: *const bool = f3; let _: *const bool = f4; } } }
-fn i2986() where fencepost_models::locks::zookeeper::EphemeralNodeSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
-fn i2987(a0: fencepost_models::process::Host, a1: &[fencepost_models::machine::NodeId], a2: fencepost_models::locks::zookeeper::ZooKeeperLockSettings, a3: fencepost_models::zookeeper::client::SessionEnd) -> fencepost_models::locks::zookeeper::WriteLock { <fencepost_models::locks::zookeeper::WriteLock>::with_session_end(a0, a1, a2, a3) }
+fn i3314(it: &fencepost_models::locks::zookeeper::EphemeralNodeSettings) { match it { fencepost_models::locks::zookeeper::EphemeralNodeSettings { path: f0, session_timeout: f1, on_disconnect: f2, protection: f3, release_checks_owner: f4, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const fencepost_models::locks::zookeeper::OnDisconnect = f2; let _: *const bool = f3; let _: *const bool = f4; } } }
+fn i3315() where fencepost_models::locks::zookeeper::EphemeralNodeSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3316(a0: fencepost_models::process::Host, a1: &[fencepost_models::machine::NodeId], a2: fencepost_models::locks::zookeeper::ZooKeeperLockSettings, a3: fencepost_models::zookeeper::client::SessionEnd) -> fencepost_models::locks::zookeeper::WriteLock { <fencepost_models::locks::zookeeper::WriteLock>::with_session_end(a0, a1, a2, a3) }
 use fencepost_models::message::names::of_redis as _;
-fn i2989() -> impl std::iter::Iterator<Item = &'static str> { fencepost_models::message::names::of_redis() }
+fn i3318() -> impl std::iter::Iterator<Item = &'static str> { fencepost_models::message::names::of_redis() }
 use fencepost_models::message::names::of_zookeeper as _;
-fn i2991() -> impl std::iter::Iterator<Item = &'static str> { fencepost_models::message::names::of_zookeeper() }
+fn i3320() -> impl std::iter::Iterator<Item = &'static str> { fencepost_models::message::names::of_zookeeper() }
 use fencepost_models::message::names::all as _;
-fn i2993() -> impl std::iter::Iterator<Item = &'static str> { fencepost_models::message::names::all() }
+fn i3322() -> impl std::iter::Iterator<Item = &'static str> { fencepost_models::message::names::all() }
 use fencepost_models::postgresql::event::SESSION_SHARED as _;
-const i2995: &str = fencepost_models::postgresql::event::SESSION_SHARED;
+const i3324: &str = fencepost_models::postgresql::event::SESSION_SHARED;
 use fencepost_models::postgresql::event::UNLOCK_MISSED as _;
-const i2997: &str = fencepost_models::postgresql::event::UNLOCK_MISSED;
+const i3326: &str = fencepost_models::postgresql::event::UNLOCK_MISSED;
 use fencepost_models::postgresql::event::LOCK_TIMEOUT as _;
-const i2999: &str = fencepost_models::postgresql::event::LOCK_TIMEOUT;
+const i3328: &str = fencepost_models::postgresql::event::LOCK_TIMEOUT;
 use fencepost_models::postgresql::event::ROLLED_BACK as _;
-const i3001: &str = fencepost_models::postgresql::event::ROLLED_BACK;
+const i3330: &str = fencepost_models::postgresql::event::ROLLED_BACK;
 use fencepost_models::postgresql::event::STANDBY_PROMOTED as _;
-const i3003: &str = fencepost_models::postgresql::event::STANDBY_PROMOTED;
+const i3332: &str = fencepost_models::postgresql::event::STANDBY_PROMOTED;
 use fencepost_models::postgresql::event::PRIMARY_CHANGED as _;
-const i3005: &str = fencepost_models::postgresql::event::PRIMARY_CHANGED;
-const fn i3006(a0: fencepost_models::redis::cluster::Flags) -> u16 { <fencepost_models::redis::cluster::Flags>::bits(a0) }
-fn i3007(a0: fencepost_models::redis::cluster::NodeName) -> [u8; 20] { <fencepost_models::redis::cluster::NodeName>::bytes(a0) }
-fn i3008(a0: fencepost_models::redis::sentinel::Sentinel, a1: fencepost_models::redis::Release) -> fencepost_models::redis::sentinel::Sentinel { <fencepost_models::redis::sentinel::Sentinel>::of_release(a0, a1) }
-fn i3009(a0: fencepost_models::machine::Boot, a1: fencepost_models::redis::server::RedisSettings, a2: &fencepost_models::redis::Installation) -> fencepost_models::redis::server::Server { <fencepost_models::redis::server::Server>::installed(a0, a1, a2) }
-fn i3010(a0: fencepost_models::machine::Boot, a1: fencepost_models::redis::server::RedisSettings, a2: fencepost_models::redis::cluster::ClusterSettings, a3: &fencepost_models::redis::Installation) -> fencepost_models::redis::server::Server { <fencepost_models::redis::server::Server>::installed_in_cluster(a0, a1, a2, a3) }
-fn i3011(a0: fencepost_models::machine::Boot, a1: fencepost_models::redis::server::RedisSettings, a2: std::time::Duration, a3: &fencepost_models::redis::Installation) -> fencepost_models::redis::supervised::Supervised { <fencepost_models::redis::supervised::Supervised>::installed(a0, a1, a2, a3) }
+const i3334: &str = fencepost_models::postgresql::event::PRIMARY_CHANGED;
+const fn i3335(a0: fencepost_models::redis::cluster::Flags) -> u16 { <fencepost_models::redis::cluster::Flags>::bits(a0) }
+fn i3336(a0: fencepost_models::redis::cluster::NodeName) -> [u8; 20] { <fencepost_models::redis::cluster::NodeName>::bytes(a0) }
+fn i3337(a0: fencepost_models::redis::sentinel::Sentinel, a1: fencepost_models::redis::Release) -> fencepost_models::redis::sentinel::Sentinel { <fencepost_models::redis::sentinel::Sentinel>::of_release(a0, a1) }
+fn i3338(a0: fencepost_models::machine::Boot, a1: fencepost_models::redis::server::RedisSettings, a2: &fencepost_models::redis::Installation) -> fencepost_models::redis::server::Server { <fencepost_models::redis::server::Server>::installed(a0, a1, a2) }
+fn i3339(a0: fencepost_models::machine::Boot, a1: fencepost_models::redis::server::RedisSettings, a2: fencepost_models::redis::cluster::ClusterSettings, a3: &fencepost_models::redis::Installation) -> fencepost_models::redis::server::Server { <fencepost_models::redis::server::Server>::installed_in_cluster(a0, a1, a2, a3) }
+fn i3340(a0: fencepost_models::machine::Boot, a1: fencepost_models::redis::server::RedisSettings, a2: std::time::Duration, a3: &fencepost_models::redis::Installation) -> fencepost_models::redis::supervised::Supervised { <fencepost_models::redis::supervised::Supervised>::installed(a0, a1, a2, a3) }
 use fencepost_models::shop::buyer::two_locks as _;
 use fencepost_models::shop::buyer::buy_with as _;
-async fn i3014<L: fencepost_models::locks::Lock>(a0: fencepost_models::process::Host, a1: L, a2: fencepost_models::shop::buyer::ShopAddress, a3: fencepost_models::shop::buyer::BuyerSettings, a4: fencepost_models::shop::LockUse) { fencepost_models::shop::buyer::buy_with::<L>(a0, a1, a2, a3, a4).await }
+async fn i3343<L: fencepost_models::locks::Lock>(a0: fencepost_models::process::Host, a1: L, a2: fencepost_models::shop::buyer::ShopAddress, a3: fencepost_models::shop::buyer::BuyerSettings, a4: fencepost_models::shop::LockUse) { fencepost_models::shop::buyer::buy_with::<L>(a0, a1, a2, a3, a4).await }
 use fencepost_models::shop::conversion::buy_with_both as _;
-async fn i3016<L: fencepost_models::locks::Lock>(a0: fencepost_models::process::Host, a1: fencepost_models::locks::ReadWrite<L>, a2: fencepost_models::shop::buyer::ShopAddress, a3: fencepost_models::shop::buyer::BuyerSettings, a4: fencepost_models::shop::LockUse) { fencepost_models::shop::conversion::buy_with_both::<L>(a0, a1, a2, a3, a4).await }
-const fn i3017<'s>(a0: &'s fencepost_models::shop::ids::OrderIds) -> u64 { <fencepost_models::shop::ids::OrderIds>::count(a0) }
+async fn i3345<L: fencepost_models::locks::Lock>(a0: fencepost_models::process::Host, a1: fencepost_models::locks::ReadWrite<L>, a2: fencepost_models::shop::buyer::ShopAddress, a3: fencepost_models::shop::buyer::BuyerSettings, a4: fencepost_models::shop::LockUse) { fencepost_models::shop::conversion::buy_with_both::<L>(a0, a1, a2, a3, a4).await }
+const fn i3346<'s>(a0: &'s fencepost_models::shop::ids::OrderIds) -> u64 { <fencepost_models::shop::ids::OrderIds>::count(a0) }
 use fencepost_models::shop::job::run_on_schedule as _;
-async fn i3019<L: fencepost_models::locks::Lock>(a0: fencepost_models::process::Host, a1: L, a2: fencepost_models::shop::buyer::ShopAddress, a3: fencepost_models::shop::buyer::BuyerSettings, a4: fencepost_models::shop::LockUse, a5: fencepost_models::shop::Schedule) { fencepost_models::shop::job::run_on_schedule::<L>(a0, a1, a2, a3, a4, a5).await }
+async fn i3348<L: fencepost_models::locks::Lock>(a0: fencepost_models::process::Host, a1: L, a2: fencepost_models::shop::buyer::ShopAddress, a3: fencepost_models::shop::buyer::BuyerSettings, a4: fencepost_models::shop::LockUse, a5: fencepost_models::shop::Schedule) { fencepost_models::shop::job::run_on_schedule::<L>(a0, a1, a2, a3, a4, a5).await }
 use fencepost_models::shop::job::run_when_due as _;
-async fn i3021<L: fencepost_models::locks::Lock>(a0: fencepost_models::process::Host, a1: L, a2: fencepost_models::shop::buyer::ShopAddress, a3: fencepost_models::shop::buyer::BuyerSettings, a4: fencepost_models::shop::LockUse, a5: impl std::ops::AsyncFnMut(std::option::Option<fencepost_models::time::Wall>) -> fencepost_models::time::Wall) { fencepost_models::shop::job::run_when_due::<L>(a0, a1, a2, a3, a4, a5).await }
+async fn i3350<L: fencepost_models::locks::Lock>(a0: fencepost_models::process::Host, a1: L, a2: fencepost_models::shop::buyer::ShopAddress, a3: fencepost_models::shop::buyer::BuyerSettings, a4: fencepost_models::shop::LockUse, a5: impl std::ops::AsyncFnMut(std::option::Option<fencepost_models::time::Wall>) -> fencepost_models::time::Wall) { fencepost_models::shop::job::run_when_due::<L>(a0, a1, a2, a3, a4, a5).await }
 use fencepost_models::shop::leader::Term as _;
-fn i3023(it: &fencepost_models::shop::leader::Term) { match it { fencepost_models::shop::leader::Term { turn: f0, stays_candidate: f1, .. } => { let _: *const std::option::Option<std::time::Duration> = f0; let _: *const bool = f1; } } }
-fn i3024() where fencepost_models::shop::leader::Term: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3352(it: &fencepost_models::shop::leader::Term) { match it { fencepost_models::shop::leader::Term { turn: f0, stays_candidate: f1, .. } => { let _: *const std::option::Option<std::time::Duration> = f0; let _: *const bool = f1; } } }
+fn i3353() where fencepost_models::shop::leader::Term: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::shop::leader::lead_under as _;
-async fn i3026<L: fencepost_models::locks::Lock>(a0: fencepost_models::process::Host, a1: L, a2: fencepost_models::shop::buyer::ShopAddress, a3: fencepost_models::shop::buyer::BuyerSettings, a4: fencepost_models::shop::LockUse, a5: fencepost_models::shop::leader::Term) { fencepost_models::shop::leader::lead_under::<L>(a0, a1, a2, a3, a4, a5).await }
+async fn i3355<L: fencepost_models::locks::Lock>(a0: fencepost_models::process::Host, a1: L, a2: fencepost_models::shop::buyer::ShopAddress, a3: fencepost_models::shop::buyer::BuyerSettings, a4: fencepost_models::shop::LockUse, a5: fencepost_models::shop::leader::Term) { fencepost_models::shop::leader::lead_under::<L>(a0, a1, a2, a3, a4, a5).await }
 use fencepost_models::shop::protocol::CountOrders as _;
-fn i3028(it: &fencepost_models::shop::protocol::CountOrders) { match it { fencepost_models::shop::protocol::CountOrders { token: f0 } => { let _: *const std::option::Option<u64> = f0; } } }
-const i3029: &'static str = <fencepost_models::shop::protocol::CountOrders>::NAME;
-fn i3030() where fencepost_models::shop::protocol::CountOrders: fencepost_models::payload::Protocol + serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3357(it: &fencepost_models::shop::protocol::CountOrders) { match it { fencepost_models::shop::protocol::CountOrders { token: f0 } => { let _: *const std::option::Option<u64> = f0; } } }
+const i3358: &'static str = <fencepost_models::shop::protocol::CountOrders>::NAME;
+fn i3359() where fencepost_models::shop::protocol::CountOrders: fencepost_models::payload::Protocol + serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::shop::protocol::OrderCount as _;
-fn i3032(it: &fencepost_models::shop::protocol::OrderCount) { match it { fencepost_models::shop::protocol::OrderCount { orders: f0 } => { let _: *const u64 = f0; } } }
-fn i3033() where fencepost_models::shop::protocol::OrderCount: fencepost_models::payload::Protocol + serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3361(it: &fencepost_models::shop::protocol::OrderCount) { match it { fencepost_models::shop::protocol::OrderCount { orders: f0 } => { let _: *const u64 = f0; } } }
+fn i3362() where fencepost_models::shop::protocol::OrderCount: fencepost_models::payload::Protocol + serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::shop::reader::read_with as _;
-async fn i3035<L: fencepost_models::locks::Lock>(a0: fencepost_models::process::Host, a1: L, a2: fencepost_models::shop::buyer::ShopAddress, a3: fencepost_models::shop::buyer::BuyerSettings, a4: fencepost_models::shop::LockUse) { fencepost_models::shop::reader::read_with::<L>(a0, a1, a2, a3, a4).await }
-fn i3036(a0: fencepost_models::shop::store::Store) -> fencepost_models::shop::store::Store { <fencepost_models::shop::store::Store>::unused(a0) }
+async fn i3364<L: fencepost_models::locks::Lock>(a0: fencepost_models::process::Host, a1: L, a2: fencepost_models::shop::buyer::ShopAddress, a3: fencepost_models::shop::buyer::BuyerSettings, a4: fencepost_models::shop::LockUse) { fencepost_models::shop::reader::read_with::<L>(a0, a1, a2, a3, a4).await }
+fn i3365(a0: fencepost_models::shop::store::Store) -> fencepost_models::shop::store::Store { <fencepost_models::shop::store::Store>::unused(a0) }
 use fencepost_models::zookeeper::client::SessionEnd as _;
-fn i3038(it: &fencepost_models::zookeeper::client::SessionEnd) { match it { fencepost_models::zookeeper::client::SessionEnd { by_client: f0, curator_percent: f1, .. } => { let _: *const std::option::Option<bool> = f0; let _: *const u32 = f1; } } }
-fn i3039(a0: fencepost_models::zookeeper::client::SessionEnd, a1: fencepost_models::zookeeper::Release) -> fencepost_models::zookeeper::client::SessionEnd { <fencepost_models::zookeeper::client::SessionEnd>::or_as_in(a0, a1) }
-fn i3040() where fencepost_models::zookeeper::client::SessionEnd: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
-fn i3041(a0: &fencepost_models::process::Host, a1: &fencepost_models::zookeeper::client::ClientSettings, a2: fencepost_models::zookeeper::client::SessionEnd) -> fencepost_models::zookeeper::client::ZooKeeper { <fencepost_models::zookeeper::client::ZooKeeper>::with_session_end(a0, a1, a2) }
-fn i3042() where fencepost_models::zookeeper::protocol::SessionId: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::Ord + std::cmp::PartialEq + std::cmp::PartialOrd + std::default::Default + std::fmt::Debug + std::fmt::Display + std::hash::Hash + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
-fn i3043(a0: &fencepost_models::machine::Boot, a1: fencepost_models::zookeeper::EnsembleSettings, a2: fencepost_models::zookeeper::Release) -> fencepost_models::zookeeper::server::Server { <fencepost_models::zookeeper::server::Server>::of_release(a0, a1, a2) }
+fn i3367(it: &fencepost_models::zookeeper::client::SessionEnd) { match it { fencepost_models::zookeeper::client::SessionEnd { by_client: f0, curator_percent: f1, .. } => { let _: *const std::option::Option<bool> = f0; let _: *const u32 = f1; } } }
+fn i3368(a0: fencepost_models::zookeeper::client::SessionEnd, a1: fencepost_models::zookeeper::Release) -> fencepost_models::zookeeper::client::SessionEnd { <fencepost_models::zookeeper::client::SessionEnd>::or_as_in(a0, a1) }
+fn i3369() where fencepost_models::zookeeper::client::SessionEnd: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3370(a0: &fencepost_models::process::Host, a1: &fencepost_models::zookeeper::client::ClientSettings, a2: fencepost_models::zookeeper::client::SessionEnd) -> fencepost_models::zookeeper::client::ZooKeeper { <fencepost_models::zookeeper::client::ZooKeeper>::with_session_end(a0, a1, a2) }
+fn i3371() where fencepost_models::zookeeper::protocol::SessionId: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::Ord + std::cmp::PartialEq + std::cmp::PartialOrd + std::default::Default + std::fmt::Debug + std::fmt::Display + std::hash::Hash + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3372(a0: &fencepost_models::machine::Boot, a1: fencepost_models::zookeeper::EnsembleSettings, a2: fencepost_models::zookeeper::Release) -> fencepost_models::zookeeper::server::Server { <fencepost_models::zookeeper::server::Server>::of_release(a0, a1, a2) }
 use fencepost_models::locks::redis::redis_py::RedisPySettings as _;
-fn i3045(it: &fencepost_models::locks::redis::redis_py::RedisPySettings) { match it { fencepost_models::locks::redis::redis_py::RedisPySettings { version: f0, key: f1, ttl: f2, poll: f3, timeout: f4, retries: f5, extend_every: f6, extend_by: f7, replace_ttl: f8, wait_replicas: f9, .. } => { let _: *const fencepost_models::locks::redis::redis_py::Version = f0; let _: *const fencepost_models::note::Name = f1; let _: *const std::time::Duration = f2; let _: *const std::time::Duration = f3; let _: *const std::option::Option<std::time::Duration> = f4; let _: *const std::option::Option<u32> = f5; let _: *const std::option::Option<std::time::Duration> = f6; let _: *const std::option::Option<std::time::Duration> = f7; let _: *const bool = f8; let _: *const u32 = f9; } } }
-const i3046: std::time::Duration = <fencepost_models::locks::redis::redis_py::RedisPySettings>::NO_TIMEOUT;
-const fn i3047<'s>(a0: &'s fencepost_models::locks::redis::redis_py::RedisPySettings) -> std::option::Option<std::time::Duration> { <fencepost_models::locks::redis::redis_py::RedisPySettings>::lease(a0) }
-fn i3048<'s>(a0: &'s fencepost_models::locks::redis::redis_py::RedisPySettings) -> fencepost_models::locks::redis::RedisLockSettings { <fencepost_models::locks::redis::redis_py::RedisPySettings>::on_one_key(a0) }
-fn i3049() where fencepost_models::locks::redis::redis_py::RedisPySettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3374(it: &fencepost_models::locks::redis::redis_py::RedisPySettings) { match it { fencepost_models::locks::redis::redis_py::RedisPySettings { version: f0, key: f1, ttl: f2, poll: f3, timeout: f4, retries: f5, extend_every: f6, extend_by: f7, replace_ttl: f8, wait_replicas: f9, .. } => { let _: *const fencepost_models::locks::redis::redis_py::Version = f0; let _: *const fencepost_models::note::Name = f1; let _: *const std::time::Duration = f2; let _: *const std::time::Duration = f3; let _: *const std::option::Option<std::time::Duration> = f4; let _: *const std::option::Option<u32> = f5; let _: *const std::option::Option<std::time::Duration> = f6; let _: *const std::option::Option<std::time::Duration> = f7; let _: *const bool = f8; let _: *const u32 = f9; } } }
+const i3375: std::time::Duration = <fencepost_models::locks::redis::redis_py::RedisPySettings>::NO_TIMEOUT;
+const fn i3376<'s>(a0: &'s fencepost_models::locks::redis::redis_py::RedisPySettings) -> std::option::Option<std::time::Duration> { <fencepost_models::locks::redis::redis_py::RedisPySettings>::lease(a0) }
+fn i3377<'s>(a0: &'s fencepost_models::locks::redis::redis_py::RedisPySettings) -> fencepost_models::locks::redis::RedisLockSettings { <fencepost_models::locks::redis::redis_py::RedisPySettings>::on_one_key(a0) }
+fn i3378() where fencepost_models::locks::redis::redis_py::RedisPySettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::redis::redis_py::Version as _;
-fn i3051(it: &fencepost_models::locks::redis::redis_py::Version) { match it { fencepost_models::locks::redis::redis_py::Version::V5 {  } => { } _ => {} } }
-fn i3052(it: &fencepost_models::locks::redis::redis_py::Version) { match it { fencepost_models::locks::redis::redis_py::Version::V6 {  } => { } _ => {} } }
-fn i3053(it: &fencepost_models::locks::redis::redis_py::Version) { match it { fencepost_models::locks::redis::redis_py::Version::V7 {  } => { } _ => {} } }
-fn i3054(it: &fencepost_models::locks::redis::redis_py::Version) { match it { fencepost_models::locks::redis::redis_py::Version::V8 {  } => { } _ => {} } }
-const i3055: &'static [(&'static str,fencepost_models::locks::redis::redis_py::Version,)] = <fencepost_models::locks::redis::redis_py::Version>::ALL;
-const fn i3056(a0: fencepost_models::locks::redis::redis_py::Version) -> &'static str { <fencepost_models::locks::redis::redis_py::Version>::as_str(a0) }
-fn i3057() where fencepost_models::locks::redis::redis_py::Version: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3380(it: &fencepost_models::locks::redis::redis_py::Version) { match it { fencepost_models::locks::redis::redis_py::Version::V5 {  } => { } _ => {} } }
+fn i3381(it: &fencepost_models::locks::redis::redis_py::Version) { match it { fencepost_models::locks::redis::redis_py::Version::V6 {  } => { } _ => {} } }
+fn i3382(it: &fencepost_models::locks::redis::redis_py::Version) { match it { fencepost_models::locks::redis::redis_py::Version::V7 {  } => { } _ => {} } }
+fn i3383(it: &fencepost_models::locks::redis::redis_py::Version) { match it { fencepost_models::locks::redis::redis_py::Version::V8 {  } => { } _ => {} } }
+const i3384: &'static [(&'static str,fencepost_models::locks::redis::redis_py::Version,)] = <fencepost_models::locks::redis::redis_py::Version>::ALL;
+const fn i3385(a0: fencepost_models::locks::redis::redis_py::Version) -> &'static str { <fencepost_models::locks::redis::redis_py::Version>::as_str(a0) }
+fn i3386() where fencepost_models::locks::redis::redis_py::Version: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::redis::redis_py::RedisPyLock as _;
-fn i3059(it: &fencepost_models::locks::redis::redis_py::RedisPyLock) { match it { fencepost_models::locks::redis::redis_py::RedisPyLock { .. } => { } } }
-fn i3060(a0: fencepost_models::process::Host, a1: impl std::convert::Into<fencepost_models::redis::client::Address>, a2: fencepost_models::locks::redis::redis_py::RedisPySettings) -> fencepost_models::locks::redis::redis_py::RedisPyLock { <fencepost_models::locks::redis::redis_py::RedisPyLock>::new(a0, a1, a2) }
-fn i3061() where fencepost_models::locks::redis::redis_py::RedisPyLock: fencepost_models::locks::Lock + std::marker::Unpin {}
+fn i3388(it: &fencepost_models::locks::redis::redis_py::RedisPyLock) { match it { fencepost_models::locks::redis::redis_py::RedisPyLock { .. } => { } } }
+fn i3389(a0: fencepost_models::process::Host, a1: impl std::convert::Into<fencepost_models::redis::client::Address>, a2: fencepost_models::locks::redis::redis_py::RedisPySettings) -> fencepost_models::locks::redis::redis_py::RedisPyLock { <fencepost_models::locks::redis::redis_py::RedisPyLock>::new(a0, a1, a2) }
+fn i3390() where fencepost_models::locks::redis::redis_py::RedisPyLock: fencepost_models::locks::Lock + std::marker::Unpin {}
 use fencepost_models::locks::redis::set_nx_get_del::SetNxGetDel as _;
-fn i3063(it: &fencepost_models::locks::redis::set_nx_get_del::SetNxGetDel) { match it { fencepost_models::locks::redis::set_nx_get_del::SetNxGetDel { .. } => { } } }
-fn i3064(a0: fencepost_models::process::Host, a1: impl std::convert::Into<fencepost_models::redis::client::Address>, a2: fencepost_models::locks::redis::RedisLockSettings) -> fencepost_models::locks::redis::set_nx_get_del::SetNxGetDel { <fencepost_models::locks::redis::set_nx_get_del::SetNxGetDel>::new(a0, a1, a2) }
-fn i3065() where fencepost_models::locks::redis::set_nx_get_del::SetNxGetDel: fencepost_models::locks::Lock + std::marker::Unpin {}
+fn i3392(it: &fencepost_models::locks::redis::set_nx_get_del::SetNxGetDel) { match it { fencepost_models::locks::redis::set_nx_get_del::SetNxGetDel { .. } => { } } }
+fn i3393(a0: fencepost_models::process::Host, a1: impl std::convert::Into<fencepost_models::redis::client::Address>, a2: fencepost_models::locks::redis::RedisLockSettings) -> fencepost_models::locks::redis::set_nx_get_del::SetNxGetDel { <fencepost_models::locks::redis::set_nx_get_del::SetNxGetDel>::new(a0, a1, a2) }
+fn i3394() where fencepost_models::locks::redis::set_nx_get_del::SetNxGetDel: fencepost_models::locks::Lock + std::marker::Unpin {}
 use fencepost_models::locks::redis::set_nx_ifeq::IfeqLockSettings as _;
-fn i3067(it: &fencepost_models::locks::redis::set_nx_ifeq::IfeqLockSettings) { match it { fencepost_models::locks::redis::set_nx_ifeq::IfeqLockSettings { lock: f0, renew_every: f1, wait_aof: f2, scripts: f3, .. } => { let _: *const fencepost_models::locks::redis::RedisLockSettings = f0; let _: *const std::option::Option<std::time::Duration> = f1; let _: *const fencepost_models::locks::redis::set_nx_ifeq::WaitAof = f2; let _: *const bool = f3; } } }
-fn i3068<'s>(a0: &'s fencepost_models::locks::redis::set_nx_ifeq::IfeqLockSettings, a1: fencepost_models::redis::Release) -> std::option::Option<&'static str> { <fencepost_models::locks::redis::set_nx_ifeq::IfeqLockSettings>::missing_in(a0, a1) }
-fn i3069() where fencepost_models::locks::redis::set_nx_ifeq::IfeqLockSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3396(it: &fencepost_models::locks::redis::set_nx_ifeq::IfeqLockSettings) { match it { fencepost_models::locks::redis::set_nx_ifeq::IfeqLockSettings { lock: f0, renew_every: f1, wait_aof: f2, scripts: f3, .. } => { let _: *const fencepost_models::locks::redis::RedisLockSettings = f0; let _: *const std::option::Option<std::time::Duration> = f1; let _: *const fencepost_models::locks::redis::set_nx_ifeq::WaitAof = f2; let _: *const bool = f3; } } }
+fn i3397<'s>(a0: &'s fencepost_models::locks::redis::set_nx_ifeq::IfeqLockSettings, a1: fencepost_models::redis::Release) -> std::option::Option<&'static str> { <fencepost_models::locks::redis::set_nx_ifeq::IfeqLockSettings>::missing_in(a0, a1) }
+fn i3398() where fencepost_models::locks::redis::set_nx_ifeq::IfeqLockSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::redis::set_nx_ifeq::WaitAof as _;
-fn i3071(it: &fencepost_models::locks::redis::set_nx_ifeq::WaitAof) { match it { fencepost_models::locks::redis::set_nx_ifeq::WaitAof::Off {  } => { } _ => {} } }
-fn i3072(it: &fencepost_models::locks::redis::set_nx_ifeq::WaitAof) { match it { fencepost_models::locks::redis::set_nx_ifeq::WaitAof::Master {  } => { } _ => {} } }
-fn i3073(it: &fencepost_models::locks::redis::set_nx_ifeq::WaitAof) { match it { fencepost_models::locks::redis::set_nx_ifeq::WaitAof::MasterAndReplicas {  } => { } _ => {} } }
-const i3074: &'static [(&'static str,fencepost_models::locks::redis::set_nx_ifeq::WaitAof,)] = <fencepost_models::locks::redis::set_nx_ifeq::WaitAof>::ALL;
-const fn i3075(a0: fencepost_models::locks::redis::set_nx_ifeq::WaitAof) -> &'static str { <fencepost_models::locks::redis::set_nx_ifeq::WaitAof>::as_str(a0) }
-fn i3076() where fencepost_models::locks::redis::set_nx_ifeq::WaitAof: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3400(it: &fencepost_models::locks::redis::set_nx_ifeq::WaitAof) { match it { fencepost_models::locks::redis::set_nx_ifeq::WaitAof::Off {  } => { } _ => {} } }
+fn i3401(it: &fencepost_models::locks::redis::set_nx_ifeq::WaitAof) { match it { fencepost_models::locks::redis::set_nx_ifeq::WaitAof::Master {  } => { } _ => {} } }
+fn i3402(it: &fencepost_models::locks::redis::set_nx_ifeq::WaitAof) { match it { fencepost_models::locks::redis::set_nx_ifeq::WaitAof::MasterAndReplicas {  } => { } _ => {} } }
+const i3403: &'static [(&'static str,fencepost_models::locks::redis::set_nx_ifeq::WaitAof,)] = <fencepost_models::locks::redis::set_nx_ifeq::WaitAof>::ALL;
+const fn i3404(a0: fencepost_models::locks::redis::set_nx_ifeq::WaitAof) -> &'static str { <fencepost_models::locks::redis::set_nx_ifeq::WaitAof>::as_str(a0) }
+fn i3405() where fencepost_models::locks::redis::set_nx_ifeq::WaitAof: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::redis::set_nx_ifeq::SetNxIfeq as _;
-fn i3078(it: &fencepost_models::locks::redis::set_nx_ifeq::SetNxIfeq) { match it { fencepost_models::locks::redis::set_nx_ifeq::SetNxIfeq { .. } => { } } }
-fn i3079(a0: fencepost_models::process::Host, a1: fencepost_models::redis::client::Address, a2: fencepost_models::redis::Release, a3: fencepost_models::locks::redis::set_nx_ifeq::IfeqLockSettings) -> fencepost_models::locks::redis::set_nx_ifeq::SetNxIfeq { <fencepost_models::locks::redis::set_nx_ifeq::SetNxIfeq>::new(a0, a1, a2, a3) }
-fn i3080() where fencepost_models::locks::redis::set_nx_ifeq::SetNxIfeq: fencepost_models::locks::Lock + std::marker::Unpin {}
+fn i3407(it: &fencepost_models::locks::redis::set_nx_ifeq::SetNxIfeq) { match it { fencepost_models::locks::redis::set_nx_ifeq::SetNxIfeq { .. } => { } } }
+fn i3408(a0: fencepost_models::process::Host, a1: fencepost_models::redis::client::Address, a2: fencepost_models::redis::Release, a3: fencepost_models::locks::redis::set_nx_ifeq::IfeqLockSettings) -> fencepost_models::locks::redis::set_nx_ifeq::SetNxIfeq { <fencepost_models::locks::redis::set_nx_ifeq::SetNxIfeq>::new(a0, a1, a2, a3) }
+fn i3409() where fencepost_models::locks::redis::set_nx_ifeq::SetNxIfeq: fencepost_models::locks::Lock + std::marker::Unpin {}
 use fencepost_models::locks::redis::set_nx_renewed::RenewedLockSettings as _;
-fn i3082(it: &fencepost_models::locks::redis::set_nx_renewed::RenewedLockSettings) { match it { fencepost_models::locks::redis::set_nx_renewed::RenewedLockSettings { lock: f0, renewal: f1, renew_every: f2, on_lost: f3, release: f4, .. } => { let _: *const fencepost_models::locks::redis::RedisLockSettings = f0; let _: *const fencepost_models::locks::redis::Renewal = f1; let _: *const std::option::Option<std::time::Duration> = f2; let _: *const fencepost_models::locks::redis::set_nx_renewed::OnLost = f3; let _: *const fencepost_models::locks::redis::Release = f4; } } }
-fn i3083<'s>(a0: &'s fencepost_models::locks::redis::set_nx_renewed::RenewedLockSettings) -> std::time::Duration { <fencepost_models::locks::redis::set_nx_renewed::RenewedLockSettings>::interval(a0) }
-fn i3084() where fencepost_models::locks::redis::set_nx_renewed::RenewedLockSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3411(it: &fencepost_models::locks::redis::set_nx_renewed::RenewedLockSettings) { match it { fencepost_models::locks::redis::set_nx_renewed::RenewedLockSettings { lock: f0, renewal: f1, renew_every: f2, on_lost: f3, release: f4, .. } => { let _: *const fencepost_models::locks::redis::RedisLockSettings = f0; let _: *const fencepost_models::locks::redis::Renewal = f1; let _: *const std::option::Option<std::time::Duration> = f2; let _: *const fencepost_models::locks::redis::set_nx_renewed::OnLost = f3; let _: *const fencepost_models::locks::redis::Release = f4; } } }
+fn i3412<'s>(a0: &'s fencepost_models::locks::redis::set_nx_renewed::RenewedLockSettings) -> std::time::Duration { <fencepost_models::locks::redis::set_nx_renewed::RenewedLockSettings>::interval(a0) }
+fn i3413() where fencepost_models::locks::redis::set_nx_renewed::RenewedLockSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::redis::set_nx_renewed::OnLost as _;
-fn i3086(it: &fencepost_models::locks::redis::set_nx_renewed::OnLost) { match it { fencepost_models::locks::redis::set_nx_renewed::OnLost::GoesOn {  } => { } _ => {} } }
-fn i3087(it: &fencepost_models::locks::redis::set_nx_renewed::OnLost) { match it { fencepost_models::locks::redis::set_nx_renewed::OnLost::Stops {  } => { } _ => {} } }
-fn i3088(it: &fencepost_models::locks::redis::set_nx_renewed::OnLost) { use fencepost_models::locks::redis::set_nx_renewed::OnLost as E; match it { E::GoesOn { .. } | E::Stops { .. } => {} } }
-const i3089: &'static [(&'static str,fencepost_models::locks::redis::set_nx_renewed::OnLost,)] = <fencepost_models::locks::redis::set_nx_renewed::OnLost>::ALL;
-const fn i3090(a0: fencepost_models::locks::redis::set_nx_renewed::OnLost) -> &'static str { <fencepost_models::locks::redis::set_nx_renewed::OnLost>::as_str(a0) }
-fn i3091() where fencepost_models::locks::redis::set_nx_renewed::OnLost: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3415(it: &fencepost_models::locks::redis::set_nx_renewed::OnLost) { match it { fencepost_models::locks::redis::set_nx_renewed::OnLost::GoesOn {  } => { } _ => {} } }
+fn i3416(it: &fencepost_models::locks::redis::set_nx_renewed::OnLost) { match it { fencepost_models::locks::redis::set_nx_renewed::OnLost::Stops {  } => { } _ => {} } }
+fn i3417(it: &fencepost_models::locks::redis::set_nx_renewed::OnLost) { use fencepost_models::locks::redis::set_nx_renewed::OnLost as E; match it { E::GoesOn { .. } | E::Stops { .. } => {} } }
+const i3418: &'static [(&'static str,fencepost_models::locks::redis::set_nx_renewed::OnLost,)] = <fencepost_models::locks::redis::set_nx_renewed::OnLost>::ALL;
+const fn i3419(a0: fencepost_models::locks::redis::set_nx_renewed::OnLost) -> &'static str { <fencepost_models::locks::redis::set_nx_renewed::OnLost>::as_str(a0) }
+fn i3420() where fencepost_models::locks::redis::set_nx_renewed::OnLost: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::redis::set_nx_renewed::SetNxRenewed as _;
-fn i3093(it: &fencepost_models::locks::redis::set_nx_renewed::SetNxRenewed) { match it { fencepost_models::locks::redis::set_nx_renewed::SetNxRenewed { .. } => { } } }
-fn i3094(a0: fencepost_models::process::Host, a1: impl std::convert::Into<fencepost_models::redis::client::Address>, a2: fencepost_models::locks::redis::set_nx_renewed::RenewedLockSettings) -> fencepost_models::locks::redis::set_nx_renewed::SetNxRenewed { <fencepost_models::locks::redis::set_nx_renewed::SetNxRenewed>::new(a0, a1, a2) }
-fn i3095() where fencepost_models::locks::redis::set_nx_renewed::SetNxRenewed: fencepost_models::locks::Lock + std::marker::Unpin {}
+fn i3422(it: &fencepost_models::locks::redis::set_nx_renewed::SetNxRenewed) { match it { fencepost_models::locks::redis::set_nx_renewed::SetNxRenewed { .. } => { } } }
+fn i3423(a0: fencepost_models::process::Host, a1: impl std::convert::Into<fencepost_models::redis::client::Address>, a2: fencepost_models::locks::redis::set_nx_renewed::RenewedLockSettings) -> fencepost_models::locks::redis::set_nx_renewed::SetNxRenewed { <fencepost_models::locks::redis::set_nx_renewed::SetNxRenewed>::new(a0, a1, a2) }
+fn i3424() where fencepost_models::locks::redis::set_nx_renewed::SetNxRenewed: fencepost_models::locks::Lock + std::marker::Unpin {}
 use fencepost_models::locks::redisson::fair::FairLockSettings as _;
-fn i3097(it: &fencepost_models::locks::redisson::fair::FairLockSettings) { match it { fencepost_models::locks::redisson::fair::FairLockSettings { lock: f0, wait_timeout: f1, .. } => { let _: *const fencepost_models::locks::redisson::RedissonSettings = f0; let _: *const std::time::Duration = f1; } } }
-fn i3098() where fencepost_models::locks::redisson::fair::FairLockSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
-fn i3099(a0: fencepost_models::locks::redisson::multi::RedissonMultiLock, a1: fencepost_models::locks::redisson::Subscriptions) -> fencepost_models::locks::redisson::multi::RedissonMultiLock { <fencepost_models::locks::redisson::multi::RedissonMultiLock>::sharing(a0, a1) }
-fn i3100(a0: fencepost_models::locks::redisson::multi::RedissonMultiLock, a1: fencepost_models::locks::redisson::Retries) -> fencepost_models::locks::redisson::multi::RedissonMultiLock { <fencepost_models::locks::redisson::multi::RedissonMultiLock>::retrying(a0, a1) }
-fn i3101(a0: fencepost_models::locks::redisson::multi::RedissonMultiLock, a1: fencepost_models::locks::redisson::LeaseUnit) -> fencepost_models::locks::redisson::multi::RedissonMultiLock { <fencepost_models::locks::redisson::multi::RedissonMultiLock>::with_lease_in(a0, a1) }
-fn i3102(a0: &fencepost_models::process::Host, a1: impl std::convert::Into<fencepost_models::redis::client::Address>, a2: &fencepost_models::locks::redisson::RedissonSettings) -> fencepost_models::locks::ReadWrite<fencepost_models::locks::redisson::rlock::RLock> { <fencepost_models::locks::redisson::rlock::RLock>::read_write(a0, a1, a2) }
-fn i3103(a0: &fencepost_models::process::Host, a1: impl std::convert::Into<fencepost_models::redis::client::Address>, a2: fencepost_models::locks::redisson::fair::FairLockSettings) -> fencepost_models::locks::redisson::rlock::RLock { <fencepost_models::locks::redisson::rlock::RLock>::fair(a0, a1, a2) }
-fn i3104(a0: fencepost_models::locks::redisson::rlock::RLock, a1: fencepost_models::locks::redisson::Subscriptions) -> fencepost_models::locks::redisson::rlock::RLock { <fencepost_models::locks::redisson::rlock::RLock>::sharing(a0, a1) }
-fn i3105(a0: fencepost_models::locks::redisson::rlock::RLock, a1: fencepost_models::locks::redisson::Retries) -> fencepost_models::locks::redisson::rlock::RLock { <fencepost_models::locks::redisson::rlock::RLock>::retrying(a0, a1) }
+fn i3426(it: &fencepost_models::locks::redisson::fair::FairLockSettings) { match it { fencepost_models::locks::redisson::fair::FairLockSettings { lock: f0, wait_timeout: f1, .. } => { let _: *const fencepost_models::locks::redisson::RedissonSettings = f0; let _: *const std::time::Duration = f1; } } }
+fn i3427() where fencepost_models::locks::redisson::fair::FairLockSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3428(a0: fencepost_models::locks::redisson::multi::RedissonMultiLock, a1: fencepost_models::locks::redisson::Subscriptions) -> fencepost_models::locks::redisson::multi::RedissonMultiLock { <fencepost_models::locks::redisson::multi::RedissonMultiLock>::sharing(a0, a1) }
+fn i3429(a0: fencepost_models::locks::redisson::multi::RedissonMultiLock, a1: fencepost_models::locks::redisson::Retries) -> fencepost_models::locks::redisson::multi::RedissonMultiLock { <fencepost_models::locks::redisson::multi::RedissonMultiLock>::retrying(a0, a1) }
+fn i3430(a0: fencepost_models::locks::redisson::multi::RedissonMultiLock, a1: fencepost_models::locks::redisson::LeaseUnit) -> fencepost_models::locks::redisson::multi::RedissonMultiLock { <fencepost_models::locks::redisson::multi::RedissonMultiLock>::with_lease_in(a0, a1) }
+fn i3431(a0: &fencepost_models::process::Host, a1: impl std::convert::Into<fencepost_models::redis::client::Address>, a2: &fencepost_models::locks::redisson::RedissonSettings) -> fencepost_models::locks::ReadWrite<fencepost_models::locks::redisson::rlock::RLock> { <fencepost_models::locks::redisson::rlock::RLock>::read_write(a0, a1, a2) }
+fn i3432(a0: &fencepost_models::process::Host, a1: impl std::convert::Into<fencepost_models::redis::client::Address>, a2: fencepost_models::locks::redisson::fair::FairLockSettings) -> fencepost_models::locks::redisson::rlock::RLock { <fencepost_models::locks::redisson::rlock::RLock>::fair(a0, a1, a2) }
+fn i3433(a0: fencepost_models::locks::redisson::rlock::RLock, a1: fencepost_models::locks::redisson::Subscriptions) -> fencepost_models::locks::redisson::rlock::RLock { <fencepost_models::locks::redisson::rlock::RLock>::sharing(a0, a1) }
+fn i3434(a0: fencepost_models::locks::redisson::rlock::RLock, a1: fencepost_models::locks::redisson::Retries) -> fencepost_models::locks::redisson::rlock::RLock { <fencepost_models::locks::redisson::rlock::RLock>::retrying(a0, a1) }
 use fencepost_models::locks::redisson::spin::SpinLockSettings as _;
-fn i3107(it: &fencepost_models::locks::redisson::spin::SpinLockSettings) { match it { fencepost_models::locks::redisson::spin::SpinLockSettings { lock: f0, initial_delay: f1, max_delay: f2, multiplier: f3, .. } => { let _: *const fencepost_models::locks::redisson::RedissonSettings = f0; let _: *const std::time::Duration = f1; let _: *const std::time::Duration = f2; let _: *const u32 = f3; } } }
-fn i3108() where fencepost_models::locks::redisson::spin::SpinLockSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3436(it: &fencepost_models::locks::redisson::spin::SpinLockSettings) { match it { fencepost_models::locks::redisson::spin::SpinLockSettings { lock: f0, initial_delay: f1, max_delay: f2, multiplier: f3, .. } => { let _: *const fencepost_models::locks::redisson::RedissonSettings = f0; let _: *const std::time::Duration = f1; let _: *const std::time::Duration = f2; let _: *const u32 = f3; } } }
+fn i3437() where fencepost_models::locks::redisson::spin::SpinLockSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::redisson::spin::SpinLock as _;
-fn i3110(it: &fencepost_models::locks::redisson::spin::SpinLock) { match it { fencepost_models::locks::redisson::spin::SpinLock { .. } => { } } }
-fn i3111(a0: &fencepost_models::process::Host, a1: impl std::convert::Into<fencepost_models::redis::client::Address>, a2: fencepost_models::locks::redisson::spin::SpinLockSettings) -> fencepost_models::locks::redisson::spin::SpinLock { <fencepost_models::locks::redisson::spin::SpinLock>::new(a0, a1, a2) }
-fn i3112(a0: fencepost_models::locks::redisson::spin::SpinLock, a1: fencepost_models::locks::redisson::Retries) -> fencepost_models::locks::redisson::spin::SpinLock { <fencepost_models::locks::redisson::spin::SpinLock>::retrying(a0, a1) }
-fn i3113() where fencepost_models::locks::redisson::spin::SpinLock: fencepost_models::locks::Lock + std::marker::Unpin {}
+fn i3439(it: &fencepost_models::locks::redisson::spin::SpinLock) { match it { fencepost_models::locks::redisson::spin::SpinLock { .. } => { } } }
+fn i3440(a0: &fencepost_models::process::Host, a1: impl std::convert::Into<fencepost_models::redis::client::Address>, a2: fencepost_models::locks::redisson::spin::SpinLockSettings) -> fencepost_models::locks::redisson::spin::SpinLock { <fencepost_models::locks::redisson::spin::SpinLock>::new(a0, a1, a2) }
+fn i3441(a0: fencepost_models::locks::redisson::spin::SpinLock, a1: fencepost_models::locks::redisson::Retries) -> fencepost_models::locks::redisson::spin::SpinLock { <fencepost_models::locks::redisson::spin::SpinLock>::retrying(a0, a1) }
+fn i3442() where fencepost_models::locks::redisson::spin::SpinLock: fencepost_models::locks::Lock + std::marker::Unpin {}
 use fencepost_models::locks::redlock::node::NodeRedlockSettings as _;
-fn i3115(it: &fencepost_models::locks::redlock::node::NodeRedlockSettings) { match it { fencepost_models::locks::redlock::node::NodeRedlockSettings { version: f0, key: f1, ttl: f2, timeout: f3, drift_ppm: f4, retry_count: f5, retry_delay: f6, retry_jitter: f7, extend: f8, extend_before: f9, on_lost: f10, .. } => { let _: *const fencepost_models::locks::redlock::node::Version = f0; let _: *const fencepost_models::note::Name = f1; let _: *const std::time::Duration = f2; let _: *const std::option::Option<std::time::Duration> = f3; let _: *const u32 = f4; let _: *const u32 = f5; let _: *const std::time::Duration = f6; let _: *const std::time::Duration = f7; let _: *const bool = f8; let _: *const std::time::Duration = f9; let _: *const fencepost_models::locks::redis::set_nx_renewed::OnLost = f10; } } }
-fn i3116<'s>(a0: &'s fencepost_models::locks::redlock::node::NodeRedlockSettings) -> std::time::Duration { <fencepost_models::locks::redlock::node::NodeRedlockSettings>::validity(a0) }
-fn i3117() where fencepost_models::locks::redlock::node::NodeRedlockSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3444(it: &fencepost_models::locks::redlock::node::NodeRedlockSettings) { match it { fencepost_models::locks::redlock::node::NodeRedlockSettings { version: f0, key: f1, ttl: f2, timeout: f3, drift_ppm: f4, retry_count: f5, retry_delay: f6, retry_jitter: f7, extend: f8, extend_before: f9, on_lost: f10, .. } => { let _: *const fencepost_models::locks::redlock::node::Version = f0; let _: *const fencepost_models::note::Name = f1; let _: *const std::time::Duration = f2; let _: *const std::option::Option<std::time::Duration> = f3; let _: *const u32 = f4; let _: *const u32 = f5; let _: *const std::time::Duration = f6; let _: *const std::time::Duration = f7; let _: *const bool = f8; let _: *const std::time::Duration = f9; let _: *const fencepost_models::locks::redis::set_nx_renewed::OnLost = f10; } } }
+fn i3445<'s>(a0: &'s fencepost_models::locks::redlock::node::NodeRedlockSettings) -> std::time::Duration { <fencepost_models::locks::redlock::node::NodeRedlockSettings>::validity(a0) }
+fn i3446() where fencepost_models::locks::redlock::node::NodeRedlockSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::redlock::node::Version as _;
-fn i3119(it: &fencepost_models::locks::redlock::node::Version) { match it { fencepost_models::locks::redlock::node::Version::V4 {  } => { } _ => {} } }
-fn i3120(it: &fencepost_models::locks::redlock::node::Version) { match it { fencepost_models::locks::redlock::node::Version::V5 {  } => { } _ => {} } }
-const i3121: &'static [(&'static str,fencepost_models::locks::redlock::node::Version,)] = <fencepost_models::locks::redlock::node::Version>::ALL;
-const fn i3122(a0: fencepost_models::locks::redlock::node::Version) -> &'static str { <fencepost_models::locks::redlock::node::Version>::as_str(a0) }
-fn i3123() where fencepost_models::locks::redlock::node::Version: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3448(it: &fencepost_models::locks::redlock::node::Version) { match it { fencepost_models::locks::redlock::node::Version::V4 {  } => { } _ => {} } }
+fn i3449(it: &fencepost_models::locks::redlock::node::Version) { match it { fencepost_models::locks::redlock::node::Version::V5 {  } => { } _ => {} } }
+const i3450: &'static [(&'static str,fencepost_models::locks::redlock::node::Version,)] = <fencepost_models::locks::redlock::node::Version>::ALL;
+const fn i3451(a0: fencepost_models::locks::redlock::node::Version) -> &'static str { <fencepost_models::locks::redlock::node::Version>::as_str(a0) }
+fn i3452() where fencepost_models::locks::redlock::node::Version: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::redlock::node::NodeRedlock as _;
-fn i3125(it: &fencepost_models::locks::redlock::node::NodeRedlock) { match it { fencepost_models::locks::redlock::node::NodeRedlock { .. } => { } } }
-fn i3126(a0: fencepost_models::process::Host, a1: &[fencepost_models::machine::NodeId], a2: fencepost_models::locks::redlock::node::NodeRedlockSettings) -> fencepost_models::locks::redlock::node::NodeRedlock { <fencepost_models::locks::redlock::node::NodeRedlock>::new(a0, a1, a2) }
-fn i3127() where fencepost_models::locks::redlock::node::NodeRedlock: fencepost_models::locks::Lock + std::marker::Unpin {}
+fn i3454(it: &fencepost_models::locks::redlock::node::NodeRedlock) { match it { fencepost_models::locks::redlock::node::NodeRedlock { .. } => { } } }
+fn i3455(a0: fencepost_models::process::Host, a1: &[fencepost_models::machine::NodeId], a2: fencepost_models::locks::redlock::node::NodeRedlockSettings) -> fencepost_models::locks::redlock::node::NodeRedlock { <fencepost_models::locks::redlock::node::NodeRedlock>::new(a0, a1, a2) }
+fn i3456() where fencepost_models::locks::redlock::node::NodeRedlock: fencepost_models::locks::Lock + std::marker::Unpin {}
 use fencepost_models::locks::rows::dynamodb::DynamoDbLockSettings as _;
-fn i3129(it: &fencepost_models::locks::rows::dynamodb::DynamoDbLockSettings) { match it { fencepost_models::locks::rows::dynamodb::DynamoDbLockSettings { key: f0, lease_duration: f1, heartbeat_period: f2, refresh_period: f3, safe_time: f4, timeout: f5, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const std::option::Option<std::time::Duration> = f2; let _: *const std::time::Duration = f3; let _: *const std::option::Option<std::time::Duration> = f4; let _: *const std::time::Duration = f5; } } }
-fn i3130<'s>(a0: &'s fencepost_models::locks::rows::dynamodb::DynamoDbLockSettings) -> std::time::Duration { <fencepost_models::locks::rows::dynamodb::DynamoDbLockSettings>::period(a0) }
-fn i3131() where fencepost_models::locks::rows::dynamodb::DynamoDbLockSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3458(it: &fencepost_models::locks::rows::dynamodb::DynamoDbLockSettings) { match it { fencepost_models::locks::rows::dynamodb::DynamoDbLockSettings { key: f0, lease_duration: f1, heartbeat_period: f2, refresh_period: f3, safe_time: f4, timeout: f5, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const std::option::Option<std::time::Duration> = f2; let _: *const std::time::Duration = f3; let _: *const std::option::Option<std::time::Duration> = f4; let _: *const std::time::Duration = f5; } } }
+fn i3459<'s>(a0: &'s fencepost_models::locks::rows::dynamodb::DynamoDbLockSettings) -> std::time::Duration { <fencepost_models::locks::rows::dynamodb::DynamoDbLockSettings>::period(a0) }
+fn i3460() where fencepost_models::locks::rows::dynamodb::DynamoDbLockSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::rows::dynamodb::DynamoDbLock as _;
-fn i3133(it: &fencepost_models::locks::rows::dynamodb::DynamoDbLock) { match it { fencepost_models::locks::rows::dynamodb::DynamoDbLock { .. } => { } } }
-fn i3134(a0: fencepost_models::process::Host, a1: fencepost_models::machine::NodeId, a2: fencepost_models::locks::rows::dynamodb::DynamoDbLockSettings) -> fencepost_models::locks::rows::dynamodb::DynamoDbLock { <fencepost_models::locks::rows::dynamodb::DynamoDbLock>::new(a0, a1, a2) }
-fn i3135() where fencepost_models::locks::rows::dynamodb::DynamoDbLock: fencepost_models::locks::Lock + std::marker::Unpin {}
+fn i3462(it: &fencepost_models::locks::rows::dynamodb::DynamoDbLock) { match it { fencepost_models::locks::rows::dynamodb::DynamoDbLock { .. } => { } } }
+fn i3463(a0: fencepost_models::process::Host, a1: fencepost_models::machine::NodeId, a2: fencepost_models::locks::rows::dynamodb::DynamoDbLockSettings) -> fencepost_models::locks::rows::dynamodb::DynamoDbLock { <fencepost_models::locks::rows::dynamodb::DynamoDbLock>::new(a0, a1, a2) }
+fn i3464() where fencepost_models::locks::rows::dynamodb::DynamoDbLock: fencepost_models::locks::Lock + std::marker::Unpin {}
 use fencepost_models::locks::rows::kubernetes::Token as _;
-fn i3137(it: &fencepost_models::locks::rows::kubernetes::Token) { match it { fencepost_models::locks::rows::kubernetes::Token::LeaseTransitions {  } => { } _ => {} } }
-fn i3138(it: &fencepost_models::locks::rows::kubernetes::Token) { match it { fencepost_models::locks::rows::kubernetes::Token::ResourceVersion {  } => { } _ => {} } }
-fn i3139(it: &fencepost_models::locks::rows::kubernetes::Token) { use fencepost_models::locks::rows::kubernetes::Token as E; match it { E::LeaseTransitions { .. } | E::ResourceVersion { .. } => {} } }
-const i3140: &'static [(&'static str,fencepost_models::locks::rows::kubernetes::Token,)] = <fencepost_models::locks::rows::kubernetes::Token>::ALL;
-const fn i3141(a0: fencepost_models::locks::rows::kubernetes::Token) -> &'static str { <fencepost_models::locks::rows::kubernetes::Token>::as_str(a0) }
-fn i3142() where fencepost_models::locks::rows::kubernetes::Token: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3466(it: &fencepost_models::locks::rows::kubernetes::Token) { match it { fencepost_models::locks::rows::kubernetes::Token::LeaseTransitions {  } => { } _ => {} } }
+fn i3467(it: &fencepost_models::locks::rows::kubernetes::Token) { match it { fencepost_models::locks::rows::kubernetes::Token::ResourceVersion {  } => { } _ => {} } }
+fn i3468(it: &fencepost_models::locks::rows::kubernetes::Token) { use fencepost_models::locks::rows::kubernetes::Token as E; match it { E::LeaseTransitions { .. } | E::ResourceVersion { .. } => {} } }
+const i3469: &'static [(&'static str,fencepost_models::locks::rows::kubernetes::Token,)] = <fencepost_models::locks::rows::kubernetes::Token>::ALL;
+const fn i3470(a0: fencepost_models::locks::rows::kubernetes::Token) -> &'static str { <fencepost_models::locks::rows::kubernetes::Token>::as_str(a0) }
+fn i3471() where fencepost_models::locks::rows::kubernetes::Token: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings as _;
-fn i3144(it: &fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings) { match it { fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings { name: f0, lease_duration: f1, renew_deadline: f2, retry_period: f3, release_on_cancel: f4, stops_after: f5, token: f6, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const std::option::Option<std::time::Duration> = f2; let _: *const std::option::Option<std::time::Duration> = f3; let _: *const bool = f4; let _: *const std::time::Duration = f5; let _: *const fencepost_models::locks::rows::kubernetes::Token = f6; } } }
-fn i3145<'s>(a0: &'s fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings) -> std::time::Duration { <fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings>::deadline(a0) }
-fn i3146<'s>(a0: &'s fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings) -> std::time::Duration { <fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings>::period(a0) }
-fn i3147<'s>(a0: &'s fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings) -> std::time::Duration { <fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings>::jitter(a0) }
-fn i3148<'s>(a0: &'s fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings) -> std::time::Duration { <fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings>::timeout(a0) }
-fn i3149() where fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3473(it: &fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings) { match it { fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings { name: f0, lease_duration: f1, renew_deadline: f2, retry_period: f3, release_on_cancel: f4, stops_after: f5, token: f6, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const std::option::Option<std::time::Duration> = f2; let _: *const std::option::Option<std::time::Duration> = f3; let _: *const bool = f4; let _: *const std::time::Duration = f5; let _: *const fencepost_models::locks::rows::kubernetes::Token = f6; } } }
+fn i3474<'s>(a0: &'s fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings) -> std::time::Duration { <fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings>::deadline(a0) }
+fn i3475<'s>(a0: &'s fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings) -> std::time::Duration { <fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings>::period(a0) }
+fn i3476<'s>(a0: &'s fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings) -> std::time::Duration { <fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings>::jitter(a0) }
+fn i3477<'s>(a0: &'s fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings) -> std::time::Duration { <fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings>::timeout(a0) }
+fn i3478() where fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::rows::kubernetes::KubernetesLease as _;
-fn i3151(it: &fencepost_models::locks::rows::kubernetes::KubernetesLease) { match it { fencepost_models::locks::rows::kubernetes::KubernetesLease { .. } => { } } }
-fn i3152(a0: fencepost_models::process::Host, a1: fencepost_models::machine::NodeId, a2: fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings) -> fencepost_models::locks::rows::kubernetes::KubernetesLease { <fencepost_models::locks::rows::kubernetes::KubernetesLease>::new(a0, a1, a2) }
-fn i3153() where fencepost_models::locks::rows::kubernetes::KubernetesLease: fencepost_models::locks::Lock + std::marker::Unpin {}
+fn i3480(it: &fencepost_models::locks::rows::kubernetes::KubernetesLease) { match it { fencepost_models::locks::rows::kubernetes::KubernetesLease { .. } => { } } }
+fn i3481(a0: fencepost_models::process::Host, a1: fencepost_models::machine::NodeId, a2: fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings) -> fencepost_models::locks::rows::kubernetes::KubernetesLease { <fencepost_models::locks::rows::kubernetes::KubernetesLease>::new(a0, a1, a2) }
+fn i3482() where fencepost_models::locks::rows::kubernetes::KubernetesLease: fencepost_models::locks::Lock + std::marker::Unpin {}
 use fencepost_models::locks::rows::quartz::QuartzSettings as _;
-fn i3155(it: &fencepost_models::locks::rows::quartz::QuartzSettings) { match it { fencepost_models::locks::rows::quartz::QuartzSettings { name: f0, checkin_interval: f1, idle_wait: f2, db_retry_interval: f3, requests_recovery: f4, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const std::time::Duration = f2; let _: *const std::time::Duration = f3; let _: *const bool = f4; } } }
-const i3156: std::time::Duration = <fencepost_models::locks::rows::quartz::QuartzSettings>::GRACE;
-fn i3157() where fencepost_models::locks::rows::quartz::QuartzSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3484(it: &fencepost_models::locks::rows::quartz::QuartzSettings) { match it { fencepost_models::locks::rows::quartz::QuartzSettings { name: f0, checkin_interval: f1, idle_wait: f2, db_retry_interval: f3, requests_recovery: f4, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const std::time::Duration = f2; let _: *const std::time::Duration = f3; let _: *const bool = f4; } } }
+const i3485: std::time::Duration = <fencepost_models::locks::rows::quartz::QuartzSettings>::GRACE;
+fn i3486() where fencepost_models::locks::rows::quartz::QuartzSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::rows::quartz::Quartz as _;
-fn i3159(it: &fencepost_models::locks::rows::quartz::Quartz) { match it { fencepost_models::locks::rows::quartz::Quartz { .. } => { } } }
-fn i3160(a0: fencepost_models::process::Host, a1: fencepost_models::machine::NodeId, a2: fencepost_models::locks::rows::quartz::QuartzSettings, a3: std::option::Option<fencepost_models::shop::Schedule>) -> fencepost_models::locks::rows::quartz::Quartz { <fencepost_models::locks::rows::quartz::Quartz>::new(a0, a1, a2, a3) }
-fn i3161<'s>(a0: &'s fencepost_models::locks::rows::quartz::Quartz) -> fencepost_models::locks::rows::quartz::Quartz { <fencepost_models::locks::rows::quartz::Quartz>::sibling(a0) }
-async fn i3162<'s>(a0: &'s mut fencepost_models::locks::rows::quartz::Quartz) -> fencepost_models::time::Wall { <fencepost_models::locks::rows::quartz::Quartz>::due(a0).await }
-fn i3163() where fencepost_models::locks::rows::quartz::Quartz: fencepost_models::locks::Lock + std::marker::Unpin {}
+fn i3488(it: &fencepost_models::locks::rows::quartz::Quartz) { match it { fencepost_models::locks::rows::quartz::Quartz { .. } => { } } }
+fn i3489(a0: fencepost_models::process::Host, a1: fencepost_models::machine::NodeId, a2: fencepost_models::locks::rows::quartz::QuartzSettings, a3: std::option::Option<fencepost_models::shop::Schedule>) -> fencepost_models::locks::rows::quartz::Quartz { <fencepost_models::locks::rows::quartz::Quartz>::new(a0, a1, a2, a3) }
+fn i3490<'s>(a0: &'s fencepost_models::locks::rows::quartz::Quartz) -> fencepost_models::locks::rows::quartz::Quartz { <fencepost_models::locks::rows::quartz::Quartz>::sibling(a0) }
+async fn i3491<'s>(a0: &'s mut fencepost_models::locks::rows::quartz::Quartz) -> fencepost_models::time::Wall { <fencepost_models::locks::rows::quartz::Quartz>::due(a0).await }
+fn i3492() where fencepost_models::locks::rows::quartz::Quartz: fencepost_models::locks::Lock + std::marker::Unpin {}
 use fencepost_models::locks::rows::s3::Release as _;
-fn i3165(it: &fencepost_models::locks::rows::s3::Release) { match it { fencepost_models::locks::rows::s3::Release::IfMatch {  } => { } _ => {} } }
-fn i3166(it: &fencepost_models::locks::rows::s3::Release) { match it { fencepost_models::locks::rows::s3::Release::LooksFirst {  } => { } _ => {} } }
-fn i3167(it: &fencepost_models::locks::rows::s3::Release) { match it { fencepost_models::locks::rows::s3::Release::Overwrites {  } => { } _ => {} } }
-fn i3168(it: &fencepost_models::locks::rows::s3::Release) { use fencepost_models::locks::rows::s3::Release as E; match it { E::IfMatch { .. } | E::LooksFirst { .. } | E::Overwrites { .. } => {} } }
-const i3169: &'static [(&'static str,fencepost_models::locks::rows::s3::Release,)] = <fencepost_models::locks::rows::s3::Release>::ALL;
-const fn i3170(a0: fencepost_models::locks::rows::s3::Release) -> &'static str { <fencepost_models::locks::rows::s3::Release>::as_str(a0) }
-fn i3171() where fencepost_models::locks::rows::s3::Release: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3494(it: &fencepost_models::locks::rows::s3::Release) { match it { fencepost_models::locks::rows::s3::Release::IfMatch {  } => { } _ => {} } }
+fn i3495(it: &fencepost_models::locks::rows::s3::Release) { match it { fencepost_models::locks::rows::s3::Release::LooksFirst {  } => { } _ => {} } }
+fn i3496(it: &fencepost_models::locks::rows::s3::Release) { match it { fencepost_models::locks::rows::s3::Release::Overwrites {  } => { } _ => {} } }
+fn i3497(it: &fencepost_models::locks::rows::s3::Release) { use fencepost_models::locks::rows::s3::Release as E; match it { E::IfMatch { .. } | E::LooksFirst { .. } | E::Overwrites { .. } => {} } }
+const i3498: &'static [(&'static str,fencepost_models::locks::rows::s3::Release,)] = <fencepost_models::locks::rows::s3::Release>::ALL;
+const fn i3499(a0: fencepost_models::locks::rows::s3::Release) -> &'static str { <fencepost_models::locks::rows::s3::Release>::as_str(a0) }
+fn i3500() where fencepost_models::locks::rows::s3::Release: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::rows::s3::Token as _;
-fn i3173(it: &fencepost_models::locks::rows::s3::Token) { match it { fencepost_models::locks::rows::s3::Token::None {  } => { } _ => {} } }
-fn i3174(it: &fencepost_models::locks::rows::s3::Token) { match it { fencepost_models::locks::rows::s3::Token::Generation {  } => { } _ => {} } }
-fn i3175(it: &fencepost_models::locks::rows::s3::Token) { use fencepost_models::locks::rows::s3::Token as E; match it { E::None { .. } | E::Generation { .. } => {} } }
-const i3176: &'static [(&'static str,fencepost_models::locks::rows::s3::Token,)] = <fencepost_models::locks::rows::s3::Token>::ALL;
-const fn i3177(a0: fencepost_models::locks::rows::s3::Token) -> &'static str { <fencepost_models::locks::rows::s3::Token>::as_str(a0) }
-fn i3178() where fencepost_models::locks::rows::s3::Token: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3502(it: &fencepost_models::locks::rows::s3::Token) { match it { fencepost_models::locks::rows::s3::Token::None {  } => { } _ => {} } }
+fn i3503(it: &fencepost_models::locks::rows::s3::Token) { match it { fencepost_models::locks::rows::s3::Token::Generation {  } => { } _ => {} } }
+fn i3504(it: &fencepost_models::locks::rows::s3::Token) { use fencepost_models::locks::rows::s3::Token as E; match it { E::None { .. } | E::Generation { .. } => {} } }
+const i3505: &'static [(&'static str,fencepost_models::locks::rows::s3::Token,)] = <fencepost_models::locks::rows::s3::Token>::ALL;
+const fn i3506(a0: fencepost_models::locks::rows::s3::Token) -> &'static str { <fencepost_models::locks::rows::s3::Token>::as_str(a0) }
+fn i3507() where fencepost_models::locks::rows::s3::Token: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::rows::s3::S3LockSettings as _;
-fn i3180(it: &fencepost_models::locks::rows::s3::S3LockSettings) { match it { fencepost_models::locks::rows::s3::S3LockSettings { key: f0, ttl: f1, renew_every: f2, release: f3, token: f4, poll: f5, timeout: f6, retries: f7, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const std::option::Option<std::time::Duration> = f2; let _: *const fencepost_models::locks::rows::s3::Release = f3; let _: *const fencepost_models::locks::rows::s3::Token = f4; let _: *const std::time::Duration = f5; let _: *const std::time::Duration = f6; let _: *const u32 = f7; } } }
-const i3181: std::time::Duration = <fencepost_models::locks::rows::s3::S3LockSettings>::NO_EXPIRY;
-const fn i3182<'s>(a0: &'s fencepost_models::locks::rows::s3::S3LockSettings) -> std::option::Option<std::time::Duration> { <fencepost_models::locks::rows::s3::S3LockSettings>::lease(a0) }
-fn i3183() where fencepost_models::locks::rows::s3::S3LockSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3509(it: &fencepost_models::locks::rows::s3::S3LockSettings) { match it { fencepost_models::locks::rows::s3::S3LockSettings { key: f0, ttl: f1, renew_every: f2, release: f3, token: f4, poll: f5, timeout: f6, retries: f7, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const std::option::Option<std::time::Duration> = f2; let _: *const fencepost_models::locks::rows::s3::Release = f3; let _: *const fencepost_models::locks::rows::s3::Token = f4; let _: *const std::time::Duration = f5; let _: *const std::time::Duration = f6; let _: *const u32 = f7; } } }
+const i3510: std::time::Duration = <fencepost_models::locks::rows::s3::S3LockSettings>::NO_EXPIRY;
+const fn i3511<'s>(a0: &'s fencepost_models::locks::rows::s3::S3LockSettings) -> std::option::Option<std::time::Duration> { <fencepost_models::locks::rows::s3::S3LockSettings>::lease(a0) }
+fn i3512() where fencepost_models::locks::rows::s3::S3LockSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::rows::s3::S3Lock as _;
-fn i3185(it: &fencepost_models::locks::rows::s3::S3Lock) { match it { fencepost_models::locks::rows::s3::S3Lock { .. } => { } } }
-fn i3186(a0: fencepost_models::process::Host, a1: fencepost_models::machine::NodeId, a2: fencepost_models::locks::rows::s3::S3LockSettings) -> fencepost_models::locks::rows::s3::S3Lock { <fencepost_models::locks::rows::s3::S3Lock>::new(a0, a1, a2) }
-fn i3187() where fencepost_models::locks::rows::s3::S3Lock: fencepost_models::locks::Lock + std::marker::Unpin {}
+fn i3514(it: &fencepost_models::locks::rows::s3::S3Lock) { match it { fencepost_models::locks::rows::s3::S3Lock { .. } => { } } }
+fn i3515(a0: fencepost_models::process::Host, a1: fencepost_models::machine::NodeId, a2: fencepost_models::locks::rows::s3::S3LockSettings) -> fencepost_models::locks::rows::s3::S3Lock { <fencepost_models::locks::rows::s3::S3Lock>::new(a0, a1, a2) }
+fn i3516() where fencepost_models::locks::rows::s3::S3Lock: fencepost_models::locks::Lock + std::marker::Unpin {}
 use fencepost_models::locks::rows::solid_queue::Version as _;
-fn i3189(it: &fencepost_models::locks::rows::solid_queue::Version) { match it { fencepost_models::locks::rows::solid_queue::Version::V1_4 {  } => { } _ => {} } }
-fn i3190(it: &fencepost_models::locks::rows::solid_queue::Version) { match it { fencepost_models::locks::rows::solid_queue::Version::V1_5 {  } => { } _ => {} } }
-const i3191: &'static [(&'static str,fencepost_models::locks::rows::solid_queue::Version,)] = <fencepost_models::locks::rows::solid_queue::Version>::ALL;
-const fn i3192(a0: fencepost_models::locks::rows::solid_queue::Version) -> &'static str { <fencepost_models::locks::rows::solid_queue::Version>::as_str(a0) }
-fn i3193() where fencepost_models::locks::rows::solid_queue::Version: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3518(it: &fencepost_models::locks::rows::solid_queue::Version) { match it { fencepost_models::locks::rows::solid_queue::Version::V1_4 {  } => { } _ => {} } }
+fn i3519(it: &fencepost_models::locks::rows::solid_queue::Version) { match it { fencepost_models::locks::rows::solid_queue::Version::V1_5 {  } => { } _ => {} } }
+const i3520: &'static [(&'static str,fencepost_models::locks::rows::solid_queue::Version,)] = <fencepost_models::locks::rows::solid_queue::Version>::ALL;
+const fn i3521(a0: fencepost_models::locks::rows::solid_queue::Version) -> &'static str { <fencepost_models::locks::rows::solid_queue::Version>::as_str(a0) }
+fn i3522() where fencepost_models::locks::rows::solid_queue::Version: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::rows::solid_queue::SolidQueueSettings as _;
-fn i3195(it: &fencepost_models::locks::rows::solid_queue::SolidQueueSettings) { match it { fencepost_models::locks::rows::solid_queue::SolidQueueSettings { key: f0, alive_threshold: f1, heartbeat_interval: f2, duration: f3, maintenance_interval: f4, polling_interval: f5, shutdown_timeout: f6, version: f7, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const std::option::Option<std::time::Duration> = f2; let _: *const std::time::Duration = f3; let _: *const std::time::Duration = f4; let _: *const std::time::Duration = f5; let _: *const std::time::Duration = f6; let _: *const fencepost_models::locks::rows::solid_queue::Version = f7; } } }
-fn i3196<'s>(a0: &'s fencepost_models::locks::rows::solid_queue::SolidQueueSettings) -> std::time::Duration { <fencepost_models::locks::rows::solid_queue::SolidQueueSettings>::interval(a0) }
-fn i3197() where fencepost_models::locks::rows::solid_queue::SolidQueueSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3524(it: &fencepost_models::locks::rows::solid_queue::SolidQueueSettings) { match it { fencepost_models::locks::rows::solid_queue::SolidQueueSettings { key: f0, alive_threshold: f1, heartbeat_interval: f2, duration: f3, maintenance_interval: f4, polling_interval: f5, shutdown_timeout: f6, version: f7, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const std::option::Option<std::time::Duration> = f2; let _: *const std::time::Duration = f3; let _: *const std::time::Duration = f4; let _: *const std::time::Duration = f5; let _: *const std::time::Duration = f6; let _: *const fencepost_models::locks::rows::solid_queue::Version = f7; } } }
+fn i3525<'s>(a0: &'s fencepost_models::locks::rows::solid_queue::SolidQueueSettings) -> std::time::Duration { <fencepost_models::locks::rows::solid_queue::SolidQueueSettings>::interval(a0) }
+fn i3526() where fencepost_models::locks::rows::solid_queue::SolidQueueSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_models::locks::rows::solid_queue::SolidQueue as _;
-fn i3199(it: &fencepost_models::locks::rows::solid_queue::SolidQueue) { match it { fencepost_models::locks::rows::solid_queue::SolidQueue { .. } => { } } }
-fn i3200(a0: fencepost_models::process::Host, a1: fencepost_models::machine::NodeId, a2: fencepost_models::locks::rows::solid_queue::SolidQueueSettings) -> fencepost_models::locks::rows::solid_queue::SolidQueue { <fencepost_models::locks::rows::solid_queue::SolidQueue>::new(a0, a1, a2) }
-fn i3201() where fencepost_models::locks::rows::solid_queue::SolidQueue: fencepost_models::locks::Lock + std::marker::Unpin {}
+fn i3528(it: &fencepost_models::locks::rows::solid_queue::SolidQueue) { match it { fencepost_models::locks::rows::solid_queue::SolidQueue { .. } => { } } }
+fn i3529(a0: fencepost_models::process::Host, a1: fencepost_models::machine::NodeId, a2: fencepost_models::locks::rows::solid_queue::SolidQueueSettings) -> fencepost_models::locks::rows::solid_queue::SolidQueue { <fencepost_models::locks::rows::solid_queue::SolidQueue>::new(a0, a1, a2) }
+fn i3530() where fencepost_models::locks::rows::solid_queue::SolidQueue: fencepost_models::locks::Lock + std::marker::Unpin {}
 use fencepost_models::shop::buyer::two_locks::TwoLocks as _;
-fn i3203<L>(it: &fencepost_models::shop::buyer::two_locks::TwoLocks<L>) { match it { fencepost_models::shop::buyer::two_locks::TwoLocks { stock: f0, second: f1, second_first: f2 } => { let _: *const L = f0; let _: *const L = f1; let _: *const bool = f2; } } }
+fn i3532<L>(it: &fencepost_models::shop::buyer::two_locks::TwoLocks<L>) { match it { fencepost_models::shop::buyer::two_locks::TwoLocks { stock: f0, second: f1, second_first: f2 } => { let _: *const L = f0; let _: *const L = f1; let _: *const bool = f2; } } }
 use fencepost_models::shop::buyer::two_locks::buy_with_two as _;
-async fn i3205<L: fencepost_models::locks::Lock>(a0: fencepost_models::process::Host, a1: fencepost_models::shop::buyer::two_locks::TwoLocks<L>, a2: fencepost_models::shop::buyer::ShopAddress, a3: fencepost_models::shop::buyer::BuyerSettings, a4: fencepost_models::shop::LockUse) { fencepost_models::shop::buyer::two_locks::buy_with_two::<L>(a0, a1, a2, a3, a4).await }
-fn i3206<'s>(a0: &'s mut fencepost_models::zookeeper::jute::door::Door, a1: &mut std::vec::Vec<u8>) -> std::result::Result<std::option::Option<fencepost_models::message::Message>, fencepost_models::zookeeper::jute::door::HangUp> { <fencepost_models::zookeeper::jute::door::Door>::next_message(a0, a1) }
-fn i3207<'s>(a0: &'s mut fencepost_models::zookeeper::jute::door::Door, a1: &fencepost_models::message::Message, a2: &mut std::vec::Vec<u8>) -> std::result::Result<(), fencepost_models::zookeeper::jute::door::NotForClients> { <fencepost_models::zookeeper::jute::door::Door>::encode_message(a0, a1, a2) }
+async fn i3534<L: fencepost_models::locks::Lock>(a0: fencepost_models::process::Host, a1: fencepost_models::shop::buyer::two_locks::TwoLocks<L>, a2: fencepost_models::shop::buyer::ShopAddress, a3: fencepost_models::shop::buyer::BuyerSettings, a4: fencepost_models::shop::LockUse) { fencepost_models::shop::buyer::two_locks::buy_with_two::<L>(a0, a1, a2, a3, a4).await }
+fn i3535<'s>(a0: &'s mut fencepost_models::zookeeper::jute::door::Door, a1: &mut std::vec::Vec<u8>) -> std::result::Result<std::option::Option<fencepost_models::message::Message>, fencepost_models::zookeeper::jute::door::HangUp> { <fencepost_models::zookeeper::jute::door::Door>::next_message(a0, a1) }
+fn i3536<'s>(a0: &'s mut fencepost_models::zookeeper::jute::door::Door, a1: &fencepost_models::message::Message, a2: &mut std::vec::Vec<u8>) -> std::result::Result<(), fencepost_models::zookeeper::jute::door::NotForClients> { <fencepost_models::zookeeper::jute::door::Door>::encode_message(a0, a1, a2) }
 use fencepost_models::zookeeper::jute::door::HangUp as _;
-fn i3209(it: &fencepost_models::zookeeper::jute::door::HangUp) { match it { fencepost_models::zookeeper::jute::door::HangUp {  } => { } } }
-fn i3210() where fencepost_models::zookeeper::jute::door::HangUp: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::error::Error + std::fmt::Debug + std::fmt::Display + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3538(it: &fencepost_models::zookeeper::jute::door::HangUp) { match it { fencepost_models::zookeeper::jute::door::HangUp {  } => { } } }
+fn i3539() where fencepost_models::zookeeper::jute::door::HangUp: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::error::Error + std::fmt::Debug + std::fmt::Display + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_faults::Focus as _;
-fn i3212(it: &fencepost_faults::Focus) { match it { fencepost_faults::Focus { grantors: f0, grants: f1, opens: f2, timeouts: f3, operator: f4, .. } => { let _: *const std::vec::Vec<std::string::String> = f0; let _: *const std::vec::Vec<&'static str> = f1; let _: *const std::time::Duration = f2; let _: *const std::vec::Vec<std::time::Duration> = f3; let _: *const std::option::Option<(std::string::String,std::vec::Vec<&'static str>,)> = f4; } } }
-fn i3213() where fencepost_faults::Focus: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
-fn i3214<'s>(a0: &'s fencepost_faults::RandomFaults, a1: &mut fencepost_faults::Plan, a2: &mut (impl fencepost_faults::Choices), a3: &fencepost_faults::Stage, a4: std::option::Option<fencepost_faults::FaultTargets>) { <fencepost_faults::RandomFaults>::add_pairs(a0, a1, a2, a3, a4) }
-fn i3215<'s>(a0: &'s fencepost_faults::RandomFaults, a1: &mut (impl fencepost_faults::Choices), a2: &fencepost_faults::Stage, a3: fencepost_faults::FaultTargets) -> fencepost_faults::Plan { <fencepost_faults::RandomFaults>::draw_on(a0, a1, a2, a3) }
-fn i3216<'s>(a0: &'s fencepost_faults::RandomFaults, a1: &mut (impl fencepost_faults::Choices), a2: &fencepost_faults::Stage, a3: &fencepost_faults::Focus, a4: std::option::Option<fencepost_faults::FaultTargets>) -> fencepost_faults::Plan { <fencepost_faults::RandomFaults>::draw_focused(a0, a1, a2, a3, a4) }
-fn i3217(it: &fencepost_faults::FaultKind) { match it { fencepost_faults::FaultKind::EmptyDisk {  } => { } _ => {} } }
-fn i3218(it: &fencepost_faults::FaultKind) { match it { fencepost_faults::FaultKind::Suspend {  } => { } _ => {} } }
-const i3219: [fencepost_faults::FaultKind; 14] = <fencepost_faults::FaultKind>::ALL;
-const fn i3220(a0: fencepost_faults::FaultKind) -> &'static str { <fencepost_faults::FaultKind>::short(a0) }
-const fn i3221(a0: fencepost_faults::FaultKind) -> bool { <fencepost_faults::FaultKind>::is_usual(a0) }
-const fn i3222(a0: fencepost_faults::FaultKind) -> fencepost_faults::FaultKind { <fencepost_faults::FaultKind>::in_files(a0) }
-const fn i3223(a0: fencepost_faults::FaultKind) -> bool { <fencepost_faults::FaultKind>::is_of_links(a0) }
-const fn i3224(a0: fencepost_faults::FaultKind) -> (&'static str,&'static str,&'static str,) { <fencepost_faults::FaultKind>::hit(a0) }
-fn i3225(it: &fencepost_faults::Action) { match it { fencepost_faults::Action::EmptyDisk { node: f0 } => { let _: *const std::string::String = f0; } _ => {} } }
-fn i3226(it: &fencepost_faults::Action) { match it { fencepost_faults::Action::Suspend { node: f0 } => { let _: *const std::string::String = f0; } _ => {} } }
-fn i3227<'s>(a0: &'s fencepost_faults::Action, a1: impl std::ops::FnMut(&str) -> std::string::String) -> fencepost_faults::Action { <fencepost_faults::Action>::renamed(a0, a1) }
-fn i3228() where fencepost_faults::Groups: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3541(it: &fencepost_faults::Focus) { match it { fencepost_faults::Focus { grantors: f0, grants: f1, opens: f2, timeouts: f3, operator: f4, .. } => { let _: *const std::vec::Vec<std::string::String> = f0; let _: *const std::vec::Vec<&'static str> = f1; let _: *const std::time::Duration = f2; let _: *const std::vec::Vec<std::time::Duration> = f3; let _: *const std::option::Option<(std::string::String,std::vec::Vec<&'static str>,)> = f4; } } }
+fn i3542() where fencepost_faults::Focus: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3543<'s>(a0: &'s fencepost_faults::RandomFaults, a1: &mut fencepost_faults::Plan, a2: &mut (impl fencepost_faults::Choices), a3: &fencepost_faults::Stage, a4: std::option::Option<fencepost_faults::FaultTargets>) { <fencepost_faults::RandomFaults>::add_pairs(a0, a1, a2, a3, a4) }
+fn i3544<'s>(a0: &'s fencepost_faults::RandomFaults, a1: &mut (impl fencepost_faults::Choices), a2: &fencepost_faults::Stage, a3: fencepost_faults::FaultTargets) -> fencepost_faults::Plan { <fencepost_faults::RandomFaults>::draw_on(a0, a1, a2, a3) }
+fn i3545<'s>(a0: &'s fencepost_faults::RandomFaults, a1: &mut (impl fencepost_faults::Choices), a2: &fencepost_faults::Stage, a3: &fencepost_faults::Focus, a4: std::option::Option<fencepost_faults::FaultTargets>) -> fencepost_faults::Plan { <fencepost_faults::RandomFaults>::draw_focused(a0, a1, a2, a3, a4) }
+fn i3546(it: &fencepost_faults::FaultKind) { match it { fencepost_faults::FaultKind::EmptyDisk {  } => { } _ => {} } }
+fn i3547(it: &fencepost_faults::FaultKind) { match it { fencepost_faults::FaultKind::Suspend {  } => { } _ => {} } }
+const i3548: [fencepost_faults::FaultKind; 14] = <fencepost_faults::FaultKind>::ALL;
+const fn i3549(a0: fencepost_faults::FaultKind) -> &'static str { <fencepost_faults::FaultKind>::short(a0) }
+const fn i3550(a0: fencepost_faults::FaultKind) -> bool { <fencepost_faults::FaultKind>::is_usual(a0) }
+const fn i3551(a0: fencepost_faults::FaultKind) -> fencepost_faults::FaultKind { <fencepost_faults::FaultKind>::in_files(a0) }
+const fn i3552(a0: fencepost_faults::FaultKind) -> bool { <fencepost_faults::FaultKind>::is_of_links(a0) }
+const fn i3553(a0: fencepost_faults::FaultKind) -> (&'static str,&'static str,&'static str,) { <fencepost_faults::FaultKind>::hit(a0) }
+fn i3554(it: &fencepost_faults::Action) { match it { fencepost_faults::Action::EmptyDisk { node: f0 } => { let _: *const std::string::String = f0; } _ => {} } }
+fn i3555(it: &fencepost_faults::Action) { match it { fencepost_faults::Action::Suspend { node: f0 } => { let _: *const std::string::String = f0; } _ => {} } }
+fn i3556<'s>(a0: &'s fencepost_faults::Action, a1: impl std::ops::FnMut(&str) -> std::string::String) -> fencepost_faults::Action { <fencepost_faults::Action>::renamed(a0, a1) }
+fn i3557() where fencepost_faults::Groups: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_faults::HOLDER as _;
-const i3230: &str = fencepost_faults::HOLDER;
+const i3559: &str = fencepost_faults::HOLDER;
 use fencepost_faults::REQUESTER as _;
-const i3232: &str = fencepost_faults::REQUESTER;
-fn i3233() where fencepost_faults::Trigger: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::fmt::Display + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+const i3561: &str = fencepost_faults::REQUESTER;
+fn i3562() where fencepost_faults::Trigger: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::fmt::Display + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_faults::FaultTargets as _;
-fn i3235(it: &fencepost_faults::FaultTargets) { match it { fencepost_faults::FaultTargets::Clients {  } => { } _ => {} } }
-fn i3236(it: &fencepost_faults::FaultTargets) { match it { fencepost_faults::FaultTargets::Servers {  } => { } _ => {} } }
-const fn i3237(a0: fencepost_faults::FaultTargets) -> &'static str { <fencepost_faults::FaultTargets>::as_str(a0) }
-fn i3238() where fencepost_faults::FaultTargets: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
-fn i3239<'s>(a0: &'s fencepost_faults::Stage, a1: &[fencepost_faults::FaultKind]) -> std::vec::Vec<fencepost_faults::Fault> { <fencepost_faults::Stage>::menu_of(a0, a1) }
-fn i3240<'s>(a0: &'s fencepost_faults::Stage, a1: fencepost_faults::FaultTargets) -> std::vec::Vec<std::string::String> { <fencepost_faults::Stage>::group(a0, a1) }
-fn i3241<'s>(a0: &'s fencepost_faults::Stage, a1: fencepost_faults::FaultTargets) -> std::vec::Vec<fencepost_faults::FaultKind> { <fencepost_faults::Stage>::kinds_on(a0, a1) }
+fn i3564(it: &fencepost_faults::FaultTargets) { match it { fencepost_faults::FaultTargets::Clients {  } => { } _ => {} } }
+fn i3565(it: &fencepost_faults::FaultTargets) { match it { fencepost_faults::FaultTargets::Servers {  } => { } _ => {} } }
+const fn i3566(a0: fencepost_faults::FaultTargets) -> &'static str { <fencepost_faults::FaultTargets>::as_str(a0) }
+fn i3567() where fencepost_faults::FaultTargets: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3568<'s>(a0: &'s fencepost_faults::Stage, a1: &[fencepost_faults::FaultKind]) -> std::vec::Vec<fencepost_faults::Fault> { <fencepost_faults::Stage>::menu_of(a0, a1) }
+fn i3569<'s>(a0: &'s fencepost_faults::Stage, a1: fencepost_faults::FaultTargets) -> std::vec::Vec<std::string::String> { <fencepost_faults::Stage>::group(a0, a1) }
+fn i3570<'s>(a0: &'s fencepost_faults::Stage, a1: fencepost_faults::FaultTargets) -> std::vec::Vec<fencepost_faults::FaultKind> { <fencepost_faults::Stage>::kinds_on(a0, a1) }
 use fencepost_faults::toml::fault_keys as _;
-fn i3243(a0: fencepost_faults::FaultKind) -> std::vec::Vec<fencepost_faults::toml::Row> { fencepost_faults::toml::fault_keys(a0) }
+fn i3572(a0: fencepost_faults::FaultKind) -> std::vec::Vec<fencepost_faults::toml::Row> { fencepost_faults::toml::fault_keys(a0) }
 use fencepost_faults::toml::trigger_keys as _;
-fn i3245() -> std::vec::Vec<fencepost_faults::toml::Row> { fencepost_faults::toml::trigger_keys() }
+fn i3574() -> std::vec::Vec<fencepost_faults::toml::Row> { fencepost_faults::toml::trigger_keys() }
 use fencepost_faults::toml::Keys as _;
-fn i3247<'k, 'a>(it: &fencepost_faults::toml::Keys<'k, 'a>) { match it { fencepost_faults::toml::Keys { .. } => { } } }
-fn i3248<'k, 'a>(a0: &'k mut fencepost_faults::toml::Table<'a>) -> fencepost_faults::toml::Keys<'k, 'a> { <fencepost_faults::toml::Keys<'k, 'a>>::reading(a0) }
-fn i3249<'s, 'k, 'a, T: fencepost_faults::toml::Type>(a0: &'s mut fencepost_faults::toml::Keys<'k, 'a>, a1: &'static str, a2: &'static str, a3: T, a4: &mut T::Value) { <fencepost_faults::toml::Keys<'k, 'a>>::key::<T>(a0, a1, a2, a3, a4) }
-fn i3250<'s, 'k, 'a, T: fencepost_faults::toml::Type>(a0: &'s mut fencepost_faults::toml::Keys<'k, 'a>, a1: &'static str, a2: &'static str, a3: T, a4: &mut T::Value) { <fencepost_faults::toml::Keys<'k, 'a>>::shown::<T>(a0, a1, a2, a3, a4) }
-fn i3251<'s, 'k, 'a, T: fencepost_faults::toml::Type>(a0: &'s mut fencepost_faults::toml::Keys<'k, 'a>, a1: &'static str, a2: &'static str, a3: T, a4: &mut T::Value, a5: &str) { <fencepost_faults::toml::Keys<'k, 'a>>::required::<T>(a0, a1, a2, a3, a4, a5) }
-fn i3252<'s, 'k, 'a>(a0: &'s fencepost_faults::toml::Keys<'k, 'a>, a1: &[&str]) -> bool { <fencepost_faults::toml::Keys<'k, 'a>>::has_refused(a0, a1) }
-fn i3253<'s, 'k, 'a>(a0: &'s fencepost_faults::toml::Keys<'k, 'a>) -> bool { <fencepost_faults::toml::Keys<'k, 'a>>::has_refused_any(a0) }
-fn i3254<'k, 'a>(_: &fencepost_faults::toml::Keys<'k, 'a>) { fn has<'k, 'a, X: std::marker::Unpin>() {} has::<fencepost_faults::toml::Keys<'k, 'a>>() }
-fn i3255<'k, 'a>(_: &fencepost_faults::toml::Keys<'k, 'a>) { fn has<'k, 'a, X: std::fmt::Debug>() {} has::<fencepost_faults::toml::Keys<'k, 'a>>() }
+fn i3576<'k, 'a>(it: &fencepost_faults::toml::Keys<'k, 'a>) { match it { fencepost_faults::toml::Keys { .. } => { } } }
+fn i3577<'k, 'a>(a0: &'k mut fencepost_faults::toml::Table<'a>) -> fencepost_faults::toml::Keys<'k, 'a> { <fencepost_faults::toml::Keys<'k, 'a>>::reading(a0) }
+fn i3578<'s, 'k, 'a, T: fencepost_faults::toml::Type>(a0: &'s mut fencepost_faults::toml::Keys<'k, 'a>, a1: &'static str, a2: &'static str, a3: T, a4: &mut T::Value) { <fencepost_faults::toml::Keys<'k, 'a>>::key::<T>(a0, a1, a2, a3, a4) }
+fn i3579<'s, 'k, 'a, T: fencepost_faults::toml::Type>(a0: &'s mut fencepost_faults::toml::Keys<'k, 'a>, a1: &'static str, a2: &'static str, a3: T, a4: &mut T::Value) { <fencepost_faults::toml::Keys<'k, 'a>>::shown::<T>(a0, a1, a2, a3, a4) }
+fn i3580<'s, 'k, 'a, T: fencepost_faults::toml::Type>(a0: &'s mut fencepost_faults::toml::Keys<'k, 'a>, a1: &'static str, a2: &'static str, a3: T, a4: &mut T::Value, a5: &str) { <fencepost_faults::toml::Keys<'k, 'a>>::required::<T>(a0, a1, a2, a3, a4, a5) }
+fn i3581<'s, 'k, 'a>(a0: &'s fencepost_faults::toml::Keys<'k, 'a>, a1: &[&str]) -> bool { <fencepost_faults::toml::Keys<'k, 'a>>::has_refused(a0, a1) }
+fn i3582<'s, 'k, 'a>(a0: &'s fencepost_faults::toml::Keys<'k, 'a>) -> bool { <fencepost_faults::toml::Keys<'k, 'a>>::has_refused_any(a0) }
+fn i3583<'k, 'a>(_: &fencepost_faults::toml::Keys<'k, 'a>) { fn has<'k, 'a, X: std::marker::Unpin>() {} has::<fencepost_faults::toml::Keys<'k, 'a>>() }
+fn i3584<'k, 'a>(_: &fencepost_faults::toml::Keys<'k, 'a>) { fn has<'k, 'a, X: std::fmt::Debug>() {} has::<fencepost_faults::toml::Keys<'k, 'a>>() }
 use fencepost_faults::toml::Row as _;
-fn i3257(it: &fencepost_faults::toml::Row) { match it { fencepost_faults::toml::Row { name: f0, meaning: f1, accepts: f2, value: f3, is_always_written: f4, is_required: f5, .. } => { let _: *const &'static str = f0; let _: *const &'static str = f1; let _: *const fencepost_faults::toml::Accepts = f2; let _: *const std::option::Option<std::string::String> = f3; let _: *const bool = f4; let _: *const bool = f5; } } }
-fn i3258(a0: impl std::ops::FnOnce(&mut fencepost_faults::toml::Keys<'_, '_>)) -> std::vec::Vec<fencepost_faults::toml::Row> { <fencepost_faults::toml::Row>::list(a0) }
-fn i3259() where fencepost_faults::toml::Row: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3586(it: &fencepost_faults::toml::Row) { match it { fencepost_faults::toml::Row { name: f0, meaning: f1, accepts: f2, value: f3, is_always_written: f4, is_required: f5, .. } => { let _: *const &'static str = f0; let _: *const &'static str = f1; let _: *const fencepost_faults::toml::Accepts = f2; let _: *const std::option::Option<std::string::String> = f3; let _: *const bool = f4; let _: *const bool = f5; } } }
+fn i3587(a0: impl std::ops::FnOnce(&mut fencepost_faults::toml::Keys<'_, '_>)) -> std::vec::Vec<fencepost_faults::toml::Row> { <fencepost_faults::toml::Row>::list(a0) }
+fn i3588() where fencepost_faults::toml::Row: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_faults::toml::written as _;
-fn i3261(a0: &[fencepost_faults::toml::Row], a1: &[fencepost_faults::toml::Row]) -> std::string::String { fencepost_faults::toml::written(a0, a1) }
+fn i3590(a0: &[fencepost_faults::toml::Row], a1: &[fencepost_faults::toml::Row]) -> std::string::String { fencepost_faults::toml::written(a0, a1) }
 use fencepost_faults::toml::Node as _;
-fn i3263<'n>(it: &fencepost_faults::toml::Node<'n>) { match it { fencepost_faults::toml::Node { 0: f0 } => { let _: *const fencepost_faults::toml::Nodes<'n> = f0; } } }
-fn i3264<'n>(_: &fencepost_faults::toml::Node<'n>) { fn has<'n, X: std::marker::Send>() {} has::<fencepost_faults::toml::Node<'n>>() }
-fn i3265<'n>(_: &fencepost_faults::toml::Node<'n>) { fn has<'n, X: std::marker::Sync>() {} has::<fencepost_faults::toml::Node<'n>>() }
-fn i3266<'n>(_: &fencepost_faults::toml::Node<'n>) { fn has<'n, X: std::marker::Unpin>() {} has::<fencepost_faults::toml::Node<'n>>() }
-fn i3267<'n>(_: &fencepost_faults::toml::Node<'n>) { fn has<'n, X: std::clone::Clone>() {} has::<fencepost_faults::toml::Node<'n>>() }
-fn i3268<'n>(_: &fencepost_faults::toml::Node<'n>) { fn has<'n, X: std::marker::Copy>() {} has::<fencepost_faults::toml::Node<'n>>() }
-fn i3269<'n>(_: &fencepost_faults::toml::Node<'n>) { fn has<'n, X: std::fmt::Debug>() {} has::<fencepost_faults::toml::Node<'n>>() }
-fn i3270(_: &fencepost_faults::toml::Node<'_>) { fn has<X: fencepost_faults::toml::Type>() {} has::<fencepost_faults::toml::Node<'_>>() }
-const fn i3271<'n>(a0: fencepost_faults::toml::Nodes<'n>) -> fencepost_faults::toml::Nodes<'n> { <fencepost_faults::toml::Nodes<'n>>::with_any_message(a0) }
+fn i3592<'n>(it: &fencepost_faults::toml::Node<'n>) { match it { fencepost_faults::toml::Node { 0: f0 } => { let _: *const fencepost_faults::toml::Nodes<'n> = f0; } } }
+fn i3593<'n>(_: &fencepost_faults::toml::Node<'n>) { fn has<'n, X: std::marker::Send>() {} has::<fencepost_faults::toml::Node<'n>>() }
+fn i3594<'n>(_: &fencepost_faults::toml::Node<'n>) { fn has<'n, X: std::marker::Sync>() {} has::<fencepost_faults::toml::Node<'n>>() }
+fn i3595<'n>(_: &fencepost_faults::toml::Node<'n>) { fn has<'n, X: std::marker::Unpin>() {} has::<fencepost_faults::toml::Node<'n>>() }
+fn i3596<'n>(_: &fencepost_faults::toml::Node<'n>) { fn has<'n, X: std::clone::Clone>() {} has::<fencepost_faults::toml::Node<'n>>() }
+fn i3597<'n>(_: &fencepost_faults::toml::Node<'n>) { fn has<'n, X: std::marker::Copy>() {} has::<fencepost_faults::toml::Node<'n>>() }
+fn i3598<'n>(_: &fencepost_faults::toml::Node<'n>) { fn has<'n, X: std::fmt::Debug>() {} has::<fencepost_faults::toml::Node<'n>>() }
+fn i3599(_: &fencepost_faults::toml::Node<'_>) { fn has<X: fencepost_faults::toml::Type>() {} has::<fencepost_faults::toml::Node<'_>>() }
+const fn i3600<'n>(a0: fencepost_faults::toml::Nodes<'n>) -> fencepost_faults::toml::Nodes<'n> { <fencepost_faults::toml::Nodes<'n>>::with_any_message(a0) }
 use fencepost_faults::toml::same_name as _;
-fn i3273<'a, I>(a0: &str, a1: I) -> std::option::Option<&'a str> where I: std::iter::IntoIterator<Item = &'a str, IntoIter: std::clone::Clone> { fencepost_faults::toml::same_name::<I>(a0, a1) }
+fn i3602<'a, I>(a0: &str, a1: I) -> std::option::Option<&'a str> where I: std::iter::IntoIterator<Item = &'a str, IntoIter: std::clone::Clone> { fencepost_faults::toml::same_name::<I>(a0, a1) }
 use fencepost_faults::toml::parse_redis_size as _;
-fn i3275(a0: &str) -> std::result::Result<u64, fencepost_faults::toml::QuantityError> { fencepost_faults::toml::parse_redis_size(a0) }
+fn i3604(a0: &str) -> std::result::Result<u64, fencepost_faults::toml::QuantityError> { fencepost_faults::toml::parse_redis_size(a0) }
 use fencepost_faults::toml::Accepts as _;
-fn i3277(it: &fencepost_faults::toml::Accepts) { match it { fencepost_faults::toml::Accepts::Switch {  } => { } _ => {} } }
-fn i3278(it: &fencepost_faults::toml::Accepts) { match it { fencepost_faults::toml::Accepts::Number { least: f0, most: f1 } => { let _: *const i128 = f0; let _: *const i128 = f1; } _ => {} } }
-fn i3279(it: &fencepost_faults::toml::Accepts) { match it { fencepost_faults::toml::Accepts::Time { least: f0, most: f1, unit: f2 } => { let _: *const std::time::Duration = f0; let _: *const std::time::Duration = f1; let _: *const std::option::Option<&'static str> = f2; } _ => {} } }
-fn i3280(it: &fencepost_faults::toml::Accepts) { match it { fencepost_faults::toml::Accepts::Times {  } => { } _ => {} } }
-fn i3281(it: &fencepost_faults::toml::Accepts) { match it { fencepost_faults::toml::Accepts::Size { least: f0, most: f1 } => { let _: *const u64 = f0; let _: *const u64 = f1; } _ => {} } }
-fn i3282(it: &fencepost_faults::toml::Accepts) { match it { fencepost_faults::toml::Accepts::Name { 0: f0 } => { let _: *const std::vec::Vec<&'static str> = f0; } _ => {} } }
-fn i3283(it: &fencepost_faults::toml::Accepts) { match it { fencepost_faults::toml::Accepts::Names { 0: f0 } => { let _: *const std::vec::Vec<&'static str> = f0; } _ => {} } }
-fn i3284(it: &fencepost_faults::toml::Accepts) { match it { fencepost_faults::toml::Accepts::Text { 0: f0 } => { let _: *const &'static str = f0; } _ => {} } }
-fn i3285(it: &fencepost_faults::toml::Accepts) { match it { fencepost_faults::toml::Accepts::Texts { 0: f0 } => { let _: *const &'static str = f0; } _ => {} } }
-fn i3286(it: &fencepost_faults::toml::Accepts) { match it { fencepost_faults::toml::Accepts::Other { 0: f0 } => { let _: *const &'static str = f0; } _ => {} } }
-fn i3287() where fencepost_faults::toml::Accepts: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::fmt::Display + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3606(it: &fencepost_faults::toml::Accepts) { match it { fencepost_faults::toml::Accepts::Switch {  } => { } _ => {} } }
+fn i3607(it: &fencepost_faults::toml::Accepts) { match it { fencepost_faults::toml::Accepts::Number { least: f0, most: f1 } => { let _: *const i128 = f0; let _: *const i128 = f1; } _ => {} } }
+fn i3608(it: &fencepost_faults::toml::Accepts) { match it { fencepost_faults::toml::Accepts::Time { least: f0, most: f1, unit: f2 } => { let _: *const std::time::Duration = f0; let _: *const std::time::Duration = f1; let _: *const std::option::Option<&'static str> = f2; } _ => {} } }
+fn i3609(it: &fencepost_faults::toml::Accepts) { match it { fencepost_faults::toml::Accepts::Times {  } => { } _ => {} } }
+fn i3610(it: &fencepost_faults::toml::Accepts) { match it { fencepost_faults::toml::Accepts::Size { least: f0, most: f1 } => { let _: *const u64 = f0; let _: *const u64 = f1; } _ => {} } }
+fn i3611(it: &fencepost_faults::toml::Accepts) { match it { fencepost_faults::toml::Accepts::Name { 0: f0 } => { let _: *const std::vec::Vec<&'static str> = f0; } _ => {} } }
+fn i3612(it: &fencepost_faults::toml::Accepts) { match it { fencepost_faults::toml::Accepts::Names { 0: f0 } => { let _: *const std::vec::Vec<&'static str> = f0; } _ => {} } }
+fn i3613(it: &fencepost_faults::toml::Accepts) { match it { fencepost_faults::toml::Accepts::Text { 0: f0 } => { let _: *const &'static str = f0; } _ => {} } }
+fn i3614(it: &fencepost_faults::toml::Accepts) { match it { fencepost_faults::toml::Accepts::Texts { 0: f0 } => { let _: *const &'static str = f0; } _ => {} } }
+fn i3615(it: &fencepost_faults::toml::Accepts) { match it { fencepost_faults::toml::Accepts::Other { 0: f0 } => { let _: *const &'static str = f0; } _ => {} } }
+fn i3616() where fencepost_faults::toml::Accepts: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::fmt::Display + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_faults::toml::AllOf as _;
-fn i3289<T>(it: &fencepost_faults::toml::AllOf<T>) { match it { fencepost_faults::toml::AllOf { 0: f0, 1: f1 } => { let _: *const &'static str = f0; let _: *const std::vec::Vec<(&'static str,T,)> = f1; } } }
-fn i3290<T: std::fmt::Debug>(_: &fencepost_faults::toml::AllOf<T>) { fn has<T: std::fmt::Debug, X: std::fmt::Debug>() {} has::<T, fencepost_faults::toml::AllOf<T>>() }
-fn i3291<T: std::clone::Clone + std::cmp::PartialEq>(_: &fencepost_faults::toml::AllOf<T>) { fn has<T: std::clone::Clone + std::cmp::PartialEq, X: fencepost_faults::toml::Type>() {} has::<T, fencepost_faults::toml::AllOf<T>>() }
+fn i3618<T>(it: &fencepost_faults::toml::AllOf<T>) { match it { fencepost_faults::toml::AllOf { 0: f0, 1: f1 } => { let _: *const &'static str = f0; let _: *const std::vec::Vec<(&'static str,T,)> = f1; } } }
+fn i3619<T: std::fmt::Debug>(_: &fencepost_faults::toml::AllOf<T>) { fn has<T: std::fmt::Debug, X: std::fmt::Debug>() {} has::<T, fencepost_faults::toml::AllOf<T>>() }
+fn i3620<T: std::clone::Clone + std::cmp::PartialEq>(_: &fencepost_faults::toml::AllOf<T>) { fn has<T: std::clone::Clone + std::cmp::PartialEq, X: fencepost_faults::toml::Type>() {} has::<T, fencepost_faults::toml::AllOf<T>>() }
 use fencepost_faults::toml::Maybe as _;
-fn i3293<T>(it: &fencepost_faults::toml::Maybe<T>) { match it { fencepost_faults::toml::Maybe { 0: f0 } => { let _: *const T = f0; } } }
-fn i3294<T: std::clone::Clone>(_: &fencepost_faults::toml::Maybe<T>) { fn has<T: std::clone::Clone, X: std::clone::Clone>() {} has::<T, fencepost_faults::toml::Maybe<T>>() }
-fn i3295<T: std::marker::Copy>(_: &fencepost_faults::toml::Maybe<T>) { fn has<T: std::marker::Copy, X: std::marker::Copy>() {} has::<T, fencepost_faults::toml::Maybe<T>>() }
-fn i3296<T: std::fmt::Debug>(_: &fencepost_faults::toml::Maybe<T>) { fn has<T: std::fmt::Debug, X: std::fmt::Debug>() {} has::<T, fencepost_faults::toml::Maybe<T>>() }
-fn i3297<T: fencepost_faults::toml::Type>(_: &fencepost_faults::toml::Maybe<T>) { fn has<T: fencepost_faults::toml::Type, X: fencepost_faults::toml::Type>() {} has::<T, fencepost_faults::toml::Maybe<T>>() }
+fn i3622<T>(it: &fencepost_faults::toml::Maybe<T>) { match it { fencepost_faults::toml::Maybe { 0: f0 } => { let _: *const T = f0; } } }
+fn i3623<T: std::clone::Clone>(_: &fencepost_faults::toml::Maybe<T>) { fn has<T: std::clone::Clone, X: std::clone::Clone>() {} has::<T, fencepost_faults::toml::Maybe<T>>() }
+fn i3624<T: std::marker::Copy>(_: &fencepost_faults::toml::Maybe<T>) { fn has<T: std::marker::Copy, X: std::marker::Copy>() {} has::<T, fencepost_faults::toml::Maybe<T>>() }
+fn i3625<T: std::fmt::Debug>(_: &fencepost_faults::toml::Maybe<T>) { fn has<T: std::fmt::Debug, X: std::fmt::Debug>() {} has::<T, fencepost_faults::toml::Maybe<T>>() }
+fn i3626<T: fencepost_faults::toml::Type>(_: &fencepost_faults::toml::Maybe<T>) { fn has<T: fencepost_faults::toml::Type, X: fencepost_faults::toml::Type>() {} has::<T, fencepost_faults::toml::Maybe<T>>() }
 use fencepost_faults::toml::OneOf as _;
-fn i3299<T: 'static>(it: &fencepost_faults::toml::OneOf<T>) { match it { fencepost_faults::toml::OneOf { 0: f0, 1: f1 } => { let _: *const &'static str = f0; let _: *const &'static [(&'static str,T,)] = f1; } } }
-fn i3300<T: std::fmt::Debug + 'static>(_: &fencepost_faults::toml::OneOf<T>) { fn has<T: std::fmt::Debug + 'static, X: std::fmt::Debug>() {} has::<T, fencepost_faults::toml::OneOf<T>>() }
-fn i3301<T: std::clone::Clone + std::cmp::PartialEq>(_: &fencepost_faults::toml::OneOf<T>) { fn has<T: std::clone::Clone + std::cmp::PartialEq, X: fencepost_faults::toml::Type>() {} has::<T, fencepost_faults::toml::OneOf<T>>() }
+fn i3628<T: 'static>(it: &fencepost_faults::toml::OneOf<T>) { match it { fencepost_faults::toml::OneOf { 0: f0, 1: f1 } => { let _: *const &'static str = f0; let _: *const &'static [(&'static str,T,)] = f1; } } }
+fn i3629<T: std::fmt::Debug + 'static>(_: &fencepost_faults::toml::OneOf<T>) { fn has<T: std::fmt::Debug + 'static, X: std::fmt::Debug>() {} has::<T, fencepost_faults::toml::OneOf<T>>() }
+fn i3630<T: std::clone::Clone + std::cmp::PartialEq>(_: &fencepost_faults::toml::OneOf<T>) { fn has<T: std::clone::Clone + std::cmp::PartialEq, X: fencepost_faults::toml::Type>() {} has::<T, fencepost_faults::toml::OneOf<T>>() }
 use fencepost_faults::toml::RedisSize as _;
-fn i3303(it: &fencepost_faults::toml::RedisSize) { match it { fencepost_faults::toml::RedisSize { 0: f0 } => { let _: *const std::ops::RangeInclusive<u64> = f0; } } }
-fn i3304() where fencepost_faults::toml::RedisSize: fencepost_faults::toml::Type + std::clone::Clone + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3632(it: &fencepost_faults::toml::RedisSize) { match it { fencepost_faults::toml::RedisSize { 0: f0 } => { let _: *const std::ops::RangeInclusive<u64> = f0; } } }
+fn i3633() where fencepost_faults::toml::RedisSize: fencepost_faults::toml::Type + std::clone::Clone + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_faults::toml::Size as _;
-fn i3306(it: &fencepost_faults::toml::Size) { match it { fencepost_faults::toml::Size { 0: f0 } => { let _: *const std::ops::RangeInclusive<u64> = f0; } } }
-fn i3307() where fencepost_faults::toml::Size: fencepost_faults::toml::Type + std::clone::Clone + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3635(it: &fencepost_faults::toml::Size) { match it { fencepost_faults::toml::Size { 0: f0 } => { let _: *const std::ops::RangeInclusive<u64> = f0; } } }
+fn i3636() where fencepost_faults::toml::Size: fencepost_faults::toml::Type + std::clone::Clone + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_faults::toml::Switch as _;
-fn i3309(it: &fencepost_faults::toml::Switch) { match it { fencepost_faults::toml::Switch {  } => { } } }
-fn i3310() where fencepost_faults::toml::Switch: fencepost_faults::toml::Type + std::clone::Clone + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3638(it: &fencepost_faults::toml::Switch) { match it { fencepost_faults::toml::Switch {  } => { } } }
+fn i3639() where fencepost_faults::toml::Switch: fencepost_faults::toml::Type + std::clone::Clone + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_faults::toml::Text as _;
-fn i3312<T>(it: &fencepost_faults::toml::Text<T>) { match it { fencepost_faults::toml::Text { says: f0, read: f1, write: f2 } => { let _: *const &'static str = f0; let _: *const fn(&fencepost_faults::toml::Value<'_>) -> std::option::Option<T> = f1; let _: *const fn(&T) -> std::option::Option<std::string::String> = f2; } } }
-fn i3313<T>(_: &fencepost_faults::toml::Text<T>) { fn has<T, X: fencepost_faults::toml::Type>() {} has::<T, fencepost_faults::toml::Text<T>>() }
+fn i3641<T>(it: &fencepost_faults::toml::Text<T>) { match it { fencepost_faults::toml::Text { says: f0, read: f1, write: f2 } => { let _: *const &'static str = f0; let _: *const fn(&fencepost_faults::toml::Value<'_>) -> std::option::Option<T> = f1; let _: *const fn(&T) -> std::option::Option<std::string::String> = f2; } } }
+fn i3642<T>(_: &fencepost_faults::toml::Text<T>) { fn has<T, X: fencepost_faults::toml::Type>() {} has::<T, fencepost_faults::toml::Text<T>>() }
 use fencepost_faults::toml::Time as _;
-fn i3315(it: &fencepost_faults::toml::Time) { match it { fencepost_faults::toml::Time { .. } => { } } }
-const fn i3316(a0: std::time::Duration) -> fencepost_faults::toml::Time { <fencepost_faults::toml::Time>::from(a0) }
-const fn i3317(a0: &'static fencepost_faults::toml::Unit) -> fencepost_faults::toml::Time { <fencepost_faults::toml::Time>::whole(a0) }
-const fn i3318(a0: fencepost_faults::toml::Time, a1: std::time::Duration) -> fencepost_faults::toml::Time { <fencepost_faults::toml::Time>::up_to(a0, a1) }
-fn i3319() where fencepost_faults::toml::Time: fencepost_faults::toml::Type + std::clone::Clone + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3644(it: &fencepost_faults::toml::Time) { match it { fencepost_faults::toml::Time { .. } => { } } }
+const fn i3645(a0: std::time::Duration) -> fencepost_faults::toml::Time { <fencepost_faults::toml::Time>::from(a0) }
+const fn i3646(a0: &'static fencepost_faults::toml::Unit) -> fencepost_faults::toml::Time { <fencepost_faults::toml::Time>::whole(a0) }
+const fn i3647(a0: fencepost_faults::toml::Time, a1: std::time::Duration) -> fencepost_faults::toml::Time { <fencepost_faults::toml::Time>::up_to(a0, a1) }
+fn i3648() where fencepost_faults::toml::Time: fencepost_faults::toml::Type + std::clone::Clone + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_faults::toml::Times as _;
-fn i3321(it: &fencepost_faults::toml::Times) { match it { fencepost_faults::toml::Times {  } => { } } }
-fn i3322() where fencepost_faults::toml::Times: fencepost_faults::toml::Type + std::clone::Clone + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3650(it: &fencepost_faults::toml::Times) { match it { fencepost_faults::toml::Times {  } => { } } }
+fn i3651() where fencepost_faults::toml::Times: fencepost_faults::toml::Type + std::clone::Clone + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost_faults::toml::Type as _;
-fn i3324<'s, This: fencepost_faults::toml::Type>(a0: &'s This, a1: &fencepost_faults::toml::Value<'_>) -> std::option::Option<This::Value> { This::read(a0, a1) }
-fn i3325<'s, This: fencepost_faults::toml::Type>(a0: &'s This, a1: &This::Value) -> std::option::Option<std::string::String> { This::write(a0, a1) }
-fn i3326<'s, This: fencepost_faults::toml::Type>(a0: &'s This) -> fencepost_faults::toml::Accepts { This::accepts(a0) }
-mod i3327 { struct Mine<X>(X); impl<X> fencepost_faults::toml::Type for Mine<X> where X: Sized { type Value = (); fn read(self: &Self, a1: &fencepost_faults::toml::Value<'_>) -> std::option::Option<Self::Value> { loop {} } fn write(self: &Self, a1: &Self::Value) -> std::option::Option<std::string::String> { loop {} } fn accepts(self: &Self) -> fencepost_faults::toml::Accepts { loop {} } } }
+fn i3653<'s, This: fencepost_faults::toml::Type>(a0: &'s This, a1: &fencepost_faults::toml::Value<'_>) -> std::option::Option<This::Value> { This::read(a0, a1) }
+fn i3654<'s, This: fencepost_faults::toml::Type>(a0: &'s This, a1: &This::Value) -> std::option::Option<std::string::String> { This::write(a0, a1) }
+fn i3655<'s, This: fencepost_faults::toml::Type>(a0: &'s This) -> fencepost_faults::toml::Accepts { This::accepts(a0) }
+mod i3656 { struct Mine<X>(X); impl<X> fencepost_faults::toml::Type for Mine<X> where X: Sized { type Value = (); fn read(self: &Self, a1: &fencepost_faults::toml::Value<'_>) -> std::option::Option<Self::Value> { loop {} } fn write(self: &Self, a1: &Self::Value) -> std::option::Option<std::string::String> { loop {} } fn accepts(self: &Self) -> fencepost_faults::toml::Accepts { loop {} } } }
 use fencepost_faults::toml::Unit as _;
-fn i3329(it: &fencepost_faults::toml::Unit) { match it { fencepost_faults::toml::Unit { one: f0, name: f1, why: f2 } => { let _: *const std::time::Duration = f0; let _: *const &'static str = f1; let _: *const &'static str = f2; } } }
-fn i3330() where fencepost_faults::toml::Unit: std::clone::Clone + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
-fn i3331<'s, 'a>(a0: &'s fencepost_faults::toml::Value<'a>) -> std::option::Option<&'a str> { <fencepost_faults::toml::Value<'a>>::as_str(a0) }
-fn i3332<'s, 'a>(a0: &'s fencepost_faults::toml::Value<'a>, a1: std::ops::RangeInclusive<u64>) -> std::option::Option<u64> { <fencepost_faults::toml::Value<'a>>::redis_size(a0, a1) }
-fn i3333<'s, 'a>(a0: &'s fencepost_faults::toml::Value<'a>) -> std::option::Option<std::vec::Vec<fencepost_faults::toml::Value<'a>>> { <fencepost_faults::toml::Value<'a>>::names(a0) }
+fn i3658(it: &fencepost_faults::toml::Unit) { match it { fencepost_faults::toml::Unit { one: f0, name: f1, why: f2 } => { let _: *const std::time::Duration = f0; let _: *const &'static str = f1; let _: *const &'static str = f2; } } }
+fn i3659() where fencepost_faults::toml::Unit: std::clone::Clone + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3660<'s, 'a>(a0: &'s fencepost_faults::toml::Value<'a>) -> std::option::Option<&'a str> { <fencepost_faults::toml::Value<'a>>::as_str(a0) }
+fn i3661<'s, 'a>(a0: &'s fencepost_faults::toml::Value<'a>, a1: std::ops::RangeInclusive<u64>) -> std::option::Option<u64> { <fencepost_faults::toml::Value<'a>>::redis_size(a0, a1) }
+fn i3662<'s, 'a>(a0: &'s fencepost_faults::toml::Value<'a>) -> std::option::Option<std::vec::Vec<fencepost_faults::toml::Value<'a>>> { <fencepost_faults::toml::Value<'a>>::names(a0) }
 use fencepost::check as _;
 use fencepost::corpus as _;
 use fencepost::lab as _;
 use fencepost::trial as _;
-fn i3338(it: &fencepost::compare::RowReport) { match it { fencepost::compare::RowReport { name: f0, title: f1, recipe: f2, backend: f3, lease_ms: f4, is_lock: f5, gives_tokens: f6, unjudged: f7, cells: f8, empty: f9, quiet: f10, first: f11, .. } => { let _: *const &'static str = f0; let _: *const &'static str = f1; let _: *const &'static str = f2; let _: *const std::option::Option<&'static str> = f3; let _: *const std::option::Option<u64> = f4; let _: *const bool = f5; let _: *const bool = f6; let _: *const std::vec::Vec<fencepost::compare::Gap<fencepost::judge::ViolationKind>> = f7; let _: *const std::vec::Vec<fencepost::compare::Cell> = f8; let _: *const std::vec::Vec<fencepost::compare::Gap<fencepost::compare::Column>> = f9; let _: *const fencepost::compare::Quiet = f10; let _: *const std::option::Option<fencepost::compare::SeedsToFirst> = f11; } } }
+use fencepost::faults::Focus as _;
+use fencepost::faults::HOLDER as _;
+use fencepost::faults::REQUESTER as _;
+use fencepost::faults::FaultTargets as _;
+use fencepost::models::payload as _;
+use fencepost::models::postgresql as _;
+use fencepost::models::rows as _;
+fn i3674(it: &fencepost::compare::RowReport) { match it { fencepost::compare::RowReport { name: f0, title: f1, recipe: f2, backend: f3, lease_ms: f4, is_lock: f5, gives_tokens: f6, unjudged: f7, cells: f8, empty: f9, quiet: f10, first: f11, .. } => { let _: *const &'static str = f0; let _: *const &'static str = f1; let _: *const &'static str = f2; let _: *const std::option::Option<&'static str> = f3; let _: *const std::option::Option<u64> = f4; let _: *const bool = f5; let _: *const bool = f6; let _: *const std::vec::Vec<fencepost::compare::Gap<fencepost::judge::ViolationKind>> = f7; let _: *const std::vec::Vec<fencepost::compare::Cell> = f8; let _: *const std::vec::Vec<fencepost::compare::Gap<fencepost::compare::Column>> = f9; let _: *const fencepost::compare::Quiet = f10; let _: *const std::option::Option<fencepost::compare::SeedsToFirst> = f11; } } }
 use fencepost::compare::details as _;
-fn i3340(a0: &fencepost::compare::CompareReport, a1: &fencepost::compare::TextOptions) -> std::string::String { fencepost::compare::details(a0, a1) }
-fn i3341(_: &fencepost::check::NoQuestion) { fn has<X: std::convert::From<fencepost::counterfactual::SettingError>>() {} has::<fencepost::check::NoQuestion>() }
-fn i3342(it: &fencepost::hunt::HuntReport) { match it { fencepost::hunt::HuntReport { scenario: f0, scenario_digest: f1, build: f2, part: f3, asked: f4, stop_at_first: f5, range: f6, seeds: f7, interrupted: f8, violating_seeds: f9, violations_by_kind: f10, first: f11, shrunk: f12, stories: f13, failed_seeds: f14, failures: f15, faults: f16, simulated: f17, messages: f18, events: f19, waits: f20, digest: f21, expected: f22, .. } => { let _: *const std::string::String = f0; let _: *const fencepost::world::Digest = f1; let _: *const std::option::Option<std::string::String> = f2; let _: *const std::option::Option<fencepost::hunt::Part> = f3; let _: *const std::ops::Range<u64> = f4; let _: *const bool = f5; let _: *const std::ops::Range<u64> = f6; let _: *const u64 = f7; let _: *const bool = f8; let _: *const u64 = f9; let _: *const std::collections::BTreeMap<fencepost::judge::ViolationKind, u64> = f10; let _: *const std::collections::BTreeMap<fencepost::judge::ViolationKind, u64> = f11; let _: *const std::collections::BTreeMap<fencepost::judge::ViolationKind, fencepost::hunt::ShrunkRun> = f12; let _: *const std::option::Option<fencepost::hunt::Stories> = f13; let _: *const u64 = f14; let _: *const std::vec::Vec<fencepost::hunt::FailedSeed> = f15; let _: *const std::collections::BTreeMap<fencepost_faults::FaultKind, fencepost::hunt::FaultRuns> = f16; let _: *const std::time::Duration = f17; let _: *const u64 = f18; let _: *const u64 = f19; let _: *const std::option::Option<fencepost::hunt::HuntWaits> = f20; let _: *const std::option::Option<fencepost::world::Digest> = f21; let _: *const std::option::Option<std::collections::BTreeSet<fencepost::judge::ViolationKind>> = f22; } } }
-fn i3343<'s>(a0: &'s fencepost::hunt::HuntReport) -> std::option::Option<fencepost::hunt::Untested> { <fencepost::hunt::HuntReport>::untested(a0) }
+fn i3676(a0: &fencepost::compare::CompareReport, a1: &fencepost::compare::TextOptions) -> std::string::String { fencepost::compare::details(a0, a1) }
+fn i3677(_: &fencepost::check::NoQuestion) { fn has<X: std::convert::From<fencepost::counterfactual::SettingError>>() {} has::<fencepost::check::NoQuestion>() }
+fn i3678(it: &fencepost::hunt::HuntReport) { match it { fencepost::hunt::HuntReport { scenario: f0, scenario_digest: f1, build: f2, part: f3, asked: f4, stop_at_first: f5, range: f6, seeds: f7, interrupted: f8, violating_seeds: f9, violations_by_kind: f10, first: f11, shrunk: f12, stories: f13, failed_seeds: f14, failures: f15, faults: f16, simulated: f17, messages: f18, events: f19, waits: f20, digest: f21, expected: f22, .. } => { let _: *const std::string::String = f0; let _: *const fencepost::world::Digest = f1; let _: *const std::option::Option<std::string::String> = f2; let _: *const std::option::Option<fencepost::hunt::Part> = f3; let _: *const std::ops::Range<u64> = f4; let _: *const bool = f5; let _: *const std::ops::Range<u64> = f6; let _: *const u64 = f7; let _: *const bool = f8; let _: *const u64 = f9; let _: *const std::collections::BTreeMap<fencepost::judge::ViolationKind, u64> = f10; let _: *const std::collections::BTreeMap<fencepost::judge::ViolationKind, u64> = f11; let _: *const std::collections::BTreeMap<fencepost::judge::ViolationKind, fencepost::hunt::ShrunkRun> = f12; let _: *const std::option::Option<fencepost::hunt::Stories> = f13; let _: *const u64 = f14; let _: *const std::vec::Vec<fencepost::hunt::FailedSeed> = f15; let _: *const std::collections::BTreeMap<fencepost_faults::FaultKind, fencepost::hunt::FaultRuns> = f16; let _: *const std::time::Duration = f17; let _: *const u64 = f18; let _: *const u64 = f19; let _: *const std::option::Option<fencepost::hunt::HuntWaits> = f20; let _: *const std::option::Option<fencepost::world::Digest> = f21; let _: *const std::option::Option<std::collections::BTreeSet<fencepost::judge::ViolationKind>> = f22; } } }
+fn i3679<'s>(a0: &'s fencepost::hunt::HuntReport) -> std::option::Option<fencepost::hunt::Untested> { <fencepost::hunt::HuntReport>::untested(a0) }
 use fencepost::hunt::WaitTimes as _;
-fn i3345(it: &fencepost::hunt::WaitTimes) { match it { fencepost::hunt::WaitTimes { .. } => { } } }
-fn i3346<'s>(a0: &'s fencepost::hunt::WaitTimes) -> u64 { <fencepost::hunt::WaitTimes>::total(a0) }
-fn i3347<'s>(a0: &'s fencepost::hunt::WaitTimes, a1: u8) -> std::option::Option<std::time::Duration> { <fencepost::hunt::WaitTimes>::percentile(a0, a1) }
-fn i3348<'s>(a0: &'s fencepost::hunt::WaitTimes) -> impl std::iter::Iterator<Item = (u64,u64,)> { <fencepost::hunt::WaitTimes>::classes(a0) }
-fn i3349() where fencepost::hunt::WaitTimes: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3681(it: &fencepost::hunt::WaitTimes) { match it { fencepost::hunt::WaitTimes { .. } => { } } }
+fn i3682<'s>(a0: &'s fencepost::hunt::WaitTimes) -> u64 { <fencepost::hunt::WaitTimes>::total(a0) }
+fn i3683<'s>(a0: &'s fencepost::hunt::WaitTimes, a1: u8) -> std::option::Option<std::time::Duration> { <fencepost::hunt::WaitTimes>::percentile(a0, a1) }
+fn i3684<'s>(a0: &'s fencepost::hunt::WaitTimes) -> impl std::iter::Iterator<Item = (u64,u64,)> { <fencepost::hunt::WaitTimes>::classes(a0) }
+fn i3685() where fencepost::hunt::WaitTimes: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::hunt::Untested as _;
-fn i3351(it: &fencepost::hunt::Untested) { match it { fencepost::hunt::Untested::NoFaultTried {  } => { } _ => {} } }
-fn i3352(it: &fencepost::hunt::Untested) { match it { fencepost::hunt::Untested::NoFaultFired {  } => { } _ => {} } }
-fn i3353() where fencepost::hunt::Untested: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3687(it: &fencepost::hunt::Untested) { match it { fencepost::hunt::Untested::NoFaultTried {  } => { } _ => {} } }
+fn i3688(it: &fencepost::hunt::Untested) { match it { fencepost::hunt::Untested::NoFaultFired {  } => { } _ => {} } }
+fn i3689() where fencepost::hunt::Untested: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::hunt::HuntWaits as _;
-fn i3355(it: &fencepost::hunt::HuntWaits) { match it { fencepost::hunt::HuntWaits { grants: f0, times: f1, longest: f2, idle: f3, overtaken: f4, .. } => { let _: *const u64 = f0; let _: *const fencepost::hunt::WaitTimes = f1; let _: *const std::option::Option<fencepost::hunt::Most> = f2; let _: *const std::option::Option<fencepost::hunt::Most> = f3; let _: *const std::option::Option<fencepost::hunt::Most> = f4; } } }
-fn i3356<'s>(a0: &'s fencepost::hunt::HuntWaits, a1: u8) -> std::option::Option<std::time::Duration> { <fencepost::hunt::HuntWaits>::percentile(a0, a1) }
-fn i3357<'de>(_: &fencepost::hunt::HuntWaits) { fn has<'de, X: serde::Deserialize<'de>>() {} has::<fencepost::hunt::HuntWaits>() }
-fn i3358() where fencepost::hunt::HuntWaits: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3691(it: &fencepost::hunt::HuntWaits) { match it { fencepost::hunt::HuntWaits { grants: f0, times: f1, longest: f2, idle: f3, overtaken: f4, .. } => { let _: *const u64 = f0; let _: *const fencepost::hunt::WaitTimes = f1; let _: *const std::option::Option<fencepost::hunt::Most> = f2; let _: *const std::option::Option<fencepost::hunt::Most> = f3; let _: *const std::option::Option<fencepost::hunt::Most> = f4; } } }
+fn i3692<'s>(a0: &'s fencepost::hunt::HuntWaits, a1: u8) -> std::option::Option<std::time::Duration> { <fencepost::hunt::HuntWaits>::percentile(a0, a1) }
+fn i3693<'de>(_: &fencepost::hunt::HuntWaits) { fn has<'de, X: serde::Deserialize<'de>>() {} has::<fencepost::hunt::HuntWaits>() }
+fn i3694() where fencepost::hunt::HuntWaits: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::hunt::Most as _;
-fn i3360(it: &fencepost::hunt::Most) { match it { fencepost::hunt::Most { most: f0, seed: f1, .. } => { let _: *const u64 = f0; let _: *const u64 = f1; } } }
-fn i3361<'de>(_: &fencepost::hunt::Most) { fn has<'de, X: serde::Deserialize<'de>>() {} has::<fencepost::hunt::Most>() }
-fn i3362() where fencepost::hunt::Most: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
-fn i3363(_: &fencepost::check::CheckError) { fn has<X: std::convert::From<fencepost::hunt::HuntError>>() {} has::<fencepost::check::CheckError>() }
-fn i3364(it: &fencepost::judge::Hold) { match it { fencepost::judge::Hold { node: f0, thread: f1, lock: f2, number: f3, token: f4, reentered: f5, shared: f6, permits: f7, granted: f8, begin: f9, from: f10, end: f11, until: f12, ended_by: f13, .. } => { let _: *const fencepost_models::machine::NodeId = f0; let _: *const u32 = f1; let _: *const fencepost_models::note::Name = f2; let _: *const u32 = f3; let _: *const std::option::Option<u64> = f4; let _: *const bool = f5; let _: *const bool = f6; let _: *const std::option::Option<u32> = f7; let _: *const fencepost::world::history::RecordId = f8; let _: *const fencepost::world::history::RecordId = f9; let _: *const fencepost::world::SimTime = f10; let _: *const fencepost::world::history::RecordId = f11; let _: *const fencepost::world::SimTime = f12; let _: *const fencepost::judge::HoldEnd = f13; } } }
-const fn i3365<'s>(a0: &'s fencepost::judge::Hold, a1: &fencepost::judge::Hold) -> bool { <fencepost::judge::Hold>::excludes(a0, a1) }
-fn i3366(it: &fencepost::judge::JudgeSettings) { match it { fencepost::judge::JudgeSettings { stuck_after: f0, max_wait: f1, job_every: f2, locks: f3, invariants: f4, .. } => { let _: *const std::time::Duration = f0; let _: *const std::option::Option<std::time::Duration> = f1; let _: *const std::option::Option<std::time::Duration> = f2; let _: *const fencepost::judge::LockHome = f3; let _: *const std::vec::Vec<fencepost::judge::Invariant> = f4; } } }
-fn i3367(it: &fencepost::judge::Verdict) { match it { fencepost::judge::Verdict { violations: f0, unjudged: f1, books: f2, max_holders: f3, waits: f4, .. } => { let _: *const std::vec::Vec<fencepost::judge::Violation> = f0; let _: *const std::vec::Vec<fencepost::judge::Unjudged> = f1; let _: *const fencepost::judge::Books = f2; let _: *const usize = f3; let _: *const fencepost::judge::Waits = f4; } } }
-fn i3368(it: &fencepost::judge::ViolationKind) { match it { fencepost::judge::ViolationKind::LongWait {  } => { } _ => {} } }
-fn i3369(it: &fencepost::judge::ViolationKind) { match it { fencepost::judge::ViolationKind::Deadlock {  } => { } _ => {} } }
-fn i3370(it: &fencepost::judge::ViolationKind) { match it { fencepost::judge::ViolationKind::TornRead {  } => { } _ => {} } }
-fn i3371(it: &fencepost::judge::ViolationKind) { match it { fencepost::judge::ViolationKind::JobRanTwice {  } => { } _ => {} } }
-fn i3372(it: &fencepost::judge::ViolationKind) { match it { fencepost::judge::ViolationKind::JobMissed {  } => { } _ => {} } }
-fn i3373(it: &fencepost::judge::ViolationKind) { match it { fencepost::judge::ViolationKind::TooManyHolders {  } => { } _ => {} } }
-const i3374: &'static [fencepost::judge::ViolationKind] = <fencepost::judge::ViolationKind>::BUILT_IN;
-fn i3375(a0: &str) -> std::option::Option<fencepost::judge::ViolationKind> { <fencepost::judge::ViolationKind>::built_in(a0) }
+fn i3696(it: &fencepost::hunt::Most) { match it { fencepost::hunt::Most { most: f0, seed: f1, .. } => { let _: *const u64 = f0; let _: *const u64 = f1; } } }
+fn i3697<'de>(_: &fencepost::hunt::Most) { fn has<'de, X: serde::Deserialize<'de>>() {} has::<fencepost::hunt::Most>() }
+fn i3698() where fencepost::hunt::Most: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3699(_: &fencepost::check::CheckError) { fn has<X: std::convert::From<fencepost::hunt::HuntError>>() {} has::<fencepost::check::CheckError>() }
+fn i3700(it: &fencepost::judge::Hold) { match it { fencepost::judge::Hold { node: f0, thread: f1, lock: f2, number: f3, token: f4, reentered: f5, shared: f6, permits: f7, granted: f8, begin: f9, from: f10, end: f11, until: f12, ended_by: f13, .. } => { let _: *const fencepost_models::machine::NodeId = f0; let _: *const u32 = f1; let _: *const fencepost_models::note::Name = f2; let _: *const u32 = f3; let _: *const std::option::Option<u64> = f4; let _: *const bool = f5; let _: *const bool = f6; let _: *const std::option::Option<u32> = f7; let _: *const fencepost::world::history::RecordId = f8; let _: *const fencepost::world::history::RecordId = f9; let _: *const fencepost::world::SimTime = f10; let _: *const fencepost::world::history::RecordId = f11; let _: *const fencepost::world::SimTime = f12; let _: *const fencepost::judge::HoldEnd = f13; } } }
+const fn i3701<'s>(a0: &'s fencepost::judge::Hold, a1: &fencepost::judge::Hold) -> bool { <fencepost::judge::Hold>::excludes(a0, a1) }
+fn i3702(it: &fencepost::judge::JudgeSettings) { match it { fencepost::judge::JudgeSettings { stuck_after: f0, max_wait: f1, job_every: f2, locks: f3, invariants: f4, .. } => { let _: *const std::time::Duration = f0; let _: *const std::option::Option<std::time::Duration> = f1; let _: *const std::option::Option<std::time::Duration> = f2; let _: *const fencepost::judge::LockHome = f3; let _: *const std::vec::Vec<fencepost::judge::Invariant> = f4; } } }
+fn i3703(it: &fencepost::judge::Verdict) { match it { fencepost::judge::Verdict { violations: f0, unjudged: f1, books: f2, max_holders: f3, waits: f4, .. } => { let _: *const std::vec::Vec<fencepost::judge::Violation> = f0; let _: *const std::vec::Vec<fencepost::judge::Unjudged> = f1; let _: *const fencepost::judge::Books = f2; let _: *const usize = f3; let _: *const fencepost::judge::Waits = f4; } } }
+fn i3704(it: &fencepost::judge::ViolationKind) { match it { fencepost::judge::ViolationKind::LongWait {  } => { } _ => {} } }
+fn i3705(it: &fencepost::judge::ViolationKind) { match it { fencepost::judge::ViolationKind::Deadlock {  } => { } _ => {} } }
+fn i3706(it: &fencepost::judge::ViolationKind) { match it { fencepost::judge::ViolationKind::TornRead {  } => { } _ => {} } }
+fn i3707(it: &fencepost::judge::ViolationKind) { match it { fencepost::judge::ViolationKind::JobRanTwice {  } => { } _ => {} } }
+fn i3708(it: &fencepost::judge::ViolationKind) { match it { fencepost::judge::ViolationKind::JobMissed {  } => { } _ => {} } }
+fn i3709(it: &fencepost::judge::ViolationKind) { match it { fencepost::judge::ViolationKind::TooManyHolders {  } => { } _ => {} } }
+const i3710: &'static [fencepost::judge::ViolationKind] = <fencepost::judge::ViolationKind>::BUILT_IN;
+fn i3711(a0: &str) -> std::option::Option<fencepost::judge::ViolationKind> { <fencepost::judge::ViolationKind>::built_in(a0) }
 use fencepost::judge::LongestWait as _;
-fn i3377(it: &fencepost::judge::LongestWait) { match it { fencepost::judge::LongestWait { node: f0, thread: f1, length: f2, is_granted: f3, .. } => { let _: *const fencepost_models::machine::NodeId = f0; let _: *const u32 = f1; let _: *const std::time::Duration = f2; let _: *const bool = f3; } } }
-fn i3378() where fencepost::judge::LongestWait: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3713(it: &fencepost::judge::LongestWait) { match it { fencepost::judge::LongestWait { node: f0, thread: f1, length: f2, is_granted: f3, .. } => { let _: *const fencepost_models::machine::NodeId = f0; let _: *const u32 = f1; let _: *const std::time::Duration = f2; let _: *const bool = f3; } } }
+fn i3714() where fencepost::judge::LongestWait: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::judge::Overtaken as _;
-fn i3380(it: &fencepost::judge::Overtaken) { match it { fencepost::judge::Overtaken { node: f0, thread: f1, times: f2, .. } => { let _: *const fencepost_models::machine::NodeId = f0; let _: *const u32 = f1; let _: *const u64 = f2; } } }
-fn i3381() where fencepost::judge::Overtaken: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3716(it: &fencepost::judge::Overtaken) { match it { fencepost::judge::Overtaken { node: f0, thread: f1, times: f2, .. } => { let _: *const fencepost_models::machine::NodeId = f0; let _: *const u32 = f1; let _: *const u64 = f2; } } }
+fn i3717() where fencepost::judge::Overtaken: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::judge::Waits as _;
-fn i3383(it: &fencepost::judge::Waits) { match it { fencepost::judge::Waits { grants: f0, lengths: f1, longest: f2, idle: f3, overtaken: f4, .. } => { let _: *const u64 = f0; let _: *const std::vec::Vec<std::time::Duration> = f1; let _: *const std::option::Option<fencepost::judge::LongestWait> = f2; let _: *const std::time::Duration = f3; let _: *const std::option::Option<fencepost::judge::Overtaken> = f4; } } }
-fn i3384<'s>(a0: &'s fencepost::judge::Waits) -> std::option::Option<std::time::Duration> { <fencepost::judge::Waits>::median(a0) }
-fn i3385() where fencepost::judge::Waits: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3719(it: &fencepost::judge::Waits) { match it { fencepost::judge::Waits { grants: f0, lengths: f1, longest: f2, idle: f3, overtaken: f4, .. } => { let _: *const u64 = f0; let _: *const std::vec::Vec<std::time::Duration> = f1; let _: *const std::option::Option<fencepost::judge::LongestWait> = f2; let _: *const std::time::Duration = f3; let _: *const std::option::Option<fencepost::judge::Overtaken> = f4; } } }
+fn i3720<'s>(a0: &'s fencepost::judge::Waits) -> std::option::Option<std::time::Duration> { <fencepost::judge::Waits>::median(a0) }
+fn i3721() where fencepost::judge::Waits: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::scenario::FaultTargets as _;
-fn i3387(it: &fencepost::scenario::Failure) { match it { fencepost::scenario::Failure::Release { recipe: f0, command: f1, version: f2, fitting: f3 } => { let _: *const &'static str = f0; let _: *const &'static str = f1; let _: *const &'static str = f2; let _: *const std::string::String = f3; } _ => {} } }
-fn i3388(_: &fencepost::check::NoQuestion) { fn has<X: std::convert::From<fencepost::scenario::InvalidScenario>>() {} has::<fencepost::check::NoQuestion>() }
+fn i3723(it: &fencepost::scenario::Failure) { match it { fencepost::scenario::Failure::Release { recipe: f0, command: f1, version: f2, fitting: f3 } => { let _: *const &'static str = f0; let _: *const &'static str = f1; let _: *const &'static str = f2; let _: *const std::string::String = f3; } _ => {} } }
+fn i3724(_: &fencepost::check::NoQuestion) { fn has<X: std::convert::From<fencepost::scenario::InvalidScenario>>() {} has::<fencepost::check::NoQuestion>() }
 use fencepost::scenario::SCHEMA_FILE as _;
-const i3390: &str = fencepost::scenario::SCHEMA_FILE;
+const i3726: &str = fencepost::scenario::SCHEMA_FILE;
 use fencepost::scenario::first as _;
-fn i3392(a0: &fencepost::scenario::Recipe, a1: std::option::Option<&fencepost::scenario::Backend>, a2: &str) -> std::string::String { fencepost::scenario::first(a0, a1, a2) }
+fn i3728(a0: &fencepost::scenario::Recipe, a1: std::option::Option<&fencepost::scenario::Backend>, a2: &str) -> std::string::String { fencepost::scenario::first(a0, a1, a2) }
 use fencepost::scenario::reference as _;
-fn i3394() -> std::string::String { fencepost::scenario::reference() }
+fn i3730() -> std::string::String { fencepost::scenario::reference() }
 use fencepost::scenario::schema as _;
-fn i3396() -> serde_json::Value { fencepost::scenario::schema() }
+fn i3732() -> serde_json::Value { fencepost::scenario::schema() }
 use fencepost::scenario::Task as _;
-fn i3398(it: &fencepost::scenario::Task) { match it { fencepost::scenario::Task { text: f0, hint: f1, shows: f2, avoids: f3, most_faults: f4, keeps: f5, .. } => { let _: *const std::string::String = f0; let _: *const std::string::String = f1; let _: *const std::vec::Vec<fencepost::judge::ViolationKind> = f2; let _: *const std::vec::Vec<fencepost::judge::ViolationKind> = f3; let _: *const std::option::Option<u32> = f4; let _: *const std::vec::Vec<std::string::String> = f5; } } }
-fn i3399() where fencepost::scenario::Task: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3734(it: &fencepost::scenario::Task) { match it { fencepost::scenario::Task { text: f0, hint: f1, shows: f2, avoids: f3, most_faults: f4, keeps: f5, .. } => { let _: *const std::string::String = f0; let _: *const std::string::String = f1; let _: *const std::vec::Vec<fencepost::judge::ViolationKind> = f2; let _: *const std::vec::Vec<fencepost::judge::ViolationKind> = f3; let _: *const std::option::Option<u32> = f4; let _: *const std::vec::Vec<std::string::String> = f5; } } }
+fn i3735() where fencepost::scenario::Task: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::scenario::Section as _;
-fn i3401(it: &fencepost::scenario::Section) { match it { fencepost::scenario::Section { path: f0, is_list: f1, meaning: f2, form: f3, keys: f4, .. } => { let _: *const &'static str = f0; let _: *const bool = f1; let _: *const &'static str = f2; let _: *const std::option::Option<(&'static str,&'static str,)> = f3; let _: *const std::vec::Vec<fencepost_faults::toml::Row> = f4; } } }
-fn i3402() where fencepost::scenario::Section: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3737(it: &fencepost::scenario::Section) { match it { fencepost::scenario::Section { path: f0, is_list: f1, meaning: f2, form: f3, keys: f4, .. } => { let _: *const &'static str = f0; let _: *const bool = f1; let _: *const &'static str = f2; let _: *const std::option::Option<(&'static str,&'static str,)> = f3; let _: *const std::vec::Vec<fencepost_faults::toml::Row> = f4; } } }
+fn i3738() where fencepost::scenario::Section: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::scenario::sections as _;
-fn i3404() -> std::vec::Vec<fencepost::scenario::Section> { fencepost::scenario::sections() }
+fn i3740() -> std::vec::Vec<fencepost::scenario::Section> { fencepost::scenario::sections() }
 use fencepost::scenario::PostgreSql as _;
-fn i3406(it: &fencepost::scenario::PostgreSql) { match it { fencepost::scenario::PostgreSql { replicas: f0, server: f1, keepalive: f2, pooler: f3, pool: f4, .. } => { let _: *const u16 = f0; let _: *const fencepost_models::postgresql::ServerSettings = f1; let _: *const fencepost::world::Keepalive = f2; let _: *const std::option::Option<fencepost_models::postgresql::PoolMode> = f3; let _: *const fencepost_models::postgresql::PoolerSettings = f4; } } }
-const i3407: u16 = <fencepost::scenario::PostgreSql>::MAX_REPLICAS;
-fn i3408<'s>(a0: &'s fencepost::scenario::PostgreSql, a1: std::option::Option<fencepost_models::postgresql::Stock>, a2: &mut fencepost::world::World) -> std::vec::Vec<fencepost_models::machine::NodeId> { <fencepost::scenario::PostgreSql>::add(a0, a1, a2) }
-fn i3409() where fencepost::scenario::PostgreSql: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
-fn i3410(it: &fencepost::scenario::Backend) { match it { fencepost::scenario::Backend::Rows { 0: f0 } => { let _: *const fencepost_models::rows::RowsSettings = f0; } _ => {} } }
-fn i3411(it: &fencepost::scenario::Backend) { match it { fencepost::scenario::Backend::PostgreSql { 0: f0 } => { let _: *const fencepost::scenario::PostgreSql = f0; } _ => {} } }
-fn i3412() -> [fencepost::scenario::Backend; 8] { <fencepost::scenario::Backend>::all() }
-fn i3413(a0: &str) -> std::option::Option<fencepost::scenario::Backend> { <fencepost::scenario::Backend>::named(a0) }
-const fn i3414<'s>(a0: &'s fencepost::scenario::Backend) -> std::option::Option<&'static str> { <fencepost::scenario::Backend>::product(a0) }
-const fn i3415<'s>(a0: &'s fencepost::scenario::Backend) -> std::option::Option<fencepost::scenario::Version> { <fencepost::scenario::Backend>::current_version(a0) }
-fn i3416<'s>(a0: &'s fencepost::scenario::Backend) -> std::vec::Vec<fencepost::scenario::Version> { <fencepost::scenario::Backend>::versions(a0) }
-fn i3417<'s>(a0: &'s fencepost::scenario::Backend) -> usize { <fencepost::scenario::Backend>::masters(a0) }
-fn i3418<'s>(a0: &'s fencepost::scenario::Backend) -> bool { <fencepost::scenario::Backend>::waits_for_disk(a0) }
-const fn i3419<'s>(a0: &'s fencepost::scenario::Backend) -> bool { <fencepost::scenario::Backend>::is_served(a0) }
+fn i3742(it: &fencepost::scenario::PostgreSql) { match it { fencepost::scenario::PostgreSql { replicas: f0, server: f1, keepalive: f2, pooler: f3, pool: f4, .. } => { let _: *const u16 = f0; let _: *const fencepost_models::postgresql::ServerSettings = f1; let _: *const fencepost::world::Keepalive = f2; let _: *const std::option::Option<fencepost_models::postgresql::PoolMode> = f3; let _: *const fencepost_models::postgresql::PoolerSettings = f4; } } }
+const i3743: u16 = <fencepost::scenario::PostgreSql>::MAX_REPLICAS;
+fn i3744<'s>(a0: &'s fencepost::scenario::PostgreSql, a1: std::option::Option<fencepost_models::postgresql::Stock>, a2: &mut fencepost::world::World) -> std::vec::Vec<fencepost_models::machine::NodeId> { <fencepost::scenario::PostgreSql>::add(a0, a1, a2) }
+fn i3745() where fencepost::scenario::PostgreSql: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3746(it: &fencepost::scenario::Backend) { match it { fencepost::scenario::Backend::Rows { 0: f0 } => { let _: *const fencepost_models::rows::RowsSettings = f0; } _ => {} } }
+fn i3747(it: &fencepost::scenario::Backend) { match it { fencepost::scenario::Backend::PostgreSql { 0: f0 } => { let _: *const fencepost::scenario::PostgreSql = f0; } _ => {} } }
+fn i3748() -> [fencepost::scenario::Backend; 8] { <fencepost::scenario::Backend>::all() }
+fn i3749(a0: &str) -> std::option::Option<fencepost::scenario::Backend> { <fencepost::scenario::Backend>::named(a0) }
+const fn i3750<'s>(a0: &'s fencepost::scenario::Backend) -> std::option::Option<&'static str> { <fencepost::scenario::Backend>::product(a0) }
+const fn i3751<'s>(a0: &'s fencepost::scenario::Backend) -> std::option::Option<fencepost::scenario::Version> { <fencepost::scenario::Backend>::current_version(a0) }
+fn i3752<'s>(a0: &'s fencepost::scenario::Backend) -> std::vec::Vec<fencepost::scenario::Version> { <fencepost::scenario::Backend>::versions(a0) }
+fn i3753<'s>(a0: &'s fencepost::scenario::Backend) -> usize { <fencepost::scenario::Backend>::masters(a0) }
+fn i3754<'s>(a0: &'s fencepost::scenario::Backend) -> bool { <fencepost::scenario::Backend>::waits_for_disk(a0) }
+const fn i3755<'s>(a0: &'s fencepost::scenario::Backend) -> bool { <fencepost::scenario::Backend>::is_served(a0) }
 use fencepost::scenario::Deployment as _;
-fn i3421(it: &fencepost::scenario::Deployment) { match it { fencepost::scenario::Deployment { version: f0, save: f1, .. } => { let _: *const std::option::Option<fencepost::scenario::Version> = f0; let _: *const std::option::Option<fencepost_models::redis::SavePoints> = f1; } } }
-const fn i3422<'s>(a0: &'s fencepost::scenario::Deployment) -> std::option::Option<fencepost_models::redis::Release> { <fencepost::scenario::Deployment>::redis(a0) }
-fn i3423<'s>(a0: &'s fencepost::scenario::Deployment) -> fencepost_models::zookeeper::Release { <fencepost::scenario::Deployment>::zookeeper(a0) }
-fn i3424() where fencepost::scenario::Deployment: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3757(it: &fencepost::scenario::Deployment) { match it { fencepost::scenario::Deployment { version: f0, save: f1, .. } => { let _: *const std::option::Option<fencepost::scenario::Version> = f0; let _: *const std::option::Option<fencepost_models::redis::SavePoints> = f1; } } }
+const fn i3758<'s>(a0: &'s fencepost::scenario::Deployment) -> std::option::Option<fencepost_models::redis::Release> { <fencepost::scenario::Deployment>::redis(a0) }
+fn i3759<'s>(a0: &'s fencepost::scenario::Deployment) -> fencepost_models::zookeeper::Release { <fencepost::scenario::Deployment>::zookeeper(a0) }
+fn i3760() where fencepost::scenario::Deployment: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::scenario::Version as _;
-fn i3426(it: &fencepost::scenario::Version) { match it { fencepost::scenario::Version::Redis { 0: f0 } => { let _: *const fencepost_models::redis::Release = f0; } _ => {} } }
-fn i3427(it: &fencepost::scenario::Version) { match it { fencepost::scenario::Version::ZooKeeper { 0: f0 } => { let _: *const fencepost_models::zookeeper::Release = f0; } _ => {} } }
-fn i3428() -> impl std::iter::Iterator<Item = fencepost::scenario::Version> + std::clone::Clone { <fencepost::scenario::Version>::all() }
-fn i3429(a0: &str) -> std::option::Option<fencepost::scenario::Version> { <fencepost::scenario::Version>::named(a0) }
-const fn i3430(a0: fencepost::scenario::Version) -> &'static str { <fencepost::scenario::Version>::as_str(a0) }
-const fn i3431(a0: fencepost::scenario::Version) -> &'static str { <fencepost::scenario::Version>::product(a0) }
-fn i3432() where fencepost::scenario::Version: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
-fn i3433(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::LeaseRow { 0: f0 } => { let _: *const fencepost_models::locks::lease_row::LeaseRowSettings = f0; } _ => {} } }
-fn i3434(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::LockRegistry { 0: f0 } => { let _: *const fencepost_models::locks::lock_registry::LockRegistrySettings = f0; } _ => {} } }
-fn i3435(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::LeaderLatch { 0: f0 } => { let _: *const fencepost_models::locks::curator::LeaderLatchSettings = f0; } _ => {} } }
-fn i3436(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::LeaderSelector { 0: f0 } => { let _: *const fencepost_models::locks::curator::LeaderSelectorSettings = f0; } _ => {} } }
-fn i3437(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::EphemeralNode { 0: f0 } => { let _: *const fencepost_models::locks::zookeeper::EphemeralNodeSettings = f0; } _ => {} } }
-fn i3438(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::RedissonReadWrite { 0: f0 } => { let _: *const fencepost_models::locks::redisson::RedissonSettings = f0; } _ => {} } }
-fn i3439(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::CuratorReadWrite { 0: f0 } => { let _: *const fencepost_models::locks::curator::CuratorReadWriteSettings = f0; } _ => {} } }
-fn i3440(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::RedissonSpin { 0: f0 } => { let _: *const fencepost_models::locks::redisson::spin::SpinLockSettings = f0; } _ => {} } }
-fn i3441(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::RedissonFair { 0: f0 } => { let _: *const fencepost_models::locks::redisson::fair::FairLockSettings = f0; } _ => {} } }
-fn i3442(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::RedisPy { 0: f0 } => { let _: *const fencepost_models::locks::redis::redis_py::RedisPySettings = f0; } _ => {} } }
-fn i3443(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::NodeRedlock { 0: f0 } => { let _: *const fencepost_models::locks::redlock::node::NodeRedlockSettings = f0; } _ => {} } }
-fn i3444(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::RedisSemaphore { 0: f0 } => { let _: *const fencepost_models::locks::redis_semaphore::RedisSemaphoreSettings = f0; } _ => {} } }
-fn i3445(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::CuratorSemaphore { 0: f0 } => { let _: *const fencepost_models::locks::curator::CuratorSemaphoreSettings = f0; } _ => {} } }
-fn i3446(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::PgAdvisory { 0: f0 } => { let _: *const fencepost_models::locks::postgresql::PgLockSettings = f0; } _ => {} } }
-fn i3447(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::PgRow { 0: f0 } => { let _: *const fencepost_models::locks::postgresql::PgLockSettings = f0; } _ => {} } }
-fn i3448(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::SetNxGetDel { 0: f0 } => { let _: *const fencepost_models::locks::redis::RedisLockSettings = f0; } _ => {} } }
-fn i3449(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::SetNxRenewed { 0: f0 } => { let _: *const fencepost_models::locks::redis::set_nx_renewed::RenewedLockSettings = f0; } _ => {} } }
-fn i3450(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::SetNxIfeq { 0: f0 } => { let _: *const fencepost_models::locks::redis::set_nx_ifeq::IfeqLockSettings = f0; } _ => {} } }
-fn i3451(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::ShedLock { 0: f0 } => { let _: *const fencepost_models::locks::shedlock::ShedLockSettings = f0; } _ => {} } }
-fn i3452(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::Quartz { 0: f0 } => { let _: *const fencepost_models::locks::rows::quartz::QuartzSettings = f0; } _ => {} } }
-fn i3453(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::SolidQueue { 0: f0 } => { let _: *const fencepost_models::locks::rows::solid_queue::SolidQueueSettings = f0; } _ => {} } }
-fn i3454(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::KubernetesLease { 0: f0 } => { let _: *const fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings = f0; } _ => {} } }
-fn i3455(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::DynamoDbLock { 0: f0 } => { let _: *const fencepost_models::locks::rows::dynamodb::DynamoDbLockSettings = f0; } _ => {} } }
-fn i3456(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::S3Lock { 0: f0 } => { let _: *const fencepost_models::locks::rows::s3::S3LockSettings = f0; } _ => {} } }
-fn i3457(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::LaravelSchedule { 0: f0 } => { let _: *const fencepost_models::locks::laravel_schedule::LaravelScheduleSettings = f0; } _ => {} } }
-fn i3458() -> [fencepost::scenario::Recipe; 37] { <fencepost::scenario::Recipe>::all() }
-fn i3459(a0: &str) -> std::option::Option<fencepost::scenario::Recipe> { <fencepost::scenario::Recipe>::named(a0) }
-const fn i3460<'s>(a0: &'s fencepost::scenario::Recipe) -> bool { <fencepost::scenario::Recipe>::is_read_write(a0) }
-const fn i3461<'s>(a0: &'s fencepost::scenario::Recipe) -> bool { <fencepost::scenario::Recipe>::waits(a0) }
-const fn i3462<'s>(a0: &'s fencepost::scenario::Recipe) -> &'static str { <fencepost::scenario::Recipe>::lease_key(a0) }
-fn i3463<'s>(a0: &'s fencepost::scenario::Recipe) -> std::vec::Vec<fencepost::scenario::Backend> { <fencepost::scenario::Recipe>::backends(a0) }
-fn i3464(it: &fencepost::scenario::Scenario) { match it { fencepost::scenario::Scenario { title: f0, explain: f1, seed: f2, duration: f3, backend: f4, deployment: f5, lock: f6, shop: f7, load: f8, network: f9, faults: f10, random_faults: f11, random_on: f12, random_focused: f13, random_pairs: f14, limits: f15, stuck_after: f16, max_wait: f17, invariants: f18, expect: f19, tasks: f20, .. } => { let _: *const std::string::String = f0; let _: *const std::string::String = f1; let _: *const u64 = f2; let _: *const std::time::Duration = f3; let _: *const std::option::Option<fencepost::scenario::Backend> = f4; let _: *const fencepost::scenario::Deployment = f5; let _: *const fencepost::scenario::Recipe = f6; let _: *const fencepost::scenario::Shop = f7; let _: *const std::option::Option<fencepost_models::load::LoadSettings> = f8; let _: *const fencepost::scenario::NetworkSettings = f9; let _: *const fencepost_faults::Plan = f10; let _: *const std::option::Option<fencepost_faults::RandomFaults> = f11; let _: *const std::option::Option<fencepost_faults::FaultTargets> = f12; let _: *const bool = f13; let _: *const bool = f14; let _: *const fencepost::world::Limits = f15; let _: *const std::option::Option<std::time::Duration> = f16; let _: *const std::option::Option<std::time::Duration> = f17; let _: *const std::vec::Vec<fencepost::judge::Invariant> = f18; let _: *const std::option::Option<std::collections::BTreeSet<fencepost::judge::ViolationKind>> = f19; let _: *const std::vec::Vec<fencepost::scenario::Task> = f20; } } }
-fn i3465<'s>(a0: &'s fencepost::scenario::Scenario) -> std::vec::Vec<fencepost_faults::FaultKind> { <fencepost::scenario::Scenario>::fault_kinds(a0) }
-fn i3466<'s>(a0: &'s fencepost::scenario::Scenario) -> std::option::Option<fencepost::scenario::Version> { <fencepost::scenario::Scenario>::version(a0) }
-fn i3467<'s>(a0: &'s fencepost::scenario::Scenario) -> u16 { <fencepost::scenario::Scenario>::readers(a0) }
-fn i3468(it: &fencepost::scenario::Shop) { match it { fencepost::scenario::Shop { stock: f0, buyers: f1, readers: f2, fencing: f3, order_id: f4, opens: f5, buyer: f6, lock_use: f7, .. } => { let _: *const u64 = f0; let _: *const u16 = f1; let _: *const std::option::Option<u16> = f2; let _: *const fencepost_models::shop::Fencing = f3; let _: *const bool = f4; let _: *const std::option::Option<std::time::Duration> = f5; let _: *const fencepost_models::shop::buyer::BuyerSettings = f6; let _: *const fencepost_models::shop::LockUse = f7; } } }
-fn i3469(a0: &fencepost::scenario::Recipe) -> fencepost::scenario::Shop { <fencepost::scenario::Shop>::for_lock(a0) }
-fn i3470() where fencepost::world::Digest: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::Ord + std::cmp::PartialEq + std::cmp::PartialOrd + std::default::Default + std::fmt::Debug + std::fmt::Display + std::hash::Hash + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
-fn i3471<'s>(a0: &'s mut fencepost::world::Disk) { <fencepost::world::Disk>::replace(a0) }
-fn i3472(it: &fencepost::world::LimitReached) { match it { fencepost::world::LimitReached::NoMemory { seed: f0, taken: f1, simulated: f2 } => { let _: *const u64 = f0; let _: *const u64 = f1; let _: *const std::time::Duration = f2; } _ => {} } }
+fn i3762(it: &fencepost::scenario::Version) { match it { fencepost::scenario::Version::Redis { 0: f0 } => { let _: *const fencepost_models::redis::Release = f0; } _ => {} } }
+fn i3763(it: &fencepost::scenario::Version) { match it { fencepost::scenario::Version::ZooKeeper { 0: f0 } => { let _: *const fencepost_models::zookeeper::Release = f0; } _ => {} } }
+fn i3764() -> impl std::iter::Iterator<Item = fencepost::scenario::Version> + std::clone::Clone { <fencepost::scenario::Version>::all() }
+fn i3765(a0: &str) -> std::option::Option<fencepost::scenario::Version> { <fencepost::scenario::Version>::named(a0) }
+const fn i3766(a0: fencepost::scenario::Version) -> &'static str { <fencepost::scenario::Version>::as_str(a0) }
+const fn i3767(a0: fencepost::scenario::Version) -> &'static str { <fencepost::scenario::Version>::product(a0) }
+fn i3768() where fencepost::scenario::Version: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3769(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::LeaseRow { 0: f0 } => { let _: *const fencepost_models::locks::lease_row::LeaseRowSettings = f0; } _ => {} } }
+fn i3770(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::LockRegistry { 0: f0 } => { let _: *const fencepost_models::locks::lock_registry::LockRegistrySettings = f0; } _ => {} } }
+fn i3771(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::LeaderLatch { 0: f0 } => { let _: *const fencepost_models::locks::curator::LeaderLatchSettings = f0; } _ => {} } }
+fn i3772(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::LeaderSelector { 0: f0 } => { let _: *const fencepost_models::locks::curator::LeaderSelectorSettings = f0; } _ => {} } }
+fn i3773(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::EphemeralNode { 0: f0 } => { let _: *const fencepost_models::locks::zookeeper::EphemeralNodeSettings = f0; } _ => {} } }
+fn i3774(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::RedissonReadWrite { 0: f0 } => { let _: *const fencepost_models::locks::redisson::RedissonSettings = f0; } _ => {} } }
+fn i3775(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::CuratorReadWrite { 0: f0 } => { let _: *const fencepost_models::locks::curator::CuratorReadWriteSettings = f0; } _ => {} } }
+fn i3776(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::RedissonSpin { 0: f0 } => { let _: *const fencepost_models::locks::redisson::spin::SpinLockSettings = f0; } _ => {} } }
+fn i3777(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::RedissonFair { 0: f0 } => { let _: *const fencepost_models::locks::redisson::fair::FairLockSettings = f0; } _ => {} } }
+fn i3778(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::RedisPy { 0: f0 } => { let _: *const fencepost_models::locks::redis::redis_py::RedisPySettings = f0; } _ => {} } }
+fn i3779(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::NodeRedlock { 0: f0 } => { let _: *const fencepost_models::locks::redlock::node::NodeRedlockSettings = f0; } _ => {} } }
+fn i3780(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::RedisSemaphore { 0: f0 } => { let _: *const fencepost_models::locks::redis_semaphore::RedisSemaphoreSettings = f0; } _ => {} } }
+fn i3781(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::CuratorSemaphore { 0: f0 } => { let _: *const fencepost_models::locks::curator::CuratorSemaphoreSettings = f0; } _ => {} } }
+fn i3782(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::PgAdvisory { 0: f0 } => { let _: *const fencepost_models::locks::postgresql::PgLockSettings = f0; } _ => {} } }
+fn i3783(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::PgRow { 0: f0 } => { let _: *const fencepost_models::locks::postgresql::PgLockSettings = f0; } _ => {} } }
+fn i3784(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::SetNxGetDel { 0: f0 } => { let _: *const fencepost_models::locks::redis::RedisLockSettings = f0; } _ => {} } }
+fn i3785(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::SetNxRenewed { 0: f0 } => { let _: *const fencepost_models::locks::redis::set_nx_renewed::RenewedLockSettings = f0; } _ => {} } }
+fn i3786(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::SetNxIfeq { 0: f0 } => { let _: *const fencepost_models::locks::redis::set_nx_ifeq::IfeqLockSettings = f0; } _ => {} } }
+fn i3787(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::ShedLock { 0: f0 } => { let _: *const fencepost_models::locks::shedlock::ShedLockSettings = f0; } _ => {} } }
+fn i3788(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::Quartz { 0: f0 } => { let _: *const fencepost_models::locks::rows::quartz::QuartzSettings = f0; } _ => {} } }
+fn i3789(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::SolidQueue { 0: f0 } => { let _: *const fencepost_models::locks::rows::solid_queue::SolidQueueSettings = f0; } _ => {} } }
+fn i3790(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::KubernetesLease { 0: f0 } => { let _: *const fencepost_models::locks::rows::kubernetes::KubernetesLeaseSettings = f0; } _ => {} } }
+fn i3791(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::DynamoDbLock { 0: f0 } => { let _: *const fencepost_models::locks::rows::dynamodb::DynamoDbLockSettings = f0; } _ => {} } }
+fn i3792(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::S3Lock { 0: f0 } => { let _: *const fencepost_models::locks::rows::s3::S3LockSettings = f0; } _ => {} } }
+fn i3793(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::LaravelSchedule { 0: f0 } => { let _: *const fencepost_models::locks::laravel_schedule::LaravelScheduleSettings = f0; } _ => {} } }
+fn i3794() -> [fencepost::scenario::Recipe; 37] { <fencepost::scenario::Recipe>::all() }
+fn i3795(a0: &str) -> std::option::Option<fencepost::scenario::Recipe> { <fencepost::scenario::Recipe>::named(a0) }
+const fn i3796<'s>(a0: &'s fencepost::scenario::Recipe) -> bool { <fencepost::scenario::Recipe>::is_read_write(a0) }
+const fn i3797<'s>(a0: &'s fencepost::scenario::Recipe) -> bool { <fencepost::scenario::Recipe>::waits(a0) }
+const fn i3798<'s>(a0: &'s fencepost::scenario::Recipe) -> &'static str { <fencepost::scenario::Recipe>::lease_key(a0) }
+fn i3799<'s>(a0: &'s fencepost::scenario::Recipe) -> std::vec::Vec<fencepost::scenario::Backend> { <fencepost::scenario::Recipe>::backends(a0) }
+fn i3800(it: &fencepost::scenario::Scenario) { match it { fencepost::scenario::Scenario { title: f0, explain: f1, seed: f2, duration: f3, backend: f4, deployment: f5, lock: f6, shop: f7, load: f8, network: f9, faults: f10, random_faults: f11, random_on: f12, random_focused: f13, random_pairs: f14, limits: f15, stuck_after: f16, max_wait: f17, invariants: f18, expect: f19, tasks: f20, .. } => { let _: *const std::string::String = f0; let _: *const std::string::String = f1; let _: *const u64 = f2; let _: *const std::time::Duration = f3; let _: *const std::option::Option<fencepost::scenario::Backend> = f4; let _: *const fencepost::scenario::Deployment = f5; let _: *const fencepost::scenario::Recipe = f6; let _: *const fencepost::scenario::Shop = f7; let _: *const std::option::Option<fencepost_models::load::LoadSettings> = f8; let _: *const fencepost::scenario::NetworkSettings = f9; let _: *const fencepost_faults::Plan = f10; let _: *const std::option::Option<fencepost_faults::RandomFaults> = f11; let _: *const std::option::Option<fencepost_faults::FaultTargets> = f12; let _: *const bool = f13; let _: *const bool = f14; let _: *const fencepost::world::Limits = f15; let _: *const std::option::Option<std::time::Duration> = f16; let _: *const std::option::Option<std::time::Duration> = f17; let _: *const std::vec::Vec<fencepost::judge::Invariant> = f18; let _: *const std::option::Option<std::collections::BTreeSet<fencepost::judge::ViolationKind>> = f19; let _: *const std::vec::Vec<fencepost::scenario::Task> = f20; } } }
+fn i3801<'s>(a0: &'s fencepost::scenario::Scenario) -> std::vec::Vec<fencepost_faults::FaultKind> { <fencepost::scenario::Scenario>::fault_kinds(a0) }
+fn i3802<'s>(a0: &'s fencepost::scenario::Scenario) -> std::option::Option<fencepost::scenario::Version> { <fencepost::scenario::Scenario>::version(a0) }
+fn i3803<'s>(a0: &'s fencepost::scenario::Scenario) -> u16 { <fencepost::scenario::Scenario>::readers(a0) }
+fn i3804(it: &fencepost::scenario::Shop) { match it { fencepost::scenario::Shop { stock: f0, buyers: f1, readers: f2, fencing: f3, order_id: f4, opens: f5, buyer: f6, lock_use: f7, .. } => { let _: *const u64 = f0; let _: *const u16 = f1; let _: *const std::option::Option<u16> = f2; let _: *const fencepost_models::shop::Fencing = f3; let _: *const bool = f4; let _: *const std::option::Option<std::time::Duration> = f5; let _: *const fencepost_models::shop::buyer::BuyerSettings = f6; let _: *const fencepost_models::shop::LockUse = f7; } } }
+fn i3805(a0: &fencepost::scenario::Recipe) -> fencepost::scenario::Shop { <fencepost::scenario::Shop>::for_lock(a0) }
+fn i3806() where fencepost::world::Digest: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::Ord + std::cmp::PartialEq + std::cmp::PartialOrd + std::default::Default + std::fmt::Debug + std::fmt::Display + std::hash::Hash + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3807<'s>(a0: &'s mut fencepost::world::Disk) { <fencepost::world::Disk>::replace(a0) }
+fn i3808(it: &fencepost::world::LimitReached) { match it { fencepost::world::LimitReached::NoMemory { seed: f0, taken: f1, simulated: f2 } => { let _: *const u64 = f0; let _: *const u64 = f1; let _: *const std::time::Duration = f2; } _ => {} } }
 use fencepost::world::Keepalive as _;
-fn i3474(it: &fencepost::world::Keepalive) { match it { fencepost::world::Keepalive { idle: f0, interval: f1, count: f2, .. } => { let _: *const std::time::Duration = f0; let _: *const std::time::Duration = f1; let _: *const u8 = f2; } } }
-const fn i3475<'s>(a0: &'s fencepost::world::Keepalive) -> std::time::Duration { <fencepost::world::Keepalive>::gives_up_after(a0) }
-fn i3476() where fencepost::world::Keepalive: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3810(it: &fencepost::world::Keepalive) { match it { fencepost::world::Keepalive { idle: f0, interval: f1, count: f2, .. } => { let _: *const std::time::Duration = f0; let _: *const std::time::Duration = f1; let _: *const u8 = f2; } } }
+const fn i3811<'s>(a0: &'s fencepost::world::Keepalive) -> std::time::Duration { <fencepost::world::Keepalive>::gives_up_after(a0) }
+fn i3812() where fencepost::world::Keepalive: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::world::Role as _;
-fn i3478<'s>(a0: &'s mut fencepost::world::World, a1: fencepost_models::machine::NodeId, a2: fencepost::world::Keepalive) { <fencepost::world::World>::set_keepalive(a0, a1, a2) }
-fn i3479(it: &fencepost::world::RunError) { match it { fencepost::world::RunError::NeedsMadsim {  } => { } _ => {} } }
-fn i3480(_: &fencepost::trial::TrialError) { fn has<X: std::convert::From<fencepost::world::RunError>>() {} has::<fencepost::trial::TrialError>() }
+fn i3814<'s>(a0: &'s mut fencepost::world::World, a1: fencepost_models::machine::NodeId, a2: fencepost::world::Keepalive) { <fencepost::world::World>::set_keepalive(a0, a1, a2) }
+fn i3815(it: &fencepost::world::RunError) { match it { fencepost::world::RunError::NeedsMadsim {  } => { } _ => {} } }
+fn i3816(_: &fencepost::trial::TrialError) { fn has<X: std::convert::From<fencepost::world::RunError>>() {} has::<fencepost::trial::TrialError>() }
 use fencepost::check::KnownLock as _;
-fn i3482(it: &fencepost::check::KnownLock) { match it { fencepost::check::KnownLock { name: f0, also: f1, library: f2, lock: f3, version: f4, language: f5, source: f6, on: f7, recipe: f8, keys: f9, options: f10, fixed: f11, follows: f12, has_token: f13, differs: f14, unverified: f15, missing: f16, .. } => { let _: *const std::string::String = f0; let _: *const std::vec::Vec<std::string::String> = f1; let _: *const std::string::String = f2; let _: *const std::string::String = f3; let _: *const std::string::String = f4; let _: *const std::string::String = f5; let _: *const std::string::String = f6; let _: *const std::vec::Vec<std::string::String> = f7; let _: *const std::option::Option<std::string::String> = f8; let _: *const std::string::String = f9; let _: *const std::collections::BTreeMap<std::string::String, std::string::String> = f10; let _: *const std::vec::Vec<std::string::String> = f11; let _: *const std::collections::BTreeMap<std::string::String, u32> = f12; let _: *const bool = f13; let _: *const std::vec::Vec<std::string::String> = f14; let _: *const std::vec::Vec<std::string::String> = f15; let _: *const std::option::Option<std::string::String> = f16; } } }
-fn i3483<'s>(a0: &'s fencepost::check::KnownLock) -> impl std::iter::Iterator<Item = &'s str> { <fencepost::check::KnownLock>::names(a0) }
-fn i3484<'de>(_: &fencepost::check::KnownLock) { fn has<'de, X: serde::Deserialize<'de>>() {} has::<fencepost::check::KnownLock>() }
-fn i3485() where fencepost::check::KnownLock: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3818(it: &fencepost::check::KnownLock) { match it { fencepost::check::KnownLock { name: f0, also: f1, library: f2, lock: f3, version: f4, language: f5, source: f6, on: f7, recipe: f8, keys: f9, options: f10, fixed: f11, follows: f12, has_token: f13, differs: f14, unverified: f15, missing: f16, .. } => { let _: *const std::string::String = f0; let _: *const std::vec::Vec<std::string::String> = f1; let _: *const std::string::String = f2; let _: *const std::string::String = f3; let _: *const std::string::String = f4; let _: *const std::string::String = f5; let _: *const std::string::String = f6; let _: *const std::vec::Vec<std::string::String> = f7; let _: *const std::option::Option<std::string::String> = f8; let _: *const std::string::String = f9; let _: *const std::collections::BTreeMap<std::string::String, std::string::String> = f10; let _: *const std::vec::Vec<std::string::String> = f11; let _: *const std::collections::BTreeMap<std::string::String, u32> = f12; let _: *const bool = f13; let _: *const std::vec::Vec<std::string::String> = f14; let _: *const std::vec::Vec<std::string::String> = f15; let _: *const std::option::Option<std::string::String> = f16; } } }
+fn i3819<'s>(a0: &'s fencepost::check::KnownLock) -> impl std::iter::Iterator<Item = &'s str> { <fencepost::check::KnownLock>::names(a0) }
+fn i3820<'de>(_: &fencepost::check::KnownLock) { fn has<'de, X: serde::Deserialize<'de>>() {} has::<fencepost::check::KnownLock>() }
+fn i3821() where fencepost::check::KnownLock: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::check::UnknownLock as _;
-fn i3487(it: &fencepost::check::UnknownLock) { match it { fencepost::check::UnknownLock::Name { name: f0, similar: f1 } => { let _: *const std::string::String = f0; let _: *const std::option::Option<std::string::String> = f1; } _ => {} } }
-fn i3488(it: &fencepost::check::UnknownLock) { match it { fencepost::check::UnknownLock::Servers { name: f0, servers: f1, known: f2 } => { let _: *const std::string::String = f0; let _: *const &'static str = f1; let _: *const std::string::String = f2; } _ => {} } }
-fn i3489(it: &fencepost::check::UnknownLock) { match it { fencepost::check::UnknownLock::NotModelled { name: f0, missing: f1 } => { let _: *const std::string::String = f0; let _: *const std::string::String = f1; } _ => {} } }
-fn i3490(_: &fencepost::check::NoQuestion) { fn has<X: std::convert::From<fencepost::check::UnknownLock>>() {} has::<fencepost::check::NoQuestion>() }
-fn i3491() where fencepost::check::UnknownLock: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::error::Error + std::fmt::Debug + std::fmt::Display + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3823(it: &fencepost::check::UnknownLock) { match it { fencepost::check::UnknownLock::Name { name: f0, similar: f1 } => { let _: *const std::string::String = f0; let _: *const std::option::Option<std::string::String> = f1; } _ => {} } }
+fn i3824(it: &fencepost::check::UnknownLock) { match it { fencepost::check::UnknownLock::Servers { name: f0, servers: f1, known: f2 } => { let _: *const std::string::String = f0; let _: *const &'static str = f1; let _: *const std::string::String = f2; } _ => {} } }
+fn i3825(it: &fencepost::check::UnknownLock) { match it { fencepost::check::UnknownLock::NotModelled { name: f0, missing: f1 } => { let _: *const std::string::String = f0; let _: *const std::string::String = f1; } _ => {} } }
+fn i3826(_: &fencepost::check::NoQuestion) { fn has<X: std::convert::From<fencepost::check::UnknownLock>>() {} has::<fencepost::check::NoQuestion>() }
+fn i3827() where fencepost::check::UnknownLock: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::error::Error + std::fmt::Debug + std::fmt::Display + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::check::known_locks as _;
-fn i3493() -> std::vec::Vec<fencepost::check::KnownLock> { fencepost::check::known_locks() }
+fn i3829() -> std::vec::Vec<fencepost::check::KnownLock> { fencepost::check::known_locks() }
 use fencepost::check::TroubleReport as _;
-fn i3495(it: &fencepost::check::TroubleReport) { match it { fencepost::check::TroubleReport { kind: f0, runs: f1, hit: f2, violating: f3, harmful: f4, violations: f5, stuck_judged: f6, first_seed: f7, worst_seed: f8, median_wait_ms: f9, longest_wait_ms: f10, idle_ms: f11, failed: f12, .. } => { let _: *const fencepost::check::Trouble = f0; let _: *const u64 = f1; let _: *const u64 = f2; let _: *const u64 = f3; let _: *const u64 = f4; let _: *const std::collections::BTreeMap<fencepost::judge::ViolationKind, u64> = f5; let _: *const u64 = f6; let _: *const std::option::Option<u64> = f7; let _: *const std::option::Option<u64> = f8; let _: *const std::option::Option<u64> = f9; let _: *const std::option::Option<u64> = f10; let _: *const std::option::Option<u64> = f11; let _: *const u64 = f12; } } }
-fn i3496<'s>(a0: &'s fencepost::check::TroubleReport) -> bool { <fencepost::check::TroubleReport>::is_judged(a0) }
-fn i3497<'s>(a0: &'s fencepost::check::TroubleReport, a1: fencepost::judge::ViolationKind) -> u64 { <fencepost::check::TroubleReport>::count(a0, a1) }
-fn i3498() where fencepost::check::TroubleReport: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3831(it: &fencepost::check::TroubleReport) { match it { fencepost::check::TroubleReport { kind: f0, runs: f1, hit: f2, violating: f3, harmful: f4, violations: f5, stuck_judged: f6, first_seed: f7, worst_seed: f8, median_wait_ms: f9, longest_wait_ms: f10, idle_ms: f11, failed: f12, .. } => { let _: *const fencepost::check::Trouble = f0; let _: *const u64 = f1; let _: *const u64 = f2; let _: *const u64 = f3; let _: *const u64 = f4; let _: *const std::collections::BTreeMap<fencepost::judge::ViolationKind, u64> = f5; let _: *const u64 = f6; let _: *const std::option::Option<u64> = f7; let _: *const std::option::Option<u64> = f8; let _: *const std::option::Option<u64> = f9; let _: *const std::option::Option<u64> = f10; let _: *const std::option::Option<u64> = f11; let _: *const u64 = f12; } } }
+fn i3832<'s>(a0: &'s fencepost::check::TroubleReport) -> bool { <fencepost::check::TroubleReport>::is_judged(a0) }
+fn i3833<'s>(a0: &'s fencepost::check::TroubleReport, a1: fencepost::judge::ViolationKind) -> u64 { <fencepost::check::TroubleReport>::count(a0, a1) }
+fn i3834() where fencepost::check::TroubleReport: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::check::Overview as _;
-fn i3500(it: &fencepost::check::Overview) { match it { fencepost::check::Overview { version: f0, checks: f1, missing: f2, .. } => { let _: *const &'static str = f0; let _: *const std::vec::Vec<fencepost::check::CheckReport> = f1; let _: *const std::vec::Vec<(std::string::String,std::string::String,)> = f2; } } }
-fn i3501<'s>(a0: &'s fencepost::check::Overview) -> std::string::String { <fencepost::check::Overview>::to_markdown(a0) }
-fn i3502() where fencepost::check::Overview: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3836(it: &fencepost::check::Overview) { match it { fencepost::check::Overview { version: f0, checks: f1, missing: f2, .. } => { let _: *const &'static str = f0; let _: *const std::vec::Vec<fencepost::check::CheckReport> = f1; let _: *const std::vec::Vec<(std::string::String,std::string::String,)> = f2; } } }
+fn i3837<'s>(a0: &'s fencepost::check::Overview) -> std::string::String { <fencepost::check::Overview>::to_markdown(a0) }
+fn i3838() where fencepost::check::Overview: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::check::overview as _;
-fn i3504(a0: impl std::ops::Fn(fencepost::check::Check) -> fencepost::check::Check, a1: fencepost::check::Progress<'_>) -> std::result::Result<fencepost::check::Overview, fencepost::check::CheckError> { fencepost::check::overview(a0, a1) }
+fn i3840(a0: impl std::ops::Fn(fencepost::check::Check) -> fencepost::check::Check, a1: fencepost::check::Progress<'_>) -> std::result::Result<fencepost::check::Overview, fencepost::check::CheckError> { fencepost::check::overview(a0, a1) }
 use fencepost::check::page as _;
-fn i3506(a0: &fencepost::check::CheckReport) -> std::string::String { fencepost::check::page(a0) }
+fn i3842(a0: &fencepost::check::CheckReport) -> std::string::String { fencepost::check::page(a0) }
 use fencepost::check::NoQuestion as _;
-fn i3508(it: &fencepost::check::NoQuestion) { match it { fencepost::check::NoQuestion::Lock { 0: f0 } => { let _: *const fencepost::check::UnknownLock = f0; } _ => {} } }
-fn i3509(it: &fencepost::check::NoQuestion) { match it { fencepost::check::NoQuestion::Option { lock: f0, name: f1, known: f2, similar: f3 } => { let _: *const std::string::String = f0; let _: *const std::string::String = f1; let _: *const std::string::String = f2; let _: *const std::option::Option<std::string::String> = f3; } _ => {} } }
-fn i3510(it: &fencepost::check::NoQuestion) { match it { fencepost::check::NoQuestion::Fixed { lock: f0, name: f1, known: f2 } => { let _: *const std::string::String = f0; let _: *const std::string::String = f1; let _: *const std::string::String = f2; } _ => {} } }
-fn i3511(it: &fencepost::check::NoQuestion) { match it { fencepost::check::NoQuestion::Setting { 0: f0 } => { let _: *const fencepost::counterfactual::SettingError = f0; } _ => {} } }
-fn i3512(it: &fencepost::check::NoQuestion) { match it { fencepost::check::NoQuestion::Invalid { 0: f0 } => { let _: *const fencepost::scenario::InvalidScenario = f0; } _ => {} } }
-fn i3513() where fencepost::check::NoQuestion: std::convert::From<fencepost::check::UnknownLock> + std::convert::From<fencepost::counterfactual::SettingError> + std::convert::From<fencepost::scenario::InvalidScenario> + std::error::Error + std::fmt::Debug + std::fmt::Display + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3844(it: &fencepost::check::NoQuestion) { match it { fencepost::check::NoQuestion::Lock { 0: f0 } => { let _: *const fencepost::check::UnknownLock = f0; } _ => {} } }
+fn i3845(it: &fencepost::check::NoQuestion) { match it { fencepost::check::NoQuestion::Option { lock: f0, name: f1, known: f2, similar: f3 } => { let _: *const std::string::String = f0; let _: *const std::string::String = f1; let _: *const std::string::String = f2; let _: *const std::option::Option<std::string::String> = f3; } _ => {} } }
+fn i3846(it: &fencepost::check::NoQuestion) { match it { fencepost::check::NoQuestion::Fixed { lock: f0, name: f1, known: f2 } => { let _: *const std::string::String = f0; let _: *const std::string::String = f1; let _: *const std::string::String = f2; } _ => {} } }
+fn i3847(it: &fencepost::check::NoQuestion) { match it { fencepost::check::NoQuestion::Setting { 0: f0 } => { let _: *const fencepost::counterfactual::SettingError = f0; } _ => {} } }
+fn i3848(it: &fencepost::check::NoQuestion) { match it { fencepost::check::NoQuestion::Invalid { 0: f0 } => { let _: *const fencepost::scenario::InvalidScenario = f0; } _ => {} } }
+fn i3849() where fencepost::check::NoQuestion: std::convert::From<fencepost::check::UnknownLock> + std::convert::From<fencepost::counterfactual::SettingError> + std::convert::From<fencepost::scenario::InvalidScenario> + std::error::Error + std::fmt::Debug + std::fmt::Display + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::check::Question as _;
-fn i3515(it: &fencepost::check::Question) { match it { fencepost::check::Question { lock: f0, scenario: f1, asked: f2, .. } => { let _: *const std::option::Option<fencepost::check::KnownLock> = f0; let _: *const fencepost::scenario::Scenario = f1; let _: *const std::string::String = f2; } } }
-fn i3516(a0: &str, a1: std::option::Option<&fencepost::scenario::Backend>, a2: &[std::string::String]) -> std::result::Result<fencepost::check::Question, fencepost::check::NoQuestion> { <fencepost::check::Question>::about(a0, a1, a2) }
-fn i3517(a0: &str, a1: &str, a2: &[std::string::String]) -> std::result::Result<fencepost::check::Question, fencepost::check::NoQuestion> { <fencepost::check::Question>::of_file(a0, a1, a2) }
-fn i3518<'s>(a0: &'s fencepost::check::Question) -> &'s str { <fencepost::check::Question>::name(a0) }
-fn i3519<'s>(a0: &'s fencepost::check::Question) -> bool { <fencepost::check::Question>::has_token(a0) }
-fn i3520() where fencepost::check::Question: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3851(it: &fencepost::check::Question) { match it { fencepost::check::Question { lock: f0, scenario: f1, asked: f2, .. } => { let _: *const std::option::Option<fencepost::check::KnownLock> = f0; let _: *const fencepost::scenario::Scenario = f1; let _: *const std::string::String = f2; } } }
+fn i3852(a0: &str, a1: std::option::Option<&fencepost::scenario::Backend>, a2: &[std::string::String]) -> std::result::Result<fencepost::check::Question, fencepost::check::NoQuestion> { <fencepost::check::Question>::about(a0, a1, a2) }
+fn i3853(a0: &str, a1: &str, a2: &[std::string::String]) -> std::result::Result<fencepost::check::Question, fencepost::check::NoQuestion> { <fencepost::check::Question>::of_file(a0, a1, a2) }
+fn i3854<'s>(a0: &'s fencepost::check::Question) -> &'s str { <fencepost::check::Question>::name(a0) }
+fn i3855<'s>(a0: &'s fencepost::check::Question) -> bool { <fencepost::check::Question>::has_token(a0) }
+fn i3856() where fencepost::check::Question: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::check::Base as _;
-fn i3522(it: &fencepost::check::Base) { match it { fencepost::check::Base { duration_ms: f0, clients: f1, max_faults: f2, .. } => { let _: *const u64 = f0; let _: *const u16 = f1; let _: *const u32 = f2; } } }
-fn i3523() where fencepost::check::Base: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3858(it: &fencepost::check::Base) { match it { fencepost::check::Base { duration_ms: f0, clients: f1, max_faults: f2, .. } => { let _: *const u64 = f0; let _: *const u16 = f1; let _: *const u32 = f2; } } }
+fn i3859() where fencepost::check::Base: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::check::CheckReport as _;
-fn i3525(it: &fencepost::check::CheckReport) { match it { fencepost::check::CheckReport { lock: f0, servers: f1, safe: f2, troubles: f3, worst: f4, cures: f5, cost: f6, base: f7, seeds: f8, elapsed_ms: f9, .. } => { let _: *const fencepost::check::LockReport = f0; let _: *const &'static str = f1; let _: *const std::option::Option<bool> = f2; let _: *const std::vec::Vec<fencepost::check::TroubleReport> = f3; let _: *const std::option::Option<fencepost::check::Worst> = f4; let _: *const std::vec::Vec<fencepost::check::CureReport> = f5; let _: *const std::option::Option<fencepost::check::Cost> = f6; let _: *const fencepost::check::Base = f7; let _: *const std::ops::Range<u64> = f8; let _: *const u64 = f9; } } }
-fn i3526<'s>(a0: &'s fencepost::check::CheckReport, a1: fencepost::check::Trouble) -> std::option::Option<&'s fencepost::check::TroubleReport> { <fencepost::check::CheckReport>::trouble(a0, a1) }
-fn i3527<'s>(a0: &'s fencepost::check::CheckReport) -> std::string::String { <fencepost::check::CheckReport>::answer(a0) }
-fn i3528() where fencepost::check::CheckReport: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3861(it: &fencepost::check::CheckReport) { match it { fencepost::check::CheckReport { lock: f0, servers: f1, safe: f2, troubles: f3, worst: f4, cures: f5, cost: f6, base: f7, seeds: f8, elapsed_ms: f9, .. } => { let _: *const fencepost::check::LockReport = f0; let _: *const &'static str = f1; let _: *const std::option::Option<bool> = f2; let _: *const std::vec::Vec<fencepost::check::TroubleReport> = f3; let _: *const std::option::Option<fencepost::check::Worst> = f4; let _: *const std::vec::Vec<fencepost::check::CureReport> = f5; let _: *const std::option::Option<fencepost::check::Cost> = f6; let _: *const fencepost::check::Base = f7; let _: *const std::ops::Range<u64> = f8; let _: *const u64 = f9; } } }
+fn i3862<'s>(a0: &'s fencepost::check::CheckReport, a1: fencepost::check::Trouble) -> std::option::Option<&'s fencepost::check::TroubleReport> { <fencepost::check::CheckReport>::trouble(a0, a1) }
+fn i3863<'s>(a0: &'s fencepost::check::CheckReport) -> std::string::String { <fencepost::check::CheckReport>::answer(a0) }
+fn i3864() where fencepost::check::CheckReport: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::check::Cost as _;
-fn i3530(it: &fencepost::check::Cost) { match it { fencepost::check::Cost { latency_us: f0, messages_per_1000_grants: f1, blocked_ms: f2, crashes: f3, freed: f4, .. } => { let _: *const std::option::Option<u64> = f0; let _: *const std::option::Option<u64> = f1; let _: *const std::option::Option<u64> = f2; let _: *const u64 = f3; let _: *const u64 = f4; } } }
-fn i3531() where fencepost::check::Cost: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3866(it: &fencepost::check::Cost) { match it { fencepost::check::Cost { latency_us: f0, messages_per_1000_grants: f1, blocked_ms: f2, crashes: f3, freed: f4, .. } => { let _: *const std::option::Option<u64> = f0; let _: *const std::option::Option<u64> = f1; let _: *const std::option::Option<u64> = f2; let _: *const u64 = f3; let _: *const u64 = f4; } } }
+fn i3867() where fencepost::check::Cost: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::check::CureReport as _;
-fn i3533(it: &fencepost::check::CureReport) { match it { fencepost::check::CureReport { change: f0, settings: f1, violating: f2, harmful: f3, runs: f4, cost: f5, .. } => { let _: *const std::string::String = f0; let _: *const std::vec::Vec<std::string::String> = f1; let _: *const u64 = f2; let _: *const u64 = f3; let _: *const u64 = f4; let _: *const fencepost::check::Cost = f5; } } }
-fn i3534() where fencepost::check::CureReport: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3869(it: &fencepost::check::CureReport) { match it { fencepost::check::CureReport { change: f0, settings: f1, violating: f2, harmful: f3, runs: f4, cost: f5, .. } => { let _: *const std::string::String = f0; let _: *const std::vec::Vec<std::string::String> = f1; let _: *const u64 = f2; let _: *const u64 = f3; let _: *const u64 = f4; let _: *const fencepost::check::Cost = f5; } } }
+fn i3870() where fencepost::check::CureReport: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::check::LockReport as _;
-fn i3536(it: &fencepost::check::LockReport) { match it { fencepost::check::LockReport { name: f0, class: f1, library: f2, version: f3, language: f4, server: f5, recipe: f6, has_token: f7, lease_ms: f8, differs: f9, .. } => { let _: *const std::string::String = f0; let _: *const std::option::Option<std::string::String> = f1; let _: *const std::option::Option<std::string::String> = f2; let _: *const std::option::Option<std::string::String> = f3; let _: *const std::option::Option<std::string::String> = f4; let _: *const std::option::Option<&'static str> = f5; let _: *const &'static str = f6; let _: *const bool = f7; let _: *const std::option::Option<u64> = f8; let _: *const std::vec::Vec<std::string::String> = f9; } } }
-fn i3537() where fencepost::check::LockReport: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3872(it: &fencepost::check::LockReport) { match it { fencepost::check::LockReport { name: f0, class: f1, library: f2, version: f3, language: f4, server: f5, recipe: f6, has_token: f7, lease_ms: f8, differs: f9, .. } => { let _: *const std::string::String = f0; let _: *const std::option::Option<std::string::String> = f1; let _: *const std::option::Option<std::string::String> = f2; let _: *const std::option::Option<std::string::String> = f3; let _: *const std::option::Option<std::string::String> = f4; let _: *const std::option::Option<&'static str> = f5; let _: *const &'static str = f6; let _: *const bool = f7; let _: *const std::option::Option<u64> = f8; let _: *const std::vec::Vec<std::string::String> = f9; } } }
+fn i3873() where fencepost::check::LockReport: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::check::TextOptions as _;
-fn i3539<'a>(it: &fencepost::check::TextOptions<'a>) { match it { fencepost::check::TextOptions { colour: f0, command: f1 } => { let _: *const bool = f0; let _: *const std::option::Option<&'a str> = f1; } } }
-fn i3540<'a>(_: &fencepost::check::TextOptions<'a>) { fn has<'a, X: std::marker::Send>() {} has::<fencepost::check::TextOptions<'a>>() }
-fn i3541<'a>(_: &fencepost::check::TextOptions<'a>) { fn has<'a, X: std::marker::Sync>() {} has::<fencepost::check::TextOptions<'a>>() }
-fn i3542<'a>(_: &fencepost::check::TextOptions<'a>) { fn has<'a, X: std::marker::Unpin>() {} has::<fencepost::check::TextOptions<'a>>() }
-fn i3543<'a>(_: &fencepost::check::TextOptions<'a>) { fn has<'a, X: std::clone::Clone>() {} has::<fencepost::check::TextOptions<'a>>() }
-fn i3544<'a>(_: &fencepost::check::TextOptions<'a>) { fn has<'a, X: std::marker::Copy>() {} has::<fencepost::check::TextOptions<'a>>() }
-fn i3545<'a>(_: &fencepost::check::TextOptions<'a>) { fn has<'a, X: std::fmt::Debug>() {} has::<fencepost::check::TextOptions<'a>>() }
-fn i3546<'a>(_: &fencepost::check::TextOptions<'a>) { fn has<'a, X: std::default::Default>() {} has::<fencepost::check::TextOptions<'a>>() }
+fn i3875<'a>(it: &fencepost::check::TextOptions<'a>) { match it { fencepost::check::TextOptions { colour: f0, command: f1 } => { let _: *const bool = f0; let _: *const std::option::Option<&'a str> = f1; } } }
+fn i3876<'a>(_: &fencepost::check::TextOptions<'a>) { fn has<'a, X: std::marker::Send>() {} has::<fencepost::check::TextOptions<'a>>() }
+fn i3877<'a>(_: &fencepost::check::TextOptions<'a>) { fn has<'a, X: std::marker::Sync>() {} has::<fencepost::check::TextOptions<'a>>() }
+fn i3878<'a>(_: &fencepost::check::TextOptions<'a>) { fn has<'a, X: std::marker::Unpin>() {} has::<fencepost::check::TextOptions<'a>>() }
+fn i3879<'a>(_: &fencepost::check::TextOptions<'a>) { fn has<'a, X: std::clone::Clone>() {} has::<fencepost::check::TextOptions<'a>>() }
+fn i3880<'a>(_: &fencepost::check::TextOptions<'a>) { fn has<'a, X: std::marker::Copy>() {} has::<fencepost::check::TextOptions<'a>>() }
+fn i3881<'a>(_: &fencepost::check::TextOptions<'a>) { fn has<'a, X: std::fmt::Debug>() {} has::<fencepost::check::TextOptions<'a>>() }
+fn i3882<'a>(_: &fencepost::check::TextOptions<'a>) { fn has<'a, X: std::default::Default>() {} has::<fencepost::check::TextOptions<'a>>() }
 use fencepost::check::cures_text as _;
-fn i3548(a0: &fencepost::check::CheckReport, a1: &fencepost::check::TextOptions<'_>) -> std::string::String { fencepost::check::cures_text(a0, a1) }
+fn i3884(a0: &fencepost::check::CheckReport, a1: &fencepost::check::TextOptions<'_>) -> std::string::String { fencepost::check::cures_text(a0, a1) }
 use fencepost::check::text as _;
-fn i3550(a0: &fencepost::check::CheckReport, a1: &fencepost::check::TextOptions<'_>) -> std::string::String { fencepost::check::text(a0, a1) }
+fn i3886(a0: &fencepost::check::CheckReport, a1: &fencepost::check::TextOptions<'_>) -> std::string::String { fencepost::check::text(a0, a1) }
 use fencepost::check::Trouble as _;
-fn i3552(it: &fencepost::check::Trouble) { match it { fencepost::check::Trouble::None {  } => { } _ => {} } }
-fn i3553(it: &fencepost::check::Trouble) { match it { fencepost::check::Trouble::Pause {  } => { } _ => {} } }
-fn i3554(it: &fencepost::check::Trouble) { match it { fencepost::check::Trouble::Crash {  } => { } _ => {} } }
-fn i3555(it: &fencepost::check::Trouble) { match it { fencepost::check::Trouble::Network {  } => { } _ => {} } }
-fn i3556(it: &fencepost::check::Trouble) { match it { fencepost::check::Trouble::Failover {  } => { } _ => {} } }
-fn i3557(it: &fencepost::check::Trouble) { match it { fencepost::check::Trouble::Restart {  } => { } _ => {} } }
-fn i3558(it: &fencepost::check::Trouble) { match it { fencepost::check::Trouble::Clock {  } => { } _ => {} } }
-fn i3559(it: &fencepost::check::Trouble) { match it { fencepost::check::Trouble::Disk {  } => { } _ => {} } }
-fn i3560(it: &fencepost::check::Trouble) { match it { fencepost::check::Trouble::Mixed {  } => { } _ => {} } }
-const i3561: [fencepost::check::Trouble; 9] = <fencepost::check::Trouble>::ALL;
-const fn i3562(a0: fencepost::check::Trouble) -> &'static str { <fencepost::check::Trouble>::as_str(a0) }
-const fn i3563(a0: fencepost::check::Trouble) -> &'static str { <fencepost::check::Trouble>::label(a0) }
-fn i3564(a0: fencepost::check::Trouble, a1: &fencepost::scenario::Scenario) -> std::option::Option<fencepost::scenario::Scenario> { <fencepost::check::Trouble>::apply(a0, a1) }
-fn i3565() where fencepost::check::Trouble: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::Ord + std::cmp::PartialEq + std::cmp::PartialOrd + std::fmt::Debug + std::fmt::Display + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3888(it: &fencepost::check::Trouble) { match it { fencepost::check::Trouble::None {  } => { } _ => {} } }
+fn i3889(it: &fencepost::check::Trouble) { match it { fencepost::check::Trouble::Pause {  } => { } _ => {} } }
+fn i3890(it: &fencepost::check::Trouble) { match it { fencepost::check::Trouble::Crash {  } => { } _ => {} } }
+fn i3891(it: &fencepost::check::Trouble) { match it { fencepost::check::Trouble::Network {  } => { } _ => {} } }
+fn i3892(it: &fencepost::check::Trouble) { match it { fencepost::check::Trouble::Failover {  } => { } _ => {} } }
+fn i3893(it: &fencepost::check::Trouble) { match it { fencepost::check::Trouble::Restart {  } => { } _ => {} } }
+fn i3894(it: &fencepost::check::Trouble) { match it { fencepost::check::Trouble::Clock {  } => { } _ => {} } }
+fn i3895(it: &fencepost::check::Trouble) { match it { fencepost::check::Trouble::Disk {  } => { } _ => {} } }
+fn i3896(it: &fencepost::check::Trouble) { match it { fencepost::check::Trouble::Mixed {  } => { } _ => {} } }
+const i3897: [fencepost::check::Trouble; 9] = <fencepost::check::Trouble>::ALL;
+const fn i3898(a0: fencepost::check::Trouble) -> &'static str { <fencepost::check::Trouble>::as_str(a0) }
+const fn i3899(a0: fencepost::check::Trouble) -> &'static str { <fencepost::check::Trouble>::label(a0) }
+fn i3900(a0: fencepost::check::Trouble, a1: &fencepost::scenario::Scenario) -> std::option::Option<fencepost::scenario::Scenario> { <fencepost::check::Trouble>::apply(a0, a1) }
+fn i3901() where fencepost::check::Trouble: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::Ord + std::cmp::PartialEq + std::cmp::PartialOrd + std::fmt::Debug + std::fmt::Display + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::check::Worst as _;
-fn i3567(it: &fencepost::check::Worst) { match it { fencepost::check::Worst { trouble: f0, seed: f1, violation: f2, sentences: f3, .. } => { let _: *const fencepost::check::Trouble = f0; let _: *const u64 = f1; let _: *const fencepost::judge::ViolationKind = f2; let _: *const std::vec::Vec<std::string::String> = f3; } } }
-fn i3568() where fencepost::check::Worst: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3903(it: &fencepost::check::Worst) { match it { fencepost::check::Worst { trouble: f0, seed: f1, violation: f2, sentences: f3, .. } => { let _: *const fencepost::check::Trouble = f0; let _: *const u64 = f1; let _: *const fencepost::judge::ViolationKind = f2; let _: *const std::vec::Vec<std::string::String> = f3; } } }
+fn i3904() where fencepost::check::Worst: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::check::Check as _;
-fn i3570(it: &fencepost::check::Check) { match it { fencepost::check::Check { .. } => { } } }
-fn i3571(a0: fencepost::check::Question) -> fencepost::check::Check { <fencepost::check::Check>::new(a0) }
-const fn i3572(a0: fencepost::check::Check, a1: std::ops::Range<u64>) -> fencepost::check::Check { <fencepost::check::Check>::seeds(a0, a1) }
-const fn i3573(a0: fencepost::check::Check, a1: std::num::NonZeroUsize) -> fencepost::check::Check { <fencepost::check::Check>::jobs(a0, a1) }
-fn i3574<'s>(a0: &'s fencepost::check::Check) -> (u64,u64,) { <fencepost::check::Check>::runs(a0) }
-fn i3575<'s>(a0: &'s fencepost::check::Check) -> std::result::Result<fencepost::check::CheckReport, fencepost::check::CheckError> { <fencepost::check::Check>::run(a0) }
-fn i3576<'s>(a0: &'s fencepost::check::Check, a1: fencepost::check::Progress<'_>) -> std::result::Result<fencepost::check::CheckReport, fencepost::check::CheckError> { <fencepost::check::Check>::troubles(a0, a1) }
-fn i3577<'s>(a0: &'s fencepost::check::Check, a1: &mut fencepost::check::CheckReport, a2: fencepost::check::Progress<'_>) -> std::result::Result<(), fencepost::check::CheckError> { <fencepost::check::Check>::add_cures(a0, a1, a2) }
-fn i3578() where fencepost::check::Check: std::clone::Clone + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3906(it: &fencepost::check::Check) { match it { fencepost::check::Check { .. } => { } } }
+fn i3907(a0: fencepost::check::Question) -> fencepost::check::Check { <fencepost::check::Check>::new(a0) }
+const fn i3908(a0: fencepost::check::Check, a1: std::ops::Range<u64>) -> fencepost::check::Check { <fencepost::check::Check>::seeds(a0, a1) }
+const fn i3909(a0: fencepost::check::Check, a1: std::num::NonZeroUsize) -> fencepost::check::Check { <fencepost::check::Check>::jobs(a0, a1) }
+fn i3910<'s>(a0: &'s fencepost::check::Check) -> (u64,u64,) { <fencepost::check::Check>::runs(a0) }
+fn i3911<'s>(a0: &'s fencepost::check::Check) -> std::result::Result<fencepost::check::CheckReport, fencepost::check::CheckError> { <fencepost::check::Check>::run(a0) }
+fn i3912<'s>(a0: &'s fencepost::check::Check, a1: fencepost::check::Progress<'_>) -> std::result::Result<fencepost::check::CheckReport, fencepost::check::CheckError> { <fencepost::check::Check>::troubles(a0, a1) }
+fn i3913<'s>(a0: &'s fencepost::check::Check, a1: &mut fencepost::check::CheckReport, a2: fencepost::check::Progress<'_>) -> std::result::Result<(), fencepost::check::CheckError> { <fencepost::check::Check>::add_cures(a0, a1, a2) }
+fn i3914() where fencepost::check::Check: std::clone::Clone + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::check::CheckError as _;
-fn i3580(it: &fencepost::check::CheckError) { match it { fencepost::check::CheckError::Hunt { 0: f0 } => { let _: *const fencepost::hunt::HuntError = f0; } _ => {} } }
-fn i3581(it: &fencepost::check::CheckError) { match it { fencepost::check::CheckError::Interrupted {  } => { } _ => {} } }
-fn i3582() where fencepost::check::CheckError: std::convert::From<fencepost::hunt::HuntError> + std::error::Error + std::fmt::Debug + std::fmt::Display + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3916(it: &fencepost::check::CheckError) { match it { fencepost::check::CheckError::Hunt { 0: f0 } => { let _: *const fencepost::hunt::HuntError = f0; } _ => {} } }
+fn i3917(it: &fencepost::check::CheckError) { match it { fencepost::check::CheckError::Interrupted {  } => { } _ => {} } }
+fn i3918() where fencepost::check::CheckError: std::convert::From<fencepost::hunt::HuntError> + std::error::Error + std::fmt::Debug + std::fmt::Display + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::check::Progress as _;
-fn i3584<'p>(it: fencepost::check::Progress<'p>) -> &'p mut (dyn std::ops::FnMut(&fencepost::hunt::HuntReport) -> std::ops::ControlFlow<()>) { it }
+fn i3920<'p>(it: fencepost::check::Progress<'p>) -> &'p mut (dyn std::ops::FnMut(&fencepost::hunt::HuntReport) -> std::ops::ControlFlow<()>) { it }
 use fencepost::corpus::Known as _;
-fn i3586(it: &fencepost::corpus::Known) { match it { fencepost::corpus::Known { name: f0, toml: f1, .. } => { let _: *const &'static str = f0; let _: *const &'static str = f1; } } }
-fn i3587() where fencepost::corpus::Known: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3922(it: &fencepost::corpus::Known) { match it { fencepost::corpus::Known { name: f0, toml: f1, .. } => { let _: *const &'static str = f0; let _: *const &'static str = f1; } } }
+fn i3923() where fencepost::corpus::Known: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::corpus::scenarios as _;
-const fn i3589() -> &'static [fencepost::corpus::Known] { fencepost::corpus::scenarios() }
+const fn i3925() -> &'static [fencepost::corpus::Known] { fencepost::corpus::scenarios() }
 use fencepost::corpus::hunts as _;
-const fn i3591() -> &'static [fencepost::corpus::Known] { fencepost::corpus::hunts() }
+const fn i3927() -> &'static [fencepost::corpus::Known] { fencepost::corpus::hunts() }
 use fencepost::corpus::task as _;
-fn i3593(a0: &str) -> std::option::Option<&'static fencepost::corpus::Known> { fencepost::corpus::task(a0) }
+fn i3929(a0: &str) -> std::option::Option<&'static fencepost::corpus::Known> { fencepost::corpus::task(a0) }
 use fencepost::corpus::find as _;
-fn i3595(a0: &str) -> std::option::Option<&'static fencepost::corpus::Known> { fencepost::corpus::find(a0) }
+fn i3931(a0: &str) -> std::option::Option<&'static fencepost::corpus::Known> { fencepost::corpus::find(a0) }
 use fencepost::lab::Start as _;
-fn i3597(it: &fencepost::lab::Start) { match it { fencepost::lab::Start { .. } => { } } }
-fn i3598(a0: &str) -> std::option::Option<fencepost::lab::Start> { <fencepost::lab::Start>::known(a0) }
-const fn i3599(a0: std::string::String) -> fencepost::lab::Start { <fencepost::lab::Start>::text(a0) }
-fn i3600(a0: fencepost::lab::Start, a1: &str) -> fencepost::lab::Start { <fencepost::lab::Start>::named(a0, a1) }
-fn i3601<'de>(_: &fencepost::lab::Start) { fn has<'de, X: serde::Deserialize<'de>>() {} has::<fencepost::lab::Start>() }
-fn i3602() where fencepost::lab::Start: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3933(it: &fencepost::lab::Start) { match it { fencepost::lab::Start { .. } => { } } }
+fn i3934(a0: &str) -> std::option::Option<fencepost::lab::Start> { <fencepost::lab::Start>::known(a0) }
+const fn i3935(a0: std::string::String) -> fencepost::lab::Start { <fencepost::lab::Start>::text(a0) }
+fn i3936(a0: fencepost::lab::Start, a1: &str) -> fencepost::lab::Start { <fencepost::lab::Start>::named(a0, a1) }
+fn i3937<'de>(_: &fencepost::lab::Start) { fn has<'de, X: serde::Deserialize<'de>>() {} has::<fencepost::lab::Start>() }
+fn i3938() where fencepost::lab::Start: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::lab::Lab as _;
-fn i3604(it: &fencepost::lab::Lab) { match it { fencepost::lab::Lab { .. } => { } } }
-fn i3605(a0: std::net::SocketAddr, a1: fencepost::lab::Start) -> std::result::Result<fencepost::lab::Lab, fencepost::lab::LabError> { <fencepost::lab::Lab>::open(a0, a1) }
-const fn i3606<'s>(a0: &'s fencepost::lab::Lab) -> std::net::SocketAddr { <fencepost::lab::Lab>::address(a0) }
-fn i3607<'s>(a0: &'s fencepost::lab::Lab) -> std::string::String { <fencepost::lab::Lab>::url(a0) }
-fn i3608() where fencepost::lab::Lab: std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3940(it: &fencepost::lab::Lab) { match it { fencepost::lab::Lab { .. } => { } } }
+fn i3941(a0: std::net::SocketAddr, a1: fencepost::lab::Start) -> std::result::Result<fencepost::lab::Lab, fencepost::lab::LabError> { <fencepost::lab::Lab>::open(a0, a1) }
+const fn i3942<'s>(a0: &'s fencepost::lab::Lab) -> std::net::SocketAddr { <fencepost::lab::Lab>::address(a0) }
+fn i3943<'s>(a0: &'s fencepost::lab::Lab) -> std::string::String { <fencepost::lab::Lab>::url(a0) }
+fn i3944() where fencepost::lab::Lab: std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::lab::LabError as _;
-fn i3610(it: &fencepost::lab::LabError) { match it { fencepost::lab::LabError::NotLoopback { address: f0 } => { let _: *const std::net::SocketAddr = f0; } _ => {} } }
-fn i3611(it: &fencepost::lab::LabError) { match it { fencepost::lab::LabError::Listen { address: f0, source: f1 } => { let _: *const std::net::SocketAddr = f0; let _: *const std::io::Error = f1; } _ => {} } }
-fn i3612() where fencepost::lab::LabError: std::error::Error + std::fmt::Debug + std::fmt::Display + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
-fn i3613<'a>(it: &fencepost::report::RunReport<'a>) { match it { fencepost::report::RunReport { scenario: f0, seed: f1, digest: f2, backend: f3, recipe: f4, fencing: f5, simulated_ms: f6, events: f7, messages: f8, stock_initial: f9, stock_remaining: f10, sold: f11, oversold: f12, missing: f13, doubled: f14, fenced_off: f15, max_holders: f16, waits: f17, violations: f18, unjudged: f19, faults: f20, expected: f21, as_expected: f22, .. } => { let _: *const &'a str = f0; let _: *const u64 = f1; let _: *const fencepost::world::Digest = f2; let _: *const std::option::Option<&'static str> = f3; let _: *const &'static str = f4; let _: *const fencepost_models::shop::Fencing = f5; let _: *const u64 = f6; let _: *const u64 = f7; let _: *const u64 = f8; let _: *const u64 = f9; let _: *const u64 = f10; let _: *const u64 = f11; let _: *const u64 = f12; let _: *const u64 = f13; let _: *const u64 = f14; let _: *const u64 = f15; let _: *const usize = f16; let _: *const fencepost::report::WaitsReport = f17; let _: *const std::vec::Vec<fencepost::report::ViolationReport<'a>> = f18; let _: *const &'a [fencepost::judge::Unjudged] = f19; let _: *const std::vec::Vec<fencepost::report::FaultReport> = f20; let _: *const std::option::Option<std::vec::Vec<fencepost::judge::ViolationKind>> = f21; let _: *const bool = f22; } } }
+fn i3946(it: &fencepost::lab::LabError) { match it { fencepost::lab::LabError::NotLoopback { address: f0 } => { let _: *const std::net::SocketAddr = f0; } _ => {} } }
+fn i3947(it: &fencepost::lab::LabError) { match it { fencepost::lab::LabError::Listen { address: f0, source: f1 } => { let _: *const std::net::SocketAddr = f0; let _: *const std::io::Error = f1; } _ => {} } }
+fn i3948() where fencepost::lab::LabError: std::error::Error + std::fmt::Debug + std::fmt::Display + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3949<'a>(it: &fencepost::report::RunReport<'a>) { match it { fencepost::report::RunReport { scenario: f0, seed: f1, digest: f2, backend: f3, recipe: f4, fencing: f5, simulated_ms: f6, events: f7, messages: f8, stock_initial: f9, stock_remaining: f10, sold: f11, oversold: f12, missing: f13, doubled: f14, fenced_off: f15, max_holders: f16, waits: f17, violations: f18, unjudged: f19, faults: f20, expected: f21, as_expected: f22, .. } => { let _: *const &'a str = f0; let _: *const u64 = f1; let _: *const fencepost::world::Digest = f2; let _: *const std::option::Option<&'static str> = f3; let _: *const &'static str = f4; let _: *const fencepost_models::shop::Fencing = f5; let _: *const u64 = f6; let _: *const u64 = f7; let _: *const u64 = f8; let _: *const u64 = f9; let _: *const u64 = f10; let _: *const u64 = f11; let _: *const u64 = f12; let _: *const u64 = f13; let _: *const u64 = f14; let _: *const u64 = f15; let _: *const usize = f16; let _: *const fencepost::report::WaitsReport = f17; let _: *const std::vec::Vec<fencepost::report::ViolationReport<'a>> = f18; let _: *const &'a [fencepost::judge::Unjudged] = f19; let _: *const std::vec::Vec<fencepost::report::FaultReport> = f20; let _: *const std::option::Option<std::vec::Vec<fencepost::judge::ViolationKind>> = f21; let _: *const bool = f22; } } }
 use fencepost::report::WaitsReport as _;
-fn i3615(it: &fencepost::report::WaitsReport) { match it { fencepost::report::WaitsReport { grants: f0, median_us: f1, longest_us: f2, longest_client: f3, longest_granted: f4, idle_us: f5, overtaken: f6, overtaken_client: f7, .. } => { let _: *const u64 = f0; let _: *const std::option::Option<u64> = f1; let _: *const std::option::Option<u64> = f2; let _: *const std::option::Option<std::string::String> = f3; let _: *const std::option::Option<bool> = f4; let _: *const u64 = f5; let _: *const u64 = f6; let _: *const std::option::Option<std::string::String> = f7; } } }
-fn i3616() where fencepost::report::WaitsReport: serde::Serialize + std::clone::Clone + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
-fn i3617(it: &fencepost::serve::ServeError) { match it { fencepost::serve::ServeError::NotOneRedis { 0: f0 } => { let _: *const &'static str = f0; } _ => {} } }
-fn i3618(it: &fencepost::serve::ServeError) { match it { fencepost::serve::ServeError::Unfit { 0: f0 } => { let _: *const std::string::String = f0; } _ => {} } }
-fn i3619(it: &fencepost::serve::ServeError) { match it { fencepost::serve::ServeError::Start { program: f0, error: f1 } => { let _: *const std::string::String = f0; let _: *const std::io::Error = f1; } _ => {} } }
-fn i3620(it: &fencepost::serve::ServeError) { match it { fencepost::serve::ServeError::Ended { 0: f0 } => { let _: *const std::string::String = f0; } _ => {} } }
-fn i3621(_: &fencepost::trial::TrialError) { fn has<X: std::convert::From<fencepost::serve::ServeError>>() {} has::<fencepost::trial::TrialError>() }
+fn i3951(it: &fencepost::report::WaitsReport) { match it { fencepost::report::WaitsReport { grants: f0, median_us: f1, longest_us: f2, longest_client: f3, longest_granted: f4, idle_us: f5, overtaken: f6, overtaken_client: f7, .. } => { let _: *const u64 = f0; let _: *const std::option::Option<u64> = f1; let _: *const std::option::Option<u64> = f2; let _: *const std::option::Option<std::string::String> = f3; let _: *const std::option::Option<bool> = f4; let _: *const u64 = f5; let _: *const u64 = f6; let _: *const std::option::Option<std::string::String> = f7; } } }
+fn i3952() where fencepost::report::WaitsReport: serde::Serialize + std::clone::Clone + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3953(it: &fencepost::serve::ServeError) { match it { fencepost::serve::ServeError::NotOneRedis { 0: f0 } => { let _: *const &'static str = f0; } _ => {} } }
+fn i3954(it: &fencepost::serve::ServeError) { match it { fencepost::serve::ServeError::Unfit { 0: f0 } => { let _: *const std::string::String = f0; } _ => {} } }
+fn i3955(it: &fencepost::serve::ServeError) { match it { fencepost::serve::ServeError::Start { program: f0, error: f1 } => { let _: *const std::string::String = f0; let _: *const std::io::Error = f1; } _ => {} } }
+fn i3956(it: &fencepost::serve::ServeError) { match it { fencepost::serve::ServeError::Ended { 0: f0 } => { let _: *const std::string::String = f0; } _ => {} } }
+fn i3957(_: &fencepost::trial::TrialError) { fn has<X: std::convert::From<fencepost::serve::ServeError>>() {} has::<fencepost::trial::TrialError>() }
 use fencepost::serve::read_scenario as _;
-fn i3623(a0: &str, a1: &str) -> std::result::Result<fencepost::scenario::Scenario, fencepost::scenario::InvalidScenario> { fencepost::serve::read_scenario(a0, a1) }
-fn i3624<'s>(a0: &'s mut fencepost::serve::Serving, a1: fencepost::scenario::Deployment) { <fencepost::serve::Serving>::deploy(a0, a1) }
-fn i3625<'s>(a0: &'s mut fencepost::serve::Serving, a1: std::ffi::OsString, a2: std::path::PathBuf) -> std::result::Result<(), fencepost::serve::ServeError> { <fencepost::serve::Serving>::use_real(a0, a1, a2) }
+fn i3959(a0: &str, a1: &str) -> std::result::Result<fencepost::scenario::Scenario, fencepost::scenario::InvalidScenario> { fencepost::serve::read_scenario(a0, a1) }
+fn i3960<'s>(a0: &'s mut fencepost::serve::Serving, a1: fencepost::scenario::Deployment) { <fencepost::serve::Serving>::deploy(a0, a1) }
+fn i3961<'s>(a0: &'s mut fencepost::serve::Serving, a1: std::ffi::OsString, a2: std::path::PathBuf) -> std::result::Result<(), fencepost::serve::ServeError> { <fencepost::serve::Serving>::use_real(a0, a1, a2) }
 use fencepost::trial::is_stopped as _;
-fn i3627(a0: &std::os::unix::net::UnixStream) -> bool { fencepost::trial::is_stopped(a0) }
+fn i3963(a0: &std::os::unix::net::UnixStream) -> bool { fencepost::trial::is_stopped(a0) }
 use fencepost::trial::CopyReport as _;
-fn i3629(it: &fencepost::trial::CopyReport) { match it { fencepost::trial::CopyReport { name: f0, ended: f1, failed: f2, output: f3, more_lines: f4, last_output: f5, .. } => { let _: *const std::string::String = f0; let _: *const std::option::Option<std::string::String> = f1; let _: *const bool = f2; let _: *const std::vec::Vec<fencepost::trial::OutputLine> = f3; let _: *const u64 = f4; let _: *const std::vec::Vec<fencepost::trial::OutputLine> = f5; } } }
-fn i3630<'s>(a0: &'s fencepost::trial::CopyReport) -> std::vec::Vec<&'s str> { <fencepost::trial::CopyReport>::last_lines(a0) }
-fn i3631() where fencepost::trial::CopyReport: serde::Serialize + std::clone::Clone + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3965(it: &fencepost::trial::CopyReport) { match it { fencepost::trial::CopyReport { name: f0, ended: f1, failed: f2, output: f3, more_lines: f4, last_output: f5, .. } => { let _: *const std::string::String = f0; let _: *const std::option::Option<std::string::String> = f1; let _: *const bool = f2; let _: *const std::vec::Vec<fencepost::trial::OutputLine> = f3; let _: *const u64 = f4; let _: *const std::vec::Vec<fencepost::trial::OutputLine> = f5; } } }
+fn i3966<'s>(a0: &'s fencepost::trial::CopyReport) -> std::vec::Vec<&'s str> { <fencepost::trial::CopyReport>::last_lines(a0) }
+fn i3967() where fencepost::trial::CopyReport: serde::Serialize + std::clone::Clone + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::trial::OutputLine as _;
-fn i3633(it: &fencepost::trial::OutputLine) { match it { fencepost::trial::OutputLine { at_ms: f0, text: f1, .. } => { let _: *const u64 = f0; let _: *const std::string::String = f1; } } }
-fn i3634() where fencepost::trial::OutputLine: serde::Serialize + std::clone::Clone + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3969(it: &fencepost::trial::OutputLine) { match it { fencepost::trial::OutputLine { at_ms: f0, text: f1, .. } => { let _: *const u64 = f0; let _: *const std::string::String = f1; } } }
+fn i3970() where fencepost::trial::OutputLine: serde::Serialize + std::clone::Clone + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::trial::Inconclusive as _;
-fn i3636(it: &fencepost::trial::Inconclusive) { match it { fencepost::trial::Inconclusive { fault: f0, reason: f1, .. } => { let _: *const &'static str = f0; let _: *const &'static str = f1; } } }
-fn i3637() where fencepost::trial::Inconclusive: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3972(it: &fencepost::trial::Inconclusive) { match it { fencepost::trial::Inconclusive { fault: f0, reason: f1, .. } => { let _: *const &'static str = f0; let _: *const &'static str = f1; } } }
+fn i3973() where fencepost::trial::Inconclusive: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::trial::TrialError as _;
-fn i3639(it: &fencepost::trial::TrialError) { match it { fencepost::trial::TrialError::Copies { 0: f0 } => { let _: *const u16 = f0; } _ => {} } }
-fn i3640(it: &fencepost::trial::TrialError) { match it { fencepost::trial::TrialError::NoServers { 0: f0 } => { let _: *const &'static str = f0; } _ => {} } }
-fn i3641(it: &fencepost::trial::TrialError) { match it { fencepost::trial::TrialError::Unfit { trouble: f0, backend: f1 } => { let _: *const fencepost::trial::Trouble = f0; let _: *const &'static str = f1; } _ => {} } }
-fn i3642(it: &fencepost::trial::TrialError) { match it { fencepost::trial::TrialError::Start { program: f0, error: f1 } => { let _: *const std::string::String = f0; let _: *const std::io::Error = f1; } _ => {} } }
-fn i3643(it: &fencepost::trial::TrialError) { match it { fencepost::trial::TrialError::Serve { 0: f0 } => { let _: *const fencepost::serve::ServeError = f0; } _ => {} } }
-fn i3644(it: &fencepost::trial::TrialError) { match it { fencepost::trial::TrialError::Ended { 0: f0 } => { let _: *const std::string::String = f0; } _ => {} } }
-fn i3645(it: &fencepost::trial::TrialError) { match it { fencepost::trial::TrialError::System { 0: f0 } => { let _: *const std::io::Error = f0; } _ => {} } }
-fn i3646(it: &fencepost::trial::TrialError) { match it { fencepost::trial::TrialError::Run { 0: f0 } => { let _: *const fencepost::world::RunError = f0; } _ => {} } }
-fn i3647() where fencepost::trial::TrialError: std::convert::From<fencepost::serve::ServeError> + std::convert::From<fencepost::world::RunError> + std::convert::From<std::io::Error> + std::error::Error + std::fmt::Debug + std::fmt::Display + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3975(it: &fencepost::trial::TrialError) { match it { fencepost::trial::TrialError::Copies { 0: f0 } => { let _: *const u16 = f0; } _ => {} } }
+fn i3976(it: &fencepost::trial::TrialError) { match it { fencepost::trial::TrialError::NoServers { 0: f0 } => { let _: *const &'static str = f0; } _ => {} } }
+fn i3977(it: &fencepost::trial::TrialError) { match it { fencepost::trial::TrialError::Unfit { trouble: f0, backend: f1 } => { let _: *const fencepost::trial::Trouble = f0; let _: *const &'static str = f1; } _ => {} } }
+fn i3978(it: &fencepost::trial::TrialError) { match it { fencepost::trial::TrialError::Start { program: f0, error: f1 } => { let _: *const std::string::String = f0; let _: *const std::io::Error = f1; } _ => {} } }
+fn i3979(it: &fencepost::trial::TrialError) { match it { fencepost::trial::TrialError::Serve { 0: f0 } => { let _: *const fencepost::serve::ServeError = f0; } _ => {} } }
+fn i3980(it: &fencepost::trial::TrialError) { match it { fencepost::trial::TrialError::Ended { 0: f0 } => { let _: *const std::string::String = f0; } _ => {} } }
+fn i3981(it: &fencepost::trial::TrialError) { match it { fencepost::trial::TrialError::System { 0: f0 } => { let _: *const std::io::Error = f0; } _ => {} } }
+fn i3982(it: &fencepost::trial::TrialError) { match it { fencepost::trial::TrialError::Run { 0: f0 } => { let _: *const fencepost::world::RunError = f0; } _ => {} } }
+fn i3983() where fencepost::trial::TrialError: std::convert::From<fencepost::serve::ServeError> + std::convert::From<fencepost::world::RunError> + std::convert::From<std::io::Error> + std::error::Error + std::fmt::Debug + std::fmt::Display + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::trial::Repeats as _;
-fn i3649(it: &fencepost::trial::Repeats) { match it { fencepost::trial::Repeats { runs: f0, failed: f1 } => { let _: *const u32 = f0; let _: *const u32 = f1; } } }
-fn i3650() where fencepost::trial::Repeats: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i3985(it: &fencepost::trial::Repeats) { match it { fencepost::trial::Repeats { runs: f0, failed: f1 } => { let _: *const u32 = f0; let _: *const u32 = f1; } } }
+fn i3986() where fencepost::trial::Repeats: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::trial::TrialReport as _;
-fn i3652<'a>(it: &fencepost::trial::TrialReport<'a>) { match it { fencepost::trial::TrialReport { run: f0, repeats: f1, never_began: f2, inconclusive: f3, end: f4, copies: f5, simulated: f6, .. } => { let _: *const fencepost::report::RunReport<'a> = f0; let _: *const fencepost::trial::Repeats = f1; let _: *const std::vec::Vec<&'static str> = f2; let _: *const &'a [fencepost::trial::Inconclusive] = f3; let _: *const fencepost::trial::End = f4; let _: *const &'a [fencepost::trial::CopyReport] = f5; let _: *const std::option::Option<std::string::String> = f6; } } }
-fn i3653<'a>(_: &fencepost::trial::TrialReport<'a>) { fn has<'a, X: std::marker::Send>() {} has::<fencepost::trial::TrialReport<'a>>() }
-fn i3654<'a>(_: &fencepost::trial::TrialReport<'a>) { fn has<'a, X: std::marker::Sync>() {} has::<fencepost::trial::TrialReport<'a>>() }
-fn i3655<'a>(_: &fencepost::trial::TrialReport<'a>) { fn has<'a, X: std::marker::Unpin>() {} has::<fencepost::trial::TrialReport<'a>>() }
-fn i3656<'a>(_: &fencepost::trial::TrialReport<'a>) { fn has<'a, X: std::clone::Clone>() {} has::<fencepost::trial::TrialReport<'a>>() }
-fn i3657<'a>(_: &fencepost::trial::TrialReport<'a>) { fn has<'a, X: std::fmt::Debug>() {} has::<fencepost::trial::TrialReport<'a>>() }
-fn i3658<'a>(_: &fencepost::trial::TrialReport<'a>) { fn has<'a, X: serde::Serialize>() {} has::<fencepost::trial::TrialReport<'a>>() }
+fn i3988<'a>(it: &fencepost::trial::TrialReport<'a>) { match it { fencepost::trial::TrialReport { run: f0, repeats: f1, never_began: f2, inconclusive: f3, end: f4, copies: f5, simulated: f6, .. } => { let _: *const fencepost::report::RunReport<'a> = f0; let _: *const fencepost::trial::Repeats = f1; let _: *const std::vec::Vec<&'static str> = f2; let _: *const &'a [fencepost::trial::Inconclusive] = f3; let _: *const fencepost::trial::End = f4; let _: *const &'a [fencepost::trial::CopyReport] = f5; let _: *const std::option::Option<std::string::String> = f6; } } }
+fn i3989<'a>(_: &fencepost::trial::TrialReport<'a>) { fn has<'a, X: std::marker::Send>() {} has::<fencepost::trial::TrialReport<'a>>() }
+fn i3990<'a>(_: &fencepost::trial::TrialReport<'a>) { fn has<'a, X: std::marker::Sync>() {} has::<fencepost::trial::TrialReport<'a>>() }
+fn i3991<'a>(_: &fencepost::trial::TrialReport<'a>) { fn has<'a, X: std::marker::Unpin>() {} has::<fencepost::trial::TrialReport<'a>>() }
+fn i3992<'a>(_: &fencepost::trial::TrialReport<'a>) { fn has<'a, X: std::clone::Clone>() {} has::<fencepost::trial::TrialReport<'a>>() }
+fn i3993<'a>(_: &fencepost::trial::TrialReport<'a>) { fn has<'a, X: std::fmt::Debug>() {} has::<fencepost::trial::TrialReport<'a>>() }
+fn i3994<'a>(_: &fencepost::trial::TrialReport<'a>) { fn has<'a, X: serde::Serialize>() {} has::<fencepost::trial::TrialReport<'a>>() }
 use fencepost::trial::closing as _;
-fn i3660(a0: &fencepost::trial::Trial) -> std::string::String { fencepost::trial::closing(a0) }
+fn i3996(a0: &fencepost::trial::Trial) -> std::string::String { fencepost::trial::closing(a0) }
 use fencepost::trial::json as _;
-fn i3662(a0: &fencepost::trial::Trial, a1: fencepost::trial::Repeats, a2: std::option::Option<&fencepost::scenario::Scenario>, a3: &mut (impl std::io::Write + ?std::marker::Sized)) -> std::io::Result<()> { fencepost::trial::json(a0, a1, a2, a3) }
+fn i3998(a0: &fencepost::trial::Trial, a1: fencepost::trial::Repeats, a2: std::option::Option<&fencepost::scenario::Scenario>, a3: &mut (impl std::io::Write + ?std::marker::Sized)) -> std::io::Result<()> { fencepost::trial::json(a0, a1, a2, a3) }
 use fencepost::trial::page as _;
-fn i3664(a0: &fencepost::trial::Trial, a1: fencepost::trial::Repeats, a2: std::option::Option<&fencepost::scenario::Scenario>, a3: std::option::Option<&str>) -> std::string::String { fencepost::trial::page(a0, a1, a2, a3) }
+fn i4000(a0: &fencepost::trial::Trial, a1: fencepost::trial::Repeats, a2: std::option::Option<&fencepost::scenario::Scenario>, a3: std::option::Option<&str>) -> std::string::String { fencepost::trial::page(a0, a1, a2, a3) }
 use fencepost::trial::Settings as _;
-fn i3666(it: &fencepost::trial::Settings) { match it { fencepost::trial::Settings { command: f0, copies: f1, backend: f2, deployment: f3, troubles: f4, stock: f5, seed: f6, limit: f7, max_wait: f8, with: f9, .. } => { let _: *const std::vec::Vec<std::ffi::OsString> = f0; let _: *const u16 = f1; let _: *const fencepost::scenario::Backend = f2; let _: *const fencepost::scenario::Deployment = f3; let _: *const std::vec::Vec<fencepost::trial::Trouble> = f4; let _: *const u64 = f5; let _: *const u64 = f6; let _: *const std::time::Duration = f7; let _: *const std::option::Option<std::time::Duration> = f8; let _: *const std::option::Option<std::ffi::OsString> = f9; } } }
-const i3667: u16 = <fencepost::trial::Settings>::MOST_COPIES;
-fn i3668(a0: std::vec::Vec<std::ffi::OsString>) -> fencepost::trial::Settings { <fencepost::trial::Settings>::new(a0) }
-fn i3669() where fencepost::trial::Settings: std::clone::Clone + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i4002(it: &fencepost::trial::Settings) { match it { fencepost::trial::Settings { command: f0, copies: f1, backend: f2, deployment: f3, troubles: f4, stock: f5, seed: f6, limit: f7, max_wait: f8, with: f9, .. } => { let _: *const std::vec::Vec<std::ffi::OsString> = f0; let _: *const u16 = f1; let _: *const fencepost::scenario::Backend = f2; let _: *const fencepost::scenario::Deployment = f3; let _: *const std::vec::Vec<fencepost::trial::Trouble> = f4; let _: *const u64 = f5; let _: *const u64 = f6; let _: *const std::time::Duration = f7; let _: *const std::option::Option<std::time::Duration> = f8; let _: *const std::option::Option<std::ffi::OsString> = f9; } } }
+const i4003: u16 = <fencepost::trial::Settings>::MOST_COPIES;
+fn i4004(a0: std::vec::Vec<std::ffi::OsString>) -> fencepost::trial::Settings { <fencepost::trial::Settings>::new(a0) }
+fn i4005() where fencepost::trial::Settings: std::clone::Clone + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::trial::Trouble as _;
-fn i3671(it: &fencepost::trial::Trouble) { match it { fencepost::trial::Trouble::Pause {  } => { } _ => {} } }
-fn i3672(it: &fencepost::trial::Trouble) { match it { fencepost::trial::Trouble::Crash {  } => { } _ => {} } }
-fn i3673(it: &fencepost::trial::Trouble) { match it { fencepost::trial::Trouble::Partition {  } => { } _ => {} } }
-fn i3674(it: &fencepost::trial::Trouble) { match it { fencepost::trial::Trouble::Delay {  } => { } _ => {} } }
-fn i3675(it: &fencepost::trial::Trouble) { match it { fencepost::trial::Trouble::DropConnection {  } => { } _ => {} } }
-fn i3676(it: &fencepost::trial::Trouble) { match it { fencepost::trial::Trouble::Restart {  } => { } _ => {} } }
-fn i3677(it: &fencepost::trial::Trouble) { match it { fencepost::trial::Trouble::Failover {  } => { } _ => {} } }
-const i3678: [fencepost::trial::Trouble; 7] = <fencepost::trial::Trouble>::ALL;
-const fn i3679(a0: fencepost::trial::Trouble) -> &'static str { <fencepost::trial::Trouble>::as_str(a0) }
-fn i3680(a0: fencepost::trial::Trouble, a1: &fencepost::scenario::Backend) -> bool { <fencepost::trial::Trouble>::fits(a0, a1) }
-fn i3681() where fencepost::trial::Trouble: std::clone::Clone + std::cmp::Eq + std::cmp::Ord + std::cmp::PartialEq + std::cmp::PartialOrd + std::fmt::Debug + std::fmt::Display + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin + std::str::FromStr {}
+fn i4007(it: &fencepost::trial::Trouble) { match it { fencepost::trial::Trouble::Pause {  } => { } _ => {} } }
+fn i4008(it: &fencepost::trial::Trouble) { match it { fencepost::trial::Trouble::Crash {  } => { } _ => {} } }
+fn i4009(it: &fencepost::trial::Trouble) { match it { fencepost::trial::Trouble::Partition {  } => { } _ => {} } }
+fn i4010(it: &fencepost::trial::Trouble) { match it { fencepost::trial::Trouble::Delay {  } => { } _ => {} } }
+fn i4011(it: &fencepost::trial::Trouble) { match it { fencepost::trial::Trouble::DropConnection {  } => { } _ => {} } }
+fn i4012(it: &fencepost::trial::Trouble) { match it { fencepost::trial::Trouble::Restart {  } => { } _ => {} } }
+fn i4013(it: &fencepost::trial::Trouble) { match it { fencepost::trial::Trouble::Failover {  } => { } _ => {} } }
+const i4014: [fencepost::trial::Trouble; 7] = <fencepost::trial::Trouble>::ALL;
+const fn i4015(a0: fencepost::trial::Trouble) -> &'static str { <fencepost::trial::Trouble>::as_str(a0) }
+fn i4016(a0: fencepost::trial::Trouble, a1: &fencepost::scenario::Backend) -> bool { <fencepost::trial::Trouble>::fits(a0, a1) }
+fn i4017() where fencepost::trial::Trouble: std::clone::Clone + std::cmp::Eq + std::cmp::Ord + std::cmp::PartialEq + std::cmp::PartialOrd + std::fmt::Debug + std::fmt::Display + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin + std::str::FromStr {}
 use fencepost::trial::UnknownTrouble as _;
-fn i3683(it: &fencepost::trial::UnknownTrouble) { match it { fencepost::trial::UnknownTrouble { .. } => { } } }
-fn i3684() where fencepost::trial::UnknownTrouble: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::error::Error + std::fmt::Debug + std::fmt::Display + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i4019(it: &fencepost::trial::UnknownTrouble) { match it { fencepost::trial::UnknownTrouble { .. } => { } } }
+fn i4020() where fencepost::trial::UnknownTrouble: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::error::Error + std::fmt::Debug + std::fmt::Display + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::trial::End as _;
-fn i3686(it: &fencepost::trial::End) { match it { fencepost::trial::End::AllEnded {  } => { } _ => {} } }
-fn i3687(it: &fencepost::trial::End) { match it { fencepost::trial::End::Calm {  } => { } _ => {} } }
-fn i3688(it: &fencepost::trial::End) { match it { fencepost::trial::End::Limit {  } => { } _ => {} } }
-fn i3689(it: &fencepost::trial::End) { match it { fencepost::trial::End::Full {  } => { } _ => {} } }
-fn i3690(it: &fencepost::trial::End) { match it { fencepost::trial::End::Interrupted {  } => { } _ => {} } }
-fn i3691(it: &fencepost::trial::End) { match it { fencepost::trial::End::Failed {  } => { } _ => {} } }
-fn i3692() where fencepost::trial::End: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i4022(it: &fencepost::trial::End) { match it { fencepost::trial::End::AllEnded {  } => { } _ => {} } }
+fn i4023(it: &fencepost::trial::End) { match it { fencepost::trial::End::Calm {  } => { } _ => {} } }
+fn i4024(it: &fencepost::trial::End) { match it { fencepost::trial::End::Limit {  } => { } _ => {} } }
+fn i4025(it: &fencepost::trial::End) { match it { fencepost::trial::End::Full {  } => { } _ => {} } }
+fn i4026(it: &fencepost::trial::End) { match it { fencepost::trial::End::Interrupted {  } => { } _ => {} } }
+fn i4027(it: &fencepost::trial::End) { match it { fencepost::trial::End::Failed {  } => { } _ => {} } }
+fn i4028() where fencepost::trial::End: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::trial::Trial as _;
-fn i3694(it: &fencepost::trial::Trial) { match it { fencepost::trial::Trial { scenario: f0, outcome: f1, copies: f2, never_began: f3, inconclusive: f4, end: f5, misspelt: f6, .. } => { let _: *const fencepost::scenario::Scenario = f0; let _: *const fencepost::scenario::Outcome = f1; let _: *const std::vec::Vec<fencepost::trial::CopyReport> = f2; let _: *const std::vec::Vec<fencepost::trial::Trouble> = f3; let _: *const std::vec::Vec<fencepost::trial::Inconclusive> = f4; let _: *const fencepost::trial::End = f5; let _: *const std::vec::Vec<std::string::String> = f6; } } }
-fn i3695<'s>(a0: &'s fencepost::trial::Trial, a1: &std::os::unix::net::UnixStream) -> std::option::Option<fencepost::scenario::Scenario> { <fencepost::trial::Trial>::simulated(a0, a1) }
-fn i3696<'s>(a0: &'s fencepost::trial::Trial) -> bool { <fencepost::trial::Trial>::is_conclusive(a0) }
-fn i3697() where fencepost::trial::Trial: std::clone::Clone + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i4030(it: &fencepost::trial::Trial) { match it { fencepost::trial::Trial { scenario: f0, outcome: f1, copies: f2, never_began: f3, inconclusive: f4, end: f5, misspelt: f6, .. } => { let _: *const fencepost::scenario::Scenario = f0; let _: *const fencepost::scenario::Outcome = f1; let _: *const std::vec::Vec<fencepost::trial::CopyReport> = f2; let _: *const std::vec::Vec<fencepost::trial::Trouble> = f3; let _: *const std::vec::Vec<fencepost::trial::Inconclusive> = f4; let _: *const fencepost::trial::End = f5; let _: *const std::vec::Vec<std::string::String> = f6; } } }
+fn i4031<'s>(a0: &'s fencepost::trial::Trial, a1: &std::os::unix::net::UnixStream) -> std::option::Option<fencepost::scenario::Scenario> { <fencepost::trial::Trial>::simulated(a0, a1) }
+fn i4032<'s>(a0: &'s fencepost::trial::Trial) -> bool { <fencepost::trial::Trial>::is_conclusive(a0) }
+fn i4033() where fencepost::trial::Trial: std::clone::Clone + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::trial::Trials as _;
-fn i3699(it: &fencepost::trial::Trials) { match it { fencepost::trial::Trials { .. } => { } } }
-fn i3700(a0: fencepost::trial::Settings, a1: &std::path::Path) -> std::result::Result<fencepost::trial::Trials, fencepost::trial::TrialError> { <fencepost::trial::Trials>::open(a0, a1) }
-fn i3701<'s>(a0: &'s fencepost::trial::Trials, a1: &std::os::unix::net::UnixStream) -> std::result::Result<fencepost::trial::Trial, fencepost::trial::TrialError> { <fencepost::trial::Trials>::run(a0, a1) }
-fn i3702() where fencepost::trial::Trials: std::marker::Unpin {}
-fn i3703<'s>(a0: &'s fencepost::world::history::History, a1: fencepost_models::machine::NodeId) -> std::option::Option<fencepost::story::Role> { <fencepost::world::history::History>::role(a0, a1) }
+fn i4035(it: &fencepost::trial::Trials) { match it { fencepost::trial::Trials { .. } => { } } }
+fn i4036(a0: fencepost::trial::Settings, a1: &std::path::Path) -> std::result::Result<fencepost::trial::Trials, fencepost::trial::TrialError> { <fencepost::trial::Trials>::open(a0, a1) }
+fn i4037<'s>(a0: &'s fencepost::trial::Trials, a1: &std::os::unix::net::UnixStream) -> std::result::Result<fencepost::trial::Trial, fencepost::trial::TrialError> { <fencepost::trial::Trials>::run(a0, a1) }
+fn i4038() where fencepost::trial::Trials: std::marker::Unpin {}
+use fencepost::faults::toml::fault_keys as _;
+use fencepost::faults::toml::trigger_keys as _;
+use fencepost::faults::toml::Keys as _;
+use fencepost::faults::toml::Row as _;
+use fencepost::faults::toml::written as _;
+use fencepost::faults::toml::Node as _;
+use fencepost::faults::toml::same_name as _;
+use fencepost::faults::toml::parse_redis_size as _;
+use fencepost::faults::toml::Accepts as _;
+use fencepost::faults::toml::AllOf as _;
+use fencepost::faults::toml::Maybe as _;
+use fencepost::faults::toml::OneOf as _;
+use fencepost::faults::toml::RedisSize as _;
+use fencepost::faults::toml::Size as _;
+use fencepost::faults::toml::Switch as _;
+use fencepost::faults::toml::Text as _;
+use fencepost::faults::toml::Time as _;
+use fencepost::faults::toml::Times as _;
+use fencepost::faults::toml::Type as _;
+use fencepost::faults::toml::Unit as _;
+use fencepost::models::locks::laravel_schedule as _;
+use fencepost::models::locks::lease_row as _;
+use fencepost::models::locks::lock_registry as _;
+use fencepost::models::locks::postgresql as _;
+use fencepost::models::locks::redis_semaphore as _;
+use fencepost::models::locks::rows as _;
+use fencepost::models::locks::shedlock as _;
+use fencepost::models::locks::ReadWrite as _;
+use fencepost::models::machine::LOST_AND_FOUND as _;
+use fencepost::models::message::names as _;
+use fencepost::models::message::Sort as _;
+use fencepost::models::message::Readable as _;
+use fencepost::models::note::Freed as _;
+use fencepost::models::note::SHOP_KINDS as _;
+use fencepost::models::note::NOTE_KINDS as _;
+use fencepost::models::payload::Protocol as _;
+use fencepost::models::payload::Payload as _;
+use fencepost::models::postgresql::event as _;
+use fencepost::models::postgresql::Client as _;
+use fencepost::models::postgresql::Timeouts as _;
+use fencepost::models::postgresql::PoolMode as _;
+use fencepost::models::postgresql::Pooler as _;
+use fencepost::models::postgresql::PoolerSettings as _;
+use fencepost::models::postgresql::SERVER_LOGIN_RETRY as _;
+use fencepost::models::postgresql::Error as _;
+use fencepost::models::postgresql::IfTaken as _;
+use fencepost::models::postgresql::LockKind as _;
+use fencepost::models::postgresql::Promote as _;
+use fencepost::models::postgresql::Query as _;
+use fencepost::models::postgresql::Reply as _;
+use fencepost::models::postgresql::STOCK_ROW as _;
+use fencepost::models::postgresql::Statement as _;
+use fencepost::models::postgresql::Cluster as _;
+use fencepost::models::postgresql::Server as _;
+use fencepost::models::postgresql::ServerSettings as _;
+use fencepost::models::postgresql::Stock as _;
+use fencepost::models::postgresql::WAL_RETRIEVE_RETRY_INTERVAL as _;
+use fencepost::models::redis::Feature as _;
+use fencepost::models::redis::Installation as _;
+use fencepost::models::redis::SavePoints as _;
+use fencepost::models::redis::Release as _;
+use fencepost::models::rows::RowsSettings as _;
+use fencepost::models::rows::Server as _;
+use fencepost::models::rows::Answer as _;
+use fencepost::models::rows::Change as _;
+use fencepost::models::rows::Condition as _;
+use fencepost::models::rows::Now as _;
+use fencepost::models::rows::Request as _;
+use fencepost::models::rows::Row as _;
+use fencepost::models::rows::Set as _;
+use fencepost::models::shop::conversion as _;
+use fencepost::models::shop::job as _;
+use fencepost::models::shop::leader as _;
+use fencepost::models::shop::reader as _;
+use fencepost::models::shop::Database as _;
+use fencepost::models::shop::Commit as _;
+use fencepost::models::shop::Conversion as _;
+use fencepost::models::shop::LockUse as _;
+use fencepost::models::shop::SecondLock as _;
+use fencepost::models::shop::WithoutLock as _;
+use fencepost::models::shop::Schedule as _;
+use fencepost::models::shop::Scheduler as _;
+use fencepost::models::zookeeper::Release as _;
+use fencepost::own::machine::LOST_AND_FOUND as _;
+fn i4123<'s>(a0: &'s fencepost::world::history::History, a1: fencepost_models::machine::NodeId) -> std::option::Option<fencepost::story::Role> { <fencepost::world::history::History>::role(a0, a1) }
+use fencepost::models::locks::curator::LatchVersion as _;
+use fencepost::models::locks::curator::LeaderLatch as _;
+use fencepost::models::locks::curator::LeaderLatchSettings as _;
+use fencepost::models::locks::curator::LeaderSelector as _;
+use fencepost::models::locks::curator::LeaderSelectorSettings as _;
+use fencepost::models::locks::curator::CuratorSemaphoreSettings as _;
+use fencepost::models::locks::curator::InterProcessSemaphoreV2 as _;
+use fencepost::models::locks::curator::CuratorReadWriteSettings as _;
+use fencepost::models::locks::laravel_schedule::LaravelScheduleSettings as _;
+use fencepost::models::locks::laravel_schedule::Probe as _;
+use fencepost::models::locks::laravel_schedule::LaravelSchedule as _;
+use fencepost::models::locks::lease_row::Clock as _;
+use fencepost::models::locks::lease_row::LeaseRowSettings as _;
+use fencepost::models::locks::lease_row::LeaseRow as _;
+use fencepost::models::locks::lock_registry::LockRegistrySettings as _;
+use fencepost::models::locks::lock_registry::LocalUnlock as _;
+use fencepost::models::locks::lock_registry::LockRegistry as _;
+use fencepost::models::locks::lock_registry::RegistryLock as _;
+use fencepost::models::locks::postgresql::StockIn as _;
+use fencepost::models::locks::postgresql::PgLockSettings as _;
+use fencepost::models::locks::postgresql::PgLock as _;
+use fencepost::models::locks::redis::redis_py as _;
+use fencepost::models::locks::redis::set_nx_get_del as _;
+use fencepost::models::locks::redis::set_nx_ifeq as _;
+use fencepost::models::locks::redis::set_nx_renewed as _;
+use fencepost::models::locks::redis::Release as _;
+use fencepost::models::locks::redis::Renewal as _;
+use fencepost::models::locks::redis_semaphore::Semaphore as _;
+use fencepost::models::locks::redis_semaphore::RedisSemaphoreSettings as _;
+use fencepost::models::locks::redisson::fair as _;
+use fencepost::models::locks::redisson::spin as _;
+use fencepost::models::locks::redisson::FencedCall as _;
+use fencepost::models::locks::redisson::LeaseUnit as _;
+use fencepost::models::locks::redisson::RedissonOptions as _;
+use fencepost::models::locks::redisson::Retries as _;
+use fencepost::models::locks::redisson::Subscriptions as _;
+use fencepost::models::locks::redlock::node as _;
+use fencepost::models::locks::rows::dynamodb as _;
+use fencepost::models::locks::rows::kubernetes as _;
+use fencepost::models::locks::rows::quartz as _;
+use fencepost::models::locks::rows::s3 as _;
+use fencepost::models::locks::rows::solid_queue as _;
+use fencepost::models::locks::shedlock::ShedLockSettings as _;
+use fencepost::models::locks::shedlock::ShedLock as _;
+use fencepost::models::locks::zookeeper::EphemeralNode as _;
+use fencepost::models::locks::zookeeper::EphemeralNodeSettings as _;
+use fencepost::models::message::names::of_redis as _;
+use fencepost::models::message::names::of_zookeeper as _;
+use fencepost::models::message::names::all as _;
+use fencepost::models::postgresql::event::SESSION_SHARED as _;
+use fencepost::models::postgresql::event::UNLOCK_MISSED as _;
+use fencepost::models::postgresql::event::LOCK_TIMEOUT as _;
+use fencepost::models::postgresql::event::ROLLED_BACK as _;
+use fencepost::models::postgresql::event::STANDBY_PROMOTED as _;
+use fencepost::models::postgresql::event::PRIMARY_CHANGED as _;
+use fencepost::models::shop::buyer::two_locks as _;
+use fencepost::models::shop::buyer::buy_with as _;
+use fencepost::models::shop::conversion::buy_with_both as _;
+use fencepost::models::shop::job::run_on_schedule as _;
+use fencepost::models::shop::job::run_when_due as _;
+use fencepost::models::shop::leader::Term as _;
+use fencepost::models::shop::leader::lead_under as _;
+use fencepost::models::shop::protocol::CountOrders as _;
+use fencepost::models::shop::protocol::OrderCount as _;
+use fencepost::models::shop::reader::read_with as _;
+use fencepost::models::zookeeper::client::SessionEnd as _;
+use fencepost::models::locks::redis::redis_py::RedisPySettings as _;
+use fencepost::models::locks::redis::redis_py::Version as _;
+use fencepost::models::locks::redis::redis_py::RedisPyLock as _;
+use fencepost::models::locks::redis::set_nx_get_del::SetNxGetDel as _;
+use fencepost::models::locks::redis::set_nx_ifeq::IfeqLockSettings as _;
+use fencepost::models::locks::redis::set_nx_ifeq::WaitAof as _;
+use fencepost::models::locks::redis::set_nx_ifeq::SetNxIfeq as _;
+use fencepost::models::locks::redis::set_nx_renewed::RenewedLockSettings as _;
+use fencepost::models::locks::redis::set_nx_renewed::OnLost as _;
+use fencepost::models::locks::redis::set_nx_renewed::SetNxRenewed as _;
+use fencepost::models::locks::redisson::fair::FairLockSettings as _;
+use fencepost::models::locks::redisson::spin::SpinLockSettings as _;
+use fencepost::models::locks::redisson::spin::SpinLock as _;
+use fencepost::models::locks::redlock::node::NodeRedlockSettings as _;
+use fencepost::models::locks::redlock::node::Version as _;
+use fencepost::models::locks::redlock::node::NodeRedlock as _;
+use fencepost::models::locks::rows::dynamodb::DynamoDbLockSettings as _;
+use fencepost::models::locks::rows::dynamodb::DynamoDbLock as _;
+use fencepost::models::locks::rows::kubernetes::Token as _;
+use fencepost::models::locks::rows::kubernetes::KubernetesLeaseSettings as _;
+use fencepost::models::locks::rows::kubernetes::KubernetesLease as _;
+use fencepost::models::locks::rows::quartz::QuartzSettings as _;
+use fencepost::models::locks::rows::quartz::Quartz as _;
+use fencepost::models::locks::rows::s3::Release as _;
+use fencepost::models::locks::rows::s3::Token as _;
+use fencepost::models::locks::rows::s3::S3LockSettings as _;
+use fencepost::models::locks::rows::s3::S3Lock as _;
+use fencepost::models::locks::rows::solid_queue::Version as _;
+use fencepost::models::locks::rows::solid_queue::SolidQueueSettings as _;
+use fencepost::models::locks::rows::solid_queue::SolidQueue as _;
+use fencepost::models::shop::buyer::two_locks::TwoLocks as _;
+use fencepost::models::shop::buyer::two_locks::buy_with_two as _;
+use fencepost::models::zookeeper::jute::door::HangUp as _;
+use fencepost_models::lean as _;
+use fencepost_models::lean::VecMap as _;
+fn i4225<K, V>(it: &fencepost_models::lean::VecMap<K, V>) { match it { fencepost_models::lean::VecMap { .. } => { } } }
+const fn i4226<K, V>() -> fencepost_models::lean::VecMap<K, V> { <fencepost_models::lean::VecMap<K, V>>::new() }
+const fn i4227<'s, K, V>(a0: &'s fencepost_models::lean::VecMap<K, V>) -> usize { <fencepost_models::lean::VecMap<K, V>>::len(a0) }
+const fn i4228<'s, K, V>(a0: &'s fencepost_models::lean::VecMap<K, V>) -> bool { <fencepost_models::lean::VecMap<K, V>>::is_empty(a0) }
+fn i4229<'s, K, V>(a0: &'s mut fencepost_models::lean::VecMap<K, V>) { <fencepost_models::lean::VecMap<K, V>>::clear(a0) }
+fn i4230<'s, K, V>(a0: &'s fencepost_models::lean::VecMap<K, V>) -> impl std::iter::DoubleEndedIterator<Item = (&'s K,&'s V,)> + std::clone::Clone { <fencepost_models::lean::VecMap<K, V>>::iter(a0) }
+fn i4231<'s, K, V>(a0: &'s mut fencepost_models::lean::VecMap<K, V>) -> impl std::iter::DoubleEndedIterator<Item = (&'s K,&'s mut V,)> { <fencepost_models::lean::VecMap<K, V>>::iter_mut(a0) }
+fn i4232<'s, K, V>(a0: &'s fencepost_models::lean::VecMap<K, V>) -> impl std::iter::DoubleEndedIterator<Item = &'s K> + std::clone::Clone { <fencepost_models::lean::VecMap<K, V>>::keys(a0) }
+fn i4233<'s, K, V>(a0: &'s fencepost_models::lean::VecMap<K, V>) -> impl std::iter::DoubleEndedIterator<Item = &'s V> + std::clone::Clone { <fencepost_models::lean::VecMap<K, V>>::values(a0) }
+fn i4234<'s, K, V>(a0: &'s mut fencepost_models::lean::VecMap<K, V>) -> impl std::iter::DoubleEndedIterator<Item = &'s mut V> { <fencepost_models::lean::VecMap<K, V>>::values_mut(a0) }
+fn i4235<'s, K, V>(a0: &'s fencepost_models::lean::VecMap<K, V>) -> std::option::Option<(&'s K,&'s V,)> { <fencepost_models::lean::VecMap<K, V>>::first_key_value(a0) }
+fn i4236<K, V>(a0: fencepost_models::lean::VecMap<K, V>) -> impl std::iter::DoubleEndedIterator<Item = K> { <fencepost_models::lean::VecMap<K, V>>::into_keys(a0) }
+fn i4237<K, V>(a0: fencepost_models::lean::VecMap<K, V>) -> impl std::iter::DoubleEndedIterator<Item = V> { <fencepost_models::lean::VecMap<K, V>>::into_values(a0) }
+fn i4238<'s, K, V>(a0: &'s mut fencepost_models::lean::VecMap<K, V>, a1: impl std::ops::FnMut(&K, &mut V) -> bool) { <fencepost_models::lean::VecMap<K, V>>::retain(a0, a1) }
+fn i4239<'s, K: std::cmp::Ord, V, Q: std::cmp::Ord + ?std::marker::Sized>(a0: &'s fencepost_models::lean::VecMap<K, V>, a1: &Q) -> bool where K: std::borrow::Borrow<Q> { <fencepost_models::lean::VecMap<K, V>>::contains_key::<Q>(a0, a1) }
+fn i4240<'s, K: std::cmp::Ord, V, Q: std::cmp::Ord + ?std::marker::Sized>(a0: &'s fencepost_models::lean::VecMap<K, V>, a1: &Q) -> std::option::Option<&'s V> where K: std::borrow::Borrow<Q> { <fencepost_models::lean::VecMap<K, V>>::get::<Q>(a0, a1) }
+fn i4241<'s, K: std::cmp::Ord, V, Q: std::cmp::Ord + ?std::marker::Sized>(a0: &'s mut fencepost_models::lean::VecMap<K, V>, a1: &Q) -> std::option::Option<&'s mut V> where K: std::borrow::Borrow<Q> { <fencepost_models::lean::VecMap<K, V>>::get_mut::<Q>(a0, a1) }
+fn i4242<'s, K: std::cmp::Ord, V, Q: std::cmp::Ord + ?std::marker::Sized>(a0: &'s mut fencepost_models::lean::VecMap<K, V>, a1: &Q) -> std::option::Option<V> where K: std::borrow::Borrow<Q> { <fencepost_models::lean::VecMap<K, V>>::remove::<Q>(a0, a1) }
+fn i4243<'s, K: std::cmp::Ord, V>(a0: &'s mut fencepost_models::lean::VecMap<K, V>, a1: K, a2: V) -> std::option::Option<V> { <fencepost_models::lean::VecMap<K, V>>::insert(a0, a1, a2) }
+fn i4244<K: std::cmp::Ord, V>() { let _ = <fencepost_models::lean::VecMap<K, V>>::entry; }
+fn i4245<K: std::clone::Clone, V: std::clone::Clone>(_: &fencepost_models::lean::VecMap<K, V>) { fn has<K: std::clone::Clone, V: std::clone::Clone, X: std::clone::Clone>() {} has::<K, V, fencepost_models::lean::VecMap<K, V>>() }
+fn i4246<K: std::cmp::PartialEq, V: std::cmp::PartialEq>(_: &fencepost_models::lean::VecMap<K, V>) { fn has<K: std::cmp::PartialEq, V: std::cmp::PartialEq, X: std::cmp::PartialEq>() {} has::<K, V, fencepost_models::lean::VecMap<K, V>>() }
+fn i4247<K: std::cmp::Eq, V: std::cmp::Eq>(_: &fencepost_models::lean::VecMap<K, V>) { fn has<K: std::cmp::Eq, V: std::cmp::Eq, X: std::cmp::Eq>() {} has::<K, V, fencepost_models::lean::VecMap<K, V>>() }
+fn i4248<K, V>(_: &fencepost_models::lean::VecMap<K, V>) { fn has<K, V, X: std::default::Default>() {} has::<K, V, fencepost_models::lean::VecMap<K, V>>() }
+fn i4249<K: std::cmp::Ord, V>(_: &fencepost_models::lean::VecMap<K, V>) { fn has<K: std::cmp::Ord, V, X: for<'r> std::ops::Index<&'r K>>() {} has::<K, V, fencepost_models::lean::VecMap<K, V>>() }
+fn i4250<K: std::cmp::Ord, V>(_: &fencepost_models::lean::VecMap<K, V>) { fn has<K: std::cmp::Ord, V, X: std::iter::FromIterator<(K,V,)>>() {} has::<K, V, fencepost_models::lean::VecMap<K, V>>() }
+fn i4251<K: std::cmp::Ord, V>(_: &fencepost_models::lean::VecMap<K, V>) { fn has<K: std::cmp::Ord, V, X: std::iter::Extend<(K,V,)>>() {} has::<K, V, fencepost_models::lean::VecMap<K, V>>() }
+fn i4252<K, V>(_: &fencepost_models::lean::VecMap<K, V>) { fn has<K, V, X: std::iter::IntoIterator>() {} has::<K, V, fencepost_models::lean::VecMap<K, V>>() }
+fn i4253<'a, K, V>(_: &&'a fencepost_models::lean::VecMap<K, V>) { fn has<'a, K, V, X: std::iter::IntoIterator>() {} has::<K, V, &'a fencepost_models::lean::VecMap<K, V>>() }
+fn i4254<'a, K, V>(_: &&'a mut fencepost_models::lean::VecMap<K, V>) { fn has<'a, K, V, X: std::iter::IntoIterator>() {} has::<K, V, &'a mut fencepost_models::lean::VecMap<K, V>>() }
+fn i4255<K: std::fmt::Debug, V: std::fmt::Debug>(_: &fencepost_models::lean::VecMap<K, V>) { fn has<K: std::fmt::Debug, V: std::fmt::Debug, X: std::fmt::Debug>() {} has::<K, V, fencepost_models::lean::VecMap<K, V>>() }
+use fencepost_models::lean::Order as _;
+fn i4257<'s, This: fencepost_models::lean::Order<T>, T>(a0: &'s mut This, a1: impl std::ops::Fn(&T, &T) -> std::cmp::Ordering) { This::order_by(a0, a1) }
+fn i4258<'s, This: fencepost_models::lean::Order<T>, T, K: std::cmp::Ord>(a0: &'s mut This, a1: impl std::ops::Fn(&T) -> K) { This::order_by_key::<K>(a0, a1) }
+fn i4259<'s, This: fencepost_models::lean::Order<T>, T>(a0: &'s mut This) where T: std::cmp::Ord { This::order(a0) }
+mod i4260 { struct Mine<X>(X); impl<T, X> fencepost_models::lean::Order<T> for Mine<X> where X: Sized { fn order_by(self: &mut Self, a1: impl std::ops::Fn(&T, &T) -> std::cmp::Ordering) { loop {} } } }
+use fencepost_models::lean::VecSet as _;
+fn i4262<T>(it: &fencepost_models::lean::VecSet<T>) { match it { fencepost_models::lean::VecSet { .. } => { } } }
+const fn i4263<T>() -> fencepost_models::lean::VecSet<T> { <fencepost_models::lean::VecSet<T>>::new() }
+const fn i4264<'s, T>(a0: &'s fencepost_models::lean::VecSet<T>) -> usize { <fencepost_models::lean::VecSet<T>>::len(a0) }
+const fn i4265<'s, T>(a0: &'s fencepost_models::lean::VecSet<T>) -> bool { <fencepost_models::lean::VecSet<T>>::is_empty(a0) }
+fn i4266<'s, T>(a0: &'s mut fencepost_models::lean::VecSet<T>) { <fencepost_models::lean::VecSet<T>>::clear(a0) }
+fn i4267<'s, T>(a0: &'s fencepost_models::lean::VecSet<T>) -> std::slice::Iter<'s, T> { <fencepost_models::lean::VecSet<T>>::iter(a0) }
+fn i4268<'s, T: std::cmp::Ord>(a0: &'s fencepost_models::lean::VecSet<T>, a1: &T) -> bool { <fencepost_models::lean::VecSet<T>>::contains(a0, a1) }
+fn i4269<'s, T: std::cmp::Ord>(a0: &'s mut fencepost_models::lean::VecSet<T>, a1: T) -> bool { <fencepost_models::lean::VecSet<T>>::insert(a0, a1) }
+fn i4270<'s, T: std::cmp::Ord>(a0: &'s mut fencepost_models::lean::VecSet<T>, a1: &T) -> bool { <fencepost_models::lean::VecSet<T>>::remove(a0, a1) }
+fn i4271<T: std::clone::Clone>(_: &fencepost_models::lean::VecSet<T>) { fn has<T: std::clone::Clone, X: std::clone::Clone>() {} has::<T, fencepost_models::lean::VecSet<T>>() }
+fn i4272<T: std::cmp::PartialEq>(_: &fencepost_models::lean::VecSet<T>) { fn has<T: std::cmp::PartialEq, X: std::cmp::PartialEq>() {} has::<T, fencepost_models::lean::VecSet<T>>() }
+fn i4273<T: std::cmp::Eq>(_: &fencepost_models::lean::VecSet<T>) { fn has<T: std::cmp::Eq, X: std::cmp::Eq>() {} has::<T, fencepost_models::lean::VecSet<T>>() }
+fn i4274<T>(_: &fencepost_models::lean::VecSet<T>) { fn has<T, X: std::default::Default>() {} has::<T, fencepost_models::lean::VecSet<T>>() }
+fn i4275<T: std::cmp::Ord>(_: &fencepost_models::lean::VecSet<T>) { fn has<T: std::cmp::Ord, X: std::iter::Extend<T>>() {} has::<T, fencepost_models::lean::VecSet<T>>() }
+fn i4276<T: std::cmp::Ord>(_: &fencepost_models::lean::VecSet<T>) { fn has<T: std::cmp::Ord, X: std::iter::FromIterator<T>>() {} has::<T, fencepost_models::lean::VecSet<T>>() }
+fn i4277<T>(_: &fencepost_models::lean::VecSet<T>) { fn has<T, X: std::iter::IntoIterator>() {} has::<T, fencepost_models::lean::VecSet<T>>() }
+fn i4278<'a, T>(_: &&'a fencepost_models::lean::VecSet<T>) { fn has<'a, T, X: std::iter::IntoIterator>() {} has::<T, &'a fencepost_models::lean::VecSet<T>>() }
+fn i4279<T: std::fmt::Debug>(_: &fencepost_models::lean::VecSet<T>) { fn has<T: std::fmt::Debug, X: std::fmt::Debug>() {} has::<T, fencepost_models::lean::VecSet<T>>() }
+fn i4280(it: &fencepost_models::shop::LockUse) { match it { fencepost_models::shop::LockUse { try_for: f0, redisson: f1, set_nx_on_extend: f2, ignores_loss: f3, initial_ttl: f4, without_lock: f5, commit: f6, second_lock: f7, conversion: f8, session_end: f9, job: f10, subscriptions: f11, hold: f12, rivals_after: f13, .. } => { let _: *const std::option::Option<std::time::Duration> = f0; let _: *const fencepost_models::locks::redisson::RedissonOptions = f1; let _: *const bool = f2; let _: *const bool = f3; let _: *const std::option::Option<std::time::Duration> = f4; let _: *const fencepost_models::shop::WithoutLock = f5; let _: *const fencepost_models::shop::Commit = f6; let _: *const fencepost_models::shop::SecondLock = f7; let _: *const fencepost_models::shop::Conversion = f8; let _: *const fencepost_models::zookeeper::client::SessionEnd = f9; let _: *const std::option::Option<fencepost_models::shop::Schedule> = f10; let _: *const fencepost_models::locks::redisson::Subscriptions = f11; let _: *const std::option::Option<(std::time::Duration,std::time::Duration,)> = f12; let _: *const std::time::Duration = f13; } } }
+const fn i4281(a0: fencepost_models::zookeeper::Release) -> &'static str { <fencepost_models::zookeeper::Release>::number(a0) }
+const fn i4282(a0: fencepost_models::zookeeper::Release) -> bool { <fencepost_models::zookeeper::Release>::client_ends_session(a0) }
+const fn i4283(a0: fencepost_models::zookeeper::Release) -> bool { <fencepost_models::zookeeper::Release>::logs_before_ack(a0) }
+const fn i4284(a0: fencepost_models::zookeeper::Release) -> bool { <fencepost_models::zookeeper::Release>::keeps_watch_modes_apart(a0) }
+const fn i4285(a0: fencepost_models::zookeeper::Release) -> bool { <fencepost_models::zookeeper::Release>::has_create2_in_multi(a0) }
+fn i4286(it: &fencepost_models::locks::postgresql::PgLockSettings) { match it { fencepost_models::locks::postgresql::PgLockSettings { name: f0, kind: f1, if_taken: f2, stock_in: f3, poll: f4, timeouts: f5, ignores_failure: f6, reconnects: f7, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const fencepost_models::postgresql::LockKind = f1; let _: *const fencepost_models::postgresql::IfTaken = f2; let _: *const fencepost_models::locks::postgresql::StockIn = f3; let _: *const (std::time::Duration,std::time::Duration,) = f4; let _: *const fencepost_models::postgresql::Timeouts = f5; let _: *const bool = f6; let _: *const bool = f7; } } }
+fn i4287(a0: fencepost_models::locks::redisson::LeaseUnit, a1: std::time::Duration) -> std::time::Duration { <fencepost_models::locks::redisson::LeaseUnit>::convert_again(a0, a1) }
+async fn i4288<T>(a0: fencepost_models::locks::Lost, a1: impl std::future::Future<Output = T>) -> std::option::Option<T> { <fencepost_models::locks::Lost>::cuts::<T>(a0, a1).await }
+use fencepost_models::locks::Reaction as _;
+fn i4290<'s>(a0: &'s fencepost_models::redis::cluster::SlotSet, a1: &mut (impl std::fmt::Write)) -> std::fmt::Result { <fencepost_models::redis::cluster::SlotSet>::write_to(a0, a1) }
+const i4291: [&'static str; 10] = <fencepost_models::redis::cluster::Body>::KINDS;
+const fn i4292<'s>(a0: &'s fencepost_models::redis::cluster::Body) -> usize { <fencepost_models::redis::cluster::Body>::kind(a0) }
+const i4293: fencepost_models::redis::cluster::Flags = <fencepost_models::redis::cluster::Flags>::MASTER_FAILED;
+const fn i4294(a0: fencepost_models::redis::cluster::Flags) -> fencepost_models::redis::cluster::Flags { <fencepost_models::redis::cluster::Flags>::role(a0) }
+const fn i4295<'s>(a0: &'s mut fencepost_models::redis::cluster::Flags, a1: fencepost_models::redis::cluster::Flags) { <fencepost_models::redis::cluster::Flags>::set(a0, a1) }
+const fn i4296<'s>(a0: &'s mut fencepost_models::redis::cluster::Flags, a1: fencepost_models::redis::cluster::Flags) { <fencepost_models::redis::cluster::Flags>::clear(a0, a1) }
+const fn i4297<'s>(a0: &'s mut fencepost_models::redis::cluster::Flags, a1: fencepost_models::redis::cluster::Flags) { <fencepost_models::redis::cluster::Flags>::toggle(a0, a1) }
+fn i4298(a0: &str) -> std::option::Option<fencepost_models::redis::cluster::Flags> { <fencepost_models::redis::cluster::Flags>::parse(a0) }
+fn i4299(a0: fencepost_models::redis::cluster::Flags, a1: &mut (impl std::fmt::Write)) -> std::fmt::Result { <fencepost_models::redis::cluster::Flags>::write_to(a0, a1) }
+const fn i4300(a0: fencepost_models::redis::cluster::NodeName) -> u32 { <fencepost_models::redis::cluster::NodeName>::start(a0) }
+fn i4301() { let _ = <fencepost_models::redis::cluster::NodeName>::hex; }
+fn i4302(a0: &mut fencepost_models::random::Random) -> fencepost_models::redis::cluster::NodeName { <fencepost_models::redis::cluster::NodeName>::drawn(a0) }
+fn i4303(a0: &[u8]) -> std::option::Option<fencepost_models::redis::cluster::NodeName> { <fencepost_models::redis::cluster::NodeName>::parse(a0) }
+fn i4304(it: &fencepost_models::zookeeper::client::SessionEnd) { match it { fencepost_models::zookeeper::client::SessionEnd { by_client: f0, curator_percent: f1, max_reconnect_wait: f2, is_ignored: f3, .. } => { let _: *const std::option::Option<bool> = f0; let _: *const u32 = f1; let _: *const std::option::Option<std::time::Duration> = f2; let _: *const bool = f3; } } }
+fn i4305(a0: fencepost_models::zookeeper::client::SessionEnd, a1: std::time::Duration, a2: std::time::Duration) -> bool { <fencepost_models::zookeeper::client::SessionEnd>::is_reached(a0, a1, a2) }
+fn i4306(a0: fencepost_models::zookeeper::client::SessionEnd, a1: std::time::Duration) -> std::time::Duration { <fencepost_models::zookeeper::client::SessionEnd>::lost_after(a0, a1) }
+fn i4307(a0: &[std::sync::Arc<fencepost_models::zookeeper::txn::Proposal>]) -> bytes::Bytes { <fencepost_models::zookeeper::txn::Proposal>::log(a0) }
+fn i4308(a0: &[u8]) -> std::vec::Vec<std::sync::Arc<fencepost_models::zookeeper::txn::Proposal>> { <fencepost_models::zookeeper::txn::Proposal>::records(a0) }
+use fencepost_models::locks::rows::dynamodb::DynamoDbVersion as _;
+fn i4310(it: &fencepost_models::locks::rows::dynamodb::DynamoDbVersion) { match it { fencepost_models::locks::rows::dynamodb::DynamoDbVersion::V1_2 {  } => { } _ => {} } }
+fn i4311(it: &fencepost_models::locks::rows::dynamodb::DynamoDbVersion) { match it { fencepost_models::locks::rows::dynamodb::DynamoDbVersion::V1_3 {  } => { } _ => {} } }
+const i4312: &'static [(&'static str,fencepost_models::locks::rows::dynamodb::DynamoDbVersion,)] = <fencepost_models::locks::rows::dynamodb::DynamoDbVersion>::ALL;
+const fn i4313(a0: fencepost_models::locks::rows::dynamodb::DynamoDbVersion) -> &'static str { <fencepost_models::locks::rows::dynamodb::DynamoDbVersion>::as_str(a0) }
+fn i4314() where fencepost_models::locks::rows::dynamodb::DynamoDbVersion: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i4315(it: &fencepost_models::locks::rows::dynamodb::DynamoDbLockSettings) { match it { fencepost_models::locks::rows::dynamodb::DynamoDbLockSettings { key: f0, lease_duration: f1, heartbeat_period: f2, refresh_period: f3, safe_time: f4, timeout: f5, skip_blocking_wait: f6, version: f7, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const std::option::Option<std::time::Duration> = f2; let _: *const std::time::Duration = f3; let _: *const std::option::Option<std::time::Duration> = f4; let _: *const std::time::Duration = f5; let _: *const bool = f6; let _: *const fencepost_models::locks::rows::dynamodb::DynamoDbVersion = f7; } } }
+fn i4316(it: &fencepost_models::locks::rows::quartz::QuartzSettings) { match it { fencepost_models::locks::rows::quartz::QuartzSettings { name: f0, checkin_interval: f1, idle_wait: f2, db_retry_interval: f3, requests_recovery: f4, pool_validates: f5, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const std::time::Duration = f2; let _: *const std::time::Duration = f3; let _: *const bool = f4; let _: *const bool = f5; } } }
+const fn i4317<'s>(a0: &'s fencepost_models::zookeeper::protocol::Packet) -> fencepost_models::message::Sort { <fencepost_models::zookeeper::protocol::Packet>::sort(a0) }
+use fencepost_models::zookeeper::tree::path as _;
+use fencepost_models::zookeeper::tree::Node as _;
+fn i4320(it: &fencepost_models::zookeeper::tree::Node) { match it { fencepost_models::zookeeper::tree::Node { data: f0, stat: f1, children: f2 } => { let _: *const bytes::Bytes = f0; let _: *const fencepost_models::zookeeper::tree::Persisted = f1; let _: *const std::vec::Vec<fencepost_models::zookeeper::protocol::Path> = f2; } } }
+fn i4321<'s>(a0: &'s mut fencepost_models::zookeeper::tree::Node, a1: &str) -> bool { <fencepost_models::zookeeper::tree::Node>::add_child(a0, a1) }
+fn i4322<'s>(a0: &'s mut fencepost_models::zookeeper::tree::Node, a1: &str) { <fencepost_models::zookeeper::tree::Node>::remove_child(a0, a1) }
+fn i4323<'s>(a0: &'s fencepost_models::zookeeper::tree::Node) -> fencepost_models::zookeeper::protocol::Stat { <fencepost_models::zookeeper::tree::Node>::stat(a0) }
+fn i4324() where fencepost_models::zookeeper::tree::Node: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+use fencepost_models::zookeeper::tree::Persisted as _;
+fn i4326(it: &fencepost_models::zookeeper::tree::Persisted) { match it { fencepost_models::zookeeper::tree::Persisted { czxid: f0, mzxid: f1, pzxid: f2, ctime_ms: f3, mtime_ms: f4, version: f5, creations: f6, ephemeral_owner: f7 } => { let _: *const fencepost_models::zookeeper::protocol::Zxid = f0; let _: *const fencepost_models::zookeeper::protocol::Zxid = f1; let _: *const fencepost_models::zookeeper::protocol::Zxid = f2; let _: *const u64 = f3; let _: *const u64 = f4; let _: *const i32 = f5; let _: *const i32 = f6; let _: *const fencepost_models::zookeeper::protocol::SessionId = f7; } } }
+fn i4327(a0: fencepost_models::zookeeper::protocol::Zxid, a1: u64, a2: fencepost_models::zookeeper::protocol::SessionId) -> fencepost_models::zookeeper::tree::Persisted { <fencepost_models::zookeeper::tree::Persisted>::of_new(a0, a1, a2) }
+fn i4328() where fencepost_models::zookeeper::tree::Persisted: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i4329<'s>(a0: &'s fencepost_models::zookeeper::tree::DataTree) -> bytes::Bytes { <fencepost_models::zookeeper::tree::DataTree>::to_bytes(a0) }
+fn i4330(a0: &[u8]) -> std::option::Option<fencepost_models::zookeeper::tree::DataTree> { <fencepost_models::zookeeper::tree::DataTree>::from_bytes(a0) }
+fn i4331<'s>(a0: &'s fencepost_models::zookeeper::tree::DataTree, a1: &str) -> std::option::Option<&'s fencepost_models::zookeeper::tree::Node> { <fencepost_models::zookeeper::tree::DataTree>::node(a0, a1) }
+const fn i4332<'s>(a0: &'s mut fencepost_models::zookeeper::tree::DataTree, a1: fencepost_models::zookeeper::protocol::Zxid) { <fencepost_models::zookeeper::tree::DataTree>::set_last_zxid(a0, a1) }
+const fn i4333<'s>(a0: &'s fencepost_models::zookeeper::tree::DataTree) -> &'s fencepost_models::lean::VecMap<fencepost_models::zookeeper::protocol::SessionId, u32> { <fencepost_models::zookeeper::tree::DataTree>::sessions(a0) }
+fn i4334<'s>(a0: &'s fencepost_models::zookeeper::tree::DataTree, a1: fencepost_models::zookeeper::protocol::SessionId) -> std::collections::BTreeSet<fencepost_models::zookeeper::protocol::Path> { <fencepost_models::zookeeper::tree::DataTree>::ephemerals(a0, a1) }
+fn i4335<'s>(a0: &'s mut fencepost_models::zookeeper::tree::DataTree, a1: &fencepost_models::zookeeper::txn::Proposal, a2: &mut std::vec::Vec<fencepost_models::zookeeper::tree::Change>) -> fencepost_models::zookeeper::tree::Outcome { <fencepost_models::zookeeper::tree::DataTree>::apply(a0, a1, a2) }
+fn i4336<'s>(a0: &'s fencepost_models::zookeeper::tree::DataTree, a1: &str) -> std::result::Result<(bytes::Bytes,fencepost_models::zookeeper::protocol::Stat,), fencepost_models::zookeeper::protocol::ErrorCode> { <fencepost_models::zookeeper::tree::DataTree>::data(a0, a1) }
+fn i4337<'s>(a0: &'s fencepost_models::zookeeper::tree::DataTree) -> usize { <fencepost_models::zookeeper::tree::DataTree>::node_count(a0) }
+fn i4338<'s>(a0: &'s fencepost_models::zookeeper::tree::DataTree, a1: &str) -> std::option::Option<usize> { <fencepost_models::zookeeper::tree::DataTree>::descendants(a0, a1) }
+fn i4339<'s>(a0: &'s fencepost_models::zookeeper::tree::DataTree, a1: &str) -> std::result::Result<fencepost_models::zookeeper::protocol::Stat, fencepost_models::zookeeper::protocol::ErrorCode> { <fencepost_models::zookeeper::tree::DataTree>::stat(a0, a1) }
+fn i4340<'s>(a0: &'s fencepost_models::zookeeper::tree::DataTree, a1: &str) -> std::result::Result<(std::vec::Vec<fencepost_models::zookeeper::protocol::Path>,fencepost_models::zookeeper::protocol::Stat,), fencepost_models::zookeeper::protocol::ErrorCode> { <fencepost_models::zookeeper::tree::DataTree>::children(a0, a1) }
+use fencepost_models::zookeeper::tree::Change as _;
+fn i4342(it: &fencepost_models::zookeeper::tree::Change) { match it { fencepost_models::zookeeper::tree::Change::Created { 0: f0 } => { let _: *const fencepost_models::zookeeper::protocol::Path = f0; } _ => {} } }
+fn i4343(it: &fencepost_models::zookeeper::tree::Change) { match it { fencepost_models::zookeeper::tree::Change::Deleted { 0: f0 } => { let _: *const fencepost_models::zookeeper::protocol::Path = f0; } _ => {} } }
+fn i4344(it: &fencepost_models::zookeeper::tree::Change) { match it { fencepost_models::zookeeper::tree::Change::DataSet { 0: f0 } => { let _: *const fencepost_models::zookeeper::protocol::Path = f0; } _ => {} } }
+fn i4345(it: &fencepost_models::zookeeper::tree::Change) { use fencepost_models::zookeeper::tree::Change as E; match it { E::Created { .. } | E::Deleted { .. } | E::DataSet { .. } => {} } }
+fn i4346() where fencepost_models::zookeeper::tree::Change: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+use fencepost_models::zookeeper::tree::Outcome as _;
+fn i4348(it: &fencepost_models::zookeeper::tree::Outcome) { match it { fencepost_models::zookeeper::tree::Outcome::Done {  } => { } _ => {} } }
+fn i4349(it: &fencepost_models::zookeeper::tree::Outcome) { match it { fencepost_models::zookeeper::tree::Outcome::Created { path: f0, stat: f1 } => { let _: *const fencepost_models::zookeeper::protocol::Path = f0; let _: *const fencepost_models::zookeeper::protocol::Stat = f1; } _ => {} } }
+fn i4350(it: &fencepost_models::zookeeper::tree::Outcome) { match it { fencepost_models::zookeeper::tree::Outcome::Set { 0: f0 } => { let _: *const fencepost_models::zookeeper::protocol::Stat = f0; } _ => {} } }
+fn i4351(it: &fencepost_models::zookeeper::tree::Outcome) { match it { fencepost_models::zookeeper::tree::Outcome::Failed { 0: f0 } => { let _: *const fencepost_models::zookeeper::protocol::ErrorCode = f0; } _ => {} } }
+fn i4352(it: &fencepost_models::zookeeper::tree::Outcome) { match it { fencepost_models::zookeeper::tree::Outcome::Multi { 0: f0 } => { let _: *const std::vec::Vec<fencepost_models::zookeeper::tree::Outcome> = f0; } _ => {} } }
+fn i4353(it: &fencepost_models::zookeeper::tree::Outcome) { use fencepost_models::zookeeper::tree::Outcome as E; match it { E::Done { .. } | E::Created { .. } | E::Set { .. } | E::Failed { .. } | E::Multi { .. } => {} } }
+fn i4354() where fencepost_models::zookeeper::tree::Outcome: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+use fencepost_models::zookeeper::tree::path::is_valid as _;
+fn i4356(a0: &str) -> bool { fencepost_models::zookeeper::tree::path::is_valid(a0) }
+use fencepost_models::zookeeper::tree::path::parent as _;
+fn i4358(a0: &str) -> std::option::Option<&str> { fencepost_models::zookeeper::tree::path::parent(a0) }
+use fencepost_models::zookeeper::tree::path::name as _;
+fn i4360(a0: &str) -> &str { fencepost_models::zookeeper::tree::path::name(a0) }
+const fn i4361() -> &'static [fencepost_faults::FaultKind] { <fencepost_faults::FaultKind>::list() }
+use fencepost_faults::FaultLimits as _;
+fn i4363(it: &fencepost_faults::FaultLimits) { match it { fencepost_faults::FaultLimits { pause: f0, cut: f1, clock: f2, late_write: f3, .. } => { let _: *const std::option::Option<std::time::Duration> = f0; let _: *const std::option::Option<std::time::Duration> = f1; let _: *const std::option::Option<std::time::Duration> = f2; let _: *const std::option::Option<std::time::Duration> = f3; } } }
+fn i4364(a0: fencepost_faults::FaultLimits, a1: &mut fencepost_faults::Plan, a2: &fencepost_faults::Stage) { <fencepost_faults::FaultLimits>::apply(a0, a1, a2) }
+fn i4365() where fencepost_faults::FaultLimits: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+use fencepost_faults::MASTER as _;
+const i4367: &str = fencepost_faults::MASTER;
+use fencepost::check::Assumed as _;
+fn i4369(it: &fencepost::check::Assumed) { match it { fencepost::check::Assumed { .. } => { } } }
+const fn i4370<'s>(a0: &'s fencepost::check::Assumed) -> fencepost_faults::FaultLimits { <fencepost::check::Assumed>::limits(a0) }
+fn i4371() where fencepost::check::Assumed: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin + std::str::FromStr {}
+use fencepost::check::Case as _;
+fn i4373(it: &fencepost::check::Case) { match it { fencepost::check::Case { name: f0, hold_ms: f1, level: f2, cause: f3, blocked_ms: f4, stays_blocked: f5, .. } => { let _: *const &'static str = f0; let _: *const u64 = f1; let _: *const fencepost::judge::Level = f2; let _: *const std::option::Option<std::string::String> = f3; let _: *const u64 = f4; let _: *const bool = f5; } } }
+fn i4374() where fencepost::check::Case: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+use fencepost::check::LostLock as _;
+fn i4376(it: &fencepost::check::LostLock) { match it { fencepost::check::LostLock { lost_lock_ms: f0, outage: f1, forgotten_at_restart: f2, .. } => { let _: *const std::option::Option<u64> = f0; let _: *const std::option::Option<fencepost::check::Outage> = f1; let _: *const bool = f2; } } }
+fn i4377() where fencepost::check::LostLock: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+use fencepost::check::Outage as _;
+fn i4379(it: &fencepost::check::Outage) { match it { fencepost::check::Outage::Unreachable {  } => { } _ => {} } }
+fn i4380(it: &fencepost::check::Outage) { match it { fencepost::check::Outage::Down {  } => { } _ => {} } }
+fn i4381() where fencepost::check::Outage: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+use fencepost::check::Margin as _;
+fn i4383(it: &fencepost::check::Margin) { match it { fencepost::check::Margin { fault: f0, hold_ms: f1, two_holders_ms: f2, lost_data_ms: f3, tried_up_to_ms: f4, assumed_ms: f5, level: f6, .. } => { let _: *const &'static str = f0; let _: *const u64 = f1; let _: *const std::option::Option<u64> = f2; let _: *const std::option::Option<u64> = f3; let _: *const u64 = f4; let _: *const std::option::Option<u64> = f5; let _: *const fencepost::judge::Level = f6; } } }
+fn i4384() where fencepost::check::Margin: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i4385(it: &fencepost::check::NoQuestion) { match it { fencepost::check::NoQuestion::Danger { lock: f0, name: f1, danger: f2 } => { let _: *const std::string::String = f0; let _: *const std::string::String = f1; let _: *const std::string::String = f2; } _ => {} } }
+fn i4386(it: &fencepost::check::NoQuestion) { match it { fencepost::check::NoQuestion::Value { setting: f0, reason: f1 } => { let _: *const std::string::String = f0; let _: *const std::string::String = f1; } _ => {} } }
+use fencepost::check::RandomRun as _;
+fn i4388(it: &fencepost::check::RandomRun) { match it { fencepost::check::RandomRun { seed: f0, level: f1, cause: f2, .. } => { let _: *const u64 = f0; let _: *const fencepost::judge::Level = f1; let _: *const std::string::String = f2; } } }
+fn i4389() where fencepost::check::RandomRun: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+use fencepost::check::RandomRuns as _;
+fn i4391(it: &fencepost::check::RandomRuns) { match it { fencepost::check::RandomRuns { runs: f0, found: f1, .. } => { let _: *const u64 = f0; let _: *const std::vec::Vec<fencepost::check::RandomRun> = f1; } } }
+fn i4392() where fencepost::check::RandomRuns: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i4393(it: &fencepost::check::CheckReport) { match it { fencepost::check::CheckReport { lock: f0, servers: f1, safe: f2, level: f3, margins: f4, lost_lock: f5, cases: f6, random: f7, warnings: f8, troubles: f9, worst: f10, cures: f11, cost: f12, base: f13, seeds: f14, elapsed_ms: f15, .. } => { let _: *const fencepost::check::LockReport = f0; let _: *const &'static str = f1; let _: *const std::option::Option<bool> = f2; let _: *const fencepost::judge::Level = f3; let _: *const std::vec::Vec<fencepost::check::Margin> = f4; let _: *const std::option::Option<fencepost::check::LostLock> = f5; let _: *const std::vec::Vec<fencepost::check::Case> = f6; let _: *const fencepost::check::RandomRuns = f7; let _: *const std::vec::Vec<std::string::String> = f8; let _: *const std::vec::Vec<fencepost::check::TroubleReport> = f9; let _: *const std::option::Option<fencepost::check::Worst> = f10; let _: *const std::vec::Vec<fencepost::check::CureReport> = f11; let _: *const std::option::Option<fencepost::check::Cost> = f12; let _: *const fencepost::check::Base = f13; let _: *const std::ops::Range<u64> = f14; let _: *const u64 = f15; } } }
+fn i4394<'s>(a0: &'s fencepost::check::CheckReport) -> bool { <fencepost::check::CheckReport>::is_all_judged(a0) }
+fn i4395<'s>(a0: &'s fencepost::check::CheckReport, a1: &str) -> std::option::Option<&'s fencepost::scenario::Scenario> { <fencepost::check::CheckReport>::run(a0, a1) }
+fn i4396<'s>(a0: &'s fencepost::check::CheckReport) -> std::vec::Vec<std::string::String> { <fencepost::check::CheckReport>::run_names(a0) }
+fn i4397(it: &fencepost::check::CureReport) { match it { fencepost::check::CureReport { change: f0, settings: f1, code: f2, catch: f3, level: f4, margins: f5, lost_lock: f6, cases: f7, finishes_work: f8, violating: f9, harmful: f10, runs: f11, cost: f12, .. } => { let _: *const std::string::String = f0; let _: *const std::vec::Vec<std::string::String> = f1; let _: *const std::string::String = f2; let _: *const std::string::String = f3; let _: *const fencepost::judge::Level = f4; let _: *const std::vec::Vec<fencepost::check::Margin> = f5; let _: *const std::option::Option<fencepost::check::LostLock> = f6; let _: *const std::vec::Vec<fencepost::check::Case> = f7; let _: *const bool = f8; let _: *const u64 = f9; let _: *const u64 = f10; let _: *const u64 = f11; let _: *const fencepost::check::Cost = f12; } } }
+fn i4398(it: &fencepost::check::LockReport) { match it { fencepost::check::LockReport { name: f0, class: f1, library: f2, version: f3, language: f4, server: f5, recipe: f6, has_token: f7, lease_ms: f8, granted_lease_ms: f9, is_renewed: f10, hold_ms: f11, run_version: f12, differs: f13, .. } => { let _: *const std::string::String = f0; let _: *const std::option::Option<std::string::String> = f1; let _: *const std::option::Option<std::string::String> = f2; let _: *const std::option::Option<std::string::String> = f3; let _: *const std::option::Option<std::string::String> = f4; let _: *const std::option::Option<&'static str> = f5; let _: *const &'static str = f6; let _: *const bool = f7; let _: *const std::option::Option<u64> = f8; let _: *const std::option::Option<u64> = f9; let _: *const bool = f10; let _: *const u64 = f11; let _: *const std::option::Option<std::string::String> = f12; let _: *const std::vec::Vec<std::string::String> = f13; } } }
+fn i4399(a0: fencepost::check::Check, a1: fencepost::check::Assumed) -> fencepost::check::Check { <fencepost::check::Check>::assume(a0, a1) }
+const fn i4400(a0: fencepost::check::Check, a1: bool) -> fencepost::check::Check { <fencepost::check::Check>::rates(a0, a1) }
+use fencepost::trial::Doubt as _;
+fn i4402(it: &fencepost::trial::Doubt) { match it { fencepost::trial::Doubt { cause: f0, next_step: f1, .. } => { let _: *const std::string::String = f0; let _: *const std::string::String = f1; } } }
+fn i4403() where fencepost::trial::Doubt: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i4404(it: &fencepost::trial::TrialError) { match it { fencepost::trial::TrialError::Command { option: f0, problem: f1 } => { let _: *const &'static str = f0; let _: *const std::string::String = f1; } _ => {} } }
+fn i4405(it: &fencepost::trial::TrialError) { match it { fencepost::trial::TrialError::NoVirtualTime { 0: f0 } => { let _: *const std::string::String = f0; } _ => {} } }
+fn i4406(it: &fencepost::trial::TrialError) { match it { fencepost::trial::TrialError::NeedsVirtualTime { 0: f0 } => { let _: *const &'static str = f0; } _ => {} } }
+use fencepost::trial::Verification as _;
+fn i4408(it: &fencepost::trial::Verification) { match it { fencepost::trial::Verification { passed: f0, ended: f1, output: f2, .. } => { let _: *const bool = f0; let _: *const std::string::String = f1; let _: *const std::vec::Vec<std::string::String> = f2; } } }
+fn i4409() where fencepost::trial::Verification: serde::Serialize + std::clone::Clone + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i4410<'a>(it: &fencepost::trial::TrialReport<'a>) { match it { fencepost::trial::TrialReport { run: f0, level: f1, warnings: f2, doubts: f3, verification: f4, time: f5, time_reason: f6, replays: f7, repeats: f8, never_began: f9, inconclusive: f10, end: f11, copies: f12, simulated: f13, .. } => { let _: *const fencepost::report::RunReport<'a> = f0; let _: *const fencepost::judge::Level = f1; let _: *const &'a [std::string::String] = f2; let _: *const &'a [fencepost::trial::Doubt] = f3; let _: *const std::option::Option<&'a fencepost::trial::Verification> = f4; let _: *const fencepost::trial::Time = f5; let _: *const std::option::Option<&'a str> = f6; let _: *const std::option::Option<bool> = f7; let _: *const fencepost::trial::Repeats = f8; let _: *const std::vec::Vec<&'static str> = f9; let _: *const &'a [fencepost::trial::Inconclusive] = f10; let _: *const fencepost::trial::End = f11; let _: *const &'a [fencepost::trial::CopyReport] = f12; let _: *const std::option::Option<std::string::String> = f13; } } }
+fn i4411(it: &fencepost::trial::Settings) { match it { fencepost::trial::Settings { command: f0, copies: f1, backend: f2, deployment: f3, troubles: f4, stock: f5, seed: f6, limit: f7, limit_follows_lease: f8, max_wait: f9, with: f10, accept: f11, setup: f12, verify: f13, time: f14, .. } => { let _: *const std::vec::Vec<std::ffi::OsString> = f0; let _: *const u16 = f1; let _: *const fencepost::scenario::Backend = f2; let _: *const fencepost::scenario::Deployment = f3; let _: *const std::vec::Vec<fencepost::trial::Trouble> = f4; let _: *const u64 = f5; let _: *const u64 = f6; let _: *const std::time::Duration = f7; let _: *const bool = f8; let _: *const std::option::Option<std::time::Duration> = f9; let _: *const std::option::Option<std::ffi::OsString> = f10; let _: *const std::vec::Vec<fencepost::judge::ViolationKind> = f11; let _: *const std::option::Option<std::ffi::OsString> = f12; let _: *const std::option::Option<std::ffi::OsString> = f13; let _: *const std::option::Option<fencepost::trial::Time> = f14; } } }
+use fencepost::trial::Time as _;
+fn i4413(it: &fencepost::trial::Time) { match it { fencepost::trial::Time::Virtual {  } => { } _ => {} } }
+fn i4414(it: &fencepost::trial::Time) { match it { fencepost::trial::Time::Real {  } => { } _ => {} } }
+fn i4415() where fencepost::trial::Time: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::fmt::Display + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i4416(it: &fencepost::trial::Trouble) { match it { fencepost::trial::Trouble::LateWrite {  } => { } _ => {} } }
+fn i4417(it: &fencepost::trial::Trouble) { match it { fencepost::trial::Trouble::MasterDies {  } => { } _ => {} } }
+fn i4418(it: &fencepost::trial::Trouble) { match it { fencepost::trial::Trouble::MasterDiesReplicaBehind {  } => { } _ => {} } }
+fn i4419(it: &fencepost::trial::Trouble) { match it { fencepost::trial::Trouble::Clock {  } => { } _ => {} } }
+const fn i4420() -> &'static [fencepost::trial::Trouble] { <fencepost::trial::Trouble>::list() }
+fn i4421(it: &fencepost::trial::Trial) { match it { fencepost::trial::Trial { scenario: f0, outcome: f1, copies: f2, never_began: f3, inconclusive: f4, end: f5, misspelt: f6, doubts: f7, verification: f8, warnings: f9, time: f10, time_reason: f11, .. } => { let _: *const fencepost::scenario::Scenario = f0; let _: *const fencepost::scenario::Outcome = f1; let _: *const std::vec::Vec<fencepost::trial::CopyReport> = f2; let _: *const std::vec::Vec<fencepost::trial::Trouble> = f3; let _: *const std::vec::Vec<fencepost::trial::Inconclusive> = f4; let _: *const fencepost::trial::End = f5; let _: *const std::vec::Vec<std::string::String> = f6; let _: *const std::vec::Vec<fencepost::trial::Doubt> = f7; let _: *const std::option::Option<fencepost::trial::Verification> = f8; let _: *const std::vec::Vec<std::string::String> = f9; let _: *const fencepost::trial::Time = f10; let _: *const std::option::Option<std::string::String> = f11; } } }
+fn i4422<'s>(a0: &'s fencepost::trial::Trial) -> bool { <fencepost::trial::Trial>::has_failed(a0) }
+fn i4423<'s>(a0: &'s fencepost::trial::Trial) -> fencepost::judge::Level { <fencepost::trial::Trial>::level(a0) }
+use fencepost::faults::FaultLimits as _;
+use fencepost::faults::MASTER as _;
+fn i4426<'a>(it: &fencepost::report::RunReport<'a>) { match it { fencepost::report::RunReport { scenario: f0, seed: f1, digest: f2, backend: f3, recipe: f4, fencing: f5, simulated_ms: f6, events: f7, messages: f8, stock_initial: f9, stock_remaining: f10, sold: f11, oversold: f12, missing: f13, doubled: f14, fenced_off: f15, max_holders: f16, waits: f17, violations: f18, unjudged: f19, faults: f20, expected: f21, as_expected: f22, level: f23, untested: f24, warnings: f25, .. } => { let _: *const &'a str = f0; let _: *const u64 = f1; let _: *const fencepost::world::Digest = f2; let _: *const std::option::Option<&'static str> = f3; let _: *const &'static str = f4; let _: *const fencepost_models::shop::Fencing = f5; let _: *const u64 = f6; let _: *const u64 = f7; let _: *const u64 = f8; let _: *const u64 = f9; let _: *const u64 = f10; let _: *const u64 = f11; let _: *const u64 = f12; let _: *const u64 = f13; let _: *const u64 = f14; let _: *const u64 = f15; let _: *const usize = f16; let _: *const fencepost::report::WaitsReport = f17; let _: *const std::vec::Vec<fencepost::report::ViolationReport<'a>> = f18; let _: *const &'a [fencepost::judge::Unjudged] = f19; let _: *const std::vec::Vec<fencepost::report::FaultReport> = f20; let _: *const std::option::Option<std::vec::Vec<fencepost::judge::ViolationKind>> = f21; let _: *const bool = f22; let _: *const fencepost::judge::Level = f23; let _: *const std::option::Option<fencepost::hunt::Untested> = f24; let _: *const std::vec::Vec<std::string::String> = f25; } } }
+fn i4427(it: &fencepost::corpus::Known) { match it { fencepost::corpus::Known { name: f0, group: f1, toml: f2, .. } => { let _: *const &'static str = f0; let _: *const &'static str = f1; let _: *const &'static str = f2; } } }
+use fencepost::scenario::FaultLimits as _;
+fn i4429(it: &fencepost::scenario::Backend) { match it { fencepost::scenario::Backend::Etcd { 0: f0 } => { let _: *const fencepost::scenario::Etcd = f0; } _ => {} } }
+fn i4430(it: &fencepost::scenario::Backend) { match it { fencepost::scenario::Backend::Consul { 0: f0 } => { let _: *const fencepost::scenario::Consul = f0; } _ => {} } }
+fn i4431(it: &fencepost::scenario::Backend) { match it { fencepost::scenario::Backend::MySql { 0: f0 } => { let _: *const fencepost::scenario::MySql = f0; } _ => {} } }
+fn i4432() -> &'static [fencepost::scenario::Backend] { <fencepost::scenario::Backend>::list() }
+fn i4433(it: &fencepost::scenario::Version) { match it { fencepost::scenario::Version::Etcd { 0: f0 } => { let _: *const fencepost::scenario::EtcdRelease = f0; } _ => {} } }
+fn i4434(it: &fencepost::scenario::Version) { match it { fencepost::scenario::Version::MySql { 0: f0 } => { } _ => {} } }
+fn i4435(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::EtcdMutex { 0: f0 } => { let _: *const fencepost::scenario::EtcdLockSettings = f0; } _ => {} } }
+fn i4436(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::EtcdElection { 0: f0 } => { let _: *const fencepost::scenario::EtcdLockSettings = f0; } _ => {} } }
+fn i4437(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::ConsulLock { 0: f0 } => { let _: *const fencepost::scenario::ConsulLockSettings = f0; } _ => {} } }
+fn i4438(it: &fencepost::scenario::Recipe) { match it { fencepost::scenario::Recipe::GetLock { 0: f0 } => { } _ => {} } }
+fn i4439() -> &'static [fencepost::scenario::Recipe] { <fencepost::scenario::Recipe>::list() }
+fn i4440(it: &fencepost::scenario::Scenario) { match it { fencepost::scenario::Scenario { title: f0, explain: f1, cures: f2, seed: f3, duration: f4, backend: f5, deployment: f6, lock: f7, shop: f8, load: f9, network: f10, faults: f11, random_faults: f12, random_on: f13, random_focused: f14, random_pairs: f15, random_limits: f16, limits: f17, stuck_after: f18, max_wait: f19, invariants: f20, expect: f21, tasks: f22, .. } => { let _: *const std::string::String = f0; let _: *const std::string::String = f1; let _: *const std::vec::Vec<std::string::String> = f2; let _: *const u64 = f3; let _: *const std::time::Duration = f4; let _: *const std::option::Option<fencepost::scenario::Backend> = f5; let _: *const fencepost::scenario::Deployment = f6; let _: *const fencepost::scenario::Recipe = f7; let _: *const fencepost::scenario::Shop = f8; let _: *const std::option::Option<fencepost_models::load::LoadSettings> = f9; let _: *const fencepost::scenario::NetworkSettings = f10; let _: *const fencepost_faults::Plan = f11; let _: *const std::option::Option<fencepost_faults::RandomFaults> = f12; let _: *const std::option::Option<fencepost_faults::FaultTargets> = f13; let _: *const bool = f14; let _: *const bool = f15; let _: *const fencepost_faults::FaultLimits = f16; let _: *const fencepost::world::Limits = f17; let _: *const std::option::Option<std::time::Duration> = f18; let _: *const std::option::Option<std::time::Duration> = f19; let _: *const std::vec::Vec<fencepost::judge::Invariant> = f20; let _: *const std::option::Option<std::collections::BTreeSet<fencepost::judge::ViolationKind>> = f21; let _: *const std::vec::Vec<fencepost::scenario::Task> = f22; } } }
+fn i4441() where fencepost::scenario::Scenario: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+use fencepost::judge::Level as _;
+fn i4443(it: &fencepost::judge::Level) { match it { fencepost::judge::Level::Holds {  } => { } _ => {} } }
+fn i4444(it: &fencepost::judge::Level) { match it { fencepost::judge::Level::NotJudged {  } => { } _ => {} } }
+fn i4445(it: &fencepost::judge::Level) { match it { fencepost::judge::Level::Overlaps {  } => { } _ => {} } }
+fn i4446(it: &fencepost::judge::Level) { match it { fencepost::judge::Level::GetsStuck {  } => { } _ => {} } }
+fn i4447(it: &fencepost::judge::Level) { match it { fencepost::judge::Level::LosesData {  } => { } _ => {} } }
+fn i4448(a0: impl std::iter::IntoIterator<Item = fencepost::judge::ViolationKind>) -> fencepost::judge::Level { <fencepost::judge::Level>::of(a0) }
+const fn i4449(a0: fencepost::judge::Level) -> &'static str { <fencepost::judge::Level>::as_str(a0) }
+fn i4450() where fencepost::judge::Level: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::Ord + std::cmp::PartialEq + std::cmp::PartialOrd + std::fmt::Debug + std::fmt::Display + std::hash::Hash + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+use fencepost::scenario::Balance as _;
+fn i4452(it: &fencepost::scenario::Balance) { match it { fencepost::scenario::Balance::RoundRobin {  } => { } _ => {} } }
+fn i4453(it: &fencepost::scenario::Balance) { match it { fencepost::scenario::Balance::First {  } => { } _ => {} } }
+const i4454: &'static [(&'static str,fencepost::scenario::Balance,)] = <fencepost::scenario::Balance>::ALL;
+const fn i4455(a0: fencepost::scenario::Balance) -> &'static str { <fencepost::scenario::Balance>::as_str(a0) }
+fn i4456() where fencepost::scenario::Balance: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+use fencepost::scenario::MySql as _;
+fn i4458(it: &fencepost::scenario::MySql) { match it { fencepost::scenario::MySql { wait_timeout: f0, replicas: f1, galera_nodes: f2, balance: f3, pool: f4, .. } => { let _: *const std::time::Duration = f0; let _: *const u16 = f1; let _: *const u16 = f2; let _: *const fencepost::scenario::Balance = f3; let _: *const bool = f4; } } }
+fn i4459() where fencepost::scenario::MySql: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i4460(it: &fencepost::scenario::PostgreSql) { match it { fencepost::scenario::PostgreSql { replicas: f0, server: f1, keepalive: f2, pooler: f3, pool: f4, pooler_keepalive: f5, user_timeout: f6, .. } => { let _: *const u16 = f0; let _: *const fencepost_models::postgresql::ServerSettings = f1; let _: *const fencepost::world::Keepalive = f2; let _: *const std::option::Option<fencepost_models::postgresql::PoolMode> = f3; let _: *const fencepost_models::postgresql::PoolerSettings = f4; let _: *const fencepost::world::Keepalive = f5; let _: *const std::time::Duration = f6; } } }
+use fencepost::scenario::Consul as _;
+fn i4462(it: &fencepost::scenario::Consul) { match it { fencepost::scenario::Consul { servers: f0, raft_multiplier: f1, .. } => { let _: *const u16 = f0; let _: *const u32 = f1; } } }
+fn i4463() where fencepost::scenario::Consul: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+use fencepost::scenario::ConsulLockSettings as _;
+fn i4465(it: &fencepost::scenario::ConsulLockSettings) { match it { fencepost::scenario::ConsulLockSettings { key: f0, ttl: f1, lock_delay: f2, health_check: f3, deletes: f4, monitor_retries: f5, monitor_retry_time: f6, on_lost: f7, token: f8, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const std::time::Duration = f2; let _: *const bool = f3; let _: *const bool = f4; let _: *const u32 = f5; let _: *const std::time::Duration = f6; let _: *const fencepost_models::locks::curator::Reaction = f7; let _: *const fencepost::scenario::ConsulToken = f8; } } }
+fn i4466() where fencepost::scenario::ConsulLockSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+use fencepost::scenario::ConsulToken as _;
+fn i4468(it: &fencepost::scenario::ConsulToken) { match it { fencepost::scenario::ConsulToken::LockIndex {  } => { } _ => {} } }
+fn i4469(it: &fencepost::scenario::ConsulToken) { match it { fencepost::scenario::ConsulToken::ModifyIndex {  } => { } _ => {} } }
+fn i4470() where fencepost::scenario::ConsulToken: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+use fencepost::scenario::Etcd as _;
+fn i4472(it: &fencepost::scenario::Etcd) { match it { fencepost::scenario::Etcd { servers: f0, heartbeat_interval: f1, election_timeout: f2, auto_compaction_retention: f3, .. } => { let _: *const u16 = f0; let _: *const std::time::Duration = f1; let _: *const std::time::Duration = f2; let _: *const std::option::Option<std::time::Duration> = f3; } } }
+fn i4473() where fencepost::scenario::Etcd: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+use fencepost::scenario::EtcdLockSettings as _;
+fn i4475(it: &fencepost::scenario::EtcdLockSettings) { match it { fencepost::scenario::EtcdLockSettings { name: f0, ttl: f1, on_lost: f2, has_stock: f3, compares_key: f4, serializable_reads: f5, dial_keep_alive_time: f6, dial_keep_alive_timeout: f7, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const fencepost_models::locks::curator::Reaction = f2; let _: *const bool = f3; let _: *const bool = f4; let _: *const bool = f5; let _: *const std::option::Option<std::time::Duration> = f6; let _: *const std::time::Duration = f7; } } }
+fn i4476() where fencepost::scenario::EtcdLockSettings: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+use fencepost::scenario::EtcdRelease as _;
+fn i4478(it: &fencepost::scenario::EtcdRelease) { match it { fencepost::scenario::EtcdRelease::Etcd34 {  } => { } _ => {} } }
+fn i4479(it: &fencepost::scenario::EtcdRelease) { match it { fencepost::scenario::EtcdRelease::Etcd36 {  } => { } _ => {} } }
+const i4480: &'static [(&'static str,fencepost::scenario::EtcdRelease,)] = <fencepost::scenario::EtcdRelease>::ALL;
+const fn i4481(a0: fencepost::scenario::EtcdRelease) -> &'static str { <fencepost::scenario::EtcdRelease>::as_str(a0) }
+const fn i4482(a0: fencepost::scenario::EtcdRelease) -> &'static str { <fencepost::scenario::EtcdRelease>::product(a0) }
+fn i4483() where fencepost::scenario::EtcdRelease: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+use fencepost::models::locks::Reaction as _;
+use fencepost::models::locks::rows::dynamodb::DynamoDbVersion as _;
