@@ -1,15 +1,16 @@
 //! What earlier releases have written opens in this one.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Output;
 
+use fencepost::check::Assumed;
 use fencepost::hunt::HuntReport;
 use fencepost::scenario::Scenario;
 use serde_json::Value;
 
-use super::{fencepost, folder, path, stderr, stdout};
+use super::{fencepost, folder, json, line, path, stderr, stdout};
 
 fn released(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released").join(name)
@@ -36,14 +37,34 @@ fn scenarios_are_read_whole_and_run_as_they_did() {
                 ["ttl = ", "timeout_s = 0", "replicas = 2"].iter().any(|it| line.starts_with(it));
             assert!(is_default || written.contains(line), "{name} has lost: {line}\n{written}");
         }
-        assert_eq!(Scenario::from_toml(name, &written).expect("reads what it writes"), scenario);
-        let run = scenario.run(scenario.seed).expect("runs").run;
-        assert_eq!(
-            run.history.digest().to_string(),
-            digest,
-            "{name}: if a model is corrected, the changelog has to say so"
-        );
+        check_run(name, &scenario, digest);
     }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn scenarios_of_etcd_consul_and_mysql_run_as_they_did() {
+    let digests = text("digests-001b6bb.txt");
+    assert_eq!(digests.lines().count(), 8);
+    for line in digests.lines() {
+        let (name, digest) = line.split_once(' ').expect("a name and a digest");
+        let toml = text(&format!("scenarios-001b6bb/{name}.toml"));
+        let scenario = Scenario::from_toml(name, &toml).unwrap_or_else(|error| panic!("{error}"));
+        check_run(name, &scenario, digest);
+    }
+}
+
+/// Checks that a scenario is the same after it is written and read, and that its run has this digest.
+#[track_caller]
+fn check_run(name: &str, scenario: &Scenario, digest: &str) {
+    let again = Scenario::from_toml(name, &scenario.to_toml()).expect("reads what it writes");
+    assert_eq!(&again, scenario);
+    let run = scenario.run(scenario.seed).expect("runs").run;
+    assert_eq!(
+        run.history.digest().to_string(),
+        digest,
+        "{name}: if a model is corrected, the changelog has to say so"
+    );
 }
 
 #[test]
@@ -80,7 +101,11 @@ fn check_refused(folder: &Path, seeds: &str, words: &[&str]) {
 
 #[test]
 fn a_half_done_hunt_is_shown_as_far_as_it_goes() {
-    for (name, so_far) in [("half-done", "117 of 100000"), ("half-done-9226c9a", "14 of 120")] {
+    for (name, so_far) in [
+        ("half-done", "117 of 100000"),
+        ("half-done-9226c9a", "14 of 120"),
+        ("half-done-001b6bb", "26 of 120"),
+    ] {
         let merged = fencepost(&["merge", path(&released(name))]);
         assert_eq!(merged.status.code(), Some(130), "{}", stderr(&merged));
         let page = stdout(&merged);
@@ -91,12 +116,16 @@ fn a_half_done_hunt_is_shown_as_far_as_it_goes() {
 
 #[test]
 fn a_half_done_hunt_with_the_same_runs_is_resumed_and_ends_like_an_undivided_one() {
-    let (half_done, whole) = (copy_of("half-done-9226c9a", "same"), folder("released/whole"));
-    let resumed = resume(&half_done, "0..120");
-    assert!(stderr(&resumed).contains("resuming: 14 of 120"), "{}", stderr(&resumed));
+    let whole = folder("released/whole");
     resume(&whole, "0..120");
     let report = |folder: &Path| fs::read_to_string(folder.join("report.json")).expect("a report");
-    assert_eq!(report(&half_done), report(&whole));
+    for (name, done) in [("half-done-9226c9a", 14), ("half-done-001b6bb", 26)] {
+        let half_done = copy_of(name, "same");
+        let resumed = resume(&half_done, "0..120");
+        let said = stderr(&resumed);
+        assert!(said.contains(&format!("resuming: {done} of 120")), "{name}: {said}");
+        assert_eq!(report(&half_done), report(&whole), "{name}");
+    }
 }
 
 #[test]
@@ -124,4 +153,50 @@ fn a_finished_hunt_stays_whole_and_is_shown() {
 fn a_trace_is_what_it_was() {
     let run = fencepost(&["run", "paused-holder", "--format", "trace"]);
     assert_eq!(stdout(&run), text("paused-holder.trace"), "{}", stderr(&run));
+}
+
+/// The path of each value in a JSON document with its type, such as `.cases[].name` and `string`.
+///
+/// Each path is there with `null` too: the runs decide whether a value is `null`, so it stands for any type.
+fn shape(path: &str, value: &Value) -> BTreeSet<(String, &'static str)> {
+    let (kind, mut all) = match value {
+        Value::Null => ("null", BTreeSet::new()),
+        Value::Bool(_) => ("boolean", BTreeSet::new()),
+        Value::Number(_) => ("number", BTreeSet::new()),
+        Value::String(_) => ("string", BTreeSet::new()),
+        Value::Array(items) => {
+            ("array", items.iter().flat_map(|item| shape(&format!("{path}[]"), item)).collect())
+        }
+        Value::Object(members) => {
+            // These keys are the violations that the runs happened to show.
+            let is_counts = path.ends_with(".violations");
+            let inner = members.iter().flat_map(|(key, member)| {
+                shape(&format!("{path}.{}", if is_counts { "*" } else { key }), member)
+            });
+            ("object", inner.collect())
+        }
+    };
+    all.extend([(path.to_owned(), kind), (path.to_owned(), "null")]);
+    all
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn the_answer_of_check_keeps_its_keys_and_their_types() {
+    let before: Value = serde_json::from_str(&text("check-001b6bb.json")).expect("JSON");
+    let now = json(&line("check redis-py --set timeout=10 --set work=2s --seeds 2 --format json"));
+    let (before, now) = (shape("", &before), shape("", &now));
+    assert!(before.contains(&(".cures[].margins[].two_holders_ms".to_owned(), "number")));
+    let lost: Vec<_> = before.difference(&now).collect();
+    assert!(lost.is_empty(), "the answer has lost: {lost:?}");
+}
+
+#[test]
+fn every_case_of_check_can_still_be_left_out() {
+    let cases = text("cases-001b6bb.txt");
+    assert_eq!(cases.lines().count(), 15);
+    for case in cases.lines() {
+        let assumed = format!("{case}=never").parse::<Assumed>();
+        assert_ne!(assumed.unwrap_or_else(|error| panic!("{error}")), Assumed::default(), "{case}");
+    }
 }
