@@ -88,7 +88,7 @@ fn a_fault_stays_with_its_event_when_the_lock_or_the_servers_change() {
 #[test]
 fn released_addresses_show_the_same_runs() {
     let pause = "add=pause for=15s node=buyer-1 at=1900ms";
-    let addresses: [(&str, &[&str], &str); 3] = [
+    let addresses: [(&str, &[&str], &str); 4] = [
         (
             "paused-holder",
             &[pause, "task=2", "lock.recipe=zookeeper"],
@@ -100,6 +100,12 @@ fn released_addresses_show_the_same_runs() {
             "b7db1b21535fcd145f5c37c6de38bd30",
         ),
         ("clocks", &["lock.recipe=redlock", "faults.1.at=1s"], "e27aeafbf1caf898efc33ab226df1a99"),
+        // With `lock`, the pause stays with its event.
+        (
+            "paused-holder",
+            &[pause, "lock=etcd-mutex", "lock.ttl=5s"],
+            "d78e4627a68d4866261c966d1fc0da35",
+        ),
     ];
     for (lesson, changes, digest) in addresses {
         let scenario = edited(json!({"from": lesson}), changes).unwrap().scenario;
