@@ -185,7 +185,12 @@ fn whoever_spoke_first_is_heard_first() {
         client.send(&["PING"]);
         assert_eq!(client.receive(), Some(Reply::status("PONG")));
     }
+    let mut third = served.client("redis");
     for round in 0..200 {
+        // The kernel keeps the order of two sockets only if the server is not inside `write` on one of them. The
+        // server has left that call when it answers on a third connection.
+        third.send(&["PING"]);
+        assert_eq!(third.receive(), Some(Reply::status("PONG")));
         let value = round.to_string();
         first.send(&["SET", "key", &value]);
         second.send(&["GET", "key"]);
