@@ -24,8 +24,9 @@ pub struct FaultLimits {
 /// TCP doubles its wait after each lost packet, so a cut delays a message by up to twice its length.
 const BACKOFF: u32 = 2;
 
-/// A delay hits the request and the answer of a read and of a write.
-const MESSAGES_PER_ORDER: u32 = 4;
+/// TCP waits this long after the first packet of a connection is lost, however short the cut is. Source: Linux,
+/// `TCP_TIMEOUT_INIT`.
+const FIRST_WAIT: Duration = Duration::from_secs(1);
 
 impl FaultLimits {
     /// Shortens the faults of a plan to the limits. Removes those for which nothing is left.
@@ -51,11 +52,11 @@ impl FaultLimits {
             FaultClass::Holds => take_length(&mut self.cut, length, 1),
             FaultClass::CutsLinks => {
                 (only_store || take_length(&mut self.cut, length, 1))
-                    && (!hits_store || take_length(&mut self.late_write, length, BACKOFF))
+                    && (!hits_store || take_cut(&mut self.late_write, length))
             }
             FaultClass::Slows => {
-                (only_store || take(&mut self.cut, by, MESSAGES_PER_ORDER))
-                    && (!hits_store || take(&mut self.late_write, by, MESSAGES_PER_ORDER))
+                (only_store || take_delay(&mut self.cut, by, length))
+                    && (!hits_store || take_delay(&mut self.late_write, by, length))
             }
             FaultClass::StepsClock => {
                 let mut step = Duration::from_nanos(by_nanos.unsigned_abs());
@@ -90,4 +91,24 @@ fn take(left: &mut Option<Duration>, size: &mut Duration, times: u32) -> bool {
 /// The same for the length of a fault. A fault without a length lasts for ever.
 fn take_length(left: &mut Option<Duration>, length: &mut Option<Duration>, times: u32) -> bool {
     left.is_none() || take(left, length.get_or_insert(Duration::MAX), times)
+}
+
+/// Shortens a cut, so that it delays no request by more than what is left.
+fn take_cut(left: &mut Option<Duration>, length: &mut Option<Duration>) -> bool {
+    let Some(all) = *left else { return true };
+    let mut rest = Some(all.saturating_sub(FIRST_WAIT));
+    let remains = take_length(&mut rest, length, BACKOFF);
+    *left = if remains { rest } else { *left };
+    remains
+}
+
+/// Shortens a delay and the time for which it lasts. A client can send any number of messages in a row, and each is
+/// slow. But together they lose no more than the fault's length and one last delay.
+fn take_delay(
+    left: &mut Option<Duration>,
+    by: &mut Duration,
+    length: &mut Option<Duration>,
+) -> bool {
+    *by = (*by).min(left.map_or(*by, |left| left / 2));
+    take(left, by, 1) && take_length(left, length, 1)
 }
