@@ -83,6 +83,9 @@ impl Renewed {
         host: &Host,
         how: Renewal,
     ) -> Result<bool, CallError> {
+        // ioredis, Lettuce and StackExchange.Redis connect again as soon as an idle connection breaks. The pools of the
+        // other clients look before they hand one out.
+        client.close_broken().await;
         let reply = match how {
             Renewal::Compares => self.run(client, EXTEND_IF_OWN).await?,
             Renewal::Retakes => self.run(client, EXTEND_OR_SET).await?,

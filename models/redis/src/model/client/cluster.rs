@@ -128,6 +128,12 @@ impl Cluster {
         wire.open().await.inspect_err(|_| self.suspect(node))
     }
 
+    pub(super) async fn close_broken(&mut self) {
+        for wire in self.wires.values_mut() {
+            wire.close_if_broken().await;
+        }
+    }
+
     fn wire(&mut self, node: NodeId) -> &mut Wire {
         self.wires.entry(node).or_insert_with(|| Wire::new(self.host.clone(), node, self.timeout))
     }

@@ -308,6 +308,16 @@ impl Client {
         self.wire().await?.open().await
     }
 
+    /// Drops each idle connection that the server or the network has closed. The next command opens a new one.
+    pub(crate) async fn close_broken(&mut self) {
+        if let Finder::Cluster(cluster) = &mut self.finder {
+            cluster.close_broken().await;
+        }
+        if let Some(wire) = &mut self.wire {
+            wire.close_if_broken().await;
+        }
+    }
+
     /// Returns the connection to the current server.
     async fn wire(&mut self) -> Result<&mut Wire, CallError> {
         if let Finder::Sentinels(sentinels) = &mut self.finder {
