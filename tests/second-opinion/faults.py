@@ -47,12 +47,13 @@ def case(stage: Stage, question: Question, rng: Random, moments: Moments, moment
     name = rng.choice(sorted(names))
     if name == KILLED_LATE_WRITE:
         write = moments.draw(rng, moment.client, before_write=True)
-        return _killed_with_late_write(stage, rng, write) if write else []
+        return _killed_with_late_write(stage, question, rng, write) if write else []
     return [Fault(name, it, moment.at, nanos(it.get("for", "")), moment.client, moment.event) for it in builders[name]()]
 
 
-def _killed_with_late_write(stage: Stage, rng: Random, write: Moment) -> list[Fault]:
-    size = LATE_BY if rng.random() < 0.8 else rng.uniform(0, LATE_BY)
+def _killed_with_late_write(stage: Stage, question: Question, rng: Random, write: Moment) -> list[Fault]:
+    most = min(LATE_BY, question.limits.get("late-write", LATE_BY))
+    size = most if rng.random() < 0.8 else rng.uniform(0, most)
     late = replace(sized(stage, rng, "late-write", size, write)[0], name=KILLED_LATE_WRITE)
     # The moment is a microsecond before the write, and the client must live until it has sent it.
     at = write.at + 2 * US + int(rng.choice([0, 0, rng.uniform(0, late.size - 2 * US)]))
