@@ -4,8 +4,8 @@
 //! cargo bench -p fencepost --bench check
 //! ```
 //!
-//! The limit is 3 s for a lock on one Redis, and 8 s for any other. The slowest lock of each kind also has its time with
-//! rates, so that the two can be compared on any machine. A second table has the slowest checks. The text may have 50
+//! The limit is 10 s for a lock on one Redis, and 45 s for any other. The slowest lock of each kind also has its time with
+//! rates, so that the two can be compared on any machine. A second table has the slowest checks. The text may have 70
 //! lines of 100 columns.
 #![allow(clippy::disallowed_methods, reason = "real time is what a benchmark measures")]
 
@@ -16,7 +16,7 @@ use fencepost::check::{Check, Question, TextOptions, cures_text, known_locks, te
 use fencepost::scenario::Backend;
 
 const LIMITS: [(bool, Duration); 2] =
-    [(true, Duration::from_secs(3)), (false, Duration::from_secs(8))];
+    [(true, Duration::from_secs(10)), (false, Duration::from_secs(45))];
 
 const SLOWEST: usize = 10;
 

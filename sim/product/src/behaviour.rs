@@ -2,9 +2,7 @@
 
 use std::time::Duration;
 
-use fencepost_core::message::Message;
-
-use crate::OwnCase;
+use crate::Row;
 
 /// How the servers behave under faults. The default fits servers that have none of these features.
 #[derive(Clone, Debug, Default)]
@@ -17,26 +15,14 @@ pub struct Behaviour {
     /// The note that a new leader writes, if the servers elect one. Clients then have a session on any server, and a new
     /// leader gives each session its whole time-out again.
     pub leader_event: Option<&'static str>,
-    /// The times of silence after which a server sends keepalives. It ends the session if they get no answer.
-    pub keepalives: Vec<Duration>,
     /// The silence after which a server ends a session whose client still runs. It limits a pause like a lease.
     pub idle_timeout: Option<Duration>,
     /// Notes that explain two holders, each with its explanation.
     pub causes: &'static [(&'static str, &'static str)],
-    /// The cases that `check` runs beside its own. The list is the same under all settings.
-    pub cases: &'static [OwnCase],
-    /// Classifies the clients' requests, if servers that watch each other have no work without a fault. These may rest
-    /// in the runs of a check.
-    pub rest: Option<fn(&Message) -> Request>,
+    /// The rows that `check` adds to its table of faults. They have the same names under all settings.
+    pub rows: &'static [Row],
+    /// Whether servers that watch each other have no work without a fault. These may rest in the runs of a check.
+    pub watchers_rest: bool,
     /// Whether the shards without the lock may rest too.
     pub other_shards_rest: bool,
-}
-
-/// The work that a client's request gives to other servers than its receiver.
-#[derive(Clone, Copy, Debug)]
-pub enum Request {
-    Local,
-    /// The client wants messages, which may come through other shards.
-    Subscribes,
-    WaitsForReplicas,
 }

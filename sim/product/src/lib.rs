@@ -19,8 +19,8 @@ pub mod protocol;
 mod system;
 pub mod timeline;
 
-pub use self::behaviour::{Behaviour, Request};
-pub use self::case::{Conditions, OwnCase, Plan, Variant, Watched};
+pub use self::behaviour::Behaviour;
+pub use self::case::{Act, Group, Length, Need, Row, Sizes, Target, Then};
 pub use self::client::{Buyers, Client, second};
 pub use self::method::{Method, Topology};
 pub use self::system::{Count, Operator, Servers, Setup, System, next_nodes, numbered};

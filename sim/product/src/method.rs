@@ -44,10 +44,6 @@ pub trait Method {
     const IS_READ_WRITE: bool = false;
     /// Whether a client can wait for the lock. Otherwise there is no lock, or the client asks only once.
     const WAITS: bool = true;
-    /// Whether a request that has waited through an outage can bring an expired permit, or delete the next holder's lock.
-    const LATE_REQUEST_HARMS: bool = false;
-    /// Whether the client that is back first after an outage declares the others dead.
-    const JUDGES_OTHERS: bool = false;
     /// The notes of the clients that faults can wait for.
     const EVENTS: &'static [&'static str] = &["acquired", "stock-seen", "releasing"];
     /// The notes with which a server grants this lock, if they are not the usual ones of the backend.

@@ -1,12 +1,10 @@
 //! Answers the question in two sentences.
 
-use std::collections::BTreeSet;
-
-use super::case::CaseName;
 use super::margin::Margin;
 use super::report::CheckReport;
 use super::times::about;
 use crate::judge::Level;
+use fencepost_search::table::NO_FAULT;
 
 /// A sentence names this many causes, and counts the others.
 const MOST_CAUSES: usize = 3;
@@ -14,7 +12,7 @@ const MOST_CAUSES: usize = 3;
 impl CheckReport {
     /// Answers the question in one or two sentences.
     pub fn answer(&self) -> String {
-        let calm = self.cases.iter().filter(|it| it.name == CaseName::NoFault.as_str());
+        let calm = self.cases.iter().filter(|it| it.name == NO_FAULT.name);
         if let Some(calm) = calm.max_by_key(|it| it.level).filter(|it| it.level > Level::NotJudged)
         {
             let cause = calm.cause.as_deref().unwrap_or_default();
@@ -58,20 +56,8 @@ impl CheckReport {
 
     /// Returns a clause such as `a process pause of 20 s or a killed server loses data`.
     fn causes(&self, level: Level) -> String {
-        let all = self.sentences(level);
-        let Some(&(_, result)) = all.first() else {
-            return "some random faults break the lock".to_owned();
-        };
-        let mut causes: Vec<String> =
-            all.into_iter().filter(|it| it.1 == result).map(|it| it.0).collect();
-        if causes.len() > MOST_CAUSES + 1 {
-            let more = causes.split_off(MOST_CAUSES).len();
-            causes.push(format!("one of {more} other faults"));
-        }
-        match causes.as_slice() {
-            [all @ .., last] if !all.is_empty() => format!("{} or {last} {result}", all.join(", ")),
-            causes => format!("{} {result}", causes.concat()),
-        }
+        clause(self.sentences(level))
+            .unwrap_or_else(|| "some random faults break the lock".to_owned())
     }
 
     /// Names the user's limit that is nearest to its margin.
@@ -99,16 +85,26 @@ impl CheckReport {
         Some(format!("Also, {}.", self.causes(level)))
     }
 
-    fn why_not_judged(&self) -> String {
-        let case = self
-            .cases
-            .iter()
-            .find(|it| it.level == Level::NotJudged)
-            .and_then(|it| it.cause.clone());
-        self.failure.clone().or(case).unwrap_or_else(|| {
-            let open = self.margins.iter().filter(|it| it.level == Level::NotJudged);
-            let open = Vec::from_iter(BTreeSet::from_iter(open.map(|it| it.fault))).join(", ");
-            format!("the lease is longer than the faults that were tried; set your limits with --assume ({open})")
-        })
+    pub(super) fn why_not_judged(&self) -> String {
+        let case = self.cases.iter().find(|it| it.level == Level::NotJudged);
+        let left_out =
+            || self.search.left_out.first().map(|first| format!("the search has left out {first}"));
+        let case = || case.and_then(|it| it.cause.clone());
+        self.failure.clone().or_else(left_out).or_else(case).unwrap_or_default()
     }
+}
+
+/// Joins the faults that have the same result as the first one. `None` if there are none.
+pub fn clause(all: Vec<(String, &'static str)>) -> Option<String> {
+    let result = all.first()?.1;
+    let mut causes: Vec<String> =
+        all.into_iter().filter(|it| it.1 == result).map(|it| it.0).collect();
+    if causes.len() > MOST_CAUSES + 1 {
+        let more = causes.split_off(MOST_CAUSES).len();
+        causes.push(format!("one of {more} other faults"));
+    }
+    Some(match causes.as_slice() {
+        [all @ .., last] if !all.is_empty() => format!("{} or {last} {result}", all.join(", ")),
+        causes => format!("{} {result}", causes.concat()),
+    })
 }

@@ -2,8 +2,7 @@
 
 use fencepost_faults::show;
 
-use super::probe::behaviour;
-use super::times::{self, about, millis};
+use super::times::{self, about, behaviour, millis};
 use crate::judge::{Level, ViolationKind as Kind};
 use crate::scenario::{Outcome, Scenario};
 use crate::story::{Ending, Mechanism};

@@ -1,22 +1,25 @@
-//! Puts the margins, the cases and the random faults of one lock together.
+//! Searches one lock with each of its holds, and puts the margins, the cases and the random faults together.
 
-use std::collections::BTreeSet;
 use std::ops::Range;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use fencepost_search::table::NO_FAULT;
+use fencepost_search::{Depth, Hint, Subject as _};
 use rayon::prelude::*;
 use toml_edit::Value;
 
 use super::assume::Assumed;
-use super::case::{Case, CaseName, all_limits, case, no_fault};
+use super::case::{self, Case};
 use super::cause::is_two_holders;
 use super::lost_lock::{LostLock, lost_lock};
-use super::margin::{Margin, SizedFault, margin};
-use super::probe::Probe;
+use super::margin::{Margin, SizedFault};
 use super::question::{Question, changed};
 use super::random::{Known, RandomRuns, random_runs};
+use super::report::Tried;
 use super::runner::{Runner, Watch};
-use super::times;
+use super::subject::Simulated;
+use super::times::{self, about, millis};
 use crate::judge::{Level, ViolationKind};
 use crate::scenario::{Fencing, Scenario};
 
@@ -30,63 +33,18 @@ pub struct Findings {
     pub lost_lock: Option<LostLock>,
     pub cases: Vec<Case>,
     pub random: RandomRuns,
+    pub tried: Tried,
+    /// For each hold, where faults have broken the lock.
+    pub hints: Vec<Vec<Hint>>,
     /// Whether an order was finished with every hold.
     pub finishes_work: bool,
-    /// Why a run has no verdict.
+    /// Why the lock as a whole has no verdict.
     pub failure: Option<String>,
     /// The kinds of violations that are known to happen within the user's limits.
-    kinds: BTreeSet<ViolationKind>,
+    kinds: Vec<ViolationKind>,
 }
 
 impl Findings {
-    pub fn of(
-        question: &Question,
-        assumed: &Assumed,
-        seeds: Option<Range<u64>>,
-        is_cure: bool,
-        watch: &Watch,
-    ) -> Self {
-        let base = &off_the_first_node(&question.scenario);
-        let mut runner =
-            Runner::new(watch, question.has_token() || base.shop.fencing != Fencing::Off);
-        let is_renewed = times::is_renewed(base, &runner);
-        let holds = times::holds(question, is_renewed);
-        if let Some(why) = times::too_long(base, &mut runner.fresh()) {
-            let hold = holds.first().copied().unwrap_or_default();
-            let calm = Case::new(CaseName::NoFault, hold).not_judged(Some(why.clone()));
-            let margins = SizedFault::ALL.map(|kind| without_fault(kind, &calm, hold, assumed));
-            let (margins, cases, failure) = (margins.to_vec(), vec![calm], Some(why));
-            let lost_lock = is_renewed.then(LostLock::default);
-            let all = Self { is_renewed, holds, lost_lock, finishes_work: true, ..Self::default() };
-            return Self { margins, cases, failure, ..all };
-        }
-        let usual = holds.first().filter(|_| is_renewed);
-        let (parts, lost_lock): (Vec<Self>, _) = rayon::join(
-            || holds.par_iter().map(|hold| Self::at(base, *hold, assumed, &runner)).collect(),
-            || usual.map(|hold| lost_lock(base, *hold, &mut runner.fresh())),
-        );
-        let mut all = Self { is_renewed, holds, lost_lock, finishes_work: true, ..Self::default() };
-        parts.into_iter().for_each(|part| all.add(part));
-        all.margins.sort_by_key(|it| {
-            (SizedFault::ALL.iter().position(|kind| kind.as_str() == it.fault), it.hold_ms)
-        });
-        let names = CaseName::all();
-        all.cases
-            .sort_by_key(|it| (names.iter().position(|case| case.as_str() == it.name), it.hold_ms));
-
-        let is_broken =
-            |it: &Case| it.name == CaseName::NoFault.as_str() && it.level != Level::Holds;
-        // The report takes only the level from a cure's random faults, and no level is worse than lost data.
-        let is_known = is_cure && all.level() == Level::LosesData;
-        if !is_known && !all.cases.iter().any(is_broken) {
-            let known = Known { level: all.level(), kinds: all.kinds.clone(), assumed, seeds };
-            let hold = all.holds.iter().copied().min().unwrap_or_default();
-            all.random = random_runs(base, hold, known, &mut runner);
-            all.failure = all.failure.or(runner.failure);
-        }
-        all
-    }
-
     pub fn level(&self) -> Level {
         let margins = self.margins.iter().map(|it| it.level);
         let cases = self.cases.iter().map(|it| it.level);
@@ -98,76 +56,184 @@ impl Findings {
     fn add(&mut self, mut other: Self) {
         self.margins.append(&mut other.margins);
         self.cases.append(&mut other.cases);
+        self.hints.append(&mut other.hints);
         self.kinds.append(&mut other.kinds);
+        self.tried.base_runs += other.tried.base_runs;
+        self.tried.moments += other.tried.moments;
+        self.tried.runs += other.tried.runs;
+        other.tried.left_out.retain(|it| !self.tried.left_out.contains(it));
+        self.tried.left_out.append(&mut other.tried.left_out);
         self.finishes_work &= other.finishes_work;
         self.failure = self.failure.take().or(other.failure);
     }
+}
 
-    /// Runs the margins and cases with one hold.
-    fn at(base: &Scenario, hold: Duration, assumed: &Assumed, runner: &Runner<'_>) -> Self {
-        let mut runner = runner.fresh();
-        let probe = Probe::new(base, hold, 0, &mut runner);
-        let calm = no_fault(base, hold, probe.as_ref(), &mut runner);
-        let mut all = Self {
-            finishes_work: probe.as_ref().is_some_and(|probe| probe.sells),
-            failure: runner.failure.clone(),
-            kinds: calm.kinds.iter().copied().collect(),
-            ..Self::default()
+/// The search of one lock, before it has begun.
+pub struct Search<'s> {
+    base: Scenario,
+    assumed: &'s Assumed,
+    /// The seeds of the random faults that the user has asked for.
+    seeds: Option<Range<u64>>,
+    depth: Depth,
+    counts_tokens: bool,
+    is_renewed: bool,
+    holds: Vec<Duration>,
+    pub seeks_lost_lock: bool,
+    /// The hints of the same lock before a change.
+    pub hints: &'s [Vec<Hint>],
+}
+
+impl<'s> Search<'s> {
+    pub fn new(
+        question: &Question,
+        assumed: &'s Assumed,
+        seeds: Option<Range<u64>>,
+        depth: Depth,
+        watch: &Watch,
+    ) -> Self {
+        let base = off_the_first_node(&question.scenario);
+        let counts_tokens = question.has_token() || base.shop.fencing != Fencing::Off;
+        let is_renewed = times::is_renewed(&base, &Runner::new(watch, counts_tokens));
+        let holds = times::holds(question, is_renewed);
+        Self {
+            base,
+            assumed,
+            seeds,
+            depth,
+            counts_tokens,
+            is_renewed,
+            holds,
+            seeks_lost_lock: is_renewed,
+            hints: &[],
+        }
+    }
+
+    /// Returns what is known without a search.
+    pub fn untried(&self) -> Findings {
+        let of_fault = |kind| {
+            self.holds
+                .iter()
+                .map(move |hold| Margin::untried(kind, *hold, self.assumed.limit(kind)))
         };
-        // A lock that fails without a fault would fail under every fault, and no fault would be the cause.
-        let is_worth = all.finishes_work && calm.level != Level::LosesData;
-        let Some(probe) = probe.filter(|_| is_worth) else {
-            all.margins =
-                SizedFault::ALL.map(|kind| without_fault(kind, &calm, hold, assumed)).to_vec();
-            all.cases.push(calm);
-            return all;
-        };
-        let part = |runner: Runner<'_>| Self {
+        Findings {
+            is_renewed: self.is_renewed,
+            holds: self.holds.clone(),
+            margins: SizedFault::ALL.into_iter().flat_map(of_fault).collect(),
+            lost_lock: self.is_renewed.then(LostLock::default),
             finishes_work: true,
-            failure: runner.failure,
-            ..Self::default()
-        };
-        let margins = SizedFault::ALL.into_par_iter().map(|kind| {
-            let mut runner = runner.fresh();
-            let mut margin = runner.confirmed(
-                |runner| margin(base, &probe, kind, assumed.limit(kind), runner),
-                |it| {
-                    it.breaks_from().and(it.run.as_deref().zip(Some(it.level.max(Level::Overlaps))))
-                },
+            ..Findings::default()
+        }
+    }
+
+    pub fn run(&self, watch: &Watch) -> Findings {
+        let runner = &Runner::new(watch, self.counts_tokens);
+        let (subject, mut all) =
+            (Simulated::new(&self.base, self.is_renewed, runner), self.untried());
+        if let Some(why) = self.too_long(&subject) {
+            all.cases.push(Case::new(&NO_FAULT, self.holds[0]).not_judged(Some(why.clone())));
+            all.tried.left_out.push("every fault".to_owned());
+            return Findings { failure: Some(why), ..all };
+        }
+        let at = |place| self.at(place, &subject, (runner, watch));
+        let (parts, lost_lock): (Vec<Findings>, _) = rayon::join(
+            || (0..self.holds.len()).into_par_iter().map(at).collect(),
+            || self.seeks_lost_lock.then(|| lost_lock(&self.base, self.holds[0], runner)),
+        );
+        (all.margins, all.lost_lock) = (Vec::new(), lost_lock);
+        parts.into_iter().for_each(|part| all.add(part));
+        all.margins.sort_by_key(|it| {
+            (SizedFault::ALL.iter().position(|kind| kind.as_str() == it.fault), it.hold_ms)
+        });
+        let rows = case::all();
+        all.cases.sort_by_key(|it| (rows.iter().position(|row| row.name == it.name), it.hold_ms));
+
+        let is_broken = |it: &Case| it.name == NO_FAULT.name && it.level != Level::Holds;
+        // The report takes only the level from a cure's random faults, and no level is worse than lost data.
+        let is_known = self.depth == Depth::Short && all.level() == Level::LosesData;
+        if !is_known && !all.cases.iter().any(is_broken) {
+            let (kinds, seeds) = (all.kinds.iter().copied().collect(), self.seeds.clone());
+            let known = Known { level: all.level(), kinds, assumed: self.assumed, seeds };
+            let hold = self.holds.iter().copied().min().unwrap_or_default();
+            (all.random, all.failure) = random_runs(&self.base, hold, known, runner);
+            all.tried
+                .left_out
+                .extend(all.failure.iter().map(|why| format!("the random faults: {why}")));
+        }
+        all
+    }
+
+    /// Says why no search fits the budget. A fault can harm a session until its lease ends, so most runs last that long.
+    fn too_long(&self, subject: &Simulated<'_>) -> Option<String> {
+        let facts = subject.facts();
+        let lasts = self.base.granted_lease().filter(|_| facts.has_sessions)? + facts.round;
+        (lasts > facts.longest_run).then(|| {
+            format!(
+                "a dead holder can block the lock for {}, and the heartbeats of these servers use up a run's budget of \
+                 events in {}. Set a shorter lease",
+                about(millis(lasts)),
+                about(millis(facts.longest_run))
+            )
+        })
+    }
+
+    /// Searches with the hold at this place.
+    fn at(
+        &self,
+        place: usize,
+        subject: &Simulated<'_>,
+        (runner, watch): (&Runner<'_>, &Watch),
+    ) -> Findings {
+        let on_failure = || watch.has_lost_data.store(true, Ordering::Relaxed);
+        let (hold, limits) = (self.holds[place], self.assumed.for_search());
+        let hints = self.hints.get(place).or(self.hints.last()).map_or(&[][..], Vec::as_slice);
+        let found =
+            fencepost_search::search(subject, hold, &limits, self.depth, hints, &on_failure);
+        let cases = found
+            .cases
+            .iter()
+            .map(|(row, worst)| Case::new(row, hold).with(worst, subject, runner));
+        let cases: Vec<Case> = cases.collect();
+        let (calm, failure) = (&cases[0], found.cases[0].1.tally.failure.clone());
+        let mut kinds: Vec<ViolationKind> =
+            cases.iter().flat_map(|it| it.kinds.iter().copied()).collect();
+        let mut left_out = Vec::new();
+        let margin = |kind: SizedFault| {
+            let (limit, name) = (self.assumed.limit(kind), kind.as_str());
+            let Some((_, smallest)) = found.margins.iter().find(|it| it.0 == name) else {
+                return without_fault(kind, calm, hold, self.assumed);
+            };
+            let mut margin = Margin::untried(kind, hold, limit).with(smallest, subject);
+            let limit = limit.unwrap_or(Duration::MAX);
+            kinds.extend(
+                smallest.runs.iter().filter(|it| it.size <= limit).flat_map(|it| &it.kinds),
+            );
+            let why = smallest.left_out(limit).filter(|_| margin.level < Level::LosesData);
+            left_out.extend(
+                why.map(|why| format!("`{name}` above {}: {why}", about(margin.tried_up_to_ms))),
             );
             if calm.kinds.iter().any(|kind| is_two_holders(*kind)) {
                 (margin.two_holders_ms, margin.level) =
                     (Some(0), margin.level.max(Level::Overlaps));
             }
-            let mut kinds = runner.kinds.clone();
-            kinds.retain(|kind| Level::of([*kind]) <= margin.level);
-            Self { margins: vec![margin], kinds, ..part(runner) }
-        });
-        let mut chooser = runner.fresh();
-        let other = probe.on_other_server(base, &mut chooser);
-        all.failure = all.failure.or(chooser.failure);
-        let of_case = |name: CaseName, found: (&[Margin], &[Case])| {
-            let mut runner = runner.fresh();
-            let search = |runner: &mut Runner<'_>| match name {
-                _ if assumed.never.contains(&name) => None,
-                CaseName::AllLimits => all_limits(base, &probe, found, assumed, runner),
-                _ => case(base, (&probe, other.as_ref()), (name, assumed), runner),
-            };
-            let case = runner.confirmed(search, |found| {
-                let failed = found.as_ref().filter(|it| it.level > Level::NotJudged)?;
-                Some((failed.run.as_deref()?, failed.level))
-            });
-            let cases = case.into_iter().collect();
-            Self { cases, kinds: runner.kinds.clone(), ..part(runner) }
+            margin
         };
-        let is_plain = |name: &CaseName| !matches!(name, CaseName::NoFault | CaseName::AllLimits);
-        let cases =
-            CaseName::all().into_par_iter().filter(is_plain).map(|name| of_case(name, (&[], &[])));
-        let parts: Vec<Self> = margins.chain(cases).collect();
-        all.cases.push(calm);
-        parts.into_iter().for_each(|part| all.add(part));
-        all.add(of_case(CaseName::AllLimits, (&all.margins, &all.cases)));
-        all
+        let margins = SizedFault::ALL.map(margin).to_vec();
+        let open = found.cases.iter().skip(1).filter(|it| it.1.level() < Level::LosesData);
+        left_out.extend(open.filter_map(|(row, it)| {
+            Some(format!("a part of `{}`: {}", row.name, it.tally.failure.as_ref()?))
+        }));
+        let tried =
+            Tried { base_runs: found.bases, moments: found.moments, runs: found.runs, left_out };
+        Findings {
+            margins,
+            cases,
+            tried,
+            hints: vec![found.hints(hold)],
+            kinds,
+            failure,
+            finishes_work: found.finishes_work,
+            ..Findings::default()
+        }
     }
 }
 

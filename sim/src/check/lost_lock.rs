@@ -1,20 +1,19 @@
 //! Finds the shortest outage of the servers that costs a healthy holder its lock.
 //!
-//! Such a loss is no violation. So these runs have a runner of their own, and their verdicts count for nothing.
+//! Such a loss is no violation. So the verdicts of these runs count for nothing.
 
 use std::time::Duration;
 
 use fencepost_faults::{Action, Fault, Groups};
+use fencepost_search::{Tally, fault, narrow, tolerance};
 use serde::Serialize;
 
-use super::case::death;
-use super::margin::{narrow, tolerance};
-use super::probe::{Moment, Probe, behaviour, fault, holding, last_until, pace, time};
+use super::probe::{Moment, Probe};
 use super::runner::Runner;
-use super::times::{self, millis};
+use super::times::{self, behaviour, holding, last_until, millis, pace};
 use crate::judge::{Hold, HoldEnd, holds};
 use crate::owners::{End, Grant, Owners};
-use crate::scenario::{Backend, Scenario};
+use crate::scenario::{Backend, Outcome, Scenario};
 use crate::world::history::History;
 
 /// The search tries no shorter outage, since it is not more exact than that.
@@ -69,15 +68,18 @@ impl LostLock {
 }
 
 /// Returns the margin of a lock that renews. It does not depend on the user's work, but a leader's orders take `hold`.
-pub fn lost_lock(base: &Scenario, hold: Duration, runner: &mut Runner<'_>) -> LostLock {
-    search(base, hold, runner).filter(|_| runner.failure.is_none()).unwrap_or_default()
+pub fn lost_lock(base: &Scenario, hold: Duration, runner: &Runner<'_>) -> LostLock {
+    let mut runs = Runs { runner, tally: Tally::default() };
+    search(base, hold, &mut runs).filter(|_| runs.tally.failure.is_none()).unwrap_or_default()
 }
 
-fn search(base: &Scenario, hold: Duration, runner: &mut Runner<'_>) -> Option<LostLock> {
+fn search(base: &Scenario, hold: Duration, runner: &mut Runs<'_>) -> Option<LostLock> {
     let lease = base.granted_lease().map_or(Some(USUAL_LEASE), |_| times::lease_in_reach(base))?;
     let hold = if base.lock.is_role() { hold } else { lease + lease / 4 };
-    let holder = |seed, runner: &mut Runner<'_>| {
-        Holder::new(Probe::new(base, hold, seed, runner)?, lease, seed)
+    let holder = |seed, runner: &mut Runs<'_>| {
+        let probe = Probe::new(base, hold, seed, runner.runner)?;
+        runner.tally.events += probe.events;
+        Holder::new(probe, lease, seed)
     };
     let first = holder(0, runner)?;
     // A forgotten lock is lost however long the lease is. As a margin, that would hide what a longer lease does.
@@ -86,8 +88,8 @@ fn search(base: &Scenario, hold: Duration, runner: &mut Runner<'_>) -> Option<Lo
     let mut least = restart.filter(|_| !forgotten_at_restart);
     let outages = &[Outage::Unreachable, Outage::Down][..if forgotten_at_restart { 1 } else { 2 }];
     outages.iter().for_each(|outage| first.lower(*outage, &mut least, runner));
-    for seed in (1..MOST_SEEDS).filter(|_| first.probe.rival_waits()) {
-        if runner.events > EVENTS || least.as_ref().is_some_and(|it| it.size == SHORTEST) {
+    for seed in (1..MOST_SEEDS).filter(|_| first.probe.rival_waits) {
+        if runner.tally.events > EVENTS || least.as_ref().is_some_and(|it| it.size == SHORTEST) {
             break;
         }
         let Some(other) = holder(seed, runner) else { continue };
@@ -95,7 +97,7 @@ fn search(base: &Scenario, hold: Duration, runner: &mut Runner<'_>) -> Option<Lo
     }
     for seed in (MOST_SEEDS..RESTART_SEEDS).filter(|_| behaviour(base).leader_event.is_some()) {
         let is_open = least.as_ref().is_some_and(|it| it.size > SHORTEST);
-        if runner.events > RESTART_EVENTS || !is_open || forgotten_at_restart {
+        if runner.tally.events > RESTART_EVENTS || !is_open || forgotten_at_restart {
             break;
         }
         let Some(other) = holder(seed, runner) else { continue };
@@ -112,6 +114,21 @@ fn search(base: &Scenario, hold: Duration, runner: &mut Runner<'_>) -> Option<Lo
         forgotten_at_restart,
         run: least.map(|it| Box::new(it.run)),
     })
+}
+
+/// Runs scenarios until one fails, and counts their events.
+struct Runs<'r> {
+    runner: &'r Runner<'r>,
+    tally: Tally,
+}
+
+impl Runs<'_> {
+    fn run(&mut self, scenario: &Scenario) -> Option<Outcome> {
+        let outcome = self.tally.failure.is_none().then(|| self.runner.run_with_rest(scenario))?;
+        let outcome = outcome.map_err(|why| self.tally.failure = Some(why)).ok()?;
+        self.tally.events += outcome.run.events;
+        Some(outcome)
+    }
 }
 
 /// A run in which the holder loses its lock.
@@ -136,14 +153,14 @@ impl Holder {
     fn new(probe: Probe, lease: Duration, seed: u64) -> Option<Self> {
         // Each renewal meets the servers' ticks and the rivals' polls at another phase.
         let other = probe.renewals.iter().cycle().nth(seed as usize).filter(|_| seed > 0);
-        let at_once = Moment { at: probe.granted + probe.lead(), renewed: probe.granted };
+        let at_once = Moment { at: probe.granted + probe.lead, renewed: probe.granted };
         let at_once = probe.scenario.granted_lease().is_none().then_some(at_once);
         let moment = other.copied().or_else(|| probe.latest_renewal()).or(at_once)?;
         Some(Self { probe, lease, moment })
     }
 
     /// Looks for a shorter outage than `least`.
-    fn lower(&self, outage: Outage, least: &mut Option<Loss>, runner: &mut Runner<'_>) {
+    fn lower(&self, outage: Outage, least: &mut Option<Loss>, runner: &mut Runs<'_>) {
         let round = times::round(&self.probe.scenario);
         let rest = self.lease.saturating_sub(self.moment.used()) + 2 * SHORTEST;
         let sizes = match least {
@@ -163,7 +180,7 @@ impl Holder {
         }
     }
 
-    fn loss(&self, outage: Outage, size: Duration, runner: &mut Runner<'_>) -> Option<Loss> {
+    fn loss(&self, outage: Outage, size: Duration, runner: &mut Runs<'_>) -> Option<Loss> {
         let size = Duration::from_millis(millis(size));
         let scenario = self.scenario(outage, size);
         let history = runner.run(&scenario)?.run.history;
@@ -181,10 +198,10 @@ impl Holder {
         let last_renewal = at + size + size.min(self.lease.saturating_sub(size));
         let expired = last_renewal + self.lease + SETTLED;
         // A rival that polls costs time. Where the servers end the lease themselves, their notes show the loss.
-        let (rivals, end) = if probe.rival_waits() {
+        let (rivals, end) = if probe.rival_waits {
             (probe.granted + SHORTEST, expired + times::round(&probe.scenario))
         } else {
-            (expired, expired + 3 * probe.lead() + ASKING)
+            (expired, expired + 3 * probe.lead + ASKING)
         };
         let hold = if probe.scenario.lock.is_role() { probe.hold } else { end };
         holding(&probe.scenario, hold).but(|s| {
@@ -206,7 +223,7 @@ fn faults(scenario: &Scenario, outage: Outage, at: Duration, size: Duration) -> 
         }
         Outage::Down => {
             let servers = scenario.backend.iter().flat_map(Backend::server_names);
-            servers.map(|server| during(death(true, &server))).collect()
+            servers.map(|server| during(Action::Crash { node: server })).collect()
         }
     }
 }
@@ -216,9 +233,10 @@ fn faults(scenario: &Scenario, outage: Outage, at: Duration, size: Duration) -> 
 fn ended(scenario: &Scenario, history: &History) -> Option<(Duration, bool)> {
     let all = holds(history);
     let own = all.first()?;
-    let stopped = (own.ended_by != HoldEnd::Open).then(|| time(own.until));
+    let stopped = (own.ended_by != HoldEnd::Open).then(|| own.until.elapsed());
     let mut grants = all.iter().filter(|it| it.lock == own.lock && !it.reentered);
-    let rival = grants.nth(usize::try_from(scenario.lock.permits()).ok()?).map(|it| time(it.from));
+    let rival =
+        grants.nth(usize::try_from(scenario.lock.permits()).ok()?).map(|it| it.from.elapsed());
     let (taken, forgotten) = on_servers(scenario, history, own);
     // A renewal may set a forgotten lock again. A rival could have had it until then.
     let unnoticed = forgotten.filter(|_| behaviour(scenario).expires_locks);
@@ -247,7 +265,7 @@ fn on_servers(
             let was_held = is_held(&owners);
             owners.die(death.node);
             forgotten =
-                forgotten.or_else(|| (was_held && !is_held(&owners)).then(|| time(death.at)));
+                forgotten.or_else(|| (was_held && !is_held(&owners)).then(|| death.at.elapsed()));
         }
         owners.follow(id, record, note);
         // A server that starts notes the locks that it still has, without a request.
@@ -258,7 +276,7 @@ fn on_servers(
         let mut lost =
             owners.lost().iter().filter(|it| it.lock == lock && it.end != End::Forgotten);
         if id > own.begin && lost.any(|it| is_own(&owners, &it.grant)) && !is_held(&owners) {
-            return (Some(time(record.at)), forgotten);
+            return (Some(record.at.elapsed()), forgotten);
         }
     }
     (None, forgotten)

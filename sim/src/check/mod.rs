@@ -15,8 +15,8 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! A check watches one holder to learn the worst moments. At these it finds a margin for each fault with a size, and
-//! runs a case for each fault without one. Random faults follow. Then it does the same for each cure.
+//! A check tries every fault of one table at every kind of message. It finds a margin for each fault with a size, and the
+//! worst result of each other one. Random faults follow. Then it does the same for each cure, with fewer runs.
 
 mod answer;
 mod assume;
@@ -25,6 +25,7 @@ mod catalogue;
 mod cause;
 mod cure;
 mod findings;
+mod groups;
 mod lost_lock;
 mod margin;
 pub(super) mod parts;
@@ -36,12 +37,14 @@ mod report;
 mod rest;
 mod runner;
 mod show;
+mod subject;
 mod times;
 
 use std::num::NonZeroUsize;
 use std::ops::{ControlFlow, Range};
 use std::time::Duration;
 
+use fencepost_search::Depth;
 use rayon::ThreadPool;
 use rayon::prelude::*;
 
@@ -50,20 +53,20 @@ pub use self::case::Case;
 pub use self::catalogue::drivers::Driver;
 pub use self::catalogue::{KnownLock, UnknownLock, known_locks};
 use self::cure::{Cure, cures};
-use self::findings::Findings;
+use self::findings::{Findings, Search};
 pub use self::lost_lock::{LostLock, Outage};
 pub use self::margin::Margin;
 pub use self::question::{NoQuestion, Question};
 pub use self::random::{RandomRun, RandomRuns};
 use self::rates::measure;
 pub use self::rates::{Trouble, TroubleReport, Worst};
-pub use self::report::{Base, CheckReport, Cost, CureReport, LockReport};
-use self::runner::{Watch, pool};
+pub use self::report::{Base, CheckReport, Cost, CureReport, GroupReport, LockReport, Tried};
+use self::runner::{Watch, pool, threads};
 #[cfg(test)]
 use self::show::questions;
 pub use self::show::{Overview, TextOptions, cures_text, overview, page, text};
 #[doc(hidden)]
-pub use self::show::{PAGE_STYLE, page_body};
+pub use self::show::{PAGE_STYLE, head_text, page_body};
 use self::times::millis;
 use crate::compare::{crash_cost, load_cost};
 use crate::hunt::{HuntError, HuntReport, Series};
@@ -161,50 +164,81 @@ impl Check {
     ///
     /// The same as those of [`Check::run`], or `progress` stopped the check.
     pub fn troubles(&self, progress: Progress<'_>) -> Result<CheckReport, CheckError> {
-        let scenario = &self.question.scenario;
+        self.troubles_with_level(progress, &mut |_| {})
+    }
+
+    /// The same as [`Check::troubles`]. If the level is known before the end, `early` gets a report with nothing but the
+    /// lock and that level.
+    #[doc(hidden)]
+    pub fn troubles_with_level(
+        &self,
+        progress: Progress<'_>,
+        early: &mut dyn FnMut(&CheckReport),
+    ) -> Result<CheckReport, CheckError> {
+        let (scenario, pool) = (&self.question.scenario, pool(self.jobs)?);
         match scenario.clone().but(|s| s.duration = Duration::from_millis(1)).run(0) {
             Ok(_) | Err(Failure::Run(_)) => {}
             Err(unfit) => return Err(HuntError::from(unfit).into()),
         }
-        let found = Watch::over(&*pool(self.jobs)?, scenario, progress, |watch| {
-            Findings::of(&self.question, &self.assumed, self.seeds.clone(), false, watch)
+        let search = Watch::over(&pool, scenario, progress, |watch| {
+            self.search(&self.question, Depth::Whole, watch)
         })?;
-        let mut series = Series::new(self.rate_seeds(), self.jobs, progress);
+        let mut head = Some(self.report(search.untried(), Level::LosesData));
+        let mut watched = |so_far: &HuntReport| {
+            head.take_if(|_| so_far.violating_seeds > 0).inspect(|head| early(head));
+            progress(so_far)
+        };
+        let found = Watch::over(&pool, scenario, &mut watched, |watch| search.run(watch))?;
+        let mut series = Series::new(self.rate_seeds(), Some(threads(self.jobs)), progress);
         let mut troubles = Vec::new();
         for trouble in Trouble::ALL.into_iter().filter(|_| self.has_rates) {
             troubles.extend(measure(&mut series, trouble, &self.question)?);
         }
-        let has_limits = self.assumed != Assumed::default();
         let mut level = found.level();
         // The runs that count rates know no limits. Without limits, none of their violations may pass.
-        if level <= Level::NotJudged && !has_limits {
+        if level <= Level::NotJudged && self.assumed == Assumed::default() {
             level =
                 level.max(Level::of(troubles.iter().flat_map(|it| it.violations.keys().copied())));
         }
+        let worst = rates::worst(&troubles, scenario)?;
+        let mut report = CheckReport { worst, troubles, ..self.report(found, level) };
+        report.groups = groups::of(&report, &self.assumed);
+        Ok(report)
+    }
+
+    fn search<'s>(&'s self, question: &'s Question, depth: Depth, watch: &Watch) -> Search<'s> {
+        Search::new(question, &self.assumed, self.seeds.clone(), depth, watch)
+    }
+
+    fn report(&self, found: Findings, level: Level) -> CheckReport {
+        let scenario = &self.question.scenario;
         let unused = self.question.has_faults.then(|| {
             "faults: the check tries its own, and not those of the file; --assume sets their limits".to_owned()
         });
-        Ok(CheckReport {
+        CheckReport {
             lock: self.lock(&found),
             servers: scenario.backend.as_ref().map_or("none", Backend::as_str),
             safe: (level != Level::NotJudged).then_some(level == Level::Holds),
             level,
+            groups: Vec::new(),
+            search: found.tried,
             margins: found.margins,
             lost_lock: found.lost_lock,
             cases: found.cases,
             random: found.random,
             warnings: [warnings(scenario), self.question.warnings(), unused.into_iter().collect()]
                 .concat(),
-            has_limits,
+            has_limits: self.assumed != Assumed::default(),
+            hints: found.hints,
             failure: found.failure,
-            worst: rates::worst(&troubles, scenario)?,
-            troubles,
+            worst: None,
+            troubles: Vec::new(),
             cures: Vec::new(),
             cost: None,
             base: Base::new(scenario),
             seeds: self.rate_seeds(),
             elapsed_ms: 0,
-        })
+        }
     }
 
     /// Adds the effect and the cost of each change to a report. The library's own fixes come first.
@@ -223,12 +257,14 @@ impl Check {
         let cures = if is_wanted { cures(&self.question) } else { Vec::new() };
         let all = |watch: &Watch| {
             let of = |cure: &Cure| {
-                Findings::of(&cure.question, &self.assumed, self.seeds.clone(), true, watch)
+                let mut search = self.search(&cure.question, Depth::Short, watch);
+                search.hints = &report.hints;
+                search.run(watch)
             };
             cures.par_iter().map(of).collect()
         };
         let all: Vec<Findings> = Watch::over(&pool, scenario, progress, all)?;
-        let mut series = Series::new(self.rate_seeds(), self.jobs, progress);
+        let mut series = Series::new(self.rate_seeds(), Some(threads(self.jobs)), progress);
         let mut ranked = Vec::new();
         for (Cure { change, is_own, settings, catch, code, question }, found) in
             cures.into_iter().zip(all)
@@ -241,13 +277,14 @@ impl Check {
             let (violating, harmful, runs) =
                 mixed.map(|it| (it.violating, it.harmful, it.runs)).unwrap_or_default();
             let (level, cost) = (found.level(), self.cost(&question.scenario, &pool));
-            let Findings { margins, lost_lock, cases, finishes_work, .. } = found;
+            let Findings { margins, lost_lock, cases, finishes_work, tried, .. } = found;
             let cure = CureReport {
                 change,
                 settings,
                 code,
                 catch,
                 level,
+                search: tried,
                 margins,
                 lost_lock,
                 cases,

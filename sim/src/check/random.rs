@@ -5,16 +5,15 @@ use std::ops::Range;
 use std::time::Duration;
 
 use fencepost_faults::{Action, Fault, Stage};
+use fencepost_product::Group;
 use serde::Serialize;
 
 use super::assume::Assumed;
-use super::case::CaseName;
 use super::cause::{cause, result};
-use super::probe::{behaviour, holding, last_until, only_overlaps, pace};
 use super::rates::Trouble;
 use super::rest;
 use super::runner::Runner;
-use super::times::{self, TEN_MINUTES};
+use super::times::{self, TEN_MINUTES, holding, last_until, pace};
 use crate::judge::{Level, ViolationKind};
 use crate::scenario::Scenario;
 
@@ -49,6 +48,8 @@ pub struct RandomRun {
     #[serde(skip)]
     pub(super) result: &'static str,
     #[serde(skip)]
+    pub(super) group: Group,
+    #[serde(skip)]
     pub(super) run: Box<Scenario>,
 }
 
@@ -66,9 +67,9 @@ pub fn random_runs(
     base: &Scenario,
     hold: Duration,
     mut known: Known<'_>,
-    runner: &mut Runner<'_>,
-) -> RandomRuns {
-    let mut all = RandomRuns::default();
+    runner: &Runner<'_>,
+) -> (RandomRuns, Option<String>) {
+    let (mut all, mut events) = (RandomRuns::default(), 0);
     // The clients of a schedule do not poll.
     let short = if times::every(base).is_zero() { hold.min(LONGEST_HOLD) } else { hold };
     let work = if short < hold {
@@ -86,28 +87,36 @@ pub fn random_runs(
         last_until(s, s.opens_after() + leases + 3 * times::every(s) + 2 * short);
         pace(s);
     });
-    let Some(mut mixed) = Trouble::Mixed.apply(&calm) else { return all };
+    let Some(mut mixed) = Trouble::Mixed.apply(&calm) else { return (all, None) };
     mixed.random_limits = known.assumed.limits;
-    let has_failed =
-        known.level > Level::Overlaps || (known.level == Level::Overlaps && only_overlaps(base));
+    let has_failed = known.level > Level::Overlaps;
     let budget = if has_failed { EVENTS_AFTER_FAILURE } else { EVENTS_AFTER_PASS };
     let (budget, seeds) =
         known.seeds.clone().map_or((budget, 0..MOST_SEEDS), |seeds| (u64::MAX, seeds));
-    let (stage, own) = (mixed.stage(), behaviour(base).cases);
+    let (stage, rows) = (mixed.stage(), super::case::all());
     for seed in seeds {
         let mut faults = mixed.plan(seed);
         faults.retain(|fault| {
-            let own = own.iter().filter(|it| (it.covers)(&fault.action, &stage)).map(CaseName::of);
-            own.chain(cases_of(fault, &stage)).all(|it| !known.assumed.never.contains(&it))
+            cases_of(fault, &stage).iter().all(|it| !known.assumed.never.contains(it))
         });
         let scenario = calm.clone().but(|s| (s.seed, s.faults) = (seed, faults));
         // The safety net relies on no short cut of the margins and cases.
-        let Some(outcome) = runner.run_whole(&scenario) else { break };
-        all.runs += 1;
+        let outcome = match runner.run(&scenario) {
+            Ok(outcome) => outcome,
+            Err(why) => return (all, Some(why)),
+        };
+        (all.runs, events) = (all.runs + 1, events + outcome.run.events);
         let new: Vec<ViolationKind> =
             outcome.verdict.kinds().difference(&known.kinds).copied().collect();
         if !new.is_empty() {
             let fired = outcome.run.faults.iter().filter(|it| it.fired);
+            let cases: Vec<&str> =
+                fired.clone().flat_map(|it| cases_of(&it.fault, &stage)).collect();
+            let is_outage =
+                rows.iter().any(|row| row.group == Group::Outages && cases.contains(&row.name));
+            let delays =
+                if known.assumed.has_no_long_delay() { Group::Everyday } else { Group::LongDelays };
+            let group = if is_outage { Group::Outages } else { delays };
             let faults: Vec<String> = fired.map(|it| format!("`{}`", it.fault.action)).collect();
             let faults = if faults.is_empty() {
                 "ordinary operation".to_owned()
@@ -118,46 +127,56 @@ pub fn random_runs(
                 (result(&new), cause(&scenario, &outcome, &new).unwrap_or_default());
             let (level, cause) =
                 (Level::of(new.iter().copied()), format!("{faults} {result}{work}: {why}"));
-            all.found.push(RandomRun { seed, level, cause, result, run: Box::new(scenario) });
+            all.found.push(RandomRun {
+                seed,
+                level,
+                cause,
+                result,
+                group,
+                run: Box::new(scenario),
+            });
             known.kinds.extend(new);
         }
         let holds = known.level == Level::Holds && all.found.is_empty();
         let least = if holds { LEAST_SEEDS_IF_IT_HOLDS } else { LEAST_SEEDS };
-        if runner.events > budget && all.runs >= least {
+        if events > budget && all.runs >= least {
             break;
         }
     }
-    all
+    (all, None)
 }
 
 /// Returns the cases that a fault may amount to. The fault is left out if the user rules out one of them.
-fn cases_of(fault: &Fault, stage: &Stage) -> Vec<CaseName> {
+fn cases_of(fault: &Fault, stage: &Stage) -> Vec<&'static str> {
     let is_server = |node: &str| stage.servers.iter().chain(&stage.watchers).any(|it| it == node);
     let hits_server = fault.action.nodes().into_iter().any(is_server);
     let is_long = fault.length.is_none_or(|length| length >= stage.ttl);
     let mut cases = match &fault.action {
-        Action::Failover { .. } => return vec![CaseName::PlannedFailover],
+        Action::Failover { .. } => return vec!["planned-failover"],
         Action::Crash { .. } | Action::EmptyDisk { .. } if hits_server => {
-            vec![CaseName::ServerKilled]
+            vec!["server-killed"]
         }
-        Action::PowerLoss { .. } if hits_server => vec![CaseName::ServerPowerLoss],
+        Action::PowerLoss { .. } if hits_server => vec!["server-power-loss"],
         // An empty side stands for all other nodes.
         Action::DropConnection(sides)
             if hits_server || sides.one.is_empty() || sides.other.is_empty() =>
         {
-            return vec![CaseName::ConnectionReset];
+            return vec!["connection-reset"];
         }
-        Action::Crash { .. } => return vec![CaseName::HolderKilled],
-        Action::PowerLoss { .. } => return vec![CaseName::HolderHostLost],
+        Action::Crash { .. } => return vec!["holder-killed", "holder-killed-late-write"],
+        Action::PowerLoss { .. } => return vec!["holder-host-lost"],
         Action::Partition(_) | Action::OneWayPartition(_)
             if hits_server && stage.servers.len() > 1 =>
         {
-            return vec![CaseName::MasterCutOff];
+            return vec!["master-cut-off", "follower-cut-off"];
+        }
+        Action::SlowDisk { by, .. } if hits_server && *by >= stage.ttl => {
+            return vec!["master-disk-hangs"];
         }
         _ => return Vec::new(),
     };
     if is_long {
-        cases.extend([CaseName::LongOutage, CaseName::MasterDies, CaseName::ReplicaBehind]);
+        cases.extend(["long-outage", "master-dies", "master-dies-replica-behind"]);
     }
     cases
 }

@@ -6,7 +6,7 @@ use std::ops::Range;
 use fencepost_faults::toml::same_name;
 use serde::{Serialize, Serializer};
 
-use super::case::{Case, CaseName};
+use super::case::Case;
 use super::lost_lock::LostLock;
 use super::margin::Margin;
 use super::random::RandomRuns;
@@ -14,6 +14,7 @@ use super::rates::{MOST_FAULTS, Trouble, TroubleReport, Worst};
 use crate::judge::Level;
 use crate::scenario::Scenario;
 use crate::seeds::show_range;
+use fencepost_search::table::NO_FAULT;
 
 /// The answer to the question whether a lock is safe.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -26,6 +27,10 @@ pub struct CheckReport {
     pub safe: Option<bool>,
     /// The worst result within the user's limits.
     pub level: Level,
+    /// The result of each group of faults: `everyday`, `outages` and `long-delays`.
+    pub groups: Vec<GroupReport>,
+    /// How much the search has tried.
+    pub search: Tried,
     /// The margins of each fault with a size, for each hold.
     pub margins: Vec<Margin>,
     /// The outage that costs a healthy holder its lock. `None` if the lock does not renew.
@@ -39,6 +44,9 @@ pub struct CheckReport {
     /// Whether the user has set limits or left cases out.
     #[serde(skip)]
     pub(super) has_limits: bool,
+    /// Where faults have broken the lock, for the search of its cures.
+    #[serde(skip)]
+    pub(super) hints: Vec<Vec<fencepost_search::Hint>>,
     /// Why a run has no verdict.
     #[serde(skip)]
     pub(super) failure: Option<String>,
@@ -57,6 +65,29 @@ pub struct CheckReport {
     pub seeds: Range<u64>,
     /// The real time that the check took. The caller measures it.
     pub elapsed_ms: u64,
+}
+
+/// The worst result of a group of faults within the user's limits.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct GroupReport {
+    pub name: &'static str,
+    pub level: Level,
+    /// The faults that lead to this level, or why the group was not judged. `None` if the lock holds.
+    pub cause: Option<String>,
+}
+
+/// The size of a search.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Tried {
+    /// The runs without faults, and the moments in them at which faults began.
+    pub base_runs: u64,
+    pub moments: u64,
+    /// All runs, apart from those with random faults.
+    pub runs: u64,
+    /// The margins and cases whose search has ended early, each with the reason.
+    pub left_out: Vec<String>,
 }
 
 /// The lock of a check.
@@ -125,8 +156,10 @@ pub struct CureReport {
     pub code: String,
     /// What the change does not give, or what it takes.
     pub catch: String,
-    /// The level, the margins and the cases of the same check after the change.
+    /// The level, the margins and the cases after the change. They come from a search with fewer base runs, so a check
+    /// with these settings can find more.
     pub level: Level,
+    pub search: Tried,
     pub margins: Vec<Margin>,
     #[serde(flatten)]
     pub lost_lock: Option<LostLock>,
@@ -170,7 +203,8 @@ impl CheckReport {
     pub fn is_all_judged(&self) -> bool {
         let levels =
             self.margins.iter().map(|it| it.level).chain(self.cases.iter().map(|it| it.level));
-        self.failure.is_none() && { levels }.all(|level| level != Level::NotJudged)
+        self.failure.is_none() && self.search.left_out.is_empty() && { levels }
+            .all(|level| level != Level::NotJudged)
     }
 
     /// Returns the run that shows a margin, a case or a find of the random faults: `pause`, `master-dies`,
@@ -211,7 +245,7 @@ impl CheckReport {
         let lost = self.lost_lock.iter().filter_map(|it| it.run.as_deref());
         let lost = lost.map(|run| (LostLock::NAME.to_owned(), Level::Holds, run));
         let mut runs: Vec<_> = margins.chain(cases).chain(random).chain(lost).collect();
-        runs.sort_by_key(|(name, level, _)| (Reverse(*level), name != CaseName::NoFault.as_str()));
+        runs.sort_by_key(|(name, level, _)| (Reverse(*level), name != NO_FAULT.name));
         runs
     }
 }

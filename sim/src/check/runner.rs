@@ -1,20 +1,35 @@
-//! Runs the scenarios of a check, and counts what they cost.
+//! Runs the scenarios of a check on all cores, within a budget of events and of memory.
 
-use std::collections::BTreeSet;
 use std::num::NonZeroUsize;
 use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Condvar, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 
+use fencepost_models::machine::NodeId;
+use fencepost_search::Next;
 use rayon::{ThreadPool, ThreadPoolBuilder};
 
-use super::rest::{self, Noticed};
-use super::{CheckError, Progress};
+use super::times::millis;
+use super::{CheckError, Progress, rest};
 use crate::hunt::{HuntError, HuntReport, pool_of};
-use crate::judge::{Level, ViolationKind};
-use crate::scenario::{Failure, Outcome, Scenario};
+use crate::judge::ViolationKind;
+use crate::scenario::{Backend, Failure, Outcome, Scenario};
+use crate::world::history::History;
+use crate::world::{LimitReached, Limits, RunError};
+
+/// The budget of one run.
+const MOST_EVENTS: u64 = 1_000_000;
+const MOST_MEMORY: u64 = 192 << 20;
+
+/// Only one run at a time grows beyond this memory, and so many runs are side by side at most. A check then stays
+/// below 1 GB on every machine.
+const SMALL_MEMORY: u64 = 12 << 20;
+const MOST_THREADS: NonZeroUsize = NonZeroUsize::new(16).expect("it is not zero");
+
+/// The simulated time between two looks at a run's memory, and at the user's wish to stop.
+const LOOK_EVERY: Duration = Duration::from_secs(10);
 
 /// The time between two calls of the progress function.
 const REPORT_EVERY: Duration = Duration::from_millis(100);
@@ -28,8 +43,14 @@ pub fn pool(jobs: Option<NonZeroUsize>) -> Result<Arc<ThreadPool>, HuntError> {
     let own = || ThreadPoolBuilder::new().num_threads(1).use_current_thread().build();
     match if HAS_THREADS { &None } else { OWN.get_or_init(|| own().ok().map(Arc::new)) } {
         Some(own) => Ok(Arc::clone(own)),
-        None => Ok(Arc::new(pool_of(jobs)?)),
+        None => Ok(Arc::new(pool_of(Some(threads(jobs)))?)),
     }
+}
+
+/// Returns the number of runs at the same time.
+pub fn threads(jobs: Option<NonZeroUsize>) -> NonZeroUsize {
+    let cores = || std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
+    jobs.unwrap_or_else(cores).min(MOST_THREADS)
 }
 
 /// The state that the threads of a check share with the progress function.
@@ -37,6 +58,9 @@ pub fn pool(jobs: Option<NonZeroUsize>) -> Result<Arc<ThreadPool>, HuntError> {
 pub struct Watch {
     is_stopped: AtomicBool,
     runs: AtomicU64,
+    /// Whether a fault within the user's limits has lost data. No level is worse.
+    pub has_lost_data: AtomicBool,
+    large_run: (Mutex<bool>, Condvar),
 }
 
 impl Watch {
@@ -56,6 +80,7 @@ impl Watch {
             scope.spawn(move |_| drop(done.send(work(watch))));
             loop {
                 so_far.seeds = watch.runs.load(Ordering::Relaxed);
+                so_far.violating_seeds = watch.has_lost_data.load(Ordering::Relaxed).into();
                 if progress(&so_far) == ControlFlow::Break(()) {
                     watch.is_stopped.store(true, Ordering::Relaxed);
                     return None;
@@ -70,99 +95,105 @@ impl Watch {
     }
 }
 
-/// Runs the scenarios of one margin or case.
+/// Runs the scenarios of one lock within the budget of a run.
 #[derive(Debug)]
 pub struct Runner<'w> {
     watch: &'w Watch,
     /// Without tokens from the library, the recipe's own tokens mean nothing to the user.
     counts_tokens: bool,
-    /// Whether the clients would notice it if servers rested.
-    notices_rest: bool,
-    /// Whether a rival's times in some run may differ a little from those in the whole run.
-    has_shifted: bool,
-    /// The events of all runs so far. Budgets count these, so that no answer depends on the machine.
-    pub events: u64,
-    /// The kinds of violations that any run has shown.
-    pub kinds: BTreeSet<ViolationKind>,
-    /// Why a run has no verdict. No further run starts after it, since each would take as long.
-    pub failure: Option<String>,
 }
 
 impl<'w> Runner<'w> {
     pub const fn new(watch: &'w Watch, counts_tokens: bool) -> Self {
-        let kinds = BTreeSet::new();
-        Self {
-            watch,
-            counts_tokens,
-            notices_rest: false,
-            has_shifted: false,
-            events: 0,
-            kinds,
-            failure: None,
-        }
+        Self { watch, counts_tokens }
     }
 
-    /// Returns a runner that has run nothing yet.
-    pub fn fresh(&self) -> Self {
-        let fresh = Self::new(self.watch, self.counts_tokens);
-        Self { notices_rest: self.notices_rest, ..fresh }
-    }
-
-    pub fn is_over(&self) -> bool {
-        self.failure.is_some() || self.watch.is_stopped.load(Ordering::Relaxed)
-    }
-
-    /// Runs a scenario under its own seed. `None` if the run failed or the check was stopped.
+    /// Runs a scenario under its own seed.
     ///
-    /// The history may lack pings between servers. The clients do the same as in [`Scenario::run`], but see
-    /// [`Runner::confirmed`].
-    pub fn run(&mut self, scenario: &Scenario) -> Option<Outcome> {
-        let watchers = rest::watchers(scenario);
-        if !self.is_over() && !self.notices_rest && !watchers.is_empty() {
-            let outcome = scenario.run_with_rest(scenario.seed, &watchers);
-            let noticed =
-                outcome.as_ref().ok().map(|it| rest::noticed(scenario, &it.run.history, &watchers));
-            self.notices_rest = noticed == Some(Noticed::Much);
-            self.has_shifted |= noticed == Some(Noticed::RivalShifted);
-            if !self.notices_rest {
-                return self.count(outcome);
+    /// # Errors
+    ///
+    /// Why the run has no verdict.
+    pub fn run(&self, scenario: &Scenario) -> Result<Outcome, String> {
+        self.run_in_steps(scenario, (&[], Duration::ZERO), &mut until(scenario.duration))
+    }
+
+    /// The same as [`Runner::run`], but the history may lack pings between servers.
+    pub fn run_with_rest(&self, scenario: &Scenario) -> Result<Outcome, String> {
+        let rest = (&rest::watchers(scenario)[..], Duration::ZERO);
+        self.run_in_steps(scenario, rest, &mut until(scenario.duration))
+    }
+
+    /// See [`Scenario::run_in_steps`].
+    pub fn run_in_steps(
+        &self,
+        scenario: &Scenario,
+        rest: (&[NodeId], Duration),
+        next: Next<'_>,
+    ) -> Result<Outcome, String> {
+        let own = scenario.limits;
+        let limits = Limits {
+            events: own.events.min(MOST_EVENTS),
+            memory: own.memory.min(MOST_MEMORY),
+            ..own
+        };
+        let (mut due, mut turn) = (Duration::ZERO, None);
+        let mut step = |history: &History, now: Duration| {
+            if history.memory() > SMALL_MEMORY {
+                turn.get_or_insert_with(|| LargeRun::wait(self.watch));
             }
+            if now >= due {
+                // A scenario file has whole milliseconds.
+                due = Duration::from_millis(millis(
+                    next(history, now)? + Duration::from_nanos(999_999),
+                ));
+            }
+            (!self.watch.is_stopped.load(Ordering::Relaxed))
+                .then(|| due.min(now + LOOK_EVERY.max(now / 8)))
+        };
+        // The servers have found each other by then.
+        let settled = scenario.backend.as_ref().map(Backend::settles_after).unwrap_or_default();
+        let rest = (rest.0, rest.1.max(settled));
+        let outcome = scenario.clone().but(|s| s.limits = limits).run_in_steps(rest, &mut step);
+        if self.watch.is_stopped.load(Ordering::Relaxed) {
+            return Err(CheckError::Interrupted.to_string());
         }
-        self.run_whole(scenario)
-    }
-
-    /// Does a search. `shown` names the run of its result that a user can see, and the level that this run has to reach.
-    /// If a rest has changed that level, the search begins again without rest.
-    pub fn confirmed<T>(
-        &mut self,
-        search: impl Fn(&mut Self) -> T,
-        shown: impl Fn(&T) -> Option<(&Scenario, Level)>,
-    ) -> T {
-        let found = search(self);
-        let Some((run, level)) = shown(&found).filter(|_| self.has_shifted) else { return found };
-        if self.run_whole(run).is_none_or(|whole| Level::of(whole.verdict.kinds()) >= level) {
-            return found;
-        }
-        *self = Self { notices_rest: true, ..self.fresh() };
-        search(self)
-    }
-
-    /// The same as [`Runner::run`], with all events.
-    pub fn run_whole(&mut self, scenario: &Scenario) -> Option<Outcome> {
-        if self.is_over() {
-            return None;
-        }
-        self.count(scenario.run(scenario.seed))
-    }
-
-    fn count(&mut self, outcome: Result<Outcome, Failure>) -> Option<Outcome> {
         self.watch.runs.fetch_add(1, Ordering::Relaxed);
-        let mut outcome = outcome.map_err(|why| self.failure = Some(why.to_string())).ok()?;
+        let mut outcome = outcome.map_err(|failure| match failure {
+            Failure::Run(RunError::Limit(LimitReached::Events { limit: MOST_EVENTS, .. })) => {
+                format!("one of its runs would take more than {MOST_EVENTS} events")
+            }
+            Failure::Run(RunError::Limit(LimitReached::Memory { limit: MOST_MEMORY, .. })) => {
+                format!("one of its runs would take more than {} MiB", MOST_MEMORY >> 20)
+            }
+            other => other.to_string(),
+        })?;
         if !self.counts_tokens {
             outcome.verdict.violations.retain(|one| one.kind != ViolationKind::TokenRegression);
         }
-        self.events += outcome.run.events;
-        self.kinds.extend(outcome.verdict.kinds());
-        Some(outcome)
+        Ok(outcome)
+    }
+}
+
+fn until(end: Duration) -> impl FnMut(&History, Duration) -> Option<Duration> {
+    move |_, now| (now < end).then_some(end)
+}
+
+/// The turn of a run that needs much memory. The other large runs wait until it ends.
+struct LargeRun<'w>(&'w Watch);
+
+impl<'w> LargeRun<'w> {
+    fn wait(watch: &'w Watch) -> Self {
+        let (is_taken, freed) = &watch.large_run;
+        let is_taken = is_taken.lock().unwrap_or_else(PoisonError::into_inner);
+        *freed.wait_while(is_taken, |it| *it).unwrap_or_else(PoisonError::into_inner) = true;
+        Self(watch)
+    }
+}
+
+impl Drop for LargeRun<'_> {
+    fn drop(&mut self) {
+        let (is_taken, freed) = &self.0.large_run;
+        *is_taken.lock().unwrap_or_else(PoisonError::into_inner) = false;
+        freed.notify_one();
     }
 }

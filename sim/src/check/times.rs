@@ -2,11 +2,13 @@
 
 use std::time::Duration;
 
+use fencepost_product::Behaviour;
+
 use super::catalogue::UsedFor;
-use super::probe::{Probe, behaviour, last_until};
+use super::probe::Probe;
 use super::question::Question;
 use super::runner::Runner;
-use crate::scenario::{Scenario, Shop};
+use crate::scenario::{Backend, Scenario, Shop};
 
 /// The hold of a request.
 const SHORT_HOLD: Duration = Duration::from_millis(200);
@@ -20,12 +22,11 @@ const LEADERS_ORDER: Duration = Duration::from_secs(1);
 /// A check tries faults of this size, and waits this long for a lock, whatever the lease is.
 pub const TEN_MINUTES: Duration = Duration::from_secs(600);
 
-/// A check does not wait for the end of a longer lease, since such runs take minutes of real time.
+/// A lock that a dead holder blocks for longer than this is stuck, whatever its lease is.
 const LONGEST_LEASE: Duration = Duration::from_secs(12 * 3600);
 
-/// A check has hundreds of runs that outlast a lease. It refuses a lock if the idle servers alone would take more events in one.
-const MOST_IDLE_EVENTS: u32 = 60_000;
-const IDLE_SAMPLE: Duration = Duration::from_secs(60);
+/// A client that does not wait for the lock asks about this often in a long run.
+const MOST_TRIES: u32 = 400;
 
 /// The longest time that a user can give for a lease, a hold, a schedule or a limit.
 pub const LONGEST_TIME: Duration = Duration::from_secs(400 * 24 * 3600);
@@ -33,24 +34,37 @@ pub const LONGEST_TIME: Duration = Duration::from_secs(400 * 24 * 3600);
 /// A buyer waits `shop.work` before its read, before its write and before its release.
 const WORKS_PER_ORDER: u32 = 3;
 
-/// Returns the lease, if runs can last until it ends.
+/// Returns the lease, if a client would wait for its end.
 pub fn lease_in_reach(scenario: &Scenario) -> Option<Duration> {
     scenario.granted_lease().filter(|lease| *lease <= LONGEST_LEASE)
 }
 
-/// Returns the lock's second lease, as far as runs can last.
-pub fn second_lease(scenario: &Scenario) -> Option<Duration> {
-    scenario.lock.second_lease().map(|lease| lease.min(LONGEST_LEASE))
+/// Returns how the scenario's servers behave.
+pub fn behaviour(scenario: &Scenario) -> Behaviour {
+    scenario.backend.as_ref().map(Backend::behaviour).unwrap_or_default()
 }
 
-/// Returns the silence after which the servers end a session, if runs can last for this long.
-pub fn idle_timeout_in_reach(scenario: &Scenario) -> Option<Duration> {
-    behaviour(scenario).idle_timeout.filter(|timeout| *timeout <= LONGEST_LEASE)
+/// Returns a scenario whose clients hold the lock for this time.
+pub fn holding(base: &Scenario, hold: Duration) -> Scenario {
+    base.clone().but(|s| {
+        s.shop.buyer.work = Shop::default().buyer.work;
+        s.shop.lock_use.hold = Some((hold, hold));
+        s.stuck_after = Some(stuck_after(base));
+    })
 }
 
-/// Returns how long the grant of a silent holder lasts, by its lease or by its session.
-pub fn grant_in_reach(scenario: &Scenario) -> Option<Duration> {
-    lease_in_reach(scenario).or_else(|| idle_timeout_in_reach(scenario))
+/// Sets the length of a run, and the limit for it.
+pub fn last_until(scenario: &mut Scenario, end: Duration) {
+    scenario.duration = Duration::from_millis(millis(end).saturating_add(1));
+    scenario.limits.simulated = scenario.limits.simulated.max(scenario.duration);
+}
+
+/// Spreads the tries of clients that do not wait for the lock over a long run.
+pub fn pace(scenario: &mut Scenario) {
+    let least = scenario.duration / MOST_TRIES;
+    if !scenario.lock.waits() && scenario.shop.buyer.browse.1 < least {
+        scenario.shop.buyer.browse = (least / 2, least);
+    }
 }
 
 /// Returns the time between two ticks of the job. It is zero without a schedule.
@@ -70,29 +84,6 @@ pub fn stuck_after(scenario: &Scenario) -> Duration {
     scenario.stuck_after.unwrap_or_else(|| lease.unwrap_or_default().max(TEN_MINUTES))
 }
 
-/// Says why a check would take minutes or hours, if the servers talk all the time and a rival has to wait for long.
-pub fn too_long(scenario: &Scenario, runner: &mut Runner<'_>) -> Option<String> {
-    let wait = lease_in_reach(scenario).unwrap_or_default() + round(scenario);
-    if behaviour(scenario).expires_locks || wait <= TEN_MINUTES {
-        return None;
-    }
-    let idle = scenario.clone().but(|s| {
-        s.shop.opens = Some(IDLE_SAMPLE);
-        last_until(s, IDLE_SAMPLE);
-    });
-    let events = u32::try_from(runner.run(&idle)?.run.events).unwrap_or(u32::MAX);
-    let most = TEN_MINUTES.max((IDLE_SAMPLE * MOST_IDLE_EVENTS).checked_div(events)?);
-    let [wait, most] = [wait, most].map(millis);
-    (wait > most).then(|| {
-        format!(
-            "a dead holder can block the lock for {}, and a check follows the heartbeats of these servers for at most {}. \
-             Set a shorter lease",
-            about(wait),
-            about(most)
-        )
-    })
-}
-
 /// Returns the longest hold that the user has set.
 pub fn users_hold(scenario: &Scenario, is_work_the_users: bool) -> Option<Duration> {
     let work = scenario.shop.buyer.work;
@@ -108,7 +99,7 @@ pub fn users_hold(scenario: &Scenario, is_work_the_users: bool) -> Option<Durati
 pub fn is_renewed(scenario: &Scenario, runner: &Runner<'_>) -> bool {
     let Some(lease) = lease_in_reach(scenario) else { return scenario.lock.is_renewed() };
     scenario.lock.is_renewed()
-        || Probe::new(scenario, lease, 0, &mut runner.fresh()).is_some_and(|it| it.renews())
+        || Probe::new(scenario, lease, 0, runner).is_some_and(|it| !it.renewals.is_empty())
 }
 
 /// Returns the holds to try. The first one is the usual one for the library.
@@ -125,7 +116,7 @@ pub fn holds(question: &Question, is_renewed: bool) -> Vec<Duration> {
         Some(lease) if !is_renewed => lease / 2,
         lease => LONG_HOLD.max(2 * lease.unwrap_or_default()),
     };
-    long = second_lease(scenario).map_or(long, |semaphore| long.min(semaphore / 2));
+    long = scenario.lock.second_lease().map_or(long, |semaphore| long.min(semaphore / 2));
     if !every(scenario).is_zero() {
         long = long.min(every(scenario) / 2);
     }

@@ -2,7 +2,7 @@
 
 use std::io::{self, Write as _};
 use std::num::NonZeroUsize;
-use std::ops::{ControlFlow, Range};
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -11,7 +11,6 @@ use fencepost::check::{
     self, Assumed, Check, CheckError, CheckReport, KnownLock, NoQuestion, Question, TextOptions,
     Trouble, UnknownLock, known_locks,
 };
-use fencepost::hunt::HuntReport;
 use fencepost::judge::Level;
 use fencepost::report::html::Besides;
 use fencepost::scenario::{Backend, Scenario};
@@ -33,6 +32,7 @@ pub struct Arguments {
     #[arg(long, value_name = "NAME=VALUE", requires = "lock")]
     set: Vec<String>,
     /// Judges the lock within your own limits: pause=4s,cut=10s,clock=1s,late-write=2s. CASE=never leaves a case out.
+    /// `everyday` judges only faults of up to 1 s, a killed client and a reset connection.
     #[arg(long, value_name = "FAULT=LIMIT,…", requires = "lock")]
     assume: Vec<String>,
     /// Makes the exit code 0 for this level too.
@@ -51,7 +51,7 @@ pub struct Arguments {
     /// The number of runs with random faults, or their seeds as A..B.
     #[arg(long, value_name = "N", value_parser = compare::read_seeds, allow_hyphen_values = true)]
     seeds: Option<Range<u64>>,
-    /// The number of runs at the same time. The default is the number of cores.
+    /// The number of runs at the same time. The default is the number of cores. A check uses at most 16.
     #[arg(long, value_name = "N", value_parser = hunt::read_jobs, allow_hyphen_values = true)]
     jobs: Option<NonZeroUsize>,
     /// Shows the run behind a margin or a case, such as pause or master-dies. pause:17 is a run of --rates.
@@ -160,21 +160,29 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
     answer(arguments, &check, &arguments.command(&question))
 }
 
-/// Prints the verdict as soon as it is there, and the cures after it.
+/// Prints the level as soon as it is known, then the answer, and the cures last.
 fn answer(arguments: &Arguments, check: &Check, command: &str) -> Result<Ending, Failed> {
-    let (for_troubles, for_cures) = check.runs();
     let colour = output::wants_colour(&io::stdout());
     let options = TextOptions { colour, command: Some(command) };
     let print = |text: String| output::text(arguments.result_file(), &text);
 
-    let Some((mut report, elapsed)) = watched(for_troubles, |progress| check.troubles(progress))?
-    else {
-        return Ok(Ending::Interrupted);
-    };
-    if arguments.format == CheckFormat::Text {
-        print(check::text(&report, &options))?;
+    let is_text = arguments.format == CheckFormat::Text;
+    let mut head = (String::new(), Ok(()));
+    let found = watched(|progress, beside| {
+        check.troubles_with_level(progress, &mut |early| {
+            if is_text {
+                head.0 = check::head_text(early, &options);
+                beside(&mut || head.1 = print(head.0.clone()));
+            }
+        })
+    })?;
+    head.1?;
+    let Some((mut report, elapsed)) = found else { return Ok(Ending::Interrupted) };
+    if is_text {
+        let text = check::text(&report, &options);
+        print(text.strip_prefix(&head.0).unwrap_or(&text).to_owned())?;
     }
-    let cured = watched(for_cures, |progress| check.add_cures(&mut report, progress))?;
+    let cured = watched(|progress, _| check.add_cures(&mut report, progress))?;
     let Some(((), more)) = cured else { return Ok(Ending::Interrupted) };
     report.elapsed_ms = u64::try_from((elapsed + more).as_millis()).unwrap_or(u64::MAX);
     print(match arguments.format {
@@ -198,10 +206,9 @@ fn ending(report: &CheckReport, accepted: Option<Accepted>) -> Ending {
 
 /// Works with a progress bar. `None` if the user interrupted the work.
 fn watched<T>(
-    runs: u64,
-    work: impl FnOnce(&mut dyn FnMut(&HuntReport) -> ControlFlow<()>) -> Result<T, CheckError>,
+    work: impl FnOnce(progress::Progress<'_>, progress::Beside<'_>) -> Result<T, CheckError>,
 ) -> Result<Option<(T, Duration)>, Report> {
-    let (done, elapsed) = progress::show(runs, "runs", |progress| match work(progress) {
+    let (done, elapsed) = progress::count(|progress, beside| match work(progress, beside) {
         Err(CheckError::Interrupted) => Ok(None),
         other => other.map(Some),
     })?;
@@ -290,7 +297,7 @@ fn show_run(
         }
         Wanted::Named(name) => {
             let check = check.rates(false);
-            let Some((report, _)) = watched(0, |progress| check.troubles(progress))? else {
+            let Some((report, _)) = watched(|progress, _| check.troubles(progress))? else {
                 return Ok(Ending::Interrupted);
             };
             let known = || report.run_names().join(", ");
@@ -324,7 +331,7 @@ fn show_run(
 
 fn all(arguments: &Arguments) -> Result<Ending, Failed> {
     let prepare = |check| prepared(arguments, check).rates(arguments.format == CheckFormat::Json);
-    let overview = watched(0, |progress| check::overview(prepare, progress))?;
+    let overview = watched(|progress, _| check::overview(prepare, progress))?;
     let Some((overview, _)) = overview else { return Ok(Ending::Interrupted) };
     let text = match arguments.format {
         CheckFormat::Json => serde_json::to_string_pretty(&overview).unwrap_or_default() + "\n",

@@ -16,11 +16,10 @@ use super::INTERRUPTED;
 /// Gets the report ten times a second. It breaks when the user has pressed Ctrl-C.
 pub type Progress<'a> = &'a mut dyn FnMut(&HuntReport) -> ControlFlow<()>;
 
+/// Runs a function that prints, without the progress bar in its way.
+pub type Beside<'a> = &'a dyn Fn(&mut dyn FnMut());
+
 /// Runs a search with a progress bar, and returns its result with the time that it took.
-#[expect(
-    clippy::disallowed_methods,
-    reason = "real time is what a pace is measured in; no simulation runs on this thread"
-)]
 pub fn show<T, E>(
     total: u64,
     what: &str,
@@ -29,11 +28,36 @@ pub fn show<T, E>(
 where
     Result<T, E>: IntoDiagnostic<T, E>,
 {
+    watch(&bar(total, what)?.with_message("nothing found"), work)
+}
+
+/// The same for a search that does not know how many runs it will need. It shows only their number.
+pub fn count<T, E>(
+    work: impl FnOnce(Progress<'_>, Beside<'_>) -> Result<T, E>,
+) -> Result<(T, Duration), Report>
+where
+    Result<T, E>: IntoDiagnostic<T, E>,
+{
+    let style = ProgressStyle::with_template("{pos} runs in {elapsed}").into_diagnostic()?;
+    let bar = bar(0, "")?.with_style(style);
+    watch(&bar, |progress| work(progress, &|print| bar.suspend(print)))
+}
+
+#[expect(
+    clippy::disallowed_methods,
+    reason = "real time is what a pace is measured in; no simulation runs on this thread"
+)]
+fn watch<T, E>(
+    bar: &ProgressBar,
+    work: impl FnOnce(Progress<'_>) -> Result<T, E>,
+) -> Result<(T, Duration), Report>
+where
+    Result<T, E>: IntoDiagnostic<T, E>,
+{
     let interrupted = listen_for_interrupts()?;
-    let bar = bar(total, what)?.with_message("nothing found");
     let start = Instant::now();
     let done = work(&mut |so_far| {
-        update(&bar, so_far);
+        update(bar, so_far);
         if interrupted.load(Ordering::Relaxed) {
             ControlFlow::Break(())
         } else {

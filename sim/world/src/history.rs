@@ -227,6 +227,8 @@ pub struct History {
     ended: SimTime,
     /// For each fault, when the last operation that it slowed is done.
     slowed_until: BTreeMap<FaultId, SimTime>,
+    /// The keepalives that TCP has sent. They are no records, since no process sees them.
+    keepalives: Vec<(SimTime, [NodeId; 2])>,
     lists: Recycled,
     delivered: u64,
     payload_bytes: u64,
@@ -389,6 +391,16 @@ impl History {
         *last = done.max(*last);
     }
 
+    /// Returns the time, the sender and the receiver of each keepalive of TCP.
+    #[doc(hidden)]
+    pub fn keepalives(&self) -> &[(SimTime, [NodeId; 2])] {
+        &self.keepalives
+    }
+
+    pub(crate) fn push_keepalive(&mut self, at: SimTime, ends: [NodeId; 2]) {
+        self.keepalives.push((at, ends));
+    }
+
     /// Drops everything except these messages, so that a live run does not grow for ever. The
     /// numbering goes on.
     pub(crate) fn forget(&mut self, under_way: &BTreeSet<MessageId>) {
@@ -402,6 +414,7 @@ impl History {
         let kept = forgotten.kept.values();
         self.payload_bytes = kept.map(|envelope| payload_bytes(&envelope.message)).sum();
         self.lists.clear();
+        self.keepalives.clear();
     }
 
     /// The run has come to its end, then.

@@ -140,6 +140,8 @@ pub struct World {
     ends_when_decided: bool,
     /// The nodes that may rest.
     watchers: Vec<NodeId>,
+    /// The earliest time at which they rest.
+    rest_from: SimTime,
     /// Why it cannot run, if so.
     missing: Option<RunError>,
 }
@@ -163,6 +165,7 @@ impl World {
             fork: None,
             ends_when_decided: false,
             watchers: Vec::new(),
+            rest_from: SimTime::ZERO,
             missing: None,
         }
     }
@@ -342,17 +345,24 @@ impl World {
     /// build with `--cfg madsim`.
     pub fn run(self, duration: Duration) -> Result<Run, RunError> {
         self.limits.check_duration(duration)?;
-        let seed = self.seed;
         let mut running = self.start()?;
         foreign::run(&mut running, SimTime::after(duration))?;
-        running.kernel.history.close(SimTime::after(duration));
-        Ok(Run {
-            seed,
-            faults: running.injector.outcomes(&running.kernel.hits),
-            history: running.kernel.history,
-            simulated: duration,
-            events: running.events,
-        })
+        Ok(running.close(duration))
+    }
+
+    /// Runs the world in steps. `next` gets the history and the time, and returns the end of the next step. The result
+    /// is that of [`World::run`] until the last of these times. The world must have no foreign process.
+    #[doc(hidden)]
+    pub fn run_in_steps(
+        self,
+        next: &mut dyn FnMut(&History, Duration) -> Option<Duration>,
+    ) -> Result<Run, RunError> {
+        let (mut running, mut now) = (self.start()?, Duration::ZERO);
+        while let Some(end) = next(&running.kernel.history, now) {
+            running.run_until(SimTime::after(end), |_| {})?;
+            now = end;
+        }
+        Ok(running.close(now))
     }
 
     /// Puts the world in motion: every node is about to start.
@@ -395,7 +405,7 @@ impl World {
             ahead,
             future: None,
             next_look: SimTime::from_nanos(if self.ends_when_decided { 0 } else { u64::MAX }),
-            rest: Rest::new(self.watchers),
+            rest: Rest::new(self.watchers, self.rest_from),
         })
     }
 

@@ -2,7 +2,7 @@
 //!
 //! Sentinels ping the servers and each other all the time, and so do the nodes of a cluster. In a run of many minutes,
 //! that is most of the events. The caller names the *watchers*: the Sentinels, or the shards without the lock. They
-//! rest from the moment at which all of this has been true for [`CALM_FOR`]:
+//! rest from the moment at which all of this is true, and has been for [`CALM_FOR`] if a fault hits a server:
 //!
 //! * Every fault is over, or hits only clients, stores and their links.
 //! * Every server and every Sentinel finds all well with each server that has a process.
@@ -35,23 +35,25 @@ pub struct Rest {
     pub next_look: SimTime,
     /// When the loop last found a reason for the watchers to stay awake.
     last_unrest: SimTime,
+    /// The watchers stay awake at least until then.
+    earliest: SimTime,
 }
 
 impl Rest {
-    pub const fn new(watchers: Vec<NodeId>) -> Self {
+    pub const fn new(watchers: Vec<NodeId>, earliest: SimTime) -> Self {
         let next_look = SimTime::from_nanos(if watchers.is_empty() { u64::MAX } else { 0 });
-        Self { watchers, next_look, last_unrest: SimTime::ZERO }
+        Self { watchers, next_look, last_unrest: SimTime::ZERO, earliest }
     }
 }
 
 impl World {
-    /// Lets these nodes rest when they have nothing more to do. The history then lacks their pings.
+    /// Lets these nodes rest when they have nothing more to do, but not before `earliest`. The history then lacks their pings.
     ///
     /// Only a fault may make a server look down. So the network must be fast, and the servers must keep idle
     /// connections.
     #[doc(hidden)]
-    pub fn let_rest(&mut self, watchers: Vec<NodeId>) {
-        self.watchers = watchers;
+    pub fn let_rest(&mut self, watchers: Vec<NodeId>, earliest: Duration) {
+        (self.watchers, self.rest_from) = (watchers, SimTime::after(earliest));
     }
 }
 
@@ -59,10 +61,13 @@ impl Running {
     /// Lets the watchers rest if the time for it has come.
     pub(super) fn look_at_servers(&mut self, now: SimTime) {
         self.rest.next_look = now + INTERVAL;
+        let is_spared = || self.injector.faults.iter().all(|fault| self.spares_servers(fault));
         if !self.is_calm() {
             self.rest.last_unrest = now;
-        } else if now.saturating_since(self.rest.last_unrest) >= CALM_FOR {
-            for watcher in std::mem::replace(&mut self.rest, Rest::new(Vec::new())).watchers {
+        } else if now >= self.rest.earliest
+            && (is_spared() || now.saturating_since(self.rest.last_unrest) >= CALM_FOR)
+        {
+            for watcher in std::mem::replace(&mut self.rest, Rest::new(Vec::new(), now)).watchers {
                 self.node(watcher).rests = true;
             }
         }

@@ -2,11 +2,13 @@
 //! effects that the process asks for.
 
 use std::rc::Rc;
+use std::time::Duration;
 
 use fencepost_core::machine::{Boot, Context, Effect, Input, InputId, NodeId, TimerId};
 use fencepost_core::random::{OtherFuture, Random};
 use fencepost_core::time::Mono;
 
+use super::Run;
 use super::disk::Disk;
 use super::foreign::Gate;
 use super::fork::Ahead;
@@ -101,6 +103,18 @@ impl Running {
         debug_assert!(end >= self.kernel.now, "no event happens after the end");
         self.kernel.now = end;
         self.limits.check_memory(&self.kernel, &self.network)
+    }
+
+    /// Ends a run that has lasted for this time.
+    pub fn close(mut self, duration: Duration) -> Run {
+        self.kernel.history.close(SimTime::after(duration));
+        Run {
+            seed: self.seed,
+            faults: self.injector.outcomes(&self.kernel.hits),
+            history: self.kernel.history,
+            simulated: duration,
+            events: self.events,
+        }
     }
 
     /// Adds a fault. It begins at `begins`, or when its trigger comes if that is `None`.

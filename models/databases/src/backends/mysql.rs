@@ -150,7 +150,6 @@ impl System for Database {
         const SHARED: &str = "the pool lends the connection that has the lock to a second client";
         const APART: &str = "each node of a Galera cluster grants the lock by itself";
         Behaviour {
-            keepalives: vec![Keepalive::default().idle],
             idle_timeout: Some(it.wait_timeout),
             causes: match it.spreads_clients() && it.galera_nodes > 1 {
                 true => &[("granted", APART)],

@@ -127,11 +127,9 @@ impl System for Database {
 
     fn behaviour(it: &PostgreSql) -> Behaviour {
         const SHARED: &str = "the pooler gives the session that has the lock to a second client";
-        let keepalives = vec![it.keepalive.idle, it.pooler_keepalive.idle];
         let idle =
             it.server.idle_session_timeout.max(it.server.idle_in_transaction_session_timeout);
         Behaviour {
-            keepalives,
             causes: &[("session-shared", SHARED)],
             idle_timeout: (!idle.is_zero()).then_some(idle),
             ..Behaviour::default()

@@ -29,7 +29,6 @@ impl Method for Quartz {
     const GIVES_TOKENS: bool = false;
     const KNOWS_ITS_END: bool = false;
     const WAITS: bool = false;
-    const JUDGES_OTHERS: bool = true;
     const LEASE_KEY: &'static str = "checkin_interval";
     const GIVES_UP: bool = false;
 

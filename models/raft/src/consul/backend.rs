@@ -100,8 +100,8 @@ impl System for Datacenter {
     }
 
     fn behaviour(_: &Consul) -> Behaviour {
-        let cases = &[WAITER_PAUSED, MASTER_DISK_HANGS];
-        Behaviour { leader_event: Some(raft::ELECTED), cases, ..Behaviour::default() }
+        let rows = &[WAITER_PAUSED, MASTER_DISK_HANGS];
+        Behaviour { leader_event: Some(raft::ELECTED), rows, ..Behaviour::default() }
     }
 
     fn keys(it: &mut Consul, keys: &mut Keys<'_, '_>, _: u16) {

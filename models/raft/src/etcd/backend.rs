@@ -11,10 +11,10 @@ use fencepost_product::keys::{MILLISECOND, SECOND};
 use fencepost_product::{Behaviour, Count, Servers, Setup, System, next_nodes, numbered};
 use fencepost_world::World;
 
-use super::cases::CASES;
 use super::client::LONGEST_BACKOFF;
 use super::server::{Cluster, Server};
 use super::{LEASE_EXPIRED, Release};
+use crate::cases::{FOLLOWER_BEHIND, MASTER_DISK_HANGS, WAITER_PAUSED};
 use crate::raft::{ELECTED, STEPS_DOWN};
 
 /// An etcd cluster: the nodes `etcd-1`, `etcd-2`, … The first one leads when a run begins.
@@ -84,7 +84,8 @@ impl System for Members {
     const EVENTS: &'static [&'static str] = &[ELECTED, STEPS_DOWN, LEASE_EXPIRED];
 
     fn behaviour(_: &Etcd) -> Behaviour {
-        Behaviour { leader_event: Some(ELECTED), cases: CASES, ..Behaviour::default() }
+        let rows = &[WAITER_PAUSED, MASTER_DISK_HANGS, FOLLOWER_BEHIND];
+        Behaviour { leader_event: Some(ELECTED), rows, ..Behaviour::default() }
     }
 
     fn servers(it: &Etcd) -> Vec<String> {

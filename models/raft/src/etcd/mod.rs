@@ -2,7 +2,6 @@
 //! real server.
 
 pub mod backend;
-mod cases;
 mod client;
 mod lock;
 mod protocol;

@@ -108,7 +108,11 @@ impl System for Cluster {
     fn behaviour(it: &RedisCluster) -> Behaviour {
         // With more replicas, one may move to the lock's shard.
         let other_shards_rest = it.replicas <= 1 && it.moves_slot_after.is_none();
-        Behaviour { is_sharded: true, other_shards_rest, ..super::behaviour(&it.redis) }
+        Behaviour {
+            is_sharded: true,
+            other_shards_rest,
+            ..super::behaviour(&it.redis, Self::masters(it))
+        }
     }
 
     fn servers(it: &RedisCluster) -> Vec<String> {

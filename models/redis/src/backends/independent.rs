@@ -69,7 +69,7 @@ impl System for Independent {
     const PROTOCOL: Option<&'static dyn ClientProtocol> = Some(&Resp);
 
     fn behaviour(it: &RedisIndependent) -> Behaviour {
-        super::behaviour(&it.redis)
+        super::behaviour(&it.redis, Self::masters(it))
     }
 
     fn servers(it: &RedisIndependent) -> Vec<String> {

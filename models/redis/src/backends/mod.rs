@@ -9,8 +9,7 @@ mod sentinel;
 mod single;
 
 use fencepost_core::machine::NodeId;
-use fencepost_core::message::Message;
-use fencepost_product::{Behaviour, Request, Servers, Setup};
+use fencepost_product::{Behaviour, Servers, Setup};
 
 use crate::model::client::Address;
 use crate::model::server::RedisSettings;
@@ -35,22 +34,13 @@ pub struct Details {
     release: Release,
 }
 
-fn behaviour(redis: &RedisSettings) -> Behaviour {
+fn behaviour(redis: &RedisSettings, masters: usize) -> Behaviour {
     Behaviour {
         expires_locks: true,
-        cases: &[eviction::EVICTION],
+        rows: eviction::rows(redis, masters),
         // With a time-out, a server closes idle connections.
-        rest: (redis.timeout_s == 0).then_some(request),
+        watchers_rest: redis.timeout_s == 0,
         ..Behaviour::default()
-    }
-}
-
-fn request(message: &Message) -> Request {
-    let Message::Redis(words) = message else { return Request::Local };
-    match words.first().map(|command| &command[..]) {
-        Some(b"SUBSCRIBE" | b"PSUBSCRIBE" | b"SSUBSCRIBE") => Request::Subscribes,
-        Some(b"WAIT" | b"WAITAOF") => Request::WaitsForReplicas,
-        _ => Request::Local,
     }
 }
 

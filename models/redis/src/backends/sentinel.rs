@@ -127,7 +127,7 @@ impl System for Sentinel {
         "down_after = \"5s\"       # Sentinel's down-after-milliseconds; its default is 30s\n";
 
     fn behaviour(it: &RedisSentinel) -> Behaviour {
-        super::behaviour(&it.redis)
+        super::behaviour(&it.redis, 1)
     }
 
     fn servers(it: &RedisSentinel) -> Vec<String> {

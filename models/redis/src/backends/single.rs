@@ -37,7 +37,7 @@ impl System for Single {
     const PROTOCOL: Option<&'static dyn ClientProtocol> = Some(&Resp);
 
     fn behaviour(it: &RedisSettings) -> Behaviour {
-        super::behaviour(it)
+        super::behaviour(it, 1)
     }
 
     fn servers(_: &RedisSettings) -> Vec<String> {

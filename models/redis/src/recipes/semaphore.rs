@@ -29,7 +29,6 @@ impl Method for RedisSemaphore {
     const NAME: &'static str = "redis-semaphore";
     const ON: &'static [&'static str] = ON_ONE_KEY;
     const GIVES_TOKENS: bool = false;
-    const LATE_REQUEST_HARMS: bool = true;
     /// The package tells its user only that a permit is lost.
     const KNOWS_ITS_END: bool = false;
     const EVENTS: &'static [&'static str] = &["acquired", "releasing"];

@@ -128,7 +128,6 @@ polls_a_key! {
     "set-nx-plain-del",
     PlainDelLock,
     LEASE_OF_PX,
-    const LATE_REQUEST_HARMS: bool = true;
 }
 
 polls_a_key!(SetNxGetDel, "set-nx-get-del", GetDelLock, LEASE_OF_PX);

@@ -290,18 +290,6 @@ impl Recipe {
         each!(self, M, it => M::permits(it))
     }
 
-    /// See [`Method::LATE_REQUEST_HARMS`].
-    #[doc(hidden)]
-    pub const fn late_request_harms(&self) -> bool {
-        each!(self, M, _it => M::LATE_REQUEST_HARMS)
-    }
-
-    /// See [`Method::JUDGES_OTHERS`].
-    #[doc(hidden)]
-    pub const fn judges_others(&self) -> bool {
-        each!(self, M, _it => M::JUDGES_OTHERS)
-    }
-
     /// See [`Method::second_lease`].
     #[doc(hidden)]
     pub fn second_lease(&self) -> Option<Duration> {

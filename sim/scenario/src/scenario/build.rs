@@ -5,6 +5,7 @@ use std::cell::RefCell;
 use std::num::NonZeroU64;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::rc::Rc;
+use std::time::Duration;
 
 use fencepost_faults::Plan;
 use fencepost_models::load::set_keys;
@@ -21,7 +22,7 @@ use super::{Backend, LinkSettings, Recipe, Scenario, Shop, Version};
 use crate::judge::{Verdict, judge};
 use crate::own::{Node, OwnRecipe};
 use crate::quiet;
-use crate::world::history::RecordId;
+use crate::world::history::{History, RecordId};
 use crate::world::{Fork, LinkId, Run, RunError, World};
 
 /// A run and the judge's verdict on it.
@@ -143,15 +144,40 @@ impl Scenario {
         })
     }
 
-    /// Runs the scenario under a seed for its verdict and for what its clients do. The `watchers` may rest, see
-    /// [`World::let_rest`].
+    /// Runs the scenario under its own seed for as long as `next` asks for, see [`World::run_in_steps`]. The `watchers`
+    /// may rest from a time on, see [`World::let_rest`].
     #[doc(hidden)]
-    pub fn run_with_rest(&self, seed: u64, watchers: &[NodeId]) -> Result<Outcome, Failure> {
-        self.attempt(seed, || {
-            let (mut world, plan) = self.world(seed)?;
-            world.let_rest(watchers.to_vec());
-            self.judged((world, plan))
+    pub fn run_in_steps(
+        &self,
+        (watchers, earliest): (&[NodeId], Duration),
+        next: &mut (dyn FnMut(&History, Duration) -> Option<Duration> + Send),
+    ) -> Result<Outcome, Failure> {
+        if self.has_own_code() {
+            return self.run_longer_and_longer(next);
+        }
+        self.attempt(self.seed, || {
+            let (mut world, plan) = self.world(self.seed)?;
+            world.let_rest(watchers.to_vec(), earliest);
+            let run = world.run_in_steps(next)?;
+            let verdict = judge(&run.history, &self.judge_settings());
+            Ok(Outcome { plan, run, verdict })
         })
+    }
+
+    /// A user's own code runs on an executor that cannot stop and go on. So each step begins at the start.
+    fn run_longer_and_longer(
+        &self,
+        next: &mut dyn FnMut(&History, Duration) -> Option<Duration>,
+    ) -> Result<Outcome, Failure> {
+        let mut scenario = self.clone().but(|s| s.duration = Duration::from_secs(1));
+        loop {
+            scenario.limits.simulated = scenario.duration;
+            let outcome = scenario.run(self.seed)?;
+            let Some(end) = next(&outcome.run.history, scenario.duration) else {
+                return Ok(outcome);
+            };
+            scenario.duration = end.max(2 * scenario.duration);
+        }
     }
 
     fn judged(&self, (world, plan): (World, Plan)) -> Result<Outcome, Failure> {

@@ -10,6 +10,9 @@ use crate::check::{CheckError, Question};
 use crate::hunt::{HuntWaits, Most, Series};
 use crate::judge::ViolationKind;
 
+/// Many of these runs are side by side, and together they have to stay below 1 GB.
+const MOST_MEMORY: u64 = 24 << 20;
+
 /// The results of one kind of trouble.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
@@ -66,6 +69,7 @@ pub fn measure(
     question: &Question,
 ) -> Result<Option<TroubleReport>, CheckError> {
     let Some(scenario) = kind.apply(&question.scenario) else { return Ok(None) };
+    let scenario = scenario.but(|s| s.limits.memory = s.limits.memory.min(MOST_MEMORY));
     // Without tokens from the library, the recipe's own tokens mean nothing to the user.
     let ignored = (!question.has_token()).then_some(ViolationKind::TokenRegression);
     let (report, tally) = series.hunt(&scenario, ignored)?.ok_or(CheckError::Interrupted)?;

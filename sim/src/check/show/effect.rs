@@ -1,11 +1,12 @@
 //! Says what a change repairs, and what remains.
 
-use crate::check::case::{Case, CaseName};
+use crate::check::case::Case;
 use crate::check::lost_lock::LostLock;
 use crate::check::margin::Margin;
 use crate::check::report::{CheckReport, CureReport};
 use crate::check::times::about;
 use crate::judge::Level;
+use fencepost_search::table::NO_FAULT;
 
 /// A cure moves a margin if it makes it this many times as large.
 const MOVED_BY: u64 = 2;
@@ -53,7 +54,7 @@ pub fn effect<'r>(report: &CheckReport, cure: &'r CureReport) -> Effect<'r> {
     let (before, after) =
         (results(&report.margins, &report.cases), results(&cure.margins, &cure.cases));
     let (mut repairs, mut lessens) = (Vec::new(), Vec::new());
-    let no_fault = CaseName::NoFault.as_str();
+    let no_fault = NO_FAULT.name;
     let fails_alone = after.contains(&(no_fault, Level::LosesData, None));
     let is_idle = |it: &(&str, Level, _)| it.0 == no_fault && it.1 == Level::NotJudged;
     for (name, was, broke) in
@@ -105,7 +106,8 @@ fn in_families(mut names: Vec<String>, known: &[&str]) -> Vec<String> {
             }
         }
     }
-    names.dedup();
+    let mut seen = std::collections::BTreeSet::new();
+    names.retain(|name| seen.insert(name.clone()));
     names
 }
 

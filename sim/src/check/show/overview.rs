@@ -79,6 +79,7 @@ impl Overview {
             "<!-- Written by `fencepost check --all`. -->\n# The lock report\n\n\
              Each lock has its library's defaults, once it is set up for these servers: Quartz, for example, needs \
              `isClustered=true`. `fencepost check NAME` shows the details of a lock, and what would help. [Is my lock safe?](check.md) explains the margins, the cases and the levels.\n\n\
+             * `everyday` and `outages` are the levels of these [groups of faults](check.md#groups).\n\
              * A margin is the smallest fault that gives two holders or loses data. `none` holds up to 10 min or two \
              leases, whichever is longer.\n\
              * `lost-lock` is the shortest outage of the servers that costs a healthy holder its lock. `restart` means that \
@@ -96,16 +97,17 @@ impl Overview {
             let faults = SizedFault::ALL.map(SizedFault::as_str).join(" | ");
             let _ = write!(
                 page,
-                "\n## {language}\n\n| lock | evidence | servers | lease | {faults} | lost-lock | cases that fail |\n|---|---|---|---|--:|--:|--:|--:|--:|---|\n"
+                "\n## {language}\n\n| lock | evidence | servers | lease | everyday | outages | {faults} | lost-lock | cases that fail |\n|---|---|---|---|---|---|--:|--:|--:|--:|--:|---|\n"
             );
             for check in checks {
                 let version = check.lock.version.as_deref().unwrap_or_default();
                 let margins = SizedFault::ALL.map(|fault| margin(check, fault)).join(" | ");
                 let (name, servers, lease) = (&check.lock.name, check.servers, rows::lease(check));
                 let (servers, lease) = (short_name(servers), lease.trim_start_matches("lease "));
+                let [everyday, outages] = [0, 1].map(|place| check.groups[place].level);
                 let _ = writeln!(
                     page,
-                    "| `{name}` {version} | {} | {servers} | {lease} | {margins} | {} | {} |",
+                    "| `{name}` {version} | {} | {servers} | {lease} | {everyday} | {outages} | {margins} | {} | {} |",
                     evidence(&check.lock),
                     lost_lock(check),
                     cases(check)

@@ -39,12 +39,14 @@ pub fn page_body(
         p { (rows::title(report)) }
         @for warning in &report.warnings { p class="open" { "Warning: " (warning) } }
         p class={ "answer " (verdict) } { (report.answer()) }
+        (table(&rows::GROUP_COLUMNS, report.groups.iter().map(|it| (rows::group_cells(it), is_bad(it.level), None))))
         h2 { "Margins" }
         (bars(report, &margins))
         (table(&MARGIN_COLUMNS, margins.iter().map(|(name, it)| (rows::margin_cells(name, it), is_bad(it.level), link(it.fault, it.run.as_deref())))))
         @if let Some(lost) = &report.lost_lock { p { b { (linked(LostLock::NAME, link(LostLock::NAME, lost.run.as_deref()))) } ": " (rows::lost_lock(lost)) "." } }
         h2 { "Cases" }
         (table(&CASE_COLUMNS, rows::cases(report).iter().map(|(name, it)| (rows::case_cells(name, it), is_bad(it.level), link(it.name, it.run.as_deref())))))
+        @for line in rows::tried(report) { p class="dim" { (line) } }
         @for (place, line) in rows::random(report).iter().enumerate() {
             @let found = report.random.found.get(place);
             p class="dim" { (linked(line, found.and_then(|it| address(&format!("random-{}", it.seed), &it.run)))) }

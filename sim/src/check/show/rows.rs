@@ -4,12 +4,13 @@ use std::time::Duration;
 
 use fencepost_faults::show;
 
-use crate::check::case::{Case, CaseName};
+use crate::check::case::Case;
 use crate::check::lost_lock::{LostLock, Outage};
 use crate::check::margin::Margin;
-use crate::check::report::{CheckReport, CureReport};
+use crate::check::report::{CheckReport, CureReport, GroupReport, Tried};
 use crate::check::times::about;
 use crate::judge::Level;
+use fencepost_search::table::HOLDER_KILLED;
 
 /// Two margins that differ by less than this part are shown as one.
 const ALIKE_WITHIN: u64 = 50;
@@ -17,10 +18,11 @@ const ALIKE_WITHIN: u64 = 50;
 /// A shorter wait is the ordinary time of a grant.
 pub const NOTICED_MS: u64 = 100;
 
+pub const GROUP_COLUMNS: [&str; 3] = ["group", "level", "cause"];
 pub const MARGIN_COLUMNS: [&str; 4] = ["margin", "two holders", "lost data", "your limit"];
 pub const CASE_COLUMNS: [&str; 4] = ["case", "level", "blocked", "cause"];
 const CURE_COLUMNS: [&str; 6] =
-    ["what would help", "level", "latency", "messages", "blocked", LostLock::NAME];
+    ["what would help (short search)", "level", "latency", "messages", "blocked", LostLock::NAME];
 
 /// Names the lock with its library, its servers, its lease and its holds.
 pub fn title(report: &CheckReport) -> String {
@@ -156,6 +158,19 @@ pub fn case_cells(name: &str, case: &Case) -> Vec<String> {
     ]
 }
 
+pub fn group_cells(group: &GroupReport) -> Vec<String> {
+    vec![group.name.to_owned(), group.level.to_string(), group.cause.clone().unwrap_or_default()]
+}
+
+/// Says how much the search has tried, and what it has left out.
+pub fn tried(report: &CheckReport) -> Vec<String> {
+    let Tried { base_runs, moments, runs, left_out } = &report.search;
+    let tried =
+        format!("Tried {moments} moments of {base_runs} runs without faults, in {runs} runs.");
+    let left_out = left_out.iter().map(|it| format!("Left out: {it}."));
+    (*runs > 0).then_some(tried).into_iter().chain(left_out).collect()
+}
+
 /// Returns a line for each find of the random faults, or one that says that there is none.
 pub fn random(report: &CheckReport) -> Vec<String> {
     let found = report
@@ -187,10 +202,8 @@ pub fn cure_cells(report: &CheckReport, cure: Option<&CureReport>) -> Vec<String
         let tenths = thousandths.map(|it| (it + 50) / 100);
         tenths.map_or_else(|| "–".to_owned(), |it| format!("{}.{}{unit}", it / 10, it % 10))
     };
-    let killed = cases
-        .iter()
-        .filter(|it| it.name == CaseName::HolderKilled.as_str())
-        .max_by_key(|it| it.blocked_ms);
+    let killed =
+        cases.iter().filter(|it| it.name == HOLDER_KILLED.name).max_by_key(|it| it.blocked_ms);
     let lost = cure.map_or(&report.lost_lock, |cure| &cure.lost_lock);
     let outage = |it: &LostLock| it.lost_lock_ms.map_or_else(|| "not judged".to_owned(), about);
     let mut cells = vec![

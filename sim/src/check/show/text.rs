@@ -30,18 +30,26 @@ pub struct TextOptions<'a> {
     pub command: Option<&'a str>,
 }
 
-/// Shows the answer, the margins, the cases, and the rates if the report has them. The cures are not part of it:
-/// [`cures_text`] shows them.
-pub fn text(report: &CheckReport, options: &TextOptions<'_>) -> String {
+/// Shows the lock and its level. [`text`] begins with the same lines.
+pub fn head_text(report: &CheckReport, options: &TextOptions<'_>) -> String {
     painted(options, |screen| {
         screen.paragraph("", DIM, &rows::title(report))?;
         for warning in &report.warnings {
             screen.paragraph("warning: ", AnsiColor::Yellow.on_default(), warning)?;
         }
-        screen.paragraph("", report.level.style().bold(), &report.answer())?;
-        results(screen, report)?;
-        if report.troubles.is_empty() { Ok(()) } else { rates(screen, report) }
+        screen.paragraph("", report.level.style().bold(), &format!("level: {}", report.level))
     })
+}
+
+/// Shows the answer, the groups, the margins, the cases, and the rates if the report has them. The cures are not part of
+/// it: [`cures_text`] shows them.
+pub fn text(report: &CheckReport, options: &TextOptions<'_>) -> String {
+    head_text(report, options)
+        + &painted(options, |screen| {
+            screen.paragraph("", report.level.style().bold(), &report.answer())?;
+            results(screen, report)?;
+            if report.troubles.is_empty() { Ok(()) } else { rates(screen, report) }
+        })
 }
 
 /// Shows the effect of each change, and the next commands.
@@ -105,6 +113,11 @@ fn table(screen: &mut Screen<'_>, head: &[&str], rows: Vec<Row>) -> fmt::Result 
 }
 
 fn results(screen: &mut Screen<'_>, report: &CheckReport) -> fmt::Result {
+    table(
+        screen,
+        &rows::GROUP_COLUMNS,
+        report.groups.iter().map(|it| row((rows::group_cells(it), it.level))).collect(),
+    )?;
     let (head, margins) = short::margins(report);
     let head: Vec<&str> = head.iter().map(String::as_str).collect();
     let width = margins.iter().map(|(cells, _)| cells[0].width()).max().unwrap_or_default() + 2;
@@ -114,7 +127,10 @@ fn results(screen: &mut Screen<'_>, report: &CheckReport) -> fmt::Result {
         screen.plain(&(line + "\n"))?;
     }
     table(screen, &short::CASE_COLUMNS, short::cases(report).into_iter().map(row).collect())?;
-    rows::random(report).iter().try_for_each(|line| screen.paragraph("", DIM, line))
+    rows::tried(report)
+        .iter()
+        .chain(&rows::random(report))
+        .try_for_each(|line| screen.paragraph("", DIM, line))
 }
 
 /// Writes the margins and cases of one hold. Without `judges_data`, no run could have shown lost data.

@@ -1,8 +1,5 @@
 //! Holds the margins of all known locks against arithmetic.
 
-use super::super::margin::{SizedFault, margin};
-use super::super::probe::Probe;
-use super::super::runner::Runner;
 use super::*;
 
 /// Returns the time between two renewals in milliseconds, as the library's source has it. `None` for a fixed lease.
@@ -58,18 +55,18 @@ fn the_pause_margin_is_the_lease_less_the_renewal_period_or_the_hold() {
         // The semaphore of a job ends before the heartbeat of its worker.
         let (option, scale) =
             if lock.name == "solid-queue" { ("duration", 5) } else { ("lease", 1) };
-        for lease in [15_000, 24_000, 36_000].map(|lease| lease * scale) {
-            let base =
-                question(&lock.name, &lock.on[0], &format!("{option}={lease}ms")).unwrap().scenario;
+        for lease in [15_000, 36_000].map(|lease| lease * scale) {
             let period = renewal_period(&lock, lease);
             let long = if period.is_some() { 2 * lease } else { lease / 3 };
-            for hold in [200, long] {
-                let watch = Watch::default();
-                let mut runner = Runner::new(&watch, false);
-                let probe = Probe::new(&base, Duration::from_millis(hold), 0, &mut runner)
-                    .expect(&lock.name);
-                let found =
-                    margin(&base, &probe, SizedFault::Pause, None, &mut runner).two_holders_ms;
+            // Each lease has one of the holds.
+            for hold in [200, long].into_iter().skip(usize::from(lease == 15_000 * scale)).take(1) {
+                let settings = format!("{option}={lease}ms work={hold}ms");
+                let asked = question(&lock.name, &lock.on[0], &settings).unwrap();
+                // On Redis, the few moments of the short search are those that the formula is about.
+                let depth =
+                    if lock.on[0].starts_with("redis") { Depth::Short } else { Depth::Whole };
+                let found = searched_to(depth, &asked, &["pause"], "").margins[0].two_holders_ms;
+                let base = asked.scenario;
                 // A leader keeps its role beyond one order, and some leases begin before the wait.
                 let is_older =
                     base.lock.is_role() || ["etcd", "consul"].contains(&lock.on[0].as_str());
@@ -105,13 +102,12 @@ fn work_that_outlasts_a_fixed_lease_never_holds() {
             _ => "lease",
         };
         for (lease, work) in [("10s", "12s"), ("15m", "20m")] {
-            let report =
-                answered(&lock.name, &lock.on[0], &format!("{fixed}={lease} work={work}"), "");
-            assert!(report.level > Level::NotJudged, "{} {lease}: {}", lock.name, report.answer());
+            let asked =
+                question(&lock.name, &lock.on[0], &format!("{fixed}={lease} work={work}")).unwrap();
             // Solid Queue removes an expired semaphore only every 10 minutes.
-            let is_exact = lock.name != "solid-queue";
+            let faults: &[&str] = if lock.name == "solid-queue" { &["pause"] } else { &[] };
             assert!(
-                !is_exact || level(&report.cases, "no-fault") > Level::NotJudged,
+                searched(&asked, faults, "").level() > Level::NotJudged,
                 "{} {lease}",
                 lock.name
             );

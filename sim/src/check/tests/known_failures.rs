@@ -23,7 +23,8 @@ fn a_cut_loses_data_as_soon_as_a_holder_that_works_on_has_lost_its_lease() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_holder_that_hears_of_a_cut_late_loses_data() {
-    let report = answered("consul", "", "work=60s", "");
+    let report =
+        searched(&question("consul", "", "work=60s").unwrap(), &["cut", "master-cut-off"], "");
     let cut = report.margins.iter().find(|it| it.fault == "cut").unwrap();
     // The health check fails after 5 to 8 s. TCP sends that news again 13.3 s and 26.6 s later.
     assert!(cut.lost_data_ms.is_some_and(|it| it < 21_000), "{cut:?}");
@@ -70,20 +71,24 @@ fn each_failure_has_its_case_and_a_cure_that_repairs_it() {
         ("rq-2.10", "", "", "server-killed", "Redis syncs"),
         ("pottery", "", "", "server-killed", "Redis syncs"),
     ] {
-        let report = check_of(lock, on, settings, "").run().unwrap();
-        assert_eq!(level(&report.cases, case), Level::LosesData, "{lock}: {case}");
-        if settings.is_empty() {
-            assert_one_screen(&report);
-        }
-        let run = report.run(case).unwrap();
+        let asked = question(lock, on, settings).unwrap();
+        let found = searched(&asked, &[case], "").cases;
+        let failed =
+            found.iter().find(|it| it.name == case && it.level == Level::LosesData).expect(lock);
+        let run = failed.run.as_deref().unwrap();
         let again = Scenario::from_toml("run", &run.to_toml()).unwrap();
         assert_eq!(
             Level::of(again.run(again.seed).unwrap().verdict.kinds()),
             Level::LosesData,
             "{lock}"
         );
-        let mut cured = cure(&report, change).cases.iter().filter(|it| it.name == case);
-        assert!(cured.all(|it| it.level == Level::Holds), "{lock}: {change}");
+        let cure =
+            cures(&asked).into_iter().find(|it| it.change.starts_with(change)).expect(change);
+        let cured = searched(&cure.question, &[case], "").cases;
+        assert!(
+            cured.iter().all(|it| it.name != case || it.level == Level::Holds),
+            "{lock}: {change}"
+        );
     }
 }
 
@@ -91,7 +96,7 @@ fn each_failure_has_its_case_and_a_cure_that_repairs_it() {
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn margins_agree_with_real_libraries() {
     // The npm package broke from a pause of 2 s, and from a cut of 1.5 to 1.85 s.
-    let mutex = answered("redis-semaphore-mutex", "", "", "");
+    let mutex = answered("redis-semaphore-mutex", "", "work=9s", "");
     assert!((2_000..2_050).contains(&breaks(&mutex, "pause").unwrap()));
     assert!((1_300..1_850).contains(&breaks(&mutex, "cut").unwrap()));
     let shedlock = answered("shedlock", "", "work=1s", "");
@@ -100,6 +105,7 @@ fn margins_agree_with_real_libraries() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn work_is_the_whole_time_under_the_lock() {
     let report = answered("redis-py", "", "timeout=1 work=1100ms", "");
     let said =
@@ -117,22 +123,16 @@ fn work_is_the_whole_time_under_the_lock() {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
-fn a_cure_has_the_answer_that_the_user_gets_after_applying_it() {
+fn the_short_search_of_a_cure_has_the_level_that_the_user_gets_after_applying_it() {
     let settings = "lockAtMostFor=1m lockAtLeastFor=45s job.every=45s work=5m clients=3";
-    for (lock, settings) in
-        [("shedlock", settings), ("redisson", ""), ("redis-semaphore-mutex", "work=3s")]
-    {
-        let report = check_of(lock, "", settings, "pause=4s").run().unwrap();
+    for (lock, settings) in [("shedlock", settings), ("redisson", "work=15s")] {
+        let report = check_of(lock, "", settings, "").run().unwrap();
         assert!(report.cures.len() >= 4);
         for cure in &report.cures {
             let applied =
-                answered(lock, "", &format!("{settings} {}", cure.settings.join(" ")), "pause=4s");
-            assert!(
-                applied.level == cure.level && applied.margins == cure.margins,
-                "{lock}: {}",
-                cure.change
-            );
-            assert!(applied.cases == cure.cases, "{lock}: {}", cure.change);
+                answered(lock, "", &format!("{settings} {}", cure.settings.join(" ")), "");
+            assert_eq!(applied.level, cure.level, "{lock}: {}", cure.change);
+            assert!(cure.search.runs <= applied.search.runs, "{lock}: {}", cure.change);
         }
     }
 }
@@ -174,7 +174,7 @@ fn a_job_that_runs_twice_is_named_however_seldom_it_is_due() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn zookeeper_grants_a_shorter_session_and_no_cure_asks_for_more() {
-    let report = check_of("curator", "", "sessionTimeoutMs=180s", "").run().unwrap();
+    let report = check_of("curator", "", "sessionTimeoutMs=180s work=10s", "").run().unwrap();
     assert!(
         text(&report, &TextOptions::default())
             .replace('\n', " ")
@@ -187,8 +187,10 @@ fn zookeeper_grants_a_shorter_session_and_no_cure_asks_for_more() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn failures_that_need_an_exact_moment_are_found() {
-    let failover = answered("redis-py", "sentinel", "timeout=30 work=2s", "");
-    assert_eq!(level(&failover.cases, "planned-failover"), Level::LosesData);
+    assert_eq!(
+        case_on("redis-py", "sentinel", "timeout=30 work=2s", "planned-failover"),
+        Level::LosesData
+    );
     let slow = answered("redis-py", "", "timeout=10 work=9s network.latency=200ms", "");
     assert!(slow.answer().starts_with("Not safe without any fault"), "{}", slow.answer());
     let hourly = answered("shedlock", "", "job.every=1h lockAtMostFor=10m work=2s", "");

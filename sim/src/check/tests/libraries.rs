@@ -5,7 +5,7 @@ use fencepost_models::note::Note;
 use super::*;
 
 fn case_level(lock: &str, settings: &str, case: &str) -> Level {
-    level(&answered(lock, "", settings, "").cases, case)
+    case_on(lock, "", settings, case)
 }
 
 /// The settings of the change that a check offers under this name.
@@ -214,39 +214,46 @@ fn defaults_and_options_are_those_of_the_libraries() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_long_time_out_hides_no_failover_of_a_cluster() {
-    let cases = answered("spring-integration", "cluster", "work=30s", "").cases;
     for case in ["master-dies-replica-behind", "master-cut-off"] {
-        assert_eq!(level(&cases, case), Level::LosesData, "{case}");
+        assert_eq!(
+            case_on("spring-integration", "cluster", "work=30s", case),
+            Level::LosesData,
+            "{case}"
+        );
     }
     // ShedLock's key is on the node that a new client asks first.
-    let cases = answered("shedlock-redis", "cluster", "work=15s", "").cases;
-    assert_eq!(level(&cases, "master-cut-off"), Level::LosesData);
+    assert_eq!(
+        case_on("shedlock-redis", "cluster", "work=15s", "master-cut-off"),
+        Level::LosesData
+    );
 }
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_holder_that_stops_at_a_failed_renewal_still_loses_data_near_the_end_of_its_hold() {
-    let cases = answered("redis-semaphore-mutex", "redis", "work=60s", "").cases;
     for case in ["server-killed", "server-power-loss", "long-outage"] {
-        assert_eq!(level(&cases, case), Level::LosesData, "{case}");
+        assert_eq!(
+            case_on("redis-semaphore-mutex", "redis", "work=60s", case),
+            Level::LosesData,
+            "{case}"
+        );
     }
 }
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_rival_that_asks_seldom_hides_no_outage() {
-    let cases = answered("rq-2.10", "sentinel", "", "").cases;
-    assert_eq!(level(&cases, "long-outage"), Level::LosesData);
+    assert_eq!(case_on("rq-2.10", "sentinel", "", "long-outage"), Level::LosesData);
 }
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_cut_off_leader_outlasts_a_long_session() {
-    let cases = answered("curator", "zookeeper", "work=120s", "").cases;
-    assert_eq!(level(&cases, "master-cut-off"), Level::LosesData);
+    assert_eq!(case_on("curator", "zookeeper", "work=120s", "master-cut-off"), Level::LosesData);
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn keepalives_need_a_user_timeout_for_a_host_that_dies_at_its_grant() {
     let keepalives = "work=2s backend.tcp_keepalives_idle=10s backend.tcp_keepalives_interval=1s";
     let host_lost = |more: &str| {
@@ -263,8 +270,12 @@ fn keepalives_need_a_user_timeout_for_a_host_that_dies_at_its_grant() {
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn two_masters_can_give_out_the_same_token() {
     let settings = "backend.persistence=aof-always work=2s shop.fencing=reads-and-writes";
-    let cases = answered("redisson-fenced", "cluster", settings, "").cases;
-    assert_eq!(level(&cases, "master-cut-off"), Level::LosesData);
+    let found = searched(
+        &question("redisson-fenced", "cluster", settings).unwrap(),
+        &["master-cut-off", "server-killed"],
+        "",
+    );
+    assert_eq!(level(&found.cases, "master-cut-off"), Level::LosesData);
 }
 
 #[test]
@@ -280,10 +291,14 @@ fn the_newer_etcd_survives_a_paused_waiter_and_a_hanging_disk() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_client_of_etcd_needs_pings_to_leave_a_silent_member() {
+    // The death can also swallow the first renewal of a session. So the holder has to watch its session too.
     for (lock, settings) in
         [("etcd", "WithTTL=30 work=60s"), ("concurrency.Election", "WithTTL=30")]
     {
-        assert_cured(lock, settings, "master-dies", Level::LosesData, "client pings");
+        let watches = format!("{settings} lock.on_lost=stops");
+        let pings = offered(lock, &watches, "client pings").unwrap();
+        assert!(case_level(lock, &watches, "master-dies") > Level::NotJudged, "{lock}");
+        assert_eq!(case_level(lock, &pings, "master-dies"), Level::Holds, "{lock}");
     }
 }
 

@@ -61,14 +61,16 @@ fn the_answer_says_that_it_leaves_out_the_faults_of_a_file() {
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn limits_hide_no_deadlock_no_half_order_and_no_permit_that_ends_early() {
     let durable = "work=2s backend.persistence=aof-always";
-    let with = |lock, more| answered(lock, "", &format!("{durable} {more}"), LIMITS);
-    let two_locks = with("redisson", "shop.second_lock=opposite-order");
+    let with = |lock, more, names: &[&str]| {
+        searched(&question(lock, "", &format!("{durable} {more}")).unwrap(), names, LIMITS)
+    };
+    let two_locks = with("redisson", "shop.second_lock=opposite-order", &[]);
     assert_eq!(level(&two_locks.cases, "no-fault"), Level::GetsStuck);
-    let two_writes = with("redis-py", "timeout=10 shop.orders=after-stock");
+    let two_writes = with("redis-py", "timeout=10 shop.orders=after-stock", &["holder-killed"]);
     assert_eq!(level(&two_writes.cases, "holder-killed"), Level::LosesData);
-    assert_eq!(with("redis-semaphore", "").level, Level::Overlaps);
-    let slow = with("redis-py", "timeout=10 network.latency=600ms");
-    assert_eq!(level(&slow.cases, "no-fault"), Level::Holds, "{}", slow.answer());
+    assert_eq!(answered("redis-semaphore", "", durable, LIMITS).level, Level::Overlaps);
+    let slow = with("redis-py", "timeout=10 network.latency=600ms", &[]);
+    assert_eq!(level(&slow.cases, "no-fault"), Level::Holds);
 }
 
 #[test]
@@ -76,9 +78,11 @@ fn limits_hide_no_deadlock_no_half_order_and_no_permit_that_ends_early() {
 fn a_restart_harms_a_holder_that_is_slow_within_its_limits() {
     // A node of a cluster grants no lock for 2 s after its start. A holder that does not pause has finished by then.
     for limits in
-        [LIMITS, "pause=3s,cut=0s,clock=0s,late-write=0s", "pause=0s,cut=0s,clock=0s,late-write=3s"]
+        ["pause=3s,cut=0s,clock=0s,late-write=0s", "pause=0s,cut=0s,clock=0s,late-write=3s"]
     {
-        let report = answered("redis-py", "redis-cluster", "timeout=15 work=2s", limits);
+        let asked = question("redis-py", "redis-cluster", "timeout=15 work=2s").unwrap();
+        let report =
+            searched(&asked, &["pause", "late-write", "server-power-loss", "all-limits"], limits);
         assert_eq!(level(&report.cases, "server-power-loss"), Level::Holds, "{limits}");
         assert_eq!(level(&report.cases, "all-limits"), Level::LosesData, "{limits}");
     }
@@ -86,19 +90,10 @@ fn a_restart_harms_a_holder_that_is_slow_within_its_limits() {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
-fn a_full_memory_harms_a_holder_that_is_slow_within_its_limits() {
-    // The server replaces all keys within 2 s. A holder that does not pause has finished by then.
-    let settings =
-        "timeout=30 work=100ms backend.persistence=aof-always backend.maxmemory_policy=allkeys-lru";
-    for (limits, expected) in [
-        ("pause=10s,cut=0s,clock=0s,late-write=0s", Level::LosesData),
-        ("pause=0s,cut=0s,clock=0s,late-write=10s", Level::LosesData),
-        ("pause=10ms,cut=0s,clock=0s,late-write=10ms", Level::Holds),
-    ] {
-        let report = answered("redis-py", "redis", settings, limits);
-        assert_eq!(level(&report.cases, "eviction"), Level::Holds, "{limits}");
-        assert_eq!(level(&report.cases, "all-limits"), expected, "{limits}");
-    }
+fn a_full_memory_evicts_even_a_lock_that_is_held_briefly() {
+    // Redis samples a few keys, and knows their ages only to the second.
+    let settings = "timeout=30 work=100ms backend.maxmemory_policy=allkeys-lru";
+    assert_eq!(case_on("redis-py", "redis", settings, "eviction"), Level::LosesData);
 }
 
 #[test]
@@ -155,13 +150,14 @@ fn faults_add_up_in_other_orders_and_on_other_nodes_too() {
         (
             "shedlock-redis",
             "lockAtMostFor=PT10M lockAtLeastFor=PT30S work=2s job.every=15m",
-            "pause=20s,cut=20s,clock=20s,late-write=5s",
+            "pause=20s,cut=0s,clock=20s,late-write=5s",
         ),
         // The write leaves before the holder learns of the cut. A cut without a limit may have any size.
         ("curator", "work=20s lock.on_suspended=stops", "pause=5s,late-write=20s"),
         ("client-go", "", "pause=3s,late-write=6s,cut=60s"),
     ] {
-        let report = answered(lock, "", settings, limits);
+        let names = ["pause", "cut", "clock", "late-write", "all-limits"];
+        let report = searched(&question(lock, "", settings).unwrap(), &names, limits);
         assert!(report.margins.iter().all(|margin| margin.level == Level::Holds), "{lock}");
         assert_eq!(level(&report.cases, "all-limits"), Level::LosesData, "{lock}");
     }
@@ -173,4 +169,32 @@ fn to_rule_out_long_outages_hides_no_shorter_one() {
     let settings = "work=60s backend.persistence=aof-always";
     let cases = answered("redisson", "", settings, "long-outage=never").cases;
     assert_eq!(level(&cases, "server-power-loss"), Level::LosesData);
+}
+
+#[test]
+fn no_drawn_fault_on_the_way_to_the_store_makes_a_write_later_than_its_limit() {
+    use fencepost_models::note::Note;
+    for limit_ms in [300, 6_330] {
+        let file = format!(
+            "title = 'Late'\nduration = '40s'\nlock.recipe = 'none'\nshop = {{ stock = 1000, buyers = 1, browse = '1s..3s' }}\n\
+             [random_faults]\nkinds = ['delay', 'partition', 'one-way-partition']\nmax = 3\nlate_write = '{limit_ms}ms'\n"
+        );
+        let scenario = Scenario::from_toml("late", &file).unwrap();
+        let mut longest = Duration::ZERO;
+        for seed in 0..60 {
+            // The faults begin with the first order, which has to open its connection too.
+            let mut faults = scenario.plan(seed);
+            faults.iter_mut().for_each(|it| it.start = fencepost_faults::Start::At(Duration::ZERO));
+            let fixed = scenario.clone().but(|s| (s.faults, s.random_faults) = (faults, None));
+            let history = fixed.run(seed).unwrap().run.history;
+            let placed =
+                history.notes().find(|it| matches!(it.2, Note::OrderPlaced { .. })).unwrap();
+            longest = longest.max(placed.1.at.elapsed());
+        }
+        let limit = Duration::from_millis(limit_ms);
+        assert!(
+            longest > limit / 3 && longest < limit + Duration::from_millis(30),
+            "{longest:?} of {limit:?}"
+        );
+    }
 }

@@ -9,7 +9,7 @@ use crate::judge::{HoldEnd, holds};
 
 fn found(name: &str, settings: &str) -> LostLock {
     let (question, watch) = (question(name, "", settings).unwrap(), Watch::default());
-    lost_lock(&question.scenario, times::holds(&question, true)[0], &mut Runner::new(&watch, false))
+    lost_lock(&question.scenario, times::holds(&question, true)[0], &Runner::new(&watch, false))
 }
 
 #[track_caller]
@@ -119,10 +119,17 @@ fn the_cures_show_the_longer_outage_and_the_longer_wait() {
     assert_one_screen(&report);
     let shown = cures_text(&report, &TextOptions::default());
     let row = |start: &str| shown.lines().find(|line| line.starts_with(start)).expect(start);
-    assert!(row("as it is").ends_with("16.8 s   8 s"), "{shown}");
-    assert!(row("lease of 45s").ends_with("46.4 s   8 s"), "{shown}");
+    // A rival sees the last renewal and the end of the lease up to one poll of 4.4 s late each.
+    let ends = |start, lease_s: u64, outage| {
+        let cells: Vec<&str> =
+            row(start).rsplit("  ").map(str::trim).filter(|it| !it.is_empty()).collect();
+        let blocked: u64 = cells[1].split(['.', ' ']).next().unwrap().parse().unwrap();
+        assert!((lease_s..lease_s + 9).contains(&blocked) && cells[0] == outage, "{shown}");
+    };
+    ends("as it is", 15, "8 s");
+    ends("lease of 45s", 45, "8 s");
     // The second try begins after a time-out of 15 s, and sends its last SYN 7 s later.
-    assert!(row("RenewDeadline of 30s").ends_with("46.4 s   22 s"), "{shown}");
+    ends("RenewDeadline of 30s", 45, "22 s");
     let json = serde_json::to_value(&report).unwrap();
     assert_eq!(json["lost_lock_ms"].as_u64().map(|it| it / 100), Some(80));
     assert_eq!(json["cures"][0]["lost_lock_ms"].as_u64().map(|it| it / 1_000), Some(22));

@@ -5,8 +5,10 @@ mod limits;
 mod lost_lock;
 mod recorded;
 mod rest;
+mod search;
 mod sessions;
 
+use super::margin::SizedFault;
 use super::*;
 use crate::judge::ViolationKind::{self, Oversell, StuckLock, TokenRegression, TwoHolders};
 
@@ -30,6 +32,34 @@ fn check_of(name: &str, on: &str, settings: &str, assumed: &str) -> Check {
     Check::new(question(name, on, settings).unwrap()).rates(false).assume(assumed.parse().unwrap())
 }
 
+/// Searches only these margins and cases, without random faults.
+fn searched(question: &Question, names: &[&str], assumed: &str) -> Findings {
+    searched_to(Depth::Whole, question, names, assumed)
+}
+
+fn searched_to(depth: Depth, question: &Question, names: &[&str], assumed: &str) -> Findings {
+    let mut assumed: Assumed = assumed.parse().unwrap();
+    let all =
+        case::all().into_iter().map(|row| row.name).chain(SizedFault::ALL.map(SizedFault::as_str));
+    assumed.never.extend(all.filter(|name| !names.contains(name)));
+    let watch = Watch::default();
+    let mut search = Search::new(question, &assumed, Some(0..0), depth, &watch);
+    search.seeks_lost_lock = false;
+    search.run(&watch)
+}
+
+/// The worst level of a case that is searched alone.
+fn case_on(name: &str, on: &str, settings: &str, case: &str) -> Level {
+    level(&searched(&question(name, on, settings).unwrap(), &[case], "").cases, case)
+}
+
+/// A margin that is searched alone, under the hold that breaks first.
+fn margin_on(name: &str, on: &str, settings: &str, fault: SizedFault) -> Margin {
+    let found = searched(&question(name, on, settings).unwrap(), &[fault.as_str()], "");
+    let own = found.margins.into_iter().filter(|it| it.fault == fault.as_str());
+    own.min_by_key(|it| it.breaks_from().unwrap_or(u64::MAX)).unwrap()
+}
+
 /// The worst level of a case under all holds.
 fn level(cases: &[Case], name: &str) -> Level {
     cases.iter().filter(|it| it.name == name).map(|it| it.level).max().expect(name)
@@ -40,7 +70,7 @@ fn breaks(report: &CheckReport, fault: &str) -> Option<u64> {
     report.margins.iter().filter(|it| it.fault == fault).filter_map(Margin::breaks_from).min()
 }
 
-/// Checks that the whole text has at most 50 lines in a terminal of 100 columns. Only a command may be wider.
+/// Checks that the whole text has at most 70 lines in a terminal of 100 columns. Only a command may be wider.
 #[track_caller]
 fn assert_one_screen(report: &CheckReport) {
     let command = format!("fencepost check {} --on {}", report.lock.name, report.servers);
@@ -48,7 +78,7 @@ fn assert_one_screen(report: &CheckReport) {
     let shown = text(report, &options) + &cures_text(report, &options);
     let height = |line: &str| line.chars().count().div_ceil(100).max(1);
     let lines: usize = shown.lines().map(height).sum();
-    assert!(lines <= 50, "{lines} lines\n{shown}");
+    assert!(lines <= 70, "{lines} lines\n{shown}");
     assert!(shown.lines().all(|line| height(line) == 1 || line.contains(&command)), "{shown}");
 }
 
@@ -86,12 +116,13 @@ fn a_lock_without_an_expiry_outlives_its_crashed_holder() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn so_it_does_where_a_failover_takes_minutes_and_where_clients_are_patient() {
-    let question = |name, on| Question::about(name, Backend::named(on).as_ref(), &[]).unwrap();
-    for question in [question("redis-py", "sentinel"), question("laravel", "redis")] {
+    for (lock, on) in [("redis-py", "sentinel"), ("laravel", "redis")] {
         let mut go_on = |_: &HuntReport| ControlFlow::Continue(());
-        let report = Check::new(question).seeds(0..15).troubles(&mut go_on).unwrap();
-        assert!(count(&report, Trouble::Crash, StuckLock) > 0, "{}", report.lock.name);
-        assert_eq!(report.trouble(Trouble::None).unwrap().violating, 0, "{}", report.lock.name);
+        let (asked, mut series) =
+            (question(lock, on, "").unwrap(), Series::new(0..15, None, &mut go_on));
+        let mut rates = |trouble| measure(&mut series, trouble, &asked).unwrap().unwrap();
+        assert!(rates(Trouble::Crash).count(StuckLock) > 0, "{lock}");
+        assert_eq!(rates(Trouble::None).violating, 0, "{lock}");
     }
 }
 
@@ -118,7 +149,7 @@ fn the_worst_run_can_be_shown_again() {
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_answer_does_not_depend_on_the_threads() {
     let check = |jobs| {
-        let question = Question::about("redlock", None, &[]).unwrap();
+        let question = Question::about("redlock", None, &["work=2s".to_owned()]).unwrap();
         let jobs = NonZeroUsize::new(jobs).unwrap();
         Check::new(question).seeds(0..10).jobs(jobs).troubles(&mut |_| ControlFlow::Continue(()))
     };

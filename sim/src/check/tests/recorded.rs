@@ -50,7 +50,10 @@ fn problems(driver: &Driver, run: &Run) -> Vec<String> {
         return vec!["the program or the cure's code has changed: record it again".to_owned()];
     }
 
-    let found = Findings::of(&question, &Assumed::default(), Some(0..0), true, &Watch::default());
+    let margins = run.recorded.margins.iter().map(|it| it.fault.as_str());
+    let recorded: Vec<&str> =
+        margins.chain(run.recorded.cases.iter().map(|it| it.name.as_str())).collect();
+    let found = searched(&question, &recorded, "");
     assert_eq!(found.holds.len(), 1, "{}: `set` has to name the work", driver.lock);
     let lease = question.scenario.granted_lease().map_or(NO_LEASE_MS, millis);
     let is_zookeeper = matches!(question.scenario.backend, Some(Backend::ZooKeeper(_)));
@@ -66,10 +69,6 @@ fn problems(driver: &Driver, run: &Run) -> Vec<String> {
     }
     for model in &found.cases {
         let real = run.recorded.cases.iter().find(|it| it.name == model.name);
-        // Most recordings lack this case: sim/drivers/README.md.
-        if real.is_none() && model.name == "connection-reset" {
-            continue;
-        }
         let judged = [Level::Holds, Level::Overlaps, Level::GetsStuck, Level::LosesData];
         let real = real.and_then(|real| judged.into_iter().find(|it| it.to_string() == real.level));
         let fit = match real {

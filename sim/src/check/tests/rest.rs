@@ -2,8 +2,10 @@
 
 use fencepost_faults::{Action, Fault, Groups};
 
-use super::super::probe::{fault, holding, last_until};
+use fencepost_search::fault;
+
 use super::super::runner::Runner;
+use super::super::times::{holding, last_until};
 use super::*;
 use crate::judge::holds;
 use crate::scenario::Outcome;
@@ -21,7 +23,7 @@ fn both_runs(on: &str, settings: &str, faults: Vec<Fault>) -> (Outcome, Outcome)
         last_until(s, seconds(300));
     });
     let watch = Watch::default();
-    let checked = Runner::new(&watch, true).run(&scenario).unwrap();
+    let checked = Runner::new(&watch, true).run_with_rest(&scenario).unwrap();
     (checked, scenario.run(scenario.seed).unwrap())
 }
 
@@ -61,7 +63,6 @@ fn clients_do_the_same_whether_watchers_rest_or_not() {
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn watchers_stay_awake_where_a_client_could_notice_their_rest() {
     for (on, settings) in [
-        ("sentinel", "lock.wait_replicas=1"),
         ("sentinel", "backend.down_after=1s"),
         ("sentinel", "backend.timeout_s=60"),
         ("cluster", "network.latency=300ms"),
@@ -73,13 +74,27 @@ fn watchers_stay_awake_where_a_client_could_notice_their_rest() {
 }
 
 #[test]
+fn a_client_that_waits_for_a_replica_notices_a_rest() {
+    let is_unnoticed = |settings| {
+        let base = question("redis-py", "sentinel", &format!("timeout=40 sleep=2 {settings}"))
+            .unwrap()
+            .scenario;
+        super::super::rest::is_unnoticed(&base, &Runner::new(&Watch::default(), true))
+    };
+    assert!(is_unnoticed("") && !is_unnoticed("lock.wait_replicas=1"));
+}
+
+#[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn with_a_rival_that_waits_for_a_replica_each_failure_shows_in_its_whole_run() {
-    let report = answered("redis-py", "sentinel", "timeout=60 work=30s lock.wait_replicas=1", "");
+    let asked =
+        question("redis-py", "sentinel", "timeout=60 work=30s lock.wait_replicas=1").unwrap();
+    let report =
+        searched(&asked, &["pause", "late-write", "server-killed", "server-power-loss"], "");
     let margins = report.margins.iter().map(|it| (it.fault, it.level, &it.run));
     let cases = report.cases.iter().map(|it| (it.name, it.level, &it.run));
     let failures: Vec<_> = margins.chain(cases).filter(|it| it.1 > Level::NotJudged).collect();
-    assert!(failures.len() >= 4, "{}", report.answer());
+    assert_eq!(failures.len(), 4);
     for (name, level, run) in failures {
         let run = run.as_ref().unwrap();
         assert_eq!(Level::of(run.run(run.seed).unwrap().verdict.kinds()), level, "{name}");

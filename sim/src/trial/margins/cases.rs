@@ -5,11 +5,10 @@ use std::time::Duration;
 use fencepost_faults::{Action, Fault, Groups, Start};
 use fencepost_models::note::Note;
 
+use super::name::{CaseName, RESTARTS, death, longest_restart};
 use super::probe::{Experiment, Probe, Runs};
 use super::sizes::{Step, unrepeated};
-use crate::check::parts::{
-    CaseName, RESTARTS, SizedFault, about, death, fault, longest_restart, millis, result,
-};
+use crate::check::parts::{SizedFault, about, fault, millis, result};
 use crate::check::{Assumed, Case};
 use crate::judge::{self, HoldEnd, Level};
 use crate::scenario::Backend;
@@ -37,7 +36,7 @@ struct Variant {
 }
 
 pub fn no_fault(calm: &Trial, probe: Option<&Probe>, hold: Duration) -> Case {
-    let mut case = Case::new(CaseName::NoFault, hold);
+    let mut case = Case::new(CaseName::NoFault.row(), hold);
     add(&mut case, calm, "");
     // The probe lasts for whole holds, however long they are.
     let kinds: Vec<_> = probe.iter().flat_map(|probe| probe.kinds.iter().copied()).collect();
@@ -56,7 +55,7 @@ pub fn case(
     name: CaseName,
     assumed: &Assumed,
 ) -> Result<Option<Case>, TrialError> {
-    let mut case = Case::new(name, probe.hold);
+    let mut case = Case::new(name.row(), probe.hold);
     let scheduled = match name {
         CaseName::PlannedFailover => Some(Trouble::Failover),
         CaseName::MasterDies => Some(Trouble::MasterDies),
@@ -303,7 +302,7 @@ fn with_slow_holder(probe: &Probe, backend: &Backend, assumed: &Assumed) -> Vec<
     let Some(write) = write else { return Vec::new() };
     let slow: Vec<Fault> = slow_holder(probe, write, (pause, late)).0;
     let names = [CaseName::ServerKilled, CaseName::ServerPowerLoss];
-    let names = names.into_iter().filter(|name| !assumed.never.contains(name));
+    let names = names.into_iter().filter(|name| !assumed.never.contains(name.as_str()));
     let all = names.flat_map(|name| {
         variants(name, probe, backend, assumed).into_iter().map(move |it| (name, it))
     });
@@ -315,7 +314,7 @@ fn with_slow_holder(probe: &Probe, backend: &Backend, assumed: &Assumed) -> Vec<
     let slowed = |(name, it): (CaseName, Variant)| Variant {
         faults: [it.faults, slow.clone()].concat(),
         over: it.over.max(probe.granted + probe.hold + pause + late),
-        detail: format!("{}, while the holder is slow", name.in_words()),
+        detail: format!("{}, while the holder is slow", name.row().in_words),
         ..it
     };
     all.filter(|(_, it)| is_in_time(it)).map(slowed).collect()

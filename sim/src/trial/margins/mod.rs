@@ -11,6 +11,7 @@
 //! ```
 
 mod cases;
+mod name;
 mod probe;
 mod sizes;
 mod text;
@@ -20,10 +21,11 @@ use std::time::Duration;
 
 use serde::Serialize;
 
+use self::name::CaseName;
 use self::probe::{Probe, Runs};
 use super::bounds::Expiry;
 use super::{Doubt, Time, Trial, TrialError, Trials, Workers};
-use crate::check::parts::{CaseName, SizedFault, is_two_holders, millis};
+use crate::check::parts::{SizedFault, is_two_holders, millis};
 use crate::check::{Assumed, Case, Margin};
 use crate::judge::{Level, ViolationKind, holds};
 use crate::writing::words;
@@ -159,8 +161,9 @@ fn under_faults(
     probe: &Probe,
     assumed: &Assumed,
 ) -> Result<Vec<Part>, TrialError> {
-    let is_wanted = |name: &CaseName| *name != CaseName::NoFault && !assumed.never.contains(name);
-    let names: Vec<CaseName> = CaseName::GENERAL.into_iter().filter(is_wanted).collect();
+    let is_wanted =
+        |name: &CaseName| *name != CaseName::NoFault && !assumed.never.contains(name.as_str());
+    let names: Vec<CaseName> = CaseName::ALL.into_iter().map(|it| it.0).filter(is_wanted).collect();
     workers.each(trials, SizedFault::ALL.len() + names.len(), &|trials, task| {
         let runs = Runs { workers, trials };
         if let Some(fault) = SizedFault::ALL.get(task) {

@@ -3,8 +3,9 @@
 use anstyle::Style;
 
 use super::Margins;
+use super::name::CaseName;
 use crate::check::Margin;
-use crate::check::parts::{CaseName, SizedFault, about, tables};
+use crate::check::parts::{SizedFault, about, tables};
 use crate::judge::Level;
 use crate::trial::text::{list, written};
 use crate::writing::paint::PAGE_WIDTH;

@@ -132,6 +132,7 @@ impl Network {
         } else if one.end_of(peer) == End::Closed {
             return self.end(kernel, connection, node, CloseReason::Reset);
         } else {
+            kernel.history.push_keepalive(now, [node, peer]);
             (watch.heard, watch.unanswered) = (now, 0);
             now + idle.max(interval)
         };

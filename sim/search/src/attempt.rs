@@ -1,0 +1,315 @@
+//! Runs the faults of one spot: with a rival that waits already, and with rivals that come later.
+
+use std::time::Duration;
+
+use fencepost_faults::Action;
+use fencepost_product::Row;
+use fencepost_world::judge::{Level, ViolationKind};
+
+use crate::base::{AT_ONCE, Hint, JUST_BEFORE, part};
+use crate::conduct::Conduct;
+use crate::ending::Ending;
+use crate::moments::{INSTANT, time};
+use crate::place::{Placed, Spot, fault};
+use crate::strategy::margin::Goal;
+use crate::subject::{Experiment, Ran, Subject};
+use crate::table::{NO_FAULT, SERVER_AHEAD};
+
+/// A client gets a lock within this time after its lease has ended and it has asked again.
+const GRANTED_WITHIN: Duration = Duration::from_secs(10);
+
+/// A client with a session repairs a failed release when it comes back. It does so after this time.
+const COMES_BACK: Duration = Duration::from_secs(5);
+
+/// The rival that comes last gets this many tries to meet the client's hold.
+const AIMS: usize = 3;
+
+/// A run, and what it has shown.
+#[derive(Clone, Debug)]
+pub struct Shown {
+    pub experiment: Experiment,
+    pub kinds: Vec<ViolationKind>,
+    /// The row and the size of its faults, and the number of nodes that they hit.
+    pub row: Row,
+    pub size: Duration,
+    pub targets: usize,
+    /// Where they began.
+    pub(crate) hint: Option<Hint>,
+    /// How long a rival that waited was kept from the lock.
+    pub blocked: Duration,
+    /// Whether the run has ended because no client got the lock.
+    pub stays_blocked: bool,
+}
+
+impl Shown {
+    pub(crate) fn of(experiment: Experiment, ran: &Ran) -> Self {
+        Self {
+            experiment: Experiment { duration: time(ran.history.end()), ..experiment },
+            kinds: ran.kinds.clone(),
+            row: NO_FAULT,
+            size: Duration::ZERO,
+            targets: 0,
+            hint: None,
+            blocked: Duration::ZERO,
+            stays_blocked: false,
+        }
+    }
+
+    pub fn level(&self) -> Level {
+        Level::of(self.kinds.iter().copied())
+    }
+
+    pub fn shows(&self, goal: Goal) -> bool {
+        self.kinds.iter().any(|kind| goal.is_shown_by(*kind))
+    }
+}
+
+/// What a part of the search has cost. Budgets count events, so that no answer depends on the machine.
+#[derive(Clone, Debug, Default)]
+pub struct Tally {
+    pub runs: u64,
+    pub events: u64,
+    /// The number of pairs of base runs that it has used.
+    pub pairs: usize,
+    /// Why that part has ended early. No further run starts then.
+    pub failure: Option<String>,
+}
+
+impl Tally {
+    pub fn add(&mut self, other: &Self) {
+        self.runs += other.runs;
+        self.events += other.events;
+        self.pairs = self.pairs.max(other.pairs);
+        self.failure = self.failure.take().or_else(|| other.failure.clone());
+    }
+
+    pub(crate) fn count(&mut self, ran: Result<Ran, String>) -> Option<Ran> {
+        let ran = ran.map_err(|why| self.failure = Some(why)).ok()?;
+        self.runs += 1;
+        self.events += ran.events;
+        Some(ran)
+    }
+}
+
+/// The results that would be news.
+#[derive(Clone, Copy, Debug)]
+pub struct Wanted {
+    pub two_holders: bool,
+    pub lost_data: bool,
+    /// The levels above this one.
+    pub above: Level,
+}
+
+impl Wanted {
+    pub fn is_met_by(self, shown: &Shown) -> bool {
+        shown.level() > self.above
+            || self.two_holders && shown.shows(Goal::TwoHolders)
+            || self.lost_data && shown.shows(Goal::LostData)
+    }
+}
+
+/// Faults at the client's write. Only a run shows when that is.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct SlowWrite {
+    /// By how much the clocks of the servers step.
+    pub clock: Duration,
+    pub pause: Duration,
+    pub late: Duration,
+}
+
+/// The runs of one fault at one spot.
+pub struct Attempt<'a> {
+    pub subject: &'a dyn Subject,
+    pub spot: Spot<'a>,
+    pub wanted: Wanted,
+    /// Whether a size counts as harmless if the lock stays taken for a rival that waits. A rival that comes later may
+    /// then do with a size that is smaller by one poll.
+    pub is_rough: bool,
+    pub tally: Tally,
+    pub runs: Vec<Shown>,
+}
+
+impl Attempt<'_> {
+    /// Runs the faults with each arrival of the rivals that can make a difference.
+    pub fn with_each_rival(&mut self, placed: &Placed) -> Option<()> {
+        let waiting = self.with_waiting_rival(placed);
+        let conduct = self.run(&waiting, true)?;
+        if !self.spot.base.is_alone() || self.is_rough && conduct.was_unrivalled {
+            return Some(());
+        }
+        let (facts, base) = (self.spot.facts, self.spot.base);
+        let lead = base.lead + base.lead / 8 + JUST_BEFORE;
+        let is_news = |at: Duration| at.abs_diff(waiting.experiment.workload.rivals_come) > lead;
+        // The lock is most likely free at the last moment at which a rival can do harm.
+        let arrives = conduct.write.as_ref().filter(|_| !facts.is_role).map(|it| it.1);
+        let last = arrives.or(conduct.left).map(|at| at.saturating_sub(lead));
+        let mut aim = last.filter(|at| is_news(*at) || base.workload().work < lead);
+        for _ in 0..AIMS {
+            let Some(at) = aim else { break };
+            // A rival with short work can be done before the client has read the stock. It then comes that much later.
+            let early = self.run(&arriving(placed, at), false)?.rival_is_early_by;
+            aim = early.filter(|it| *it < 2 * lead).map(|it| at + it);
+        }
+        match placed.back {
+            // A new client finds another server than the one that the first client has come back to.
+            Some(back) => {
+                let number = self.spot.number;
+                let mut later = arriving(
+                    placed,
+                    back + JUST_BEFORE + part((placed.over.saturating_sub(back)) / 2, number / 4),
+                );
+                let idle = [
+                    AT_ONCE.1,
+                    Duration::from_secs(1),
+                    base.workload().work / 4,
+                    facts.failover_time(),
+                ];
+                let idle =
+                    idle[number as usize % if back < placed.over { 4 } else { 3 }].max(AT_ONCE.1);
+                later.experiment.workload.idle =
+                    Some(if facts.is_role { AT_ONCE } else { (idle / 2, idle) });
+                self.run(&later, false)?;
+            }
+            // A holder may take a lost lock again as soon as the fault is over.
+            None => {
+                let at = placed.over.saturating_sub(lead);
+                let is_long = placed.over - placed.begins > facts.usual_lease() / 8;
+                if is_long && is_news(at) && last.is_none_or(|last| at + lead < last) {
+                    self.run(&arriving(placed, at), false)?;
+                }
+            }
+        }
+        Some(())
+    }
+
+    /// Runs the faults to see when the client writes, and then again with a slow write.
+    pub fn with_slow_write(&mut self, placed: &Placed, slow: SlowWrite) -> Option<()> {
+        let mut placed = placed.clone();
+        let mut conduct = self.run(&self.with_waiting_rival(&placed), true)?;
+        if let Some(shorter) = conduct.with_shorter_work {
+            placed.experiment.workload.work = shorter.workload.work;
+            placed.experiment.faults = shorter.faults;
+            conduct = self.run(&self.with_waiting_rival(&placed), false)?;
+        }
+        let Some((sent, _, store)) = conduct.write else { return Some(()) };
+        let (at, client) = (sent - INSTANT, &self.spot.base.client);
+        if !slow.clock.is_zero() {
+            let row = Row { target: self.spot.facts.clock_servers(), ..SERVER_AHEAD };
+            self.spot.add(&mut placed, &row, at, Some(slow.clock));
+        }
+        let pause = fault(at, Some(slow.pause), Action::Pause { node: client.clone() });
+        let late = Action::HoldMessage { from: client.clone(), to: store, message: None };
+        let late = fault((at + slow.pause).saturating_sub(INSTANT), Some(slow.late), late);
+        placed
+            .experiment
+            .faults
+            .extend([pause, late].into_iter().filter(|it| it.length != Some(Duration::ZERO)));
+        placed.over = placed.over.max(at + slow.pause + slow.late);
+        self.with_each_rival(&placed)
+    }
+
+    /// Lets the rivals come at the moment of the fault. They skip the part of a long wait that only costs time.
+    fn with_waiting_rival(&self, placed: &Placed) -> Placed {
+        if !self.spot.base.is_alone() {
+            return placed.clone();
+        }
+        let (facts, base) = (self.spot.facts, self.spot.base);
+        let is_dead = placed.experiment.faults.iter().any(|it| {
+            it.kind().restarts()
+                && it.length.is_none()
+                && it.action.nodes() == [base.client.as_str()]
+        });
+        let expires = facts.lease.filter(|_| is_dead).unwrap_or_default();
+        let free = placed.over.max(placed.begins + expires);
+        arriving(placed, (placed.begins + INSTANT).max(free.saturating_sub(facts.longest_wait)))
+    }
+
+    /// Runs the faults once, and again where a variation can turn the result into a worse one. `None` if the attempt
+    /// is over.
+    fn run(&mut self, placed: &Placed, measures_wait: bool) -> Option<Conduct> {
+        let (mut shown, conduct) = self.once(placed)?;
+        if shown.stays_blocked && self.seeks_stuck() {
+            shown = self.confirm_stuck(placed, shown)?;
+        } else if shown.stays_blocked {
+            // The run was too short to say anything about waits.
+            shown.kinds.retain(|kind| Level::of([*kind]) != Level::GetsStuck);
+            (shown.blocked, shown.stays_blocked) = (Duration::ZERO, false);
+        }
+        if !measures_wait || !self.spot.base.is_alone() {
+            shown.blocked = Duration::ZERO;
+        }
+        let is_overlap = shown.shows(Goal::TwoHolders) && !shown.shows(Goal::LostData);
+        self.runs.push(shown);
+        if let Some(experiment) =
+            conduct.with_shorter_work.clone().filter(|_| is_overlap && self.wanted.lost_data)
+        {
+            let (shown, _) = self.once(&Placed { experiment, ..placed.clone() })?;
+            self.runs.extend(shown.shows(Goal::LostData).then_some(shown));
+        }
+        let is_open = |goal| !self.runs.iter().any(|it| it.shows(goal));
+        let goes_on = is_open(Goal::LostData) && self.wanted.lost_data
+            || is_open(Goal::TwoHolders) && self.wanted.two_holders;
+        (goes_on || !self.wanted.lost_data && !self.wanted.two_holders).then_some(conduct)
+    }
+
+    /// Whether a run waits until the judge can call the lock stuck. Busy clients do not wait for hours.
+    fn seeks_stuck(&self) -> bool {
+        let is_known = self.runs.iter().any(|it| it.level() >= Level::GetsStuck);
+        let facts = self.spot.facts;
+        self.wanted.above < Level::GetsStuck
+            && !is_known
+            && (self.spot.base.is_alone() || facts.usual_lease() <= facts.longest_busy_fault())
+    }
+
+    fn confirm_stuck(&mut self, placed: &Placed, mut shown: Shown) -> Option<Shown> {
+        let mut again = placed.clone();
+        if again.experiment.workload.idle.is_none() && self.spot.facts.has_sessions {
+            again.experiment.workload.idle = Some((COMES_BACK, COMES_BACK));
+            shown = self.once(&again)?.0;
+        }
+        // The judge calls no lock stuck while a server stays dead. But a client waits for all this time.
+        if shown.stays_blocked && shown.level() < Level::GetsStuck {
+            again.experiment.bounds_waits = true;
+            shown = self.once(&again)?.0;
+        }
+        Some(shown)
+    }
+
+    fn once(&mut self, placed: &Placed) -> Option<(Shown, Conduct)> {
+        let (facts, base) = (self.spot.facts, self.spot.base);
+        let freed =
+            facts.lease.unwrap_or_default().min(facts.longest_wait.max(facts.longest_busy_fault()));
+        let usual = freed + facts.round + GRANTED_WITHIN;
+        let patience =
+            2 * facts.every + if self.seeks_stuck() { usual.max(facts.stuck_after) } else { usual };
+        let mut ending = Ending::new(facts, base, placed, patience);
+        let ran =
+            self.subject.run(&placed.experiment, &mut |history, now| ending.next(history, now));
+        let ran = self.tally.count(ran)?;
+        // A rival that came late and got the lock at once says nothing about the time before.
+        let comes = placed.experiment.workload.rivals_come;
+        let has_waited = |at: Duration| {
+            comes <= placed.begins + INSTANT || at > comes + 2 * base.lead + Duration::from_secs(1)
+        };
+        let mut shown = Shown {
+            targets: placed.targets,
+            blocked: ending
+                .blocked
+                .filter(|it| has_waited(it.1))
+                .map(|it| it.0)
+                .unwrap_or_default(),
+            stays_blocked: ending.stays_blocked,
+            ..Shown::of(placed.experiment.clone(), &ran)
+        };
+        if !ran.is_exact && self.wanted.is_met_by(&shown) {
+            shown.kinds = self.tally.count(self.subject.replay(&shown.experiment))?.kinds;
+        }
+        Some((shown, self.spot.conduct(placed, &ran.history)))
+    }
+}
+
+fn arriving(placed: &Placed, at: Duration) -> Placed {
+    let mut placed = placed.clone();
+    placed.experiment.workload.rivals_come = at.max(placed.experiment.workload.opens);
+    placed
+}

@@ -1,0 +1,226 @@
+//! A run without faults, and the moments of one of its clients.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use fencepost_core::machine::NodeId;
+use fencepost_core::note::Note;
+use fencepost_world::history::History;
+
+use crate::attempt::Shown;
+use crate::clients::{Clients, State};
+use crate::moments::{self, INSTANT, Kind, Moment, Phase, time};
+use crate::subject::{Experiment, Facts, NEVER, Workload};
+
+/// The time between two orders of a client that comes back at once.
+pub const AT_ONCE: (Duration, Duration) = (Duration::from_millis(5), Duration::from_millis(50));
+
+/// A base run has at most this many moments beside the first and the last of each kind.
+pub const MORE_MOMENTS: usize = 10;
+
+/// Work that is to end before a message ends this much earlier.
+pub const JUST_BEFORE: Duration = Duration::from_millis(2);
+
+/// Returns a part of a time. The parts of the numbers 0, 1, 2 and so on spread evenly, and the first is zero.
+pub fn part(of: Duration, number: u64) -> Duration {
+    of / 1_000 * (number % 1_000 * 618 % 1_000) as u32
+}
+
+/// A run without faults, and the moments of one of its clients.
+#[derive(Clone, Debug)]
+pub struct Base {
+    pub calm: Shown,
+    /// The client that the moments belong to, and its place among the clients.
+    pub client: String,
+    pub place: usize,
+    pub rivals: Vec<String>,
+    pub master: Option<String>,
+    pub moments: Vec<Moment>,
+    /// See [`moments::timed_request`].
+    pub timed_request: Option<String>,
+    /// The time from a client's first request until it has read the stock, if the lock is free.
+    pub lead: Duration,
+    /// When the first client began its work.
+    pub works_from: Duration,
+    /// The times of all grants.
+    pub grants: Vec<Duration>,
+    pub own_grant: Option<Duration>,
+    /// The moments before its requests that a timer causes, apart from those to the store.
+    pub timed: Vec<Moment>,
+    /// All moments from shortly before the client's first grant until its release.
+    pub first_hold: Vec<Moment>,
+    pub seen: Seen,
+    /// What other seeds can change: the client's server, and the order of its messages.
+    pub features: BTreeSet<(Kind, Kind, bool)>,
+    /// See [`moments::races`].
+    pub races: Vec<(Moment, Kind)>,
+}
+
+/// A kind of moment at which a fault has broken a lock. The search of a changed lock tries it again.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Hint {
+    /// The margin or the case.
+    pub(crate) name: &'static str,
+    /// The work of the search that has found it.
+    pub(crate) whole_work: Duration,
+    pub(crate) calm: Experiment,
+    pub(crate) place: usize,
+    pub(crate) kind: Kind,
+}
+
+/// The steps that a run has to show, so that faults can meet them.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Seen {
+    pub grant: bool,
+    pub write: bool,
+    pub release: bool,
+    pub wait: bool,
+}
+
+impl Base {
+    pub fn of(facts: &Facts, calm: Shown, history: &History, place: usize) -> Self {
+        let nodes: Vec<NodeId> = Clients::of(history).all().map(|it| it.0).collect();
+        let (place, workload) = (place.min(nodes.len() - 1), &calm.experiment.workload);
+        let starts =
+            if place < usize::from(facts.permits) { workload.opens } else { workload.rivals_come };
+        let all = moments::all(history, nodes[place], starts);
+
+        let leader =
+            history.notes().filter(|(.., note)| Some(note.kind()) == facts.leader_event).last();
+        let master = leader
+            .map(|(_, it, _)| history.name(it.node).to_owned())
+            .or(facts.shard.first().cloned());
+        let feature = |two: &[Moment]| {
+            (two[0].kind.clone(), two[1].kind.clone(), Some(&two[1].peer) == master.as_ref())
+        };
+
+        let first = |is_it: fn(&Note) -> bool| {
+            history.notes().find(|it| is_it(it.2)).map(|it| time(it.1.at))
+        };
+        let asked = first(|it| matches!(it, Note::Acquiring { .. })).unwrap_or(workload.opens);
+        let grants = history.notes().filter(|it| matches!(it.2, Note::Acquired { .. }));
+        let grants: Vec<Duration> = grants.map(|it| time(it.1.at)).collect();
+        let works_from = first(|it| matches!(it, Note::StockSeen { .. }))
+            .or(grants.first().copied())
+            .unwrap_or(asked);
+        let releases = history
+            .notes()
+            .filter(|it| it.1.node == nodes[place] && matches!(it.2, Note::Released { .. }));
+        let repeats_from = { releases }.nth(1).map_or(Duration::MAX, |it| time(it.1.at) + INSTANT);
+        let own_grant = history
+            .notes()
+            .find(|it| it.1.node == nodes[place] && matches!(it.2, Note::Acquired { .. }));
+        let (own_grant, lead) =
+            (own_grant.map(|it| time(it.1.at)), works_from.saturating_sub(asked));
+        let is_renewal = |it: &&Moment| {
+            it.kind.phase == Phase::BeforeSending && !it.kind.is_of_store && it.is_timed
+        };
+        let first_hold = all.iter().filter(|it| own_grant.is_some_and(|at| it.at + lead / 2 > at));
+        let first_hold =
+            first_hold.take_while(|it| it.kind.state != State::Releasing).cloned().collect();
+        let name = |node: &NodeId| history.name(*node).to_owned();
+        Self {
+            client: name(&nodes[place]),
+            place,
+            rivals: nodes.iter().filter(|it| **it != nodes[place]).map(name).collect(),
+            features: all.windows(2).map(feature).collect(),
+            races: moments::races(&all),
+            master,
+            moments: moments::first_and_last(&all, repeats_from),
+            timed_request: moments::timed_request(&all, repeats_from),
+            lead,
+            own_grant,
+            timed: all.iter().filter(is_renewal).cloned().collect(),
+            first_hold,
+            works_from,
+            grants,
+            seen: Seen::in_run(history),
+            calm,
+        }
+    }
+
+    pub const fn workload(&self) -> &Workload {
+        &self.calm.experiment.workload
+    }
+
+    /// Returns the first time after its grant at which a timer lets the client ask a server.
+    pub fn first_renewal(&self) -> Option<&Moment> {
+        self.timed.iter().find(|it| {
+            it.kind.state == State::Holding
+                && self.own_grant.is_some_and(|at| it.at > at + JUST_BEFORE)
+        })
+    }
+
+    /// Keeps the renewals between the first and the last one. Each meets the other timers at another phase.
+    pub fn at_each_renewal(mut self) -> Self {
+        self.timed.retain(|it| it.kind.state == State::Holding);
+        let between =
+            self.timed.iter().skip(1).take(self.timed.len().saturating_sub(2).min(MORE_MOMENTS));
+        let on_way = |it: &Moment| Moment {
+            at: it.at + 2 * INSTANT,
+            kind: Kind { phase: Phase::Sent, ..it.kind.clone() },
+            ..it.clone()
+        };
+        self.moments = between.map(on_way).collect();
+        self
+    }
+
+    /// Keeps the moments from the client's first grant on its way until its release.
+    pub fn around_first_hold(mut self) -> Self {
+        self.moments =
+            moments::first_and_last(&std::mem::take(&mut self.first_hold), Duration::MAX);
+        self
+    }
+
+    pub fn hint(&self, name: &'static str, moment: &Moment) -> Hint {
+        Hint {
+            name,
+            whole_work: Duration::ZERO,
+            calm: self.calm.experiment.clone(),
+            place: self.place,
+            kind: moment.kind.clone(),
+        }
+    }
+
+    /// Keeps the moments at which most locks fail: the grant, a renewal, the write and the release. Busy clients keep three.
+    pub fn thin_out(&mut self) {
+        let all = std::mem::take(&mut self.moments);
+        if !self.is_alone() {
+            self.moments =
+                all.iter().skip(all.len() / 4).step_by(all.len() / 4 + 1).cloned().collect();
+            return;
+        }
+        let is = |it: &Moment, phase, state| it.kind.phase == phase && it.kind.state == state;
+        let kept = [
+            all.iter().find(|it| it.kind.phase == Phase::Start),
+            all.iter().rfind(|it| is(it, Phase::Coming, State::Waiting)),
+            all.iter().find(|it| is(it, Phase::BeforeSending, State::Holding) && it.is_renewal()),
+            all.iter().find(|it| is(it, Phase::Sent, State::Holding) && it.is_renewal()),
+            all.iter().rfind(|it| it.kind.phase == Phase::BeforeSending && it.kind.is_of_store),
+            all.iter().find(|it| is(it, Phase::Sent, State::Releasing)),
+            all.iter().find(|it| is(it, Phase::Coming, State::Releasing)),
+        ];
+        self.moments = kept.into_iter().flatten().cloned().collect();
+    }
+
+    /// Whether the client is alone until an attempt lets its rivals come.
+    pub fn is_alone(&self) -> bool {
+        self.workload().rivals_come == NEVER
+    }
+}
+
+impl Seen {
+    fn in_run(history: &History) -> Self {
+        let (mut seen, mut clients) = (Self::default(), Clients::of(history));
+        for (_, record, note) in history.notes() {
+            clients.follow(history, record);
+            seen.grant |= matches!(note, Note::Acquired { .. });
+            seen.write |= matches!(note, Note::WriteTaken { .. } | Note::StockWritten { .. });
+            seen.release |= matches!(note, Note::Releasing { .. });
+            seen.wait |= matches!(note, Note::Acquiring { .. }) && clients.holding() > 0
+                || matches!(note, Note::GaveUp { .. } | Note::JobSkipped { .. })
+                || clients.holding() > 0 && clients.all().any(|it| it.1.state == State::Waiting);
+        }
+        seen
+    }
+}

@@ -1,0 +1,315 @@
+//! Chooses the runs without faults whose moments the search tries.
+//!
+//! They come in pairs. In one, the first client is alone, and each attempt decides when its rivals come. In the other,
+//! all clients keep buying, so that a fault can also hit a client that waits or comes back.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use fencepost_faults::{Action, Fault};
+use fencepost_product::Need;
+use fencepost_world::history::History;
+
+use crate::attempt::{Shown, Tally};
+use crate::base::{AT_ONCE, Base, Hint, JUST_BEFORE, MORE_MOMENTS, part};
+use crate::clients::{Clients, State, Step};
+use crate::moments::{self, Phase};
+use crate::place::fault;
+use crate::subject::{Experiment, NEVER, Subject, Workload};
+
+/// The ticks of all servers repeat after this time. Each seed meets them at another phase.
+const TICKS: Duration = Duration::from_secs(2);
+
+/// Busy clients place at most about this many orders within one lease.
+const ORDERS_PER_LEASE: u32 = 200;
+
+/// Busy clients hold the lock for at most this time, or for somewhat more than a lease that they renew. A client that
+/// is alone does the whole work.
+const LONGEST_BUSY_WORK: Duration = Duration::from_secs(60);
+
+/// More busy clients show little more, and each of them polls.
+const MOST_BUSY_CLIENTS: u16 = 5;
+
+/// So many pairs are chosen among several seeds. Only a cheap search comes to the later ones.
+pub const CHOSEN_PAIRS: u64 = 2;
+
+/// A wait is corrected this many times, so that a renewal meets a step of the client.
+const ALIGNMENTS: usize = 4;
+
+/// A rival would seldom meet a shorter hold of a busy client. So longer work stands for a rival that does.
+const SHORTEST_BUSY_WORK: Duration = Duration::from_millis(100);
+
+/// The requests of one order may take this long on a slow network.
+const SLOW_ORDER: Duration = Duration::from_secs(60);
+
+/// What all base runs of a search have in common.
+#[derive(Clone, Copy)]
+pub struct Conditions<'c> {
+    pub subject: &'c dyn Subject,
+    pub work: Duration,
+    pub opens: Duration,
+    pub settings: &'static [&'static str],
+    pub faults: &'c [Fault],
+}
+
+impl Conditions<'_> {
+    /// Returns the workload of a first client that is alone.
+    pub fn alone(&self, seed: u64) -> Workload {
+        Workload {
+            seed,
+            // A clock that is wrong from the start has stepped by then.
+            opens: self.opens.max(JUST_BEFORE) + part(TICKS, seed),
+            rivals_come: NEVER,
+            // A semaphore needs one rival for each permit: the other holders may have left.
+            clients: 2 * self.subject.facts().permits,
+            work: self.work,
+            idle: None,
+            settings: self.settings,
+        }
+    }
+
+    /// Returns the workload of clients that keep buying. Each pair has other times.
+    pub fn busy(&self, pair: u64, seed: u64) -> Workload {
+        let (facts, alone) = (self.subject.facts(), self.alone(seed));
+        let renewed = facts.lease.filter(|_| facts.has(Need::Renewal)).unwrap_or_default();
+        let most = self.work.min(LONGEST_BUSY_WORK.max(renewed * 5 / 4).max(facts.every));
+        // A job can run twice at one tick because its work is short, so a job keeps its work.
+        let least = if facts.every.is_zero() {
+            SHORTEST_BUSY_WORK.min(facts.usual_lease() / 200)
+        } else {
+            most
+        };
+        let work =
+            (most - part(most, if (pair / 2).is_multiple_of(2) { 0 } else { pair / 2 })).max(least);
+        let least_idle = (4 * facts.usual_lease() / ORDERS_PER_LEASE)
+            .saturating_sub(4 * work)
+            .min(2 * work + TICKS);
+        let idle = least_idle.max(if pair.is_multiple_of(2) { work / 4 } else { AT_ONCE.1 });
+        // The clients of a job come at the same tick.
+        let later =
+            if facts.every.is_zero() { AT_ONCE.0 + part(work, pair) } else { Duration::ZERO };
+        Workload {
+            rivals_come: alone.opens + later,
+            clients: facts.clients.min(MOST_BUSY_CLIENTS.max(facts.permits + 1))
+                + (pair % 2) as u16,
+            work,
+            idle: Some(if facts.is_role { AT_ONCE } else { (idle / 10, idle) }),
+            ..alone
+        }
+    }
+
+    /// Returns pairs of base runs, and more runs for their races. Each run of a pair is the one of several seeds that
+    /// differs most from the runs before it.
+    pub fn pairs(
+        &self,
+        count: u64,
+        seeds_each: u64,
+        tally: &mut Tally,
+    ) -> Option<(Vec<[Base; 2]>, Vec<Base>)> {
+        let (mut known, mut races) = ([BTreeSet::new(), BTreeSet::new()], Vec::new());
+        let mut choose = |pair: u64, side: usize| {
+            let mut all = Vec::new();
+            for seed in (pair * seeds_each..).take(if pair < CHOSEN_PAIRS {
+                seeds_each as usize
+            } else {
+                1
+            }) {
+                let workload = if side == 0 { self.alone(seed) } else { self.busy(pair, seed) };
+                // The last client has waited longest. The first one is the holder of the other pairs.
+                let place =
+                    if side == 0 || pair == 1 { 0 } else { usize::from(workload.clients) - 1 };
+                all.push(self.watch(workload, place, tally)?);
+            }
+            let known = &mut known[side];
+            let best = (0..all.len())
+                .min_by_key(|place| Reverse(all[*place].features.difference(known).count()))?;
+            let best = all.remove(if pair == 0 && side == 0 { 0 } else { best });
+            known.extend(best.features.iter().cloned());
+            if pair == 0 && seeds_each > 1 {
+                races.extend(other_orders(&best, all));
+                races.extend(best.is_alone().then(|| best.clone().at_each_renewal()));
+            }
+            Some(best)
+        };
+        let pairs = (0..count)
+            .map(|pair| Some([choose(pair, 0)?, choose(pair, 1)?]))
+            .collect::<Option<_>>()?;
+        Some((pairs, races))
+    }
+
+    /// Returns the run of the same client with work that ends just before its first renewal. That client has the least
+    /// of its lease left when it writes.
+    pub fn ending_before_renewal(&self, base: &Base, tally: &mut Tally) -> Option<Base> {
+        let workload = *base.workload();
+        let work =
+            base.first_renewal()?.at.saturating_sub(base.works_from).checked_sub(JUST_BEFORE)?;
+        (work < workload.work).then(|| self.watch(Workload { work, ..workload }, 0, tally))?
+    }
+
+    /// Returns runs in which a client has waited for so long that its next renewal is due at its grant, just after it, and
+    /// just after its write. There are none unless its lease has begun before the wait.
+    pub fn waiting_for_renewal(&self, alone: &Base, tally: &mut Tally) -> Vec<Base> {
+        let facts = self.subject.facts();
+        if !(facts.has_sessions && facts.has(Need::Renewal) && facts.permits == 1) || facts.is_role
+        {
+            return Vec::new();
+        }
+        let workload = Workload { clients: 2, ..self.busy(0, alone.workload().seed) };
+        let long = Workload { work: facts.usual_lease(), ..*alone.workload() };
+        let long = self.watch(long, 0, tally);
+        let Some(renewal) = long.as_ref().and_then(Base::first_renewal) else { return Vec::new() };
+        let period = renewal.at.saturating_sub(alone.workload().opens);
+        // The first client works or stops for as long as the second one is to wait. It stands for a queue of clients.
+        let after_wait = |wait: Duration, tally: &mut Tally| {
+            let rivals_come = workload.opens + alone.lead + workload.work.saturating_sub(wait);
+            let writes = alone.works_from + workload.work.saturating_sub(JUST_BEFORE);
+            let stop = wait.checked_sub(workload.work).filter(|it| !it.is_zero());
+            let pause = stop
+                .map(|it| fault(writes, Some(it), Action::Pause { node: alone.client.clone() }));
+            let faults: Vec<Fault> = self.faults.iter().cloned().chain(pause).collect();
+            Conditions { faults: &faults, ..*self }.watch(
+                Workload { rivals_come, ..workload },
+                1,
+                tally,
+            )
+        };
+        // Each run shows by how much its wait has missed. `step` finds the time at which the renewal shall be due.
+        let mut aligned = |step: fn(&Base) -> Option<Duration>| {
+            let mut wait = period.saturating_sub(workload.work.min(period / 2));
+            let mut best: Option<(Duration, Base)> = None;
+            for _ in 0..ALIGNMENTS {
+                let base = after_wait(wait, tally).filter(|it| it.calm.kinds.is_empty())?;
+                let (due, renewals) = (
+                    step(&base)?,
+                    base.timed.iter().filter(|it| it.kind.name == renewal.kind.name),
+                );
+                // A client that renews with each request has sent none.
+                let near = renewals.map(|it| it.at).min_by_key(|at| at.abs_diff(due))?;
+                let miss = near.abs_diff(due);
+                wait = (wait + near)
+                    .checked_sub(due)
+                    .unwrap_or_else(|| wait + near + period - due.min(wait + near + period));
+                if best.as_ref().is_none_or(|best| miss < best.0) {
+                    best = Some((miss, base));
+                }
+                if miss < JUST_BEFORE / 8 {
+                    break;
+                }
+            }
+            best.filter(|it| it.0 < period / 8).map(|it| it.1.around_first_hold())
+        };
+        let steps: [fn(&Base) -> Option<Duration>; 3] = [
+            |it| Some(it.own_grant? + JUST_BEFORE),
+            |it| {
+                it.first_hold
+                    .iter()
+                    .rfind(|it| it.kind.is_of_store && it.kind.phase == Phase::Sent)
+                    .map(|it| it.at + JUST_BEFORE)
+            },
+            |it| {
+                it.first_hold
+                    .iter()
+                    .rfind(|it| it.kind.phase == Phase::Coming && it.kind.state == State::Waiting)
+                    .map(|it| (it.at + it.unread_until) / 2)
+            },
+        ];
+        steps.into_iter().filter_map(&mut aligned).collect()
+    }
+
+    /// Returns a base run like this one under another seed.
+    pub fn again(&self, like: &Base, seed: u64, tally: &mut Tally) -> Option<Base> {
+        let (old, opens) = (*like.workload(), self.alone(seed).opens);
+        let facts = self.subject.facts();
+        let rivals_come = match like.is_alone() {
+            // A rival that watches the holder's renewals has to begin before the fault.
+            true if facts.has_sessions && seed % 2 == 1 => {
+                opens + like.lead + part(facts.round.min(old.work), seed)
+            }
+            true => NEVER,
+            false => opens + (old.rivals_come - old.opens),
+        };
+        let faults = &like.calm.experiment.faults;
+        if faults == self.faults {
+            return self.watch(Workload { seed, opens, rivals_come, ..old }, like.place, tally);
+        }
+        // Faults belong to the times of their seed. So only the rival comes back at another time.
+        let idle = part(facts.round.min(old.work + facts.usual_lease() / 2), seed);
+        Conditions { faults, ..*self }
+            .watch(Workload { idle: Some((idle, idle)), ..old }, like.place, tally)
+            .map(Base::around_first_hold)
+    }
+
+    /// Returns the base run of a hint, with only the moments of its kind.
+    pub fn hinted(&self, hint: &Hint, tally: &mut Tally) -> Option<Base> {
+        let (old, faults) = (hint.calm.workload, &hint.calm.faults);
+        if old.opens < self.opens || old.settings != self.settings {
+            return None;
+        }
+        // A longer lease comes with longer work.
+        let is_whole =
+            old.work * 2 > hint.whole_work && self.work > hint.whole_work && faults.is_empty();
+        let work =
+            if is_whole { self.work } else { old.work.min(self.work.max(SHORTEST_BUSY_WORK)) };
+        let mut base =
+            Conditions { faults, ..*self }.watch(Workload { work, ..old }, hint.place, tally)?;
+        base.moments.append(&mut base.first_hold);
+        base.moments.retain(|it| it.kind == hint.kind);
+        base.moments.sort_by_key(|it| it.at);
+        base.moments = moments::first_and_last(&base.moments, Duration::MAX);
+        base.calm.kinds.is_empty().then_some(base)
+    }
+
+    /// Runs a workload until the client at this place has shown all kinds of messages.
+    pub fn watch(&self, workload: Workload, place: usize, tally: &mut Tally) -> Option<Base> {
+        let facts = self.subject.facts();
+        let is_alone = workload.rivals_come == NEVER;
+        let renews = facts.has(Need::Renewal) && (facts.is_role || facts.has_sessions && !is_alone);
+        let renewals = if renews { facts.usual_lease() } else { Duration::ZERO };
+        let least = workload.opens
+            + renewals.min(facts.stuck_after)
+            + if is_alone { Duration::ZERO } else { 2 * facts.every };
+        let turn = workload.work + workload.idle.unwrap_or_default().1 + facts.round + facts.every;
+        let most = least + (u32::from(workload.clients) + 1) * turn + SLOW_ORDER;
+        let orders = if place == 0 && workload.idle.is_some() { 2 } else { 1 };
+
+        let (mut clients, mut read, mut placed) = (None, 0, 0);
+        let mut next = |history: &History, now: Duration| {
+            let clients = clients.get_or_insert_with(|| Clients::of(history));
+            for record in &history.records()[read..] {
+                placed += u32::from(clients.follow(history, record) == Some(Step::Ordered));
+            }
+            read = history.records().len();
+            let own =
+                clients.all().nth(place).or(clients.all().last()).map_or(0, |it| it.1.finished);
+            // A leader makes no room, and a client that polls may never find the lock free.
+            let is_done = own >= orders
+                || placed > 2 * orders * u32::from(workload.clients)
+                || (facts.is_role && placed > 1);
+            let step = (now.saturating_sub(workload.opens) / 64).max(AT_ONCE.0);
+            (now < most && !(is_done && now >= least)).then(|| (now + step).max(workload.opens))
+        };
+        let experiment =
+            Experiment { workload, faults: self.faults.to_vec(), ..Experiment::default() };
+        let ran = tally.count(self.subject.run(&experiment, &mut next))?;
+        Some(Base::of(facts, Shown::of(experiment, &ran), &ran.history, place))
+    }
+}
+
+/// Keeps the moments of other seeds at which two messages race each other in an order that is new.
+fn other_orders(chosen: &Base, mut others: Vec<Base>) -> Vec<Base> {
+    let mut known: BTreeSet<_> =
+        chosen.races.iter().map(|(first, second)| (first.kind.clone(), second.clone())).collect();
+    let mut left = 2 * MORE_MOMENTS;
+    for other in &mut others {
+        let races = std::mem::take(&mut other.races).into_iter();
+        let new =
+            races.filter(|(first, second)| known.insert((first.kind.clone(), second.clone())));
+        other.moments = new.map(|(first, _)| first).collect();
+        other.moments.dedup();
+        other.moments.truncate(left.min(MORE_MOMENTS));
+        left -= other.moments.len();
+    }
+    others.retain(|it| !it.moments.is_empty());
+    others
+}

@@ -1,0 +1,105 @@
+//! Follows what each client does, by its notes.
+
+use fencepost_core::machine::NodeId;
+use fencepost_core::note::Note;
+use fencepost_world::Role;
+use fencepost_world::history::{Event, History, Record};
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum State {
+    #[default]
+    Idle,
+    Waiting,
+    Holding,
+    Releasing,
+    Dead,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct Client {
+    pub state: State,
+    /// The numbers of its holds that have not ended.
+    holds: Vec<u32>,
+    /// How often it has begun to give the lock back, and how often it has finished that.
+    pub left: u32,
+    pub finished: u32,
+}
+
+/// A step of a client that matters to the others.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Step {
+    Granted,
+    /// Its hold has ended, or it has died.
+    Left,
+    Ordered,
+}
+
+/// The clients of one run, by their node.
+#[derive(Debug, Default)]
+pub struct Clients(Vec<(NodeId, Client)>);
+
+impl Clients {
+    pub fn of(history: &History) -> Self {
+        let nodes = (0..).map(NodeId).take(history.nodes.len());
+        let clients = nodes.filter(|node| history.role(*node) == Some(Role::Client));
+        Self(clients.map(|node| (node, Client::default())).collect())
+    }
+
+    pub fn all(&self) -> impl Iterator<Item = &(NodeId, Client)> {
+        self.0.iter()
+    }
+
+    pub fn get(&self, node: NodeId) -> Option<&Client> {
+        self.0.iter().find(|it| it.0 == node).map(|it| &it.1)
+    }
+
+    /// Returns the number of clients that believe that they hold a lock.
+    pub fn holding(&self) -> usize {
+        self.0.iter().filter(|it| !it.1.holds.is_empty()).count()
+    }
+
+    pub fn follow(&mut self, history: &History, record: &Record) -> Option<Step> {
+        if !matches!(record.event, Event::Noted(_) | Event::Crashed | Event::PowerLost) {
+            return None;
+        }
+        let client = &mut self.0.iter_mut().find(|it| it.0 == record.node)?.1;
+        let (state, step) = match history.note_of(record) {
+            None => {
+                client.holds.clear();
+                (State::Dead, Some(Step::Left))
+            }
+            Some(Note::Acquiring { .. }) => (State::Waiting, None),
+            Some(Note::GaveUp { .. }) => (State::Idle, None),
+            Some(Note::Acquired { hold, reentered, .. }) => {
+                client.holds.push(*hold);
+                (State::Holding, (!reentered).then_some(Step::Granted))
+            }
+            Some(
+                Note::Releasing { hold, .. }
+                | Note::Abandoned { hold, .. }
+                | Note::LockLost { hold: Some(hold), .. },
+            ) => (State::Releasing, client.leave(|it| it == *hold)),
+            Some(Note::LockLost { hold: None, .. }) if !client.holds.is_empty() => {
+                (State::Releasing, client.leave(|_| true))
+            }
+            Some(Note::Released { .. }) => {
+                client.finished += u32::from(client.holds.is_empty());
+                (State::Idle, None)
+            }
+            Some(Note::OrderPlaced { .. }) => return Some(Step::Ordered),
+            Some(_) => return None,
+        };
+        client.state = if client.holds.is_empty() { state } else { State::Holding };
+        step
+    }
+}
+
+impl Client {
+    fn leave(&mut self, ends: impl Fn(u32) -> bool) -> Option<Step> {
+        let held = !self.holds.is_empty();
+        self.holds.retain(|hold| !ends(*hold));
+        let has_left = held && self.holds.is_empty();
+        self.left += u32::from(has_left);
+        has_left.then_some(Step::Left)
+    }
+}

@@ -1,0 +1,105 @@
+//! Reads from a run what the client did under the faults. The next run of an attempt aims at these times.
+
+use std::time::Duration;
+
+use fencepost_core::message::Message;
+use fencepost_core::shop::ShopRequest;
+use fencepost_faults::Action;
+use fencepost_world::Role;
+use fencepost_world::history::{Envelope, Event, History};
+use fencepost_world::judge::{Hold, HoldEnd, holds};
+
+use crate::base::JUST_BEFORE;
+use crate::moments::time;
+use crate::place::{Placed, Spot, fault};
+use crate::subject::Experiment;
+
+/// What the client of the spot did under the faults.
+pub struct Conduct {
+    /// When its write was sent, when it arrived, and the name of the store.
+    pub write: Option<(Duration, Duration, String)>,
+    /// Whether no other client got the lock before its hold had ended.
+    pub was_unrivalled: bool,
+    /// When its hold ended.
+    pub left: Option<Duration>,
+    /// If it has stopped without a write, the same run with work that ends just before that.
+    pub with_shorter_work: Option<Experiment>,
+    /// The time from the grant of a rival until its own, if that rival came after the fault and has left before.
+    pub rival_is_early_by: Option<Duration>,
+}
+
+impl Spot<'_> {
+    pub fn conduct(&self, placed: &Placed, history: &History) -> Conduct {
+        let (base, is_role) = (self.base, self.facts.is_role);
+        let all = holds(history);
+        let own = all
+            .iter()
+            .position(|it| history.name(it.node) == base.client && time(it.until) >= placed.begins);
+        let hold = own.map(|place| &all[place]);
+        let left = hold.filter(|it| it.ended_by != HoldEnd::Open).map(|it| time(it.until));
+        let from = hold.map(|it| time(it.from)).unwrap_or_default().max(placed.begins);
+        let mut writes = history.records().iter().filter_map(|record| {
+            let Event::Delivered(id) = record.event else { return None };
+            let message = history.message(id);
+            let is_own = history.role(message.from) == Some(Role::Client)
+                && is_write(&message.message)
+                && history.name(message.from) == base.client;
+            let sent = is_own.then(|| time(history.sent_at(message)))?;
+            let is_in_hold = sent >= from && left.is_none_or(|left| sent <= left + base.lead);
+            is_in_hold.then(|| (sent, time(record.at), history.name(message.to).to_owned()))
+        });
+        // The last write of a leader before it stops is the latest one.
+        let write = if is_role && left.is_some() { writes.next_back() } else { writes.next() };
+        let has_stopped = left.is_some() && write.is_none() && !is_role;
+        let with_shorter_work = own
+            .filter(|_| has_stopped)
+            .and_then(|own| self.shortened(placed, history, &all[..=own]));
+        let earlier =
+            own.and_then(|own| all[..own].last()).filter(|it| time(it.from) > placed.begins);
+        let rival_is_early_by = hold.zip(earlier).filter(|(own, rival)| rival.until <= own.from);
+        let rival_is_early_by =
+            rival_is_early_by.map(|(own, rival)| own.from.saturating_since(rival.from));
+        let was_unrivalled = hold
+            .is_some_and(|own| all.iter().all(|it| it.node == own.node || it.from >= own.until));
+        Conduct { write, was_unrivalled, left, with_shorter_work, rival_is_early_by }
+    }
+
+    /// Returns the run in which the work ends just before the last of these holds has ended.
+    fn shortened(&self, placed: &Placed, history: &History, holds: &[Hold]) -> Option<Experiment> {
+        let (base, (own, earlier)) = (self.base, holds.split_last()?);
+        let reads_within = base.works_from.saturating_sub(*base.grants.first()?);
+        let work =
+            own.until.saturating_since(own.from).checked_sub(reads_within + 2 * JUST_BEFORE)?;
+        let saved = placed.experiment.workload.work.checked_sub(work)?;
+        let mut shorter = placed.experiment.clone();
+        shorter.workload.work = work;
+        // All clients have the same work. The earlier holders wait for their writes instead, so that they leave on time.
+        for hold in earlier {
+            let is_own = |it: &&Envelope| {
+                it.from == hold.node && history.sent_at(it) > hold.from && is_write(&it.message)
+            };
+            let write = history
+                .messages()
+                .iter()
+                .find(is_own)
+                .filter(|it| history.sent_at(it) <= hold.until)?;
+            if saved + base.lead > self.facts.store_timeout
+                || history.role(write.to) != Some(Role::Store)
+            {
+                return None;
+            }
+            let [from, to] = [write.from, write.to].map(|node| history.name(node).to_owned());
+            let begins = time(history.sent_at(write)).checked_sub(saved + JUST_BEFORE)?;
+            shorter.faults.push(fault(
+                begins,
+                Some(saved + JUST_BEFORE),
+                Action::HoldMessage { from, to, message: None },
+            ));
+        }
+        Some(shorter)
+    }
+}
+
+fn is_write(message: &Message) -> bool {
+    !matches!(ShopRequest::of(message), None | Some(ShopRequest::Read { .. }))
+}

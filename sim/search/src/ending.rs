@@ -1,0 +1,186 @@
+//! Ends a run when its faults can do no more harm, or when no client gets the lock any more.
+
+use std::time::Duration;
+
+use fencepost_core::machine::NodeId;
+use fencepost_faults::Start;
+use fencepost_world::history::{Event, History, MessageId, Record};
+use fencepost_world::{MAX_RETRANSMISSION_TIMEOUT, Role};
+
+use crate::base::Base;
+use crate::clients::{Clients, State, Step};
+use crate::moments::time;
+use crate::place::Placed;
+use crate::subject::{Facts, NEVER};
+
+/// A run of busy clients goes on for this many grants without an overlap.
+const CLEAN_GRANTS: u32 = 2;
+
+/// Readers overlap all the time, and a client that does not wait may never get its turn. Such a run ends after this many grants.
+const MOST_GRANTS: u32 = 12;
+
+/// The shortest time between two looks at a run.
+const STEP: Duration = Duration::from_millis(20);
+
+/// Watches a run while it goes on.
+pub struct Ending<'e> {
+    facts: &'e Facts,
+    base: &'e Base,
+    placed: &'e Placed,
+    /// The run ends if no client gets the lock for this time.
+    patience: Duration,
+    clients: Option<Clients>,
+    /// The number of records that it has read.
+    read: usize,
+    /// When the faults are over and all clients have come.
+    over: Duration,
+    /// The messages from and to clients that a fault still keeps back.
+    delayed: Vec<MessageId>,
+    /// The grants since `over`, and those of them since the last overlap or delay. The orders of a leader count too.
+    grants: u32,
+    clean_grants: u32,
+    last_step: Duration,
+    /// Since when the lock has had no holder.
+    free_since: Duration,
+    /// The time from the fault or from the end of a hold until the first grant after the fault, and that grant's time.
+    pub blocked: Option<(Duration, Duration)>,
+    /// Whether the run has ended because no client got the lock.
+    pub stays_blocked: bool,
+}
+
+impl<'e> Ending<'e> {
+    pub fn new(facts: &'e Facts, base: &'e Base, placed: &'e Placed, patience: Duration) -> Self {
+        let comes = Some(placed.experiment.workload.rivals_come).filter(|it| *it != NEVER);
+        Self {
+            facts,
+            base,
+            placed,
+            patience,
+            clients: None,
+            read: 0,
+            over: placed.over.max(comes.unwrap_or_default()),
+            delayed: Vec::new(),
+            grants: 0,
+            clean_grants: 0,
+            last_step: Duration::ZERO,
+            free_since: placed.begins,
+            blocked: None,
+            stays_blocked: false,
+        }
+    }
+
+    /// See [`Next`](crate::Next).
+    pub fn next(&mut self, history: &History, now: Duration) -> Option<Duration> {
+        let mut clients = self.clients.take().unwrap_or_else(|| Clients::of(history));
+        history.records()[self.read..].iter().for_each(|it| self.follow(&mut clients, history, it));
+        self.read = history.records().len();
+        if now > self.delays_until() {
+            self.delayed.clear();
+        }
+        let is_settled =
+            now > self.over && self.delayed.is_empty() && self.is_settled(&clients, now);
+        let workload = &self.placed.experiment.workload;
+        let turn = workload.work + workload.idle.unwrap_or_default().1 + 2 * self.base.lead;
+        self.stays_blocked =
+            !is_settled && now > self.over.max(self.last_step + turn) + self.patience;
+        if self.stays_blocked && self.blocked.is_none() {
+            self.blocked = Some((now.saturating_sub(self.free_since), now));
+        }
+        self.clients = Some(clients);
+        let step = (now.saturating_sub(self.over) / 64).max(STEP);
+        (!is_settled && !self.stays_blocked).then(|| (now + step).max(self.over))
+    }
+
+    /// TCP waits for at most as long as a cut has lasted. A message that is not there by then has no receiver.
+    fn delays_until(&self) -> Duration {
+        let lasted = self.placed.over.saturating_sub(self.placed.begins);
+        self.over + (lasted + Duration::from_secs(1)).min(MAX_RETRANSMISSION_TIMEOUT)
+    }
+
+    fn follow(&mut self, clients: &mut Clients, history: &History, record: &Record) {
+        let is_client = |node: NodeId| history.role(node) == Some(Role::Client);
+        let at = time(record.at);
+        match record.event {
+            Event::Blocked(id) | Event::Held(id) => {
+                let message = history.message(id);
+                if (is_client(message.from) || is_client(message.to)) && at < self.delays_until() {
+                    self.delayed.push(id);
+                }
+            }
+            Event::Delivered(id) | Event::Lost { message: id, .. }
+                if self.delayed.contains(&id) =>
+            {
+                self.delayed.retain(|it| *it != id);
+                (self.clean_grants, self.last_step) = (0, at);
+            }
+            // The time of a fault that waits for an event is known only now.
+            Event::FaultBegan(id)
+                if matches!(self.placed.experiment.faults[id.0 as usize].start, Start::When(_)) =>
+            {
+                self.over = self.over.max(at + self.placed.over - self.placed.begins);
+                (self.grants, self.clean_grants, self.blocked) = (0, 0, None);
+                self.free_since = at;
+            }
+            _ => {
+                if let Some(step) = clients.follow(history, record) {
+                    self.take(step, record, clients, history.name(record.node) == self.base.client);
+                }
+            }
+        }
+    }
+
+    fn take(&mut self, step: Step, record: &Record, clients: &Clients, is_own: bool) {
+        let (facts, at) = (self.facts, time(record.at));
+        let is_progress =
+            step == Step::Granted || step == Step::Ordered && (facts.is_role || !facts.is_lock);
+        if is_progress {
+            let is_clean =
+                self.delayed.is_empty() && clients.holding() <= usize::from(facts.permits);
+            self.grants += u32::from(at > self.over);
+            self.clean_grants = if is_clean && at > self.over { self.clean_grants + 1 } else { 0 };
+            self.last_step = at;
+        }
+        if step == Step::Granted && at > self.placed.begins && self.blocked.is_none() && !is_own {
+            let is_free = clients.holding() <= usize::from(facts.permits);
+            self.blocked = Some((
+                if is_free { at.saturating_sub(self.free_since) } else { Duration::ZERO },
+                at,
+            ));
+        }
+        if step == Step::Left {
+            self.free_since = self.free_since.max(at);
+            if is_own && self.is_single_order() {
+                self.clean_grants = 0;
+            }
+            if self.is_single_order() && clients.get(record.node).is_some_and(|it| it.left <= 1) {
+                self.last_step = self.last_step.max(at);
+            }
+        }
+    }
+
+    /// Whether the run is about one order of the client, so that no later one matters.
+    fn is_single_order(&self) -> bool {
+        let facts = self.facts;
+        self.placed.experiment.workload.idle.is_none()
+            && facts.is_lock
+            && !facts.is_role
+            && facts.every.is_zero()
+    }
+
+    fn is_settled(&self, clients: &Clients, now: Duration) -> bool {
+        let mut alive = clients.all().filter(|it| it.1.state != State::Dead).peekable();
+        if alive.peek().is_none() {
+            return true;
+        }
+        if self.is_single_order() {
+            let own = clients.all().nth(self.base.place).map(|it| &it.1);
+            let is_done = own.is_some_and(|it| it.finished > 0 || it.state == State::Dead);
+            // A write can follow the release.
+            let is_quiet = now > self.last_step.max(self.over) + self.base.lead;
+            return is_quiet && (is_done && self.clean_grants > 0 || alive.all(|it| it.1.left > 0))
+                || self.grants >= MOST_GRANTS;
+        }
+        now > self.over + self.placed.aftermath
+            && (self.clean_grants >= CLEAN_GRANTS || self.grants >= MOST_GRANTS)
+    }
+}

@@ -1,0 +1,40 @@
+//! Tries every fault of one table at every kind of message. The search knows no lock and no product.
+//!
+//! A run with the same seed is the same until its first fault. So a run without faults, a *base run*, shows the
+//! moments at which a fault can begin in later runs.
+//!
+//! ```text
+//! subject    the thing under test, and the description of one run
+//! table      the faults
+//! choice     chooses the base runs
+//! base       one of them
+//! clients    follows what each client does
+//! moments    finds the first and the last message of each kind in a base run
+//! place      turns a row of the table, a size and a moment into faults
+//! attempt    runs these faults with a rival that waits, and with rivals that come later
+//! conduct    what the client did in such a run, so that the next run can aim at its write
+//! ending     ends a run when nothing more can go wrong
+//! strategy/  the order of the attempts: for a margin, for a case, and for the sum of the user's limits
+//! search     puts these together
+//! ```
+
+mod attempt;
+mod base;
+mod choice;
+mod clients;
+mod conduct;
+mod ending;
+mod moments;
+mod place;
+mod search;
+mod strategy;
+mod subject;
+pub mod table;
+
+pub use self::attempt::{Shown, Tally};
+pub use self::base::Hint;
+pub use self::place::fault;
+pub use self::search::{Depth, Findings, Limits, search};
+pub use self::strategy::case::Worst;
+pub use self::strategy::margin::{Goal, Smallest, narrow, tolerance};
+pub use self::subject::{Experiment, Facts, NEVER, Next, Ran, Subject, Workload};

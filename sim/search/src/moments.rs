@@ -1,0 +1,276 @@
+//! Finds the moments of one client in a run without faults: the first and the last message of each kind.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use fencepost_core::machine::NodeId;
+use fencepost_core::message::Sort;
+use fencepost_core::note::Note;
+use fencepost_core::shop::ShopRequest;
+use fencepost_world::history::{Event, History, MessageId, Record};
+use fencepost_world::{Role, SimTime};
+
+use crate::clients::{Clients, State};
+
+/// The time between a message and the moment before it or after it.
+pub const INSTANT: Duration = Duration::from_nanos(1);
+
+/// A client has read its clock this long after its start.
+const AFTER_START: Duration = Duration::from_millis(1);
+
+/// A kind that later orders have more often than this is a part of every order.
+const RARE: usize = 4;
+
+/// The name of the packet that opens a connection.
+const CONNECT: &str = "tcp-connect";
+
+/// All messages from and to a watcher count as one kind.
+const WATCHER: &str = "watcher";
+
+/// A time at which a fault can begin.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Moment {
+    pub at: Duration,
+    /// The last time before the client reads the message. For other moments it is `at`.
+    pub unread_until: Duration,
+    pub kind: Kind,
+    /// The other end of the message.
+    pub peer: String,
+    /// The server to which the client has sent its last request for the lock.
+    pub own_server: Option<String>,
+    /// Whether the client waits while another one holds the lock.
+    pub is_queued: bool,
+    /// Whether the client has just had an input, so that a pause now is like one at an earlier moment.
+    pub follows_input: bool,
+    /// Whether the message is a request that a timer of the client has caused.
+    pub is_timed: bool,
+}
+
+impl Moment {
+    /// Whether a timer lets a holder ask its server.
+    pub fn is_renewal(&self) -> bool {
+        self.is_timed && self.kind.state == State::Holding && !self.kind.is_of_store
+    }
+
+    pub fn is_connect(&self) -> bool {
+        self.kind.name == CONNECT
+    }
+}
+
+/// Moments of one kind differ only in their time.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Kind {
+    pub phase: Phase,
+    pub state: State,
+    /// The message's name. An answer also has the name of its request.
+    pub name: String,
+    /// Whether the message is about the stock, and not about the lock.
+    pub is_of_store: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Phase {
+    /// The client has just started.
+    Start,
+    BeforeSending,
+    /// The client's message is on its way.
+    Sent,
+    /// A message to the client is on its way.
+    Coming,
+    /// The client has read the last message of its order.
+    Done,
+}
+
+pub const fn time(at: SimTime) -> Duration {
+    at.elapsed()
+}
+
+/// Returns all moments of a client, in the order of their times.
+pub fn all(history: &History, client: NodeId, starts: Duration) -> Vec<Moment> {
+    let mut finder = Finder {
+        history,
+        client,
+        state: State::Idle,
+        is_taken: false,
+        is_timed: false,
+        coming: Vec::new(),
+        requests: BTreeMap::new(),
+        own_server: None,
+        all: Vec::new(),
+    };
+    finder.add(starts + AFTER_START, Phase::Start, (String::new(), false), client, false);
+    let mut clients = Clients::of(history);
+    let mut keepalives = history.keepalives().iter().peekable();
+    for record in history.records() {
+        while let Some((at, [from, to])) = keepalives.next_if(|it| it.0 <= record.at) {
+            finder.keepalive(time(*at), *from, *to);
+        }
+        if clients.follow(history, record).is_some() {
+            finder.is_taken = clients.holding() > 0;
+        }
+        if record.node == client {
+            finder.state = clients.get(client).map(|it| it.state).unwrap_or_default();
+        }
+        finder.follow(record);
+    }
+    finder.all.sort_by_key(|it| it.at);
+    finder.all
+}
+
+/// Keeps the first and the last moment of each kind. Later orders repeat the first ones, so after `repeats_from` only
+/// rare kinds count.
+pub fn first_and_last(all: &[Moment], repeats_from: Duration) -> Vec<Moment> {
+    let mut kinds: BTreeMap<&Kind, Vec<usize>> = BTreeMap::new();
+    all.iter().enumerate().for_each(|(place, it)| kinds.entry(&it.kind).or_default().push(place));
+    let mut kept = BTreeSet::new();
+    for places in kinds.values() {
+        let early = places.partition_point(|place| all[*place].at < repeats_from);
+        let counted = if places.len() - early > RARE { early.max(1) } else { places.len() };
+        kept.extend([places[0], places[counted - 1]]);
+    }
+    kept.into_iter().map(|place| all[place].clone()).collect()
+}
+
+/// Returns the messages that the client reads while it waits for another one, each with the kind of that other one.
+pub fn races(all: &[Moment]) -> Vec<(Moment, Kind)> {
+    let mut coming: Vec<&Moment> = all.iter().filter(|it| it.kind.phase == Phase::Coming).collect();
+    coming.sort_by_key(|it| it.unread_until);
+    let is_race = |first: &Moment, second: &Moment| {
+        first.kind != second.kind
+            && second.at < first.unread_until + first.unread_until.saturating_sub(first.at)
+    };
+    let races = coming.windows(2).filter(|two| is_race(two[0], two[1]));
+    races.map(|two| (two[0].clone(), two[1].kind.clone())).collect()
+}
+
+/// Returns the name of a request that a timer sends now and then beside the orders, such as the renewal of a session.
+pub fn timed_request(all: &[Moment], repeats_from: Duration) -> Option<String> {
+    let late =
+        || all.iter().filter(|it| it.at >= repeats_from && it.kind.phase == Phase::BeforeSending);
+    let is_rare = |name: &str| late().filter(|it| it.kind.name == name).count() <= 2 * RARE;
+    let mut timed = late().filter(|it| it.is_timed && !it.kind.is_of_store);
+    timed.find(|it| is_rare(&it.kind.name)).map(|it| it.kind.name.clone())
+}
+
+struct Finder<'h> {
+    history: &'h History,
+    client: NodeId,
+    state: State,
+    /// Whether any client holds the lock.
+    is_taken: bool,
+    /// See [`Moment::is_timed`].
+    is_timed: bool,
+    /// The messages on their way to the client, each with the place of its moment.
+    coming: Vec<(MessageId, usize)>,
+    /// The name of the client's last request to each node, and whether it is about the stock.
+    requests: BTreeMap<NodeId, (String, bool)>,
+    own_server: Option<NodeId>,
+    all: Vec<Moment>,
+}
+
+impl Finder<'_> {
+    fn follow(&mut self, record: &Record) {
+        let (history, at) = (self.history, time(record.at));
+        let is_store = |node| history.role(node) == Some(Role::Store);
+        let mut is_chatter = false;
+        let (peer, name, is_of_store) = match record.event {
+            Event::Connecting { peer, .. } if record.node == self.client => {
+                (peer, CONNECT.to_owned(), is_store(peer))
+            }
+            Event::Sent(id) if record.node == self.client => {
+                let sent = history.message(id);
+                let is_of_store = is_store(sent.to) || ShopRequest::of(&sent.message).is_some();
+                let is_server = matches!(history.role(sent.to), Some(Role::Server | Role::Replica));
+                is_chatter = sent.message.sort() == Sort::Chatter;
+                if is_server && !is_of_store && !is_chatter {
+                    self.own_server = Some(sent.to);
+                }
+                let name = sent.message.name().into_owned();
+                self.requests.insert(sent.to, (name.clone(), is_of_store));
+                (sent.to, name, is_of_store)
+            }
+            Event::Sent(id) if history.message(id).to == self.client => {
+                let message = &history.message(id).message;
+                let request =
+                    self.requests.get(&record.node).filter(|_| message.sort() == Sort::Answer);
+                let name = format!("{} {}", message.name(), request.map_or("", |it| &it.0));
+                let is_of_store = is_store(record.node) || request.is_some_and(|it| it.1);
+                self.is_timed = false;
+                self.coming.push((id, self.all.len()));
+                return self.add(
+                    at + INSTANT,
+                    Phase::Coming,
+                    (name, is_of_store),
+                    record.node,
+                    false,
+                );
+            }
+            Event::Noted(id)
+                if record.node == self.client
+                    && matches!(history.note(id), Note::Released { .. }) =>
+            {
+                self.is_timed = false;
+                return self.add(
+                    at + INSTANT,
+                    Phase::Done,
+                    (String::new(), false),
+                    self.client,
+                    true,
+                );
+            }
+            Event::Delivered(id) if record.node == self.client => {
+                if let Some(place) = self.coming.iter().position(|it| it.0 == id) {
+                    self.all[self.coming.swap_remove(place).1].unread_until = at - INSTANT;
+                }
+                return;
+            }
+            _ => return,
+        };
+        let cause = record.cause.and_then(|cause| history.record(cause));
+        let follows_input = cause.is_some_and(|it| matches!(it.event, Event::Delivered(_)));
+        let is_request =
+            !is_chatter && name != CONNECT && history.role(peer) != Some(Role::Sentinel);
+        self.is_timed = is_request && cause.is_some_and(|it| it.event == Event::TimerFired);
+        let what = (name, is_of_store);
+        self.add(
+            at.saturating_sub(INSTANT),
+            Phase::BeforeSending,
+            what.clone(),
+            peer,
+            follows_input,
+        );
+        self.add(at + INSTANT, Phase::Sent, what, peer, true);
+    }
+
+    /// The kernel sends a keepalive and answers it in one step. So a fault that is to stop it begins before it.
+    fn keepalive(&mut self, at: Duration, from: NodeId, to: NodeId) {
+        if to == self.client {
+            self.add(at - INSTANT, Phase::Coming, ("tcp-keepalive".to_owned(), false), from, true);
+        }
+    }
+
+    fn add(
+        &mut self,
+        at: Duration,
+        phase: Phase,
+        (name, is_of_store): (String, bool),
+        peer: NodeId,
+        follows_input: bool,
+    ) {
+        let name_of = |node| self.history.name(node).to_owned();
+        // A client asks the watchers for the master whatever it does with the lock.
+        let is_watcher = self.history.role(peer) == Some(Role::Sentinel);
+        let (state, name) =
+            if is_watcher { (State::Idle, WATCHER.to_owned()) } else { (self.state, name) };
+        self.all.push(Moment {
+            at,
+            unread_until: at,
+            is_queued: self.state == State::Waiting && self.is_taken,
+            kind: Kind { phase, state, name, is_of_store },
+            peer: name_of(peer),
+            own_server: self.own_server.map(name_of),
+            follows_input,
+            is_timed: self.is_timed,
+        });
+    }
+}

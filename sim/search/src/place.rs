@@ -1,0 +1,298 @@
+//! Turns a row of the table, a size and a moment into the faults of a run.
+
+use std::time::Duration;
+
+use fencepost_faults::{Action, Fault, Groups, Start, Trigger};
+use fencepost_product::{Act, Need, Row, Target, Then};
+
+use crate::base::Base;
+use crate::moments::{INSTANT, Moment, Phase};
+use crate::subject::{Experiment, Facts};
+
+/// The servers need this long for an election, after they have noticed that the master is gone.
+const ELECTION: Duration = Duration::from_secs(3);
+
+/// A supervisor starts a killed server again after this time.
+const RESTART: Duration = Duration::from_millis(100);
+
+/// Busy clients contend for this time under the settings of a row.
+const CONTENTION: Duration = Duration::from_secs(5);
+
+/// The faults of a run, and their times.
+#[derive(Clone, Debug)]
+pub struct Placed {
+    pub experiment: Experiment,
+    pub begins: Duration,
+    /// When a server may grant the lock again. `None` if the faults hit no server.
+    pub back: Option<Duration>,
+    pub over: Duration,
+    /// The number of nodes that the first fault hits.
+    pub targets: usize,
+    /// For how long the run goes on after that in any case.
+    pub aftermath: Duration,
+}
+
+/// A moment in a base run.
+#[derive(Clone, Copy)]
+pub struct Spot<'s> {
+    pub facts: &'s Facts,
+    pub base: &'s Base,
+    pub moment: &'s Moment,
+    /// Its place among all spots of a search. Choices that vary from spot to spot depend on it.
+    pub number: u64,
+}
+
+pub const fn fault(at: Duration, length: Option<Duration>, action: Action) -> Fault {
+    Fault { start: Start::At(at), length, action }
+}
+
+impl Spot<'_> {
+    /// Whether a row can do anything here that it cannot do at a neighbouring moment.
+    pub fn matters_to(&self, row: &Row) -> bool {
+        let Moment { kind, follows_input, .. } = self.moment;
+        let is_before = kind.phase == Phase::BeforeSending;
+        let is_on_way = matches!(kind.phase, Phase::Sent | Phase::Coming);
+        // The lock's servers can keep the stock too.
+        let is_at_store = kind.is_of_store && !self.facts.servers.contains(&self.moment.peer);
+        let is_client = matches!(row.target, Target::Client | Target::Waiter | Target::Rivals);
+        match row.act {
+            _ if row.target == Target::Waiter && !self.moment.is_queued => false,
+            _ if kind.phase == Phase::Start => {
+                is_client && is_of_clock(row.act) || row.then.contains(&Then::MasterRestarts)
+            }
+            _ if kind.phase == Phase::Done => !is_client,
+            Act::WasAhead | Act::WasBehind => false,
+            Act::LateWrite => is_before && kind.is_of_store && !self.moment.is_connect(),
+            Act::SlowMessage => is_on_way && !is_at_store,
+            // A process does nothing between two inputs, so it notices these faults only at its next input.
+            Act::Pause | Act::Kill | Act::ClockAhead | Act::ClockBehind if is_client => {
+                !follows_input
+            }
+            Act::PowerLoss if is_client => !follows_input || is_on_way,
+            // The other faults spare the store. Its requests only mark the beginning and the end of the work.
+            _ if is_at_store => is_before && !self.moment.is_connect(),
+            _ => is_on_way,
+        }
+    }
+
+    /// Returns the run without faults, in which a rival can come at this moment.
+    pub fn calm(&self) -> Placed {
+        let (experiment, at) = (self.base.calm.experiment.clone(), self.moment.at);
+        Placed {
+            experiment,
+            begins: at,
+            back: None,
+            over: at,
+            targets: 0,
+            aftermath: self.aftermath(),
+        }
+    }
+
+    /// A fault can stop the renewals of a session, which then ends within one lease. Busy clients that work briefly
+    /// place hundreds of orders in that time. So only some spots wait for it: those of a renewal, and every third one.
+    fn aftermath(&self) -> Duration {
+        let facts = self.facts;
+        let is_watched =
+            |name: &String| self.moment.kind.name.contains(name) || self.number.is_multiple_of(3);
+        let waits = facts.is_role
+            || facts.has_sessions && self.base.timed_request.as_ref().is_some_and(is_watched);
+        let session = facts.lease.filter(|_| waits).map(|lease| lease + lease / 8 + facts.round);
+        session.unwrap_or_default() + 2 * facts.every
+    }
+
+    /// `None` if the row has no target here.
+    pub fn place(&self, row: &Row, size: Option<Duration>) -> Option<Placed> {
+        let mut placed = self.calm();
+        placed.begins = self.begins(row);
+        // Without a fault, all spots of busy clients would give the same run, and it would end at once.
+        if row.act == Act::Nothing && !self.base.is_alone() {
+            placed.aftermath += CONTENTION;
+            placed.experiment.workload.seed += self.number;
+        }
+        self.add(&mut placed, row, self.begins(row), size)?;
+        for then in row.then {
+            self.add_sequel(&mut placed, *then)?;
+        }
+        Some(placed)
+    }
+
+    /// A pause begins as late as possible, so that the client has read all earlier messages.
+    pub fn begins(&self, row: &Row) -> Duration {
+        match row.act {
+            Act::Pause => self.moment.unread_until,
+            // The servers are in trouble already when the client comes.
+            act if self.moment.kind.phase == Phase::Start && !is_of_clock(act) => {
+                self.moment.at.saturating_sub(ELECTION)
+            }
+            _ => self.moment.at,
+        }
+    }
+
+    /// Adds the first fault of a row.
+    pub fn add(
+        &self,
+        placed: &mut Placed,
+        row: &Row,
+        at: Duration,
+        size: Option<Duration>,
+    ) -> Option<()> {
+        let nodes =
+            self.nodes(row.target).filter(|it| !it.is_empty() || row.act == Act::Nothing)?;
+        let faults = self.faults(row.act, &nodes, at, size)?;
+        placed.experiment.faults.extend(faults);
+        placed.targets = nodes.len();
+        let lasts = if is_of_clock(row.act) { None } else { size };
+        placed.over = placed.over.max(at + lasts.unwrap_or_default());
+        if !nodes.iter().any(|node| self.facts.servers.contains(node)) || is_of_clock(row.act) {
+            return Some(());
+        }
+        placed.back = Some(if row.act == Act::Failover { at + ELECTION } else { placed.over });
+        let is_cut = matches!(row.act, Act::Cut | Act::CutFromServers | Act::CutWithClient);
+        if row.target == Target::Master && (is_cut || size.is_none()) {
+            self.replace_master(placed, Start::At(at));
+        }
+        Some(())
+    }
+
+    fn faults(
+        &self,
+        act: Act,
+        nodes: &[String],
+        at: Duration,
+        size: Option<Duration>,
+    ) -> Option<Vec<Fault>> {
+        let (facts, client, by) = (self.facts, &self.base.client, size.unwrap_or_default());
+        let servers = [&facts.servers[..], &facts.watchers].concat();
+        let everybody = [&servers[..], &self.base.rivals, std::slice::from_ref(client)].concat();
+        let apart = |one: Vec<String>, from: &[String]| {
+            let other: Vec<String> =
+                from.iter().filter(|node| !one.contains(node)).cloned().collect();
+            (!other.is_empty() && !servers.is_empty()).then_some(Groups { one, other })
+        };
+        let each = |at, length, action: &dyn Fn(String) -> Action| {
+            nodes.iter().map(|node| fault(at, length, action(node.clone()))).collect()
+        };
+        let one = |at, length, action| vec![fault(at, length, action)];
+        let nanos = i64::try_from(by.as_nanos()).unwrap_or(i64::MAX);
+        let by_nanos = if matches!(act, Act::ClockAhead | Act::WasAhead) { nanos } else { -nanos };
+        let step = |node| Action::ClockJump { node, by_nanos };
+        Some(match act {
+            Act::Nothing => Vec::new(),
+            Act::Pause => each(at, size, &|node| Action::Pause { node }),
+            Act::Kill => each(at, size, &|node| Action::Crash { node }),
+            Act::PowerLoss => each(at, size, &|node| Action::PowerLoss { node }),
+            Act::SlowDisk => each(at, Some(by / 2), &|node| Action::SlowDisk { node, by }),
+            Act::ClockAhead | Act::ClockBehind if self.moment.kind.phase == Phase::Start => {
+                each(Duration::ZERO, None, &step)
+            }
+            Act::ClockAhead | Act::ClockBehind => each(at, None, &step),
+            Act::WasAhead | Act::WasBehind => each(Duration::ZERO, Some(at), &step),
+            Act::Cut => one(at, size, Action::Partition(apart(nodes.to_vec(), &everybody)?)),
+            Act::CutFromServers => {
+                one(at, size, Action::Partition(apart(nodes.to_vec(), &servers)?))
+            }
+            Act::CutWithClient => {
+                let inside = [nodes, std::slice::from_ref(client)].concat();
+                one(at, size, Action::Partition(apart(inside, &everybody)?))
+            }
+            Act::Reset => one(at, None, Action::DropConnection(apart(nodes.to_vec(), &servers)?)),
+            // The delay applies to what is sent while it lasts.
+            Act::SlowMessage => {
+                let groups = apart(nodes.to_vec(), &servers)?;
+                one(at.saturating_sub(2 * INSTANT), Some(4 * INSTANT), Action::Delay { groups, by })
+            }
+            Act::LateWrite => {
+                let (from, to) = (client.clone(), self.moment.peer.clone());
+                one(at, size, Action::HoldMessage { from, to, message: None })
+            }
+            Act::Lag => {
+                let groups = Groups { one: vec![self.base.master.clone()?], other: nodes.to_vec() };
+                one(at, None, Action::Delay { groups, by })
+            }
+            Act::Failover => {
+                one(at, None, Action::Failover { node: facts.failover_target.clone()? })
+            }
+        })
+    }
+
+    fn add_sequel(&self, placed: &mut Placed, then: Then) -> Option<()> {
+        let (at, faults) = (placed.begins, &mut placed.experiment.faults);
+        match then {
+            Then::ClientKilled => {
+                faults.push(fault(
+                    at + 2 * INSTANT,
+                    None,
+                    Action::Crash { node: self.base.client.clone() },
+                ));
+            }
+            Then::LeaderKilled if self.facts.is_role => {
+                let node = self.base.rivals.first().filter(|_| self.base.rivals.len() > 1)?.clone();
+                faults.push(fault(at, None, Action::Crash { node }));
+            }
+            Then::MasterRestarts => {
+                faults.push(fault(
+                    at,
+                    Some(RESTART),
+                    Action::Crash { node: self.base.master.clone()? },
+                ));
+            }
+            Then::MasterDiesAtGrant => {
+                let grants = self.base.grants.iter().filter(|granted| **granted < at).count();
+                let (event, nth) = ("acquired".to_owned(), u32::try_from(grants).ok()? + 1);
+                let start = Start::When(Trigger { node: None, event, nth, after: Duration::ZERO });
+                let action = Action::PowerLoss { node: self.base.master.clone()? };
+                faults.push(Fault { start: start.clone(), length: None, action });
+                self.replace_master(placed, start);
+            }
+            // Only a run shows when the client writes.
+            Then::LeaderKilled | Then::ClientPauses => {}
+        }
+        Some(())
+    }
+
+    /// Lets the run go on until the master has a successor, and lets an operator name one if the servers do not.
+    fn replace_master(&self, placed: &mut Placed, gone: Start) {
+        let (facts, after) = (self.facts, self.facts.failover_time());
+        if let Some(node) = facts.failover_target.clone().filter(|_| facts.replaces_after.is_none())
+        {
+            let start = match gone {
+                Start::At(at) => Start::At(at + after),
+                Start::When(trigger) => Start::When(Trigger { after, ..trigger }),
+            };
+            placed.experiment.faults.push(Fault {
+                start,
+                length: None,
+                action: Action::Failover { node },
+            });
+        }
+        placed.back = Some(placed.begins + after + after / 10 + ELECTION);
+        placed.over = placed.over.max(placed.begins + after + after / 2 + ELECTION);
+    }
+
+    fn nodes(&self, target: Target) -> Option<Vec<String>> {
+        let (facts, base) = (self.facts, self.base);
+        let followers =
+            || facts.shard.iter().filter(|it| Some(*it) != base.master.as_ref()).cloned();
+        let own = self.moment.own_server.clone().filter(|own| followers().any(|it| it == *own));
+        Some(match target {
+            Target::Client | Target::Waiter => vec![base.client.clone()],
+            Target::Rivals => base.rivals.clone(),
+            Target::Master => vec![base.master.clone()?],
+            Target::OwnServer => vec![own?],
+            Target::Follower => vec![own.or_else(|| followers().next())?],
+            Target::Followers => followers().collect(),
+            Target::Quorum if facts.has(Need::Quorum) => base
+                .master
+                .iter()
+                .cloned()
+                .chain(followers())
+                .take(facts.shard.len() / 2 + 1)
+                .collect(),
+            Target::Quorum | Target::AllServers => facts.servers.clone(),
+        })
+    }
+}
+
+pub const fn is_of_clock(act: Act) -> bool {
+    matches!(act, Act::ClockAhead | Act::ClockBehind | Act::WasAhead | Act::WasBehind)
+}

@@ -1,0 +1,404 @@
+//! The whole search for one length of the work: the base runs, each margin, each case, and their sums.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use fencepost_faults::{Action, FaultLimits};
+use fencepost_product::{Act, Need, Row, Target, Then};
+use fencepost_world::judge::Level;
+use rayon::prelude::*;
+
+use crate::attempt::{Shown, SlowWrite, Tally};
+use crate::base::{Base, Hint, Seen};
+use crate::choice::Conditions;
+use crate::place::{fault, is_of_clock};
+use crate::strategy::case::{self, Worst};
+use crate::strategy::margin::{self, Goal, Smallest};
+use crate::strategy::sums::{self, Sum};
+use crate::strategy::{Field, calm, clocks};
+use crate::subject::{Facts, Subject};
+use crate::table::{
+    self, ALL_LIMITS, CUT, EVERYDAY, HOLDER_KILLED, LATE_WRITE, NO_FAULT, PAUSE, SERVER_AHEAD,
+};
+
+/// A margin is searched at least up to this size. A holder that renews its lease works for at most this time, or for
+/// three leases.
+const TEN_MINUTES: Duration = Duration::from_secs(600);
+
+/// The settings of a row have taken effect after this time.
+const SETTLED: Duration = Duration::from_secs(3);
+
+/// Settings such as a load make a run dear. So the clients work for at most this time under them.
+const LONGEST_WORK_UNDER_SETTINGS: Duration = Duration::from_secs(60);
+
+/// The whole search has up to this many pairs of base runs. It chooses each of the first ones among so many seeds.
+const MOST_PAIRS: u64 = 10;
+const SEEDS_FOR_EACH: u64 = 8;
+
+/// How many base runs a search has.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Depth {
+    /// One pair, with few of its moments.
+    Short,
+    /// One pair.
+    Pair,
+    Whole,
+}
+
+/// The faults that the user expects.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Limits {
+    pub sizes: FaultLimits,
+    /// The names of the margins and cases that the search leaves out.
+    pub never: BTreeSet<&'static str>,
+}
+
+impl Limits {
+    /// Returns the limit of a margin.
+    pub fn of(&self, name: &str) -> Option<Duration> {
+        let FaultLimits { pause, cut, clock, late_write, .. } = self.sizes;
+        let all = [(PAUSE, pause), (CUT, cut), (SERVER_AHEAD, clock), (LATE_WRITE, late_write)];
+        all.into_iter().find(|it| it.0.name == name)?.1
+    }
+
+    /// Whether the user expects a row, and the faults that come with it.
+    fn allow(&self, row: &Row) -> bool {
+        let comes_with = row.then.iter().filter_map(|then| match then {
+            Then::ClientKilled => Some(HOLDER_KILLED.name),
+            Then::MasterRestarts => Some(table::KILLED.name),
+            _ => None,
+        });
+        comes_with.chain([row.name]).all(|name| !self.never.contains(name))
+    }
+}
+
+/// The results of a search, in the order of the table.
+#[derive(Debug, Default)]
+pub struct Findings {
+    pub margins: Vec<(&'static str, Smallest)>,
+    /// The first case is `no-fault`. If it is the only one, no fault was tried.
+    pub cases: Vec<(Row, Worst)>,
+    /// Whether the store has taken an order.
+    pub finishes_work: bool,
+    pub bases: u64,
+    pub moments: u64,
+    pub runs: u64,
+}
+
+impl Findings {
+    /// Returns where the margins and the worst runs of the cases have begun.
+    pub fn hints(&self, whole_work: Duration) -> Vec<Hint> {
+        let margins = self.margins.iter().flat_map(|(_, it)| {
+            [it.least(Goal::TwoHolders), it.least(Goal::LostData), it.worst_within(EVERYDAY)]
+        });
+        let runs = margins.chain(self.cases.iter().map(|it| it.1.run.as_ref())).flatten();
+        let mut hints: Vec<Hint> = runs.filter_map(|it| it.hint.clone()).collect();
+        hints.iter_mut().for_each(|it| it.whole_work = whole_work);
+        hints.dedup();
+        hints
+    }
+}
+
+/// Searches a lock whose clients work for this time. `on_failure` is called as soon as a fault within the limits has
+/// lost data.
+pub fn search(
+    subject: &dyn Subject,
+    work: Duration,
+    limits: &Limits,
+    depth: Depth,
+    hints: &[Hint],
+    on_failure: &(dyn Fn() + Sync),
+) -> Findings {
+    let facts = subject.facts();
+    let whole = Conditions { subject, work, opens: facts.opens, settings: &[], faults: &[] };
+    let longest = TEN_MINUTES.max(3 * facts.usual_lease());
+    let usual = Conditions {
+        work: if facts.has(Need::Renewal) { work.min(longest) } else { work },
+        ..whole
+    };
+    let mut tally = Tally::default();
+    let Some(mut bases) = Bases::under(&usual, depth, &mut tally) else {
+        return Findings {
+            cases: vec![(NO_FAULT, Worst { tally, ..Worst::default() })],
+            ..Findings::default()
+        };
+    };
+    bases.hinted =
+        hints.iter().filter_map(|it| Some((it.name, usual.hinted(it, &mut tally)?))).collect();
+    let field = bases.field(subject);
+    let mut calm = calm::worst(&field, &whole);
+    calm.tally.add(&tally);
+    calm.tally.failure = calm.tally.failure.take().or_else(|| unseen(&field));
+    let mut found = Findings {
+        finishes_work: field.bases().any(|base| base.is_alone() && base.seen.write),
+        ..Findings::default()
+    };
+    // A lock that fails without a fault would fail under every fault, and no fault would be the cause.
+    let is_worth = calm.tally.failure.is_none() && calm.level() != Level::LosesData;
+    calm.blocked = (Duration::ZERO, false);
+    found.cases.push((NO_FAULT, calm));
+    if is_worth {
+        Search { field, usual, limits, depth, on_failure }.add_faults(&mut found);
+    }
+    let tallies =
+        found.margins.iter().map(|it| &it.1.tally).chain(found.cases.iter().map(|it| &it.1.tally));
+    found.runs = tallies.clone().map(|it| it.runs).sum();
+    let pairs = tallies.map(|it| it.pairs).max().unwrap_or_default();
+    let tried = || {
+        field.pairs[..pairs]
+            .iter()
+            .flatten()
+            .chain(field.extra)
+            .chain(field.races)
+            .filter(|it| pairs > 0 && !it.moments.is_empty())
+    };
+    (found.bases, found.moments) =
+        (tried().count() as u64, tried().map(|base| base.moments.len() as u64).sum());
+    found
+}
+
+/// Says which step no base run has shown, if faults should have met it.
+fn unseen(field: &Field<'_>) -> Option<String> {
+    let facts = field.subject.facts();
+    let lacks = |step: fn(&Seen) -> bool| !field.bases().any(|base| step(&base.seen));
+    let steps = [
+        (!field.bases().any(|base| base.is_alone() && base.seen.write), "no order was finished"),
+        (facts.is_lock && lacks(|it| it.grant), "no client got the lock"),
+        (facts.is_lock && !facts.is_role && lacks(|it| it.release), "no client gave the lock back"),
+        (facts.is_lock && lacks(|it| it.wait), "no client had to wait for the lock"),
+    ];
+    steps.into_iter().find(|it| it.0).map(|it| it.1.to_owned())
+}
+
+struct Bases {
+    pairs: Vec<[Base; 2]>,
+    extra: Vec<Base>,
+    races: Vec<Base>,
+    hinted: Vec<(&'static str, Base)>,
+    is_short: bool,
+}
+
+impl Bases {
+    fn under(conditions: &Conditions<'_>, depth: Depth, tally: &mut Tally) -> Option<Self> {
+        let (count, seeds_each) =
+            if depth == Depth::Whole { (MOST_PAIRS, SEEDS_FOR_EACH) } else { (1, 1) };
+        let (mut pairs, races) = conditions.pairs(count, seeds_each, tally)?;
+        let mut extra = Vec::from_iter(conditions.ending_before_renewal(&pairs[0][0], tally));
+        if depth == Depth::Short {
+            pairs.iter_mut().flatten().chain(&mut extra).for_each(Base::thin_out);
+        }
+        if depth != Depth::Short {
+            extra.extend(conditions.waiting_for_renewal(&pairs[0][0], tally));
+        }
+        tally.failure.is_none().then_some(Self {
+            pairs,
+            extra,
+            races,
+            hinted: Vec::new(),
+            is_short: depth == Depth::Short,
+        })
+    }
+
+    fn field<'f>(&'f self, subject: &'f dyn Subject) -> Field<'f> {
+        Field {
+            subject,
+            pairs: &self.pairs,
+            extra: &self.extra,
+            races: &self.races,
+            hinted: &self.hinted,
+            is_short: self.is_short,
+        }
+    }
+}
+
+struct Search<'s> {
+    field: Field<'s>,
+    usual: Conditions<'s>,
+    limits: &'s Limits,
+    depth: Depth,
+    on_failure: &'s (dyn Fn() + Sync),
+}
+
+impl Search<'_> {
+    fn facts(&self) -> &Facts {
+        self.field.subject.facts()
+    }
+
+    fn add_faults(&self, found: &mut Findings) {
+        let facts = self.facts();
+        let fits =
+            |row: &Row| row.needs.iter().all(|it| facts.has(*it) || matches!(it, Need::Untried(_)));
+        let rows =
+            table::ROWS.iter().chain(facts.rows).filter(|row| fits(row) && self.limits.allow(row));
+        let rows: Vec<Row> = rows.copied().collect();
+        let by_name = rows.chunk_by(|one, next| one.name == next.name);
+        let (margins, cases): (Vec<&[Row]>, Vec<&[Row]>) =
+            by_name.partition(|it| table::has_margin(&it[0]));
+
+        let mut tally = Tally::default();
+        let clocks = [false, true].map(|of_servers| {
+            clocks::are_noticed(&self.field, of_servers, self.most(SERVER_AHEAD.name), &mut tally)
+        });
+        found.cases[0].1.tally.add(&tally);
+        let (margins, worst): (_, Vec<Worst>) = rayon::join(
+            || margins.par_iter().map(|rows| (rows[0].name, self.margin(rows, clocks))).collect(),
+            || cases.par_iter().map(|rows| self.case(rows, None)).collect(),
+        );
+        found.margins = margins;
+        let sum = self.sum(&found.margins, clocks, cases.iter().copied().zip(&worst).collect());
+        let all = cases.iter().map(|rows| rows[0]).zip(worst).chain(sum.map(|it| (ALL_LIMITS, it)));
+        // A fault that has no target cannot happen to this lock.
+        found.cases.extend(all.filter(|(_, it)| it.run.is_some() || it.tally.failure.is_some()));
+    }
+
+    /// Returns the size up to which a margin is searched.
+    fn most(&self, name: &str) -> Duration {
+        let facts = self.facts();
+        let silence = if name == PAUSE.name || name == SERVER_AHEAD.name {
+            facts.longest_silence
+        } else {
+            facts.lease.unwrap_or_default()
+        };
+        let reach = if silence.is_zero() { silence } else { 2 * (silence + facts.every) };
+        TEN_MINUTES.max(reach).max(self.limits.of(name).unwrap_or_default())
+    }
+
+    /// `clocks` says whether clients notice their own clocks, and those of the servers.
+    fn margin(&self, rows: &[Row], clocks: [bool; 2]) -> Smallest {
+        let name = rows[0].name;
+        let is_of_servers = |row: &Row| matches!(row.target, Target::Master | Target::AllServers);
+        let matters = |row: &&Row| !is_of_clock(row.act) || clocks[usize::from(is_of_servers(row))];
+        let rows: Vec<Row> = rows.iter().filter(matters).copied().collect();
+        let more = Some(&self.usual).filter(|_| self.depth == Depth::Whole);
+        let mut found = margin::smallest(
+            self.field,
+            &rows,
+            self.most(name).min(self.facts().longest_run),
+            more,
+        );
+        found.needed = self.most(name);
+        if found.largest.is_none() && found.runs.is_empty() {
+            found.largest = Some(self.field.pairs[0][1].calm.clone());
+        }
+        self.report(found.worst_within(self.limits.of(name).unwrap_or(Duration::MAX)));
+        found
+    }
+
+    fn case(&self, rows: &[Row], slow: Option<SlowWrite>) -> Worst {
+        let mut tally = Tally::default();
+        if let Some(Need::Untried(why)) = rows[0].needs.first() {
+            tally.failure = Some((*why).to_owned());
+            return Worst { tally, ..Worst::default() };
+        }
+        let worst = match rows[0].settings {
+            [] => case::worst(&self.field, rows, self.limits, slow),
+            settings => {
+                let (opens, work) =
+                    (self.usual.opens + SETTLED, self.usual.work.min(LONGEST_WORK_UNDER_SETTINGS));
+                let bases = Bases::under(
+                    &Conditions { settings, opens, work, ..self.usual },
+                    self.depth,
+                    &mut tally,
+                );
+                let field = bases.as_ref().map(|it| it.field(self.field.subject));
+                let mut worst = field
+                    .map(|field| case::worst(&field, rows, self.limits, slow))
+                    .unwrap_or_default();
+                tally.failure = tally.failure.or_else(|| unseen(&field?));
+                worst.tally.add(&tally);
+                worst
+            }
+        };
+        self.report(worst.run.as_ref());
+        worst
+    }
+
+    /// Runs the case `all-limits`. `None` if the user has set no limit.
+    fn sum(
+        &self,
+        margins: &[(&str, Smallest)],
+        [own_clocks, servers_clocks]: [bool; 2],
+        cases: Vec<(&[Row], &Worst)>,
+    ) -> Option<Worst> {
+        margins.iter().find(|it| self.limits.of(it.0) > Some(Duration::ZERO))?;
+        if self.limits.never.contains(ALL_LIMITS.name) {
+            return None;
+        }
+        let margin = |row: &Row| margins.iter().find(|it| it.0 == row.name).map(|it| &it.1);
+        // A fault without a limit may have any size. If it breaks the lock alone, its margin says so.
+        let any_size =
+            |row: &Row| margin(row).filter(|it| it.runs.is_empty()).map(|it| it.tried_up_to);
+        let size =
+            |row: &Row| self.limits.of(row.name).or_else(|| any_size(row)).unwrap_or_default();
+        let clock = size(&SERVER_AHEAD);
+        let write = SlowWrite {
+            clock: if servers_clocks { clock } else { Duration::ZERO },
+            pause: size(&PAUSE),
+            late: size(&LATE_WRITE),
+        };
+        let sum = Sum { cut: size(&CUT), write };
+
+        // A fault that loses data alone would do so in every case.
+        let harmless = |row: &Row| {
+            let limit = self.limits.of(row.name)?;
+            margin(row)?
+                .worst_within(limit)
+                .is_none_or(|it| it.level() < Level::GetsStuck)
+                .then_some(limit)
+        };
+        let [pause, late] = [PAUSE, LATE_WRITE].map(|row| harmless(&row).unwrap_or_default());
+        let slow = SlowWrite { pause, late, ..SlowWrite::default() };
+        let with_slow_write = |(rows, alone): &(&[Row], &Worst)| {
+            let is_open = alone.run.is_some()
+                && alone.level() < Level::LosesData
+                && slow != SlowWrite::default();
+            // A client that is gone writes nothing.
+            let is_gone = rows[0].target == Target::Client
+                && matches!(rows[0].act, Act::Kill | Act::PowerLoss);
+            let mut found = (is_open && !is_gone).then(|| self.case(rows, Some(slow)))?;
+            // The case has its own row for what it does alone.
+            found.run.take_if(|it| it.level() <= alone.level());
+            Some(found)
+        };
+        let (mut worst, slowed): (_, Vec<Worst>) = rayon::join(
+            || self.orders(sum, if own_clocks { clock } else { Duration::ZERO }),
+            || cases.par_iter().filter_map(with_slow_write).collect(),
+        );
+        for other in slowed {
+            worst.tally.add(&other.tally);
+            other.run.into_iter().for_each(|run| worst.keep(run));
+        }
+        (worst.blocked, worst.stays_blocked) = ((Duration::ZERO, false), false);
+        Some(worst)
+    }
+
+    /// Runs the sum with right clocks on the clients, and with one clock that is wrong from the start.
+    fn orders(&self, sum: Sum, clock: Duration) -> Worst {
+        let mut worst = Worst::default();
+        sums::add_orders(&mut worst, &self.field, sum);
+        let (first, nanos) =
+            (&self.field.pairs[0][0], i64::try_from(clock.as_nanos()).unwrap_or(i64::MAX));
+        let without_step = Sum { write: SlowWrite { clock: Duration::ZERO, ..sum.write }, ..sum };
+        for by_nanos in [nanos, -nanos].into_iter().filter(|_| nanos != 0) {
+            let step = |node: &String| {
+                fault(Duration::ZERO, None, Action::ClockJump { node: node.clone(), by_nanos })
+            };
+            let faults: Vec<_> = first.rivals.iter().map(step).collect();
+            if let Some(bases) = Bases::under(
+                &Conditions { faults: &faults, ..self.usual },
+                self.depth.min(Depth::Pair),
+                &mut worst.tally,
+            ) {
+                sums::add_orders(&mut worst, &bases.field(self.field.subject), without_step);
+            }
+        }
+        self.report(worst.run.as_ref());
+        worst
+    }
+
+    fn report(&self, worst: Option<&Shown>) {
+        if worst.is_some_and(|it| it.level() == Level::LosesData) {
+            (self.on_failure)();
+        }
+    }
+}

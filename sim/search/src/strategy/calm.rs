@@ -1,0 +1,63 @@
+//! Runs the lock without any fault.
+
+use std::time::Duration;
+
+use fencepost_world::judge::Level;
+
+use super::Field;
+use super::case::Worst;
+use crate::attempt::Attempt;
+use crate::base::AT_ONCE;
+use crate::choice::Conditions;
+use crate::place::Spot;
+use crate::table::NO_FAULT;
+
+/// Clients come seldom under this number of seeds. They stay away for up to this many times the bound of a stuck lock.
+const SELDOM: u32 = 8;
+
+/// Lets a rival come at each moment of the user's whole work, and lets all of the user's clients contend.
+pub fn worst(field: &Field<'_>, conditions: &Conditions<'_>) -> Worst {
+    let (mut worst, facts) = (Worst::default(), field.subject.facts());
+    let as_it_is = |it: &mut Attempt<'_>| _ = it.with_each_rival(&it.spot.calm());
+    let whole = conditions.watch(conditions.alone(0), 0, &mut worst.tally);
+    let mut spots = field.spots(&NO_FAULT, &whole);
+    for base in field.bases() {
+        let last = field.spots(&NO_FAULT, [base]).pop();
+        spots.extend(last.or(base.moments.first().map(|moment| Spot {
+            facts,
+            base,
+            moment,
+            number: 0,
+        })));
+    }
+    worst.sweep(field, &spots, &as_it_is);
+
+    spots.retain(|spot| !spot.base.is_alone());
+    let all_clients = |it: &mut Attempt<'_>| {
+        let mut placed = it.spot.calm();
+        let workload = &mut placed.experiment.workload;
+        (workload.clients, workload.rivals_come, workload.idle) =
+            (facts.clients, workload.opens, Some(AT_ONCE));
+        it.with_each_rival(&placed);
+    };
+    worst.sweep(field, &spots, &all_clients);
+
+    // Two holders at once can leave a lock without a lease taken. That shows only if its owner stays away.
+    if worst.level() == Level::Overlaps && facts.lease.is_none() && facts.every.is_zero() {
+        let spots: Vec<Spot<'_>> = spots
+            .iter()
+            .cycle()
+            .zip(0..u64::from(SELDOM))
+            .map(|(it, number)| Spot { number, ..*it })
+            .collect();
+        let seldom = |it: &mut Attempt<'_>| {
+            let (mut placed, away) = (it.spot.calm(), SELDOM * facts.stuck_after);
+            let workload = &mut placed.experiment.workload;
+            (workload.seed, workload.idle) = (it.spot.number, Some((Duration::ZERO, away)));
+            placed.over = away;
+            it.with_each_rival(&placed);
+        };
+        worst.sweep(field, &spots, &seldom);
+    }
+    worst
+}

@@ -1,0 +1,153 @@
+//! Finds the worst result of a fault that has no margin.
+
+use std::time::Duration;
+
+use fencepost_product::{Act, Row, Sizes, Then};
+use fencepost_world::judge::Level;
+
+use super::{BATCH, ENOUGH_EVENTS, Field, label, whole_millis};
+use crate::attempt::{Attempt, Shown, SlowWrite, Tally, Wanted};
+use crate::base::part;
+use crate::place::Spot;
+use crate::search::Limits;
+
+/// The result of one case.
+#[derive(Clone, Debug, Default)]
+pub struct Worst {
+    /// The first of the runs with the worst level.
+    pub run: Option<Shown>,
+    /// The longest time for which a rival was kept from the lock, and whether it never got it.
+    pub blocked: (Duration, bool),
+    /// Whether some run has ended without a further grant.
+    pub stays_blocked: bool,
+    pub tally: Tally,
+}
+
+impl Worst {
+    pub fn level(&self) -> Level {
+        self.run.as_ref().map_or(Level::Holds, Shown::level)
+    }
+
+    pub(crate) fn keep(&mut self, shown: Shown) {
+        let is_longer = shown.blocked > self.blocked.0;
+        self.blocked = self.blocked.max((shown.blocked, shown.stays_blocked));
+        self.stays_blocked |= shown.stays_blocked;
+        if self.run.is_none()
+            || shown.level() > self.level()
+            || is_longer && self.level() == Level::Holds
+        {
+            self.run = Some(shown);
+        }
+    }
+
+    /// Makes an attempt at each spot, until one loses data.
+    pub(crate) fn sweep<'s>(
+        &mut self,
+        field: &Field<'s>,
+        spots: &[Spot<'s>],
+        make: &(dyn Fn(&mut Attempt<'s>) + Sync),
+    ) {
+        for batch in spots.chunks(BATCH) {
+            if self.level() == Level::LosesData {
+                return;
+            }
+            let wanted = Wanted { two_holders: false, lost_data: true, above: self.level() };
+            let all = field.attempts(batch, wanted, &mut self.tally, make);
+            all.into_iter().flatten().for_each(|shown| self.keep(shown));
+        }
+    }
+}
+
+/// Tries the rows of one case. With `slow`, the client's write is slow too.
+pub fn worst(field: &Field<'_>, rows: &[Row], limits: &Limits, slow: Option<SlowWrite>) -> Worst {
+    let mut worst = Worst::default();
+    let variants: Vec<(&Row, usize)> =
+        rows.iter().flat_map(|row| (0..count(row)).map(move |size| (row, size))).collect();
+    for round in 0..field.pairs.len() {
+        for (place, (row, size)) in variants.iter().enumerate() {
+            // A client of an ensemble gets its server by chance. A fault with one size would meet only one choice.
+            let is_by_chance = variants.len() == 1 && field.subject.facts().leader_event.is_some();
+            let is_needed = round == 0 || round == 1 && is_by_chance && slow.is_none();
+            if !is_needed && worst.tally.events > ENOUGH_EVENTS / 2
+                || worst.level() == Level::LosesData
+            {
+                return worst;
+            }
+            worst.tally.pairs = round + 1;
+            let make = |attempt: &mut Attempt<'_>| {
+                _ = attempt_at(
+                    attempt,
+                    field,
+                    row,
+                    size_at(&attempt.spot, row, *size, round),
+                    limits,
+                    slow,
+                );
+            };
+            worst.sweep(
+                field,
+                &field.spots(row, field.hinted(row).chain(field.pair(place, round))),
+                &make,
+            );
+        }
+    }
+    worst
+}
+
+/// Returns the number of attempts that a row has at each spot.
+const fn count(row: &Row) -> usize {
+    match row.sizes {
+        Sizes::Each(all) => all.len(),
+        _ => 1,
+    }
+}
+
+fn size_at(spot: &Spot<'_>, row: &Row, size: usize, round: usize) -> Option<Duration> {
+    let length = |it| spot.facts.length(it, spot.base.workload().work);
+    match row.sizes {
+        Sizes::None | Sizes::Margin(_) => None,
+        Sizes::Each(all) => Some(length(all[size])),
+        Sizes::Between(_, most) if round == 0 && spot.base.is_alone() => Some(length(most)),
+        Sizes::Between(least, most) => {
+            Some(length(most) - part(length(most).saturating_sub(length(least)), spot.number))
+        }
+    }
+}
+
+fn attempt_at(
+    attempt: &mut Attempt<'_>,
+    field: &Field<'_>,
+    row: &Row,
+    size: Option<Duration>,
+    limits: &Limits,
+    mut slow: Option<SlowWrite>,
+) -> Option<()> {
+    let (mut row, mut size) = (*row, size.map(whole_millis));
+    let allows = |limit: Option<Duration>| limit.is_none_or(|limit| size <= Some(limit));
+    match row.act {
+        // A client that may not pause for so long may be cut off.
+        Act::Pause if !allows(limits.sizes.pause) && allows(limits.sizes.cut) => {
+            (row.act, row.detail) = (Act::Cut, "cut off for {size}");
+        }
+        Act::Pause if !allows(limits.sizes.pause) => return None,
+        Act::LateWrite => {
+            size = size.min(limits.sizes.late_write.or(size)).max(slow.take().map(|it| it.late))
+        }
+        _ => {}
+    }
+    let length = size.unwrap_or_default();
+    let placed = attempt
+        .spot
+        .place(&row, size)
+        .filter(|_| field.allows(&attempt.spot, length) && size != Some(Duration::ZERO))?;
+    if row.then.contains(&Then::ClientPauses) {
+        slow.get_or_insert_default().pause =
+            limits.sizes.pause.map_or(length, |limit| limit.min(length));
+    }
+    match slow {
+        Some(slow) => attempt.with_slow_write(&placed, slow),
+        None => attempt.with_each_rival(&placed),
+    };
+    label(attempt, &row, length);
+    Some(())
+}

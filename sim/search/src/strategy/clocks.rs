@@ -1,0 +1,65 @@
+//! Finds out whether any client notices a wrong clock. Most locks never look at one, and need no search for it.
+
+use std::time::Duration;
+
+use fencepost_core::machine::NodeId;
+use fencepost_faults::{Action, Fault};
+use fencepost_world::history::History;
+use fencepost_world::{Role, SimTime};
+
+use super::Field;
+use crate::attempt::Tally;
+use crate::base::Base;
+use crate::place::fault;
+use crate::subject::Experiment;
+
+/// A step of whole periods would leave the ticks of a job where they are.
+const ODD: Duration = Duration::from_millis(777);
+
+/// Whether the clients do anything else if the clocks of these nodes step at every moment of a base run.
+pub fn are_noticed(field: &Field<'_>, of_servers: bool, size: Duration, tally: &mut Tally) -> bool {
+    let step = i64::try_from((size + ODD).as_nanos()).unwrap_or(i64::MAX);
+    let is_noticed = |base: &Base, tally: &mut Tally| {
+        let mut calm = base.calm.experiment.clone();
+        calm.workload.rivals_come = calm.workload.rivals_come.min(base.works_from);
+        let usual = conduct(field, &calm, tally)?;
+        let own = vec![base.client.clone()];
+        let groups = if of_servers {
+            vec![field.subject.facts().servers.clone()]
+        } else {
+            vec![own, base.rivals.clone()]
+        };
+        // The steps add up, and a clock must not leave its range.
+        let step = step.min(i64::MAX / 8 / (base.moments.len() as i64 + 1));
+        for (nodes, by_nanos) in groups.iter().flat_map(|nodes| [(nodes, step), (nodes, -step)]) {
+            let times = [Duration::ZERO].into_iter().chain(base.moments.iter().map(|it| it.at));
+            let steps = times.flat_map(|at| {
+                nodes.iter().map(move |node| {
+                    fault(at, None, Action::ClockJump { node: node.clone(), by_nanos })
+                })
+            });
+            let faults: Vec<Fault> = steps.collect();
+            if conduct(field, &Experiment { faults, ..calm.clone() }, tally)? != usual {
+                return Some(true);
+            }
+        }
+        Some(false)
+    };
+    // A run that fails under so many steps has noticed them.
+    let mut own = Tally::default();
+    let noticed =
+        field.pairs.iter().take(2).flatten().any(|base| is_noticed(base, &mut own) != Some(false));
+    tally.add(&Tally { failure: None, ..own });
+    noticed
+}
+
+/// Returns all notes of the clients, with their times.
+fn conduct(
+    field: &Field<'_>,
+    experiment: &Experiment,
+    tally: &mut Tally,
+) -> Option<Vec<(SimTime, NodeId, &'static str)>> {
+    let history: History = tally.count(field.subject.replay(experiment))?.history;
+    let of_clients = history.notes().filter(|it| history.role(it.1.node) == Some(Role::Client));
+    Some(of_clients.map(|(_, record, note)| (record.at, record.node, note.kind())).collect())
+}

@@ -1,0 +1,141 @@
+//! The order in which the search makes its attempts. Each strategy sweeps rows of the table over the spots.
+
+pub mod calm;
+pub mod case;
+pub mod clocks;
+pub mod margin;
+pub mod sums;
+
+use std::time::Duration;
+
+use fencepost_product::Row;
+use rayon::prelude::*;
+
+use crate::attempt::{Attempt, Shown, Tally, Wanted};
+use crate::base::Base;
+use crate::choice::CHOSEN_PAIRS;
+use crate::place::Spot;
+use crate::subject::Subject;
+
+/// A margin or a case ends early when its runs have taken this many events. It is then not judged.
+const MOST_EVENTS: u64 = 20_000_000;
+
+/// Each size of a fault meets one pair of base runs. It meets the other pairs too, until the runs of its margin or case
+/// have taken this many events.
+pub const ENOUGH_EVENTS: u64 = 500_000;
+
+/// This many attempts run side by side. The number is fixed, so that the result does not depend on the threads.
+pub const BATCH: usize = 2;
+
+/// The base runs of a search.
+#[derive(Clone, Copy)]
+pub struct Field<'f> {
+    pub subject: &'f dyn Subject,
+    pub pairs: &'f [[Base; 2]],
+    /// More base runs, in which a renewal meets the grant or the write. Only margins and their sum use them.
+    pub extra: &'f [Base],
+    /// Runs of other seeds, with only the moments at which their messages come in another order.
+    pub races: &'f [Base],
+    /// The moments at which a margin or a case has broken a similar lock.
+    pub hinted: &'f [(&'static str, Base)],
+    /// Whether the search is a short one.
+    pub is_short: bool,
+}
+
+impl<'f> Field<'f> {
+    /// Returns the pair that a size meets in a round. The first round has only the pairs with the whole work.
+    pub fn pair(&self, size: usize, round: usize) -> &'f [Base] {
+        let first = self.pairs.len().min(2);
+        &self.pairs[if round < first { (size + round) % first } else { round }]
+    }
+
+    /// Returns the pairs that differ most from each other.
+    pub fn chosen(&self) -> &'f [[Base; 2]] {
+        &self.pairs[..self.pairs.len().min(CHOSEN_PAIRS as usize)]
+    }
+
+    pub fn hinted(&self, row: &Row) -> impl Iterator<Item = &'f Base> + use<'f> {
+        let name = row.name;
+        self.hinted.iter().filter(move |it| it.0 == name).map(|it| &it.1)
+    }
+
+    pub fn bases(&self) -> impl Iterator<Item = &'f Base> + use<'f> {
+        self.chosen().iter().flatten().chain(self.extra)
+    }
+
+    /// Returns the moments of some base runs that matter to a row.
+    pub fn spots<'b>(&self, row: &Row, bases: impl IntoIterator<Item = &'b Base>) -> Vec<Spot<'b>>
+    where
+        'f: 'b,
+    {
+        let facts = self.subject.facts();
+        let spots = bases.into_iter().flat_map(|base| {
+            let first = 2 * base.workload().seed + u64::from(!base.is_alone());
+            base.moments.iter().zip(first..).map(move |(moment, number)| Spot {
+                facts,
+                base,
+                moment,
+                number,
+            })
+        });
+        spots.filter(|spot| spot.matters_to(row)).collect()
+    }
+
+    /// Whether a fault of this size is tried at a spot.
+    pub fn allows(&self, spot: &Spot<'_>, size: Duration) -> bool {
+        spot.base.is_alone() || size <= self.subject.facts().longest_busy_fault()
+    }
+
+    /// Makes an attempt at each spot, side by side. Returns the runs of each.
+    pub fn attempts<'s>(
+        &self,
+        spots: &[Spot<'s>],
+        wanted: Wanted,
+        tally: &mut Tally,
+        make: &(dyn Fn(&mut Attempt<'s>) + Sync),
+    ) -> Vec<Vec<Shown>>
+    where
+        'f: 's,
+    {
+        if tally.events > MOST_EVENTS {
+            tally.failure.get_or_insert_with(|| {
+                format!(
+                    "its runs have used up the budget of {} million events",
+                    MOST_EVENTS / 1_000_000
+                )
+            });
+        }
+        if tally.failure.is_some() {
+            return Vec::new();
+        }
+        let attempt = |spot: &Spot<'s>| {
+            let mut it = Attempt {
+                subject: self.subject,
+                spot: *spot,
+                wanted,
+                is_rough: false,
+                tally: Tally::default(),
+                runs: Vec::new(),
+            };
+            make(&mut it);
+            (it.runs, it.tally)
+        };
+        let all: Vec<_> = spots.par_iter().map(attempt).collect();
+        all.iter().for_each(|(_, own)| tally.add(own));
+        all.into_iter().map(|(runs, _)| runs).collect()
+    }
+}
+
+/// Rounds a size down to what a report shows.
+pub fn whole_millis(size: Duration) -> Duration {
+    Duration::new(size.as_secs(), size.subsec_millis() * 1_000_000)
+}
+
+/// Says which row and size the runs of an attempt have had.
+pub fn label(attempt: &mut Attempt<'_>, row: &Row, size: Duration) {
+    for run in &mut attempt.runs {
+        (run.row, run.size) = (*row, size);
+        run.hint =
+            (!run.kinds.is_empty()).then(|| attempt.spot.base.hint(row.name, attempt.spot.moment));
+    }
+}

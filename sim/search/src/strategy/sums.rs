@@ -1,0 +1,115 @@
+//! Puts the faults together that the user's limits allow. They use up the same lease.
+
+use std::time::Duration;
+
+use fencepost_product::{Act, Row, Target};
+
+use super::case::Worst;
+use super::{ENOUGH_EVENTS, Field, label, whole_millis};
+use crate::attempt::{Attempt, SlowWrite};
+use crate::base::{Base, part};
+use crate::moments::INSTANT;
+use crate::table::{ALL_LIMITS, CUT, PAUSE, SERVER_AHEAD};
+
+const SLOW_MESSAGE: Row = Row { act: Act::SlowMessage, ..CUT };
+
+/// The first base run meets a slow message of this many sizes, each an eighth below the last.
+const SLOW_SIZES: u32 = 8;
+
+/// The size of each fault that has a margin. It is zero for one that takes no part.
+#[derive(Clone, Copy, Debug)]
+pub struct Sum {
+    pub cut: Duration,
+    pub write: SlowWrite,
+}
+
+/// Adds the runs in which the faults come in one order or another.
+pub fn add_orders(worst: &mut Worst, field: &Field<'_>, sum: Sum) {
+    let before = worst.tally.events;
+    for (round, pair) in field.pairs.iter().enumerate() {
+        if round >= 2 && worst.tally.events - before > 2 * ENOUGH_EVENTS {
+            break;
+        }
+        worst.tally.pairs = worst.tally.pairs.max(round + 1);
+        let extra = if round == 0 { field.extra } else { &[] };
+        let bases: Vec<&Base> = pair.iter().chain(extra).chain(field.hinted(&ALL_LIMITS)).collect();
+        worst.sweep(field, &field.spots(&PAUSE, bases.iter().copied()), &|it| {
+            _ = pause_first(it, field, sum)
+        });
+        for row in [&CUT, &SLOW_MESSAGE].into_iter().filter(|_| !sum.cut.is_zero()) {
+            let spots = field.spots(row, bases.iter().copied());
+            worst.sweep(field, &spots, &|it| {
+                _ = network_first(it, field, (row, sum.cut), sum.write)
+            });
+            // A client gives up on an answer that is too late, so a shorter fault can be worse.
+            let shorter = |it: &mut Attempt<'_>| {
+                let size = sum.cut - part(sum.cut * 3 / 4, it.spot.number + 1);
+                network_first(it, field, (row, size), sum.write);
+            };
+            worst.sweep(field, &spots, &shorter);
+        }
+    }
+    let mut before_grant =
+        field.spots(&SLOW_MESSAGE, field.bases().take(usize::from(!field.is_short)));
+    before_grant.retain(|spot| spot.moment.at < spot.base.works_from && !sum.cut.is_zero());
+    let mut size = sum.cut;
+    for _ in 0..SLOW_SIZES {
+        size -= size / 8;
+        worst.sweep(field, &before_grant, &|it| {
+            _ = network_first(it, field, (&SLOW_MESSAGE, size), sum.write)
+        });
+    }
+}
+
+/// A clock steps and the client stops. Then it is cut off, and its write is late.
+fn pause_first(
+    attempt: &mut Attempt<'_>,
+    field: &Field<'_>,
+    Sum { cut, write }: Sum,
+) -> Option<()> {
+    let (spot, at) = (attempt.spot, attempt.spot.begins(&PAUSE));
+    let mut placed = spot.calm();
+    // A sum can be harmless where one of its parts is not.
+    if !write.pause.is_zero() && field.allows(&spot, write.pause) {
+        spot.add(&mut placed, &PAUSE, at, Some(write.pause))?;
+        attempt.with_each_rival(&placed);
+    }
+    let resumes = placed.over.saturating_sub(INSTANT);
+    let servers = Row { target: spot.facts.clock_servers(), ..SERVER_AHEAD };
+    for (row, at, size) in [(&servers, at, write.clock), (&CUT, resumes, cut)] {
+        if !size.is_zero() && (row.target != Target::Client || field.allows(&spot, size)) {
+            spot.add(&mut placed, row, at, Some(size));
+        }
+    }
+    match write.late {
+        Duration::ZERO => attempt.with_each_rival(&placed),
+        late => attempt.with_slow_write(&placed, SlowWrite { late, ..SlowWrite::default() }),
+    };
+    label(attempt, &ALL_LIMITS, Duration::ZERO);
+    Some(())
+}
+
+/// The network delays a message. Then the client's write is slow.
+fn network_first(
+    attempt: &mut Attempt<'_>,
+    field: &Field<'_>,
+    (row, size): (&Row, Duration),
+    mut write: SlowWrite,
+) -> Option<()> {
+    let (spot, size) = (attempt.spot, whole_millis(size));
+    let placed =
+        spot.place(row, Some(size)).filter(|_| field.allows(&spot, size) && !size.is_zero())?;
+    // A client that learns of the cut during its pause does not write.
+    let goes_on = attempt.with_slow_write(&placed, write).is_some();
+    if goes_on
+        && spot.base.is_alone()
+        && !write.pause.is_zero()
+        && !write.late.is_zero()
+        && row.act == Act::Cut
+    {
+        write.pause = Duration::ZERO;
+        attempt.with_slow_write(&placed, write);
+    }
+    label(attempt, &ALL_LIMITS, Duration::ZERO);
+    Some(())
+}

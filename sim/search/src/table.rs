@@ -1,0 +1,208 @@
+//! The faults that the search tries on every lock.
+
+use std::time::Duration;
+
+use fencepost_product::{Act, Group, Length, Need, Row, Sizes, Target, Then};
+
+/// A fault with a margin belongs to the group `everyday` up to this size.
+pub const EVERYDAY: Duration = Duration::from_secs(1);
+
+pub const NO_FAULT: Row =
+    Row { group: Group::Everyday, ..Row::named("no-fault", "ordinary operation") };
+
+/// The faults that have a margin, each as large as the user's limit allows.
+pub const ALL_LIMITS: Row =
+    Row { group: Group::Everyday, ..Row::named("all-limits", "the sum of your limits") };
+
+pub const fn has_margin(row: &Row) -> bool {
+    matches!(row.sizes, Sizes::Margin(_))
+}
+
+const fn margin(name: &'static str, in_words: &'static str, act: Act, factor: u32) -> Row {
+    Row {
+        group: Group::LongDelays,
+        act,
+        sizes: Sizes::Margin(factor),
+        ..Row::named(name, in_words)
+    }
+}
+
+const fn clock(in_words: &'static str, act: Act, target: Target) -> Row {
+    Row { target, ..margin("clock", in_words, act, 8) }
+}
+
+pub const PAUSE: Row = margin("pause", "a process pause of", Act::Pause, 4);
+/// TCP doubles its wait after each lost packet. So these sizes meet each of its tries.
+pub const CUT: Row = margin("cut", "a network cut of", Act::Cut, 2);
+pub const SERVER_AHEAD: Row = clock("a server's clock step of", Act::ClockAhead, Target::Master);
+pub const LATE_WRITE: Row = margin("late-write", "a write that is late by", Act::LateWrite, 4);
+
+const AHEAD: &str = "a client's clock that is ahead by";
+const BEHIND: &str = "a client's clock that is behind by";
+const CORRECTED: &str = "a client's clock that is corrected by";
+
+pub const HOLDER_KILLED: Row = Row {
+    group: Group::Everyday,
+    act: Act::Kill,
+    ..Row::named("holder-killed", "a killed holder")
+};
+
+pub const KILLED_LATE_WRITE: Row = Row {
+    group: Group::Everyday,
+    act: Act::LateWrite,
+    sizes: Sizes::Each(&[Length { fixed: EVERYDAY, ..Length::millis(0) }]),
+    then: &[Then::ClientKilled],
+    detail: "late by {size}",
+    ..Row::named("holder-killed-late-write", "a killed holder's late write")
+};
+
+const fn of_master(name: &'static str, in_words: &'static str, act: Act) -> Row {
+    Row { act, target: Target::Master, needs: &[Need::Successor], ..Row::named(name, in_words) }
+}
+
+/// The others have replaced a master after this time, and clients have worked with both.
+const REPLACED: Length = Length { percent_of_failover: 150, ..Length::millis(13_000) };
+/// A new leader gives each session its whole time-out again. Then a rival does its work.
+const SESSIONS_ENDED: Length = Length { percent_of_lease: 100, percent_of_turn: 100, ..REPLACED };
+
+const CUT_OFF: Row = Row {
+    sizes: Sizes::Each(&[REPLACED, SESSIONS_ENDED]),
+    ..of_master("master-cut-off", "a master that is cut off", Act::CutWithClient)
+};
+
+const FOLLOWER_CUT_OFF: Row = Row {
+    act: Act::CutFromServers,
+    target: Target::Follower,
+    sizes: Sizes::Each(&[SESSIONS_ENDED]),
+    needs: &[Need::Quorum, Need::Successor],
+    ..Row::named("follower-cut-off", "a follower that is cut off")
+};
+
+/// The client stops with a token that only the old master knows. The new master gives the same token out again.
+const SAME_TOKEN: Row = Row {
+    sizes: Sizes::Each(&[REPLACED]),
+    needs: &[Need::Replicas, Need::Fencing],
+    then: &[Then::ClientPauses],
+    detail: "the holder pauses",
+    ..CUT_OFF
+};
+
+/// A supervisor starts a server again at once. A machine needs longer.
+const RESTARTS: Sizes = Sizes::Each(&[Length::millis(100), Length::millis(5_000)]);
+
+pub const KILLED: Row = Row {
+    act: Act::Kill,
+    target: Target::Master,
+    sizes: RESTARTS,
+    detail: "down for {size}",
+    ..Row::named("server-killed", "a killed server")
+};
+
+const POWER_LOSS: Row = Row {
+    name: "server-power-loss",
+    in_words: "a server's power loss",
+    act: Act::PowerLoss,
+    ..KILLED
+};
+
+/// An outage counts as a restart if it is shorter than the lease.
+const SLOW_RESTART: Sizes = Sizes::Between(Length::of_lease(10), Length::of_lease(95));
+
+const OUTAGE: Row = Row {
+    name: "long-outage",
+    in_words: "an outage that outlasts the lease",
+    target: Target::Quorum,
+    sizes: Sizes::Between(Length::of_lease(100), Length::of_lease(150)),
+    ..KILLED
+};
+
+/// The rows in the order of an answer. A product's own rows follow.
+pub const ROWS: &[Row] = &[
+    PAUSE,
+    CUT,
+    SERVER_AHEAD,
+    Row { target: Target::AllServers, needs: &[Need::IndependentServers], ..SERVER_AHEAD },
+    clock(AHEAD, Act::ClockAhead, Target::Rivals),
+    clock(BEHIND, Act::ClockBehind, Target::Client),
+    clock(AHEAD, Act::ClockAhead, Target::Client),
+    clock(CORRECTED, Act::WasAhead, Target::Client),
+    clock(CORRECTED, Act::WasBehind, Target::Client),
+    LATE_WRITE,
+    HOLDER_KILLED,
+    KILLED_LATE_WRITE,
+    Row { act: Act::PowerLoss, ..Row::named("holder-host-lost", "the loss of a holder's host") },
+    Row {
+        group: Group::Everyday,
+        act: Act::Reset,
+        ..Row::named("connection-reset", "a reset of the holder's connection")
+    },
+    Row {
+        // Sentinel's old master grants locks for 10 s more.
+        sizes: Sizes::Each(&[Length::millis(12_000)]),
+        ..of_master("planned-failover", "a planned failover", Act::Failover)
+    },
+    of_master("master-dies", "the master's death", Act::PowerLoss),
+    Row {
+        target: Target::Followers,
+        // Within and beyond the second for which clients wait for a replica.
+        sizes: Sizes::Each(&[Length::millis(50), Length::millis(2_000)]),
+        then: &[Then::MasterDiesAtGrant],
+        needs: &[Need::Replicas],
+        detail: "a lag of {size}",
+        ..of_master("master-dies-replica-behind", "a failover to a replica that lags", Act::Lag)
+    },
+    Row { detail: "the holder stays with the master", ..CUT_OFF },
+    Row { act: Act::Cut, ..CUT_OFF },
+    Row { act: Act::CutFromServers, detail: "all clients still reach it", ..CUT_OFF },
+    SAME_TOKEN,
+    // A master that has just started knows no replica, so its clients may wait for none.
+    Row {
+        then: &[Then::MasterRestarts, Then::ClientPauses],
+        detail: "it restarts, and the holder pauses",
+        ..SAME_TOKEN
+    },
+    FOLLOWER_CUT_OFF,
+    // No client has a session on a replica.
+    Row { sizes: Sizes::Each(&[REPLACED]), needs: &[Need::Replicas], ..FOLLOWER_CUT_OFF },
+    KILLED,
+    Row {
+        target: Target::OwnServer,
+        detail: "a follower down for {size}",
+        needs: &[Need::Quorum, Need::Successor],
+        ..KILLED
+    },
+    Row { target: Target::Quorum, needs: &[Need::Quorum], ..KILLED },
+    Row { target: Target::AllServers, needs: &[Need::IndependentServers], ..KILLED },
+    Row { sizes: SLOW_RESTART, needs: &[Need::Renewal], ..KILLED },
+    Row {
+        target: Target::Quorum,
+        sizes: SLOW_RESTART,
+        needs: &[Need::Renewal, Need::Quorum],
+        ..KILLED
+    },
+    POWER_LOSS,
+    Row {
+        target: Target::OwnServer,
+        detail: "a follower down for {size}",
+        needs: &[Need::Quorum, Need::Successor],
+        ..POWER_LOSS
+    },
+    Row { target: Target::Quorum, needs: &[Need::Quorum], ..POWER_LOSS },
+    Row { target: Target::AllServers, needs: &[Need::IndependentServers], ..POWER_LOSS },
+    Row { sizes: SLOW_RESTART, needs: &[Need::Renewal], ..POWER_LOSS },
+    Row {
+        target: Target::Quorum,
+        sizes: SLOW_RESTART,
+        needs: &[Need::Renewal, Need::Quorum],
+        ..POWER_LOSS
+    },
+    OUTAGE,
+    // A client that doubles its waits comes back late from some lengths.
+    Row {
+        sizes: Sizes::Between(
+            Length::of_lease(150),
+            Length { percent_of_lease: 350, ..Length::millis(10_000) },
+        ),
+        ..OUTAGE
+    },
+];

@@ -1,0 +1,128 @@
+//! The worst result of a fault that has no margin, as a report has it.
+
+use std::time::Duration;
+
+use fencepost_product::{Group, Row};
+use fencepost_search::table::{self, ALL_LIMITS, NO_FAULT};
+use fencepost_search::{Shown, Subject as _, Worst};
+use serde::Serialize;
+
+use super::cause::{cause, result};
+use super::runner::Runner;
+use super::subject::Simulated;
+use super::times::{about, millis};
+use crate::judge::{Level, ViolationKind};
+use crate::scenario::{Backend, Scenario};
+
+/// Returns the first row of each case of all products, in the order of an answer.
+pub fn all() -> Vec<Row> {
+    let own = Backend::list().iter().flat_map(|backend| backend.behaviour().rows);
+    let mut all = vec![NO_FAULT];
+    for row in
+        table::ROWS.iter().chain(own).chain([&ALL_LIMITS]).filter(|row| !table::has_margin(row))
+    {
+        if all.iter().all(|known| known.name != row.name) {
+            all.push(*row);
+        }
+    }
+    all
+}
+
+/// The worst result of a fault that has no size.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Case {
+    /// The name that `--run` and `--assume` take, for example `master-dies`.
+    pub name: &'static str,
+    /// How long a client works under the lock.
+    pub hold_ms: u64,
+    pub level: Level,
+    /// Why the lock failed, or why the case was not judged. `None` if the lock holds.
+    pub cause: Option<String>,
+    /// The longest time from the fault, or from the end of the holder's work, until the next grant.
+    pub blocked_ms: u64,
+    /// Whether no grant followed, so that clients are blocked for longer than `blocked_ms`.
+    pub stays_blocked: bool,
+    /// The cause without the details of the worst run, such as `down for 5 s`.
+    #[serde(skip)]
+    pub(super) short_cause: Option<String>,
+    /// The case and its result, as the two halves of a sentence.
+    #[serde(skip)]
+    pub(crate) sentence: (&'static str, &'static str),
+    #[serde(skip)]
+    pub(super) group: Group,
+    #[serde(skip)]
+    pub(crate) kinds: Vec<ViolationKind>,
+    #[serde(skip)]
+    pub(super) run: Option<Box<Scenario>>,
+}
+
+impl Case {
+    pub(crate) fn new(row: &Row, hold: Duration) -> Self {
+        Self {
+            name: row.name,
+            group: row.group,
+            hold_ms: millis(hold),
+            level: Level::Holds,
+            cause: None,
+            short_cause: None,
+            blocked_ms: 0,
+            stays_blocked: false,
+            sentence: (row.in_words, result(&[])),
+            kinds: Vec::new(),
+            run: None,
+        }
+    }
+
+    /// Fills in what the search has found.
+    pub(super) fn with(
+        mut self,
+        found: &Worst,
+        subject: &Simulated<'_>,
+        runner: &Runner<'_>,
+    ) -> Self {
+        (self.blocked_ms, self.stays_blocked) = (millis(found.blocked.0), found.blocked.1);
+        if let Some(shown) = &found.run
+            && let Ok(scenario) = subject.scenario(&shown.experiment)
+        {
+            let outcome = (!shown.kinds.is_empty()).then(|| runner.run(&scenario).ok()).flatten();
+            self.short_cause = outcome.and_then(|it| cause(&scenario, &it, &shown.kinds));
+            let detail = self.detail(shown, subject.facts().servers.len());
+            let with_detail =
+                |cause| if detail.is_empty() { cause } else { format!("{detail}: {cause}") };
+            self.cause = self.short_cause.clone().map(with_detail);
+            self.sentence.1 = result(&shown.kinds);
+            self.group = if shown.row.name == self.name {
+                self.group
+            } else {
+                self.group.max(shown.row.group)
+            };
+            (self.level, self.kinds, self.run) =
+                (shown.level(), shown.kinds.clone(), Some(Box::new(scenario)));
+        }
+        let is_open =
+            found.stays_blocked.then(|| "no client got the lock after the fault".to_owned());
+        self.not_judged(found.tally.failure.clone().or(is_open))
+    }
+
+    /// Says how a run differs from the other runs of the case.
+    fn detail(&self, shown: &Shown, servers: usize) -> String {
+        if shown.row.name != self.name {
+            return format!("{}, while the holder is slow", shown.row.in_words);
+        }
+        let detail = shown.row.detail.replace("{size}", &about(millis(shown.size)));
+        if shown.targets > 1 && detail.starts_with("down") {
+            format!("{} of {servers} {detail}", shown.targets)
+        } else {
+            detail
+        }
+    }
+
+    /// Says that the runs could not have shown a failure, unless one did.
+    pub(crate) fn not_judged(mut self, why: Option<String>) -> Self {
+        if self.level == Level::Holds && why.is_some() {
+            (self.level, self.cause) = (Level::NotJudged, why);
+        }
+        self
+    }
+}

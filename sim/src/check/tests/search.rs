@@ -1,0 +1,165 @@
+//! The search itself: failures that only some moments show, the groups, and the budget.
+
+use super::*;
+
+fn lost_data(lock: &str, on: &str, settings: &str, fault: SizedFault) -> u64 {
+    margin_on(lock, on, settings, fault).lost_data_ms.unwrap_or(u64::MAX)
+}
+
+fn groups(report: &CheckReport) -> Vec<(&str, Level)> {
+    report.groups.iter().map(|it| (it.name, it.level)).collect()
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_margin_meets_a_waiting_client_a_new_session_and_a_release() {
+    use SizedFault::{Cut, Pause};
+    let keepalives = "work=1s lock.stock_in=database backend.tcp_keepalives_idle=10s \
+                      backend.tcp_keepalives_interval=1s backend.tcp_user_timeout=19s";
+    let mut wrong = Vec::new();
+    for (lock, on, settings, fault, most_ms) in [
+        // The client stops just after it has opened its session.
+        ("etcd", "", "work=45s", Pause, 6_010),
+        ("kazoo-election", "", "work=7500ms lease=5s clients=3", Pause, 4_450),
+        ("with-advisory-lock", "", keepalives, Cut, 23_600),
+        // The cut delays a release.
+        ("redisson-fenced", "redis", "work=4s lease=10s", Cut, 13_200),
+        ("redisson", "sentinel", "work=25s", Cut, 25_500),
+        ("shedlock-jdbc", "", "work=3s", Cut, 26_000),
+    ] {
+        let found = lost_data(lock, on, settings, fault);
+        wrong.extend((found > most_ms).then(|| format!("{lock}: {found}, not {most_ms}")));
+    }
+    assert!(wrong.is_empty(), "{wrong:?}");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_cut_also_meets_the_requests_for_a_stock_on_the_locks_server() {
+    let settings = "work=1s backend.tcp_keepalives_idle=10s backend.tcp_keepalives_interval=1s backend.tcp_user_timeout=19s";
+    let found = margin_on("django-select-for-update", "", settings, SizedFault::Cut).two_holders_ms;
+    assert!(found.is_some_and(|it| it <= 12_750), "{found:?}");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_case_meets_every_kind_of_message_and_a_rival_that_comes_later() {
+    let durable = "work=7s lease=10s backend.persistence=aof-always backend.down_after=5s";
+    let mut wrong = Vec::new();
+    for (lock, on, settings, case) in [
+        ("curator-leaderlatch", "", "lease=10s", "follower-cut-off"),
+        ("redisson", "cluster", "work=12s lease=30s clients=3", "server-killed"),
+        ("redlock.net", "sentinel", durable, "server-power-loss"),
+    ] {
+        wrong.extend((case_on(lock, on, settings, case) != Level::LosesData).then_some(lock));
+    }
+    assert!(wrong.is_empty(), "{wrong:?}");
+}
+
+#[test]
+fn a_reset_between_a_release_and_its_answer_frees_the_next_holders_lock() {
+    assert_eq!(
+        case_on("redis-lock", "redis", "work=1s lease=5s", "connection-reset"),
+        Level::LosesData
+    );
+}
+
+#[test]
+fn a_killed_holder_frees_its_lock_before_its_late_write_arrives() {
+    let (asked, case) =
+        (question("GET_LOCK", "", "work=200ms").unwrap(), "holder-killed-late-write");
+    let found = searched(&asked, &["holder-killed", case], "");
+    assert_eq!(
+        (level(&found.cases, "holder-killed"), level(&found.cases, case)),
+        (Level::Holds, Level::LosesData)
+    );
+    for limits in ["holder-killed=never", "late-write=0s"] {
+        assert!(
+            searched(&asked, &["holder-killed", case], limits)
+                .cases
+                .iter()
+                .all(|it| it.name != case),
+            "{limits}"
+        );
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn the_groups_tell_locks_apart_and_everyday_judges_the_first_one_alone() {
+    use Level::{GetsStuck, Holds, LosesData, NotJudged};
+    let levels = |settings, assumed| {
+        let report = answered("redis-py", "", settings, assumed);
+        assert_eq!(
+            groups(&report).iter().map(|it| it.0).collect::<Vec<_>>(),
+            ["everyday", "outages", "long-delays"]
+        );
+        (report.level, report.groups.iter().map(|it| it.level).collect::<Vec<_>>())
+    };
+    let leased = "timeout=10 work=2s";
+    assert_eq!(levels(leased, ""), (LosesData, vec![Holds, LosesData, LosesData]));
+    assert_eq!(levels(leased, "everyday"), (Holds, vec![Holds, NotJudged, NotJudged]));
+    assert_eq!(levels(leased, "everyday,pause=4s"), (Holds, vec![Holds, NotJudged, Holds]));
+    assert_eq!(levels(leased, "pause=9s,Everyday"), (LosesData, vec![Holds, NotJudged, LosesData]));
+    assert_eq!(levels("work=2s", "everyday"), (GetsStuck, vec![GetsStuck, NotJudged, NotJudged]));
+    assert_eq!(levels("timeout=3 work=2500ms", "").1[0], LosesData);
+}
+
+#[test]
+fn a_margin_does_not_depend_on_the_users_limit() {
+    let asked = question("redis-py", "", "timeout=1 work=400ms").unwrap();
+    let pause = |limits| searched_to(Depth::Pair, &asked, &["pause"], limits).margins.remove(0);
+    let (free, below, above) = (pause(""), pause("pause=500ms"), pause("pause=700ms"));
+    assert!(free.lost_data_ms.is_some_and(|it| (590..=610).contains(&it)), "{free:?}");
+    assert_eq!([below.lost_data_ms, above.lost_data_ms], [free.lost_data_ms; 2]);
+    assert_eq!((below.level, above.level), (Level::Holds, Level::LosesData));
+}
+
+#[test]
+fn a_search_in_which_no_client_waits_is_not_judged() {
+    let file = "title = 'One thread'\nbackend = { kind = 'memory', processes = 2 }\nlock.recipe = 'jvm'\n\
+                shop = { buyers = 2, hold = '200ms', fencing = 'off' }";
+    let mut asked = Question::of_file("one.toml", file, &[]).unwrap();
+    (asked.scenario.shop.buyers, asked.scenario.backend) = (
+        1,
+        Backend::named("memory").map(|mut it| {
+            it.fit_buyers(1);
+            it
+        }),
+    );
+    let report =
+        Check::new(asked).rates(false).troubles(&mut |_| ControlFlow::Continue(())).unwrap();
+    assert_eq!(report.answer(), "Not judged: no client had to wait for the lock.");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_search_that_ends_early_says_what_it_has_left_out() {
+    // The base runs fit the limit, and a rival that polls through a long pause does not.
+    let settings = "work=200ms backend.persistence=aof-always limits.events=3000";
+    let report = answered(
+        "redis-py",
+        "",
+        settings,
+        "late-write=1s,holder-killed=never,holder-host-lost=never",
+    );
+    assert_ne!(report.level, Level::Holds);
+    assert!(
+        !report.is_all_judged()
+            && report.search.left_out.iter().any(|it| it.starts_with("`pause` above")),
+        "{:?}",
+        report.search
+    );
+    assert!(text(&report, &TextOptions::default()).contains("Left out: `pause` above"));
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn the_level_comes_before_the_answer_and_with_the_same_words() {
+    let (mut early, options) = (None, TextOptions::default());
+    let check = check_of("redisson", "", "work=60s", "").jobs(NonZeroUsize::MIN);
+    let go_on = &mut |_: &HuntReport| ControlFlow::Continue(());
+    let report =
+        check.troubles_with_level(go_on, &mut |it| early = Some(head_text(it, &options))).unwrap();
+    assert!(text(&report, &options).starts_with(&early.unwrap()));
+}
