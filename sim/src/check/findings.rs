@@ -162,16 +162,16 @@ impl<'s> Search<'s> {
         all
     }
 
-    /// Says why no search fits the budget. A fault can harm a session until its lease ends, so most runs last that long.
+    /// Says why no search fits the budget. A fault can harm a session until its lease ends, so many runs last for two leases.
     fn too_long(&self, subject: &Simulated<'_>) -> Option<String> {
         let facts = subject.facts();
         let lasts = self.base.granted_lease().filter(|_| facts.has_sessions)? + facts.round;
-        (lasts > facts.longest_run).then(|| {
+        (2 * lasts > facts.longest_run).then(|| {
             format!(
-                "a dead holder can block the lock for {}, and the heartbeats of these servers use up a run's budget of \
-                 events in {}. Set a shorter lease",
+                "a dead holder can block the lock for {}, and the heartbeats of these servers fit the budget of \
+                 events only up to {}. Set a shorter lease",
                 about(millis(lasts)),
-                about(millis(facts.longest_run))
+                about(millis(facts.longest_run / 2))
             )
         })
     }

@@ -201,7 +201,9 @@ fn the_search_for_a_pause_outlasts_an_idle_timeout() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_lease_that_would_take_hours_of_heartbeats_is_not_judged() {
-    for (lock, setting) in [("consul", "SessionTTL=24h"), ("etcd", "WithTTL=3600")] {
+    for (lock, setting) in
+        [("consul", "SessionTTL=1h"), ("etcd", "WithTTL=3600"), ("etcd", "WithTTL=86400")]
+    {
         let report = check_of(lock, "", setting, "").run().unwrap();
         assert_eq!((report.level, report.random.runs), (Level::NotJudged, 0), "{lock}");
         assert!(report.answer().ends_with("Set a shorter lease."), "{}", report.answer());
