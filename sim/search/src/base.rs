@@ -53,7 +53,7 @@ pub struct Base {
     /// What other seeds can change: the client's server, and the order of its messages.
     pub features: BTreeSet<(Kind, Kind, bool)>,
     /// See [`moments::races`].
-    pub races: Vec<(Moment, Kind)>,
+    pub races: Vec<[Moment; 2]>,
 }
 
 /// A kind of moment at which a fault has broken a lock. The search of a changed lock tries it again.
@@ -124,7 +124,7 @@ impl Base {
             place,
             rivals: nodes.iter().filter(|it| **it != nodes[place]).map(name).collect(),
             features: all.windows(2).map(feature).collect(),
-            races: moments::races(&all),
+            races: moments::races(&all, lead),
             master,
             moments: moments::first_and_last(&all, repeats_from),
             timed_request: moments::timed_request(&all, repeats_from),

@@ -7,14 +7,14 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use fencepost_faults::{Action, Fault};
+use fencepost_faults::{Action, Fault, Groups};
 use fencepost_product::Need;
 use fencepost_world::history::History;
 
 use crate::attempt::{Shown, Tally};
 use crate::base::{AT_ONCE, Base, Hint, JUST_BEFORE, MORE_MOMENTS, part};
 use crate::clients::{Clients, State, Step};
-use crate::moments::{self, Phase};
+use crate::moments::{self, INSTANT, Moment, Phase};
 use crate::place::fault;
 use crate::subject::{Experiment, NEVER, Subject, Workload};
 
@@ -127,7 +127,8 @@ impl Conditions<'_> {
             let best = all.remove(if pair == 0 && side == 0 { 0 } else { best });
             known.extend(best.features.iter().cloned());
             if pair == 0 && seeds_each > 1 {
-                races.extend(other_orders(&best, all));
+                let own = best.races.iter().take(MORE_MOMENTS);
+                races.extend(own.filter_map(|race| self.overtaken(&best, race, tally)));
                 races.extend(best.is_alone().then(|| best.clone().at_each_renewal()));
             }
             Some(best)
@@ -136,6 +137,20 @@ impl Conditions<'_> {
             .map(|pair| Some([choose(pair, 0)?, choose(pair, 1)?]))
             .collect::<Option<_>>()?;
         Some((pairs, races))
+    }
+
+    /// Returns the run in which two messages arrive in the other order, with only the moment before they do. Few seeds
+    /// have that order by chance.
+    fn overtaken(&self, base: &Base, race: &[Moment; 2], tally: &mut Tally) -> Option<Base> {
+        let [first, second] = race;
+        let groups = Groups { one: vec![first.peer.clone()], other: vec![base.client.clone()] };
+        let delay =
+            Action::Delay { groups, by: second.unread_until - first.unread_until + INSTANT };
+        let mut faults = self.faults.to_vec();
+        faults.push(fault(first.at - 2 * INSTANT, Some(2 * INSTANT), delay));
+        let other =
+            Conditions { faults: &faults, ..*self }.watch(*base.workload(), base.place, tally)?;
+        Some(Base { moments: vec![second.clone()], ..other })
     }
 
     /// Returns the run of the same client with work that ends just before its first renewal. That client has the least
@@ -294,22 +309,4 @@ impl Conditions<'_> {
         let ran = tally.count(self.subject.run(&experiment, &mut next))?;
         Some(Base::of(facts, Shown::of(experiment, &ran), &ran.history, place))
     }
-}
-
-/// Keeps the moments of other seeds at which two messages race each other in an order that is new.
-fn other_orders(chosen: &Base, mut others: Vec<Base>) -> Vec<Base> {
-    let mut known: BTreeSet<_> =
-        chosen.races.iter().map(|(first, second)| (first.kind.clone(), second.clone())).collect();
-    let mut left = 2 * MORE_MOMENTS;
-    for other in &mut others {
-        let races = std::mem::take(&mut other.races).into_iter();
-        let new =
-            races.filter(|(first, second)| known.insert((first.kind.clone(), second.clone())));
-        other.moments = new.map(|(first, _)| first).collect();
-        other.moments.dedup();
-        other.moments.truncate(left.min(MORE_MOMENTS));
-        left -= other.moments.len();
-    }
-    others.retain(|it| !it.moments.is_empty());
-    others
 }

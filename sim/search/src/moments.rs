@@ -131,16 +131,25 @@ pub fn first_and_last(all: &[Moment], repeats_from: Duration) -> Vec<Moment> {
     kept.into_iter().map(|place| all[place].clone()).collect()
 }
 
-/// Returns the messages that the client reads while it waits for another one, each with the kind of that other one.
-pub fn races(all: &[Moment]) -> Vec<(Moment, Kind)> {
+/// Returns the pairs of messages from two servers that reach the client within this time. Each pair of kinds counts once.
+pub fn races(all: &[Moment], within: Duration) -> Vec<[Moment; 2]> {
     let mut coming: Vec<&Moment> = all.iter().filter(|it| it.kind.phase == Phase::Coming).collect();
     coming.sort_by_key(|it| it.unread_until);
-    let is_race = |first: &Moment, second: &Moment| {
+    let mut known = BTreeSet::new();
+    let mut is_race = |first: &Moment, second: &Moment| {
+        let is_follow_up = |it: &Moment| {
+            it.kind.phase == Phase::Sent
+                && it.peer == second.peer
+                && (first.unread_until..second.at).contains(&it.at)
+        };
         first.kind != second.kind
-            && second.at < first.unread_until + first.unread_until.saturating_sub(first.at)
+            && first.peer != second.peer
+            && second.unread_until < first.unread_until + within
+            && !all.iter().any(is_follow_up)
+            && known.insert((first.kind.clone(), second.kind.clone()))
     };
     let races = coming.windows(2).filter(|two| is_race(two[0], two[1]));
-    races.map(|two| (two[0].clone(), two[1].kind.clone())).collect()
+    races.map(|two| [two[0].clone(), two[1].clone()]).collect()
 }
 
 /// Returns the name of a request that a timer sends now and then beside the orders, such as the renewal of a session.

@@ -34,7 +34,7 @@ pub struct Field<'f> {
     pub pairs: &'f [[Base; 2]],
     /// More base runs, in which a renewal meets the grant or the write. Only margins and their sum use them.
     pub extra: &'f [Base],
-    /// Runs of other seeds, with only the moments at which their messages come in another order.
+    /// Runs with only a few moments: where one message overtakes another, and the renewals in the middle of a hold.
     pub races: &'f [Base],
     /// The moments at which a margin or a case has broken a similar lock.
     pub hinted: &'f [(&'static str, Base)],

@@ -20,6 +20,7 @@ fn a_margin_meets_a_waiting_client_a_new_session_and_a_release() {
     for (lock, on, settings, fault, most_ms) in [
         // The client stops just after it has opened its session.
         ("etcd", "", "work=45s", Pause, 6_010),
+        ("etcd", "", "work=70s", Pause, 6_010),
         ("kazoo-election", "", "work=7500ms lease=5s clients=3", Pause, 4_450),
         ("with-advisory-lock", "", keepalives, Cut, 23_600),
         // The cut delays a release.
