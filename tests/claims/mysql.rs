@@ -96,7 +96,9 @@ fn check_finds_each_failure_with_its_cure() {
         ("work=2s", "holder-host-lost", GetsStuck, "wait_timeout of"),
         ("work=2s", "server-killed", LosesData, "data on the connection"),
         ("backend.pool=true work=2s", "no-fault", LosesData, "one connection"),
-        ("backend.replicas=1 work=20s", "planned-failover", LosesData, "store checks a token"),
+        ("work=2s", "connection-reset", LosesData, "store checks a token"),
+        // A promoted replica can give the last token out again.
+        ("backend.replicas=1 work=20s", "planned-failover", LosesData, "no lock"),
         ("backend.galera_nodes=3 work=2s", "no-fault", LosesData, "all clients on one node"),
         ("backend.galera_nodes=3 backend.balance=first", "master-cut-off", LosesData, "no lock"),
     ] {
@@ -117,9 +119,11 @@ fn the_margin_of_a_pause_is_wait_timeout_without_the_work() {
         let margins = checked(settings).margins;
         margins.into_iter().find(|it| it.fault == "pause").expect("a margin")
     };
-    for (settings, expected) in
-        [("backend.wait_timeout=30s work=10s", 20_000), ("work=10s", 28_790_000)]
-    {
+    for (settings, expected) in [
+        ("backend.wait_timeout=30s work=10s", 20_000),
+        ("work=10s", 28_790_000),
+        ("backend.wait_timeout=24h work=10s", 86_390_000),
+    ] {
         let found = pause(settings).two_holders_ms.expect("a size");
         assert!(found.abs_diff(expected) <= expected / 100, "{settings}: {found}");
     }
@@ -127,5 +131,4 @@ fn the_margin_of_a_pause_is_wait_timeout_without_the_work() {
     let margins = checked("backend.wait_timeout=30s work=10s").margins;
     let cut = margins.iter().find(|it| it.fault == "cut").and_then(|it| it.two_holders_ms);
     assert!(cut.is_some_and(|size| size <= 30_000), "{cut:?}");
-    assert_eq!(pause("backend.wait_timeout=24h work=10s").level, Level::NotJudged);
 }

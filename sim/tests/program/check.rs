@@ -51,9 +51,10 @@ fn json_has_the_new_keys_beside_the_released_ones_and_the_page_has_bars() {
         ["two_holders_ms", "lost_data_ms", "tried_up_to_ms"].map(|key| seconds(&pause[key])),
         [8, 8, 600].map(Some)
     );
+    // Symfony takes the key for 300 s, and sets the user's lease with a second script.
     assert_eq!(
         (killed["name"].as_str(), seconds(&killed["blocked_ms"])),
-        (Some("holder-killed"), Some(10))
+        (Some("holder-killed"), Some(300))
     );
     assert!(
         report["cures"]
