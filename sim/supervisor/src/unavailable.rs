@@ -59,6 +59,10 @@ impl Supervisor {
         match self.0 {}
     }
 
+    pub fn take_line_numbers(&mut self, _: ProgramId) -> Vec<u64> {
+        match self.0 {}
+    }
+
     pub fn step_clock(&mut self, _: ProgramId, _: i64) {}
 
     pub fn set_clock_rate(&mut self, _: ProgramId, _: i64) {}

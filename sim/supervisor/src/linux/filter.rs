@@ -10,9 +10,13 @@ use seccompiler::{
     SeccompFilter, SeccompRule, TargetArch,
 };
 
+/// `futex_wait` of Linux 6.7, which libc does not name.
+pub const FUTEX_WAIT_CALL: c_long = 455;
+
 #[rustfmt::skip]
 const ALWAYS: &[c_long] = &[
-    SYS_clock_gettime, SYS_gettimeofday, SYS_time, SYS_times, SYS_getrusage,
+    SYS_clock_gettime, SYS_gettimeofday, SYS_time, SYS_times, SYS_getrusage, SYS_sysinfo,
+    SYS_mq_timedsend, SYS_mq_timedreceive, FUTEX_WAIT_CALL,
     SYS_nanosleep, SYS_clock_nanosleep, SYS_sched_yield, SYS_futex,
     SYS_alarm, SYS_setitimer, SYS_getitimer,
     SYS_timer_create, SYS_timer_settime, SYS_timer_gettime, SYS_timer_getoverrun, SYS_timer_delete,

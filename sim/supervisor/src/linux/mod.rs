@@ -68,6 +68,8 @@ pub struct Supervisor {
     unlocked: bool,
     /// Counts futex waits, so that a wake finds the oldest.
     futex_waits: u64,
+    /// Counts the lines of all programs.
+    lines: u64,
     unrepeatable: BTreeSet<String>,
     patience: Patience,
     watchdog: Watchdog,
@@ -101,6 +103,7 @@ impl Supervisor {
             round: Round::default(),
             unlocked: false,
             futex_waits: 0,
+            lines: 0,
             unrepeatable: BTreeSet::new(),
             patience: Patience::default(),
             watchdog,
@@ -203,6 +206,12 @@ impl Supervisor {
         let alive = self.processes.iter().filter(|(_, process)| process.program == program);
         let alive = alive.map(|(&pid, process)| process.measure(pid));
         alive.fold(self.programs[program.0].computed, Duration::saturating_add)
+    }
+
+    /// Returns a number for each line that a program has printed to its terminal since the last call. The numbers
+    /// give the order among the lines of all programs.
+    pub fn take_line_numbers(&mut self, program: ProgramId) -> Vec<u64> {
+        std::mem::take(&mut self.programs[program.0].output.line_numbers)
     }
 
     /// Steps the wall clock of a program. Absolute waits on that clock follow the step. Monotonic

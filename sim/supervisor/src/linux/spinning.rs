@@ -18,6 +18,18 @@ use crate::Error;
 const CALLS_IN_A_TURN: u32 = 100;
 /// More clock reads in a row are a loop on the clock.
 const FREE_READS: u32 = 1_000;
+/// A compiler that times its own steps reads the clock thousands of times in a row, as V8 does. So the delay
+/// grows only after this many reads.
+const CHEAP_READS: u32 = 8_000;
+/// These calls sleep until another thread acts, and have no time-out. So virtual time may go on meanwhile.
+const WITHOUT_TIMEOUT: [i64; 6] = [
+    libc::SYS_open,
+    libc::SYS_openat,
+    libc::SYS_sendfile,
+    libc::SYS_splice,
+    libc::SYS_tee,
+    libc::SYS_vmsplice,
+];
 /// The effort of a call. A call on a file counts as 1, because a large program makes very many of
 /// them while it starts.
 const CALL: i64 = 8;
@@ -58,6 +70,11 @@ fn delay(doublings: i64) -> Nanos {
     MICROSECOND << doublings.min(DOUBLINGS)
 }
 
+/// Returns how often the delay has doubled after so many clock reads in a row. `None` if there is no delay.
+fn doublings_after(reads: u32) -> Option<i64> {
+    (reads >= FREE_READS).then(|| i64::from(reads.saturating_sub(CHEAP_READS) / 50))
+}
+
 impl Supervisor {
     /// Counts a call. Returns the state in which the thread must wait before it makes the call.
     pub(super) fn hold_back(&mut self, call: &Call) -> Option<State> {
@@ -80,7 +97,7 @@ impl Supervisor {
         }
         let doublings = [
             (call.number == libc::SYS_sched_yield).then(|| i64::from(thread.yields / 8)),
-            thread.reads.checked_sub(FREE_READS).map(|reads| i64::from(reads / 50)),
+            doublings_after(thread.reads),
             (program.effort > FREE_EFFORT).then(|| (program.effort - FREE_EFFORT) / DOUBLING),
         ];
         if let Some(doublings) = doublings.into_iter().flatten().max() {
@@ -104,10 +121,10 @@ impl Supervisor {
         self.round.count_call();
         let thread = &mut self.threads[id];
         thread.reads = thread.reads.saturating_add(1);
-        match thread.reads.checked_sub(FREE_READS) {
-            Some(reads) => {
+        match doublings_after(thread.reads) {
+            Some(doublings) => {
                 let clock = &self.programs[thread.program.0].clock;
-                let deadline = clock.after(self.now, delay((reads / 50).into()));
+                let deadline = clock.after(self.now, delay(doublings));
                 thread.state = State::Waiting(Awaited::Delay(Next::Resume), Some(deadline));
             }
             None => self.proceed(id, 0),
@@ -165,11 +182,14 @@ impl Supervisor {
                     thread.tracee.set_registers(registers);
                 }
                 let sleeps = is_restart(registers.rax as i64);
+                let number = registers.orig_rax as i64;
+                if sleeps && !WITHOUT_TIMEOUT.contains(&number) {
+                    return self.give_up_at_sleep(id, number);
+                }
                 if sleeps {
                     thread.state = State::Asleep;
                 }
                 thread.tracee.resume(sleeps, 0);
-                let number = registers.orig_rax;
                 self.note(&format!("A thread has slept in the kernel, in system call {number}."));
             }
             Finding::Hung => {
@@ -177,6 +197,11 @@ impl Supervisor {
                 self.programs[program.0].failure = Some(Error::Stuck { program, cause });
             }
         }
+    }
+
+    /// The kernel measures the time-out of a call on the real clock, unless the supervisor knows that call.
+    pub(super) fn give_up_at_sleep(&mut self, id: ThreadId, number: i64) {
+        self.give_up(id, format!("waits in system call {number}, which follows the real clock"));
     }
 
     pub(super) fn give_up(&mut self, id: ThreadId, cause: String) {

@@ -142,6 +142,11 @@ impl Supervisor {
         if let Kind::Socket(inode) = transfer.descriptor.kind {
             if matches!(call.number, libc::SYS_accept | libc::SYS_accept4) {
                 self.accepted(call, inode, result as u64);
+                // The caller itself connects to a program that listens on a Unix socket.
+                self.network.unaccepted -= i64::from(!self.programs[call.program.0].listens);
+                if self.network.unaccepted < 0 {
+                    self.note("A program has taken requests from outside the run.");
+                }
             } else if !transfer.sends && result < LARGE_READ && self.network.is_routed(inode) {
                 return;
             }

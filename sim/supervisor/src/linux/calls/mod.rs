@@ -32,6 +32,7 @@ pub use self::processes::path_index;
 pub use self::step::*;
 pub use self::timers::{Timer, TimerFd};
 use super::Supervisor;
+use super::filter::FUTEX_WAIT_CALL;
 use super::table::Process;
 
 impl Supervisor {
@@ -45,6 +46,12 @@ impl Supervisor {
         Some(match call.number {
             SYS_clock_gettime | SYS_gettimeofday | SYS_time => self.read_clock(call)?,
             SYS_times | SYS_getrusage => self.read_usage(call)?,
+            SYS_sysinfo => Self::read_uptime(call),
+            // Their deadline lies in the real past, so they would return before the watchdog sees a sleep.
+            SYS_mq_timedsend | SYS_mq_timedreceive | FUTEX_WAIT_CALL => {
+                self.give_up_at_sleep(call.thread, call.number);
+                Step::Done
+            }
             SYS_nanosleep | SYS_clock_nanosleep => self.sleep(call)?,
             SYS_futex => self.futex(call)?,
             SYS_alarm | SYS_setitimer | SYS_getitimer => self.alarm(call)?,

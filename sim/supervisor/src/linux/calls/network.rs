@@ -15,6 +15,10 @@ const PORT: usize = 2;
 /// The bits of a socket's type that are no flags.
 const TYPE_MASK: i32 = 0xf;
 
+/// `SO_RCVTIMEO_NEW` and `SO_SNDTIMEO_NEW`. On x86-64 they take the same value as the older options.
+const RECEIVE_TIMEOUT: i32 = 66;
+const SEND_TIMEOUT: i32 = 67;
+
 /// The start of the range from which Linux picks local ports, and the size of the range.
 const LOCAL_PORTS: (u16, u16) = (32_768, 28_232);
 
@@ -43,6 +47,8 @@ pub struct Network {
     /// The sockets of all programs, by inode.
     pub(super) sockets: BTreeMap<u64, Socket>,
     pub(super) bound: Bound,
+    /// The connections that programs have opened to each other, less those that they have accepted.
+    pub(super) unaccepted: i64,
 }
 
 impl Network {
@@ -102,11 +108,14 @@ impl Supervisor {
                 return Some(Step::Answer(0));
             }
             (libc::IPPROTO_TCP, libc::TCP_CORK) => return Some(Step::Answer(0)),
-            (libc::SOL_SOCKET, option @ (libc::SO_RCVTIMEO | libc::SO_SNDTIMEO)) => {
+            (
+                libc::SOL_SOCKET,
+                option @ (libc::SO_RCVTIMEO | libc::SO_SNDTIMEO | RECEIVE_TIMEOUT | SEND_TIMEOUT),
+            ) => {
                 let timeout = Some(call.tracee.read_time(value, MICROSECOND)?).filter(|&it| it > 0);
                 let socket = self.network.socket(inode);
                 match option {
-                    libc::SO_RCVTIMEO => socket.receive_timeout = timeout,
+                    libc::SO_RCVTIMEO | RECEIVE_TIMEOUT => socket.receive_timeout = timeout,
                     _ => socket.send_timeout = timeout,
                 }
             }
@@ -168,6 +177,7 @@ impl Supervisor {
             return step;
         }
         if call.repeat.is_none() {
+            self.network.unaccepted += i64::from(!self.network.is_routed(inode));
             let descriptor = self.descriptor(call, descriptor);
             self.touch(call, descriptor);
         }

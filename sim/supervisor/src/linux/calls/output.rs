@@ -27,6 +27,8 @@ pub struct Output {
     printed: usize,
     /// A thread waits for room.
     full: bool,
+    /// See [`Supervisor::take_line_numbers`].
+    pub line_numbers: Vec<u64>,
 }
 
 impl Output {
@@ -38,6 +40,7 @@ impl Output {
             file: Some(file),
             printed: 0,
             full: false,
+            line_numbers: Vec::new(),
         })
     }
 
@@ -84,7 +87,13 @@ impl Supervisor {
                 return Some(Step::Answer(done as i64));
             }
             match output.write(&bytes) {
-                Ok(written) => done += written as u64,
+                Ok(written) => {
+                    done += written as u64;
+                    for _ in bytes[..written].iter().filter(|byte| **byte == b'\n') {
+                        self.lines += 1;
+                        output.line_numbers.push(self.lines);
+                    }
+                }
                 Err(error) if error.kind() == io::ErrorKind::WouldBlock => break,
                 Err(error) => return Some(Step::fail(error.raw_os_error().unwrap_or(libc::EIO))),
             }

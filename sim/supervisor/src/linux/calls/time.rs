@@ -1,6 +1,6 @@
 //! Clock reads, sleeps, and the time-outs of other calls.
 
-use super::{Call, Outcome, Repeat, Step, error};
+use super::{Call, Outcome, Repeat, Run, Step, error};
 use crate::linux::Supervisor;
 use crate::linux::clock::{Clock, Deadline, MICROSECOND, Nanos, SECOND, Scale};
 use crate::linux::table::Awaited;
@@ -111,6 +111,15 @@ impl Supervisor {
             call.tracee.write_pair(first + 16, 0, 0)?;
         }
         Some(Step::Answer(clock.peek(self.now, Scale::Monotonic) / CLOCK_TICK))
+    }
+
+    /// The uptime is the first field of the answer to `sysinfo`.
+    pub(super) fn read_uptime(call: &Call) -> Step {
+        Run::of(call).then(|it, call, result| {
+            let seconds = it.clock(call).peek(it.now, Scale::Monotonic) / SECOND;
+            call.tracee.write(call.arguments[0], &seconds.to_ne_bytes());
+            Outcome::Return(result)
+        })
     }
 
     pub(super) fn sleep(&mut self, call: &Call) -> Option<Step> {
