@@ -17,6 +17,7 @@ from typing import Any
 import redis
 
 STOCK = 30
+LEASE_SECONDS = int(os.environ.get("LEASE_SECONDS", 10))
 
 
 def connect() -> Any:
@@ -41,7 +42,7 @@ def verify(db: Any) -> None:
 
 def sell_one(db: Any, client: redis.Redis, way: str) -> bool:
     """Returns whether to go on."""
-    lock = client.lock("lock:stock", timeout=2)
+    lock = client.lock("lock:stock", timeout=LEASE_SECONDS)
     lock.acquire()
     token = client.incr("token")
     print("fencepost: acquired")

@@ -1,5 +1,6 @@
 //! Virtual seconds for each real second: two copies of each example share a lock with a lease of 30 s, and the first
-//! holder stops for 45 s. The real time includes the start of the copies.
+//! holder stops for 45 s. The real time includes the start of the copies. A second table has `try --assume everyday` with a lease of
+//! 10 s. It uses one core.
 //!
 //! ```text
 //! cargo bench -p fencepost --bench programs
@@ -87,7 +88,28 @@ fn main() -> Result<(), Box<dyn Error>> {
             Err(error) => println!("| {} | does not run: {error} |", example.file),
         }
     }
+    println!("\n| program | one run | the gate | ratio | limit |\n|---|--:|--:|--:|--:|");
+    for (example, limit) in [(&EXAMPLES[0], 30), (&EXAMPLES[2], 90)] {
+        let source = fs::read_to_string(example.file)?;
+        fs::write(
+            example.file,
+            source.replace(example.lease[1], &example.lease[1].replace("30", "10")),
+        )?;
+        match ["--faults=none", "--assume=everyday"].map(|option| time_to_pass(example, option)) {
+            [Some(one), Some(gate)] => {
+                let ratio = gate.as_millis() / one.as_millis().max(1);
+                println!("| {} | {one:.1?} | {gate:.1?} | {ratio} | {limit}s |", example.file);
+            }
+            _ => println!("| {} | does not pass |", example.file),
+        }
+    }
     Ok(())
+}
+
+fn time_to_pass(example: &Example, option: &str) -> Option<Duration> {
+    let (mut command, start) = (Command::new(env!("CARGO_BIN_EXE_fencepost")), Instant::now());
+    let output = command.args(["try", option, "--"]).args(example.command.split(' ')).output();
+    output.ok()?.status.success().then(|| start.elapsed())
 }
 
 /// Returns the virtual time of the run, and the median of its real times.

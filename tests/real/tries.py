@@ -110,6 +110,8 @@ def carry_out(fencepost, time, name, arguments, expected):
                 commands = re.findall(r"^ +- run: (fencepost .*)$", page.read(), re.MULTILINE)
             failed = [done for done in (run("sh", "-c", command) for command in commands) if done.returncode]
             return f"{len(commands)} commands; failed: {failed}" if failed or not commands else ""
+        # Each round of a fault takes one lease.
+        environment["LEASE_SECONDS"] = "2"
         if name.startswith("postgresql"):
             environment["DATABASE_URL"] = servers.enter_context(postgresql())
         if name == "new --program":
@@ -117,6 +119,9 @@ def carry_out(fencepost, time, name, arguments, expected):
         if name == "curator":
             environment["CLASSPATH"] = f".:{jars(*CURATOR)}"
             run("javac", "CuratorWorker.java").check_returncode()
+        # pairs.py and the workflow have the everyday faults, which would take most of the time here.
+        if "--faults" not in arguments and name not in ("gate: token", "redis-cli"):
+            arguments = f"--faults pause,late-write {arguments}"
         done = run(fencepost, "try", "--time", time, "--repeat", "1", "--format", "json", *shlex.split(arguments))
     report = json.loads(done.stdout or "{}")
     used = "real" if time == "real" or name.startswith("postgresql") else "virtual"

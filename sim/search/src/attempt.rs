@@ -10,7 +10,8 @@ use crate::base::{AT_ONCE, Hint, JUST_BEFORE, part};
 use crate::conduct::Conduct;
 use crate::ending::Ending;
 use crate::moments::{INSTANT, time};
-use crate::place::{Placed, Spot, fault};
+use crate::place::{Placed, fault};
+use crate::spot::Spot;
 use crate::strategy::margin::Goal;
 use crate::subject::{Experiment, Ran, Subject};
 use crate::table::{NO_FAULT, SERVER_AHEAD};
@@ -195,7 +196,7 @@ impl Attempt<'_> {
         let (at, client) = (sent - INSTANT, &self.spot.base.client);
         if !slow.clock.is_zero() {
             let row = Row { target: self.spot.facts.clock_servers(), ..SERVER_AHEAD };
-            self.spot.add(&mut placed, &row, at, Some(slow.clock));
+            self.spot.scene().add(&mut placed, &row, at, Some(slow.clock));
         }
         let pause = fault(at, Some(slow.pause), Action::Pause { node: client.clone() });
         let late = Action::HoldMessage { from: client.clone(), to: store, message: None };

@@ -11,7 +11,8 @@ use fencepost_world::judge::{Hold, HoldEnd, holds};
 
 use crate::base::JUST_BEFORE;
 use crate::moments::time;
-use crate::place::{Placed, Spot, fault};
+use crate::place::{Placed, fault};
+use crate::spot::Spot;
 use crate::subject::Experiment;
 
 /// What the client of the spot did under the faults.

@@ -10,6 +10,7 @@
 //! base       one of them
 //! clients    follows what each client does
 //! moments    finds the first and the last message of each kind in a base run
+//! spot       one of these moments
 //! place      turns a row of the table, a size and a moment into faults
 //! attempt    runs these faults with a rival that waits, and with rivals that come later
 //! conduct    what the client did in such a run, so that the next run can aim at its write
@@ -27,14 +28,17 @@ mod ending;
 mod moments;
 mod place;
 mod search;
+mod spot;
 mod strategy;
 mod subject;
 pub mod table;
 
-pub use self::attempt::{Shown, Tally};
+pub use self::attempt::{Shown, SlowWrite, Tally};
 pub use self::base::Hint;
-pub use self::place::fault;
+pub use self::clients::State;
+pub use self::moments::{INSTANT, Kind, Moment, Phase};
+pub use self::place::{Placed, Scene, fault, is_of_clock};
 pub use self::search::{Depth, Findings, Limits, search};
 pub use self::strategy::case::Worst;
-pub use self::strategy::margin::{Goal, Smallest, narrow, tolerance};
+pub use self::strategy::margin::{Goal, Smallest, ladder, narrow, tolerance};
 pub use self::subject::{Experiment, Facts, NEVER, Next, Ran, Subject, Workload};

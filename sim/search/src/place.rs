@@ -5,21 +5,17 @@ use std::time::Duration;
 use fencepost_faults::{Action, Fault, Groups, Start, Trigger};
 use fencepost_product::{Act, Need, Row, Target, Then};
 
-use crate::base::Base;
 use crate::moments::{INSTANT, Moment, Phase};
 use crate::subject::{Experiment, Facts};
 
 /// The servers need this long for an election, after they have noticed that the master is gone.
-const ELECTION: Duration = Duration::from_secs(3);
+pub const ELECTION: Duration = Duration::from_secs(3);
 
 /// A supervisor starts a killed server again after this time.
 const RESTART: Duration = Duration::from_millis(100);
 
-/// Busy clients contend for this time under the settings of a row.
-const CONTENTION: Duration = Duration::from_secs(5);
-
 /// The faults of a run, and their times.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Placed {
     pub experiment: Experiment,
     pub begins: Duration,
@@ -32,37 +28,27 @@ pub struct Placed {
     pub aftermath: Duration,
 }
 
-/// A moment in a base run.
-#[derive(Clone, Copy)]
-pub struct Spot<'s> {
-    pub facts: &'s Facts,
-    pub base: &'s Base,
-    pub moment: &'s Moment,
-    /// Its place among all spots of a search. Choices that vary from spot to spot depend on it.
-    pub number: u64,
-}
-
 pub const fn fault(at: Duration, length: Option<Duration>, action: Action) -> Fault {
     Fault { start: Start::At(at), length, action }
 }
 
-impl Spot<'_> {
+impl Moment {
     /// Whether a row can do anything here that it cannot do at a neighbouring moment.
-    pub fn matters_to(&self, row: &Row) -> bool {
-        let Moment { kind, follows_input, .. } = self.moment;
+    pub fn matters_to(&self, row: &Row, facts: &Facts) -> bool {
+        let Moment { kind, follows_input, .. } = self;
         let is_before = kind.phase == Phase::BeforeSending;
         let is_on_way = matches!(kind.phase, Phase::Sent | Phase::Coming);
         // The lock's servers can keep the stock too.
-        let is_at_store = kind.is_of_store && !self.facts.servers.contains(&self.moment.peer);
+        let is_at_store = kind.is_of_store && !facts.servers.contains(&self.peer);
         let is_client = matches!(row.target, Target::Client | Target::Waiter | Target::Rivals);
         match row.act {
-            _ if row.target == Target::Waiter && !self.moment.is_queued => false,
+            _ if row.target == Target::Waiter && !self.is_queued => false,
             _ if kind.phase == Phase::Start => {
                 is_client && is_of_clock(row.act) || row.then.contains(&Then::MasterRestarts)
             }
             _ if kind.phase == Phase::Done => !is_client,
             Act::WasAhead | Act::WasBehind => false,
-            Act::LateWrite => is_before && kind.is_of_store && !self.moment.is_connect(),
+            Act::LateWrite => is_before && kind.is_of_store && !self.is_connect(),
             Act::SlowMessage => is_on_way && !is_at_store,
             // A process does nothing between two inputs, so it notices these faults only at its next input.
             Act::Pause | Act::Kill | Act::ClockAhead | Act::ClockBehind if is_client => {
@@ -70,62 +56,30 @@ impl Spot<'_> {
             }
             Act::PowerLoss if is_client => !follows_input || is_on_way,
             // The other faults spare the store. Its requests only mark the beginning and the end of the work.
-            _ if is_at_store => is_before && !self.moment.is_connect(),
+            _ if is_at_store => is_before && !self.is_connect(),
             _ => is_on_way,
         }
     }
+}
 
-    /// Returns the run without faults, in which a rival can come at this moment.
-    pub fn calm(&self) -> Placed {
-        let (experiment, at) = (self.base.calm.experiment.clone(), self.moment.at);
-        Placed {
-            experiment,
-            begins: at,
-            back: None,
-            over: at,
-            targets: 0,
-            aftermath: self.aftermath(),
-        }
-    }
+/// The nodes that a fault can hit at one moment.
+pub struct Scene<'s> {
+    pub facts: &'s Facts,
+    pub moment: &'s Moment,
+    pub client: &'s String,
+    pub rivals: &'s Vec<String>,
+    pub master: &'s Option<String>,
+    /// The times of the grants that a fault's trigger counts.
+    pub grants: &'s [Duration],
+}
 
-    /// A fault can stop the renewals of a session, which then ends within one lease. Busy clients that work briefly
-    /// place hundreds of orders in that time. So only some spots wait for it: those of a renewal, and every third one.
-    fn aftermath(&self) -> Duration {
-        let facts = self.facts;
-        let is_watched =
-            |name: &String| self.moment.kind.name.contains(name) || self.number.is_multiple_of(3);
-        let waits = facts.is_role
-            || facts.has_sessions && self.base.timed_request.as_ref().is_some_and(is_watched);
-        let session = facts.lease.filter(|_| waits).map(|lease| lease + lease / 8 + facts.round);
-        session.unwrap_or_default() + 2 * facts.every
-    }
-
-    /// `None` if the row has no target here.
-    pub fn place(&self, row: &Row, size: Option<Duration>) -> Option<Placed> {
-        let mut placed = self.calm();
-        placed.begins = self.begins(row);
-        // Without a fault, all spots of busy clients would give the same run, and it would end at once.
-        if row.act == Act::Nothing && !self.base.is_alone() {
-            placed.aftermath += CONTENTION;
-            placed.experiment.workload.seed += self.number;
-        }
-        self.add(&mut placed, row, self.begins(row), size)?;
-        for then in row.then {
-            self.add_sequel(&mut placed, *then)?;
-        }
+impl Scene<'_> {
+    /// Adds all faults of a row. `None` if the row has no target here.
+    pub fn place(&self, mut placed: Placed, row: &Row, size: Option<Duration>) -> Option<Placed> {
+        let at = placed.begins;
+        self.add(&mut placed, row, at, size)?;
+        row.then.iter().try_for_each(|then| self.add_sequel(&mut placed, *then))?;
         Some(placed)
-    }
-
-    /// A pause begins as late as possible, so that the client has read all earlier messages.
-    pub fn begins(&self, row: &Row) -> Duration {
-        match row.act {
-            Act::Pause => self.moment.unread_until,
-            // The servers are in trouble already when the client comes.
-            act if self.moment.kind.phase == Phase::Start && !is_of_clock(act) => {
-                self.moment.at.saturating_sub(ELECTION)
-            }
-            _ => self.moment.at,
-        }
     }
 
     /// Adds the first fault of a row.
@@ -161,9 +115,9 @@ impl Spot<'_> {
         at: Duration,
         size: Option<Duration>,
     ) -> Option<Vec<Fault>> {
-        let (facts, client, by) = (self.facts, &self.base.client, size.unwrap_or_default());
+        let (facts, client, by) = (self.facts, self.client, size.unwrap_or_default());
         let servers = [&facts.servers[..], &facts.watchers].concat();
-        let everybody = [&servers[..], &self.base.rivals, std::slice::from_ref(client)].concat();
+        let everybody = [&servers[..], self.rivals, std::slice::from_ref(client)].concat();
         let apart = |one: Vec<String>, from: &[String]| {
             let other: Vec<String> =
                 from.iter().filter(|node| !one.contains(node)).cloned().collect();
@@ -206,7 +160,7 @@ impl Spot<'_> {
                 one(at, size, Action::HoldMessage { from, to, message: None })
             }
             Act::Lag => {
-                let groups = Groups { one: vec![self.base.master.clone()?], other: nodes.to_vec() };
+                let groups = Groups { one: vec![self.master.clone()?], other: nodes.to_vec() };
                 one(at, None, Action::Delay { groups, by })
             }
             Act::Failover => {
@@ -222,25 +176,21 @@ impl Spot<'_> {
                 faults.push(fault(
                     at + 2 * INSTANT,
                     None,
-                    Action::Crash { node: self.base.client.clone() },
+                    Action::Crash { node: self.client.clone() },
                 ));
             }
             Then::LeaderKilled if self.facts.is_role => {
-                let node = self.base.rivals.first().filter(|_| self.base.rivals.len() > 1)?.clone();
+                let node = self.rivals.first().filter(|_| self.rivals.len() > 1)?.clone();
                 faults.push(fault(at, None, Action::Crash { node }));
             }
             Then::MasterRestarts => {
-                faults.push(fault(
-                    at,
-                    Some(RESTART),
-                    Action::Crash { node: self.base.master.clone()? },
-                ));
+                faults.push(fault(at, Some(RESTART), Action::Crash { node: self.master.clone()? }));
             }
             Then::MasterDiesAtGrant => {
-                let grants = self.base.grants.iter().filter(|granted| **granted < at).count();
+                let grants = self.grants.iter().filter(|granted| **granted < at).count();
                 let (event, nth) = ("acquired".to_owned(), u32::try_from(grants).ok()? + 1);
                 let start = Start::When(Trigger { node: None, event, nth, after: Duration::ZERO });
-                let action = Action::PowerLoss { node: self.base.master.clone()? };
+                let action = Action::PowerLoss { node: self.master.clone()? };
                 faults.push(Fault { start: start.clone(), length: None, action });
                 self.replace_master(placed, start);
             }
@@ -270,18 +220,18 @@ impl Spot<'_> {
     }
 
     fn nodes(&self, target: Target) -> Option<Vec<String>> {
-        let (facts, base) = (self.facts, self.base);
+        let facts = self.facts;
         let followers =
-            || facts.shard.iter().filter(|it| Some(*it) != base.master.as_ref()).cloned();
+            || facts.shard.iter().filter(|it| Some(*it) != self.master.as_ref()).cloned();
         let own = self.moment.own_server.clone().filter(|own| followers().any(|it| it == *own));
         Some(match target {
-            Target::Client | Target::Waiter => vec![base.client.clone()],
-            Target::Rivals => base.rivals.clone(),
-            Target::Master => vec![base.master.clone()?],
+            Target::Client | Target::Waiter => vec![self.client.clone()],
+            Target::Rivals => self.rivals.clone(),
+            Target::Master => vec![self.master.clone()?],
             Target::OwnServer => vec![own?],
             Target::Follower => vec![own.or_else(|| followers().next())?],
             Target::Followers => followers().collect(),
-            Target::Quorum if facts.has(Need::Quorum) => base
+            Target::Quorum if facts.has(Need::Quorum) => self
                 .master
                 .iter()
                 .cloned()

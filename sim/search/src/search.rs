@@ -61,6 +61,18 @@ impl Limits {
         all.into_iter().find(|it| it.0.name == name)?.1
     }
 
+    /// Returns the rows that can happen to a lock, and that the user expects.
+    pub fn rows(&self, facts: &Facts) -> Vec<Row> {
+        let fits =
+            |row: &Row| row.needs.iter().all(|it| facts.has(*it) || matches!(it, Need::Untried(_)));
+        table::ROWS
+            .iter()
+            .chain(facts.rows)
+            .filter(|row| fits(row) && self.allow(row))
+            .copied()
+            .collect()
+    }
+
     /// Whether the user expects a row, and the faults that come with it.
     fn allow(&self, row: &Row) -> bool {
         let comes_with = row.then.iter().filter_map(|then| match then {
@@ -225,12 +237,7 @@ impl Search<'_> {
     }
 
     fn add_faults(&self, found: &mut Findings) {
-        let facts = self.facts();
-        let fits =
-            |row: &Row| row.needs.iter().all(|it| facts.has(*it) || matches!(it, Need::Untried(_)));
-        let rows =
-            table::ROWS.iter().chain(facts.rows).filter(|row| fits(row) && self.limits.allow(row));
-        let rows: Vec<Row> = rows.copied().collect();
+        let rows = self.limits.rows(self.facts());
         let by_name = rows.chunk_by(|one, next| one.name == next.name);
         let (margins, cases): (Vec<&[Row]>, Vec<&[Row]>) =
             by_name.partition(|it| table::has_margin(&it[0]));

@@ -129,7 +129,7 @@ pub struct Facts {
 }
 
 impl Facts {
-    pub(crate) fn has(&self, need: Need) -> bool {
+    pub fn has(&self, need: Need) -> bool {
         self.has.contains(&need)
     }
 
@@ -148,11 +148,11 @@ impl Facts {
     }
 
     /// Returns the servers whose clocks decide when a lease ends.
-    pub(crate) fn clock_servers(&self) -> Target {
+    pub fn clock_servers(&self) -> Target {
         if self.has(Need::IndependentServers) { Target::AllServers } else { Target::Master }
     }
 
-    pub(crate) fn length(&self, length: Length, work: Duration) -> Duration {
+    pub fn length(&self, length: Length, work: Duration) -> Duration {
         let parts = self.usual_lease() * length.percent_of_lease
             + self.failover_time() * length.percent_of_failover
             + (self.round + work) * length.percent_of_turn;

@@ -38,13 +38,19 @@ impl Assumed {
         *fault.limit_in(&mut limits)
     }
 
-    pub(super) fn for_search(&self) -> Limits {
+    pub(crate) fn for_search(&self) -> Limits {
         Limits { sizes: self.limits, never: self.never.clone() }
     }
 
     /// Whether no limit is above those of the group `everyday`.
     pub(super) fn has_no_long_delay(&self) -> bool {
         SizedFault::ALL.into_iter().all(|fault| self.limit(fault).is_some_and(|it| it <= EVERYDAY))
+    }
+
+    pub(crate) fn everyday() -> Self {
+        let mut assumed = Self::default();
+        assumed.keep_to_everyday();
+        assumed
     }
 
     fn keep_to_everyday(&mut self) {

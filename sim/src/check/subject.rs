@@ -34,7 +34,8 @@ pub struct Simulated<'s> {
 
 impl<'s> Simulated<'s> {
     pub fn new(base: &'s Scenario, is_renewed: bool, runner: &'s Runner<'s>) -> Self {
-        let (watchers, facts) = (rest::watchers(base), facts(base, is_renewed, runner));
+        let watchers = rest::watchers(base);
+        let facts = Facts { longest_run: longest_run(base, runner), ..facts(base, is_renewed) };
         let is_rest_unnoticed = !watchers.is_empty() && rest::is_unnoticed(base, runner);
         let with_settings = facts.rows.iter().map(|_| OnceLock::new()).collect();
         Self { base, facts, runner, watchers, is_rest_unnoticed, with_settings }
@@ -129,7 +130,7 @@ fn ran(outcome: Outcome, is_exact: bool) -> Ran {
     Ran { kinds, events: outcome.run.events, history: outcome.run.history, is_exact }
 }
 
-fn facts(scenario: &Scenario, is_renewed: bool, runner: &Runner<'_>) -> Facts {
+pub fn facts(scenario: &Scenario, is_renewed: bool) -> Facts {
     let (lock, behaviour, stage) = (&scenario.lock, behaviour(scenario), scenario.stage());
     let backend = scenario.backend.as_ref();
     let is = |what: fn(&Backend) -> bool| backend.is_some_and(what);
@@ -173,7 +174,7 @@ fn facts(scenario: &Scenario, is_renewed: bool, runner: &Runner<'_>) -> Facts {
         every,
         lease,
         longest_silence: silences.into_iter().flatten().max().unwrap_or_default(),
-        longest_run: longest_run(scenario, runner),
+        longest_run: Duration::MAX,
         round,
         longest_wait: 2 * every
             + if behaviour.expires_locks {

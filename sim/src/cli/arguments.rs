@@ -134,10 +134,11 @@ pub enum Command {
     Serve(serve::Arguments),
     /// Judges a real program in any language: runs copies of it against simulated servers and a shop, under faults.
     ///
-    /// The program prints `fencepost: acquired` when it has the lock, and `fencepost: released` when it no longer has it. The exit code is 0
+    /// The program prints `fencepost: acquired` when it has the lock, and `fencepost: released` when it no longer has it. These lines
+    /// are optional if the shop or --verify judges the data. The exit code is 0
     /// if the run shows no violation, and 1 if it shows one. It is 4 if the run could not have shown a failure; the result then has the cause and the next step.
     #[command(
-        after_help = "Example: fencepost try --copies 3 --on sentinel --faults pause,failover -- python3 my_worker.py"
+        after_help = "Examples:\n  fencepost try --assume everyday -- python3 my_worker.py\n  fencepost try --on sentinel --faults pause,failover -- python3 my_worker.py"
     )]
     Try(try_program::Arguments),
     /// Prints the script that completes this command line in your shell.

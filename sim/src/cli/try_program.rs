@@ -15,6 +15,7 @@ use clap::ValueEnum;
 use fencepost::check::Assumed;
 use fencepost::judge::{Level, ViolationKind};
 use fencepost::scenario::Backend;
+use fencepost::trial::search::Scope;
 use fencepost::trial::{self, End, Repeats, Settings, Trial, TrialError, Trials, Trouble};
 use fencepost_faults::show;
 use fencepost_faults::toml::{parse_duration, same_name};
@@ -48,9 +49,13 @@ pub struct Arguments {
     #[arg(long, value_name = "VERSION", conflicts_with = "with")]
     release: Option<String>,
     /// The faults, separated by commas: pause, late-write, crash, partition, delay, drop-connection, restart, failover, master-dies,
-    /// master-dies-replica-behind, clock, or none. Each begins while a copy has the lock.
-    #[arg(long, value_name = "FAULTS", default_value_t = Troubles(usual().troubles), value_parser = read_troubles)]
-    faults: Troubles,
+    /// master-dies-replica-behind, clock, or none. Each begins while a copy has the lock. A case of `fencepost check`, such as
+    /// long-outage, begins at each kind of message. Without this option: no fault, the group everyday, then pause and late-write.
+    #[arg(long, value_name = "FAULTS", value_parser = read_faults)]
+    faults: Option<Faults>,
+    /// Sets up the simulated servers with a key of a scenario file: backend.persistence=aof-always.
+    #[arg(long, value_name = "backend.KEY=VALUE", conflicts_with = "with")]
+    set: Vec<String>,
     /// The number of pieces in the shop: 10 by default, and 20 with the fault `clock`.
     #[arg(long, value_name = "N")]
     stock: Option<u64>,
@@ -66,11 +71,11 @@ pub struct Arguments {
     /// Finds the smallest faults that break the program, and runs the cases of `fencepost check`.
     #[arg(long, conflicts_with_all = ["faults", "limit", "max_wait", "repeat"])]
     margins: bool,
-    /// Your own limits for --margins, as `fencepost check` takes them: pause=4s,clock=1s,long-outage=never.
-    #[arg(long, value_name = "LIMITS", requires = "margins", conflicts_with = "seeds")]
+    /// Tries all faults within these limits, as `fencepost check` takes them: everyday, or pause=4s,clock=1s,long-outage=never.
+    #[arg(long, value_name = "LIMITS", conflicts_with_all = ["seeds", "faults", "max_wait"])]
     assume: Vec<String>,
     /// The number of runs at the same time, for --seeds and --margins. The default is the number of cores.
-    #[arg(long, value_name = "N", value_parser = hunt::read_jobs, allow_hyphen_values = true, requires = "search", conflicts_with_all = ["setup", "verify"])]
+    #[arg(long, value_name = "N", value_parser = hunt::read_jobs, allow_hyphen_values = true, requires = "search")]
     jobs: Option<NonZeroUsize>,
     /// A run ends after this time at the latest. Without it, the limit follows the program's start and its lease.
     #[arg(long, value_name = "TIME", value_parser = read_limit)]
@@ -93,6 +98,9 @@ pub struct Arguments {
     /// Runs your own Redis or Valkey server in place of the simulated one, for commands that the model does not have: redis-server.
     #[arg(long, value_name = "SERVER")]
     with: Option<OsString>,
+    /// Shows the long timeline, the measures of the run, and the same failure as a scenario file.
+    #[arg(long, conflicts_with_all = ["seeds", "margins"])]
+    full: bool,
     /// The format of the result.
     #[arg(long, value_enum, default_value_t = TrialFormat::Text)]
     format: TrialFormat,
@@ -128,12 +136,21 @@ fn usual_wait() -> Time {
 }
 
 /// A list of faults, as one value of an option.
-#[derive(Clone)]
-struct Troubles(Vec<Trouble>);
+#[derive(Clone, Default)]
+struct Faults {
+    troubles: Vec<Trouble>,
+    /// The cases of `check` that are no trouble.
+    cases: Vec<&'static str>,
+}
 
-impl fmt::Display for Troubles {
+impl fmt::Display for Faults {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let names: Vec<&str> = self.0.iter().map(|trouble| trouble.as_str()).collect();
+        let names: Vec<&str> = self
+            .troubles
+            .iter()
+            .map(|trouble| trouble.as_str())
+            .chain(self.cases.iter().copied())
+            .collect();
         let names = if names.is_empty() { vec!["none"] } else { names };
         f.write_str(&names.join(","))
     }
@@ -171,12 +188,25 @@ fn read_copies() -> clap::builder::RangedI64ValueParser<u16> {
     clap::value_parser!(u16).range(1..=i64::from(Settings::MOST_COPIES))
 }
 
-fn read_troubles(text: &str) -> Result<Troubles, String> {
-    if same_name(text.trim(), ["none"]).is_some() {
-        return Ok(Troubles(Vec::new()));
+fn read_faults(text: &str) -> Result<Faults, String> {
+    let (mut faults, mut cases) = (Faults::default(), trial::search::case_names());
+    if same_name(text.trim(), ["none", "no-fault"]).is_some() {
+        return Ok(faults);
     }
-    let troubles: Result<_, _> = text.split(',').map(str::parse).collect();
-    troubles.map(Troubles).map_err(|error| format!("{error}; `none` alone means no fault"))
+    cases.retain(|name| name.parse::<Trouble>().is_err());
+    for name in text.split(',') {
+        match (name.parse(), same_name(name.trim(), cases.iter().copied())) {
+            (Ok(trouble), _) => faults.troubles.push(trouble),
+            (_, Some(case)) => faults.cases.push(case),
+            (Err(error), None) => {
+                return Err(format!(
+                    "{error}; the cases are {}; `none` alone means no fault, and `--assume everyday` tries that group",
+                    cases.join(", ")
+                ));
+            }
+        }
+    }
+    Ok(faults)
 }
 
 fn read_seeds(text: &str) -> Result<Range<u64>, String> {
@@ -218,7 +248,15 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
     }
     let settings = settings(arguments)?;
     let trials = Trials::open(settings.clone(), &fencepost).into_diagnostic()?;
-    let mut first = run(&trials, &stop, "run 1")?;
+    let scope = match &arguments.faults {
+        _ if !arguments.assume.is_empty() || arguments.margins => {
+            Some(Scope::Within(assumed.clone()))
+        }
+        None => arguments.seeds.is_none().then_some(Scope::Plain),
+        Some(faults) => (!faults.cases.is_empty()).then(|| Scope::Cases(faults.cases.clone())),
+    };
+    let begins_with = if scope.is_some() { settings.calm() } else { settings.clone() };
+    let mut first = run(&trials, &begins_with, &stop, "run 1")?;
     if let Some((message, help)) = trial::complaint(&first) {
         first.misspelt.iter().for_each(|line| eprintln!("{line}"));
         return Err(miette!(help = help, "{message}").into());
@@ -228,13 +266,20 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
         return Ok(search.hunt((&trials, first), seeds)?);
     }
     if arguments.margins {
-        return Ok(search.margins((&trials, first), &assumed)?);
+        return Ok(search.margins(&trials, &first, &assumed)?);
+    }
+    if let Some(scope) = scope.filter(|_| !trial::is_stopped(&stop)) {
+        first = search.verdict(&trials, &first, &scope)?;
+        // A part of the search would look like a pass.
+        if trial::is_stopped(&stop) && !first.has_failed() {
+            return Ok(Ending::Interrupted);
+        }
     }
     let is_text = arguments.format == TrialFormat::Text && arguments.out.is_none();
-    let replay = replay(arguments, settings.seed, &settings.troubles, settings.stock);
+    let replay = replay(arguments, settings.seed, arguments.faults.as_ref(), settings.stock);
     if is_text {
         let colour = output::wants_colour(&io::stdout());
-        output::to_stdout(|out| write_text(out, &first, &replay, colour))?;
+        output::to_stdout(|out| write_text(out, &first, &replay, arguments.full, colour))?;
     }
     let repeats = repeat(arguments, &trials, &mut first, &stop)?;
     let has_failed = repeats.failed > 0;
@@ -251,7 +296,12 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
                 repeats.failed, repeats.runs
             )?;
         }
-        if let Some(scenario) = &simulated {
+        if simulated.is_some() && !arguments.full {
+            writeln!(
+                out,
+                "simulator The simulator shows the same failure. `--full` prints its scenario."
+            )?;
+        } else if let Some(scenario) = &simulated {
             writeln!(
                 out,
                 "\nThe simulator shows the same failure. Save this as a file for `fencepost run`:\n"
@@ -263,7 +313,7 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
     let write = |out: &mut output::Out<'_>| match arguments.format {
         TrialFormat::Text => {
             if !is_text {
-                write_text(out, &first, &replay, false)?;
+                write_text(out, &first, &replay, arguments.full, false)?;
             }
             closing(out)
         }
@@ -292,7 +342,12 @@ fn settings(arguments: &Arguments) -> Result<Settings, Report> {
     if let Some(name) = &arguments.release {
         settings.deployment.version = Some(super::serve::read_release(name, &arguments.on)?);
     }
-    settings.troubles = arguments.faults.0.clone();
+    if !arguments.set.is_empty() {
+        settings.set_up_servers(&arguments.set).map_err(|why| miette!("--set: {why}"))?;
+    }
+    if let Some(faults) = &arguments.faults {
+        settings.troubles.clone_from(&faults.troubles);
+    }
     settings.stock = arguments.stock.unwrap_or(settings.usual_stock());
     settings.seed = arguments.seeds.as_ref().map_or(arguments.seed, |seeds| seeds.start);
     settings.time = match arguments.time {
@@ -311,12 +366,33 @@ fn settings(arguments: &Arguments) -> Result<Settings, Report> {
             "a page shows one run: `--seeds` and `--margins` accept the formats text and json"
         ));
     }
+    let has_database = arguments.setup.is_some() || arguments.verify.is_some();
+    if has_database && arguments.jobs > Some(NonZeroUsize::MIN) {
+        return Err(miette!(
+            "runs with `--setup` or `--verify` share your database: accepted is `--jobs 1`"
+        ));
+    }
+    let case = arguments.faults.as_ref().and_then(|it| it.cases.first());
+    if let Some(case) = case.filter(|_| arguments.seeds.is_some()) {
+        return Err(miette!(
+            "the case `{case}` is tried at all moments of one seed: use `--seed`, and not `--seeds`"
+        ));
+    }
+    let has_limits = !arguments.assume.is_empty();
+    let searches = [
+        (arguments.margins, "`--margins`"),
+        (has_limits, "`--assume`"),
+        (case.is_some(), "a case in `--faults`"),
+    ];
+    if let Some((_, search)) = searches.into_iter().find(|it| it.0 && arguments.time == Clock::Real)
+    {
+        return Err(TrialError::NeedsVirtualTime(search)).into_diagnostic();
+    }
+    if arguments.margins || has_limits {
+        settings.troubles.clear();
+    }
     if arguments.margins {
-        if arguments.time == Clock::Real {
-            return Err(TrialError::NeedsVirtualTime("`--margins`")).into_diagnostic();
-        }
-        (settings.troubles, settings.max_wait, settings.time) =
-            (Vec::new(), None, Some(trial::Time::Virtual));
+        settings.time = Some(trial::Time::Virtual);
     }
     Ok(settings)
 }
@@ -331,7 +407,7 @@ fn repeat(
     let mut repeats = Repeats { runs: 1, failed: u32::from(first.has_failed()) };
     let most = arguments.repeat.unwrap_or(REPEATS);
     while first.has_failed() && first.end != End::Interrupted && repeats.runs < most {
-        let again = run(trials, stop, &format!("run {}", repeats.runs + 1))?;
+        let again = run(trials, first.settings(), stop, &format!("run {}", repeats.runs + 1))?;
         if again.end == End::Interrupted {
             break;
         }
@@ -348,15 +424,21 @@ fn write_text(
     out: &mut output::Out<'_>,
     trial: &Trial,
     replay: &str,
+    is_full: bool,
     colour: bool,
 ) -> io::Result<()> {
-    out.write_all(trial::text(trial, replay, colour, output::width()).as_bytes())
+    out.write_all(trial::text(trial, replay, is_full, colour, output::width()).as_bytes())
 }
 
 /// Runs the program once. A terminal shows meanwhile what the run waits for.
-fn run(trials: &Trials, stop: &UnixStream, name: &str) -> Result<Trial, Report> {
+fn run(
+    trials: &Trials,
+    settings: &Settings,
+    stop: &UnixStream,
+    name: &str,
+) -> Result<Trial, Report> {
     let line = spinner(name)?;
-    let trial = trials.run_with_progress(stop, &mut |status| line.set_message(status.to_owned()));
+    let trial = trials.run_with(settings, stop, &mut |status| line.set_message(status.to_owned()));
     line.finish_and_clear();
     trial.into_diagnostic()
 }
@@ -383,7 +465,7 @@ fn check_writable(path: &Path) -> Result<(), Report> {
 }
 
 /// The command that runs a seed with these faults again.
-fn replay(arguments: &Arguments, seed: u64, troubles: &[Trouble], stock: u64) -> String {
+fn replay(arguments: &Arguments, seed: u64, faults: Option<&Faults>, stock: u64) -> String {
     // The result of a hunt is not to be written over.
     let is_single = arguments.seeds.is_none();
     let time = arguments.time.to_possible_value().filter(|_| arguments.time != Clock::Auto);
@@ -397,7 +479,8 @@ fn replay(arguments: &Arguments, seed: u64, troubles: &[Trouble], stock: u64) ->
         ("--copies", Some(arguments.copies.to_string())),
         ("--on", Some(arguments.on.as_str().to_owned())),
         ("--release", arguments.release.clone()),
-        ("--faults", Some(Troubles(troubles.to_vec()).to_string())),
+        ("--faults", faults.map(Faults::to_string)),
+        ("--assume", (!arguments.assume.is_empty()).then(|| arguments.assume.join(","))),
         ("--stock", Some(stock.to_string())),
         ("--seed", Some(seed.to_string())),
         ("--time", time.map(|time| time.get_name().to_owned())),
@@ -425,6 +508,7 @@ fn replay(arguments: &Arguments, seed: u64, troubles: &[Trouble], stock: u64) ->
     words.extend(
         options.into_iter().filter_map(|(name, value)| Some([name.to_owned(), value?])).flatten(),
     );
+    words.extend(arguments.set.iter().flat_map(|key| ["--set".to_owned(), key.clone()]));
     words.push("--".to_owned());
     words.extend(arguments.command.iter().map(text));
     let line = shlex::try_join(words.iter().map(String::as_str));

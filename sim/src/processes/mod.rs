@@ -47,6 +47,10 @@ pub(super) trait Control {
     fn computed(&self) -> Option<Duration> {
         None
     }
+    /// Returns the place of each new line among the lines of all programs.
+    fn take_line_numbers(&self) -> Vec<u64> {
+        Vec::new()
+    }
 }
 
 /// A process with everything that it has started.
@@ -118,6 +122,11 @@ impl Process {
     /// Returns the lines that have come since the last call. The last line may have no end if the
     /// process has ended.
     pub fn lines(&mut self) -> Vec<String> {
+        self.numbered_lines().into_iter().map(|(_, line)| line).collect()
+    }
+
+    /// The same as [`Process::lines`], with the place of each line among those of all programs. In real time, that is 0.
+    pub(super) fn numbered_lines(&mut self) -> Vec<(u64, String)> {
         let mut buffer = [0; 8192];
         // A program that never stops printing must not keep fencepost from its other work.
         for _ in 0..MOST_READS {
@@ -142,7 +151,9 @@ impl Process {
             let line = String::from_utf8_lossy(line);
             line.trim_end().to_owned()
         });
-        lines.filter(|line| !line.is_empty()).collect()
+        let numbers = self.control.take_line_numbers();
+        let last = std::iter::repeat(numbers.last().copied().unwrap_or_default());
+        numbers.into_iter().chain(last).zip(lines).filter(|(_, line)| !line.is_empty()).collect()
     }
 }
 

@@ -59,6 +59,8 @@ struct Client {
     node: NodeId,
     server: NodeId,
     codec: Box<dyn Codec>,
+    /// What [`Gateway::peek`] has decoded.
+    next: Option<Decoded>,
     address: SocketAddr,
     /// The name that the client has given itself.
     name: Option<String>,
@@ -117,6 +119,7 @@ impl Gateway {
             node,
             server,
             codec,
+            next: None,
             address,
             name: None,
             connection: None,
@@ -229,6 +232,23 @@ impl Gateway {
         ids.iter().for_each(|id| self.forward_one(*id, context));
     }
 
+    /// Returns the next request of a client, and does not send it yet. It returns each request only once.
+    pub fn peek(&mut self, id: ClientId) -> Option<&Message> {
+        let client = self.clients.get_mut(&id)?;
+        if !client.is_open || client.status != Status::Open || client.next.is_some() {
+            return None;
+        }
+        let next = client.codec.decode(&mut client.output.bytes);
+        if !client.output.rest().is_empty() {
+            self.writable.insert(id);
+        }
+        client.next = Some(next).filter(|it| *it != Decoded::Incomplete);
+        match &client.next {
+            Some(Decoded::Message(message)) => Some(message),
+            _ => None,
+        }
+    }
+
     /// Resets all connections of a node whose process has died.
     pub fn reset_all(&mut self, node: NodeId) {
         for (id, client) in self.clients.iter_mut().filter(|(_, client)| client.node == node) {
@@ -252,7 +272,8 @@ impl Gateway {
         };
         while client.is_open && client.status == Status::Open && client.has_room() {
             let before = client.output.bytes.len();
-            let next = client.codec.decode(&mut client.output.bytes);
+            let next =
+                client.next.take().unwrap_or_else(|| client.codec.decode(&mut client.output.bytes));
             if client.output.bytes.len() > before {
                 self.writable.insert(id);
             }

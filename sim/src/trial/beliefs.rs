@@ -8,7 +8,10 @@ use fencepost_models::machine::{Context, InputId, NodeId};
 use fencepost_models::message::Message;
 use fencepost_models::note::{Freed, Name, Note};
 
+use fencepost_search::State;
+
 use super::bounds::Expiry;
+use super::leftovers::Leftover;
 use super::protocol::Belief;
 use crate::backends::protocol::{ClientProtocol, LockRequest, RequestForm};
 use crate::owners::LockChange;
@@ -29,8 +32,7 @@ const MOST_REQUESTS: usize = 8;
 
 /// A change of the lock on a server.
 pub enum Change {
-    /// The holder's own command has taken the lock from this copy. It has begun to release the lock, and
-    /// may say so only when the next copy has it.
+    /// A command of this copy has freed the lock. A holder may say so only when the next copy has it.
     Released(usize),
     Expired,
 }
@@ -63,8 +65,16 @@ pub struct Beliefs {
     pub early_reader: Option<usize>,
     /// The first copy with a read between a server's grant and its line `acquired`.
     pub granted_reader: Option<usize>,
-    /// Whether a copy has believed in its lock after the lease had ended on the server.
-    pub is_exposed: bool,
+    /// How often a copy has believed in a lock that the server no longer had for it.
+    pub unprotected: u32,
+    /// How often a copy has said `acquired` without a grant that fencepost has seen.
+    pub ungranted: u32,
+    /// The copy that has the lock on the servers, and since when.
+    owner: Option<(usize, SimTime)>,
+    /// The locks that have stayed after the line `released`. Only the last one can still be there.
+    pub leftovers: Vec<Leftover>,
+    /// See [`Settings::infers_holds`](super::Settings::infers_holds).
+    pub infers_holds: bool,
 }
 
 #[derive(Default)]
@@ -101,6 +111,8 @@ struct Client {
     requests: Vec<LockRequest>,
     /// It has sent a command that names the lock it has, and has no answer yet.
     is_looking: bool,
+    /// Its own command has freed the lock of its hold.
+    has_freed: bool,
     last_reply: Option<(RecordId, SimTime)>,
 }
 
@@ -115,6 +127,7 @@ impl Beliefs {
             pending: Pending::Nothing,
             requests: Vec::new(),
             is_looking: false,
+            has_freed: false,
             last_reply: None,
         };
         Self { copies: nodes.map(client).collect(), ..Self::default() }
@@ -131,6 +144,49 @@ impl Beliefs {
 
     pub fn is_held(&self) -> bool {
         self.copies.iter().any(|copy| copy.hold.is_some())
+    }
+
+    pub fn holders(&self) -> Vec<usize> {
+        (0..self.copies.len()).filter(|copy| self.holds(*copy)).collect()
+    }
+
+    /// A holder whose release has reached the server is idle, whatever it has printed.
+    pub fn state(&self, copy: usize) -> State {
+        let client = &self.copies[copy];
+        match (&client.hold, &client.waits) {
+            (Some(_), _) if !client.has_freed => State::Holding,
+            (_, Some(_)) => State::Waiting,
+            _ => State::Idle,
+        }
+    }
+
+    pub fn owns(&self, copy: usize) -> bool {
+        self.owner.is_some_and(|it| it.0 == copy)
+    }
+
+    /// Whether another copy has the lock on the servers.
+    pub fn is_taken_from(&self, copy: usize) -> bool {
+        self.owner.is_some() && !self.owns(copy)
+    }
+
+    /// Whether a copy has asked a server for a lock.
+    pub fn has_asked(&self) -> bool {
+        !self.requested.is_empty()
+    }
+
+    /// Whether a copy without lines has the lock by now: a server has answered it with a grant.
+    pub fn seems_granted(&self, copy: usize) -> bool {
+        let client = &self.copies[copy];
+        let is_answered =
+            client.last_reply.zip(self.owner).is_some_and(|(reply, owner)| reply.1 >= owner.1);
+        self.infers_holds && client.pending == Pending::Grant && is_answered
+    }
+
+    /// Whether a read of the stock is the only sign that a copy without lines has the lock.
+    pub fn read_begins_hold(&self, copy: usize) -> bool {
+        let are_grants_seen = self.requested.values().any(|key| key.home.is_some());
+        self.infers_holds
+            && (!self.has_asked() || !are_grants_seen && self.copies[copy].waits.is_some())
     }
 
     /// Returns the copies that wait for a lock.
@@ -193,6 +249,22 @@ impl Beliefs {
     ) {
         let Some(number) = self.copy(node) else { return };
         self.senders.insert(number);
+        let (lock, request) = (self.lock(), protocol.lock_request(message));
+        let asks_anew =
+            request.as_ref().is_some_and(|it| it.lock == lock && self.forms.contains(&it.form));
+        if self.infers_holds && asks_anew {
+            self.release(number, context);
+        }
+        if self.owns(number) {
+            self.last = Some(number);
+            if protocol.releases(message, &lock) {
+                self.free(None);
+            } else if let Some(left) = self.leftovers.last_mut().filter(|it| it.until.is_none()) {
+                left.has_asked |= protocol.names_lock(message, &lock)
+                    && !asks_anew
+                    && self.copies[number].waits.is_none();
+            }
+        }
         let copy = &mut self.copies[number];
         if let Some((lock, _)) = &copy.hold {
             self.last = Some(number);
@@ -202,7 +274,7 @@ impl Beliefs {
             }
             return;
         }
-        let Some(request) = protocol.lock_request(message) else { return };
+        let Some(request) = request else { return };
         let key = self.requested.entry(request.lock.clone()).or_default();
         key.lease = key.lease.max(request.lease);
         // Otherwise it is another key, or a script that gives back what the copy has lost.
@@ -269,6 +341,7 @@ impl Beliefs {
     fn acquire(&mut self, copy: usize, token: Option<u64>, context: &mut Context<'_>) {
         // A second `acquired` implies a release.
         self.release(copy, context);
+        self.leftovers.pop_if(|it| it.until.is_none() && it.copy == copy);
         self.has_tokens |= token.is_some();
         let granted = self.granted(copy);
         if let Some(request) = &granted {
@@ -277,11 +350,17 @@ impl Beliefs {
             self.forms.insert(request.form);
         }
         let lock = granted.map_or_else(|| self.lock(), |request| request.lock);
+        // A real Redis and ZooKeeper do not show their grants, so the copy's word counts.
+        if self.requested.get(&lock).is_some_and(|key| key.home.is_none()) {
+            self.grant(copy, self.now);
+        }
+        self.ungranted += u32::from(!self.owns(copy));
         let client = &mut self.copies[copy];
+        client.has_freed = false;
         match std::mem::replace(&mut client.pending, Pending::Nothing) {
             Pending::Read => self.early_reader = self.early_reader.or(Some(copy)),
             Pending::GrantAndRead => self.granted_reader = self.granted_reader.or(Some(copy)),
-            Pending::Expiry => self.is_exposed = true,
+            Pending::Expiry => self.unprotected += 1,
             Pending::Nothing | Pending::Grant => {}
         }
         if client.waits.take_if(|(waits, _)| *waits == lock).is_none() {
@@ -318,7 +397,33 @@ impl Beliefs {
     pub fn release(&mut self, copy: usize, context: &mut Context<'_>) {
         if let Some((lock, hold)) = self.copies[copy].hold.take() {
             context.note(Note::Releasing { lock, hold });
+            if let Some((_, granted)) =
+                self.owner.filter(|it| it.0 == copy && self.lease().is_some())
+            {
+                self.leftovers.pop_if(|it| it.until.is_none());
+                self.leftovers.push(Leftover {
+                    copy,
+                    granted,
+                    since: self.now,
+                    until: None,
+                    has_asked: false,
+                    was_wanted: false,
+                });
+            }
         }
+    }
+
+    fn grant(&mut self, copy: usize, at: SimTime) {
+        self.free(None);
+        self.owner = Some((copy, at));
+    }
+
+    /// The servers no longer have the lock. `expired` is the time at which its lease has ended, if that is the reason.
+    fn free(&mut self, expired: Option<SimTime>) {
+        self.owner = None;
+        let left = self.leftovers.pop_if(|it| it.until.is_none()).filter(|_| expired.is_some());
+        let was_wanted = !self.waiting().is_empty();
+        self.leftovers.extend(left.map(|it| Leftover { until: expired, was_wanted, ..it }));
     }
 
     /// The process of a copy has ended by itself.
@@ -333,7 +438,7 @@ impl Beliefs {
     /// A fault has killed the process of a copy.
     pub fn die(&mut self, copy: usize) {
         let client = &mut self.copies[copy];
-        (client.hold, client.waits) = (None, None);
+        (client.hold, client.waits, client.pending) = (None, None, Pending::Nothing);
         client.requests.clear();
     }
 
@@ -375,21 +480,27 @@ impl Beliefs {
         match lock_change {
             LockChange::Granted { until_ms, .. } => {
                 let key = self.requested.get_mut(&name)?;
+                let mut granted = None;
                 // Replicas note it too, because of a message from their master.
                 if let Some(copy) = sender.and(by) {
                     key.home = Some(record.node);
                     let client = &mut self.copies[copy];
                     if client.waits.as_ref().is_some_and(|(lock, _)| *lock == name) {
-                        client.pending = Pending::Grant;
+                        (client.pending, granted) = (Pending::Grant, Some(copy));
                     }
                 }
                 let left = until_ms
                     .zip(unix_time)
                     .map(|(until, now)| Duration::from_millis(until).saturating_sub(now));
                 key.lease = key.lease.max(left);
+                granted.into_iter().for_each(|copy| self.grant(copy, record.at));
                 None
             }
             LockChange::Freed { cause: Freed::Released, .. } => {
+                let is_lock = self.keys.contains(&name);
+                if is_lock || self.lock.is_none() {
+                    self.free(None);
+                }
                 let client = &mut self.copies[by?];
                 // RedLock gives back the grants of a minority.
                 if client.pending == Pending::Grant {
@@ -398,13 +509,17 @@ impl Beliefs {
                 if !self.keys.contains(&name) && sender.is_some() {
                     client.requests.retain(|request| request.lock != name);
                 }
-                client.hold.as_ref().filter(|(lock, _)| *lock == name).and(by).map(Change::Released)
+                client.has_freed |= client.hold.as_ref().is_some_and(|(lock, _)| *lock == name);
+                by.filter(|_| is_lock).map(Change::Released)
             }
             LockChange::Freed { .. } => {
                 if self.requested.get(&name).is_some_and(|key| key.home == Some(record.node)) {
                     self.expire(&name);
                 }
-                self.keys.contains(&name).then_some(Change::Expired)
+                self.keys.contains(&name).then(|| {
+                    self.free(Some(record.at));
+                    Change::Expired
+                })
             }
             LockChange::Shared => None,
         }
@@ -412,7 +527,8 @@ impl Beliefs {
 
     fn expire(&mut self, key: &Name) {
         for client in &mut self.copies {
-            self.is_exposed |= client.hold.as_ref().is_some_and(|(lock, _)| lock == key);
+            self.unprotected +=
+                u32::from(client.hold.as_ref().is_some_and(|(lock, _)| lock == key));
             if client.pending == Pending::Grant
                 && client.waits.as_ref().is_some_and(|(lock, _)| lock == key)
             {

@@ -8,6 +8,7 @@ use rustix::net::{RecvFlags, recv};
 use super::clocks::ClockFault;
 use super::moments::MOST_ROUNDS;
 use super::settings::Settings;
+use super::time::Time;
 use super::trouble::Trouble;
 use crate::world::SimTime;
 
@@ -27,7 +28,7 @@ const ROUND: Duration = Duration::from_secs(10);
 /// A paused copy keeps a lock without a lease for ever, so there is nothing to wait for.
 const NO_LEASE: Duration = Duration::from_secs(3);
 
-/// A fault waits for this long if only the servers know how long a lock lasts.
+/// A lease that only the servers know counts as this one. In virtual time, a pause waits for [`LONGEST_LEASE`].
 const UNKNOWN_LEASE: Duration = Duration::from_secs(45);
 
 /// A fault waits for this much longer if no other copy has asked for the lock: they may still start.
@@ -40,7 +41,7 @@ const SLOW_START: Duration = Duration::from_secs(300);
 const RENEWED: Duration = Duration::from_secs(3);
 
 /// No fault waits for a longer lease, unless the user has set a limit.
-const LONGEST_LEASE: Duration = Duration::from_secs(600);
+pub const LONGEST_LEASE: Duration = Duration::from_secs(600);
 
 /// When a lock is free again if its holder stops.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -91,11 +92,14 @@ pub struct Bounds {
     /// How long the servers may need after the faults of this trial.
     recovery: Duration,
     max_wait: Option<Duration>,
+    /// How long a pause waits for a rival if fencepost cannot see the lease.
+    unseen_lease: Duration,
 }
 
 impl Bounds {
-    pub fn of(settings: &Settings) -> Self {
+    pub fn of(settings: &Settings, time: Time) -> Self {
         let hits_servers = settings.troubles.iter().any(|trouble| trouble.is_of_servers())
+            || settings.series.iter().flat_map(|it| &it.attempts).any(|it| it.hits_servers())
             || settings
                 .fixed_faults
                 .as_ref()
@@ -120,6 +124,7 @@ impl Bounds {
             replacement: noticed.saturating_mul(2),
             recovery,
             max_wait: settings.max_wait,
+            unseen_lease: if time == Time::Virtual { LONGEST_LEASE } else { UNKNOWN_LEASE },
         }
     }
 
@@ -148,9 +153,24 @@ impl Bounds {
         }
     }
 
+    /// Returns how long a fault that ends the lease waits for a rival.
+    pub const fn until_taken(&self, expiry: Expiry) -> Duration {
+        if matches!(expiry, Expiry::Unknown) { self.unseen_lease } else { expiry.until_taken() }
+    }
+
+    /// Whether the user has set the limit of a run.
+    pub const fn is_fixed(&self) -> bool {
+        !self.follows_lease
+    }
+
+    /// Returns how long a run goes on after its last fault.
+    pub fn calm(&self, lease: Option<Duration>) -> Duration {
+        self.stuck_after(lease).saturating_add(Duration::from_secs(1))
+    }
+
     /// Returns the time within which a copy has the lock again after its master has died.
     pub const fn until_replaced(&self, expiry: Expiry) -> Duration {
-        self.replacement.saturating_add(expiry.until_taken())
+        self.replacement.saturating_add(self.until_taken(expiry))
     }
 
     /// Returns the time within which a copy has the lock from the new master after an ordered failover.
@@ -198,7 +218,7 @@ mod tests {
         let mut settings = Settings::new(Vec::new());
         settings.backend = Backend::named(backend).unwrap();
         settings.troubles = troubles.to_vec();
-        Bounds::of(&settings)
+        Bounds::of(&settings, Time::Real)
     }
 
     #[test]

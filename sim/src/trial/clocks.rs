@@ -10,7 +10,7 @@ use super::bounds::Expiry;
 const LONGEST_STOP: Duration = Duration::from_secs(1);
 
 /// A fault of this length lasts until the scheduler ends it.
-const OPEN: Duration = Duration::from_secs(24 * 3600);
+pub const OPEN: Duration = Duration::from_secs(24 * 3600);
 
 /// A fast clock runs at twice the speed, and a slow one at half.
 const FAST_PPM: i32 = 1_000_000;

@@ -9,8 +9,14 @@ use super::bounds::Bounds;
 use super::copies::CopyProcess;
 use super::doubts::Evidence;
 use super::harness::Ended;
-use super::{End, Settings, Trial, Verification};
-use crate::judge::{Unjudged, Violation, ViolationKind, judge};
+use super::scheduler::FaultScheduler;
+use super::search::NO_FAULT_NEEDED;
+use super::search::habits::{LEAST_STUCK, longest_rest};
+use super::seen::Seen;
+use super::steps::Step;
+use super::{End, Settings, Time, Trial, Verification};
+use crate::check::parts::result;
+use crate::judge::{Level, Unjudged, Verdict, Violation, ViolationKind, judge};
 use crate::own::OwnRecipe;
 use crate::scenario::Outcome;
 use crate::world::Run;
@@ -26,15 +32,24 @@ pub fn conclude(
     ended: Ended,
     verification: Option<Verification>,
 ) -> Trial {
-    let Ended { copies, scheduler, observations, end, time, unrepeatable } = ended;
+    let Ended { copies, scheduler, observations, steps, made, end, closed, time, unrepeatable } =
+        ended;
     scheduler.complete(&mut run);
-    let (bounds, now) = (Bounds::of(settings), run.history.end());
+    let (bounds, now) = (Bounds::of(settings, time), run.history.end());
     let lease = beliefs.lease().map(in_tenths);
     let max_wait = bounds.max_wait(scheduler.kept(lease, now));
+    let stuck_after =
+        match settings.series.as_ref().filter(|_| time == Time::Virtual).map(|it| &it.habits) {
+            None => bounds.stuck_after(lease),
+            Some(None) => bounds.stuck_after(lease).max(LEAST_STUCK + 2 * longest_rest(&steps)),
+            Some(Some(habits)) => {
+                bounds.stuck_after(habits.facts.lease.max(lease)).max(habits.facts.stuck_after)
+            }
+        };
     let mut scenario = settings.scenario().but(|s| {
         let has_tokens = beliefs.has_tokens || observations.has_token_on_order;
         s.lock = OwnRecipe::outside(beliefs.lock(), lease, has_tokens).into();
-        s.stuck_after = Some(bounds.stuck_after(lease));
+        s.stuck_after = Some(stuck_after);
         // A shorter run could not show such a wait, which goes without saying.
         s.max_wait = max_wait.filter(|most| now.elapsed() > *most);
         s.shop.fencing = match (observations.has_token_on_order, observations.has_token_on_read) {
@@ -44,6 +59,10 @@ pub fn conclude(
         };
     });
     let mut verdict = judge(&run.history, &scenario.judge_settings());
+    let seen =
+        Seen { settings, beliefs, observations: &observations, steps: &steps, run: &run, closed };
+    let standby = seen.drop_unfounded(&mut verdict, max_wait);
+    let misuses = seen.misuses(&mut verdict, &scheduler.targets.copies);
     if !observations.has_used_shop {
         let reason = "the shop was never used".to_owned();
         verdict.unjudged.push(Unjudged::new(ViolationKind::Oversell, reason));
@@ -76,7 +95,16 @@ pub fn conclude(
         computed: observations.computing.most,
         home: beliefs.home().map(|node| run.history.name(node).to_owned()),
         expiry: beliefs.expiry(),
-        is_exposed: beliefs.is_exposed,
+        causes: cause(&verdict, settings, &scheduler, &steps, &run).into_iter().collect(),
+        groups: Vec::new(),
+        extent: None,
+        settings: settings.clone(),
+        steps,
+        made,
+        misuses,
+        are_grants_seen: beliefs.ungranted == 0,
+        has_unfenced_order: observations.has_order_without_token,
+        is_silent: !observations.has_lines && observations.misspelt.is_empty(),
         form: beliefs.form(),
         injections: scheduler.describe(&run),
         length: now.elapsed().saturating_sub(scenario.opens_after()),
@@ -94,7 +122,36 @@ pub fn conclude(
         scheduler: &scheduler,
     };
     (trial.doubts, trial.warnings) = (evidence.doubts(), evidence.warnings());
+    trial.warnings.extend(trial.misuses.iter().cloned().chain(standby));
     trial
+}
+
+/// Names the last fault before the first of the worst violations. A search names its own faults.
+fn cause(
+    verdict: &Verdict,
+    settings: &Settings,
+    scheduler: &FaultScheduler,
+    steps: &[Step],
+    run: &Run,
+) -> Option<String> {
+    let failures = verdict.violations.iter().filter(|it| !settings.accept.contains(&it.kind));
+    let worst = failures.rev().max_by_key(|it| Level::of([it.kind]))?;
+    if run.faults.iter().all(|it| it.began_at.is_none_or(|at| at > worst.at)) {
+        return Some(NO_FAULT_NEEDED.to_owned());
+    }
+    let before: Vec<_> = scheduler.injections().filter(|it| it.began <= worst.at).collect();
+    let (result, end) = (result(&[worst.kind]), run.history.end());
+    // The user's check comes after all faults.
+    Some(match before.as_slice() {
+        [first, _, ..] if worst.kind == VERIFY => {
+            format!(
+                "{} That or one of {} later faults {result}.",
+                first.sentence(steps, end),
+                before.len() - 1
+            )
+        }
+        all => format!("{} That {result}.", all.last()?.sentence(steps, end)),
+    })
 }
 
 /// A lease was a little longer when the client asked for it.

@@ -111,6 +111,7 @@ impl CopyProcess {
             let others = std::env::var(name).map(|others| format!("{others},")).unwrap_or_default();
             command.env(name, format!("{others}127.0.0.1"));
         }
+        (self.report.ended, self.report.failed) = (None, false);
         let process = self.process.insert((self.launcher)(&command)?);
         self.clock.iter().for_each(|event| process.follow(*event));
         Ok(process)
@@ -141,17 +142,22 @@ impl CopyProcess {
         }
     }
 
+    /// Whether its last process has ended with an error.
+    pub const fn has_failed(&self) -> bool {
+        self.report.failed
+    }
+
     pub const fn runs(&self) -> bool {
         self.process.is_some()
     }
 
     /// Returns the new lines, and how the process has ended if it has.
-    pub fn poll(&mut self, now: SimTime) -> (Vec<String>, Option<String>) {
+    pub fn poll(&mut self, now: SimTime) -> (Vec<(u64, String)>, Option<String>) {
         let Some(process) = &mut self.process else { return (Vec::new(), None) };
         let status = process.ended();
-        let mut lines = process.lines();
-        lines.retain(|line| line != JVM_OPTION);
-        lines.iter().for_each(|line| self.keep(line, now));
+        let mut lines = process.numbered_lines();
+        lines.retain(|(_, line)| line != JVM_OPTION);
+        lines.iter().for_each(|(_, line)| self.keep(line, now));
         let ended = status.map(|status| {
             self.process = None;
             self.report.failed = !status.success();

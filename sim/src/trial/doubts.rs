@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use fencepost_faults::show;
+use fencepost_search::Phase;
 use serde::Serialize;
 
 use super::beliefs::Beliefs;
@@ -11,7 +12,8 @@ use super::copies::readable;
 use super::moments::Trigger;
 use super::observations::Observations;
 use super::scheduler::FaultScheduler;
-use super::{End, Settings, Trial};
+use super::steps::Step;
+use super::{End, Settings, Time, Trial};
 use crate::judge::{self, Level, ViolationKind};
 use crate::writing::words;
 
@@ -37,7 +39,7 @@ pub struct Doubt {
     pub next_step: String,
 }
 
-fn doubt(cause: impl Into<String>, next_step: impl Into<String>) -> Doubt {
+pub fn doubt(cause: impl Into<String>, next_step: impl Into<String>) -> Doubt {
     Doubt { cause: cause.into(), next_step: next_step.into() }
 }
 
@@ -89,6 +91,7 @@ impl Evidence<'_> {
     /// Returns the doubts. Those about the program come first, since they cause those about the faults.
     pub fn doubts(&self) -> Vec<Doubt> {
         let of_program = [
+            self.unseen(),
             self.keys(),
             self.rivals(),
             self.escape(),
@@ -112,6 +115,34 @@ impl Evidence<'_> {
             .filter_map(|copy| Some(format!("{} ended with {}.", copy.name, copy.ended.as_ref()?)))
     }
 
+    fn unseen(&self) -> Option<Doubt> {
+        const USE_SERVERS: &str = "Take the lock on the servers of the run, such as `REDIS_URL`.";
+        let is_command = |it: &Step| it.kind.phase == Phase::Sent && !it.kind.request.is_of_shop;
+        // In real time, a lock can be on a server that no fault reaches.
+        let is_elsewhere = self.trial.time == Time::Real
+            && self.beliefs.uses_lock()
+            && !self.trial.steps.iter().any(is_command);
+        if self.settings.infers_holds && !self.trial.has_grants {
+            Some(doubt(
+                "fencepost saw no grant, so it could not aim a fault.",
+                "Print `fencepost: acquired` and `fencepost: released`.",
+            ))
+        } else if self.settings.infers_holds && !self.trial.is_data_judged() {
+            Some(doubt(
+                "No copy printed `fencepost: acquired`, and the shop took no order.",
+                "Print that line, or let the copies order.",
+            ))
+        } else if !self.beliefs.has_asked() && !self.trial.is_data_judged() {
+            Some(doubt(
+                "No server of the run saw a lock, and nothing judged the data.",
+                format!("{USE_SERVERS} Or use the shop or `--verify`."),
+            ))
+        } else {
+            is_elsewhere
+                .then(|| doubt("No copy asked the servers of the run for a lock.", USE_SERVERS))
+        }
+    }
+
     fn keys(&self) -> Option<Doubt> {
         let mut keys = self.beliefs.keys().map(|key| readable(&key.to_string()));
         let cause = format!(
@@ -121,7 +152,7 @@ impl Evidence<'_> {
         );
         Some(doubt(
             cause,
-            "Let all copies take the same lock, and print `fencepost: acquired` for no other.",
+            "Copies that change the same data need the same key. Print `fencepost: acquired` for no other lock.",
         ))
     }
 
@@ -266,7 +297,27 @@ impl Evidence<'_> {
         let stock_is_set = settings.stock != settings.usual_stock();
         let has_points =
             self.scheduler.injections().any(|one| self.scheduler.moments.tries_points(one.trouble));
+        warnings.extend(observations.restarted.iter().map(|(copy, ended)| {
+            format!(
+                "{} ended with {ended} after a fault, and fencepost started it again.",
+                self.name(*copy)
+            )
+        }));
         let others = [
+            (
+                settings.infers_holds,
+                "No copy printed `fencepost: acquired`, so only the data was judged, and not two holders. A test runner may hide the \
+                 output: pytest needs `-s`.",
+            ),
+            (
+                settings.series.is_some()
+                    && settings.verify.is_some()
+                    && !observations.has_used_shop
+                    && trial.time == Time::Virtual
+                    || has_points,
+                "fencepost does not see your database, so it also aims its faults at five points of a hold. They can miss a step that \
+                 takes less than a fifth of the hold, such as the time between two writes.",
+            ),
             (
                 observations.has_token_on_order && !observations.has_token_on_read,
                 "The orders have a token and the reads have none. A late order can then arrive between the next holder's read and its \
@@ -279,11 +330,6 @@ impl Evidence<'_> {
             (
                 settings.verify.is_some() && settings.setup.is_none(),
                 "Without `--setup`, each run begins with the data that the last one has left.",
-            ),
-            (
-                has_points,
-                "fencepost does not see your database, so it aims `pause`, `late-write` and `crash` at five points of a hold. They can \
-                 miss a step that takes less than a fifth of the hold, such as the time between two writes.",
             ),
             (
                 settings.verify.is_some()

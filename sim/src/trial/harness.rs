@@ -2,6 +2,7 @@
 //! shop, and lets the scheduler inject its faults.
 
 mod ending;
+mod stepping;
 mod waiting;
 
 use std::cell::RefCell;
@@ -11,21 +12,28 @@ use std::rc::Rc;
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
 use fencepost_models::shop::ShopRequest;
+use fencepost_search::{Phase, State};
 
 use self::ending::Closing;
+pub use self::stepping::LATENCY;
+use self::stepping::{Parked, Turn};
 pub use self::waiting::RunClock;
 use super::beliefs::{Beliefs, Change};
 use super::bounds::Bounds;
 use super::copies::{CopyProcess, readable};
 use super::fixed_faults::FixedFaults;
-use super::injection::Situation;
+use super::injection::{COPY_RESTARTS_AFTER, Situation};
+use super::lines::{Lines, Output};
 use super::moments::{Activity, Trigger};
 use super::observations::Observations;
 use super::ports::Ports;
 use super::protocol::{self, Belief};
 use super::scheduler::FaultScheduler;
+use super::search::active::Made;
+use super::search::series::Series;
 use super::shop::{HttpRequest, Shop};
 use super::shop_client::ShopClient;
+use super::steps::{Step, Steps};
 use super::store::ShopStore;
 use super::{End, Time, TrialError};
 use crate::serve::gateway::Gateway;
@@ -38,8 +46,10 @@ use crate::world::live::{Health, Live, Outside};
 /// The connections between the program and the simulation.
 pub struct Harness<'t> {
     pub bounds: Bounds,
-    /// Whether the last holder may finish its work at the end of the run.
-    pub lets_holder_finish: bool,
+    /// Whether the user checks a database after the run.
+    pub is_verified: bool,
+    pub series: Option<Series<'t>>,
+    pub steps: Steps,
     pub fixed_faults: Option<&'t FixedFaults>,
     pub sockets: Sockets,
     pub gateway: Rc<RefCell<Gateway>>,
@@ -67,7 +77,11 @@ pub struct Ended {
     pub copies: Vec<CopyProcess>,
     pub scheduler: FaultScheduler,
     pub observations: Observations,
+    pub steps: Vec<Step>,
+    pub made: Vec<Made>,
     pub end: Option<End>,
+    /// When the run began to wait for its last holder.
+    pub closed: SimTime,
     pub time: Time,
     /// The reasons why a run in virtual time may not repeat.
     pub unrepeatable: Vec<String>,
@@ -80,8 +94,16 @@ pub struct Progress {
     activity: Vec<Activity>,
     /// The copies whose own command has freed the lock.
     freed: Vec<usize>,
-    /// The copies that start again.
-    restarts: Vec<usize>,
+    /// The copies that start again, and when.
+    restarts: Vec<(usize, SimTime)>,
+    /// The number of copies that have started again after they had lost the lock.
+    comebacks: usize,
+    turn: Turn,
+    parked: Parked,
+    /// A search has begun or ended a fault in this turn.
+    has_new_fault: bool,
+    /// When the shop last answered.
+    answered: SimTime,
     orders: u64,
     grants: u64,
     /// The grants since the faults of the schedule are over.
@@ -115,22 +137,40 @@ impl Harness<'_> {
     /// Reads the output of the copies. It comes before their requests, because a copy prints its
     /// belief before it acts on it.
     fn read_copies(&mut self, world: &mut Live<'_>) {
-        let now = world.now();
-        for copy in 0..self.copies.len() {
-            let (lines, ended) = self.copies[copy].poll(now);
-            for line in &lines {
-                self.on_line(copy, line, world);
-            }
-            if let Some(ended) = ended {
-                if self.beliefs.borrow().holds(copy) {
-                    self.progress.activity.push(Activity::Left(copy));
-                }
-                world.speak_as(self.nodes[copy], |context| {
-                    self.beliefs.borrow_mut().end(copy, context);
-                    context.note(Note::Event { event: "ends", detail: format!("with {ended}") });
-                });
+        let mut lines = Lines::read(&mut self.copies, world.now());
+        while let Some((copy, output)) = lines.next() {
+            match output {
+                Output::Line(line) => self.on_line(copy, &line, world),
+                Output::End(ended) => self.on_end(copy, ended, world),
             }
         }
+    }
+
+    fn on_end(&mut self, copy: usize, ended: String, world: &mut Live<'_>) {
+        let was_holding = self.beliefs.borrow().holds(copy);
+        if was_holding {
+            self.progress.activity.push(Activity::Left(copy));
+        }
+        world.speak_as(self.nodes[copy], |context| {
+            self.beliefs.borrow_mut().end(copy, context);
+            context.note(Note::Event { event: "ends", detail: format!("with {ended}") });
+        });
+        let has_given_up = self.observations.losers.remove(&copy) || self.copies[copy].has_failed();
+        if let Some(at) = has_given_up.then(|| self.comeback(copy, world.now())).flatten() {
+            self.progress.restarts.push((copy, at));
+            self.observations.restarted.get_or_insert((copy, ended));
+        }
+    }
+
+    /// Returns when a copy starts again that has ended because of a fault. Many leaders exit when they lose their role.
+    fn comeback(&mut self, copy: usize, now: SimTime) -> Option<SimTime> {
+        if let Some(series) = &mut self.series {
+            return series.active.as_mut()?.restart(self.copies.len(), now);
+        }
+        let is_due = self.scheduler.injections().any(|it| it.has_deposed(copy))
+            && self.progress.comebacks < self.scheduler.injections().count();
+        self.progress.comebacks += usize::from(is_due);
+        is_due.then_some(now + COPY_RESTARTS_AFTER)
     }
 
     fn on_line(&mut self, copy: usize, line: &str, world: &mut Live<'_>) {
@@ -144,18 +184,50 @@ impl Harness<'_> {
         }
         for belief in beliefs {
             self.observations.declare(copy, belief);
-            let has_begun = self.beliefs.borrow().has_begun_early(copy);
-            world
-                .speak_as(node, |context| self.beliefs.borrow_mut().declare(copy, belief, context));
-            match belief {
-                Belief::Acquired { .. } => {
-                    // A second fault in the same hold could undo the harm of the first.
-                    self.progress.activity.extend((!has_begun).then_some(Activity::Acquired(copy)));
-                    self.count_grant(copy, world);
-                }
-                Belief::Released | Belief::Lost => self.leave(copy),
+            self.believe(copy, belief, world);
+        }
+    }
+
+    fn believe(&mut self, copy: usize, belief: Belief, world: &mut Live<'_>) {
+        let has_begun = self.beliefs.borrow().has_begun_early(copy);
+        world.speak_as(self.nodes[copy], |context| {
+            self.beliefs.borrow_mut().declare(copy, belief, context)
+        });
+        let is_grant = matches!(belief, Belief::Acquired { .. });
+        self.steps.line(
+            copy,
+            if is_grant { Phase::Start } else { Phase::Done },
+            &self.beliefs.borrow(),
+        );
+        if is_grant {
+            // A second fault in the same hold could undo the harm of the first.
+            self.progress.activity.extend((!has_begun).then_some(Activity::Acquired(copy)));
+            self.count_grant(copy, world);
+        } else {
+            self.leave(copy);
+        }
+    }
+
+    /// Begins the holds of a program that prints no lines.
+    fn infer_holds(&mut self, requests: &[HttpRequest], world: &mut Live<'_>) {
+        for copy in 0..self.copies.len() {
+            let reads = requests
+                .iter()
+                .any(|it| it.copy == copy && matches!(it.request, ShopRequest::Read { .. }));
+            if self.beliefs.borrow().seems_granted(copy)
+                || reads && self.beliefs.borrow().read_begins_hold(copy)
+            {
+                self.believe(copy, Belief::Acquired { token: None }, world);
             }
         }
+    }
+
+    /// Lets the store hold back the order of this copy, and serve the one that it has held.
+    fn hold_back(&self, late: Option<usize>, world: &mut Live<'_>) {
+        let (store_node, store) = &self.store;
+        world.speak_as(*store_node, |context| {
+            store.borrow_mut().hold_back(late.map(|it| self.nodes[it]), context)
+        });
     }
 
     fn leave(&mut self, copy: usize) {
@@ -204,7 +276,12 @@ impl Harness<'_> {
                     self.observations.has_read_without_token = true
                 }
                 ShopRequest::Write { token, .. } => {
-                    self.observations.has_token_on_order |= token.is_some()
+                    self.observations.has_token_on_order |= token.is_some();
+                    self.observations.has_order_without_token |= token.is_none();
+                    let beliefs = self.beliefs.borrow();
+                    if !beliefs.holds(copy) && !beliefs.owns(copy) {
+                        self.observations.wrote_outside.get_or_insert((copy, world.now()));
+                    }
                 }
                 // Such an order needs no lock. Without one, the order alone is the copy's work.
                 _ if !self.beliefs.borrow().uses_lock() => {
@@ -235,14 +312,16 @@ impl Harness<'_> {
 
     fn schedule_faults(&mut self, world: &mut Live<'_>) -> bool {
         let activity = std::mem::take(&mut self.progress.activity);
+        self.follow_series(&activity, world);
         let beliefs = self.beliefs.borrow();
         let home = beliefs.home().map(|node| world.history().name(node).to_owned());
         let situation = Situation {
             now: world.now(),
             server: home.as_deref(),
-            running: (0..self.copies.len()).filter(|copy| self.copies[*copy].runs()).collect(),
+            running: (0..self.copies.len()).filter(|copy| self.is_alive(*copy)).collect(),
             waiting: beliefs.waiting(),
             is_held: beliefs.is_held(),
+            steps: self.steps.all.len(),
             expiry: beliefs.expiry(),
             bounds: self.bounds,
         };
@@ -256,21 +335,24 @@ impl Harness<'_> {
         let may_inject = self.progress.closing.is_none() || self.scheduler.current().is_some();
         let has_changed = may_inject && self.scheduler.turn(&activity, &situation, world);
         if has_changed {
-            let late = self
-                .scheduler
-                .current()
-                .filter(|it| it.holds_order())
-                .map(|it| self.nodes[it.copy]);
-            let (store_node, store) = &self.store;
-            world.speak_as(*store_node, |context| store.borrow_mut().hold_back(late, context));
+            self.hold_back(
+                self.scheduler.current().filter(|it| it.holds_order()).map(|it| it.copy),
+                world,
+            );
         }
         has_changed
     }
 
+    /// Whether a copy runs, or is about to start again.
+    fn is_alive(&self, copy: usize) -> bool {
+        self.copies[copy].runs() || self.progress.restarts.iter().any(|it| it.0 == copy)
+    }
+
     /// Passes the copies' commands on to the servers.
     fn forward_commands(&mut self, world: &mut Live<'_>) -> bool {
-        let mut senders = self.gateway.borrow_mut().take_senders();
-        if self.progress.closing.is_some() {
+        let senders = self.gateway.borrow_mut().take_senders();
+        let mut senders = self.admit_commands(senders, world);
+        if self.progress.closing.as_ref().is_some_and(|it| it.is_last) {
             let beliefs = self.beliefs.borrow();
             senders.retain(|(node, _)| beliefs.copy(*node).is_some_and(|copy| beliefs.holds(copy)));
         }
@@ -309,15 +391,29 @@ impl Harness<'_> {
             RunClock::Real(_) => (Time::Real, Vec::new()),
             RunClock::Virtual(supervised) => (Time::Virtual, supervised.unrepeatable()),
         };
-        let Self { copies, scheduler, observations, progress: Progress { error, end, .. }, .. } =
-            self;
-        error.map_or(Ok(Ended { copies, scheduler, observations, end, time, unrepeatable }), Err)
+        let Self { copies, mut scheduler, observations, steps, series, progress, .. } = self;
+        let Progress { error, end, closing, .. } = progress;
+        let made = series.map(|it| it.finish(end == Some(End::AllEnded), now)).unwrap_or_default();
+        scheduler.ends.extend(made.iter().flat_map(|it| &it.ends));
+        let closed = closing.map_or(now, |it| it.since);
+        let ended = Ended {
+            copies,
+            scheduler,
+            observations,
+            steps: steps.all,
+            made,
+            end,
+            closed,
+            time,
+            unrepeatable,
+        };
+        error.map_or(Ok(ended), Err)
     }
 }
 
 impl Outside for Harness<'_> {
     fn wait(&mut self, next: Option<SimTime>) -> Option<SimTime> {
-        self.wait_until(next)
+        if self.series.is_some() { self.wait_for_step(next) } else { self.wait_until(next) }
     }
 
     fn hear(&mut self, history: &History, records: &[Record]) {
@@ -326,9 +422,11 @@ impl Outside for Harness<'_> {
             self.fail(TrialError::System(error));
         }
         let protocol = self.gateway.borrow().protocol;
-        let mut beliefs = self.beliefs.borrow_mut();
+        let beliefs = self.beliefs.clone();
+        let mut beliefs = beliefs.borrow_mut();
         let first = history.records().len() - records.len();
         for (id, record) in (first as u32..).map(RecordId).zip(records) {
+            self.hear_step(history, record, &beliefs);
             let is_of_clock =
                 matches!(record.event, Event::ClockJumped { .. } | Event::ClockDrifts { .. });
             self.progress.has_wrong_clock |= is_of_clock;
@@ -339,7 +437,12 @@ impl Outside for Harness<'_> {
                     .note_of(record)
                     .and_then(|note| beliefs.on_note(protocol, history, record, note, unix_time))
                 {
-                    Some(Change::Released(copy)) => self.progress.freed.push(copy),
+                    Some(Change::Released(copy)) => {
+                        self.steps.release(copy);
+                        let ends_hold =
+                            beliefs.holds(copy) && beliefs.state(copy) != State::Holding;
+                        self.progress.freed.extend(ends_hold.then_some(copy));
+                    }
                     Some(Change::Expired) => self.progress.activity.push(Activity::Expired),
                     None => {}
                 }
@@ -349,7 +452,9 @@ impl Outside for Harness<'_> {
             match record.event {
                 Event::Delivered(message) => {
                     // The copy may get the lock with this message, and computes before the harness reads its line.
-                    if !beliefs.holds(copy) {
+                    // A search measures that only in its run without faults.
+                    if !beliefs.holds(copy) && !self.series.as_ref().is_some_and(Series::has_habits)
+                    {
                         self.observations.computing.begin_hold(copy, self.copies[copy].computed());
                     }
                     let message = &history.message(message).message;
@@ -368,10 +473,14 @@ impl Outside for Harness<'_> {
                     self.copies[copy].kill(record.at);
                     self.gateway.borrow_mut().reset_all(record.node);
                     self.shop_clients.borrow_mut()[copy].clear();
+                    self.progress.restarts.retain(|it| it.0 != copy);
+                    self.observations.resume(copy);
                     beliefs.die(copy);
                     self.progress.activity.push(Activity::Left(copy));
                 }
-                Event::Started { incarnation: 1.. } => self.progress.restarts.push(copy),
+                Event::Started { incarnation: 1.. } => {
+                    self.progress.restarts.push((copy, record.at))
+                }
                 Event::Noted(note) => match history.note(note) {
                     Note::StockSeen { stock: 1.., .. } => {
                         if beliefs.holds(copy) {
@@ -383,7 +492,11 @@ impl Outside for Harness<'_> {
                         }
                     }
                     Note::OrderPlaced { .. } => {
-                        self.progress.activity.push(Activity::Ordered(copy))
+                        self.progress.activity.push(Activity::Ordered(copy));
+                        // Without lines and without a lock on the servers, a hold is the time from a read to its order.
+                        self.progress
+                            .freed
+                            .extend((beliefs.infers_holds && !beliefs.has_asked()).then_some(copy));
                     }
                     _ => {}
                 },
@@ -397,14 +510,26 @@ impl Outside for Harness<'_> {
             self.progress.began = Some(world.now());
             (0..self.copies.len()).for_each(|copy| self.start(copy));
         }
-        for copy in std::mem::take(&mut self.progress.restarts) {
-            self.start(copy);
+        let now = world.now();
+        (self.beliefs.borrow_mut().now, self.progress.has_new_fault) = (now, false);
+        let mut requests = Vec::new();
+        match self.progress.turn {
+            Turn::Before(_) => return self.follow_series(&[], world),
+            Turn::After => {}
+            Turn::Whole => {
+                let due: Vec<_> = self.progress.restarts.extract_if(.., |it| it.1 <= now).collect();
+                due.into_iter().for_each(|(copy, _)| self.start(copy));
+                // The requests are read first, so that each line printed before a request has arrived too.
+                requests = self.shop.requests(&mut |stream| self.sockets.watch(stream));
+                self.read_copies(world);
+                if self.series.is_some() {
+                    self.progress.turn = Turn::After;
+                }
+            }
         }
-        self.beliefs.borrow_mut().now = world.now();
-        // The requests are read first, so that each line printed before a request has arrived too.
-        let requests = self.shop.requests(&mut |stream| self.sockets.watch(stream));
-        self.read_copies(world);
         let mut acted = self.end_holds(world);
+        self.infer_holds(&requests, world);
+        let requests = self.admit_requests(requests, world);
         acted |= self.forward_shop_requests(requests, world);
         acted |= self.schedule_faults(world);
         self.update_listeners(world);
@@ -414,6 +539,7 @@ impl Outside for Harness<'_> {
             Some(Err(failure)) => self.fail(TrialError::Ended(failure)),
             None => {}
         }
+        acted |= self.progress.has_new_fault;
         if !acted {
             let end = self.progress.end;
             self.progress.end = end.or_else(|| self.end(world));

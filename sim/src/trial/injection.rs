@@ -7,9 +7,11 @@ use fencepost_faults::Action;
 use serde::Serialize;
 
 use super::End;
-use super::bounds::{Bounds, Expiry, SLOW_RIVAL};
+use super::bounds::{Bounds, Expiry, LONGEST_LEASE, SLOW_RIVAL};
 use super::clocks::{self, ClockFault};
 use super::moments::{Activity, Trigger};
+use super::search::attempt::seconds;
+use super::steps::{Step, whereabouts};
 use super::trouble::Trouble;
 use crate::world::SimTime;
 use crate::world::history::FaultId;
@@ -47,6 +49,8 @@ pub struct Situation<'s> {
     /// The copies that wait for the lock.
     pub waiting: Vec<usize>,
     pub is_held: bool,
+    /// The number of steps so far.
+    pub steps: usize,
     pub expiry: Expiry,
     pub bounds: Bounds,
 }
@@ -59,6 +63,8 @@ pub struct Injection {
     pub clock_fault: Option<ClockFault>,
     pub began: SimTime,
     pub ended: Option<SimTime>,
+    /// The number of steps before it began.
+    steps: usize,
     /// The copy gave the lock back before the pause reached it.
     pub is_missed: bool,
     /// A copy has got the lock since the fault began, maybe after its end.
@@ -98,6 +104,7 @@ impl Injection {
             clock_fault: None,
             began: situation.now,
             ended: None,
+            steps: situation.steps,
             is_missed: false,
             has_later_grant: false,
             server: situation.server.map(str::to_owned),
@@ -195,7 +202,7 @@ impl Injection {
             Trouble::Clock if self.has_left => return true,
             Trouble::Failover => bounds.until_moved(expiry),
             Trouble::MasterDies | Trouble::MasterDiesReplicaBehind => bounds.until_replaced(expiry),
-            _ if self.lease_ends() => expiry.until_taken(),
+            _ if self.lease_ends() => bounds.until_taken(expiry),
             _ => expiry.until_renewed(),
         };
         let is_alone = !situation.running.iter().any(|copy| self.is_rival(*copy));
@@ -231,7 +238,9 @@ impl Injection {
             }
             _ => "Give the copies more work, so that they go on after the fault.",
         };
-        let must_pass_on = self.lease_ends() && matches!(expiry, Expiry::After(_));
+        let must_pass_on = self.lease_ends()
+            && expiry != Expiry::Never
+            && (expiry != Expiry::Unknown || self.length(now) < LONGEST_LEASE);
         let (reason, next_step) = if end != End::AllEnded && calm < SHOWS_WITHIN {
             ("the run ended before it could do harm", "Raise `--limit`.")
         } else if !has_fired {
@@ -280,6 +289,26 @@ impl Injection {
             return None;
         };
         Some(Inconclusive { fault: self.trouble.as_str(), reason, next_step })
+    }
+
+    /// Says in the program's terms what happened to which copy, and where.
+    pub fn sentence(&self, steps: &[Step], now: SimTime) -> String {
+        let steps = if self.trouble == Trouble::Crash { &steps[..self.steps] } else { steps };
+        let (copy, time, place) =
+            (self.copy + 1, seconds(self.length(now)), whereabouts(steps, self.copy, self.steps));
+        match self.trouble {
+            _ if self.holds_order() => format!("The order of copy {copy} was late by {time}."),
+            Trouble::Pause | Trouble::LateWrite => {
+                format!("Copy {copy} stopped for {time} {place}.")
+            }
+            Trouble::Crash => format!("Copy {copy} was killed {place}."),
+            other => format!("Copy {copy} met the fault `{other}` {place}."),
+        }
+    }
+
+    /// Whether a copy has lost the lock to another one by this fault.
+    pub fn has_deposed(&self, copy: usize) -> bool {
+        self.copy == copy && self.succeeded.is_some()
     }
 
     /// Returns a line such as `pause at 1.414s: buyer-1 stopped for 2.024s`.

@@ -24,12 +24,14 @@
 //! ```text
 //! run           builds the world of a run    supervised    virtual time
 //! harness       links the copies to it       wiring        the state that both sides share
-//! hunt          many seeds                   margins       the smallest faults that break the program
+//! hunt          many seeds                   search        every fault of `check` at every kind of step
 //! workers       runs on all cores            fixed_faults  faults at fixed times
 //! scheduler     injects the faults           trouble       their names
 //! moments       when a fault begins          injection     when it ends
 //! clocks        the rounds of `clock`        bounds        how long runs, faults and waits may last
 //! beliefs       what copies believe          protocol      the lines in which they say it
+//! steps         their requests and answers   lines         the order of their lines
+//! seen          what the judge cannot know   leftovers     a lock that stays after `released`
 //! shop          the shop over HTTP           store, shop_client  the shop in the simulation
 //! copies        the copies and their output  ports         each copy's addresses of the servers
 //! conclusion    the verdict                  simulated     the same failure in a simulated run
@@ -50,8 +52,8 @@ mod hooks;
 #[doc(hidden)]
 pub mod hunt;
 mod injection;
-#[doc(hidden)]
-pub mod margins;
+mod leftovers;
+mod lines;
 mod moments;
 mod observations;
 mod ports;
@@ -59,10 +61,14 @@ mod protocol;
 mod report;
 mod run;
 mod scheduler;
+#[doc(hidden)]
+pub mod search;
+mod seen;
 mod settings;
 mod shop;
 mod shop_client;
 mod simulated;
+mod steps;
 mod store;
 mod supervised;
 mod text;
@@ -89,7 +95,9 @@ use self::hooks::Hooks;
 pub use self::hooks::Verification;
 pub use self::injection::Inconclusive;
 pub use self::report::{Repeats, TrialReport, json, page};
+use self::search::active::Made;
 pub use self::settings::Settings;
+use self::steps::Step;
 pub use self::text::closing;
 #[doc(hidden)]
 pub use self::text::{complaint, replayed, text};
@@ -98,6 +106,7 @@ pub use self::trouble::{Trouble, UnknownTrouble};
 #[doc(hidden)]
 pub use self::workers::Workers;
 use crate::backends::protocol::RequestForm;
+use crate::check::GroupReport;
 use crate::judge::Level;
 use crate::processes::reaper::Reaper;
 use crate::scenario::{Backend, Outcome, Scenario};
@@ -157,8 +166,22 @@ pub struct Trial {
     /// The server that has last granted the lock.
     home: Option<String>,
     expiry: Expiry,
-    /// Whether a copy has believed in its lock after the lease had ended on the server.
-    is_exposed: bool,
+    settings: Settings,
+    steps: Vec<Step>,
+    /// The attempts of a search.
+    made: Vec<Made>,
+    /// The least fault that breaks the program, and the fault of this run if that is worse. Each has its moment.
+    causes: Vec<String>,
+    /// The results of the search that this run stands for, and how much that search has tried.
+    groups: Vec<GroupReport>,
+    extent: Option<String>,
+    /// The warnings about a write outside of a hold, and about a lock that stays.
+    misuses: Vec<String>,
+    has_unfenced_order: bool,
+    /// Whether each hold has followed a grant that fencepost has seen.
+    are_grants_seen: bool,
+    /// Whether no copy has printed a line of the protocol.
+    is_silent: bool,
     /// The form of the command that brought a copy the lock.
     form: Option<RequestForm>,
     /// A line about each fault that has begun.
@@ -181,6 +204,16 @@ impl Trial {
     /// Returns whether the run has a violation that [`Settings::accept`] does not name.
     pub fn has_failed(&self) -> bool {
         !self.scenario.is_met_by(&self.outcome.verdict)
+    }
+
+    fn is_data_judged(&self) -> bool {
+        self.outcome.verdict.books.sold > 0 || self.verification.is_some()
+    }
+
+    /// Returns the settings that repeat this run.
+    #[doc(hidden)]
+    pub const fn settings(&self) -> &Settings {
+        &self.settings
     }
 
     /// Compares the run with another one of the same settings. Returns whether both are the same run in virtual time.
@@ -250,25 +283,17 @@ impl Trials {
     ///
     /// The program does not start, [`Settings::setup`] fails, or the operating system refuses something.
     pub fn run(&self, stop: &UnixStream) -> Result<Trial, TrialError> {
-        self.run_with_progress(stop, &mut |_| {})
-    }
-
-    /// Runs the program as [`Trials::run`] does, and reports its progress several times a second.
-    #[doc(hidden)]
-    pub fn run_with_progress(
-        &self,
-        stop: &UnixStream,
-        on_progress: &mut dyn FnMut(&str),
-    ) -> Result<Trial, TrialError> {
-        self.run_with(&self.settings, stop, on_progress)
+        self.run_with(&self.settings, stop, &mut |_| {})
     }
 
     fn takes_real_time(&self) -> bool {
         self.settings.time == Some(Time::Real) || self.needs_real_time.get().is_some()
     }
 
-    /// Runs the program in the time that the settings ask for, or in the one that can judge it.
-    fn run_with(
+    /// Runs the program in the time that the settings ask for, or in the one that can judge it. It reports its
+    /// progress several times a second.
+    #[doc(hidden)]
+    pub fn run_with(
         &self,
         settings: &Settings,
         stop: &UnixStream,
@@ -317,6 +342,19 @@ impl Trials {
             verification = hooks.verify(command)?;
             ended.end = ended.end.filter(|_| verification.is_some());
         }
-        Ok(conclude(settings, run, &beliefs, ended, verification))
+        let trial = conclude(settings, run, &beliefs, ended, verification);
+        let has_data = trial.has_used_shop
+            || settings.verify.is_some() && trial.copies.iter().all(|it| !it.failed);
+        let is_first =
+            !settings.infers_holds && trial.made.is_empty() && trial.end != End::Interrupted;
+        if is_first && trial.is_silent && !trial.has_grants && has_data {
+            return self.run_in(
+                time,
+                &Settings { infers_holds: true, ..settings.clone() },
+                stop,
+                on_progress,
+            );
+        }
+        Ok(trial)
     }
 }

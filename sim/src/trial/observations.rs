@@ -39,6 +39,15 @@ pub struct Observations {
     pub has_token_on_read: bool,
     pub has_read_without_token: bool,
     pub has_token_on_order: bool,
+    pub has_order_without_token: bool,
+    /// The first copy that has sent an order outside of a hold, and when.
+    pub wrote_outside: Option<(usize, SimTime)>,
+    /// Whether a copy has printed a line of the protocol.
+    pub has_lines: bool,
+    /// The copies whose last hold has ended with the line `lost`.
+    pub losers: BTreeSet<usize>,
+    /// The first copy that has started again, and how it had ended.
+    pub restarted: Option<(usize, String)>,
 }
 
 /// The CPU time under the lock. In virtual time, it uses up no lease.
@@ -64,6 +73,12 @@ impl Computing {
 
 impl Observations {
     pub fn declare(&mut self, copy: usize, belief: Belief) {
+        self.has_lines = true;
+        match belief {
+            Belief::Acquired { .. } => _ = self.losers.remove(&copy),
+            Belief::Lost => _ = self.losers.insert(copy),
+            Belief::Released => {}
+        }
         let open = self.unreleased.entry(copy).or_default();
         match belief {
             Belief::Acquired { .. } => *open += 1,
@@ -84,6 +99,10 @@ impl Observations {
 
     pub fn pause(&mut self, copy: usize, now: SimTime) {
         self.stopped.insert(copy, now);
+    }
+
+    pub fn is_paused(&self, copy: usize) -> bool {
+        self.stopped.contains_key(&copy)
     }
 
     pub fn resume(&mut self, copy: usize) {

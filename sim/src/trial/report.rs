@@ -8,6 +8,7 @@ use serde::Serialize;
 
 use super::text::{closing, ending, headline, replayed};
 use super::{CopyReport, Doubt, End, Inconclusive, OutputLine, Time, Trial, Verification};
+use crate::check::GroupReport;
 use crate::judge::Level;
 use crate::report::RunReport;
 use crate::report::html::{self, Shown};
@@ -34,6 +35,8 @@ pub struct TrialReport<'a> {
     pub run: RunReport<'a>,
     /// How bad the result is.
     pub level: Level,
+    /// The level of each group of faults. It is empty if the user has named the faults.
+    pub groups: &'a [GroupReport],
     /// Remarks for the user besides the verdict.
     pub warnings: &'a [String],
     /// The reasons why the run could not have shown every failure.
@@ -71,6 +74,7 @@ pub fn json(
     let report = TrialReport {
         run: RunReport::new(&trial.scenario, &trial.outcome),
         level: trial.level(),
+        groups: &trial.groups,
         warnings: &trial.warnings,
         doubts: &trial.doubts,
         verification: trial.verification.as_ref(),

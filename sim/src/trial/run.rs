@@ -13,11 +13,13 @@ use fencepost_models::shop::store::Books;
 use super::beliefs::Beliefs;
 use super::bounds::Bounds;
 use super::copies::CopyProcess;
-use super::harness::{Ended, Harness, Progress, RunClock};
+use super::harness::{Ended, Harness, LATENCY, Progress, RunClock};
 use super::observations::Observations;
 use super::ports::{self, Ports};
 use super::scheduler::{FaultScheduler, Targets};
+use super::search::series::Series;
 use super::shop::Shop;
+use super::steps::Steps;
 use super::store::{ShopStore, StoreNode};
 use super::supervised::Supervised;
 use super::wiring::Wiring;
@@ -74,10 +76,13 @@ impl Trials {
             let wiring = wiring.clone();
             world.add_client(&names[usize::from(node.0)], move |_| wiring.copy_node(copy));
         }
+        wiring.beliefs.borrow_mut().infers_holds = settings.infers_holds;
+        let plan = settings.series.as_ref().filter(|_| time == Time::Virtual);
+        let latency = if plan.is_some() { LATENCY } else { Duration::ZERO };
         for copy in &nodes {
             for other in (0..nodes[0].0).map(NodeId) {
                 for (from, to) in [(*copy, other), (other, *copy)] {
-                    world.set_latency(LinkId { from, to }, Latency::Fixed(Duration::ZERO));
+                    world.set_latency(LinkId { from, to }, Latency::Fixed(latency));
                 }
             }
         }
@@ -109,8 +114,10 @@ impl Trials {
         });
         let copies = copies.collect::<Result<_, TrialError>>()?;
         let mut harness = Harness {
-            bounds: Bounds::of(settings),
-            lets_holder_finish: settings.verify.is_some(),
+            bounds: Bounds::of(settings, time),
+            is_verified: settings.verify.is_some(),
+            series: plan.map(|plan| Series::new(plan, settings.verify.is_some())),
+            steps: Steps::default(),
             fixed_faults: settings.fixed_faults.as_ref(),
             sockets,
             gateway: wiring.gateway,

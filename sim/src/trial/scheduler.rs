@@ -26,14 +26,14 @@ const DELAY: Duration = Duration::from_secs(1);
 const LAG: Duration = Duration::from_secs(2);
 
 /// The lag ends if it keeps the lock from all copies for this long: they may wait for a replica.
-const LONGEST_LAG: Duration = Duration::from_secs(7);
+pub const LONGEST_LAG: Duration = Duration::from_secs(7);
 
 /// A run repeats at most this many faults that came at the wrong moment.
 const MOST_RETRIES: usize = 5;
 
 /// The message that a late write names. No message of the world has this name, so the network holds
 /// nothing: it could not let a message go on an event. The store holds the order.
-const ORDER: &str = "order";
+pub const ORDER: &str = "order";
 
 /// The nodes that faults can hit.
 pub struct Targets {
@@ -78,7 +78,7 @@ struct Lag {
 
 /// The faults of one run.
 pub struct FaultScheduler {
-    targets: Targets,
+    pub targets: Targets,
     left: VecDeque<Trouble>,
     pub moments: Moments,
     current: Option<Injection>,
@@ -90,7 +90,7 @@ pub struct FaultScheduler {
     /// The faults of the current round of `clock` that end with it.
     wrong_clocks: Vec<FaultId>,
     /// The faults that had no length, and when the scheduler ended each.
-    ends: Vec<(FaultId, SimTime)>,
+    pub ends: Vec<(FaultId, SimTime)>,
     /// The end of the last fault.
     calm_since: SimTime,
 }
@@ -323,7 +323,7 @@ impl FaultScheduler {
                 outcome.fault.length =
                     Some(outcome.fault.length.map_or(length, |most| most.min(length)));
             }
-            if matches!(outcome.fault.action, Action::HoldMessage { .. }) {
+            if matches!(outcome.fault.action, Action::HoldMessage { message: Some(_), .. }) {
                 (outcome.fired, outcome.hits) = (true, 1);
             }
             let kind = outcome.fault.kind();

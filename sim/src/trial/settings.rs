@@ -4,14 +4,16 @@ use std::ffi::OsString;
 use std::time::Duration;
 
 use fencepost_faults::Action;
+use fencepost_search::fault;
 
 use super::copies::readable;
 use super::fixed_faults::FixedFaults;
+use super::search::series::Plan;
 use super::time::Time;
 use super::trouble::Trouble;
-use crate::check::parts::fault;
+use crate::check::parts::changed;
 use crate::judge::ViolationKind;
-use crate::scenario::{Backend, Deployment, Scenario};
+use crate::scenario::{Backend, Deployment, Recipe, Scenario};
 use crate::world::SimTime;
 
 const STOCK: u64 = 10;
@@ -54,6 +56,10 @@ pub struct Settings {
     pub time: Option<Time>,
     /// Faults at fixed times, in place of the troubles.
     pub(super) fixed_faults: Option<FixedFaults>,
+    /// The attempts of a search, in place of the troubles. They need virtual time.
+    pub(super) series: Option<Plan>,
+    /// Whether the program prints no lines, so that its holds follow from its requests.
+    pub(super) infers_holds: bool,
 }
 
 impl Settings {
@@ -79,6 +85,8 @@ impl Settings {
             verify: None,
             time: None,
             fixed_faults: None,
+            series: None,
+            infers_holds: false,
         }
     }
 
@@ -86,6 +94,36 @@ impl Settings {
     #[doc(hidden)]
     pub fn usual_stock(&self) -> u64 {
         if self.troubles.contains(&Trouble::Clock) { 2 * STOCK } else { STOCK }
+    }
+
+    /// Returns the settings of the run without faults with which a search begins.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn calm(&self) -> Self {
+        Self { troubles: Vec::new(), max_wait: None, series: Some(Plan::default()), ..self.clone() }
+    }
+
+    /// Sets keys of the simulated servers, each as `backend.KEY=VALUE`.
+    #[doc(hidden)]
+    pub fn set_up_servers(&mut self, keys: &[String]) -> Result<(), String> {
+        let is_of_servers = |key: &&String| key.trim().to_ascii_lowercase().starts_with("backend.");
+        if let Some(other) = keys.iter().find(|key| !is_of_servers(key)) {
+            return Err(format!(
+                "`{}`: accepted are the keys of the servers, such as backend.persistence=aof-always. Your program sets up its own lock",
+                readable(other)
+            ));
+        }
+        let backend = Some(self.backend.clone());
+        let lock = Recipe::list().iter().find(|it| it.is_lock() && it.fits(backend.as_ref()));
+        let scenario = Scenario::default().but(|s| {
+            (s.backend, s.deployment) = (backend.clone(), self.deployment.clone());
+            s.lock = lock.unwrap_or(&s.lock).clone();
+        });
+        let scenario = changed(&scenario, keys).map_err(|error| error.to_string())?;
+        let same = scenario.backend.filter(|it| it.as_str() == self.backend.as_str());
+        self.backend = same.ok_or("`--on` names the kind of the servers")?;
+        self.deployment = scenario.deployment;
+        Ok(())
     }
 
     /// Stops one copy at a fixed time, for the benchmark.

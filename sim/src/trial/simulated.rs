@@ -47,15 +47,23 @@ impl Trial {
             .recipe()
             .filter(|_| !kinds.is_empty() && !kinds.contains(&VERIFY) && !has_death)?;
         let lease = recipe.lease().unwrap_or_default();
+        // The recipe uses its lock correctly. So it shows no failure that needs no fault, or only a short one.
+        let last = self.last_fault().filter(|_| self.made.is_empty() && self.misuses.is_empty())?;
+        let first = self.outcome.run.faults.iter().filter_map(|it| it.began_at).min()?;
+        let is_short =
+            outlasts_lease(&last) && last.length < self.scenario.lock.lease().map(|it| it / 2);
+        if is_short || self.outcome.verdict.violations.iter().any(|it| it.at < first) {
+            return None;
+        }
         let scenario = scenario.but(|s| s.lock = recipe);
-        let mut plans = vec![self.last_fault().as_slice().to_vec(), self.outcome.plan.clone()];
+        let mut plans = vec![vec![last], self.outcome.plan.clone()];
         plans.dedup();
         plans.into_iter().find_map(|plan| {
             let faults = plan.into_iter().zip(1..).map(|(fault, nth)| at_read(fault, nth, lease));
             let scenario = scenario.clone().but(|s| s.faults = faults.collect());
             let shows = |seed: &u64| {
                 let outcome = scenario.run_for_verdict(*seed);
-                outcome.is_ok_and(|outcome| outcome.verdict.kinds().is_superset(&kinds))
+                outcome.is_ok_and(|outcome| outcome.verdict.kinds() == kinds)
             };
             let seed = (0..SEEDS).take_while(|_| !is_stopped(stop)).find(shows)?;
             let expect = scenario.run(seed).ok()?.verdict.kinds();
@@ -92,6 +100,11 @@ impl Trial {
     }
 }
 
+/// Whether a fault breaks a correct lock only if it outlasts the lease.
+fn outlasts_lease(fault: &Fault) -> bool {
+    matches!(fault.kind(), FaultKind::Pause | FaultKind::Partition | FaultKind::HoldMessage)
+}
+
 /// Lets a fault of a trial begin at the `nth` read of a simulated buyer.
 fn at_read(mut fault: Fault, nth: u32, lease: Duration) -> Fault {
     let node = fault.action.nodes().first().map(|node| (*node).to_owned());
@@ -102,7 +115,7 @@ fn at_read(mut fault: Fault, nth: u32, lease: Duration) -> Fault {
         *message = Some("write".to_owned());
     }
     // The recipe may have a longer lease than the program, or a lease that has just begun.
-    if matches!(fault.kind(), FaultKind::Pause | FaultKind::Partition | FaultKind::HoldMessage) {
+    if outlasts_lease(&fault) {
         fault.length = fault.length.map(|length| length.max(lease + MARGIN));
     }
     fault

@@ -148,6 +148,10 @@ impl Control for Program {
         self.shared.borrow_mut().supervisor.set_clock_rate(self.id, ppm.into());
     }
 
+    fn take_line_numbers(&self) -> Vec<u64> {
+        self.shared.borrow_mut().supervisor.take_line_numbers(self.id)
+    }
+
     fn computed(&self) -> Option<Duration> {
         Some(self.shared.borrow().supervisor.computed(self.id))
     }

@@ -11,23 +11,33 @@ use super::doubts::USE_REAL_REDIS;
 use super::{CopyReport, End, Time, Trial};
 use crate::judge::{self, Hold, HoldEnd, Level, ViolationKind};
 use crate::report::parts;
-use crate::writing::paint::{PAGE_WIDTH, Painter, label, printable};
+use crate::writing::paint::{PAGE_WIDTH, Painter, Styled as _, label, printable};
 use crate::writing::words;
 
 /// A copy that has the lock for this long at the end of a run will not give it back.
 const LONG_HOLD: Duration = Duration::from_secs(5);
 
-/// Returns the timeline, the verdict and the command `replay`.
+/// The rows of a short timeline.
+const FEW_ROWS: usize = 18;
+
+/// Returns the cause, the timeline, the verdict and the command `replay`.
 #[doc(hidden)]
-pub fn text(trial: &Trial, replay: &str, colour: bool, width: usize) -> String {
+pub fn text(trial: &Trial, replay: &str, is_full: bool, colour: bool, width: usize) -> String {
     written(colour, width, |painter| {
         painter.paragraph("", Style::new().bold(), &trial.scenario.title)?;
+        causes(painter, trial)?;
         painter.paragraph("", Style::new().dimmed(), &setting(trial))?;
         painter.end_line()?;
-        parts::write_timeline(painter, &trial.outcome)?;
-        painter.end_line()?;
+        // No single run explains why a search has passed.
+        let has_run = is_full || trial.extent.is_none() || trial.has_failed();
+        if has_run {
+            parts::write_timeline(painter, &trial.outcome, (!is_full).then_some(FEW_ROWS))?;
+            painter.end_line()?;
+        }
         verdict(painter, trial)?;
-        measures(painter, trial)?;
+        if is_full || trial.groups.is_empty() {
+            measures(painter, trial)?;
+        }
         remarks(painter, trial)?;
         let replay: String = replay.chars().map(printable).collect();
         painter.plain(&format!("{}{replay}\n", label("replay")))
@@ -38,8 +48,14 @@ pub fn text(trial: &Trial, replay: &str, colour: bool, width: usize) -> String {
 /// that failed.
 pub fn closing(trial: &Trial) -> String {
     written(false, PAGE_WIDTH, |painter| {
-        verdict(painter, trial).and_then(|()| remarks(painter, trial))
+        causes(painter, trial)?;
+        verdict(painter, trial)?;
+        remarks(painter, trial)
     })
+}
+
+fn causes<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result {
+    trial.causes.iter().try_for_each(|it| painter.paragraph("", trial.level().style().bold(), it))
 }
 
 /// Names the kind of time, with the reason for it.
@@ -64,7 +80,8 @@ pub fn replayed(trial: &Trial) -> Option<(&'static str, String)> {
 /// Returns the message and the help of an error, if no copy has ever had the lock.
 #[doc(hidden)]
 pub fn complaint(trial: &Trial) -> Option<(String, String)> {
-    if trial.has_grants || trial.end == End::Interrupted {
+    let is_judged = trial.settings.infers_holds && !trial.steps.is_empty();
+    if trial.has_grants || is_judged || trial.end == End::Interrupted {
         return None;
     }
     let failed = trial.copies.iter().find(|copy| copy.failed);
@@ -88,6 +105,8 @@ pub fn complaint(trial: &Trial) -> Option<(String, String)> {
         true => format!("{} printed nothing", copy.name),
         false => format!("{} printed:\n{}", copy.name, lines.join("\n")),
     };
+    let hint = "Print that line, or let the shop or `--verify` judge the data. A test runner may hide the output: pytest needs `-s`.";
+    let refusal = refusal.chain(failed.is_none().then(|| hint.to_owned()));
     let reason =
         trial.time_reason.iter().map(|reason| format!("The run took real time, because {reason}."));
     Some((message, reason.chain(refusal).chain([printed]).collect::<Vec<_>>().join("\n")))
@@ -122,7 +141,7 @@ fn setting(trial: &Trial) -> String {
 
 /// Returns the meaning of the trial's level, as a sentence.
 pub fn headline(trial: &Trial) -> &'static str {
-    let is_data_judged = trial.outcome.verdict.books.sold > 0 || trial.verification.is_some();
+    let is_data_judged = trial.is_data_judged();
     let is_only_token =
         trial.outcome.verdict.kinds().into_iter().eq([ViolationKind::TokenRegression]);
     match trial.level() {
@@ -157,6 +176,14 @@ fn verdict<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result
         style,
         &format!("{}: {}", trial.level(), headline(trial)),
     )?;
+    let groups = trial.groups.iter().map(|it| {
+        match it.cause.as_ref().filter(|cause| trial.doubts.iter().all(|it| it.cause != **cause)) {
+            Some(cause) => format!("{}: {} ({cause})", it.name, it.level),
+            None => format!("{}: {}", it.name, it.level),
+        }
+    });
+    list(painter, "groups", &groups.collect::<Vec<_>>())?;
+    list(painter, "tried", trial.extent.as_slice())?;
     for doubt in &trial.doubts {
         painter.paragraph(&label("untested"), plain, &doubt.cause)?;
         painter.paragraph(&label("next step"), plain, &doubt.next_step)?;
@@ -197,8 +224,12 @@ fn measures<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Resul
     list(painter, "books", trial.has_used_shop.then_some(books).as_slice())?;
     list(painter, "holders", &[holders])?;
     list(painter, "waits", &waits)?;
-    list(painter, "faults", trial.injections.is_empty().then(|| "none".to_owned()).as_slice())?;
-    list(painter, "faults", &trial.injections)
+    let faults: Vec<String> = match (&trial.injections[..], &trial.outcome.plan[..]) {
+        ([], []) => vec!["none".to_owned()],
+        ([], plan) => plan.iter().map(ToString::to_string).collect(),
+        (lines, _) => lines.to_vec(),
+    };
+    list(painter, "faults", &faults)
 }
 
 fn remarks<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result {

@@ -19,6 +19,7 @@ mod released;
 mod settings;
 mod shrink;
 mod try_program;
+mod try_search;
 mod virtual_time;
 mod waits;
 

@@ -64,7 +64,8 @@ fn a_paused_holder_oversells_unless_its_token_is_checked() {
 }
 
 fn a_paused_holder_oversells(time: &str) {
-    let output = worker(&["--time", time, "--format", "json"], &[]);
+    let long = ["--faults", "pause,late-write", "--time", time, "--format", "json"];
+    let output = worker(&long, &[]);
     let report = json(&output);
     assert_eq!(report["time"], time);
     assert_eq!(output.status.code(), Some(1));
@@ -80,7 +81,7 @@ fn a_paused_holder_oversells(time: &str) {
         assert!(report.get(key).is_some(), "{key}");
     }
 
-    let output = worker(&["--time", time, "--format", "json", "--accept", "overlaps"], &["token"]);
+    let output = worker(&[&long[..], &["--accept", "overlaps"]].concat(), &["token"]);
     assert_eq!(output.status.code(), Some(0));
     let report = json(&output);
     assert_eq!(report["as_expected"], true);
@@ -112,7 +113,11 @@ fn a_fault_that_shows_nothing_is_named() {
         return;
     }
     for (options, own, reason) in [
-        (["--limit", "6s"], "lease=30000", "it ended before another copy could get the lock"),
+        (
+            ["--limit=6s", "--faults=pause,late-write"],
+            "lease=30000",
+            "it ended before another copy could get the lock",
+        ),
         (["--faults", "drop-connection"], "brief", "it had no effect"),
     ] {
         let output = worker(&[&["--format", "json"], &options[..]].concat(), &[own]);

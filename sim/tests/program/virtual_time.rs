@@ -234,12 +234,13 @@ fn a_restart_harms_a_copy_that_is_slow_within_its_limits() {
     let report =
         json(&tried(&format!("--margins --stock 6 --assume {limits} --format json"), "brief"));
     assert_eq!(named(&report, "margins", "pause")["level"], "holds", "{report:#}");
-    // A copy that meets the dead server ends with an error.
-    assert_eq!(named(&report, "cases", "server-killed")["level"], "not-judged", "{report:#}");
+    assert_eq!(named(&report, "cases", "server-killed")["level"], "holds", "{report:#}");
     let all = named(&report, "cases", "all-limits");
     assert_eq!(all["level"], "loses-data", "{all:#}");
     assert!(
-        all["cause"].as_str().is_some_and(|it| it.starts_with("a killed server, while")),
+        all["cause"].as_str().is_some_and(
+            |it| it.contains("a killed server") && it.contains("stopped before its write")
+        ),
         "{all:#}"
     );
 }
@@ -249,7 +250,10 @@ fn what_needs_virtual_time_is_refused_without_it() {
     for (options, reason) in [
         ("--time real --faults clock", "`clock` needs virtual time"),
         ("--time real --margins", "`--margins` needs virtual time"),
-        ("--assume pause=1s", "--margins"),
+        ("--time real --assume everyday", "`--assume` needs virtual time"),
+        ("--faults long-outage --seeds 5", "use `--seed`"),
+        ("--set lock.ttl=5s", "the keys of the servers"),
+        ("--set backend.persistence=disk", "aof-always"),
         ("--margins --assume pause=1", "write a time with its unit"),
         ("--margins --assume pause=3h", "limits of up to"),
         ("--seeds 5 --format html", "text and json"),

@@ -9,7 +9,7 @@ use super::case::Worst;
 use crate::attempt::Attempt;
 use crate::base::AT_ONCE;
 use crate::choice::Conditions;
-use crate::place::Spot;
+use crate::spot::Spot;
 use crate::table::NO_FAULT;
 
 /// Clients come seldom under this number of seeds. They stay away for up to this many times the bound of a stuck lock.

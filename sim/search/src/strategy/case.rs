@@ -8,8 +8,8 @@ use fencepost_world::judge::Level;
 use super::{BATCH, ENOUGH_EVENTS, Field, label, whole_millis};
 use crate::attempt::{Attempt, Shown, SlowWrite, Tally, Wanted};
 use crate::base::part;
-use crate::place::Spot;
 use crate::search::Limits;
+use crate::spot::Spot;
 
 /// The result of one case.
 #[derive(Clone, Debug, Default)]

@@ -13,7 +13,8 @@ use crate::attempt::{Attempt, Shown, Tally, Wanted};
 use crate::base::Base;
 use crate::choice::Conditions;
 use crate::moments::Kind;
-use crate::place::{Spot, is_of_clock};
+use crate::place::is_of_clock;
+use crate::spot::Spot;
 use crate::table::EVERYDAY;
 
 /// The worst kind of moment is tried under at most this many more seeds. Each meets the servers' ticks at another phase.
@@ -167,7 +168,7 @@ pub fn smallest(
 }
 
 /// Returns the sizes of a margin in ascending order.
-fn ladder(rows: &[Row], most: Duration) -> Vec<Duration> {
+pub fn ladder(rows: &[Row], most: Duration) -> Vec<Duration> {
     let Some(Sizes::Margin(factor)) = rows.first().map(|row| row.sizes) else { return vec![most] };
     let sizes = std::iter::successors(Some(EVERYDAY), |size| Some(*size * factor));
     sizes.take_while(|size| *size < most - most / 4).chain([most]).collect()

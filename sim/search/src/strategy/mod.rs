@@ -14,7 +14,7 @@ use rayon::prelude::*;
 use crate::attempt::{Attempt, Shown, Tally, Wanted};
 use crate::base::Base;
 use crate::choice::CHOSEN_PAIRS;
-use crate::place::Spot;
+use crate::spot::Spot;
 use crate::subject::Subject;
 
 /// A margin or a case ends early when its runs have taken this many events. It is then not judged.
@@ -78,7 +78,7 @@ impl<'f> Field<'f> {
                 number,
             })
         });
-        spots.filter(|spot| spot.matters_to(row)).collect()
+        spots.filter(|spot| spot.moment.matters_to(row, facts)).collect()
     }
 
     /// Whether a fault of this size is tried at a spot.

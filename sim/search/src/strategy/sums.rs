@@ -71,14 +71,14 @@ fn pause_first(
     let mut placed = spot.calm();
     // A sum can be harmless where one of its parts is not.
     if !write.pause.is_zero() && field.allows(&spot, write.pause) {
-        spot.add(&mut placed, &PAUSE, at, Some(write.pause))?;
+        spot.scene().add(&mut placed, &PAUSE, at, Some(write.pause))?;
         attempt.with_each_rival(&placed);
     }
     let resumes = placed.over.saturating_sub(INSTANT);
     let servers = Row { target: spot.facts.clock_servers(), ..SERVER_AHEAD };
     for (row, at, size) in [(&servers, at, write.clock), (&CUT, resumes, cut)] {
         if !size.is_zero() && (row.target != Target::Client || field.allows(&spot, size)) {
-            spot.add(&mut placed, row, at, Some(size));
+            spot.scene().add(&mut placed, row, at, Some(size));
         }
     }
     match write.late {

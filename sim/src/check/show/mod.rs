@@ -11,4 +11,4 @@ mod text;
 pub(super) use self::overview::questions;
 pub use self::overview::{Overview, overview};
 pub use self::page::{PAGE_STYLE, page, page_body};
-pub use self::text::{TextOptions, cures_text, head_text, tables, text};
+pub use self::text::{TextOptions, cures_text, group_table, head_text, tables, text};

@@ -10,7 +10,7 @@ use super::rows::{self, CASE_COLUMNS, MARGIN_COLUMNS};
 use super::short;
 use crate::check::rates::table;
 use crate::check::report::CheckReport;
-use crate::check::{Case, LostLock, Margin};
+use crate::check::{Case, GroupReport, LostLock, Margin};
 use crate::judge::Level;
 use crate::writing::paint::Styled as _;
 use crate::writing::paint::{PAGE_WIDTH, Painter};
@@ -113,11 +113,7 @@ fn table(screen: &mut Screen<'_>, head: &[&str], rows: Vec<Row>) -> fmt::Result 
 }
 
 fn results(screen: &mut Screen<'_>, report: &CheckReport) -> fmt::Result {
-    table(
-        screen,
-        &rows::GROUP_COLUMNS,
-        report.groups.iter().map(|it| row((rows::group_cells(it), it.level))).collect(),
-    )?;
+    group_table(screen, &report.groups)?;
     let (head, margins) = short::margins(report);
     let head: Vec<&str> = head.iter().map(String::as_str).collect();
     let width = margins.iter().map(|(cells, _)| cells[0].width()).max().unwrap_or_default() + 2;
@@ -157,6 +153,15 @@ pub fn tables(
         below: None,
     };
     table(screen, &CASE_COLUMNS, cases.iter().map(case).collect())
+}
+
+pub fn group_table(screen: &mut Screen<'_>, groups: &[GroupReport]) -> fmt::Result {
+    let row = |it: &GroupReport| Row {
+        cells: rows::group_cells(it),
+        style: it.level.style(),
+        below: None,
+    };
+    table(screen, &rows::GROUP_COLUMNS, groups.iter().map(row).collect())
 }
 
 fn rates(screen: &mut Screen<'_>, report: &CheckReport) -> fmt::Result {

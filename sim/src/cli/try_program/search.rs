@@ -1,4 +1,4 @@
-//! `fencepost try --seeds` and `fencepost try --margins`: many runs of one program.
+//! Many runs of one program: a hunt, or a search of faults.
 
 use std::io::Write as _;
 use std::num::NonZeroUsize;
@@ -8,10 +8,11 @@ use std::path::Path;
 
 use fencepost::check::Assumed;
 use fencepost::judge::Level;
+use fencepost::trial::search::Scope;
 use fencepost::trial::{self, Settings, Trial, Trials, Workers};
 use miette::{IntoDiagnostic as _, Report};
 
-use super::{Arguments, Ending, TrialFormat, output, replay, spinner};
+use super::{Arguments, Ending, Faults, TrialFormat, output, replay, spinner};
 
 /// A search that has had its first run.
 pub struct Search<'s> {
@@ -23,8 +24,10 @@ pub struct Search<'s> {
 
 impl Search<'_> {
     pub fn hunt(&self, first: (&Trials, Trial), seeds: &Range<u64>) -> Result<Ending, Report> {
-        let replay =
-            |seed, troubles: &[_]| replay(self.arguments, seed, troubles, self.settings.stock);
+        let replay = |seed, troubles: &[_]| {
+            let faults = Faults { troubles: troubles.to_vec(), ..Faults::default() };
+            replay(self.arguments, seed, Some(&faults), self.settings.stock)
+        };
         let hunt = self
             .watched(|workers| trial::hunt::hunt(workers, first, seeds, &replay))?
             .into_diagnostic()?;
@@ -40,9 +43,19 @@ impl Search<'_> {
         })
     }
 
-    pub fn margins(&self, calm: (&Trials, Trial), assumed: &Assumed) -> Result<Ending, Report> {
+    pub fn verdict(&self, trials: &Trials, calm: &Trial, scope: &Scope) -> Result<Trial, Report> {
+        self.watched(|workers| trial::search::verdict(workers, trials, calm, scope))?
+            .into_diagnostic()
+    }
+
+    pub fn margins(
+        &self,
+        trials: &Trials,
+        calm: &Trial,
+        assumed: &Assumed,
+    ) -> Result<Ending, Report> {
         let answer = self
-            .watched(|workers| trial::margins::margins(workers, calm, assumed))?
+            .watched(|workers| trial::search::margins(workers, trials, calm, assumed))?
             .into_diagnostic()?;
         // A part of the search would show margins that are too large.
         if trial::is_stopped(self.stop) {
@@ -51,7 +64,7 @@ impl Search<'_> {
         self.write(&|colour| answer.text(colour), serde_json::to_string_pretty(&answer))?;
         Ok(match answer.kinds.iter().all(|kind| self.settings.accept.contains(kind)) {
             false => Ending::NotAsExpected,
-            true if answer.is_all_judged() => Ending::AsExpected,
+            true if answer.doubts.is_empty() => Ending::AsExpected,
             true => Ending::NotJudged,
         })
     }

@@ -2,14 +2,18 @@
 
 use std::time::Duration;
 
-use super::{Harness, SimTime};
+use fencepost_search::Phase;
+
+use super::stepping::view;
+use super::{Harness, RunClock, SimTime};
 use crate::trial::End;
+use crate::trial::bounds::LONGEST_LEASE;
 use crate::trial::fixed_faults::FixedFaults;
 use crate::world::live::Live;
 use crate::writing::words;
 
 /// The history of a run takes no more memory than this.
-const MOST_MEMORY: u64 = 64 * 1024 * 1024;
+pub const MOST_MEMORY: u64 = 64 * 1024 * 1024;
 
 /// A copy that has waited for less time than this may get the lock at any moment.
 const SHORT_WAIT: Duration = Duration::from_secs(5);
@@ -20,33 +24,79 @@ const QUIET: Duration = Duration::from_millis(500);
 /// The last holder gets at least this time to finish its work.
 const LAST_WORK: Duration = Duration::from_secs(5);
 
-/// The time in which the last holder finishes, and no other copy gets the lock. A copy that is killed
-/// between two writes would leave data that the user's check calls lost.
+/// A holder with this many requests to the shop is a leader, whose work has no end.
+const REQUESTS_OF_LEADER: usize = 6;
+
+/// The time in which the holders finish their work. Its harm shows only with their writes.
 pub struct Closing {
     reason: End,
-    since: SimTime,
+    pub since: SimTime,
+    until: SimTime,
+    /// The holders that have not finished.
+    holders: Vec<usize>,
+    /// Whether no other copy gets the lock any more. A copy that is killed between two writes would leave data that the
+    /// user's check calls lost.
+    pub is_last: bool,
     last_held: SimTime,
+    /// The number of steps that it has seen.
+    seen: usize,
 }
 
 impl Harness<'_> {
     /// Returns why the run is over, if it is.
     pub(super) fn end(&mut self, world: &mut Live<'_>) -> Option<End> {
-        let (now, is_held) = (world.now(), self.beliefs.borrow().is_held());
+        let (now, holders) = (world.now(), self.beliefs.borrow().holders());
         if self.progress.closing.is_none() {
             let reason = self.reason(world)?;
-            if reason == End::AllEnded || !self.lets_holder_finish {
+            let is_forced = reason == End::Full || reason == End::Limit && self.bounds.is_fixed();
+            if reason == End::AllEnded || is_forced && !self.is_verified {
                 return Some(reason);
             }
-            self.progress.closing = Some(Closing { reason, since: now, last_held: now });
+            let until = now + if is_forced { LAST_WORK } else { self.time_to_finish(&holders) };
+            let (holders, seen) = (holders.clone(), self.steps.all.len());
+            self.progress.closing = Some(Closing {
+                reason,
+                since: now,
+                until,
+                holders,
+                is_last: false,
+                last_held: now,
+                seen,
+            });
         }
         let closing = self.progress.closing.as_mut()?;
-        if is_held {
+        let new = &self.steps.all[std::mem::replace(&mut closing.seen, self.steps.all.len())..];
+        closing.holders.retain(|copy| {
+            holders.contains(copy)
+                && !new.iter().any(|it| it.copy == *copy && it.kind.phase == Phase::Start)
+        });
+        if !holders.is_empty() {
             closing.last_held = now;
         }
-        let work = LAST_WORK.max(3 * self.scheduler.moments.usual_length().unwrap_or_default());
-        let is_over = now.saturating_since(closing.last_held) >= QUIET
-            || now.saturating_since(closing.since) >= work;
-        is_over.then_some(closing.reason)
+        // The other copies get their answers until then. They might take a long silence for an outage.
+        closing.is_last |= self.is_verified && closing.holders.is_empty();
+        let is_finished = match self.is_verified {
+            true => now.saturating_since(closing.last_held) >= QUIET,
+            false => closing.holders.is_empty(),
+        };
+        let is_full = world.history().memory() > MOST_MEMORY + MOST_MEMORY / 2;
+        (is_finished || is_full || now >= closing.until).then_some(closing.reason)
+    }
+
+    /// Returns how long the run waits for these holders at most.
+    fn time_to_finish(&self, holders: &[usize]) -> Duration {
+        let is_leader = |copy: &usize| {
+            let own = self.steps.all.iter().rev().filter(|it| it.copy == *copy);
+            let hold = own.take_while(|it| it.kind.phase != Phase::Start);
+            hold.filter(|it| it.kind.phase == Phase::Sent && it.kind.request.is_of_shop).count()
+                >= REQUESTS_OF_LEADER
+        };
+        let usual = LAST_WORK.max(3 * self.scheduler.moments.usual_length().unwrap_or_default());
+        match self.clock {
+            _ if self.series.is_some() || holders.iter().any(is_leader) => usual,
+            RunClock::Virtual(_) => usual.max(LONGEST_LEASE),
+            RunClock::Real(_) => usual.max(LONGEST_LEASE / 10),
+        }
     }
 
     fn reason(&self, world: &mut Live<'_>) -> Option<End> {
@@ -57,31 +107,47 @@ impl Harness<'_> {
             return self.reason_by(fixed_faults, world);
         }
         // A copy that a fault has killed starts again.
-        let mut copies = self.copies.iter().zip(&self.nodes);
-        if copies.all(|(copy, node)| !copy.runs() && world.has_process(*node)) {
+        let mut copies = self.nodes.iter().enumerate();
+        let active = self.series.as_ref().and_then(|it| it.active.as_ref());
+        let is_gone = |(copy, node): (usize, &_)| {
+            !self.is_alive(copy)
+                && active.map_or_else(|| world.has_process(*node), |it| now > it.over)
+        };
+        if copies.all(is_gone) {
             return Some(End::AllEnded);
         }
         let (beliefs, observations) = (self.beliefs.borrow(), &self.observations);
-        if now
-            >= self.bounds.deadline(
-                began,
-                observations.first_request,
-                observations.first_grant,
-                beliefs.expiry(),
-            )
+        let series = self.series.as_ref().filter(|it| it.has_habits() || self.progress.grants > 0);
+        if (series.is_none() || self.bounds.is_fixed())
+            && now
+                >= self.bounds.deadline(
+                    began,
+                    observations.first_request,
+                    observations.first_grant,
+                    beliefs.expiry(),
+                )
         {
             return Some(End::Limit);
         }
         if world.history().memory() > MOST_MEMORY {
             return Some(End::Full);
         }
+        if let Some(series) = series {
+            let view = view(
+                &self.steps.all,
+                &beliefs,
+                &self.scheduler.targets.copies,
+                &self.copies,
+                world,
+            );
+            return series.is_over(&view, &self.bounds, now).then_some(End::Calm);
+        }
         // The other copies may take longer to start than the first.
         let is_alone = observations.rivals.len() < 2
             && self.copies.iter().filter(|copy| copy.runs()).count() > 1;
         let calm =
             now.saturating_since(self.scheduler.calm_since()?.max(observations.first_grant?));
-        let enough =
-            self.bounds.stuck_after(beliefs.lease()).saturating_add(Duration::from_secs(1));
+        let enough = self.bounds.calm(beliefs.lease());
         let most = self.bounds.max_wait(self.scheduler.kept(beliefs.lease(), now));
         let wait = beliefs.longest_wait();
         let is_waiting = wait > SHORT_WAIT && most.is_none_or(|most| wait <= most);

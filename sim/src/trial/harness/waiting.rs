@@ -46,7 +46,11 @@ impl Harness<'_> {
             return Some(self.clock.now());
         }
         // Every fault that the answers could bring about has begun by now.
-        self.shop_clients.borrow_mut().iter_mut().for_each(|shop_client| shop_client.answer());
+        let active = self.series.as_ref().and_then(|it| it.active.as_ref());
+        if active.is_none_or(|it| self.clock.now() >= self.progress.answered + it.shop_interval()) {
+            self.progress.answered = self.clock.now();
+            self.shop_clients.borrow_mut().iter_mut().for_each(|shop_client| shop_client.answer());
+        }
         self.progress.polled = self.beliefs.borrow().now;
         if self.progress.polled.saturating_since(self.progress.reported) >= POLL_INTERVAL {
             self.progress.reported = self.progress.polled;

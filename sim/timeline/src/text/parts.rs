@@ -6,11 +6,15 @@ use super::{Painter, Roles, TextOptions, closing, timeline};
 use crate::scenario::Outcome;
 
 /// Writes the timeline with its legend.
-pub fn write_timeline<W: Write>(painter: &mut Painter<'_, W>, outcome: &Outcome) -> fmt::Result {
+pub fn write_timeline<W: Write>(
+    painter: &mut Painter<'_, W>,
+    outcome: &Outcome,
+    max_rows: Option<usize>,
+) -> fmt::Result {
     painter.width = painter.width.max(super::LEAST_WIDTH);
     let roles = Roles::of(&outcome.run.history);
     let (used, hidden_buyers) =
-        timeline(painter, outcome, &roles, TextOptions::default().max_rows)?;
+        timeline(painter, outcome, &roles, max_rows.unwrap_or(TextOptions::default().max_rows))?;
     closing::legend(painter, &used, hidden_buyers, roles.has_threads)
 }
 

@@ -1,11 +1,11 @@
 //! Shows the margins and cases of a program in a terminal.
 
 use anstyle::Style;
+use fencepost_search::table::NO_FAULT;
 
 use super::Margins;
-use super::name::CaseName;
 use crate::check::Margin;
-use crate::check::parts::{SizedFault, about, tables};
+use crate::check::parts::{SizedFault, about, group_table, tables};
 use crate::judge::Level;
 use crate::trial::text::{list, written};
 use crate::writing::paint::PAGE_WIDTH;
@@ -24,9 +24,12 @@ impl Margins {
             painter.paragraph("", Style::new().dimmed(), &head)?;
             painter.end_line()?;
             painter.paragraph("", self.level.style().bold(), &self.answer())?;
+            self.sentence.iter().try_for_each(|it| painter.paragraph("", Style::new(), it))?;
+            group_table(painter, &self.groups)?;
             tables(painter, &self.margins, &self.cases, self.judges_data)?;
             painter.end_line()?;
             painter.level(self.level)?;
+            list(painter, "tried", std::slice::from_ref(&self.extent))?;
             for doubt in &self.doubts {
                 list(painter, "untested", std::slice::from_ref(&doubt.cause))?;
                 list(painter, "next step", std::slice::from_ref(&doubt.next_step))?;
@@ -44,7 +47,7 @@ impl Margins {
             (Level::NotJudged, _) => {
                 "Not judged: some runs could not have shown a failure.".to_owned()
             }
-            (_, Some(case)) if case.name == CaseName::NoFault.as_str() => {
+            (_, Some(case)) if case.name == NO_FAULT.name => {
                 return format!(
                     "Not safe without any fault: {} {}.",
                     case.sentence.0, case.sentence.1
@@ -65,7 +68,9 @@ impl Margins {
                     });
                 let cause = margin
                     .or_else(|| case.map(|it| format!("{} {}", it.sentence.0, it.sentence.1)));
-                let cause = cause.unwrap_or_else(|| "a copy writes without the lock".to_owned());
+                let cause = cause
+                    .or_else(|| self.groups.iter().find(|it| it.level == level)?.cause.clone())
+                    .unwrap_or_default();
                 format!("{lead}{within}{} {cause}.", if lead == "Not safe" { ":" } else { ", but" })
             }
         };

@@ -1,0 +1,78 @@
+//! A moment in a base run, at which an attempt begins its faults.
+
+use std::time::Duration;
+
+use fencepost_product::{Act, Row};
+
+use crate::base::Base;
+use crate::moments::{Moment, Phase};
+use crate::place::{ELECTION, Placed, Scene, is_of_clock};
+use crate::subject::Facts;
+
+/// Busy clients contend for this time under the settings of a row.
+const CONTENTION: Duration = Duration::from_secs(5);
+
+#[derive(Clone, Copy)]
+pub struct Spot<'s> {
+    pub facts: &'s Facts,
+    pub base: &'s Base,
+    pub moment: &'s Moment,
+    /// Its place among all spots of a search. Choices that vary from spot to spot depend on it.
+    pub number: u64,
+}
+
+impl Spot<'_> {
+    pub fn scene(&self) -> Scene<'_> {
+        let Base { client, rivals, master, grants, .. } = self.base;
+        Scene { facts: self.facts, moment: self.moment, client, rivals, master, grants }
+    }
+
+    /// Returns the run without faults, in which a rival can come at this moment.
+    pub fn calm(&self) -> Placed {
+        let (experiment, at) = (self.base.calm.experiment.clone(), self.moment.at);
+        Placed {
+            experiment,
+            begins: at,
+            back: None,
+            over: at,
+            targets: 0,
+            aftermath: self.aftermath(),
+        }
+    }
+
+    /// A fault can stop the renewals of a session, which then ends within one lease. Busy clients that work briefly
+    /// place hundreds of orders in that time. So only some spots wait for it: those of a renewal, and every third one.
+    fn aftermath(&self) -> Duration {
+        let facts = self.facts;
+        let is_watched =
+            |name: &String| self.moment.kind.name.contains(name) || self.number.is_multiple_of(3);
+        let waits = facts.is_role
+            || facts.has_sessions && self.base.timed_request.as_ref().is_some_and(is_watched);
+        let session = facts.lease.filter(|_| waits).map(|lease| lease + lease / 8 + facts.round);
+        session.unwrap_or_default() + 2 * facts.every
+    }
+
+    /// `None` if the row has no target here.
+    pub fn place(&self, row: &Row, size: Option<Duration>) -> Option<Placed> {
+        let mut placed = self.calm();
+        placed.begins = self.begins(row);
+        // Without a fault, all spots of busy clients would give the same run, and it would end at once.
+        if row.act == Act::Nothing && !self.base.is_alone() {
+            placed.aftermath += CONTENTION;
+            placed.experiment.workload.seed += self.number;
+        }
+        self.scene().place(placed, row, size)
+    }
+
+    /// A pause begins as late as possible, so that the client has read all earlier messages.
+    pub fn begins(&self, row: &Row) -> Duration {
+        match row.act {
+            Act::Pause => self.moment.unread_until,
+            // The servers are in trouble already when the client comes.
+            act if self.moment.kind.phase == Phase::Start && !is_of_clock(act) => {
+                self.moment.at.saturating_sub(ELECTION)
+            }
+            _ => self.moment.at,
+        }
+    }
+}

@@ -1,0 +1,442 @@
+//! One attempt while it lasts: from its first fault until the copies work as before.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use fencepost_faults::{Action, Fault, Start};
+use fencepost_product::{Act, Need, Row, Then};
+use fencepost_search::table::{CUT, EVERYDAY, PAUSE, SERVER_AHEAD};
+use fencepost_search::{INSTANT, Phase, Placed, Scene, SlowWrite, State, fault};
+
+use super::attempt::{Attempt, Until};
+use super::habits::Habits;
+use crate::trial::beliefs::Beliefs;
+use crate::trial::bounds::{LONGEST_LEASE, RECOVERY};
+use crate::trial::clocks::OPEN;
+use crate::trial::injection::COPY_RESTARTS_AFTER;
+use crate::trial::moments::Activity;
+use crate::trial::scheduler::{LONGEST_LAG, ORDER};
+use crate::trial::steps::Step;
+use crate::trial::supervised::TICK;
+use crate::world::history::{Event, FaultId, MessageId};
+use crate::world::live::Live;
+use crate::world::{MAX_RETRANSMISSION_TIMEOUT, SimTime};
+
+/// An attempt is over after this many grants without an overlap.
+const CLEAN_GRANTS: u32 = 2;
+
+/// It is also over after this many grants with one.
+const MOST_GRANTS: u32 = 12;
+
+/// Copies that never sleep place hundreds of orders a second. After so many in one attempt, the shop answers only
+/// at this interval.
+const MANY_ORDERS: u32 = 8;
+const SLOW_SHOP: Duration = Duration::from_millis(50);
+
+/// A copy that fails at each start is not started for ever.
+const MOST_RESTARTS_EACH: usize = 3;
+
+/// The state of a run.
+pub struct View<'v> {
+    pub steps: &'v [Step],
+    pub beliefs: &'v Beliefs,
+    pub copies: &'v [String],
+    /// The copies that have a process.
+    pub running: Vec<usize>,
+    pub is_half_full: bool,
+}
+
+/// Why an attempt may have done no harm only by chance.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Luck {
+    /// A copy has worked without the lock, and no rival had it.
+    Unprotected,
+    /// A copy has stopped outside of its hold, and no rival took the lock meanwhile.
+    Unrivalled,
+}
+
+/// An attempt that a run has made.
+#[derive(Clone, Debug, Default)]
+pub struct Made {
+    /// Its place in the plan, and that of its step in the run.
+    pub attempt: usize,
+    pub step: usize,
+    pub began: SimTime,
+    pub size: Duration,
+    pub has_target: bool,
+    pub was_slow: bool,
+    pub has_overlap: bool,
+    /// Whether the copies have worked as before afterwards.
+    pub is_settled: bool,
+    /// Whether they have done all their work before that.
+    pub has_finished: bool,
+    pub luck: Option<Luck>,
+    /// The time from the fault, or from the end of a hold, until the next grant or the end of the attempt.
+    pub blocked: Duration,
+    pub has_later_grant: bool,
+    /// The faults that it has ended before their time.
+    pub ends: Vec<(FaultId, SimTime)>,
+}
+
+impl Made {
+    pub fn new(attempt: usize, step: usize, began: SimTime) -> Self {
+        Self { attempt, step, began, ..Self::default() }
+    }
+}
+
+pub struct Active<'a> {
+    attempt: &'a Attempt,
+    habits: &'a Habits,
+    copy: usize,
+    pub made: Made,
+    pub is_done: bool,
+    /// When the first fault begins, when a server may grant the lock again, and when all faults are over.
+    begins: SimTime,
+    back: SimTime,
+    pub over: SimTime,
+    /// The fault that a rival's work ends.
+    awaiting: Option<FaultId>,
+    /// The faults that end when the copies have got over them, such as a wrong clock.
+    lasting: Vec<FaultId>,
+    /// The messages of the copies that a fault keeps back.
+    delayed: BTreeSet<MessageId>,
+    /// The rivals that have got the lock while the first fault lasted.
+    successors: BTreeSet<usize>,
+    unprotected_before: u32,
+    orders: u32,
+    /// The grants since `over`, and those of them since the last overlap. The orders of a leader count too.
+    grants: u32,
+    clean_grants: u32,
+    last_change: SimTime,
+    restarts: usize,
+}
+
+impl<'a> Active<'a> {
+    pub fn begin(
+        attempt: &'a Attempt,
+        made: Made,
+        habits: &'a Habits,
+        view: &View<'_>,
+        world: &mut Live<'_>,
+    ) -> Self {
+        let (step, begins) = (&view.steps[made.step], made.began + attempt.moment.delay);
+        let mut active = Self {
+            attempt,
+            habits,
+            copy: step.copy,
+            made: Made { size: attempt.size.unwrap_or_default(), ..made },
+            is_done: false,
+            begins,
+            back: begins,
+            over: begins,
+            awaiting: None,
+            lasting: Vec::new(),
+            delayed: BTreeSet::new(),
+            successors: BTreeSet::new(),
+            unprotected_before: habits.unprotected(view.beliefs),
+            orders: 0,
+            grants: 0,
+            clean_grants: 0,
+            last_change: begins,
+            restarts: 0,
+        };
+        match active.first_faults(step, view, world) {
+            Some(placed) => {
+                active.back = world.now() + placed.back.unwrap_or(placed.over);
+                let first = active.inject(placed, world);
+                active.awaiting = first.filter(|_| attempt.until != Until::Size);
+                active.made.has_target = true;
+                active.slow_down(step, view, world);
+            }
+            None => (active.is_done, active.made.is_settled) = (true, true),
+        }
+        active
+    }
+
+    /// Returns the faults of a row for the copy of a step. Their times count from now.
+    fn place(
+        &self,
+        row: &Row,
+        size: Option<Duration>,
+        at: Duration,
+        step: &Step,
+        view: &View<'_>,
+        world: &Live<'_>,
+    ) -> Option<Placed> {
+        let (facts, client) = (&self.habits.facts, &view.copies[step.copy]);
+        let rivals = &view.copies.iter().filter(|it| *it != client).cloned().collect();
+        let home = view.beliefs.home().map(|node| world.history().name(node).to_owned());
+        let master =
+            &home.or_else(|| self.habits.home.clone()).or_else(|| facts.shard.first().cloned());
+        let moment = &self.attempt.moment.for_search(step.server.clone());
+        let scene = Scene { facts, moment, client, rivals, master, grants: &[] };
+        scene.place(Placed { begins: at, over: at, ..Placed::default() }, row, size)
+    }
+
+    fn first_faults(&self, step: &Step, view: &View<'_>, world: &Live<'_>) -> Option<Placed> {
+        let Attempt { row, size, moment, cut, has_new_rival, .. } = self.attempt;
+        let mut placed = self.place(row, *size, moment.delay, step, view, world)?;
+        if !cut.is_zero() {
+            let next = self.place(
+                &CUT,
+                Some(*cut),
+                placed.over.saturating_sub(INSTANT),
+                step,
+                view,
+                world,
+            )?;
+            placed.experiment.faults.extend(next.experiment.faults);
+            placed.over = next.over;
+        }
+        if *has_new_rival {
+            let node = view.copies[*view.running.iter().find(|it| **it != step.copy)?].clone();
+            placed.experiment.faults.push(fault(
+                moment.delay,
+                Some(placed.back? + 2 * TICK),
+                Action::Crash { node },
+            ));
+        }
+        Some(placed)
+    }
+
+    /// Adds faults to the run, and returns the first one. The run goes on after the attempt, so no fault lasts for ever.
+    fn inject(&mut self, placed: Placed, world: &mut Live<'_>) -> Option<FaultId> {
+        let mut first = None;
+        self.over = self.over.max(world.now() + placed.over);
+        for Fault { start, mut length, mut action } in placed.experiment.faults {
+            match (&mut action, length) {
+                (Action::Crash { .. }, None) => {
+                    length = Some(COPY_RESTARTS_AFTER);
+                    self.over = self.over.max(self.begins + COPY_RESTARTS_AFTER + TICK);
+                }
+                (Action::Delay { .. }, None) => length = Some(LONGEST_LAG + 2 * self.habits.hold),
+                (Action::PowerLoss { .. } | Action::ClockJump { .. }, None)
+                    if matches!(start, Start::At(_)) =>
+                {
+                    length = Some(OPEN)
+                }
+                (Action::HoldMessage { message, .. }, _) if self.attempt.until != Until::Size => {
+                    *message = Some(ORDER.to_owned())
+                }
+                _ => {}
+            }
+            let id = world.add_fault(&Fault { start, length, action }).ok()?;
+            self.lasting.extend((length == Some(OPEN)).then_some(id));
+            first.get_or_insert(id);
+        }
+        first
+    }
+
+    /// Begins the faults at the write, if this step is their moment. Returns whether it is.
+    fn slow_down(&mut self, step: &Step, view: &View<'_>, world: &mut Live<'_>) -> bool {
+        let SlowWrite { clock, mut pause, mut late } = self.attempt.slow;
+        let is_first = world.now() == self.made.began;
+        let is_own = if self.attempt.kills_copy() { !is_first } else { step.copy == self.copy };
+        let is_write = match self.habits.uses_shop {
+            true => step.kind.phase == Phase::BeforeSending && step.kind.request.is_order(),
+            false => step.kind.state == State::Holding,
+        };
+        if self.made.was_slow || self.attempt.slow == SlowWrite::default() || !is_own || !is_write {
+            return false;
+        }
+        let mut at = Duration::ZERO;
+        if !self.habits.uses_shop {
+            // fencepost does not see the user's database, so only a pause can make a write late.
+            (at, pause, late) = (
+                self.habits.writes_after.saturating_sub(step.held_for),
+                pause + late,
+                Duration::ZERO,
+            );
+        }
+        if is_first && self.attempt.row.act == Act::Pause {
+            at = at.max((self.attempt.moment.delay + self.made.size).saturating_sub(INSTANT));
+        }
+        let servers = Row { target: self.habits.facts.clock_servers(), ..SERVER_AHEAD };
+        for (row, size) in
+            [(servers, clock), (PAUSE, pause)].into_iter().filter(|it| !it.1.is_zero())
+        {
+            if let Some(placed) = self.place(&row, Some(size), at, step, view, world) {
+                self.inject(placed, world);
+            }
+        }
+        if !late.is_zero() {
+            let action = Action::HoldMessage {
+                from: view.copies[step.copy].clone(),
+                to: "store".to_owned(),
+                message: None,
+            };
+            let mut placed = Placed { over: at + pause + late, ..Placed::default() };
+            placed.experiment.faults.push(fault(
+                (at + pause).saturating_sub(INSTANT),
+                Some(late),
+                action,
+            ));
+            self.inject(placed, world);
+        }
+        (self.made.was_slow, self.grants, self.clean_grants) = (true, 0, 0);
+        true
+    }
+
+    /// Returns the copy whose order the store holds back. The network could not let it go at an event.
+    pub fn late_copy(&self) -> Option<usize> {
+        (self.awaiting.is_some() && self.attempt.row.act == Act::LateWrite).then_some(self.copy)
+    }
+
+    /// Returns the least time between two answers of the shop.
+    pub fn shop_interval(&self) -> Duration {
+        let is_busy = self.orders > MANY_ORDERS
+            && (self.habits.hold < SLOW_SHOP || self.habits.facts.is_role);
+        if is_busy { SLOW_SHOP.min(self.habits.expiry.enough() / 20) } else { Duration::ZERO }
+    }
+
+    /// A copy has ended with an error. Returns when it starts again, as it would under systemd.
+    pub fn restart(&mut self, copies: usize, now: SimTime) -> Option<SimTime> {
+        self.restarts += 1;
+        let back = if self.attempt.hits_servers() || self.attempt.row.act == Act::Cut {
+            self.back
+        } else {
+            now
+        };
+        let at = (self.restarts <= MOST_RESTARTS_EACH * copies)
+            .then(|| back.max(now) + COPY_RESTARTS_AFTER)?;
+        (self.over, self.clean_grants) = (self.over.max(at), 0);
+        Some(at)
+    }
+
+    /// Follows a message from or to a copy.
+    pub fn hear(&mut self, event: Event) {
+        match event {
+            Event::Blocked(id) | Event::Held(id) => _ = self.delayed.insert(id),
+            Event::Delivered(id) | Event::Lost { message: id, .. } => _ = self.delayed.remove(&id),
+            _ => {}
+        }
+    }
+
+    /// Returns whether a fault has begun or ended.
+    pub fn turn(
+        &mut self,
+        activity: &[Activity],
+        steps: &[Step],
+        view: &View<'_>,
+        world: &mut Live<'_>,
+    ) -> bool {
+        let now = world.now();
+        if self.is_done || now < self.begins {
+            return false;
+        }
+        // TCP waits for at most as long as a cut has lasted. A message that is not there by then has no receiver.
+        if now
+            > self.over
+                + (self.over.saturating_since(self.begins) + EVERYDAY)
+                    .min(MAX_RETRANSMISSION_TIMEOUT)
+        {
+            self.delayed.clear();
+        }
+        self.made.has_overlap |= view.beliefs.holders().len() > 1;
+        let mut has_changed = steps.iter().any(|step| self.slow_down(step, view, world));
+        let mut has_rival_worked = now >= self.begins + self.made.size;
+        for one in activity {
+            has_rival_worked |= self.follow(*one, view, now);
+        }
+        if let Some(fault) = self.awaiting.take_if(|_| has_rival_worked) {
+            self.made.size = self.made.size.min(now.saturating_since(self.begins));
+            self.end(vec![fault], world);
+            has_changed = true;
+        }
+        let is_settled = self.is_settled(view, now);
+        if is_settled && !self.lasting.is_empty() {
+            let lasting = std::mem::take(&mut self.lasting);
+            self.end(lasting, world);
+            return true;
+        }
+        let recovery = if self.attempt.hits_servers() { RECOVERY } else { Duration::ZERO };
+        let patience = self.habits.facts.stuck_after + recovery + 2 * (self.habits.hold + EVERYDAY);
+        let is_unprotected = self.habits.unprotected(view.beliefs) > self.unprotected_before;
+        self.made.luck = self.luck(is_unprotected);
+        if is_settled || now > self.over.max(self.last_change) + patience {
+            (self.is_done, self.made.is_settled) = (true, is_settled);
+        }
+        if !self.made.has_later_grant && !view.beliefs.is_held() {
+            self.made.blocked = now.saturating_since(self.last_change);
+        }
+        has_changed
+    }
+
+    /// Returns whether this is the event that ends the first fault.
+    fn follow(&mut self, activity: Activity, view: &View<'_>, now: SimTime) -> bool {
+        let is_order = matches!(activity, Activity::Ordered(_));
+        self.orders += u32::from(is_order);
+        if let Activity::Acquired(copy) = activity {
+            if !self.made.has_later_grant
+                && self.attempt.row.then.contains(&Then::MasterDiesAtGrant)
+            {
+                self.over = now + self.over.saturating_since(self.begins);
+            }
+            self.made.has_later_grant = true;
+            if copy != self.copy && now <= self.begins + self.made.size {
+                self.successors.insert(copy);
+            }
+        }
+        let is_progress =
+            matches!(activity, Activity::Acquired(_)) || is_order && self.habits.facts.is_role;
+        if is_progress && now > self.over && self.delayed.is_empty() {
+            self.grants += 1;
+            self.clean_grants =
+                if view.beliefs.holders().len() > 1 { 0 } else { self.clean_grants + 1 };
+        }
+        if is_progress || matches!(activity, Activity::Left(_)) {
+            self.last_change = now;
+        }
+        match (self.attempt.until, activity) {
+            (Until::RivalWorks, Activity::Acquired(copy)) if !self.habits.uses_shop => {
+                self.successors.contains(&copy)
+            }
+            (Until::RivalWorks, Activity::Reads(copy))
+            | (_, Activity::Ordered(copy) | Activity::Left(copy)) => {
+                self.successors.contains(&copy)
+            }
+            _ => false,
+        }
+    }
+
+    fn end(&mut self, faults: Vec<FaultId>, world: &mut Live<'_>) {
+        for fault in faults {
+            world.end_fault(fault);
+            self.made.ends.push((fault, world.now()));
+        }
+        (self.over, self.grants, self.clean_grants) = (world.now(), 0, 0);
+    }
+
+    fn is_settled(&self, view: &View<'_>, now: SimTime) -> bool {
+        let has_gone_on = self.clean_grants >= CLEAN_GRANTS || self.grants >= MOST_GRANTS;
+        if !self.habits.facts.is_role {
+            return now > self.over && has_gone_on;
+        }
+        // A fault can stop the renewals of a leader. That shows when its lease ends.
+        let aftermath = self.habits.expiry.until_renewed().min(LONGEST_LEASE);
+        now > self.over + aftermath
+            && (has_gone_on || !self.habits.uses_shop && view.beliefs.is_held())
+    }
+
+    fn luck(&self, is_unprotected: bool) -> Option<Luck> {
+        let Attempt { row, moment, .. } = self.attempt;
+        // The other servers may still have the lock.
+        let is_sure = !self.habits.facts.has(Need::IndependentServers) || row.act == Act::Pause;
+        if self.made.has_overlap {
+            None
+        } else if is_unprotected && is_sure {
+            Some(Luck::Unprotected)
+        } else {
+            (row.act == Act::Pause
+                && self.habits.is_outside_hold(moment)
+                && self.successors.is_empty())
+            .then_some(Luck::Unrivalled)
+        }
+    }
+
+    /// The run has ended before the attempt. Copies that have done all their work have got over the fault.
+    pub fn break_off(self, have_all_ended: bool, now: SimTime) -> Made {
+        let has_finished = have_all_ended && now >= self.over && self.made.has_later_grant;
+        Made { has_finished, ..self.made }
+    }
+}

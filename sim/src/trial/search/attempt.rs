@@ -1,0 +1,124 @@
+//! One fault of the table at one moment of a program.
+
+use std::time::Duration;
+
+use fencepost_product::{Act, Group, Row, Target, Then};
+use fencepost_search::table::{self, EVERYDAY};
+use fencepost_search::{SlowWrite, is_of_clock};
+
+use super::habits::Moment;
+use crate::check::parts::{about, millis};
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Attempt {
+    pub row: Row,
+    pub size: Option<Duration>,
+    pub moment: Moment,
+    pub until: Until,
+    /// A cut of this length follows the fault.
+    pub cut: Duration,
+    /// The faults at the copy's next write. If the copy is killed, they hit the next write of any copy.
+    pub slow: SlowWrite,
+    /// Whether a rival starts anew when the servers are back. One that has waited may sleep, or stay with an old master.
+    pub has_new_rival: bool,
+}
+
+/// The event that ends a fault before its size is reached.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Until {
+    Size,
+    /// A rival has the lock and has read the data. A token on the writes alone fails only then.
+    RivalWorks,
+    RivalIsDone,
+}
+
+impl Attempt {
+    pub fn new(row: &Row, size: Option<Duration>, moment: &Moment) -> Self {
+        Self {
+            row: *row,
+            size,
+            moment: moment.clone(),
+            until: Until::Size,
+            cut: Duration::ZERO,
+            slow: SlowWrite::default(),
+            has_new_rival: false,
+        }
+    }
+
+    pub const fn hits_servers(&self) -> bool {
+        !matches!(self.row.target, Target::Client | Target::Waiter | Target::Rivals)
+            && !is_of_clock(self.row.act)
+    }
+
+    pub fn kills_copy(&self) -> bool {
+        !self.hits_servers() && matches!(self.row.act, Act::Kill | Act::PowerLoss)
+            || self.row.then.contains(&Then::ClientKilled)
+    }
+
+    /// `size` is what the fault has reached.
+    pub fn group(&self, size: Duration) -> Group {
+        let own = if table::has_margin(&self.row) { size } else { Duration::ZERO };
+        let is_long = [own, self.cut, self.slow.pause, self.slow.late, self.slow.clock]
+            .iter()
+            .any(|it| *it > EVERYDAY);
+        match self.row.group {
+            Group::Outages => Group::Outages,
+            _ if is_long => Group::LongDelays,
+            _ => Group::Everyday,
+        }
+    }
+
+    /// Says what happened to the copy with this number, and where.
+    pub fn sentence(&self, copy: usize, size: Duration, place: &str, was_slow: bool) -> String {
+        let (Row { act, in_words, detail, .. }, time) = (self.row, seconds(size));
+        let first = match act {
+            _ if self.hits_servers() => {
+                let detail = if detail.is_empty() {
+                    String::new()
+                } else {
+                    format!(" ({})", detail.replace("{size}", &time))
+                };
+                format!("Copy {copy} met {in_words}{detail} {place}")
+            }
+            Act::Pause => format!("Copy {copy} stopped for {time} {place}"),
+            Act::Cut => format!("Copy {copy} was cut off from the servers for {time} {place}"),
+            Act::Kill => format!("Copy {copy} was killed {place}"),
+            Act::PowerLoss => format!("The host of copy {copy} went silent {place}"),
+            Act::Reset => format!("The connections of copy {copy} were reset {place}"),
+            Act::LateWrite => {
+                let killed =
+                    if self.kills_copy() { ", and the copy was killed meanwhile" } else { "" };
+                format!(
+                    "`{}` of copy {copy} was late by {time}{killed}",
+                    self.moment.kind.request.name
+                )
+            }
+            _ => format!("Copy {copy} met {in_words} {time} {place}"),
+        };
+        let slow = if was_slow { self.slow } else { SlowWrite::default() };
+        let more = [
+            (self.cut, "it was cut off for"),
+            (slow.clock, "the server's clock stepped by"),
+            (slow.pause, "the holder stopped before its write for"),
+            (slow.late, "the write was late by"),
+        ];
+        let more: Vec<String> = more
+            .iter()
+            .filter(|it| !it.0.is_zero())
+            .map(|(size, words)| format!("{words} {}", seconds(*size)))
+            .collect();
+        if more.is_empty() {
+            format!("{first}.")
+        } else {
+            format!("{first}. Then {}.", more.join(", and "))
+        }
+    }
+}
+
+/// Returns a time such as `0.3 s`.
+pub fn seconds(time: Duration) -> String {
+    match millis(time) {
+        whole @ 100..1_000 if whole % 100 == 0 => format!("0.{} s", whole / 100),
+        other => about(other),
+    }
+}

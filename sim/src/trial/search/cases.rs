@@ -1,0 +1,85 @@
+//! Lists the attempts of a case, and those of the sum of the user's limits.
+
+use std::time::Duration;
+
+use fencepost_product::{Act, Row, Sizes, Then};
+use fencepost_search::table::{CUT, PAUSE};
+use fencepost_search::{Limits, SlowWrite};
+
+use super::attempt::Attempt;
+use super::habits::Habits;
+use super::sizes::everywhere;
+
+/// A fault of a copy meets every moment. An outage takes long and has many rows and sizes. Each of them meets the central
+/// moments, and they take turns at the others.
+pub fn attempts(rows: &[Row], limits: &Limits, habits: &Habits) -> Vec<Attempt> {
+    let variants: Vec<_> = rows
+        .iter()
+        .flat_map(|row| sizes(row, limits, habits).into_iter().map(move |size| (row, size)))
+        .collect();
+    let mut all = Vec::new();
+    for (turn, (row, size)) in variants.iter().enumerate() {
+        for (place, moment) in habits.moments_of(row).enumerate() {
+            let mut attempt = Attempt::new(row, *size, moment);
+            if row.then.contains(&Then::ClientPauses) {
+                attempt.slow.pause =
+                    size.unwrap_or_default().min(limits.sizes.pause.unwrap_or(Duration::MAX));
+            }
+            // The session of a killed rival would keep the lock from the new one.
+            if moment.is_central() && attempt.hits_servers() && !habits.facts.has_sessions {
+                all.push(Attempt { has_new_rival: true, ..attempt.clone() });
+            }
+            if moment.is_central() || place % variants.len() == turn {
+                all.push(attempt);
+            }
+        }
+    }
+    all
+}
+
+fn sizes(row: &Row, limits: &Limits, habits: &Habits) -> Vec<Option<Duration>> {
+    let lengths = match row.sizes {
+        Sizes::None | Sizes::Margin(_) => return vec![None],
+        Sizes::Each(all) => all.to_vec(),
+        Sizes::Between(least, most) => vec![most, least],
+    };
+    let limit =
+        limits.sizes.late_write.filter(|_| row.act == Act::LateWrite).unwrap_or(Duration::MAX);
+    let work = if habits.facts.is_role { Duration::ZERO } else { habits.hold };
+    let sizes = lengths.into_iter().map(|it| habits.facts.length(it, work).min(limit));
+    sizes.filter(|size| !size.is_zero()).map(Some).collect()
+}
+
+/// Returns the attempts in which the faults with a limit come together: a pause or a cut first, and the others at the write.
+pub fn sums(limits: &Limits, habits: &Habits) -> Vec<Attempt> {
+    let sizes = limits.sizes;
+    let all =
+        [sizes.pause, sizes.cut, sizes.clock, sizes.late_write].map(Option::unwrap_or_default);
+    let [pause, cut, clock, late] = all;
+    if all.iter().filter(|size| !size.is_zero()).count() < 2 {
+        return Vec::new();
+    }
+    let slow = SlowWrite { clock, pause, late };
+    let paused = everywhere(&[PAUSE], pause, habits).into_iter();
+    let paused =
+        paused.map(|it| Attempt { cut, slow: SlowWrite { pause: Duration::ZERO, ..slow }, ..it });
+    let cut_off = everywhere(&[CUT], cut, habits).into_iter().filter(|_| !cut.is_zero());
+    paused.chain(cut_off.map(|it| Attempt { slow, ..it })).collect()
+}
+
+/// Returns the attempts of a case again, with a holder that is as slow as the limits allow. A lock that is lost does harm
+/// only if the holder has not finished by then.
+pub fn with_slow_holder(rows: &[Row], limits: &Limits, habits: &Habits) -> Vec<Attempt> {
+    let [pause, late] =
+        [limits.sizes.pause, limits.sizes.late_write].map(Option::unwrap_or_default);
+    let slow = SlowWrite { pause, late, ..SlowWrite::default() };
+    let is_worth = |it: &Attempt| match it.row.act {
+        Act::Reset => true,
+        Act::LateWrite => false,
+        _ => it.moment.is_central() || it.kills_copy() && it.moment.kind.request.is_order(),
+    };
+    let all = attempts(rows, limits, habits)
+        .into_iter()
+        .filter(|it| is_worth(it) && slow != SlowWrite::default());
+    all.map(|it| Attempt { slow, ..it }).collect()
+}

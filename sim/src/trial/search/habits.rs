@@ -1,0 +1,280 @@
+//! What a run without faults shows of a program: its moments and its times.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use fencepost_product::{Act, Need, Row, Target};
+use fencepost_search::{self as search, Facts, Phase, State};
+
+use crate::check::parts::facts;
+use crate::judge::{self, HoldEnd};
+use crate::trial::Trial;
+use crate::trial::beliefs::Beliefs;
+use crate::trial::bounds::{Expiry, LONGEST_LEASE};
+use crate::trial::moments::POINTS;
+use crate::trial::steps::{Kind, Request, Step};
+use crate::trial::supervised::{TICK, at_tick};
+
+/// A library loads its scripts in the first hold. So a fault waits for this grant if it can.
+const WARM: u32 = 2;
+
+/// Two times count as the same if they differ by less than a tenth and this time.
+const ALIKE: Duration = Duration::from_millis(20);
+
+/// A copy that places so many orders in its only hold is a leader.
+pub const ORDERS_OF_LEADER: usize = 3;
+
+/// A lock is stuck only after this time, because a copy may wait for long after an error.
+pub const LEAST_STUCK: Duration = Duration::from_secs(60);
+
+/// The steps at which one fault can begin. Any copy and any hold can have them.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Moment {
+    pub kind: Kind,
+    follows_timer: bool,
+    /// Whether the step is the answer to a release.
+    pub is_after_release: bool,
+    /// The least values that a step must have.
+    grants: u32,
+    held_for: Duration,
+    silent_for: Duration,
+    /// The fault begins this long after the step. Only that can hit the work on a database of the user.
+    pub delay: Duration,
+}
+
+impl Moment {
+    pub fn is_at(&self, step: &Step) -> bool {
+        step.kind == self.kind
+            && step.grants >= self.grants
+            && step.held_for >= self.held_for
+            && step.silent_for >= self.silent_for
+    }
+
+    /// Whether the lock is about to be in most danger: a hold begins, or a renewal is on its way.
+    pub fn is_central(&self) -> bool {
+        self.kind.phase == Phase::Start && self.delay.is_zero()
+            || self.kind.is_renewal && self.kind.phase == Phase::Sent
+    }
+
+    /// Whether the copy may be about to write.
+    pub fn is_before_write(&self) -> bool {
+        self.kind.request.is_order() && self.kind.phase == Phase::BeforeSending
+            || !self.delay.is_zero()
+    }
+
+    pub fn matters_to(&self, row: &Row, habits: &Habits) -> bool {
+        let stops_copy = row.target == Target::Client && matches!(row.act, Act::Pause | Act::Kill);
+        match self.kind.phase {
+            // No copy has read its clock before it starts.
+            _ if matches!(row.act, Act::WasAhead | Act::WasBehind) => false,
+            // A wrong clock stays for some holds, so it meets each later wait and release.
+            Phase::Sent if search::is_of_clock(row.act) => false,
+            _ if search::is_of_clock(row.act)
+                && (self.kind.is_queued || self.kind.state == State::Idle) =>
+            {
+                false
+            }
+            Phase::Start if self.delay.is_zero() => {
+                !habits.uses_shop && row.act != Act::LateWrite || row.target != Target::Client
+            }
+            Phase::Start => {
+                stops_copy || search::is_of_clock(row.act) && self.delay == habits.writes_after
+            }
+            Phase::Done => stops_copy && !habits.uses_shop,
+            // A program can look at its clock or its memory between an answer and the next request.
+            Phase::BeforeSending if row.act == Act::Pause => true,
+            _ => self.for_search(None).matters_to(row, &habits.facts),
+        }
+    }
+
+    /// Returns the moment as the table's rows take it. `server` is the copy's own.
+    pub fn for_search(&self, server: Option<String>) -> search::Moment {
+        let Kind { phase, state, request, is_queued, .. } = &self.kind;
+        // To the search, `Start` is the start of a client.
+        let phase = if *phase == Phase::Start { Phase::Coming } else { *phase };
+        search::Moment {
+            at: self.delay,
+            unread_until: self.delay,
+            kind: search::Kind {
+                phase,
+                state: *state,
+                name: request.name.clone(),
+                is_of_store: request.is_of_shop,
+            },
+            peer: server
+                .clone()
+                .filter(|_| !request.is_of_shop)
+                .unwrap_or_else(|| "store".to_owned()),
+            own_server: server,
+            is_queued: *is_queued,
+            follows_input: phase == Phase::Sent
+                || phase == Phase::BeforeSending && !self.follows_timer,
+            is_timed: self.follows_timer,
+        }
+    }
+}
+
+#[derive(Debug)]
+pub struct Habits {
+    pub facts: Facts,
+    pub moments: Vec<Moment>,
+    pub expiry: Expiry,
+    /// The server that has granted the lock.
+    pub home: Option<String>,
+    /// The longest hold, and the time from a grant until the end of the usual one.
+    pub hold: Duration,
+    pub writes_after: Duration,
+    /// The length of the run, and its grants.
+    pub length: Duration,
+    pub grants: u32,
+    pub uses_shop: bool,
+    are_grants_seen: bool,
+}
+
+impl Habits {
+    pub fn of(calm: &Trial) -> Self {
+        let (steps, holds) = (&calm.steps, judge::holds(&calm.outcome.run.history));
+        let orders =
+            || steps.iter().filter(|it| it.kind.phase == Phase::Sent && it.kind.request.is_order());
+        let is_role = holds.iter().all(|it| it.ended_by == HoldEnd::Open)
+            || orders().count() >= ORDERS_OF_LEADER && orders().all(|it| it.grants == 1);
+        let mut lengths: Vec<Duration> =
+            holds.iter().map(|it| it.until.saturating_since(it.from)).collect();
+        lengths.sort();
+        let usual = lengths.get(lengths.len() / 2).copied().unwrap_or_default();
+        let usual = if is_role { usual.min(calm.expiry.enough()) } else { usual };
+        let writes_after = at_tick(usual).saturating_sub(2 * TICK);
+
+        let own: Vec<&Step> = steps
+            .iter()
+            .filter(|it| !is_role || it.grants <= 1 && it.kind.state != State::Idle)
+            .collect();
+        let mut moments = first_and_last(&recurring(&own), is_role);
+        if let Some(grant) = moments
+            .iter()
+            .find(|it| it.kind.phase == Phase::Start)
+            .cloned()
+            .filter(|_| !calm.has_used_shop)
+        {
+            let points = POINTS.map(|tenths| at_tick(usual * tenths / 10).min(writes_after));
+            let delays: BTreeSet<Duration> =
+                points.into_iter().chain([writes_after]).filter(|it| !it.is_zero()).collect();
+            moments.extend(delays.into_iter().rev().map(|delay| Moment { delay, ..grant.clone() }));
+        }
+
+        let mut facts = facts(
+            &calm.scenario,
+            steps
+                .iter()
+                .any(|it| it.kind.is_renewal && it.kind.phase == Phase::Sent && !it.is_release),
+        );
+        (facts.is_role, facts.round) = (is_role, longest_rest(steps));
+        facts.has_sessions |= facts.leader_event.is_some();
+        facts.stuck_after =
+            (calm.expiry.until_taken().min(3 * LONGEST_LEASE) + 2 * facts.round).max(LEAST_STUCK);
+        Self {
+            are_grants_seen: calm.are_grants_seen && !facts.has(Need::IndependentServers),
+            facts,
+            moments,
+            expiry: calm.expiry,
+            home: calm.home.clone(),
+            hold: lengths.last().copied().unwrap_or_default(),
+            writes_after,
+            length: calm.length,
+            grants: steps.last().map_or(0, |it| it.grants),
+            uses_shop: calm.has_used_shop,
+        }
+    }
+
+    /// Whether a copy may work on the data at this moment, although it has no lock.
+    pub fn is_outside_hold(&self, moment: &Moment) -> bool {
+        match self.uses_shop {
+            true => moment.kind.state == State::Idle && moment.kind.request.is_of_shop,
+            false => moment.is_after_release,
+        }
+    }
+
+    /// Returns how often a copy has worked without the lock so far.
+    pub const fn unprotected(&self, beliefs: &Beliefs) -> u32 {
+        beliefs.unprotected + if self.are_grants_seen { beliefs.ungranted } else { 0 }
+    }
+
+    /// Returns the moments at which a row can do something new.
+    pub fn moments_of<'h>(&'h self, row: &'h Row) -> impl Iterator<Item = &'h Moment> {
+        self.moments.iter().filter(|it| it.matters_to(row, self))
+    }
+}
+
+/// Leaves out the requests with which a copy only connects, loads its scripts or ends. Each fault at them would need a
+/// new process. Nothing is left out if each copy takes the lock once.
+fn recurring<'s>(steps: &[&'s Step]) -> Vec<&'s Step> {
+    let mut first: BTreeMap<(usize, &Request), u32> = BTreeMap::new();
+    let mut kept: BTreeSet<&Request> = BTreeSet::new();
+    for Step { copy, kind, own_grants, .. } in steps {
+        let is_repeated = first.entry((*copy, &kind.request)).or_insert(*own_grants) != own_grants;
+        if is_repeated
+            || kind.is_queued && *own_grants > 0
+            || kind.is_renewal
+            || kind.request.is_of_shop
+        {
+            kept.insert(&kind.request);
+        }
+    }
+    let is_once = steps.iter().all(|it| it.own_grants <= 1);
+    let is_late_wait = |it: &Step| it.kind.is_queued && it.follows_timer;
+    steps
+        .iter()
+        .copied()
+        .filter(|it| is_once || kept.contains(&it.kind.request) || is_late_wait(it))
+        .collect()
+}
+
+/// Returns the first step of each kind. A holder's step also counts where the least of the lease is left: latest in a
+/// hold, and after the longest silence.
+fn first_and_last(steps: &[&Step], is_role: bool) -> Vec<Moment> {
+    let mut seen = BTreeSet::new();
+    let mut moments = Vec::new();
+    for first in steps.iter().filter(|it| seen.insert(&it.kind)) {
+        let same: Vec<&Step> = steps.iter().copied().filter(|it| it.kind == first.kind).collect();
+        let far = |time: fn(&Step) -> Duration| {
+            let most = same.iter().map(|it| time(it)).max()? * 9 / 10;
+            same.iter().any(|it| time(it) + ALIKE < most).then_some(most)
+        };
+        let is_its_release = |it: &&Step| it.is_release && it.kind.request == first.kind.request;
+        let is_after_release = first.kind.phase == Phase::Coming
+            && first.kind.state == State::Idle
+            && steps.iter().any(is_its_release);
+        let zero = Duration::ZERO;
+        let last = far(|it| it.held_for).filter(|_| !is_role).map(|it| (it, zero));
+        let silent =
+            far(|it| it.silent_for).filter(|it| Some((*it, zero)) != last).map(|it| (zero, it));
+        for (held_for, silent_for) in [(zero, zero)].into_iter().chain(last).chain(silent) {
+            let follows_timer = same.iter().any(|it| it.follows_timer);
+            let moment = Moment {
+                kind: first.kind.clone(),
+                follows_timer,
+                is_after_release,
+                grants: 0,
+                held_for,
+                silent_for,
+                delay: zero,
+            };
+            let latest = same.iter().rfind(|it| moment.is_at(it)).map_or(0, |it| it.grants);
+            // The copies need work for the time after the fault.
+            let has_time = steps.iter().any(|it| it.own_grants > 1);
+            moments.push(Moment { grants: if has_time { latest.min(WARM) } else { 0 }, ..moment });
+        }
+    }
+    moments
+}
+
+/// Returns the longest time for which a copy without the lock has sent nothing before its next request.
+pub fn longest_rest(steps: &[Step]) -> Duration {
+    let mut last = BTreeMap::new();
+    let rests = steps.iter().filter_map(|it| {
+        let before = last.insert(it.copy, it.at)?;
+        (it.kind.state != State::Holding && it.follows_timer)
+            .then(|| it.at.saturating_since(before))
+    });
+    rests.max().unwrap_or_default()
+}

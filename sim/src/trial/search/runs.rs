@@ -1,0 +1,273 @@
+//! Runs the attempts of one margin or case, and finds out which attempt each violation belongs to.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use fencepost_product::Group;
+use fencepost_search::{Goal, is_of_clock};
+
+use super::active::{Luck, Made};
+use super::attempt::Attempt;
+use super::habits::Habits;
+use super::series::Plan;
+use crate::judge::{Level, ViolationKind};
+use crate::trial::conclusion::VERIFY;
+use crate::trial::doubts::doubt;
+use crate::trial::steps::whereabouts;
+use crate::trial::{Doubt, End, Settings, Time, Trial, TrialError, Trials, Workers, is_stopped};
+
+/// The stock of a run with many attempts.
+const LARGE_STOCK: u64 = 1_000_000;
+
+/// A list of attempts ends after so many from which the copies have not recovered. Each costs a whole run.
+const MOST_UNSETTLED: usize = 3;
+
+/// The result of one attempt.
+#[derive(Clone)]
+pub struct Tried {
+    pub attempt: Attempt,
+    /// The size that the fault has reached.
+    pub size: Duration,
+    pub kinds: BTreeSet<ViolationKind>,
+    /// What happened to which copy, and where.
+    pub sentence: String,
+    /// The first of the worst violations.
+    pub detail: Option<String>,
+    /// How long the other copies were blocked, and whether they stayed so.
+    pub blocked: (Duration, bool),
+    pub doubt: Option<Doubt>,
+    /// The run, if a report may show it.
+    pub trial: Option<Arc<Trial>>,
+}
+
+impl Tried {
+    pub fn level(&self) -> Level {
+        let least = if self.doubt.is_some() { Level::NotJudged } else { Level::Holds };
+        Level::of(self.kinds.iter().copied()).max(least)
+    }
+
+    pub fn shows(&self, goal: Goal) -> bool {
+        self.kinds.iter().any(|kind| goal.is_shown_by(*kind))
+    }
+
+    pub fn group(&self) -> Group {
+        self.attempt.group(self.size)
+    }
+
+    pub fn fails(&self, settings: &Settings) -> bool {
+        self.kinds.iter().any(|kind| !settings.accept.contains(kind))
+    }
+}
+
+/// The results of one margin or case.
+#[derive(Default)]
+pub struct Part {
+    pub name: &'static str,
+    pub tried: Vec<Tried>,
+    /// For a margin, all sizes up to this one were tried.
+    pub reach: Duration,
+    pub runs: u64,
+    /// The warnings about a write outside of a hold and about a lock that stays.
+    pub misuses: Vec<String>,
+}
+
+/// Runs the program on one thread.
+pub struct Runs<'r> {
+    pub workers: &'r Workers<'r>,
+    pub trials: &'r Trials,
+    /// The settings of the run without faults.
+    pub settings: &'r Settings,
+    pub habits: &'r Arc<Habits>,
+    /// Whether the answer has each margin and case. Otherwise one failure is enough, and a report shows its run.
+    pub is_whole: bool,
+    pub part: Part,
+}
+
+impl Runs<'_> {
+    /// Makes the attempts, or as many as the answer needs.
+    pub fn make(&mut self, mut left: Vec<Attempt>) -> Result<(), TrialError> {
+        let is_known = |it: &Attempt| self.part.tried.iter().any(|tried| tried.attempt == *it);
+        left.retain(|it| self.is_whole || !is_known(it));
+        let (usual, before) = (self.settings.stock, self.part.tried.len());
+        let mut stock = if self.habits.uses_shop && self.settings.verify.is_none() {
+            usual.max(LARGE_STOCK)
+        } else {
+            usual
+        };
+        while !left.is_empty() && !is_stopped(self.workers.stop) && !self.is_decided(before) {
+            (self.workers.on_progress)(&format!(
+                "`{}`, {} faults left",
+                self.part.name,
+                left.len()
+            ));
+            let trial = self.run_to_loss(&left, stock)?;
+            if trial.made.is_empty() && !trial.has_failed() && stock != usual {
+                // The remaining moments come only when few pieces are left.
+                stock = usual;
+            } else if trial.made.is_empty() {
+                self.part.tried.push(unmade(left.swap_remove(0), trial));
+                break;
+            } else {
+                let done = self.take(trial, &left);
+                left = left
+                    .into_iter()
+                    .zip(0..)
+                    .filter(|it| !done.contains(&it.1))
+                    .map(|it| it.0)
+                    .collect();
+            }
+        }
+        Ok(())
+    }
+
+    /// Makes one attempt in a run of its own, with the user's stock.
+    pub fn alone(&mut self, attempt: Attempt) -> Result<Option<Tried>, TrialError> {
+        let (attempts, before) = ([attempt], self.part.tried.len());
+        let trial = self.run(&attempts, None, self.settings.stock)?;
+        self.take(trial, &attempts);
+        Ok(self.part.tried.drain(before..).rev().max_by_key(Tried::level))
+    }
+
+    fn is_decided(&self, since: usize) -> bool {
+        let tried = &self.part.tried[if self.is_whole { since } else { 0 }..];
+        let enough = if self.is_whole { Level::LosesData } else { Level::GetsStuck };
+        tried.iter().any(|it| it.level() >= enough && it.fails(self.settings))
+            || tried
+                .iter()
+                .filter(|it| it.blocked.1 && (it.doubt.is_some() || it.fails(self.settings)))
+                .count()
+                >= MOST_UNSETTLED
+    }
+
+    fn run(
+        &mut self,
+        attempts: &[Attempt],
+        most: Option<usize>,
+        stock: u64,
+    ) -> Result<Trial, TrialError> {
+        let plan = Plan { habits: Some(self.habits.clone()), attempts: attempts.to_vec(), most };
+        let settings = Settings {
+            series: Some(plan),
+            stock,
+            time: Some(Time::Virtual),
+            ..self.settings.clone()
+        };
+        self.part.runs += 1;
+        self.trials.run_in(Time::Virtual, &settings, self.workers.stop, &mut |_| {})
+    }
+
+    /// `--verify` judges only the end of a run. If it fails, this returns the shortest beginning of the run after which
+    /// it fails, so that the last attempt has lost the data.
+    fn run_to_loss(&mut self, attempts: &[Attempt], stock: u64) -> Result<Trial, TrialError> {
+        let has_lost = |trial: &Trial| trial.outcome.verdict.first(VERIFY).is_some();
+        let mut trial = self.run(attempts, None, stock)?;
+        let (mut passes, mut fails) = (0, trial.made.len());
+        while has_lost(&trial)
+            && fails > passes + 1
+            && !trial.made.last().is_some_and(|it| it.has_overlap)
+        {
+            let middle = usize::midpoint(passes, fails);
+            let shorter = self.run(attempts, Some(middle), stock)?;
+            if has_lost(&shorter) { (trial, fails) = (shorter, middle) } else { passes = middle }
+        }
+        Ok(trial)
+    }
+
+    /// Keeps the results of a run. Returns the places of the attempts that need no further run.
+    fn take(&mut self, trial: Trial, attempts: &[Attempt]) -> BTreeSet<usize> {
+        let (trial, mut done) = (Arc::new(trial), BTreeSet::new());
+        if self.part.misuses.is_empty() {
+            self.part.misuses.clone_from(&trial.misuses);
+        }
+        for (place, made) in trial.made.iter().enumerate() {
+            let mut tried = result(&trial, place, &attempts[made.attempt]);
+            let is_repeated = trial.made[place + 1..].iter().any(|it| it.attempt == made.attempt);
+            let is_open = tried.kinds.is_empty() && (made.luck.is_some() || !made.is_settled);
+            // The first attempt of a run has all the work, and rivals that have started together.
+            let is_first = trial.made[0].attempt == made.attempt;
+            let is_spent = made.is_settled && made.luck == Some(Luck::Unprotected);
+            if is_open && (is_repeated || done.contains(&made.attempt) || !is_first && !is_spent) {
+                continue;
+            }
+            done.insert(made.attempt);
+            tried.doubt = is_open.then(|| doubt_of(made, &tried.sentence, &trial)).flatten();
+            tried.trial = (!self.is_whole && !tried.kinds.is_empty()).then(|| trial.clone());
+            self.part.tried.extend(made.has_target.then_some(tried));
+        }
+        done
+    }
+}
+
+fn result(trial: &Trial, place: usize, attempt: &Attempt) -> Tried {
+    let (made, next) = (&trial.made[place], trial.made.get(place + 1));
+    let violations = trial.outcome.verdict.violations.iter();
+    let own = violations.filter(|it| {
+        (place == 0 || it.at > made.began) && next.is_none_or(|next| it.at <= next.began)
+    });
+    let (copy, begins) = (trial.steps[made.step].copy, made.began + attempt.moment.delay);
+    let past = trial.steps.partition_point(|it| it.at < begins).max(made.step + 1);
+    let steps = if attempt.kills_copy() { &trial.steps[..past] } else { &trial.steps[..] };
+    // See `sizes::clock_step`.
+    let stop = if is_of_clock(attempt.row.act) { attempt.slow.pause } else { Duration::ZERO };
+    Tried {
+        attempt: attempt.clone(),
+        size: made.size + stop,
+        kinds: own.clone().map(|it| it.kind).collect(),
+        sentence: attempt.sentence(
+            copy + 1,
+            made.size,
+            &whereabouts(steps, copy, past),
+            made.was_slow,
+        ),
+        detail: own.rev().max_by_key(|it| Level::of([it.kind])).map(|it| it.detail.clone()),
+        blocked: (made.blocked, !made.is_settled && !made.has_finished),
+        doubt: None,
+        trial: None,
+    }
+}
+
+fn doubt_of(made: &Made, sentence: &str, trial: &Trial) -> Option<Doubt> {
+    const CONTEND: &str =
+        "Let the copies ask for the lock more often under test, or raise `--copies`.";
+    let (cause, next_step) = match (made.luck, trial.end) {
+        (Some(Luck::Unprotected), _) => {
+            ("A copy then worked without the lock, and no other copy happened to have it.", CONTEND)
+        }
+        (Some(Luck::Unrivalled), _) => ("No other copy took the lock meanwhile.", CONTEND),
+        _ if made.has_finished => return None,
+        (_, End::Limit) => {
+            ("The run ended before the copies had got over that.", "Raise `--limit`.")
+        }
+        (_, End::Full) => (
+            "The history was full before the copies had got over that.",
+            "Give the program a shorter lease under test.",
+        ),
+        _ => (
+            "The copies did not work with the lock afterwards.",
+            "Let each copy ask again after an error, with a timeout for each command. Give the copies more work, and a lease of at most 10 minutes.",
+        ),
+    };
+    Some(doubt(format!("{sentence} {cause}"), next_step))
+}
+
+/// Returns the result of a run in which no moment came.
+fn unmade(attempt: Attempt, trial: Trial) -> Tried {
+    let cause = format!(
+        "A moment for `{}` from the run without faults did not come again.",
+        attempt.row.name
+    );
+    Tried {
+        size: attempt.size.unwrap_or_default(),
+        attempt,
+        kinds: trial.outcome.verdict.kinds(),
+        sentence: super::NO_FAULT_NEEDED.to_owned(),
+        detail: trial.outcome.verdict.violations.first().map(|it| it.detail.clone()),
+        blocked: (Duration::ZERO, false),
+        doubt: Some(doubt(
+            cause,
+            "Let `--setup` restore the files that the program changes, and let each copy take the lock several times.",
+        )),
+        trial: Some(Arc::new(trial)),
+    }
+}

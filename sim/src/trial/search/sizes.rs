@@ -1,0 +1,165 @@
+//! Tries the sizes of a fault that has a margin.
+
+use std::time::Duration;
+
+use fencepost_product::{Act, Row};
+use fencepost_search::table::EVERYDAY;
+use fencepost_search::{Goal, Phase, State, is_of_clock, ladder, narrow, tolerance};
+
+use super::attempt::{Attempt, Until};
+use super::habits::{Habits, Moment};
+use super::runs::{Part, Runs, Tried};
+use crate::check::parts::millis;
+use crate::judge::Level;
+use crate::trial::bounds::{Expiry, LONGEST_LEASE};
+use crate::trial::{TrialError, clocks};
+
+/// Clients of HTTP and of databases mostly give up within this time.
+const TIMEOUTS: Duration = Duration::from_secs(60);
+
+/// The search goes below a margin at so many moments, one after the other.
+const MOST_DESCENTS: usize = 3;
+
+impl Part {
+    pub fn least(&self, goal: Goal) -> Option<&Tried> {
+        self.tried.iter().filter(|it| it.shows(goal)).min_by_key(|it| it.size)
+    }
+}
+
+/// Goes up through the sizes, each at all moments. For a whole answer, it then finds the margins.
+pub fn search(
+    runs: &mut Runs<'_>,
+    rows: &[Row],
+    limit: Option<Duration>,
+) -> Result<(), TrialError> {
+    let habits = &**runs.habits;
+    let most = match limit {
+        Some(limit) if !runs.is_whole => limit,
+        _ => reach(&rows[0], habits).max(limit.unwrap_or_default()),
+    };
+    let mut sizes = ladder(rows, most);
+    sizes.extend(limit.into_iter().chain([EVERYDAY.min(most)]));
+    sizes.retain(|size| !size.is_zero());
+    sizes.sort();
+    sizes.dedup();
+    for size in sizes {
+        let lost = runs.part.least(Goal::LostData).map(|it| it.size);
+        let has_failed = !runs.is_whole
+            && runs
+                .part
+                .tried
+                .iter()
+                .any(|it| it.level() >= Level::GetsStuck && it.fails(runs.settings));
+        if has_failed || lost.is_some_and(|it| it <= size) {
+            break;
+        }
+        runs.make(everywhere(rows, size, habits))?;
+        if size == EVERYDAY.min(most)
+            && (most > EVERYDAY || runs.part.least(Goal::TwoHolders).is_some())
+        {
+            let unseen =
+                (limit.is_none() && habits.expiry == Expiry::Unknown).then_some(LONGEST_LEASE);
+            runs.make(until_rival(&rows[0], unseen.unwrap_or(most), habits))?;
+        }
+    }
+    runs.part.reach = most;
+    if runs.is_whole {
+        descend(runs, rows, Goal::TwoHolders)?;
+        descend(runs, rows, Goal::LostData)?;
+    }
+    Ok(())
+}
+
+/// Returns the size up to which a margin is searched.
+pub fn reach(row: &Row, habits: &Habits) -> Duration {
+    match (habits.expiry, row.act) {
+        (Expiry::After(_), Act::Pause | Act::Cut) => habits.expiry.until_taken(),
+        (Expiry::After(_), _) => habits.expiry.until_taken().max(TIMEOUTS),
+        _ => TIMEOUTS,
+    }
+}
+
+/// Returns the attempts that last until a rival has the lock. They find a margin in one step.
+pub fn until_rival(row: &Row, most: Duration, habits: &Habits) -> Vec<Attempt> {
+    let is_likely = |it: &Moment| {
+        let is_look =
+            !habits.uses_shop && it.kind.phase == Phase::Coming && it.kind.state == State::Holding;
+        it.is_before_write()
+            || is_look
+            || it.kind.is_renewal && it.kind.phase == Phase::BeforeSending
+    };
+    let all = everywhere(&[*row], most, habits).into_iter();
+    let all =
+        all.filter(|it| matches!(row.act, Act::Pause | Act::LateWrite) && is_likely(&it.moment));
+    all.flat_map(|it| {
+        [Until::RivalWorks, Until::RivalIsDone].map(|until| Attempt { until, ..it.clone() })
+    })
+    .collect()
+}
+
+pub fn everywhere(rows: &[Row], size: Duration, habits: &Habits) -> Vec<Attempt> {
+    let mut all = Vec::new();
+    for row in rows {
+        // fencepost does not see the user's database, so only a pause can make a write late.
+        let is_unseen = row.act == Act::LateWrite && !habits.uses_shop;
+        let row = &if is_unseen { Row { act: Act::Pause, ..*row } } else { *row };
+        let moments = habits.moments_of(row).filter(|it| {
+            !is_unseen
+                || it.is_after_release
+                || it.kind.phase == Phase::Start && it.delay == habits.writes_after
+        });
+        all.extend(moments.map(|moment| sized(row, size, moment, habits)));
+    }
+    all
+}
+
+pub fn sized(row: &Row, size: Duration, moment: &Moment, habits: &Habits) -> Attempt {
+    let attempt = Attempt::new(row, Some(size), moment);
+    if is_of_clock(row.act) { clock_step(attempt, size, habits) } else { attempt }
+}
+
+/// A short hold is over before a rival asks again. So the holder stops for a part of the step, which uses up the same lease.
+fn clock_step(mut attempt: Attempt, size: Duration, habits: &Habits) -> Attempt {
+    if size + habits.hold >= habits.expiry.enough() / 2 {
+        let stop = clocks::stop(habits.expiry).saturating_sub(habits.hold).min(size / 2);
+        attempt.slow.pause = Duration::from_millis(millis(stop));
+        attempt.size = Some(size - attempt.slow.pause);
+    }
+    attempt
+}
+
+/// Bisects at the moment with the smallest fault, and then tries a smaller size at all moments.
+fn descend(runs: &mut Runs<'_>, rows: &[Row], goal: Goal) -> Result<(), TrialError> {
+    let habits = &**runs.habits;
+    for _ in 0..MOST_DESCENTS {
+        let Some(Tried { attempt, size, .. }) = runs.part.least(goal).cloned() else { break };
+        let two = runs.part.least(Goal::TwoHolders).map(|it| it.size);
+        if goal == Goal::LostData
+            && two.is_some_and(|two| two.abs_diff(size) <= 2 * tolerance(size))
+        {
+            break;
+        }
+        let mut failure = Ok(());
+        let survived = runs.part.tried.iter().filter(|it| {
+            it.size < size && it.attempt.moment == attempt.moment && it.attempt.row == attempt.row
+        });
+        let survived = survived.map(|it| it.size).max().filter(|_| attempt.until == Until::Size);
+        narrow(survived, size, |size| {
+            let (size, before) = (Duration::from_millis(millis(size)), runs.part.tried.len());
+            if failure.is_ok() && !size.is_zero() {
+                failure = runs.make(vec![sized(&attempt.row, size, &attempt.moment, habits)]);
+            }
+            runs.part.tried[before..].iter().any(|it| it.shows(goal))
+        });
+        failure?;
+        let least = runs.part.least(goal).map_or(size, |it| it.size);
+        let below = Duration::from_millis(millis(least - least / 20));
+        if below > tolerance(below) {
+            runs.make(everywhere(rows, below, habits))?;
+        }
+        if runs.part.least(goal).is_none_or(|it| it.size == least) {
+            break;
+        }
+    }
+    Ok(())
+}

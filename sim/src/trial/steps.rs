@@ -1,0 +1,227 @@
+//! The steps of the copies: each request, each answer, and the two printed lines. A fault can begin at any of them.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use fencepost_models::machine::ConnectionId;
+use fencepost_models::message::{Message, Sort};
+use fencepost_models::shop::ShopRequest;
+use fencepost_search::{Phase, State};
+
+use super::beliefs::Beliefs;
+use super::copies::readable;
+use crate::backends::protocol::{ClientProtocol, RequestForm};
+use crate::world::SimTime;
+
+/// A request that comes later than this after the last answer follows a timer.
+const AT_ONCE: Duration = Duration::from_millis(5);
+
+const READ: &str = "GET /stock";
+
+/// Steps of one kind differ only in their time and their copy.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Kind {
+    /// `Start` is the line `acquired`, and `Done` the line `released`.
+    pub phase: Phase,
+    pub state: State,
+    /// An answer has the request that it follows.
+    pub request: Request,
+    /// Whether the copy waits while another one has the lock, or is about to ask again.
+    pub is_queued: bool,
+    /// Whether a timer lets a holder ask its server.
+    pub is_renewal: bool,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Request {
+    /// The name in the program's terms, such as `SET` or `POST /order`.
+    pub name: String,
+    /// It tells the scripts of a library apart.
+    form: Option<RequestForm>,
+    pub is_of_shop: bool,
+    is_ping: bool,
+}
+
+impl Request {
+    pub fn of(protocol: &dyn ClientProtocol, message: &Message) -> Self {
+        let name = match message {
+            Message::Shop(ShopRequest::Read { .. }) => READ.to_owned(),
+            Message::Shop(ShopRequest::Take { .. }) => "POST /take".to_owned(),
+            Message::Shop(_) => "POST /order".to_owned(),
+            other => readable(&other.name()),
+        };
+        Self {
+            name,
+            form: protocol.lock_request(message).map(|it| it.form),
+            is_of_shop: matches!(message, Message::Shop(_)),
+            is_ping: message.sort() == Sort::Chatter,
+        }
+    }
+
+    pub fn is_order(&self) -> bool {
+        self.is_of_shop && self.name != READ
+    }
+}
+
+#[derive(Clone, Debug)]
+pub struct Step {
+    pub copy: usize,
+    pub at: SimTime,
+    pub kind: Kind,
+    /// The server that the copy has last asked.
+    pub server: Option<String>,
+    pub follows_timer: bool,
+    /// Whether this request has freed the lock.
+    pub is_release: bool,
+    /// The number of grants so far: those of the copy, and those of all copies.
+    pub own_grants: u32,
+    pub grants: u32,
+    /// For a holder, the time since its grant and since its last request to a server.
+    pub held_for: Duration,
+    pub silent_for: Duration,
+}
+
+#[derive(Clone, Default)]
+struct Latest {
+    grants: u32,
+    granted: SimTime,
+    answered: SimTime,
+    asked: SimTime,
+    server: Option<String>,
+}
+
+/// The steps of one run.
+#[derive(Default)]
+pub struct Steps {
+    pub all: Vec<Step>,
+    copies: BTreeMap<usize, Latest>,
+    /// The place of the last request on each connection.
+    requests: BTreeMap<ConnectionId, usize>,
+}
+
+impl Steps {
+    /// A copy has got the lock, or says that it no longer has it.
+    pub fn line(&mut self, copy: usize, phase: Phase, beliefs: &Beliefs) {
+        if phase == Phase::Start {
+            let latest = self.copies.entry(copy).or_default();
+            (latest.grants, latest.granted) = (latest.grants + 1, beliefs.now);
+        }
+        self.add(copy, beliefs.now, phase, Request::default(), beliefs);
+    }
+
+    pub fn before(&mut self, copy: usize, request: Request, beliefs: &Beliefs) {
+        self.add(copy, beliefs.now, Phase::BeforeSending, request, beliefs);
+    }
+
+    pub fn sent(
+        &mut self,
+        copy: usize,
+        request: Request,
+        connection: ConnectionId,
+        to: &str,
+        beliefs: &Beliefs,
+    ) {
+        let is_of_shop = request.is_of_shop;
+        self.requests.insert(connection, self.all.len());
+        self.add(copy, beliefs.now, Phase::Sent, request, beliefs);
+        if !is_of_shop {
+            let latest = self.copies.entry(copy).or_default();
+            (latest.asked, latest.server) = (beliefs.now, Some(to.to_owned()));
+        }
+    }
+
+    pub fn coming(
+        &mut self,
+        copy: usize,
+        at: SimTime,
+        connection: ConnectionId,
+        beliefs: &Beliefs,
+    ) {
+        let Some(asked) = self.requests.get(&connection).map(|it| self.all[*it].kind.clone())
+        else {
+            return;
+        };
+        self.copies.entry(copy).or_default().answered = at;
+        self.add(copy, at, Phase::Coming, asked.request, beliefs).kind.is_renewal =
+            asked.is_renewal;
+    }
+
+    /// The last request of a copy has freed the lock.
+    pub fn release(&mut self, copy: usize) {
+        let is_it = |it: &&mut Step| {
+            it.copy == copy && it.kind.phase == Phase::Sent && !it.kind.request.is_of_shop
+        };
+        if let Some(step) = self.all.iter_mut().rfind(is_it) {
+            step.is_release = true;
+        }
+    }
+
+    fn add(
+        &mut self,
+        copy: usize,
+        at: SimTime,
+        phase: Phase,
+        request: Request,
+        beliefs: &Beliefs,
+    ) -> &mut Step {
+        let grants = self.copies.values().map(|it| it.grants).sum();
+        let (latest, state) = (self.copies.entry(copy).or_default(), beliefs.state(copy));
+        let is_request = matches!(phase, Phase::BeforeSending | Phase::Sent);
+        let follows_timer = is_request && at.saturating_since(latest.answered) > AT_ONCE;
+        let is_holding = state == State::Holding;
+        let since = |then| if is_holding { at.saturating_since(then) } else { Duration::ZERO };
+        let is_renewal = is_holding && !request.is_of_shop && (follows_timer || request.is_ping);
+        let is_queued = state == State::Waiting
+            && (phase == Phase::BeforeSending || beliefs.is_taken_from(copy));
+        let place = self.all.len();
+        self.all.push(Step {
+            copy,
+            at,
+            kind: Kind { phase, state, request, is_queued, is_renewal },
+            server: latest.server.clone(),
+            follows_timer,
+            is_release: false,
+            own_grants: latest.grants,
+            grants,
+            held_for: since(latest.granted),
+            silent_for: since(latest.asked.max(latest.granted)),
+        });
+        &mut self.all[place]
+    }
+}
+
+/// Says where a copy was when a fault began, such as "after its release and before `POST /order`". `place` is the
+/// number of steps until then.
+pub fn whereabouts(steps: &[Step], copy: usize, place: usize) -> String {
+    let (past, future) = steps.split_at(place.min(steps.len()));
+    let words = |step: &Step| match step.kind.phase {
+        _ if step.copy != copy || step.kind.request.is_ping => None,
+        Phase::Start => Some("its grant".to_owned()),
+        Phase::Sent if step.is_release => Some("its release".to_owned()),
+        Phase::Sent => Some(format!("`{}`", step.kind.request.name)),
+        _ => None,
+    };
+    let now = past.iter().rfind(|it| it.copy == copy).map(|it| &it.kind);
+    let (last, next) = (past.iter().rev().find_map(words), future.iter().find_map(words));
+    // A copy that is killed sends other requests afterwards.
+    let due = now.filter(|it| it.phase == Phase::BeforeSending).map(|it| &it.request);
+    let sent = future.iter().find(|it| it.copy == copy && it.kind.phase == Phase::Sent);
+    let unsent = due.filter(|due| sent.is_none_or(|it| it.kind.request != **due));
+    let next = unsent.map(|it| format!("`{}`", it.name)).or(next);
+    match (now, last, next) {
+        (Some(Kind { is_queued: true, request, .. }), ..) => {
+            format!("at `{}`, while it waited for the lock", request.name)
+        }
+        (Some(Kind { phase: Phase::Sent, .. }), Some(last), _) => {
+            format!("while {last} was on its way")
+        }
+        (Some(Kind { phase: Phase::Coming, state: State::Waiting, .. }), Some(last), _) => {
+            format!("between {last} and its answer")
+        }
+        (_, Some(last), Some(next)) => format!("after {last} and before {next}"),
+        (_, Some(last), None) => format!("after {last}"),
+        (_, None, next) => {
+            next.map_or_else(|| "at its start".to_owned(), |next| format!("before {next}"))
+        }
+    }
+}

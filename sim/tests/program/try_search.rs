@@ -1,0 +1,173 @@
+//! `fencepost try` with the faults of `check`, and what it says about a program that it sees only in part.
+
+use std::path::Path;
+use std::process::Output;
+
+use serde_json::Value;
+
+use super::try_program::{has_python, with_python};
+use super::{folder, json, path, stdout};
+
+/// Tries two copies of Python with the gate's small client.
+fn python(options: &str, arguments: &[&str]) -> Output {
+    let gate = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/real/gate");
+    let modules = format!("PYTHONPATH={}", path(&gate));
+    let usual =
+        ["try", "--copies", "2", "--repeat", "1"].into_iter().chain(options.split_whitespace());
+    let words = usual.chain(["--", "env", "MINIMAL_REDIS=1", &modules, "python3", "-SB"]);
+    with_python(&words.chain(arguments.iter().copied()).collect::<Vec<_>>())
+}
+
+fn mistake(options: &str, words: &[&str]) -> Output {
+    python(options, &[&["-m", "mistakes"], words].concat())
+}
+
+/// Tries some lines of Python that have `client`, `shop` and `sell`.
+fn code(options: &str, lines: &str) -> Value {
+    let head = "import os, time, minimal\nfrom minimal import shop\n\
+        client = minimal.from_url(os.environ['REDIS_URL'], 5)\n\
+        def sell(work):\n left = int(shop('GET', '/stock')); time.sleep(work)\n return left and shop('POST', f'/order?left={left - 1}')\n";
+    json(&python(&format!("--format json {options}"), &["-c", &format!("{head}{lines}")]))
+}
+
+fn levels(report: &Value) -> Vec<&str> {
+    report["groups"]
+        .as_array()
+        .expect("a list")
+        .iter()
+        .filter_map(|it| it["level"].as_str())
+        .collect()
+}
+
+#[test]
+fn the_gate_names_a_release_before_the_commit_in_its_first_lines() {
+    if !has_python() {
+        return;
+    }
+    let output = mistake("--assume everyday", &["release-before-commit"]);
+    let text = stdout(&output);
+    assert_eq!(output.status.code(), Some(1), "{text}");
+    let moment = "stopped for 0.3 s after its release and before `POST /order`.";
+    assert!(text.lines().take(5).any(|it| it.contains(moment)), "{text}");
+    assert!(text.contains("outside of a hold") && !text.contains("The simulator shows"), "{text}");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_plain_try_tells_a_missing_expiry_from_a_lease_that_a_pause_outlasts() {
+    let broken = json(&mistake("--format json", &["no-expiry"]));
+    assert_eq!(levels(&broken), ["gets-stuck", "not-judged", "holds"]);
+    assert_eq!(broken["level"], "gets-stuck");
+    let cured = json(&mistake("--format json", &["no-expiry", "cured"]));
+    assert_eq!(levels(&cured), ["holds", "not-judged", "loses-data"]);
+    assert_eq!(cured["faults"].as_array().map(Vec::len), Some(1), "the run is shrunk");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_case_of_check_runs_on_the_servers_that_the_user_sets_up() {
+    let code = |options| mistake(options, &["no-expiry", "cured"]).status.code();
+    assert_eq!(code("--faults server-killed"), Some(1));
+    assert_eq!(code("--faults Server_Killed --set backend.persistence=aof-always"), Some(0));
+    assert_eq!(code("--faults master-cut-off"), Some(4), "one Redis has no such case");
+}
+
+#[test]
+fn a_lock_that_stays_after_the_line_released_is_named() {
+    if !has_python() {
+        return;
+    }
+    let warnings = |words| {
+        json(&mistake("--faults none --stock 3 --format json", words))["warnings"].to_string()
+    };
+    assert!(
+        warnings(&["forgotten-release"])
+            .contains("it sent no release: the lock stayed on the server for 9.")
+    );
+    assert_eq!(warnings(&["forgotten-release", "cured"]), "[]");
+}
+
+#[test]
+fn without_the_two_lines_only_the_data_is_judged() {
+    if !has_python() {
+        return;
+    }
+    let lines = "more = 1\nwhile more:\n lock = client.lock('a', 1); lock.acquire(); more = sell(0.2); lock.release()";
+    let report = code("--faults pause", lines);
+    assert_eq!(report["level"], "loses-data", "{report:#}");
+    assert!(!report["violations"].to_string().contains("two-holders"), "{report:#}");
+    assert!(report["unjudged"].to_string().contains("two-holders"), "{report:#}");
+    assert_eq!(code("--faults none", lines)["level"], "holds");
+}
+
+#[test]
+fn the_lines_of_one_instant_keep_their_order_and_an_unseen_lock_is_not_judged() {
+    if !has_python() {
+        return;
+    }
+    let lines = format!(
+        "import fcntl\nfile = open({:?}, 'w')\nfor _ in range(20):\n fcntl.flock(file, fcntl.LOCK_EX); print('fencepost: acquired')\n \
+         time.sleep(0.01); print('fencepost: released'); fcntl.flock(file, fcntl.LOCK_UN); time.sleep(0.005)",
+        path(&folder("flock").join("lock"))
+    );
+    let report = code("--faults none", &lines);
+    assert_eq!(
+        (report["level"].as_str(), report["violations"].to_string()),
+        (Some("not-judged"), "[]".to_owned())
+    );
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_standby_may_wait_and_a_deposed_leader_starts_again() {
+    let lines = "lock = client.lock('a', 3); lock.acquire(); print('fencepost: acquired')\n\
+        renew = \"if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('PEXPIRE', KEYS[1], 3000) end\"\n\
+        while client.eval(renew, 1, 'a', lock.me):\n sell(1)\n\
+        print('fencepost: lost')";
+    let calm = code("--faults none --stock 100", lines);
+    assert!(
+        calm["level"] == "holds" && calm["warnings"].to_string().contains("standby"),
+        "{calm:#}"
+    );
+    let paused = code("--faults pause --stock 100", lines);
+    assert!(paused["warnings"].to_string().contains("started it again"), "{paused:#}");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn the_last_holders_finish_work_that_outlasts_the_run() {
+    let lines = "client.lock('a', 1).acquire(); print('fencepost: acquired'); sell(40); print('fencepost: released')";
+    assert_eq!(code("--faults none", lines)["level"], "loses-data");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_pause_outlasts_a_lease_that_no_server_shows() {
+    let lines = "take = \"if tonumber(redis.call('GET', 'until') or 0) < ARGV[1] + 0 then redis.call('SET', 'until', ARGV[1] + 90) return 1 end\"\n\
+        more = 1\nwhile more:\n while not client.eval(take, 1, 'a', int(time.time())): time.sleep(1)\n \
+        print('fencepost: acquired'); more = sell(0.2); print('fencepost: released'); client.command('DEL', 'until')";
+    assert_eq!(code("--faults pause", lines)["level"], "loses-data");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_sleep_that_the_supervisor_does_not_know_leads_to_real_time() {
+    // `io_setup`, and then `io_getevents` for 1 s.
+    let lines = "from ctypes import *\ncall, context = CDLL(None).syscall, c_long()\ncall(206, 1, byref(context))\n\
+        call(208, context, 1, 1, create_string_buffer(99), (c_long * 2)(1, 0)); shop('POST', '/take')";
+    let report = code("--faults none", lines);
+    assert!(
+        report["time_reason"].as_str().is_some_and(|it| it.contains("system call 208")),
+        "{report:#}"
+    );
+}
+
+#[test]
+fn thousands_of_clock_reads_take_only_milliseconds() {
+    if !has_python() {
+        return;
+    }
+    let lines = "began = time.monotonic()\nfor _ in range(2000): time.monotonic()\n\
+        print(time.monotonic() - began < 0.01); shop('POST', '/take')";
+    assert_eq!(code("--faults none", lines)["copies"][0]["output"][0]["text"], "True");
+}
