@@ -70,9 +70,10 @@ fn a_killed_holder_frees_its_lock_before_its_late_write_arrives() {
     let (asked, case) =
         (question("GET_LOCK", "", "work=200ms").unwrap(), "holder-killed-late-write");
     let found = searched(&asked, &["holder-killed", case], "");
+    // A write without a delay can still arrive just after the next grant.
     assert_eq!(
         (level(&found.cases, "holder-killed"), level(&found.cases, case)),
-        (Level::Holds, Level::LosesData)
+        (Level::Overlaps, Level::LosesData)
     );
     for limits in ["holder-killed=never", "late-write=0s"] {
         assert!(

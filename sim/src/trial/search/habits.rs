@@ -74,6 +74,8 @@ impl Moment {
             {
                 false
             }
+            // All links of a copy have the same latency, so its end cannot overtake its request.
+            Phase::Sent if stops_copy => false,
             Phase::Start if self.delay.is_zero() => {
                 !habits.uses_shop && row.act != Act::LateWrite || row.target != Target::Client
             }
