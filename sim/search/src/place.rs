@@ -51,7 +51,9 @@ impl Moment {
             Act::LateWrite => is_before && kind.is_of_store && !self.is_connect(),
             Act::SlowMessage => is_on_way && !is_at_store,
             // The servers can learn of the client's end before the store has its request.
-            Act::Kill if is_client && is_at_store && kind.phase == Phase::Sent => !self.is_connect(),
+            Act::Kill if is_client && is_at_store && kind.phase == Phase::Sent => {
+                !self.is_connect()
+            }
             // A process does nothing between two inputs, so it notices these faults only at its next input.
             Act::Pause | Act::Kill | Act::ClockAhead | Act::ClockBehind if is_client => {
                 !follows_input

@@ -371,6 +371,18 @@ impl Search<'_> {
             || self.orders(sum, if own_clocks { clock } else { Duration::ZERO }),
             || cases.par_iter().filter_map(with_slow_write).collect(),
         );
+        let sizes = [sum.cut, write.clock, write.pause, write.late, clock];
+        if self.depth == Depth::Whole
+            && worst.level() > Level::Holds
+            && sizes.iter().any(|it| *it > EVERYDAY)
+        {
+            let [cut, clock, pause, late, own] = sizes.map(|it| it.min(EVERYDAY));
+            let small = Sum { cut, write: SlowWrite { clock, pause, late } };
+            let small = self.orders(small, if own_clocks { own } else { Duration::ZERO });
+            worst.tally.add(&small.tally);
+            worst.everyday.clone_from(&small.run);
+            small.run.into_iter().for_each(|run| worst.keep(run));
+        }
         for other in slowed {
             worst.tally.add(&other.tally);
             other.run.into_iter().for_each(|run| worst.keep(run));

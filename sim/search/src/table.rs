@@ -134,7 +134,7 @@ pub const ROWS: &[Row] = &[
     Row {
         group: Group::Everyday,
         act: Act::Reset,
-        ..Row::named("connection-reset", "a reset of the holder's connection")
+        ..Row::named("connection-reset", "a reset of a client's connection")
     },
     Row {
         // Sentinel's old master grants locks for 10 s more.

@@ -53,6 +53,9 @@ pub struct Case {
     pub(super) group: Group,
     #[serde(skip)]
     pub(crate) kinds: Vec<ViolationKind>,
+    /// For a sum of long delays, the violations of the same sum with everyday sizes.
+    #[serde(skip)]
+    pub(super) everyday: Vec<ViolationKind>,
     #[serde(skip)]
     pub(super) run: Option<Box<Scenario>>,
 }
@@ -70,6 +73,7 @@ impl Case {
             stays_blocked: false,
             sentence: (row.in_words, result(&[])),
             kinds: Vec::new(),
+            everyday: Vec::new(),
             run: None,
         }
     }
@@ -82,6 +86,7 @@ impl Case {
         runner: &Runner<'_>,
     ) -> Self {
         (self.blocked_ms, self.stays_blocked) = (millis(found.blocked.0), found.blocked.1);
+        self.everyday.extend(found.everyday.iter().flat_map(|it| &it.kinds));
         if let Some(shown) = &found.run
             && let Ok(scenario) = subject.scenario(&shown.experiment)
         {

@@ -5,6 +5,7 @@ use fencepost_search::table::{ALL_LIMITS, EVERYDAY, NO_FAULT};
 
 use super::answer::clause;
 use super::assume::Assumed;
+use super::cause::result;
 use super::report::{CheckReport, GroupReport};
 use super::times::millis;
 use crate::judge::Level;
@@ -68,6 +69,9 @@ fn items(report: &CheckReport, assumed: &Assumed, group: Group) -> Vec<Item> {
             && (case.group != Group::Outages || case.level <= Level::NotJudged);
         if group == if is_sum { delays } else { case.group } {
             items.push((case.level, Some((case.sentence.0.to_owned(), case.sentence.1))));
+        } else if group == Group::Everyday && !case.everyday.is_empty() {
+            let words = ("the sum of the everyday faults".to_owned(), result(&case.everyday));
+            items.push((Level::of(case.everyday.iter().copied()), Some(words)));
         }
     }
     let random = report.random.found.iter().filter(|it| it.group == group);

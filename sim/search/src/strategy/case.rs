@@ -20,6 +20,8 @@ pub struct Worst {
     pub blocked: (Duration, bool),
     /// Whether some run has ended without a further grant.
     pub stays_blocked: bool,
+    /// For a sum of long delays that fails, the worst run with everyday sizes.
+    pub everyday: Option<Shown>,
     pub tally: Tally,
 }
 

@@ -104,6 +104,8 @@ fn the_groups_tell_locks_apart_and_everyday_judges_the_first_one_alone() {
     assert_eq!(levels(leased, "everyday,pause=4s"), (Holds, vec![Holds, NotJudged, Holds]));
     assert_eq!(levels(leased, "pause=9s,Everyday"), (LosesData, vec![Holds, NotJudged, LosesData]));
     assert_eq!(levels("work=2s", "everyday"), (GetsStuck, vec![GetsStuck, NotJudged, NotJudged]));
+    // Only the sum breaks this lock. A wider limit must not move that failure out of its group.
+    assert_eq!(levels("timeout=4 work=1500ms", "everyday,pause=2s").1[0], LosesData);
     assert_eq!(levels("timeout=3 work=2500ms", "").1[0], LosesData);
 }
 
