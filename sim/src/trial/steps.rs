@@ -39,7 +39,7 @@ pub struct Request {
     /// It tells the scripts of a library apart.
     form: Option<RequestForm>,
     pub is_of_shop: bool,
-    is_ping: bool,
+    pub is_ping: bool,
 }
 
 impl Request {
@@ -217,6 +217,9 @@ pub fn whereabouts(steps: &[Step], copy: usize, place: usize) -> String {
         }
         (Some(Kind { phase: Phase::Coming, state: State::Waiting, .. }), Some(last), _) => {
             format!("between {last} and its answer")
+        }
+        (_, Some(last), Some(next)) if last == next => {
+            format!("after {last} and before it sent that again")
         }
         (_, Some(last), Some(next)) => format!("after {last} and before {next}"),
         (_, Some(last), None) => format!("after {last}"),

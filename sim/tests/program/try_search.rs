@@ -73,6 +73,16 @@ fn a_case_of_check_runs_on_the_servers_that_the_user_sets_up() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn rivals_that_never_meet_by_themselves_come_at_the_fault() {
+    let lines = "time.sleep(os.urandom(1)[0] / 20)\nmore = 1\nwhile more:\n if not client.command('EXISTS', 'a'):\n  \
+        client.command('SET', 'a', 1, 'PX', 9000); print('fencepost: acquired'); more = sell(0.9)\n  \
+        print('fencepost: released'); client.command('DEL', 'a')\n time.sleep(20)";
+    assert_eq!(code("--faults none", lines)["level"], "holds");
+    assert_eq!(code("--assume everyday", lines)["level"], "loses-data");
+}
+
+#[test]
 fn a_lock_that_stays_after_the_line_released_is_named() {
     if !has_python() {
         return;

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use fencepost_models::machine::NodeId;
 use fencepost_models::message::Message;
+use fencepost_search::State;
 
 use super::Harness;
 use super::ending::MOST_MEMORY;
@@ -102,7 +103,11 @@ impl Harness<'_> {
                 }
             }
             (Event::Sent(_), _, Some(copy)) => {
-                self.steps.coming(copy, record.at, sent.connection, beliefs)
+                self.steps.coming(copy, record.at, sent.connection, beliefs);
+                // A copy that is refused may end before the holder prints its line.
+                let is_refused =
+                    beliefs.state(copy) == State::Waiting && beliefs.is_taken_from(copy);
+                self.observations.rivals.extend(is_refused.then_some(copy));
             }
             (event, ..) => self
                 .series

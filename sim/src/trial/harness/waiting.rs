@@ -11,6 +11,9 @@ use crate::trial::supervised::{EPOCH, Supervised, TICK};
 /// The longest time between two polls of the processes.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
+/// The same in a search. In virtual time, a copy that does something ends the wait anyway.
+const SEARCH_INTERVAL: Duration = Duration::from_millis(400);
+
 pub enum RunClock {
     Real(Clock),
     Virtual(Supervised),
@@ -59,9 +62,12 @@ impl Harness<'_> {
         }
         let fault = self.scheduler.next_time().filter(|_| self.progress.closing.is_none());
         let next = next.into_iter().chain(fault).min();
-        let most = next
-            .map_or(POLL_INTERVAL, |next| next.saturating_since(self.clock.now()))
-            .min(POLL_INTERVAL);
+        let is_idle = self.series.is_some()
+            && active.is_none_or(|it| it.shop_interval().is_zero())
+            && self.progress.restarts.is_empty();
+        let interval = if is_idle { SEARCH_INTERVAL } else { POLL_INTERVAL };
+        let most =
+            next.map_or(interval, |next| next.saturating_since(self.clock.now())).min(interval);
         let most = self.run_programs(most)?;
         let mut gateway = self.gateway.borrow_mut();
         let Some(events) = self.sockets.wait(Some(most), &mut gateway) else {

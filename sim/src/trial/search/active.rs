@@ -51,7 +51,7 @@ pub struct View<'v> {
 pub enum Luck {
     /// A copy has worked without the lock, and no rival had it.
     Unprotected,
-    /// A copy has stopped outside of its hold, and no rival took the lock meanwhile.
+    /// A copy has stopped, and no rival came meanwhile.
     Unrivalled,
 }
 
@@ -102,6 +102,8 @@ pub struct Active<'a> {
     delayed: BTreeSet<MessageId>,
     /// The rivals that have got the lock while the first fault lasted.
     successors: BTreeSet<usize>,
+    /// Whether any rival has wanted the lock while the faults lasted.
+    has_rival: bool,
     unprotected_before: u32,
     orders: u32,
     /// The grants since `over`, and those of them since the last overlap. The orders of a leader count too.
@@ -134,6 +136,7 @@ impl<'a> Active<'a> {
             delayed: BTreeSet::new(),
             successors: BTreeSet::new(),
             unprotected_before: habits.unprotected(view.beliefs),
+            has_rival: false,
             orders: 0,
             grants: 0,
             clean_grants: 0,
@@ -231,7 +234,11 @@ impl<'a> Active<'a> {
     fn slow_down(&mut self, step: &Step, view: &View<'_>, world: &mut Live<'_>) -> bool {
         let SlowWrite { clock, mut pause, mut late } = self.attempt.slow;
         let is_first = world.now() == self.made.began;
-        let is_own = if self.attempt.kills_copy() { !is_first } else { step.copy == self.copy };
+        let is_own = match self.attempt.moment.kind.state {
+            _ if self.attempt.kills_copy() => !is_first,
+            State::Idle => true,
+            _ => step.copy == self.copy,
+        };
         let is_write = match self.habits.uses_shop {
             true => step.kind.phase == Phase::BeforeSending && step.kind.request.is_order(),
             false => step.kind.state == State::Holding,
@@ -332,6 +339,12 @@ impl<'a> Active<'a> {
         {
             self.delayed.clear();
         }
+        let is_rival = |copy: &usize| {
+            *copy != self.copy
+                && (view.beliefs.state(*copy) != State::Idle
+                    || steps.iter().any(|it| it.copy == *copy && !it.kind.request.is_ping))
+        };
+        self.has_rival |= now <= self.over && view.running.iter().any(is_rival);
         self.made.has_overlap |= view.beliefs.holders().len() > 1;
         let mut has_changed = steps.iter().any(|step| self.slow_down(step, view, world));
         let mut has_rival_worked = now >= self.begins + self.made.size;
@@ -382,7 +395,7 @@ impl<'a> Active<'a> {
         if is_progress && now > self.over && self.delayed.is_empty() {
             self.grants += 1;
             self.clean_grants =
-                if view.beliefs.holders().len() > 1 { 0 } else { self.clean_grants + 1 };
+                if self.habits.is_in_order(view.beliefs) { self.clean_grants + 1 } else { 0 };
         }
         if is_progress || matches!(activity, Activity::Left(_)) {
             self.last_change = now;
@@ -427,10 +440,9 @@ impl<'a> Active<'a> {
         } else if is_unprotected && is_sure {
             Some(Luck::Unprotected)
         } else {
-            (row.act == Act::Pause
-                && self.habits.is_outside_hold(moment)
-                && self.successors.is_empty())
-            .then_some(Luck::Unrivalled)
+            let is_alone = self.habits.has_rare_rivals() && !self.has_rival;
+            let is_untaken = self.habits.is_outside_hold(moment) && self.successors.is_empty();
+            (row.act == Act::Pause && (is_alone || is_untaken)).then_some(Luck::Unrivalled)
         }
     }
 

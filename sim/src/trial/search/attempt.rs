@@ -17,7 +17,7 @@ pub struct Attempt {
     pub until: Until,
     /// A cut of this length follows the fault.
     pub cut: Duration,
-    /// The faults at the copy's next write. If the copy is killed, they hit the next write of any copy.
+    /// The faults at the copy's next write. If the copy is killed or done, they hit the next write of any copy.
     pub slow: SlowWrite,
     /// Whether a rival starts anew when the servers are back. One that has waited may sleep, or stay with an old master.
     pub has_new_rival: bool,
@@ -99,7 +99,7 @@ impl Attempt {
         let more = [
             (self.cut, "it was cut off for"),
             (slow.clock, "the server's clock stepped by"),
-            (slow.pause, "the holder stopped before its write for"),
+            (slow.pause, "the next writer stopped before its write for"),
             (slow.late, "the write was late by"),
         ];
         let more: Vec<String> = more

@@ -51,10 +51,11 @@ fn sizes(row: &Row, limits: &Limits, habits: &Habits) -> Vec<Option<Duration>> {
 }
 
 /// Returns the attempts in which the faults with a limit come together: a pause or a cut first, and the others at the write.
-pub fn sums(limits: &Limits, habits: &Habits) -> Vec<Attempt> {
+/// None is larger than `most`.
+pub fn sums(limits: &Limits, most: Duration, habits: &Habits) -> Vec<Attempt> {
     let sizes = limits.sizes;
-    let all =
-        [sizes.pause, sizes.cut, sizes.clock, sizes.late_write].map(Option::unwrap_or_default);
+    let all = [sizes.pause, sizes.cut, sizes.clock, sizes.late_write]
+        .map(|it| it.unwrap_or_default().min(most));
     let [pause, cut, clock, late] = all;
     if all.iter().filter(|size| !size.is_zero()).count() < 2 {
         return Vec::new();

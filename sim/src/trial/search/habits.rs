@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use fencepost_product::{Act, Need, Row, Target};
+use fencepost_search::table::EVERYDAY;
 use fencepost_search::{self as search, Facts, Phase, State};
 
 use crate::check::parts::facts;
@@ -188,11 +189,25 @@ impl Habits {
         }
     }
 
+    /// Whether a rival may sleep through a whole everyday fault.
+    pub fn has_rare_rivals(&self) -> bool {
+        self.facts.round > EVERYDAY && !self.facts.is_role
+    }
+
     /// Whether a copy may work on the data at this moment, although it has no lock.
     pub fn is_outside_hold(&self, moment: &Moment) -> bool {
         match self.uses_shop {
             true => moment.kind.state == State::Idle && moment.kind.request.is_of_shop,
             false => moment.is_after_release,
+        }
+    }
+
+    /// Whether at most one copy believes that it has the lock, and is right.
+    pub fn is_in_order(&self, beliefs: &Beliefs) -> bool {
+        match beliefs.holders()[..] {
+            [] => true,
+            [holder] => beliefs.owns(holder) || !self.are_grants_seen,
+            _ => false,
         }
     }
 
@@ -273,8 +288,8 @@ fn first_and_last(steps: &[&Step], is_role: bool) -> Vec<Moment> {
 /// Returns the longest time for which a copy without the lock has sent nothing before its next request.
 pub fn longest_rest(steps: &[Step]) -> Duration {
     let mut last = BTreeMap::new();
-    let rests = steps.iter().filter_map(|it| {
-        let before = last.insert(it.copy, it.at)?;
+    let rests = steps.iter().filter(|it| !it.kind.request.is_ping).filter_map(|it| {
+        let before = last.insert(it.copy, it.at).unwrap_or(steps[0].at);
         (it.kind.state != State::Holding && it.follows_timer)
             .then(|| it.at.saturating_since(before))
     });

@@ -72,6 +72,9 @@ pub fn margins(
         [first].into_iter().chain(search.parts.iter().filter_map(|it| search.case(it))).collect();
     let mut kinds = calm.outcome.verdict.kinds();
     kinds.extend(search.within().flat_map(|it| &it.kinds));
+    let mut worst = search.parts.iter().filter_map(|part| search.worst(search.within_of(part)));
+    let first_worst =
+        worst.find(|it| !it.kinds.is_empty() && it.level() == Level::of(kinds.iter().copied()));
     let doubts = search.doubts();
     let least = if doubts.is_empty() { Level::Holds } else { Level::NotJudged };
     Ok(Margins {
@@ -91,10 +94,7 @@ pub fn margins(
         kinds,
         has_limits: *assumed != Assumed::default(),
         judges_data: calm.is_data_judged(),
-        sentence: search
-            .worst(search.within())
-            .filter(|it| !it.kinds.is_empty())
-            .map(|it| it.sentence.clone()),
+        sentence: first_worst.map(|it| it.sentence.clone()),
         extent: search.extent(),
     })
 }

@@ -8,6 +8,7 @@
 //! sizes     the attempts of a margin          cases     those of a case, and of the sum of the limits
 //! runs      runs them, and assigns each violation to its attempt
 //! series    the attempts of one run           active    one of them, while it lasts
+//! rivals    lets a rival that sleeps come at the fault
 //! verdict   the answer that shows one run     margins   the answer of `--margins`
 //! ```
 
@@ -17,6 +18,7 @@ mod cases;
 pub(super) mod habits;
 mod margins;
 mod margins_text;
+mod rivals;
 mod runs;
 pub(super) mod series;
 mod sizes;
@@ -35,7 +37,7 @@ use self::runs::{Part, Runs, Tried};
 pub use self::verdict::{Scope, case_names, verdict};
 use super::bounds::Expiry;
 use super::doubts::doubt;
-use super::{Doubt, Time, Trial, TrialError, Trials, Workers};
+use super::{Doubt, End, Time, Trial, TrialError, Trials, Workers};
 use crate::check::GroupReport;
 use crate::check::parts::{about, clause, millis, result};
 use crate::judge::Level;
@@ -71,16 +73,9 @@ impl<'s> Search<'s> {
         is_whole: bool,
     ) -> Result<Self, TrialError> {
         let habits = Arc::new(Habits::of(calm));
-        let mut search = Self {
-            workers,
-            trials,
-            calm,
-            habits,
-            limits,
-            is_whole,
-            parts: Vec::new(),
-            obstacle: obstacle(calm),
-        };
+        let obstacle = obstacle(calm, &habits);
+        let mut search =
+            Self { workers, trials, calm, habits, limits, is_whole, parts: Vec::new(), obstacle };
         // A program that fails without a fault would fail under every fault, and no fault would be the cause.
         if search.obstacle.is_some() || calm.has_failed() {
             return Ok(search);
@@ -177,7 +172,7 @@ impl<'s> Search<'s> {
         if self.limits.never.contains(ALL_LIMITS.name) || self.is_decided(Group::Everyday) {
             return Ok(());
         }
-        let mut attempts = cases::sums(&self.limits, &self.habits);
+        let mut attempts = cases::sums(&self.limits, Duration::MAX, &self.habits);
         for rows in by_name.iter().filter(|rows| !table::has_margin(&rows[0])) {
             let alone = self
                 .within()
@@ -190,7 +185,13 @@ impl<'s> Search<'s> {
         }
         let mut runs = self.runs(ALL_LIMITS.name);
         runs.make(attempts)?;
-        let part = runs.part;
+        let mut part = runs.part;
+        if part.tried.iter().any(|it| it.group() == Group::LongDelays && !it.kinds.is_empty()) {
+            let mut small = self.runs(ALL_LIMITS.name);
+            small.make(cases::sums(&self.limits, EVERYDAY, &self.habits))?;
+            part.tried.append(&mut small.part.tried);
+            part.runs += small.part.runs;
+        }
         self.parts.push(part);
         Ok(())
     }
@@ -337,14 +338,21 @@ const fn can_try(row: &Row) -> bool {
     row.settings.is_empty()
 }
 
-fn obstacle(calm: &Trial) -> Option<Doubt> {
+fn obstacle(calm: &Trial, habits: &Habits) -> Option<Doubt> {
     let real = (calm.time == Time::Real).then(|| {
         doubt(
             "The faults at the program's messages need virtual time.",
             "Keep the data in the shop or in SQLite under test, or name faults with `--faults`.",
         )
     });
-    calm.doubts.first().cloned().or(real)
+    let has_ended = calm.end == End::AllEnded && calm.steps.last().is_some_and(|it| it.grants < 2);
+    let once = has_ended.then(|| {
+        doubt(
+            "Only one copy got the lock. The others ended, so no rival could come during a fault.",
+            "Run the job in a loop under test.",
+        )
+    });
+    calm.doubts.first().cloned().or(real).or(once.filter(|_| !habits.facts.is_role))
 }
 
 /// Returns a fault and its result, as the two halves of a sentence.

@@ -23,6 +23,13 @@ const LARGE_STOCK: u64 = 1_000_000;
 /// A list of attempts ends after so many from which the copies have not recovered. Each costs a whole run.
 const MOST_UNSETTLED: usize = 3;
 
+/// How a run differs from the one without faults.
+#[derive(Clone, Copy)]
+struct Setup {
+    stock: u64,
+    times_rivals: bool,
+}
+
 /// The result of one attempt.
 #[derive(Clone)]
 pub struct Tried {
@@ -95,14 +102,19 @@ impl Runs<'_> {
         } else {
             usual
         };
+        // A rival that is stopped for long would lose its session.
+        let mut times_rivals = self.habits.has_rare_rivals() && !self.habits.facts.has_sessions;
         while !left.is_empty() && !is_stopped(self.workers.stop) && !self.is_decided(before) {
             (self.workers.on_progress)(&format!(
                 "`{}`, {} faults left",
                 self.part.name,
                 left.len()
             ));
-            let trial = self.run_to_loss(&left, stock)?;
-            if trial.made.is_empty() && !trial.has_failed() && stock != usual {
+            let trial = self.run_to_loss(&left, Setup { stock, times_rivals })?;
+            if trial.made.is_empty() && times_rivals {
+                // The remaining moments need a rival that is awake.
+                times_rivals = false;
+            } else if trial.made.is_empty() && !trial.has_failed() && stock != usual {
                 // The remaining moments come only when few pieces are left.
                 stock = usual;
             } else if trial.made.is_empty() {
@@ -121,10 +133,16 @@ impl Runs<'_> {
         Ok(())
     }
 
-    /// Makes one attempt in a run of its own, with the user's stock.
-    pub fn alone(&mut self, attempt: Attempt) -> Result<Option<Tried>, TrialError> {
+    /// Makes one attempt in a run of its own, with the user's stock. Its rivals come as in `like`.
+    pub fn alone(
+        &mut self,
+        attempt: Attempt,
+        like: Option<&Trial>,
+    ) -> Result<Option<Tried>, TrialError> {
         let (attempts, before) = ([attempt], self.part.tried.len());
-        let trial = self.run(&attempts, None, self.settings.stock)?;
+        let times_rivals = like.is_some_and(has_timed_rivals);
+        let trial =
+            self.run(&attempts, None, Setup { stock: self.settings.stock, times_rivals })?;
         self.take(trial, &attempts);
         Ok(self.part.tried.drain(before..).rev().max_by_key(Tried::level))
     }
@@ -144,9 +162,14 @@ impl Runs<'_> {
         &mut self,
         attempts: &[Attempt],
         most: Option<usize>,
-        stock: u64,
+        Setup { stock, times_rivals }: Setup,
     ) -> Result<Trial, TrialError> {
-        let plan = Plan { habits: Some(self.habits.clone()), attempts: attempts.to_vec(), most };
+        let plan = Plan {
+            habits: Some(self.habits.clone()),
+            attempts: attempts.to_vec(),
+            most,
+            times_rivals,
+        };
         let settings = Settings {
             series: Some(plan),
             stock,
@@ -159,16 +182,16 @@ impl Runs<'_> {
 
     /// `--verify` judges only the end of a run. If it fails, this returns the shortest beginning of the run after which
     /// it fails, so that the last attempt has lost the data.
-    fn run_to_loss(&mut self, attempts: &[Attempt], stock: u64) -> Result<Trial, TrialError> {
+    fn run_to_loss(&mut self, attempts: &[Attempt], setup: Setup) -> Result<Trial, TrialError> {
         let has_lost = |trial: &Trial| trial.outcome.verdict.first(VERIFY).is_some();
-        let mut trial = self.run(attempts, None, stock)?;
+        let mut trial = self.run(attempts, None, setup)?;
         let (mut passes, mut fails) = (0, trial.made.len());
         while has_lost(&trial)
             && fails > passes + 1
             && !trial.made.last().is_some_and(|it| it.has_overlap)
         {
             let middle = usize::midpoint(passes, fails);
-            let shorter = self.run(attempts, Some(middle), stock)?;
+            let shorter = self.run(attempts, Some(middle), setup)?;
             if has_lost(&shorter) { (trial, fails) = (shorter, middle) } else { passes = middle }
         }
         Ok(trial)
@@ -193,7 +216,12 @@ impl Runs<'_> {
             done.insert(made.attempt);
             tried.doubt = is_open.then(|| doubt_of(made, &tried.sentence, &trial)).flatten();
             tried.trial = (!self.is_whole && !tried.kinds.is_empty()).then(|| trial.clone());
-            self.part.tried.extend(made.has_target.then_some(tried));
+            let has_lost = tried.level() == Level::LosesData && tried.fails(self.settings);
+            self.part.tried.extend((made.has_target || !tried.kinds.is_empty()).then_some(tried));
+            // The program may stay broken, and the later faults would get the blame.
+            if has_lost {
+                break;
+            }
         }
         done
     }
@@ -219,12 +247,20 @@ fn result(trial: &Trial, place: usize, attempt: &Attempt) -> Tried {
             made.size,
             &whereabouts(steps, copy, past),
             made.was_slow,
-        ),
+        ) + if has_timed_rivals(trial) {
+            " The other copies woke up at that moment."
+        } else {
+            ""
+        },
         detail: own.rev().max_by_key(|it| Level::of([it.kind])).map(|it| it.detail.clone()),
         blocked: (made.blocked, !made.is_settled && !made.has_finished),
         doubt: None,
         trial: None,
     }
+}
+
+fn has_timed_rivals(trial: &Trial) -> bool {
+    trial.settings.series.as_ref().is_some_and(|it| it.times_rivals)
 }
 
 fn doubt_of(made: &Made, sentence: &str, trial: &Trial) -> Option<Doubt> {
@@ -234,7 +270,7 @@ fn doubt_of(made: &Made, sentence: &str, trial: &Trial) -> Option<Doubt> {
         (Some(Luck::Unprotected), _) => {
             ("A copy then worked without the lock, and no other copy happened to have it.", CONTEND)
         }
-        (Some(Luck::Unrivalled), _) => ("No other copy took the lock meanwhile.", CONTEND),
+        (Some(Luck::Unrivalled), _) => ("No other copy came for the lock meanwhile.", CONTEND),
         _ if made.has_finished => return None,
         (_, End::Limit) => {
             ("The run ended before the copies had got over that.", "Raise `--limit`.")

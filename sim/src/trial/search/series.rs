@@ -9,6 +9,7 @@ use fencepost_search::Phase;
 use super::active::{Active, Made, View};
 use super::attempt::Attempt;
 use super::habits::{Habits, ORDERS_OF_LEADER};
+use super::rivals::Rivals;
 use crate::trial::bounds::{Bounds, LONGEST_LEASE};
 use crate::trial::moments::Activity;
 use crate::trial::steps::Step;
@@ -35,6 +36,8 @@ pub struct Plan {
     pub attempts: Vec<Attempt>,
     /// The run makes only so many attempts. Until then, it is the same as without this limit.
     pub most: Option<usize>,
+    /// See [`Rivals`].
+    pub times_rivals: bool,
 }
 
 struct Due {
@@ -49,6 +52,7 @@ pub struct Series<'p> {
     /// Whether only the end of the run shows lost data.
     is_verified: bool,
     due: Vec<Due>,
+    rivals: Rivals,
     pub active: Option<Active<'p>>,
     tries: u32,
     made: Vec<Made>,
@@ -69,6 +73,7 @@ impl<'p> Series<'p> {
             plan,
             is_verified,
             due,
+            rivals: Rivals::default(),
             active: None,
             tries: 0,
             made: Vec::new(),
@@ -110,11 +115,18 @@ impl<'p> Series<'p> {
                 has_changed |= self.begin(place, view, world).is_some();
             }
         }
+        self.rivals.follow(&view.steps[first..]);
+        if self.plan.times_rivals && self.active.is_none() && !self.due.is_empty() {
+            has_changed |= self.rivals.stop(view, world);
+        }
         has_changed
     }
 
     fn begin(&mut self, step: usize, view: &View<'_>, world: &mut Live<'_>) -> Option<()> {
         let (plan, habits) = (self.plan, self.plan.habits.as_deref()?);
+        if plan.times_rivals && !self.rivals.are_ready(habits.facts.round, world.now()) {
+            return None;
+        }
         let place = self.due.iter_mut().position(|due| {
             let is_at = plan.attempts[due.attempt].moment.is_at(&view.steps[step]);
             let passes = is_at && due.skips > 0;
@@ -122,7 +134,8 @@ impl<'p> Series<'p> {
             is_at && !passes
         })?;
         let Due { attempt, tries, .. } = self.due.remove(place);
-        let made = Made::new(attempt, step, world.now());
+        let made =
+            Made { ends: self.rivals.let_come(world), ..Made::new(attempt, step, world.now()) };
         self.tries = tries + 1;
         self.active = Some(Active::begin(&plan.attempts[attempt], made, habits, view, world));
         Some(())
@@ -169,7 +182,7 @@ impl<'p> Series<'p> {
         };
         let has_none = self.due.is_empty()
             || self.grants > grants + CALM_GRANTS
-            || idle > length + habits.facts.round + habits.hold.min(length);
+            || idle > length + 3 * habits.facts.round + habits.hold.min(length);
         // The user's check may expect that the copies have done as much work as without faults.
         let has_worked = !self.is_verified
             || idle > calm

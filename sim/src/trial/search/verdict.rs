@@ -211,7 +211,7 @@ impl Search<'_> {
         all.retain(|it| is_as_bad(it));
         all.sort_by_key(|it| (it.size, !it.attempt.moment.is_before_write()));
         let mut alone = None;
-        for Tried { attempt, size, .. } in all.into_iter().take(MOST_SUSPECTS) {
+        for Tried { attempt, size, trial, .. } in all.into_iter().take(MOST_SUSPECTS) {
             let is_single = attempt.cut.is_zero()
                 && attempt.slow == SlowWrite::default()
                 && attempt.until == Until::Size;
@@ -219,7 +219,9 @@ impl Search<'_> {
                 is_single && table::has_margin(&attempt.row) && SMALL < *size && *size <= EVERYDAY;
             for size in may_be_smaller.then_some(Some(SMALL)).into_iter().chain([attempt.size]) {
                 if alone.is_none() {
-                    alone = runs.alone(Attempt { size, ..attempt.clone() })?.filter(is_as_bad);
+                    alone = runs
+                        .alone(Attempt { size, ..attempt.clone() }, trial.as_deref())?
+                        .filter(is_as_bad);
                 }
             }
         }

@@ -1,0 +1,65 @@
+//! Lets rivals come at the moment of a fault, if they seldom ask for the lock by themselves.
+//!
+//! A rival that sleeps is stopped until its sleep is over. It then asks as soon as it runs again.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use fencepost_faults::Action;
+use fencepost_search::fault;
+
+use super::active::View;
+use crate::trial::clocks::OPEN;
+use crate::trial::steps::Step;
+use crate::world::SimTime;
+use crate::world::history::FaultId;
+use crate::world::live::Live;
+
+/// A copy without the lock that has sent nothing for this time is asleep.
+const ASLEEP: Duration = Duration::from_millis(500);
+
+#[derive(Default)]
+pub struct Rivals {
+    last_steps: BTreeMap<usize, SimTime>,
+    stopped: BTreeMap<usize, (FaultId, SimTime)>,
+}
+
+impl Rivals {
+    pub fn follow(&mut self, steps: &[Step]) {
+        self.last_steps.extend(steps.iter().map(|it| (it.copy, it.at)));
+    }
+
+    /// Stops the copies that sleep, apart from one. Returns whether it has stopped any.
+    pub fn stop(&mut self, view: &View<'_>, world: &mut Live<'_>) -> bool {
+        let (now, before) = (world.now(), self.stopped.len());
+        for copy in view.running.iter().copied().skip(1) {
+            let is_asleep =
+                now.saturating_since(*self.last_steps.entry(copy).or_insert(now)) >= ASLEEP;
+            if is_asleep
+                && !view.beliefs.holds(copy)
+                && !view.beliefs.owns(copy)
+                && !self.stopped.contains_key(&copy)
+            {
+                let pause = fault(
+                    Duration::ZERO,
+                    Some(OPEN),
+                    Action::Pause { node: view.copies[copy].clone() },
+                );
+                self.stopped.extend(world.add_fault(&pause).map(|id| (copy, (id, now))));
+            }
+        }
+        self.stopped.len() > before
+    }
+
+    /// Whether the stopped copies would have woken up by now.
+    pub fn are_ready(&self, longest_sleep: Duration, now: SimTime) -> bool {
+        !self.stopped.is_empty() && self.stopped.values().all(|it| it.1 + longest_sleep <= now)
+    }
+
+    /// Lets them run again. Returns their pauses with the time of the end.
+    pub fn let_come(&mut self, world: &mut Live<'_>) -> Vec<(FaultId, SimTime)> {
+        let stopped = std::mem::take(&mut self.stopped);
+        stopped.values().for_each(|it| world.end_fault(it.0));
+        stopped.values().map(|it| (it.0, world.now())).collect()
+    }
+}
