@@ -79,7 +79,9 @@ impl<'s> Simulated<'s> {
                 None => (NEVER, NEVER),
             };
             if s.lock.is_read_write() {
-                let has_readers = workload.idle.is_some() && workload.clients > 2;
+                // Two writers show most failures, so only some seeds of two clients have a reader.
+                let has_readers =
+                    workload.idle.is_some() && (workload.clients > 2 || workload.seed % 4 == 2);
                 s.shop.readers = Some(base.readers().min(has_readers.into()));
             }
             s.shop.lock_use.rivals_after = workload.rivals_come.saturating_sub(workload.opens);

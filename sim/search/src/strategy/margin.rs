@@ -5,12 +5,12 @@
 
 use std::time::Duration;
 
-use fencepost_product::{Row, Sizes};
+use fencepost_product::{Act, Row, Sizes};
 use fencepost_world::judge::{Level, ViolationKind};
 
 use super::{BATCH, ENOUGH_EVENTS, Field, label, whole_millis};
 use crate::attempt::{Attempt, Shown, Tally, Wanted};
-use crate::base::Base;
+use crate::base::{Base, part};
 use crate::choice::Conditions;
 use crate::moments::Kind;
 use crate::place::is_of_clock;
@@ -19,6 +19,9 @@ use crate::table::EVERYDAY;
 
 /// The worst kind of moment is tried under at most this many more seeds. Each meets the servers' ticks at another phase.
 const MORE_SEEDS: std::ops::Range<u64> = 100..140;
+
+/// The seeds of busy clients that meet cuts below the margins. Each has the kinds of moments that have failed, and every fifth other one.
+const BUSY_SEEDS: std::ops::Range<u64> = 200..500;
 
 /// So many kinds of moments get these seeds because they gave an overlap and lost no data.
 const MOST_NEAR_MISSES: usize = 4;
@@ -160,7 +163,10 @@ pub fn smallest(
             }
         }
     }
-    conditions.inspect(|conditions| search.under_more_seeds(conditions));
+    if let Some(conditions) = conditions {
+        search.among_other_clients(rows, conditions);
+        search.under_more_seeds(conditions);
+    }
     if search.found.tally.failure.is_some() {
         search.found.tried_up_to = Duration::ZERO;
     }
@@ -218,6 +224,34 @@ impl<'s> Search<'s> {
                     sizes.into_iter().for_each(|size| self.try_size(row, batch, size));
                 }
             }
+        }
+    }
+
+    /// Tries sizes below the margins on busy clients with other work and other seeds. A message that comes late does harm
+    /// only if a certain client has the lock by then. Each smaller margin renews the budget.
+    fn among_other_clients(&mut self, rows: &[Row], conditions: &Conditions<'_>) {
+        let Some(row) = rows.first().filter(|it| it.act == Act::Cut) else { return };
+        let mut since = (self.found.runs.len(), self.found.tally.events);
+        for seed in BUSY_SEEDS {
+            if self.found.runs.len() > since.0 {
+                since = (self.found.runs.len(), self.found.tally.events);
+            }
+            let margins = self.goals().iter().filter_map(|goal| self.found.least(*goal));
+            let Some(margin) = margins.map(|it| it.size).max() else { return };
+            if self.found.tally.events > since.1 + 3 * ENOUGH_EVENTS {
+                return;
+            }
+            let Some(base) =
+                conditions.watch(conditions.busy(seed, seed), 0, &mut self.found.tally)
+            else {
+                return;
+            };
+            let mut spots = self.field.spots(row, [&base]);
+            spots.retain(|it| {
+                it.number % 5 == 0 || self.leads.iter().any(|lead| lead.kind == it.moment.kind)
+            });
+            let further = if seed % 3 == 2 { part(margin / 3, seed) } else { Duration::ZERO };
+            self.try_size(row, &spots, margin * 9 / 10 - further);
         }
     }
 

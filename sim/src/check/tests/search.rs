@@ -25,6 +25,14 @@ fn a_margin_meets_a_waiting_client_a_new_session_and_a_release() {
         ("with-advisory-lock", "", keepalives, Cut, 23_600),
         // The cut delays a release.
         ("redisson-fenced", "redis", "work=4s lease=10s", Cut, 13_200),
+        // It does harm only if the same client has the lock again by then.
+        (
+            "redisson-read-write",
+            "redis",
+            "work=4s lease=10s shop.orders=with-stock backend.persistence=aof-always",
+            Cut,
+            6_500,
+        ),
         ("redisson", "sentinel", "work=25s", Cut, 25_500),
         ("shedlock-jdbc", "", "work=3s", Cut, 26_000),
     ] {
