@@ -44,6 +44,8 @@ pub struct Moment {
     pub follows_input: bool,
     /// Whether the message is a request that a timer of the client has caused.
     pub is_timed: bool,
+    /// Whether the message is an answer that has waited for the server's disk.
+    pub follows_disk: bool,
 }
 
 impl Moment {
@@ -93,6 +95,7 @@ pub fn all(history: &History, client: NodeId, starts: Duration) -> Vec<Moment> {
         state: State::Idle,
         is_taken: false,
         is_timed: false,
+        last_disk: None,
         coming: Vec::new(),
         requests: BTreeMap::new(),
         own_server: None,
@@ -169,6 +172,8 @@ struct Finder<'h> {
     is_taken: bool,
     /// See [`Moment::is_timed`].
     is_timed: bool,
+    /// The server whose disk has last finished an operation, and when.
+    last_disk: Option<(NodeId, Duration)>,
     /// The messages on their way to the client, each with the place of its moment.
     coming: Vec<(MessageId, usize)>,
     /// The name of the client's last request to each node, and whether it is about the stock.
@@ -233,6 +238,7 @@ impl Finder<'_> {
                 }
                 return;
             }
+            Event::DiskDone => return self.last_disk = Some((record.node, at)),
             _ => return,
         };
         let cause = record.cause.and_then(|cause| history.record(cause));
@@ -280,6 +286,7 @@ impl Finder<'_> {
             own_server: self.own_server.map(name_of),
             follows_input,
             is_timed: self.is_timed,
+            follows_disk: phase == Phase::Coming && self.last_disk == Some((peer, at - INSTANT)),
         });
     }
 }

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use fencepost_product::{Act, Row};
+use fencepost_product::{Act, Row, Target};
 
 use crate::base::Base;
-use crate::moments::{Moment, Phase};
+use crate::moments::{INSTANT, Moment, Phase};
 use crate::place::{ELECTION, Placed, Scene, is_of_clock};
 use crate::subject::Facts;
 
@@ -68,6 +68,10 @@ impl Spot<'_> {
     pub fn begins(&self, row: &Row) -> Duration {
         match row.act {
             Act::Pause => self.moment.unread_until,
+            // An answer outlives its server's process. Just before it, the change is in the file and the client never hears of it.
+            Act::Kill if self.moment.follows_disk && row.target != Target::Client => {
+                self.moment.at - 2 * INSTANT
+            }
             // The servers are in trouble already when the client comes.
             act if self.moment.kind.phase == Phase::Start && !is_of_clock(act) => {
                 self.moment.at.saturating_sub(ELECTION)

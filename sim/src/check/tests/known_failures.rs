@@ -16,8 +16,8 @@ fn cure<'r>(report: &'r CheckReport, start: &str) -> &'r CureReport {
 fn a_cut_loses_data_as_soon_as_a_holder_that_works_on_has_lost_its_lease() {
     let report = answered("resque-scheduler", "redis", "", "");
     let cut = report.margins.iter().find(|it| it.fault == "cut").unwrap();
-    // The lease is 180 s, and a rival asks every 5 s.
-    assert!(cut.lost_data_ms.is_some_and(|it| (170_000..190_000).contains(&it)), "{cut:?}");
+    // TCP tries after 102 s, and next when the lease of 180 s is over.
+    assert!(cut.lost_data_ms.is_some_and(|it| (102_000..103_000).contains(&it)), "{cut:?}");
 }
 
 #[test]

@@ -113,6 +113,7 @@ impl Moment {
             follows_input: phase == Phase::Sent
                 || phase == Phase::BeforeSending && !self.follows_timer,
             is_timed: self.follows_timer,
+            follows_disk: false,
         }
     }
 }
