@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use fencepost_product::{Act, Row, Sizes, Then};
+use fencepost_product::{Act, Need, Row, Sizes, Then};
 use fencepost_world::judge::Level;
 
 use super::{BATCH, ENOUGH_EVENTS, Field, label, whole_millis};
@@ -63,16 +63,19 @@ impl Worst {
 /// Tries the rows of one case. With `slow`, the client's write is slow too.
 pub fn worst(field: &Field<'_>, rows: &[Row], limits: &Limits, slow: Option<SlowWrite>) -> Worst {
     let mut worst = Worst::default();
+    let facts = field.subject.facts();
+    let is_unfenced = !facts.has(Need::Fencing) && !facts.only_overlaps;
     let variants: Vec<(&Row, usize)> =
         rows.iter().flat_map(|row| (0..count(row)).map(move |size| (row, size))).collect();
     for round in 0..field.pairs.len() {
         for (place, (row, size)) in variants.iter().enumerate() {
             // A client of an ensemble gets its server by chance. A fault with one size would meet only one choice.
-            let is_by_chance = variants.len() == 1 && field.subject.facts().leader_event.is_some();
+            let is_by_chance = variants.len() == 1 && facts.leader_event.is_some();
             let is_needed = round == 0 || round == 1 && is_by_chance && slow.is_none();
-            if !is_needed && worst.tally.events > ENOUGH_EVENTS / 2
-                || worst.level() == Level::LosesData
-            {
+            // Without a token, an overlap mostly loses data in some other run.
+            let is_near = worst.level() == Level::Overlaps && is_unfenced;
+            let enough = if is_near { 8 * ENOUGH_EVENTS } else { ENOUGH_EVENTS / 2 };
+            if !is_needed && worst.tally.events > enough || worst.level() == Level::LosesData {
                 return worst;
             }
             worst.tally.pairs = round + 1;

@@ -60,6 +60,8 @@ fn a_case_meets_every_kind_of_message_and_a_rival_that_comes_later() {
         ("redisson", "cluster", "work=12s lease=30s clients=3", "server-killed"),
         // The server has written a release, and ends before its answer. The client sends it again.
         ("terraform-s3", "", "work=1500ms", "server-killed"),
+        // The first runs give only overlaps.
+        ("rq-2.10", "sentinel", "", "planned-failover"),
         ("redlock.net", "sentinel", durable, "server-power-loss"),
     ] {
         wrong.extend((case_on(lock, on, settings, case) != Level::LosesData).then_some(lock));
