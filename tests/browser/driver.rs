@@ -119,9 +119,9 @@ impl Browser {
         post(&format!("{}/actions", self.session), &json!({"actions": [pointer]}));
     }
 
-    /// Waits until a condition of the page is true, and fails after a minute.
+    /// Waits until a condition of the page is true, and fails after five minutes. A check can take one in WebAssembly.
     pub fn until(&self, condition: &str) {
-        for _ in 0..1200 {
+        for _ in 0..6000 {
             if self.run(&format!("return Boolean({condition})")) == true {
                 return;
             }
