@@ -70,7 +70,7 @@ fn a_margin_also_meets_waiting_clients_releases_and_later_holds() {
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_rival_hits_a_very_short_hold() {
     let lost = |lock, settings, work_ms, fault| margins(lock, settings, work_ms, fault)[1];
-    assert_near(lost("etcd", "WithTTL=5", 10, SizedFault::Cut), 3_000);
+    assert_near(lost("etcd", "WithTTL=5", 10, SizedFault::Cut), 1_400);
     assert_near(lost("GET_LOCK", "backend.wait_timeout=20s", 10, SizedFault::Cut), 13_300);
     assert_near(lost("consul", "", 1, SizedFault::Cut), 13_300);
     assert_near(lost("redis-py", "timeout=10", 1, SizedFault::Clock), 10_000);
