@@ -104,6 +104,8 @@ pub struct Active<'a> {
     successors: BTreeSet<usize>,
     /// Whether any rival has wanted the lock while the faults lasted.
     has_rival: bool,
+    /// Whether one has had it while the first fault lasted.
+    has_rival_held: bool,
     unprotected_before: u32,
     orders: u32,
     /// The grants since `over`, and those of them since the last overlap. The orders of a leader count too.
@@ -137,6 +139,7 @@ impl<'a> Active<'a> {
             successors: BTreeSet::new(),
             unprotected_before: habits.unprotected(view.beliefs),
             has_rival: false,
+            has_rival_held: false,
             orders: 0,
             grants: 0,
             clean_grants: 0,
@@ -345,6 +348,8 @@ impl<'a> Active<'a> {
                     || steps.iter().any(|it| it.copy == *copy && !it.kind.request.is_ping))
         };
         self.has_rival |= now <= self.over && view.running.iter().any(is_rival);
+        self.has_rival_held |= now <= self.begins + self.made.size
+            && view.beliefs.holders().iter().any(|it| *it != self.copy);
         self.made.has_overlap |= view.beliefs.holders().len() > 1;
         let mut has_changed = steps.iter().any(|step| self.slow_down(step, view, world));
         let mut has_rival_worked = now >= self.begins + self.made.size;
@@ -441,7 +446,7 @@ impl<'a> Active<'a> {
             Some(Luck::Unprotected)
         } else {
             let is_alone = self.habits.has_rare_rivals() && !self.has_rival;
-            let is_untaken = self.habits.is_outside_hold(moment) && self.successors.is_empty();
+            let is_untaken = self.habits.is_outside_hold(moment) && !self.has_rival_held;
             (row.act == Act::Pause && (is_alone || is_untaken)).then_some(Luck::Unrivalled)
         }
     }
