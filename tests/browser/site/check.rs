@@ -48,7 +48,7 @@ fn a_user_sets_lease_and_work_and_opens_the_run_behind_a_margin() {
     browser.run("[...document.links].find((link) => link.text === 'pause').click()");
     browser.until(QUIET);
     assert_eq!(level(&browser), "loses-data");
-    assert!(text(&browser, "#headline").starts_with("After buyer-1 stops for 8.0"));
+    assert!(text(&browser, "#headline").starts_with("After buyer-1 stops for 8 s,"));
 
     site.open(&browser, &format!("check.html{asked}"));
     browser.until(DONE);
