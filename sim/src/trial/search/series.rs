@@ -180,8 +180,9 @@ impl<'p> Series<'p> {
             false if habits.facts.is_role => (0, habits.length.min(calm)),
             false => (habits.grants.min(MOST_IDLE_GRANTS), habits.length),
         };
+        // A copy that never sleeps has many grants between two requests of its rival.
         let has_none = self.due.is_empty()
-            || self.grants > grants + CALM_GRANTS
+            || self.grants > grants + CALM_GRANTS && idle > 2 * habits.facts.round
             || idle > length + 3 * habits.facts.round + habits.hold.min(length);
         // The user's check may expect that the copies have done as much work as without faults.
         let has_worked = !self.is_verified
