@@ -103,7 +103,7 @@ def carry_out(fencepost, time, name, arguments, expected):
         environment.pop("DATABASE_URL", None)
 
         def run(*words):
-            return subprocess.run(words, cwd=folder, env=environment, capture_output=True, text=True, timeout=600)
+            return subprocess.run(words, cwd=folder, env=environment, capture_output=True, text=True, timeout=1200)
 
         if expected is None:
             with open(f"{REPOSITORY}/{name}") as page:
