@@ -9,7 +9,7 @@ use fencepost_world::judge::{Level, ViolationKind};
 use crate::base::{AT_ONCE, Hint, JUST_BEFORE, part};
 use crate::conduct::Conduct;
 use crate::ending::Ending;
-use crate::moments::{INSTANT, time};
+use crate::moments::{INSTANT, Phase, time};
 use crate::place::{Placed, fault};
 use crate::spot::Spot;
 use crate::strategy::margin::Goal;
@@ -40,6 +40,8 @@ pub struct Shown {
     pub blocked: Duration,
     /// Whether the run has ended because no client got the lock.
     pub stays_blocked: bool,
+    /// See [`Conduct::with_slowest_write`].
+    pub(crate) write_races_grant: bool,
 }
 
 impl Shown {
@@ -53,6 +55,7 @@ impl Shown {
             hint: None,
             blocked: Duration::ZERO,
             stays_blocked: false,
+            write_races_grant: false,
         }
     }
 
@@ -165,11 +168,17 @@ impl Attempt<'_> {
                     base.workload().work / 4,
                     facts.failover_time(),
                 ];
-                let idle =
-                    idle[number as usize % if back < placed.over { 4 } else { 3 }].max(AT_ONCE.1);
-                later.experiment.workload.idle =
-                    Some(if facts.is_role { AT_ONCE } else { (idle / 2, idle) });
-                self.run(&later, false)?;
+                let is_replaced = back < placed.over;
+                let idle = idle[number as usize % if is_replaced { 4 } else { 3 }].max(AT_ONCE.1);
+                // A client that is done asks again at some step of the failover. These times double, to meet each step.
+                let is_done = self.spot.moment.kind.phase == Phase::Done && !facts.is_role;
+                let steps = std::iter::successors(Some(2 * AT_ONCE.1), |it| Some(2 * *it))
+                    .take_while(|it| is_done && is_replaced && placed.begins + *it < back);
+                for idle in steps.chain([idle]) {
+                    later.experiment.workload.idle =
+                        Some(if facts.is_role { AT_ONCE } else { (idle / 2, idle) });
+                    self.run(&later, false)?;
+                }
             }
             // A holder may take a lost lock again as soon as the fault is over.
             None => {
@@ -247,6 +256,10 @@ impl Attempt<'_> {
             let (shown, _) = self.once(&Placed { experiment, ..placed.clone() })?;
             self.runs.extend(shown.shows(Goal::LostData).then_some(shown));
         }
+        if let Some(experiment) = conduct.with_slowest_write.clone() {
+            let (shown, _) = self.once(&Placed { experiment, ..placed.clone() })?;
+            self.runs.extend((!shown.kinds.is_empty() && !shown.stays_blocked).then_some(shown));
+        }
         let is_open = |goal| !self.runs.iter().any(|it| it.shows(goal));
         let goes_on = is_open(Goal::LostData) && self.wanted.lost_data
             || is_open(Goal::TwoHolders) && self.wanted.two_holders;
@@ -292,7 +305,9 @@ impl Attempt<'_> {
         let has_waited = |at: Duration| {
             comes <= placed.begins + INSTANT || at > comes + 2 * base.lead + Duration::from_secs(1)
         };
+        let conduct = self.spot.conduct(placed, &ran.history);
         let mut shown = Shown {
+            write_races_grant: conduct.with_slowest_write.is_some(),
             targets: placed.targets,
             blocked: ending
                 .blocked
@@ -305,7 +320,7 @@ impl Attempt<'_> {
         if !ran.is_exact && self.wanted.is_met_by(&shown) {
             shown.kinds = self.tally.count(self.subject.replay(&shown.experiment))?.kinds;
         }
-        Some((shown, self.spot.conduct(placed, &ran.history)))
+        Some((shown, conduct))
     }
 }
 

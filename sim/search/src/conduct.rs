@@ -10,7 +10,7 @@ use fencepost_world::history::{Envelope, Event, History};
 use fencepost_world::judge::{Hold, HoldEnd, holds};
 
 use crate::base::JUST_BEFORE;
-use crate::moments::time;
+use crate::moments::{INSTANT, time};
 use crate::place::{Placed, fault};
 use crate::spot::Spot;
 use crate::subject::Experiment;
@@ -21,6 +21,9 @@ pub struct Conduct {
     pub write: Option<(Duration, Duration, String)>,
     /// Whether no other client got the lock before its hold had ended.
     pub was_unrivalled: bool,
+    /// If a write has arrived after its hold and just before the next grant, the same run in which that write takes as
+    /// long as the slowest message before the fault.
+    pub with_slowest_write: Option<Experiment>,
     /// When its hold ended.
     pub left: Option<Duration>,
     /// If it has stopped without a write, the same run with work that ends just before that.
@@ -39,15 +42,24 @@ impl Spot<'_> {
         let hold = own.map(|place| &all[place]);
         let left = hold.filter(|it| it.ended_by != HoldEnd::Open).map(|it| time(it.until));
         let from = hold.map(|it| time(it.from)).unwrap_or_default().max(placed.begins);
-        let mut writes = history.records().iter().filter_map(|record| {
+        let all_writes = history.records().iter().filter_map(|record| {
             let Event::Delivered(id) = record.event else { return None };
             let message = history.message(id);
             let is_own = history.role(message.from) == Some(Role::Client)
                 && is_write(&message.message)
                 && history.name(message.from) == base.client;
             let sent = is_own.then(|| time(history.sent_at(message)))?;
-            let is_in_hold = sent >= from && left.is_none_or(|left| sent <= left + base.lead);
-            is_in_hold.then(|| (sent, time(record.at), history.name(message.to).to_owned()))
+            Some((sent, time(record.at), history.name(message.to).to_owned()))
+        });
+        let all_writes: Vec<_> = all_writes.collect();
+        let next = own.and_then(|own| all.get(own + 1)).map(|it| time(it.from));
+        let with_slowest_write = left.zip(next).and_then(|(left, next)| {
+            let is_racing = |at: Duration| left < at && (at..at + base.lead).contains(&next);
+            let (sent, _, store) = all_writes.iter().find(|it| is_racing(it.1))?;
+            self.slowed(placed, history, *sent, store)
+        });
+        let mut writes = all_writes.into_iter().filter(|(sent, ..)| {
+            *sent >= from && left.is_none_or(|left| *sent <= left + base.lead)
         });
         // The last write of a leader before it stops is the latest one.
         let write = if is_role && left.is_some() { writes.next_back() } else { writes.next() };
@@ -62,7 +74,34 @@ impl Spot<'_> {
             rival_is_early_by.map(|(own, rival)| own.from.saturating_since(rival.from));
         let was_unrivalled = hold
             .is_some_and(|own| all.iter().all(|it| it.node == own.node || it.from >= own.until));
-        Conduct { write, was_unrivalled, left, with_shorter_work, rival_is_early_by }
+        Conduct {
+            write,
+            with_slowest_write,
+            was_unrivalled,
+            left,
+            with_shorter_work,
+            rival_is_early_by,
+        }
+    }
+
+    fn slowed(
+        &self,
+        placed: &Placed,
+        history: &History,
+        sent: Duration,
+        store: &str,
+    ) -> Option<Experiment> {
+        let (from, to) = (self.base.client.clone(), store.to_owned());
+        let before = history.records().iter().take_while(|it| time(it.at) < placed.begins);
+        let latencies = before.filter_map(|record| {
+            let Event::Delivered(id) = record.event else { return None };
+            Some(record.at.saturating_since(history.sent_at(history.message(id))))
+        });
+        let slowest = latencies.filter(|it| *it < self.base.lead).max()?;
+        let mut slowed = placed.experiment.clone();
+        let action = Action::HoldMessage { from, to, message: None };
+        slowed.faults.push(fault(sent - INSTANT, Some(slowest), action));
+        Some(slowed)
     }
 
     /// Returns the run in which the work ends just before the last of these holds has ended.

@@ -298,7 +298,13 @@ impl Search<'_> {
             return Worst { tally, ..Worst::default() };
         }
         let worst = match rows[0].settings {
-            [] => case::worst(&self.field, rows, self.limits, slow),
+            [] => {
+                let mut worst = case::worst(&self.field, rows, self.limits, slow);
+                if self.depth == Depth::Whole {
+                    worst.repeat_near_misses(&self.field, &self.usual, self.limits, slow);
+                }
+                worst
+            }
             settings => {
                 let (opens, work) =
                     (self.usual.opens + SETTLED, self.usual.work.min(LONGEST_WORK_UNDER_SETTINGS));

@@ -3,13 +3,18 @@
 use std::time::Duration;
 
 use fencepost_product::{Act, Need, Row, Sizes, Then};
-use fencepost_world::judge::Level;
+use fencepost_world::judge::{Level, ViolationKind};
 
 use super::{BATCH, ENOUGH_EVENTS, Field, label, whole_millis};
 use crate::attempt::{Attempt, Shown, SlowWrite, Tally, Wanted};
 use crate::base::part;
+use crate::choice::Conditions;
+use crate::moments::Kind;
 use crate::search::Limits;
 use crate::spot::Spot;
+
+/// The seeds that repeat a near miss.
+const MORE_SEEDS: std::ops::Range<u64> = 200..800;
 
 /// The result of one case.
 #[derive(Clone, Debug, Default)]
@@ -22,6 +27,8 @@ pub struct Worst {
     pub stays_blocked: bool,
     /// For a sum of long delays that fails, the worst run with everyday sizes.
     pub everyday: Option<Shown>,
+    /// Where a run has come near to a worse result.
+    pub(crate) near_misses: Vec<(Row, Duration, Kind)>,
     pub tally: Tally,
 }
 
@@ -55,16 +62,58 @@ impl Worst {
             }
             let wanted = Wanted { two_holders: false, lost_data: true, above: self.level() };
             let all = field.attempts(batch, wanted, &mut self.tally, make);
-            all.into_iter().flatten().for_each(|shown| self.keep(shown));
+            for (spot, runs) in batch.iter().zip(all) {
+                if let Some(near) = runs.iter().find(|it| is_near_miss(spot, it)) {
+                    let near = (near.row, near.size, spot.moment.kind.clone());
+                    if !self.near_misses.contains(&near) {
+                        self.near_misses.push(near);
+                    }
+                }
+                runs.into_iter().for_each(|shown| self.keep(shown));
+            }
         }
     }
+
+    /// Repeats the near misses in turn, with other work and other seeds.
+    pub(crate) fn repeat_near_misses(
+        &mut self,
+        field: &Field<'_>,
+        conditions: &Conditions<'_>,
+        limits: &Limits,
+        slow: Option<SlowWrite>,
+    ) {
+        let enough = self.tally.events + 3 * ENOUGH_EVENTS;
+        for seed in MORE_SEEDS {
+            let is_open = !self.near_misses.is_empty() && self.level() < Level::LosesData;
+            if !is_open || self.tally.events > enough {
+                return;
+            }
+            // Each near miss meets a client that is alone, and both kinds of busy clients.
+            let (row, size, kind) =
+                self.near_misses[seed as usize / 3 % self.near_misses.len()].clone();
+            let workload =
+                if seed % 3 == 0 { conditions.alone(seed) } else { conditions.busy(seed, seed) };
+            let base = conditions.watch(workload, 0, &mut self.tally);
+            let mut spots = field.spots(&row, &base);
+            spots.retain(|spot| spot.moment.kind == kind);
+            let size = Some(size).filter(|it| !it.is_zero());
+            self.sweep(field, &spots, &|it| _ = attempt_at(it, field, &row, size, limits, slow));
+        }
+    }
+}
+
+/// Whether only the timing has saved the data. A token saves it by design, unless a grant has an older one.
+fn is_near_miss(spot: &Spot<'_>, shown: &Shown) -> bool {
+    let is_fenced =
+        spot.facts.has(Need::Fencing) && !shown.kinds.contains(&ViolationKind::TokenRegression);
+    let is_close = shown.level() == Level::Overlaps || shown.write_races_grant;
+    is_close && !is_fenced && !spot.facts.only_overlaps
 }
 
 /// Tries the rows of one case. With `slow`, the client's write is slow too.
 pub fn worst(field: &Field<'_>, rows: &[Row], limits: &Limits, slow: Option<SlowWrite>) -> Worst {
     let mut worst = Worst::default();
     let facts = field.subject.facts();
-    let is_unfenced = !facts.has(Need::Fencing) && !facts.only_overlaps;
     let variants: Vec<(&Row, usize)> =
         rows.iter().flat_map(|row| (0..count(row)).map(move |size| (row, size))).collect();
     for round in 0..field.pairs.len() {
@@ -72,9 +121,8 @@ pub fn worst(field: &Field<'_>, rows: &[Row], limits: &Limits, slow: Option<Slow
             // A client of an ensemble gets its server by chance. A fault with one size would meet only one choice.
             let is_by_chance = variants.len() == 1 && facts.leader_event.is_some();
             let is_needed = round == 0 || round == 1 && is_by_chance && slow.is_none();
-            // Without a token, an overlap mostly loses data in some other run.
-            let is_near = worst.level() == Level::Overlaps && is_unfenced;
-            let enough = if is_near { 8 * ENOUGH_EVENTS } else { ENOUGH_EVENTS / 2 };
+            let is_near = worst.level() == Level::Overlaps && !worst.near_misses.is_empty();
+            let enough = if is_near { 4 * ENOUGH_EVENTS } else { ENOUGH_EVENTS / 2 };
             if !is_needed && worst.tally.events > enough || worst.level() == Level::LosesData {
                 return worst;
             }

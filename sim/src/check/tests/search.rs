@@ -60,6 +60,8 @@ fn a_case_meets_every_kind_of_message_and_a_rival_that_comes_later() {
         ("redisson", "cluster", "work=12s lease=30s clients=3", "server-killed"),
         // The server has written a release, and ends before its answer. The client sends it again.
         ("terraform-s3", "", "work=1500ms", "server-killed"),
+        // The client comes back to the old master, and a new client finds the new one.
+        ("redisson-fenced", "sentinel", "work=60s", "planned-failover"),
         // The first runs give only overlaps.
         ("rq-2.10", "sentinel", "", "planned-failover"),
         ("redlock.net", "sentinel", durable, "server-power-loss"),
@@ -82,10 +84,10 @@ fn a_killed_holder_frees_its_lock_before_its_late_write_arrives() {
     let (asked, case) =
         (question("GET_LOCK", "", "work=200ms").unwrap(), "holder-killed-late-write");
     let found = searched(&asked, &["holder-killed", case], "");
-    // A write without a delay can still arrive just after the next grant.
+    // A write without a delay can still arrive after the next holder has read the stock.
     assert_eq!(
         (level(&found.cases, "holder-killed"), level(&found.cases, case)),
-        (Level::Overlaps, Level::LosesData)
+        (Level::LosesData, Level::LosesData)
     );
     for limits in ["holder-killed=never", "late-write=0s"] {
         assert!(
