@@ -189,7 +189,8 @@ pub const ROWS: &[Row] = &[
     },
     Row { target: Target::Quorum, needs: &[Need::Quorum], ..POWER_LOSS },
     Row { target: Target::AllServers, needs: &[Need::IndependentServers], ..POWER_LOSS },
-    Row { sizes: SLOW_RESTART, needs: &[Need::Renewal], ..POWER_LOSS },
+    // A machine without power refuses no connection. So a request can wait for most of its lease.
+    Row { sizes: SLOW_RESTART, needs: &[Need::Lease], ..POWER_LOSS },
     Row {
         target: Target::Quorum,
         sizes: SLOW_RESTART,

@@ -62,6 +62,8 @@ fn a_case_meets_every_kind_of_message_and_a_rival_that_comes_later() {
         ("terraform-s3", "", "work=1500ms", "server-killed"),
         // The client comes back to the old master, and a new client finds the new one.
         ("redisson-fenced", "sentinel", "work=60s", "planned-failover"),
+        // The request waits for the machine, and has computed its expiry before.
+        ("laravel", "rows", "work=4s lease=20s", "server-power-loss"),
         // The first runs give only overlaps.
         ("rq-2.10", "sentinel", "", "planned-failover"),
         ("redlock.net", "sentinel", durable, "server-power-loss"),
@@ -77,6 +79,14 @@ fn a_reset_between_a_release_and_its_answer_frees_the_next_holders_lock() {
         case_on("redis-lock", "redis", "work=1s lease=5s", "connection-reset"),
         Level::LosesData
     );
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_rival_whose_timer_has_another_phase_makes_a_margin_smaller() {
+    let settings = "work=600ms lease=30s clients=3";
+    let margin = margin_on("quartz", "rows", settings, SizedFault::Cut);
+    assert!(margin.lost_data_ms.is_some_and(|it| it < 10_370), "{:?}", margin.lost_data_ms);
 }
 
 #[test]
