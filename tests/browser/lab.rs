@@ -2,6 +2,7 @@
 
 mod edits;
 mod faults;
+mod picture;
 mod range;
 
 use std::io::{Read as _, Write as _};
@@ -79,7 +80,9 @@ fn middle(browser: &Browser, selector: &str) -> [i64; 2] {
 /// Sets a control as a user does.
 pub fn choose(browser: &Browser, key: &str, value: &str) {
     browser.run(&format!(
-        "const control = document.forms.settings.elements['{key}'];
+        "const {{ options }} = document.forms.settings.elements['{key}'];
+         if (options && ![...options].some((it) => it.value === '{value}')) document.getElementById('more').click();
+         const control = document.forms.settings.elements['{key}'];
          control.value = '{value}';
          for (const kind of ['input', 'change']) control.dispatchEvent(new Event(kind));"
     ));
@@ -171,6 +174,7 @@ fn a_student_solves_both_tasks_and_takes_the_run_along() {
 fn a_change_shows_at_once_and_a_wrong_one_is_refused() {
     let lab = lab("clocks");
     let browser = open(DESK, &lab);
+    browser.press("#more", ENTER);
     let mut times: Vec<f64> = Vec::new();
     for buyers in ["4", "5", "2", "3"] {
         choose(&browser, "shop.buyers", buyers);
@@ -219,9 +223,9 @@ fn it_works_on_a_phone_in_the_dark_and_for_a_screen_reader() {
         let wide = browser.run("return document.scrollingElement.scrollWidth - innerWidth");
         assert!(number(&wide) <= 0.0, "{wide}");
         let chart = browser.run(
-            "return document.querySelector('.diagram').getBoundingClientRect().top / innerHeight",
+            "return document.querySelector('.machines').getBoundingClientRect().top / innerHeight",
         );
-        assert!(number(&chart) < 0.6, "the chart begins on the first screen: {chart}");
+        assert!(number(&chart) < 0.7, "the picture begins on the first screen: {chart}");
         assert_no_errors(&browser);
         browser.run(ground)
     });

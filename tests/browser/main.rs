@@ -76,6 +76,7 @@ fn two_holders_are_on_screen_and_the_player_steps() {
     assert!(top >= 0.0 && bottom <= height && bottom > top + 20.0, "{overlap}");
 
     let moment = || browser.run("return document.querySelector('.moment').innerText");
+    browser.press(".diagram", "v");
     let first = moment();
     assert!(first.as_str().is_some_and(|text| text.contains("VIOLATION two-holders")), "{first}");
     browser.press(".diagram", RIGHT);
@@ -151,7 +152,7 @@ fn it_fits_a_phone_and_follows_the_dark() {
     assert_ne!(day, night);
 }
 
-/// On a laptop and on a phone, a reader sees the headline, the legend and both holders without scrolling.
+/// On a laptop and on a phone, a reader sees the headline and the picture without scrolling.
 #[test]
 #[ignore = "needs chromium and chromedriver"]
 fn the_first_screen_tells_the_story() {
@@ -165,7 +166,7 @@ fn the_first_screen_tells_the_story() {
             let said = "two buyers hold the lock at once, and the only piece is sold twice.";
             assert!(headline.as_str().is_some_and(|text| text.ends_with(said)), "{headline}");
             let cut = browser.run(
-                "const seen = ['h1', '.key [data-sign=holds]', '.key [data-sign=overlap]', '.diagram .overlap rect', '.axis .scale'];
+                "const seen = ['h1', '.scene button', '.sentence', '.machines'];
                  return seen.filter((selector) => {
                    const box = document.querySelector(selector).getBoundingClientRect();
                    return box.width < 2 || box.left < 0 || box.top < 0 || box.right > innerWidth + 1 || box.bottom > innerHeight;

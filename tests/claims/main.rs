@@ -2,6 +2,7 @@
 
 mod consul;
 mod corpus;
+mod cures;
 mod early_end;
 mod empty_disks;
 mod ensemble;
@@ -13,12 +14,14 @@ mod healed;
 mod jobs;
 mod laws;
 mod lease_check;
+mod lessons;
 mod libraries;
 mod load;
 mod locks_that_meet;
 mod mysql;
 mod paused_holder;
 mod persistence;
+mod pictures;
 mod postgresql;
 mod read_write;
 mod readme;

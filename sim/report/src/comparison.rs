@@ -62,7 +62,7 @@ impl Besides {
 }
 
 /// The same run with fencing on reads and writes, where it is off and the lock has tokens to fence with.
-fn fenced(scenario: &Scenario, outcome: &Outcome) -> Option<Beside> {
+pub fn fenced(scenario: &Scenario, outcome: &Outcome) -> Option<Beside> {
     let seed = outcome.run.seed;
     // Somebody's own lock may say that it gives tokens, and give none: a store that checks refuses everything then.
     let gives = |note: &Note| matches!(note, Note::Acquired { token: Some(_), .. });

@@ -429,6 +429,8 @@ pub enum Format {
     Html,
     /// One line for each event, for snapshots in tests.
     Trace,
+    /// The picture of the page, as an image that plays.
+    Svg,
     /// A trace for ui.perfetto.dev and chrome://tracing.
     Perfetto,
     /// A log for ShiViz, with vector clocks.

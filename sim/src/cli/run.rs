@@ -43,6 +43,7 @@ pub fn main(arguments: &RunArguments) -> Result<Ending, Failed> {
             };
             out.write_all(besides.page(&scenario, &outcome, Some(&replay)).as_bytes())
         }
+        Format::Svg => out.write_all(report::html::animated(&scenario, &outcome).as_bytes()),
         Format::Trace => out.write_all(report::trace(&scenario, &outcome).as_bytes()),
         Format::Perfetto => report::perfetto(&scenario, &outcome, out),
         Format::Shiviz => report::shiviz(&outcome, out),

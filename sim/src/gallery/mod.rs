@@ -77,7 +77,7 @@ pub fn index() -> String {
         ol { @for lesson in class::lessons() { (entry(lesson)) } }
         @if let Some(Told { scenario, outcome, .. }) = first_look() {
             p { b { (headline(&scenario, &outcome)) } }
-            (picture(&scenario.title, &outcome))
+            (picture(&scenario, &outcome))
         }
         nav class="lessons" {
             @for chapter in CHAPTERS {
@@ -126,7 +126,8 @@ pub fn lesson(lesson: &Lesson, of_site: bool) -> Result<String, GalleryError> {
             "In a terminal: " code { "fencepost demo " (lesson.name) } ". To solve its task in the browser: "
             code { "fencepost lab " (lesson.name) }
         }
-        @if let Some(token) = class::token(lesson) { p { (token) } }
+        p { (class::PROBLEM) }
+        @if let Some(token) = class::token(lesson) { details { summary { "What is a token?" } p { (token) } } }
         (sections(&shown))
         h2 { "Conclusion" }
         p class="notice" { (prose(lesson.conclusion)) }

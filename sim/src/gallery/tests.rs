@@ -41,7 +41,7 @@ fn a_page_leads_to_its_neighbours() {
 }
 
 #[test]
-fn start_here_leads_through_three_lessons_that_define_a_token_first() {
+fn start_here_leads_through_three_lessons_that_pose_the_problem_first() {
     let index = index();
     let start = index.split("Start here").nth(1).unwrap().split("</ol>").next().unwrap();
     let links = start.split("href=\"").skip(1).filter_map(|rest| rest.split('"').next());
@@ -51,7 +51,12 @@ fn start_here_leads_through_three_lessons_that_define_a_token_first() {
         let page = lesson(found, true).unwrap();
         let body = page.split("<main>").nth(1).unwrap();
         let defined = body.find("token is a number");
-        assert!(defined.is_some() && body.find("token") == defined, "{}", found.name);
+        let posed = body.find("must never sell more than it has");
+        assert!(
+            posed.is_some() && posed < body.find("token") && defined.is_some(),
+            "{}",
+            found.name
+        );
         assert!(body.contains("AND token &lt;= :token;") && body.contains("<h2>Try it</h2>"));
     }
     let race = lesson(lessons::find("race").unwrap(), true).unwrap();

@@ -13,6 +13,9 @@ pub static SECTIONS: LazyLock<Vec<Section>> = LazyLock::new(sections);
 /// The sections whose keys the page shows if the file sets them.
 const SHOWN: [&str; 5] = ["backend", "lock", "shop", "load", "judge"];
 
+/// A task shows these keys at once, and the unusual ones that its file sets.
+const MAIN: [&str; 3] = ["lock.recipe", "shop.fencing", "backend.processes"];
+
 /// A setting with its current value.
 #[derive(Debug, Serialize)]
 pub struct Control {
@@ -30,6 +33,8 @@ pub struct Control {
     groups: Vec<&'static str>,
     /// Whether the task forbids to change it.
     is_kept: bool,
+    /// Whether a task shows it before the reader asks for more.
+    is_main: bool,
 }
 
 /// The form of a control.
@@ -89,7 +94,7 @@ pub fn controls(scenario: &Scenario, document: &DocumentMut, keeps: &[String]) -
         set.extend(rows.iter().filter(is_set).map(|row| (path, row.name, "")));
     }
     set.retain(|(path, key, _)| !wanted.iter().any(|known| (known.0, known.1) == (*path, *key)));
-    wanted.extend(set);
+    wanted.extend(&set);
     let control = |(path, key, label): (&str, &str, &str)| {
         let dotted = if path.is_empty() { key.to_owned() } else { format!("{path}.{key}") };
         let written = match path {
@@ -118,6 +123,10 @@ pub fn controls(scenario: &Scenario, document: &DocumentMut, keeps: &[String]) -
             }
         };
         let is_kept = is_kept(keeps, &dotted);
+        let is_special = set.iter().any(|it| (it.0, it.1) == (path, key) && path != "judge");
+        // A time makes a failure rarer, and seldom cures it.
+        let is_pace = matches!(accepts, Accepted::Text) && path != "backend";
+        let is_main = !is_kept && (MAIN.contains(&dotted.as_str()) || is_special && !is_pace);
         let label = if label.is_empty() { sentence(key) } else { label.to_owned() };
         let value = written.or(default).unwrap_or_default();
         let (change, groups) = match dotted.as_str() {
@@ -126,7 +135,17 @@ pub fn controls(scenario: &Scenario, document: &DocumentMut, keeps: &[String]) -
             key => (key, Vec::new()),
         };
         let change = change.to_owned();
-        Some(Control { key: dotted, change, label, meaning, value, accepts, groups, is_kept })
+        Some(Control {
+            key: dotted,
+            change,
+            label,
+            meaning,
+            value,
+            accepts,
+            groups,
+            is_kept,
+            is_main,
+        })
     };
     wanted.into_iter().filter_map(control).collect()
 }

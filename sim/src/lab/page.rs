@@ -39,6 +39,7 @@ pub fn page(start: &Start) -> String {
     let start = serde_json::to_string(start).unwrap_or_default().replace('<', "\\u003c");
     let body = html! {
         header {
+            p id="problem" hidden {}
             h1 id="headline" { "fencepost lab" }
             p id="said" role="status" { "Change a setting, or drag a fault on the chart." }
             div id="warnings" {}
@@ -53,20 +54,24 @@ pub fn page(start: &Start) -> String {
             div id="primer" hidden {}
         }
         div class="bench" {
-            section class="run" id="run1" aria-label="the run" aria-busy="true" {
-                p id="others" tabindex="-1" { span id="count" {} " " span id="examples" hidden {} }
-                div id="cells" aria-hidden="true" {}
+            div class="knobs" {
+                form id="settings" aria-label="settings" {}
                 form id="adding" {
                     label { "Add a fault: " select id="offers" name="offers" {} }
                     select id="offer-when" name="when" aria-label="when the fault begins" {}
                     input id="offer-at" name="at" value="1s" size="5" autocomplete="off" aria-label="the time at which the fault begins" hidden;
                     button disabled { "Add" }
                 }
+                button type="button" id="more" aria-expanded="false" hidden { "More settings, locks and faults" }
+            }
+            section class="run" id="run1" aria-label="the run" aria-busy="true" {
+                div class="scenes" {}
+                p id="others" tabindex="-1" { span id="count" {} " " span id="examples" hidden {} }
+                div id="cells" aria-hidden="true" {}
                 (drawing::key())
                 p id="left-out" class="notice" hidden {}
                 div class="player" {}
             }
-            form id="settings" aria-label="settings" {}
         }
         div class="more" {
             section id="faults" aria-labelledby="faults-title" {

@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::controls::{self, Control, Slider};
 use super::faults::{self, Offer};
+use super::menus::Menus;
 use super::moments;
 use super::said::{Summary, said};
 use super::state::{Edited, State};
@@ -74,6 +75,10 @@ struct Answer<'a> {
 /// The parts of a lesson besides its tasks.
 #[derive(Serialize)]
 struct Lesson {
+    problem: &'static str,
+    /// The locks and the kinds of faults that the menus have until the reader asks for more.
+    #[serde(flatten)]
+    menus: Menus,
     /// The definition of a token.
     token: Option<&'static str>,
     /// The checks of a token: a sentence and a statement for each.
@@ -97,8 +102,8 @@ pub fn run(request: &Request) -> Result<String, String> {
         said(last, &edited, &outcome, before) + &notes.collect::<String>()
     });
     let (data, part) = match request.every_event {
-        true => SectionData::alone(&outcome),
-        false => SectionData::brief(&outcome),
+        true => SectionData::alone(scenario, &outcome),
+        false => SectionData::brief(scenario, &outcome),
     };
     let answer = Answer {
         title: &scenario.title,
@@ -123,6 +128,8 @@ pub fn run(request: &Request) -> Result<String, String> {
             .collect(),
         task: task::shown(&edited, &outcome),
         lesson: request.state.lesson().map(|lesson| Lesson {
+            problem: class::PROBLEM,
+            menus: Menus::of(lesson),
             token: class::token(lesson),
             checks: class::checks(lesson).iter().map(|check| [check.what, check.sql]).collect(),
             next: class::next(lesson).map(|next| next.name),

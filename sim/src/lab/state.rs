@@ -79,6 +79,7 @@ impl State {
 pub struct Edited {
     /// The name of the file, in messages and for the file that the page saves.
     pub file: String,
+    pub lesson: Option<&'static Lesson>,
     pub scenario: Scenario,
     pub document: DocumentMut,
     /// The number of the current task, counted from 1.
@@ -136,7 +137,16 @@ impl Edited {
         let read = |document: &DocumentMut| Scenario::from_toml(&file, &document.to_string());
         let scenario = read(&document).map_err(|invalid| render(&invalid, false, WIDTH))?;
         let began = if scenario.tasks.is_empty() { None } else { read(&began).ok() };
-        Ok(Self { file, scenario, document, task, began, are_faults_edited, notes })
+        Ok(Self {
+            file,
+            lesson: state.lesson(),
+            scenario,
+            document,
+            task,
+            began,
+            are_faults_edited,
+            notes,
+        })
     }
 }
 

@@ -3,8 +3,8 @@
 use serde::Serialize;
 use toml_edit::{DocumentMut, Item};
 
-use super::cure;
 use super::state::Edited;
+use super::{cure, refuted};
 use crate::report::html::drawing::capitalised;
 use crate::scenario::{Outcome, Recipe, Scenario, Task};
 use crate::writing::words;
@@ -71,10 +71,16 @@ fn is_cure(edited: &Edited, task: &Task, outcome: &Outcome) -> Option<Goal> {
         return None;
     }
     let (scenario, began) = (&edited.scenario, edited.began.as_ref());
-    Some(match cure::check(began.unwrap_or(scenario), scenario, outcome, &task.avoids) {
-        Ok(runs) => Goal { text: format!("Also in {runs} runs with other timing"), is_met: true },
-        Err(why) => Goal { text: format!("No cure yet. {why}."), is_met: false },
-    })
+    let began = began.unwrap_or(scenario);
+    let runs = cure::check(began, scenario, outcome, &task.avoids);
+    Some(
+        match runs.and_then(|runs| refuted::check(edited.lesson, began, scenario).map(|()| runs)) {
+            Ok(runs) => {
+                Goal { text: format!("Also in {runs} runs with other timing"), is_met: true }
+            }
+            Err(why) => Goal { text: format!("No cure yet. {why}."), is_met: false },
+        },
+    )
 }
 
 /// Returns the task that the student works on.

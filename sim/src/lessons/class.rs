@@ -4,6 +4,10 @@ use super::{Lesson, all, find};
 
 const NAMES: [&str; 3] = ["race", "paused-holder", "writes-alone"];
 
+/// What all lessons are about.
+pub const PROBLEM: &str =
+    "Buyers read a shop's stock and write one less. The shop must never sell more than it has.";
+
 const TOKEN: &str = "A fencing token is a number that comes with every grant of a lock and is higher than the one \
                      before. A client sends it with its requests. The store can keep the highest one that it has \
                      seen, and refuse lower ones.";

@@ -19,7 +19,7 @@ class FaultList {
     this.shape = shape;
     faults.forEach((fault, place) => this.items[place].set(fault, areKept, typed));
     for (const control of this.form.elements) control.disabled = areKept;
-    this.form.hidden = areKept;
+    this.form.hidden = areKept || offers.length === 0;
     this.showMoments(moments);
     const texts = JSON.stringify(offers);
     if (texts === this.texts) return;

@@ -7,7 +7,7 @@ const painted = () => new Promise((done) => (document.hidden ? done() : requestA
 
 class Lab {
   constructor(start) {
-    Object.assign(this, { section: byId("run1"), before: null, isDraft: false });
+    Object.assign(this, { section: byId("run1"), before: null, isDraft: false, wantsMore: false });
     const change = (text, isStill) => this.change(text, isStill);
     this.settings = new Settings(byId("settings"), change);
     this.list = new FaultList(byId("faults"), byId("adding"), change);
@@ -41,6 +41,11 @@ class Lab {
     byId("text").addEventListener("change", ({ target }) => {
       const state = this.state ? rewritten(this.wanted, this.answer, target.value) : { text: target.value, changes: [] };
       this.go(state, { isText: true });
+    });
+    byId("more").addEventListener("click", () => {
+      this.wantsMore = !this.wantsMore;
+      byId("more").setAttribute("aria-expanded", this.wantsMore);
+      this.showControls(this.answer, null);
     });
     byId("discard").addEventListener("click", () => {
       this.keepDraft(null);
@@ -132,6 +137,8 @@ class Lab {
     Object.assign(this, { state, answer });
     if (isText) this.keepDraft(null);
     byId("refusal").hidden = true;
+    byId("problem").textContent = answer.lesson?.problem ?? "";
+    byId("problem").hidden = !answer.lesson;
     byId("headline").replaceChildren(...prose(answer.headline));
     byId("headline").dataset.level = answer.level;
     byId("said").replaceChildren(...(answer.said ? prose(answer.said) : [answer.title]));
@@ -140,6 +147,8 @@ class Lab {
     const bars = answer.keeps_faults ? [] : answer.faults;
     this.bars?.show(bars);
     if (this.player) {
+      // After a change, the reader wants to see what has come of it.
+      this.player.opensAtResult = state.changes.length > 0;
       this.player.show(answer.data, isStill);
     } else {
       this.section.classList.add("alive");
@@ -159,8 +168,7 @@ class Lab {
     document.title = `${answer.title} · fencepost lab`;
     // The reader may still type in a field, unless the state comes from an address.
     const typed = isOld ? null : document.activeElement;
-    this.list.show(answer.faults, answer.offers, answer.moments, answer.keeps_faults, typed);
-    this.settings.show(answer.controls, typed);
+    this.showControls(answer, typed);
     this.range.showValue(answer.sliders, answer.controls, isStill);
     if (isStill) return;
     this.settled = state;
@@ -174,12 +182,22 @@ class Lab {
     this.look(state, answer.controls.find(({ key }) => key === "seed"));
   }
 
+  // A task has only what its lesson needs, until the reader asks for more.
+  showControls({ task, lesson, controls, faults, offers, moments, keeps_faults }, typed) {
+    byId("more").hidden = !task;
+    const isFew = Boolean(task) && !this.wantsMore;
+    const menus = isFew ? lesson : null;
+    const offered = offers.filter(({ group }) => !menus || menus.faults.includes(group));
+    this.list.show(faults, offered, moments, keeps_faults, typed);
+    this.settings.show(controls, typed, isFew, menus?.locks);
+  }
+
   // What other seeds do, once the reader has stopped changing things.
   async look(state, seed) {
     const isCurrent = () => this.state === state && !this.next;
     clearTimeout(this.later);
     this.later = setTimeout(async () => {
-      const others = await this.others.show(state, seed.value, seed.is_kept, isCurrent).catch((error) => {
+      const others = await this.others.show(state, { seed: seed.value, level: this.answer.level }, seed.is_kept, isCurrent).catch((error) => {
         if (!isCurrent()) return;
         this.others.refuse(error);
         this.range.clear();

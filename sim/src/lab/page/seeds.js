@@ -40,28 +40,29 @@ class Others {
     this.examples.hidden = true;
   }
 
-  // Returns the runs of the other seeds. `isKept`: the task needs the seed as it is.
+  // Returns the runs of the other seeds. `own`: the seed and the level of the page's run. `isKept`: the task needs the seed as it is.
   async show(state, own, isKept, isCurrent) {
     this.isKept = isKept;
     this.cells.classList.toggle("kept", isKept);
     this.examples.replaceChildren();
     this.examples.hidden = true;
     // One seed more, because the strip leaves out the run's own.
-    const others = (all) => all.filter(({ seed }) => String(seed) !== own).slice(0, OTHERS);
+    const others = (all) => all.filter(({ seed }) => String(seed) !== own.seed).slice(0, OTHERS);
     const draw = (all) => {
-      const seen = others(all);
+      // The run of the page comes first, so that the strip agrees with the headline.
+      const seen = [own, ...others(all)];
       // "0 lose data" is good news only if a run could have lost some.
       const isJudged = seen.some(({ level }) => level !== "not-judged");
       const counts = tally(seen).filter(({ count }) => count > 0 || isJudged);
       const said = counts.map(({ level, count, does }) => html("span", { class: count > 0 ? "" : "none", "data-level": level }, html("strong", {}, String(count)), ` ${does}`));
-      this.count.replaceChildren(`Of ${seen.length} other ${seen.length === 1 ? "seed" : "seeds"}: `, ...said.flatMap((one, place) => (place > 0 ? [", ", one] : one)), ".");
+      this.count.replaceChildren(`This run and ${seen.length - 1} with other seeds, which change the delays of messages and the pace of buyers: `, ...said.flatMap((one, place) => (place > 0 ? [", ", one] : one)), ".");
       this.cells.replaceChildren(...seen.map(({ seed, level, wrong, failure }) => html("i", { "data-level": level, "data-seed": seed, title: [`seed ${seed}`, level, wrong || failure].filter(Boolean).join(": ") })));
       const worst = counts.find(({ count, level }) => count > 0 && level !== "holds")?.level;
       if (worst !== this.worst) this.examples.replaceChildren();
       this.worst = worst;
-      this.examples.hidden = isKept || !worst;
+      this.examples.hidden = isKept || !seen.slice(1).some(({ level }) => level === worst);
       // Only new ones are added, so that the button in focus stays.
-      for (const { seed } of isKept ? [] : seen.filter(({ level }) => level === worst).slice(this.examples.children.length, EXAMPLES)) {
+      for (const { seed } of isKept ? [] : seen.slice(1).filter(({ level }) => level === worst).slice(this.examples.children.length, EXAMPLES)) {
         this.examples.append(html("button", { type: "button", class: "link", "data-seed": seed, "aria-label": `show seed ${seed}` }, String(seed)));
       }
     };

@@ -9,8 +9,11 @@ class Settings {
     form.addEventListener("submit", (event) => event.preventDefault());
   }
 
-  // New values into the old controls, so that the one in use keeps the focus.
-  show(controls, typed) {
+  // New values into the old controls, so that the one in use keeps the focus. `isFew`: only the main controls are visible.
+  // `locks`: the menu of locks has only these, and the current one.
+  show(all, typed, isFew, locks) {
+    const shorter = (control) => ({ ...control, groups: null, accepts: { names: [...new Set([...locks, control.value])] } });
+    const controls = all.map((control) => (locks && control.change === "lock" ? shorter(control) : control));
     const shape = JSON.stringify(controls.map(({ key, accepts }) => [key, accepts]));
     if (shape !== this.shape) {
       const focused = document.activeElement?.name;
@@ -18,9 +21,10 @@ class Settings {
       this.form.elements[focused]?.focus();
       this.shape = shape;
     }
-    for (const { key, value, is_kept } of controls) {
+    for (const { key, value, is_kept, is_main } of controls) {
       const input = this.form.elements[key];
       if (input !== typed || input.tagName === "SELECT") input.value = value;
+      input.parentElement.hidden = isFew && !is_main;
       input.disabled = is_kept;
       input.title = is_kept ? "This task needs this setting as it is." : input.dataset.meaning;
     }

@@ -32,13 +32,11 @@ class Task {
     if (focused?.hidden) this.section.focus();
   }
 
-  // What a token is, and how the store checks it. The first lessons that need it have it in view.
+  // What a token is, and how the store checks it. It is folded, so that the problem comes first.
   explain(lesson) {
     this.primer.hidden = !lesson?.token;
     if (!lesson?.token) return;
     const checks = lesson.checks.flatMap(([what, sql]) => [html("p", {}, what), html("pre", {}, sql)]);
-    const folded = (summary, ...parts) => html("details", {}, html("summary", {}, summary), ...parts);
-    const parts = checks.length > 0 ? [html("p", {}, lesson.token), folded("The check in SQL", ...checks)] : [folded("What is a token?", lesson.token)];
-    this.primer.replaceChildren(...parts);
+    this.primer.replaceChildren(html("details", {}, html("summary", {}, "What is a token?"), html("p", {}, lesson.token), ...checks));
   }
 }

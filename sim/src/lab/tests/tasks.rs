@@ -66,6 +66,71 @@ fn every_lesson_has_a_task_that_its_hint_solves_and_that_is_not_solved_yet() {
     assert!(problems.is_empty(), "{}", problems.join("\n"));
 }
 
+/// Calls `visit` with each task as it begins, and with its solution.
+fn each_task(mut visit: impl FnMut(&str, Value, &[&str])) {
+    for (lesson, solutions) in SOLUTIONS {
+        let mut changes: Vec<String> = Vec::new();
+        for (next, solution) in (2..).zip(solutions) {
+            visit(lesson, answer(json!({"from": lesson, "changes": changes})).unwrap(), solution);
+            changes
+                .extend(solution.iter().map(|it| (*it).to_owned()).chain([format!("task={next}")]));
+        }
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn each_answer_has_its_control_in_view_and_stands_on_the_teachers_page() {
+    let mut table = String::new();
+    each_task(|lesson, page, solution| {
+        let has =
+            |menu: &str, it: &str| page["lesson"][menu].as_array().unwrap().contains(&json!(it));
+        let in_words = |change: &&str| {
+            let (key, value) = change.split_once('=').unwrap();
+            if *change == AFTER_THE_READ {
+                assert!(has("faults", "pause"), "{lesson}");
+                return "Add a fault: buyer-1 stops for 15 s, after its read".to_owned();
+            }
+            let control =
+                page["controls"].as_array().unwrap().iter().find(|it| it["change"] == key);
+            let control = control.filter(|it| it["is_main"] == true).expect(change);
+            assert!(key != "lock" || has("locks", value), "{lesson}");
+            format!("{}: `{value}`", control["label"].as_str().unwrap())
+        };
+        let answer = solution.iter().map(in_words).collect::<Vec<_>>().join("; ");
+        table += &format!("| `{lesson}` | {} | {answer} |\n", page["task"]["number"]);
+    });
+    let page = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/class.md");
+    assert!(
+        std::fs::read_to_string(page).unwrap().contains(&table),
+        "docs/class.md needs:\n{table}"
+    );
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn the_last_task_refuses_what_earlier_lessons_have_refuted() {
+    for (changes, lesson) in [
+        (&["lock=jvm"][..], "`jvm`"),
+        (&["lock=set-nx", "lock.ttl=none"], "`expiry`"),
+        (&["lock=get-lock", "backend.wait_timeout=120s"], "`paused-holder`"),
+        (&["lock=set-nx", "lock.poll=100s"], "`paused-holder`"),
+        (&["lock=pg-advisory"], "`expiry`"),
+        (&["lock=set-nx", "shop.fencing=writes"], "`writes-alone`"),
+        (&["lock=zookeeper", "shop.fencing=writes"], "`writes-alone`"),
+    ] {
+        let task = task("choosing", changes);
+        assert!(
+            task["is_solved"] == false && task["goals"].to_string().contains(lesson),
+            "{changes:?}: {task}"
+        );
+    }
+    assert_eq!(
+        task("choosing", &["lock=zookeeper", "shop.fencing=reads-and-writes"])["is_solved"],
+        true
+    );
+}
+
 /// The current task after these changes to a lesson.
 fn task(lesson: &str, changes: &[&str]) -> Value {
     answer(json!({"from": lesson, "changes": changes})).unwrap()["task"].clone()

@@ -21,7 +21,7 @@ mod sentence;
 mod state;
 
 pub use self::glyph::Glyph;
-pub use self::sentence::{Sentence, Weight, is_of_record};
+pub use self::sentence::{Sentence, Weight, is_of_record, say};
 pub use fencepost_product::timeline::{Unit, View};
 use std::collections::BTreeSet;
 
@@ -30,7 +30,7 @@ use fencepost_models::note::Note;
 use fencepost_product::timeline::Timeline;
 use fencepost_scenario::products::PRODUCTS;
 
-use self::sentence::{say, sentence};
+use self::sentence::sentence;
 pub use self::state::{Cell, State};
 use super::roles::Roles;
 use crate::judge::ViolationKind;

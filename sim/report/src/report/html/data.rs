@@ -13,6 +13,7 @@ use super::marks::{Mark, mark};
 use super::messages::{Collected, Hindrance, Messages, number};
 use super::part::Part;
 use super::spans::{Overlap, Span, Spans};
+use super::tokens::Tokens;
 use crate::judge::{Level, ViolationKind};
 use crate::report::describe::{Weight, select, walk};
 use crate::report::roles::Roles;
@@ -86,28 +87,34 @@ struct PartIsOver;
 impl<'o> RunData<'o> {
     /// Collects the data of a part of a run.
     pub fn new(outcome: &'o Outcome, part: Part, heading: String, summary: String) -> Self {
-        Self::collect(outcome, part, false, heading, summary)
+        Self::collect(outcome, part, None, heading, summary)
     }
 
-    /// Collects what a brief chart needs, see [`Choice`].
-    pub fn brief(outcome: &'o Outcome, part: Part, heading: String, summary: String) -> Self {
-        Self::collect(outcome, part, true, heading, summary)
+    /// Collects what a brief chart needs, see [`Choice`]. It keeps the records of the picture's steps.
+    pub fn brief(
+        outcome: &'o Outcome,
+        part: Part,
+        steps: &[RecordId],
+        heading: String,
+        summary: String,
+    ) -> Self {
+        Self::collect(outcome, part, Some(steps), heading, summary)
     }
 
     fn collect(
         outcome: &'o Outcome,
         part: Part,
-        is_brief: bool,
+        brief: Option<&[RecordId]>,
         heading: String,
         summary: String,
     ) -> Self {
         let (run, history) = (&outcome.run, &outcome.run.history);
         let roles = Roles::of(history);
-        let mut choice = is_brief.then(|| Choice::new(history, &roles));
-        let lanes = lanes(history, &roles);
+        let mut choice = brief.map(|_| Choice::new(history, &roles));
+        let (lanes, tokens) = (lanes(history, &roles), Tokens::of(history));
         let (mut said, mut marks) = (Vec::new(), Vec::new());
         let (mut spans, mut books) =
-            (Spans::new(&lanes), Books::new(outcome.verdict.books.initial));
+            (Spans::new(&lanes, &tokens), Books::new(outcome.verdict.books.initial));
         let walked: Result<(), PartIsOver> =
             walk(outcome, &roles, |state, id, record, sentences| {
                 if part.is_before(id) {
@@ -119,7 +126,7 @@ impl<'o> RunData<'o> {
                         let sign = one.mark.map_or("", |mark| mark.symbol());
                         Line(place, one.weight as u8, sign, one.text.clone(), false)
                     }));
-                    marks.extend(mark(state, place, record));
+                    marks.extend(mark(state, &tokens, place, record));
                 }
                 books.follow(state, id);
                 spans.follow(state, id, record);
@@ -169,14 +176,14 @@ impl<'o> RunData<'o> {
             books,
             violations: violations(outcome, part),
         };
-        let kept = if is_brief { data.renumber(part) } else { (0..part.len()).collect() };
+        let kept = brief.map_or_else(|| (0..part.len()).collect(), |it| data.renumber(part, it));
         data.fill(records, part, &kept, &collected);
         data
     }
 
     /// Leaves out the records to which nothing refers. Returns the places of the others in the part.
-    fn renumber(&mut self, part: Part) -> Vec<u32> {
-        let mut kept = Vec::new();
+    fn renumber(&mut self, part: Part, steps: &[RecordId]) -> Vec<u32> {
+        let mut kept: Vec<u32> = steps.iter().filter_map(|it| Some(part.place(*it)?.0)).collect();
         self.visit_records(&mut |place| kept.push(place.0));
         kept.order();
         kept.dedup();

@@ -1,17 +1,22 @@
 //! The lanes of the diagram, from the top: clients, servers, the store, other nodes.
 
 use fencepost_models::machine::NodeId;
+use fencepost_models::note::Note;
 use serde::Serialize;
 
+use super::picture::{Rank, ranks};
 use crate::report::roles::Roles;
 use crate::world::history::History;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Lane {
     pub node: NodeId,
     pub part: Role,
     /// The number by which the lanes of servers name this client, or 0 for other nodes.
     pub number: usize,
+    /// A server's role at the first grant, and its last role if that is another one.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    ranks: Vec<&'static str>,
 }
 
 /// The part that a node has in the run.
@@ -37,6 +42,19 @@ pub fn lanes(history: &History, roles: &Roles) -> Vec<Lane> {
     let all = (0..).map(NodeId).take(history.nodes.len());
     let others = all.filter(|node| !known.iter().any(|(known, ..)| known == node));
     let others: Vec<_> = others.map(|node| (node, Role::Other, 0)).collect();
-    let lane = |(node, part, number)| Lane { node, part, number };
+    let (mut first, mut last) = (None, ranks(history, roles));
+    for (_, record, note) in history.notes() {
+        if let Some(rank) = Rank::after(note) {
+            last.insert(record.node, rank);
+        } else if matches!(note, Note::Acquired { .. }) {
+            first.get_or_insert_with(|| last.clone());
+        }
+    }
+    let lane = |(node, part, number)| {
+        let both = first.iter().chain([&last]).filter_map(|it| it.get(&node));
+        let mut ranks: Vec<&str> = both.map(|it| it.word()).collect();
+        ranks.dedup();
+        Lane { node, part, number, ranks }
+    };
     known.into_iter().chain(others).map(lane).collect()
 }

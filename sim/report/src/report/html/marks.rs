@@ -6,6 +6,7 @@ use fencepost_models::note::{Freed, Note};
 use fencepost_models::shop::ShopRequest;
 use serde::Serialize;
 
+use super::tokens::Tokens;
 use crate::report::describe::View;
 use crate::report::describe::{State, product};
 use crate::world::history::{Event, Record, RecordId, SignedNanos};
@@ -15,9 +16,9 @@ use crate::world::history::{Event, Record, RecordId, SignedNanos};
 pub struct Mark(pub RecordId, &'static str, String);
 
 /// Returns the sign of a record, if it has one.
-pub fn mark(state: &State<'_>, id: RecordId, record: &Record) -> Option<Mark> {
+pub fn mark(state: &State<'_>, tokens: &Tokens, id: RecordId, record: &Record) -> Option<Mark> {
     let (kind, text) = match record.event {
-        Event::Noted(note) => of_note(state, state.history().note(note))?,
+        Event::Noted(note) => of_note(state, tokens, state.history().note(note))?,
         Event::Sent(message) => match state.history().message(message).message {
             Message::Shop(ShopRequest::Write { stock, .. }) => ("write", format!("writes {stock}")),
             _ => return None,
@@ -32,8 +33,8 @@ pub fn mark(state: &State<'_>, id: RecordId, record: &Record) -> Option<Mark> {
     Some(Mark(id, kind, text))
 }
 
-fn of_note(state: &State<'_>, note: &Note) -> Option<(&'static str, String)> {
-    let token = |token: &Option<u64>| token.map(|token| format!("token {token}"));
+fn of_note(state: &State<'_>, tokens: &Tokens, note: &Note) -> Option<(&'static str, String)> {
+    let token = |token: &Option<u64>| token.map(|token| format!("token {}", tokens.short(token)));
     Some(match note {
         Note::Acquired { token: with, .. } => {
             ("granted", token(with).unwrap_or_else(|| "gets the lock".to_owned()))
@@ -46,7 +47,7 @@ fn of_note(state: &State<'_>, note: &Note) -> Option<(&'static str, String)> {
             ("taken", format!("{with}{before}→{after}"))
         }
         Note::Fenced { token: with, mark, .. } => {
-            let why = token(with).map(|token| format!("{token} < {mark}"));
+            let why = token(with).map(|token| format!("{token} < {}", tokens.short(*mark)));
             ("refused", format!("refused: {}", why.as_deref().unwrap_or("no token")))
         }
         Note::Freed { lock, cause: Freed::Expired, .. } => {

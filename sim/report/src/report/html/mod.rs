@@ -1,6 +1,6 @@
 //! Writes a run as a page for a browser.
 //!
-//! The page has a space-time diagram that you can move and zoom, a player, and a list of the
+//! The page has a picture that plays, a space-time diagram that you can move and zoom, and a list of the
 //! events. It loads nothing from elsewhere. The list has the most important events of the run, for
 //! screen readers and for browsers without scripts.
 //!
@@ -13,6 +13,7 @@
 //! data       collects the script's data     part       the part of a long run that a page shows
 //! brief      chooses less of them           prose      texts with code in backticks
 //! headline   what happens, in plain words   legend     all signs and their meanings
+//! picture/   the machines as boxes          tokens     short forms of long tokens
 //! claim      the violations, in one line    page/      the stylesheet and the script
 //! ```
 //!
@@ -38,17 +39,21 @@ mod legend;
 mod marks;
 mod messages;
 mod part;
+mod picture;
 mod prose;
 mod section;
 mod spans;
 #[cfg(test)]
 mod tests;
+mod tokens;
 
 use maud::{Markup, PreEscaped, html};
 
 pub use self::claim::claim;
 #[doc(hidden)]
 pub use self::headline::headline;
+#[doc(hidden)]
+pub use self::picture::animated;
 #[doc(hidden)]
 pub use self::prose::prose;
 #[doc(hidden)]
@@ -59,13 +64,19 @@ use crate::likelihood::Curve;
 use crate::scenario::{Outcome, Scenario};
 use crate::writing::web;
 
-const STYLE: &str = include_str!("page/page.css");
+const COLOURS: &str = include_str!("page/colours.css");
+const STYLE: &str = concat!(
+    include_str!("page/colours.css"),
+    include_str!("page/page.css"),
+    include_str!("page/picture.css")
+);
 
 /// The parts of the page that the lab has too. Both draw a run with the same script.
 #[doc(hidden)]
 pub mod drawing {
     pub use super::headline::{capitalised, clause, effects, headline, list, spaced};
     pub use super::legend::key;
+    pub use super::picture::Picture;
     pub use super::section::SectionData;
 
     pub const fn style() -> &'static str {
@@ -79,12 +90,14 @@ pub mod drawing {
 }
 
 /// The script's files, in the order in which they need each other.
-const SCRIPT: [&str; 10] = [
+const SCRIPT: [&str; 12] = [
     include_str!("page/model.js"),
     include_str!("page/scale.js"),
     include_str!("page/svg.js"),
     include_str!("page/faults.js"),
     include_str!("page/arrows.js"),
+    include_str!("page/labels.js"),
+    include_str!("page/picture.js"),
     include_str!("page/diagram.js"),
     include_str!("page/overview.js"),
     include_str!("page/moment.js"),

@@ -8,6 +8,7 @@ use serde::Serialize;
 use super::claim::claim;
 use super::data::{Line, RunData};
 use super::part::Part;
+use super::picture::{Picture, fencing_in};
 use super::{Beside, Shown, legend, prose};
 use crate::counterfactual::Parting;
 use crate::judge::{Level, ViolationKind};
@@ -30,6 +31,7 @@ const FEW_RECORDS: u32 = 2_000;
 #[derive(Serialize)]
 pub struct SectionData<'a> {
     runs: Vec<RunData<'a>>,
+    pictures: Vec<Picture>,
     parting: Option<Divergence>,
     curve: Option<CurveData>,
 }
@@ -85,19 +87,22 @@ impl CurveData {
 
 impl<'a> SectionData<'a> {
     /// Collects the data of one run, and says which part of the run they are about.
-    pub fn alone(outcome: &'a Outcome) -> (Self, Part) {
+    pub fn alone(scenario: &Scenario, outcome: &'a Outcome) -> (Self, Part) {
         let (run, part) = run_data(outcome, Part::of(outcome), claim(outcome));
-        (Self::of(run), part)
+        (Self::of(run, Picture::of(outcome, scenario.shop.fencing)), part)
     }
 
     /// Collects the same without what servers say among themselves, which is far less.
-    pub fn brief(outcome: &'a Outcome) -> (Self, Part) {
+    pub fn brief(scenario: &Scenario, outcome: &'a Outcome) -> (Self, Part) {
         let part = Part::of(outcome);
-        (Self::of(RunData::brief(outcome, part, claim(outcome), summary(outcome))), part)
+        let picture = Picture::of(outcome, scenario.shop.fencing);
+        let steps: Vec<RecordId> = picture.steps.iter().map(|it| it.record).collect();
+        let run = RunData::brief(outcome, part, &steps, claim(outcome), summary(outcome));
+        (Self::of(run, picture), part)
     }
 
-    fn of(run: RunData<'a>) -> Self {
-        Self { runs: vec![run], parting: None, curve: None }
+    fn of(run: RunData<'a>, picture: Picture) -> Self {
+        Self { runs: vec![run], pictures: vec![picture], parting: None, curve: None }
     }
 
     /// Says which part of a long run these data are about. Returns `None` for a whole run.
@@ -151,7 +156,7 @@ fn size(data: &impl Serialize) -> usize {
 pub fn section(number: usize, shown: &Shown<'_>) -> Markup {
     let Shown { scenario, outcome, beside, .. } = *shown;
     let id = format!("run{number}");
-    let (mut data, part) = SectionData::alone(outcome);
+    let (mut data, part) = SectionData::alone(scenario, outcome);
     if let Some(beside) = beside {
         let heading = format!("{}: {}", beside.what, claim(&beside.outcome));
         let same_time = match part.is_whole() {
@@ -162,6 +167,8 @@ pub fn section(number: usize, shown: &Shown<'_>) -> Markup {
         let parting = beside.parting.as_ref();
         data.parting = parting.and_then(|it| Divergence::of(it, &second, second_part));
         data.runs.push(second);
+        let fencing = fencing_in(&beside.outcome, scenario.shop.fencing);
+        data.pictures.push(Picture::of(&beside.outcome, fencing));
     }
     data.curve = shown.curve.map(|curve| CurveData::of(curve, part));
     html! {
@@ -170,6 +177,7 @@ pub fn section(number: usize, shown: &Shown<'_>) -> Markup {
             p class="setting" { (setting(scenario, outcome.run.seed)) }
             @for warning in scenario.misplaced_settings() { p class="warning" { "Warning: " (prose(&warning)) } }
             @if let Some(notice) = shown.notice { p class="notice" { (prose(notice)) } }
+            div class="scenes" {}
             (legend::key())
             div class="player" { noscript { p class="dim" { "The diagram needs JavaScript. The list below does not." } } }
             @if let Some(said) = data.left_out(part) { (left_out(&said, outcome.run.seed, shown.replay)) }
@@ -188,13 +196,14 @@ pub fn section(number: usize, shown: &Shown<'_>) -> Markup {
     }
 }
 
-/// Returns the diagram of a run alone, for a page that is about something else.
-pub fn picture(title: &str, outcome: &Outcome) -> Markup {
+/// Returns the picture of a run alone, for a page that is about something else.
+pub fn picture(scenario: &Scenario, outcome: &Outcome) -> Markup {
     html! {
-        section class="run picture" id="run1" aria-label=(title) {
+        section class="run picture" id="run1" aria-label=(scenario.title) {
+            div class="scenes" {}
             (legend::key())
             div class="player" {}
-            script type="application/json" class="data" { (PreEscaped(embedded(&SectionData::brief(outcome).0))) }
+            script type="application/json" class="data" { (PreEscaped(embedded(&SectionData::brief(scenario, outcome).0))) }
         }
     }
 }

@@ -1,6 +1,7 @@
 //! States that last: holds, locks on servers, pauses, network cuts, wrong clocks.
 
 use std::fmt;
+use std::rc::Rc;
 
 use fencepost_faults::{Action, FaultClass, show_signed};
 use fencepost_models::lean::{Order as _, VecMap};
@@ -10,6 +11,7 @@ use serde::{Serialize, Serializer};
 
 use super::lanes::{Lane, Role};
 use super::part::Part;
+use super::tokens::Tokens;
 use crate::report::describe::View;
 use crate::report::describe::{Cell, Glyph, State};
 use crate::world::history::{Event, FaultId, Record, RecordId, SignedNanos};
@@ -92,7 +94,7 @@ enum Label<'h> {
     /// The client with this name has the lock.
     LockOf(&'h str),
     /// The client holds the lock with this token.
-    Holds(Option<u64>),
+    Holds(Option<Rc<str>>),
     Trouble(String),
 }
 
@@ -116,20 +118,22 @@ pub struct Spans<'l, 'h> {
     spans: Vec<Span>,
     overlap: Option<RecordId>,
     overlaps: Vec<Overlap>,
-    tokens: VecMap<NodeId, u64>,
+    all_tokens: &'l Tokens,
+    tokens: VecMap<NodeId, Rc<str>>,
     clocks: VecMap<NodeId, (i64, i32)>,
     cuts: VecMap<FaultId, Vec<(NodeId, String)>>,
 }
 
 impl<'l, 'h> Spans<'l, 'h> {
     /// Starts before the first record.
-    pub const fn new(lanes: &'l [Lane]) -> Self {
+    pub const fn new(lanes: &'l [Lane], all_tokens: &'l Tokens) -> Self {
         Self {
             lanes,
             open: VecMap::new(),
             spans: Vec::new(),
             overlap: None,
             overlaps: Vec::new(),
+            all_tokens,
             tokens: VecMap::new(),
             clocks: VecMap::new(),
             cuts: VecMap::new(),
@@ -198,7 +202,9 @@ impl<'l, 'h> Spans<'l, 'h> {
             Event::Noted(note) => {
                 if let Note::Acquired { token, .. } = state.history().note(note) {
                     match token {
-                        Some(token) => self.tokens.insert(record.node, *token),
+                        Some(token) => {
+                            self.tokens.insert(record.node, self.all_tokens.short(*token).into())
+                        }
                         None => self.tokens.remove(&record.node),
                     };
                 }
@@ -252,7 +258,7 @@ impl<'l, 'h> Spans<'l, 'h> {
     }
 
     fn belief(&self, state: &State<'_>, lane: &Lane) -> Option<Now<'h>> {
-        let holds = Label::Holds(self.tokens.get(&lane.node).copied());
+        let holds = Label::Holds(self.tokens.get(&lane.node).cloned());
         match state.belief(lane.node) {
             Glyph::Holds => Some(("holds", lane.number, holds)),
             Glyph::Doubly => Some(("doubly", lane.number, holds)),

@@ -111,7 +111,7 @@ fn a_brief_chart_leaves_out_only_what_servers_say_among_themselves() {
         let scenario = Scenario::read(&file).unwrap();
         let outcome = scenario.run(scenario.seed).unwrap();
         let whole = data(&outcome);
-        let brief = RunData::brief(&outcome, Part::of(&outcome), String::new(), String::new());
+        let brief = RunData::brief(&outcome, Part::of(&outcome), &[], String::new(), String::new());
         let brief = json!(brief);
         // Each place in a brief chart is a number of the whole run.
         let numbers = list(&brief, "numbers");

@@ -66,6 +66,7 @@ class Diagram {
       svg("rect", { x: this.gutter, y: 0, width: Math.max(this.width - this.gutter, 1), height: this.height })),
     this.hatch());
     this.layer.replaceChildren(defs, this.grounds(), this.faultRows.draw(), this.curveLine(), field, this.axis(), this.names());
+    separateLabels(this.layer);
   }
 
   id(name) { return `${this.run.key}-${name}`; }
@@ -96,6 +97,9 @@ class Diagram {
       if (lane.number > 0) name.append(svg("tspan", { class: `number c${(lane.number - 1) % 6}` }, `${lane.number} `));
       name.append(this.run.nodes[lane.node]);
       group.append(name);
+      const rank = lane.ranks?.join(" → ");
+      if (rank && this.isNarrow) name.append(svg("tspan", { class: "rank" }, ` ${rank}`));
+      else if (rank) group.append(svg("text", { class: "rank", x, y: y + 12, "text-anchor": "end" }, rank));
     });
     return group;
   }
@@ -238,7 +242,7 @@ class Diagram {
     const group = svg("g", { class: "axis" });
     const y = this.foot - 8;
     const said = this.scale.isTrue ? "time, to scale" : "time, not to scale: quiet stretches are shortened";
-    group.append(svg("text", { class: "scale", x: (this.gutter + this.width) / 2, y: this.height - 6, "text-anchor": "middle" }, said));
+    group.append(svg("text", { class: "scale", x: this.gutter + 4, y: this.height - 6 }, said));
     const span = this.scale.end - this.scale.begin;
     const places = span > 60 * SECOND ? 1 : span > SECOND / 10 ? 3 : 6;
     for (const { x, time } of this.scale.ticks()) {

@@ -26,7 +26,7 @@ class Player {
   // address names the chosen moment, unless it has something else to remember. `ask` gets data with every event, or with
   // the most important ones again, if the data do not always have all.
   constructor(section, data, { drawn = () => {}, namesMoment = true, faultHeight = 17, ask = null } = {}) {
-    Object.assign(this, { section, drawn, namesMoment, faultHeight, ask, isTrue: false, everyEvent: false });
+    Object.assign(this, { section, drawn, namesMoment, faultHeight, ask, isTrue: false, everyEvent: false, pictures: [], opensAtResult: false });
     this.build();
     this.width = this.stage.clientWidth;
     this.show(data);
@@ -56,7 +56,19 @@ class Player {
     });
     this.stage.replaceChildren(strips[0], this.controls, this.overview.root, ...strips.slice(1), this.hint);
     this.showKey();
+    this.showPictures(data.pictures);
     this.begin(isStill);
+  }
+
+  // The pictures stay on the page, so that their buttons keep the focus.
+  showPictures(pictures) {
+    pictures.forEach((picture, place) => {
+      if (!this.pictures[place]) {
+        this.pictures.push(new Picture((number) => this.mark(place, this.runs[place].recordOf(number), false)));
+        this.section.querySelector(".scenes").append(this.pictures[place].root);
+      }
+      this.pictures[place].load(picture, this.runs[place].level, pictures.length > 1 ? this.runs[place].heading : "");
+    });
   }
 
   // Shows the same run with more of its events, or with fewer. The view and the chosen moment stay.
@@ -124,13 +136,14 @@ class Player {
     return html("label", {}, box, ` ${text}`);
   }
 
-  // Around the first violation, or the first fault, or the whole run.
+  // At the first step of the picture, or at its last one.
   begin(isStill) {
-    const run = this.runs[0];
-    const first = run.violations[0]?.record ?? run.told.find((line) => line.weight >= 3)?.record ?? run.told[0]?.record ?? 0;
+    const [{ steps }] = this.pictures;
+    const step = this.opensAtResult ? steps.length - 1 : 0;
     this.isFitted = isStill;
     this.fit();
-    this.select(0, first, false, isStill);
+    this.pictures[0].show(step);
+    this.mark(0, this.runs[0].recordOf(steps[step]?.record ?? 0), false, true);
   }
 
   layOut() {
@@ -144,16 +157,18 @@ class Player {
     const pixels = this.diagrams.map((diagram) => diagram.resize(width));
     this.scale.pixels = pixels[0];
     const room = width < 640 ? ROOM.narrow : ROOM.wide;
-    if (!this.isFitted && this.scale.whole > pixels[0] / room) this.closeUp(pixels[0] / room);
+    if (!this.isFitted && this.scale.whole > pixels[0] / room) this.closeUp();
     this.isFitted = true;
     this.overview.resize(width);
   }
 
-  // So close that steps can be told apart.
-  closeUp(width) {
-    const run = this.runs[0];
-    const place = this.scale.place(run.time(run.violations[0]?.record ?? 0));
-    this.scale.show(place - width * 0.7, place + width * 0.3);
+  // From the first step of the picture to its last one.
+  closeUp() {
+    const [{ steps }] = this.pictures;
+    if (steps.length === 0) return;
+    const [from, to] = [steps[0], steps[steps.length - 1]].map(({ at }) => this.scale.place(at));
+    const margin = Math.max((to - from) / 10, 4);
+    this.scale.show(from - margin, to + margin);
   }
 
   draw() {
@@ -251,7 +266,13 @@ class Player {
     this.select(this.active, wanted, true);
   }
 
+  // Moves the cursor of the chart, and the picture with it.
   select(place, record, isAsked, isStill = false) {
+    this.pictures[place].follow(this.runs[place].number(record));
+    this.mark(place, record, isAsked, isStill);
+  }
+
+  mark(place, record, isAsked, isStill = false) {
     this.active = place;
     this.selected = record;
     this.diagrams.forEach((diagram, other) => diagram.select(other === place ? record : -1));

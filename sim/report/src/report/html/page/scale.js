@@ -66,6 +66,7 @@ class Scale {
   // Moves just as far as is needed to have a time in view, with some room around it.
   reveal(time) {
     const place = this.place(time);
+    if (place >= this.from && place <= this.to) return;
     const room = (this.to - this.from) * 0.15;
     if (place - room < this.from) this.show(place - room, place - room + (this.to - this.from));
     else if (place + room > this.to) this.show(place + room - (this.to - this.from), place + room);

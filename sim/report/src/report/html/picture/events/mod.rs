@@ -1,0 +1,161 @@
+//! Writes a step for each event that can explain the focus. Polls and heartbeats change nothing, so they get none.
+
+mod clients;
+mod faults;
+mod servers;
+
+use fencepost_models::machine::NodeId;
+
+use super::focus::Focus;
+use super::machines::Machines;
+use super::steps::{Arrow, Fate, Need, Spot, Step, Tone};
+use crate::judge::ViolationKind;
+use crate::report::describe::{self, View as _};
+use crate::report::html::headline::capitalised;
+use crate::scenario::Outcome;
+use crate::world::history::{Event, Record, RecordId};
+
+struct Teller<'t, 'o> {
+    focus: &'t Focus<'o>,
+    machines: Machines<'o>,
+    /// The current record.
+    id: RecordId,
+    record: &'o Record,
+    /// The first record of the turns.
+    first: RecordId,
+    steps: Vec<Step>,
+    /// Whether a grant at the current record is a read lock or a permit.
+    is_shared: bool,
+    /// The last grant of the turns, with the servers that gave it.
+    holder: Option<(NodeId, Vec<NodeId>)>,
+    /// The replicas that have never had the key of that grant.
+    uncopied: Vec<NodeId>,
+    /// The servers that have started again without that grant, each with the place of its step.
+    restarted: Vec<(NodeId, usize)>,
+}
+
+pub fn all<'o>(outcome: &'o Outcome, focus: &Focus<'o>, machines: Machines<'o>) -> Vec<Step> {
+    let records = outcome.run.history.records();
+    let Some(record) = records.first() else { return Vec::new() };
+    let first = focus.turns.iter().map(|it| it.asked).min().unwrap_or(RecordId(0));
+    let mut teller = Teller {
+        focus,
+        machines,
+        id: RecordId(0),
+        record,
+        first,
+        steps: Vec::new(),
+        is_shared: false,
+        holder: None,
+        uncopied: Vec::new(),
+        restarted: Vec::new(),
+    };
+    for (id, record) in (0..=focus.end.0).map(RecordId).zip(records) {
+        (teller.id, teller.record) = (id, record);
+        teller.follow();
+    }
+    teller.conclude();
+    teller.steps
+}
+
+impl<'o> Teller<'_, 'o> {
+    fn follow(&mut self) {
+        let (id, record) = (self.id, self.record);
+        match record.event {
+            Event::Sent(_) | Event::Delivered(_) | Event::TimerFired => {}
+            Event::Noted(note) if id >= self.first => {
+                let note = self.machines.state.history().note(note);
+                // The sentences of the timeline need the state before the note.
+                let is_unusual = self.is_unusual(note);
+                let said = is_unusual.then(|| describe::say(&self.machines.state, id, record));
+                let (highest, before) = (self.machines.highest, self.steps.len());
+                let state = &self.machines.state;
+                self.is_shared =
+                    state.shares_next(record.node) || state.gets_permit_next(record.node);
+                self.machines.apply(id, record);
+                self.of_server(note);
+                self.of_client(note);
+                self.of_store(note, highest);
+                if let Some(said) = said.flatten().filter(|_| self.steps.len() == before) {
+                    self.add(Need::Detail, said.lasting()).topic =
+                        Some((note.kind(), RecordId(record.node.0.into())));
+                }
+            }
+            _ => {
+                self.machines.apply(id, record);
+                self.of_fault();
+            }
+        }
+    }
+
+    /// Adds the result, unless the step of an order or of a grant has it.
+    fn conclude(&mut self) {
+        let verdict = &self.machines.outcome.verdict;
+        let is_told = self.steps.last().is_some_and(|it| it.need == Need::Result);
+        let shows_holders = self.steps.iter().any(|it| it.tone == Tone::Bad);
+        let (tone, text) = match self.focus.violation {
+            _ if is_told => return,
+            Some(it) if it.kind == ViolationKind::TwoHolders && shows_holders => return,
+            Some(it) if it.kind.row().is_late => {
+                (Tone::Bad, self.kept_lock() + &it.kind.sentence(|row| row.clause))
+            }
+            Some(it) => {
+                let step =
+                    self.add(Need::Result, &format!("so {}", it.kind.sentence(|row| row.clause)));
+                (step.record, step.at, step.tone) = (it.record, it.at, Tone::Bad);
+                return;
+            }
+            None if !self.steps.is_empty() => return,
+            None if verdict.books.sold == 0 => (Tone::Plain, "no client gets the lock".to_owned()),
+            None => (Tone::Plain, "the run ends".to_owned()),
+        };
+        let step = self.add(Need::Result, &text);
+        (step.tone, step.about) = (tone, Vec::new());
+    }
+
+    /// Begins a sentence about a lock that a server has for a client which does not use it.
+    fn kept_lock(&self) -> String {
+        let state = &self.machines.state;
+        let kept = state.roles.servers.iter().find_map(|server| {
+            let owner = state.owners.owner(self.machines.grants(*server).first()?)?;
+            let (server, whose) = (self.name(*server), self.name(owner));
+            (!self.believes(owner)).then(|| {
+                format!("{server} keeps the lock for {whose}, which does not use it, and ")
+            })
+        });
+        kept.unwrap_or_default()
+    }
+
+    fn add(&mut self, need: Need, text: &str) -> &mut Step {
+        let names = &self.machines.state.history().nodes;
+        let has_name = names.iter().any(|it| text.split([' ', ':']).next() == Some(it));
+        let place = self.steps.len();
+        self.steps.push(Step {
+            record: self.id,
+            at: self.record.at,
+            text: if has_name { text.to_owned() } else { capitalised(text) } + ".",
+            tone: Tone::Plain,
+            need,
+            about: vec![self.spot(self.record.node)],
+            arrows: Vec::new(),
+            topic: None,
+        });
+        &mut self.steps[place]
+    }
+
+    fn spot(&self, node: NodeId) -> Spot {
+        if self.machines.state.roles.store == Some(node) { Spot::Store } else { Spot::Node(node) }
+    }
+
+    fn name(&self, node: NodeId) -> &'o str {
+        self.machines.state.name(node)
+    }
+
+    fn believes(&self, client: NodeId) -> bool {
+        self.machines.state.held_by(client).is_some()
+    }
+}
+
+fn arrow(from: Spot, to: Spot, label: &str, fate: Fate) -> Arrow {
+    Arrow { from, to, label: label.to_owned(), fate }
+}

@@ -1,0 +1,189 @@
+//! The steps of the lock servers: how a grant is copied, kept or lost.
+
+use fencepost_models::machine::NodeId;
+use fencepost_models::note::Note;
+use fencepost_world::owners::{End, Lost};
+
+use super::super::machines::Rank;
+use super::{Fate, Need, Spot, Teller, Tone, arrow};
+use crate::report::describe::View as _;
+
+impl Teller<'_, '_> {
+    pub(super) fn of_server(&mut self, note: &Note) {
+        let server = self.record.node;
+        for lost in self.machines.state.owners.lost().to_vec() {
+            self.loss(&lost);
+        }
+        if !self.machines.state.roles.servers.contains(&server) {
+            return;
+        }
+        let holder = self.holder.as_ref().map(|it| it.0);
+        let has_lock = holder.is_some_and(|it| self.machines.grant_of(server, it).is_some());
+        if let Some(holder) = holder.filter(|_| has_lock) {
+            self.copy_arrives(holder);
+        }
+        match Rank::after(note) {
+            Some(Rank::Master) => self.promotion(holder.filter(|it| self.believes(*it)), has_lock),
+            // The first election is no news.
+            Some(Rank::Leader) if self.steps.iter().any(|it| it.tone == Tone::Fault) => {
+                let (text, first) = (
+                    format!("the servers elect {} as their leader", self.name(server)),
+                    self.first,
+                );
+                self.add(Need::Detail, &text).topic = Some(("election", first));
+            }
+            _ => {}
+        }
+    }
+
+    /// Returns the replicas that copy the key of a grant.
+    pub(super) fn replicas_with_copies(&self, client: NodeId, grantors: &[NodeId]) -> Vec<NodeId> {
+        let machines = &self.machines;
+        let has_key =
+            |it: &&NodeId| machines.grant_of(**it, client).is_some_and(|it| machines.is_key(&it));
+        let Some(master) = grantors.iter().find(has_key) else { return Vec::new() };
+        let follows = |replica: &NodeId| {
+            let earlier = machines.state.history().notes().take_while(|it| it.0 < self.id);
+            let masters = earlier.filter(|it| it.1.node == *replica).filter_map(|it| match it.2 {
+                Note::ReplicaOf { master } | Note::Synced { master, .. } => Some(master),
+                _ => None,
+            });
+            machines.rank(*replica) == Some(Rank::Replica) && masters.last() == Some(master)
+        };
+        machines.state.roles.servers.iter().copied().filter(follows).collect()
+    }
+
+    /// A server has got the holder's lock from its master or from its own disk.
+    fn copy_arrives(&mut self, holder: NodeId) {
+        let (server, first) = (self.record.node, self.first);
+        let (name, whose) = (self.name(server), self.name(holder));
+        if let Some(known) = self.restarted.iter().position(|it| it.0 == server) {
+            let step = &mut self.steps[self.restarted.remove(known).1];
+            (step.record, step.at, step.tone) = (self.id, self.record.at, Tone::Good);
+            step.text = format!("{name} has started again, and still has the lock of {whose}.");
+        }
+        let master = self.holder.as_ref().and_then(|it| it.1.first().copied());
+        if let Some(master) = master.filter(|_| self.uncopied.contains(&server)) {
+            self.uncopied.retain(|it| *it != server);
+            let asked = self.focus.turn(holder, self.id).map_or(first, |it| it.asked);
+            let step = self.add(Need::Detail, &format!("{name} gets its copy of the lock"));
+            step.arrows.push(arrow(Spot::Node(master), Spot::Node(server), "copy", Fate::Arrives));
+            step.topic = Some(("copy", asked));
+        }
+    }
+
+    fn promotion(&mut self, holder: Option<NodeId>, has_lock: bool) {
+        let server = self.record.node;
+        let master = self.holder.as_ref().and_then(|it| it.1.first().copied());
+        let is_lost = holder.is_some() && self.uncopied.contains(&server);
+        let cause = self.steps.iter().rfind(|it| it.tone == Tone::Fault || it.need == Need::Turn);
+        if let Some((master, cause)) =
+            master.zip(cause.map(|it| (it.record, it.at))).filter(|_| is_lost)
+        {
+            let replicas = std::mem::take(&mut self.uncopied);
+            let names: Vec<String> = replicas.iter().map(|it| self.name(*it).to_owned()).collect();
+            let step = self.add(
+                Need::Cause,
+                &format!("the copy of the lock does not reach {}", names.join(" or ")),
+            );
+            (step.record, step.at, step.tone) = (cause.0, cause.1, Tone::Fault);
+            step.about = replicas.into_iter().map(Spot::Node).collect();
+            step.arrows = step
+                .about
+                .iter()
+                .map(|it| arrow(Spot::Node(master), *it, "copy", Fate::Lost))
+                .collect();
+        }
+        let knows = match holder.map(|it| self.name(it)) {
+            Some(name) if has_lock => format!(", and has the lock of {name}"),
+            Some(name) => format!(", and does not have the lock of {name}"),
+            None => String::new(),
+        };
+        self.add(Need::Cause, &format!("{} is promoted to master{knows}", self.name(server)));
+    }
+
+    pub(super) fn restart(&mut self) {
+        let (server, name) = (self.record.node, self.name(self.record.node));
+        // The other servers of a group with a leader have the lock too.
+        let is_alone = self.machines.rank(server).is_none_or(|it| it == Rank::Master);
+        let holder = self.holder.as_ref().filter(|it| is_alone && it.1.contains(&server));
+        let Some(holder) = holder.map(|it| it.0).filter(|it| self.believes(*it)) else {
+            let is_server = self.machines.state.roles.servers.contains(&server);
+            let need = if is_server && is_alone { Need::Cause } else { Need::Aside };
+            self.add(need, &format!("{name} starts again"));
+            return;
+        };
+        self.restarted.push((server, self.steps.len()));
+        let text =
+            format!("{name} starts again, and has forgotten the lock of {}", self.name(holder));
+        self.add(Need::Turn, &text).tone = Tone::Fault;
+    }
+
+    fn loss(&mut self, lost: &Lost<'_>) {
+        let (server, owners) = (self.record.node, &self.machines.state.owners);
+        let Some(owner) = owners.owner(&lost.grant) else { return };
+        let is_copy = self.machines.rank(server) == Some(Rank::Replica);
+        // A leader can come back to a grant of an earlier turn.
+        let current = self.focus.turn(owner, self.id).filter(|_| self.believes(owner));
+        let turn = current.or(self.focus.turn(owner, lost.grant.granted)).map(|it| it.asked);
+        let Some(turn) = turn.filter(|_| !is_copy) else { return };
+        let (name, whose) = (self.name(server), self.name(owner));
+        let remover = owners.remover(self.record, lost).and_then(|it| owners.client(it));
+        let rival = remover.filter(|it| *it != owner);
+        let is_master = |it: &&NodeId| self.machines.rank(**it) == Some(Rank::Master);
+        let mut masters = self.machines.state.roles.servers.iter().filter(is_master);
+        let heir = masters.find(|it| self.machines.grant_of(**it, owner).is_some()).copied();
+        if let Some(heir) =
+            heir.filter(|_| remover.is_none() && matches!(lost.end, End::Removed { .. }))
+        {
+            let text = format!("the lock of {whose} moves from {name} to {}", self.name(heir));
+            let moved = arrow(Spot::Node(server), Spot::Node(heir), "the lock", Fate::Arrives);
+            self.add(Need::Cause, &text).arrows.push(moved);
+            self.uncopied = self.replicas_with_copies(owner, &[heir]);
+            self.uncopied.retain(|it| self.machines.grant_of(*it, owner).is_none());
+            self.holder = Some((owner, vec![heir]));
+            return;
+        }
+        // The same loss on the next server extends the step.
+        let topic = Some(("loss", turn));
+        let mut about = self
+            .steps
+            .pop_if(|it| it.topic == topic && remover.is_none())
+            .map(|it| it.about)
+            .unwrap_or_default();
+        about.retain(|it| *it != Spot::Node(server));
+        about.push(Spot::Node(server));
+        let place =
+            if about.len() > 1 { format!("{} servers", about.len()) } else { name.to_owned() };
+        let text = match (lost.end, rival) {
+            (End::Removed { .. }, Some(rival)) => {
+                format!("{} removes the lock of {whose} on {place}", self.name(rival))
+            }
+            (End::Removed { .. }, None) if !self.believes(owner) => return,
+            (End::Removed { .. }, None) if remover.is_some() => {
+                format!("a request of {whose} removes its own lock on {place}")
+            }
+            (End::Removed { .. } | End::Forgotten, _) => {
+                format!("{whose} loses its lock on {place}")
+            }
+            (End::Expired, _) => format!("the lease of {whose} runs out on {place}"),
+            (End::Evicted, _) => format!("{name} evicts the lock of {whose} to free memory"),
+            (End::SessionExpired, _) => {
+                format!("{name} ends the session of {whose} and takes its lock away")
+            }
+        };
+        let unaware = if self.believes(owner) {
+            format!(", but {whose} does not know it")
+        } else {
+            String::new()
+        };
+        // An earlier loss on other servers stays a step.
+        self.steps.iter_mut().filter(|it| it.topic == topic).take(1).for_each(|it| it.topic = None);
+        let is_known = self.focus.turns.iter().all(|it| it.began.is_some_and(|it| it < self.id));
+        let step = self.add(if is_known { Need::Aside } else { Need::Turn }, &(text + &unaware));
+        (step.about, step.topic, step.tone) = (about, topic, Tone::Fault);
+        step.arrows.extend(
+            rival.map(|it| arrow(Spot::Node(it), Spot::Node(server), "remove", Fate::Arrives)),
+        );
+    }
+}

@@ -1,0 +1,215 @@
+//! Finds the event that the picture explains, and the turns of the clients that lead to it.
+
+use fencepost_models::lean::VecMap;
+use fencepost_models::machine::NodeId;
+use fencepost_models::note::Note;
+
+use crate::judge::{Level, Violation, ViolationKind};
+use crate::scenario::Outcome;
+use crate::world::history::{Event, History, RecordId};
+
+/// All that one thread of a client does from its request for the lock until its next one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Turn {
+    pub client: NodeId,
+    pub thread: u32,
+    pub asked: RecordId,
+    /// The grant, or the read of a client without a lock.
+    pub began: Option<RecordId>,
+    /// When the store took or refused its last request.
+    pub ordered: Option<RecordId>,
+    pub until: RecordId,
+}
+
+pub struct Focus<'o> {
+    /// The last record of the picture.
+    pub end: RecordId,
+    /// The first of the worst violations.
+    pub violation: Option<&'o Violation>,
+    pub turns: Vec<Turn>,
+}
+
+impl<'o> Focus<'o> {
+    pub fn of(outcome: &'o Outcome) -> Self {
+        let (history, verdict) = (&outcome.run.history, &outcome.verdict);
+        let all = Turns::of(history);
+        let violation = verdict.violations.iter().min_by_key(|it| {
+            let is_plain = matches!(it.kind, ViolationKind::Oversell | ViolationKind::TwoHolders);
+            std::cmp::Reverse((Level::of([it.kind]), is_plain))
+        });
+        let is_refusal = |it: &Note| matches!(it, Note::Fenced { .. } | Note::OrderRepeated { .. });
+        let refusal = history.notes().find(|it| is_refusal(it.2)).map(|it| it.0);
+        let refusal = refusal.filter(|_| Level::of(verdict.kinds()) <= Level::Overlaps);
+        let last = RecordId(history.records().len().saturating_sub(1) as u32);
+        let (end, turns) = match (refusal, violation) {
+            (Some(refusal), _) => (refusal, all.around(refusal, &[])),
+            (None, Some(it)) => {
+                let turns = all.around(it.record, &it.nodes);
+                let end = match Level::of([it.kind]) {
+                    _ if it.kind.row().is_late => last,
+                    // The rest of both turns shows why no data are lost.
+                    Level::Overlaps => all.end_of(&turns).max(it.record),
+                    _ => it.record,
+                };
+                (end, turns)
+            }
+            (None, None) => {
+                let fault = history.incidents().find(
+                    |(_, it)| matches!(it.event, Event::FaultBegan(id) if has_fired(outcome, id.0)),
+                );
+                let fault = fault.map_or(RecordId(0), |it| it.0);
+                let turns = all.from(fault);
+                (if turns.is_empty() { last } else { all.end_of(&turns).max(fault) }, turns)
+            }
+        };
+        Self { end, violation: violation.filter(|_| refusal.is_none()), turns }
+    }
+
+    /// Returns the turn of the picture in which a client is at a record.
+    pub fn turn(&self, client: NodeId, at: RecordId) -> Option<&Turn> {
+        let own = self.turns.iter().filter(|it| it.client == client);
+        // Of two threads, the one that has got the lock last acts.
+        let own = own.filter(|it| (it.asked..it.until).contains(&at));
+        own.max_by_key(|it| it.began.filter(|began| *began <= at))
+    }
+}
+
+pub fn has_fired(outcome: &Outcome, fault: u32) -> bool {
+    outcome.run.faults.get(fault as usize).is_some_and(|it| it.fired)
+}
+
+/// Returns the client behind a note of the store about an order, and when that client has sent it.
+pub fn sender(history: &History, id: RecordId) -> Option<(NodeId, RecordId)> {
+    let record = history.record(id)?;
+    let (Note::WriteTaken { from, .. }
+    | Note::StockWritten { from, .. }
+    | Note::OrderRecorded { from, .. }
+    | Note::OrderRepeated { from, .. }
+    | Note::Fenced { from, .. }) = history.note_of(record)?
+    else {
+        return None;
+    };
+    Some((*from, history.brought_by(record).map_or(id, |it| history.message(it).sent)))
+}
+
+/// All turns of a run, in the order in which the clients have asked.
+struct Turns<'h> {
+    history: &'h History,
+    all: Vec<Turn>,
+    /// The most threads of one client. They can get the lock in another order than they have asked.
+    threads: usize,
+}
+
+impl<'h> Turns<'h> {
+    fn of(history: &'h History) -> Self {
+        let mut turns = Self { history, all: Vec::new(), threads: 0 };
+        // The current turn of each thread, and whether it has a lock.
+        let mut open: VecMap<(NodeId, u32), (usize, bool)> = VecMap::new();
+        for (id, record, note) in history.notes() {
+            if let Some((client, sent)) = sender(history, id) {
+                // A conditional update is a whole turn.
+                let is_reader = open.keys().any(|it| it.0 == client);
+                let place = turns.place(client, sent).filter(|_| is_reader);
+                let place = place.unwrap_or_else(|| turns.add((client, 0), sent, id));
+                turns.all[place].began.get_or_insert(sent);
+                turns.all[place].ordered = Some(id);
+                continue;
+            }
+            let thread = (record.node, note.thread());
+            let current = open.get(&thread).copied();
+            let has_begun = current.is_none_or(|it| turns.all[it.0].began.is_some());
+            let is_locked = current.is_some_and(|it| it.1);
+            let (is_new, begins, is_locked) = match note {
+                Note::Acquiring { .. } => (has_begun && !is_locked, false, is_locked),
+                Note::Acquired { .. } => (has_begun && !is_locked, true, true),
+                Note::StockSeen { .. } => (has_begun && !is_locked, true, is_locked),
+                Note::Releasing { .. } | Note::LockLost { .. } | Note::Abandoned { .. } => {
+                    let own = open.iter_mut().filter(|it| it.0.0 == record.node);
+                    own.for_each(|it| it.1.1 = false);
+                    continue;
+                }
+                _ => continue,
+            };
+            let place = match current {
+                Some((place, _)) if !is_new => place,
+                _ => {
+                    current.inspect(|it| turns.all[it.0].until = id);
+                    turns.add(thread, id, RecordId(u32::MAX))
+                }
+            };
+            if begins {
+                turns.all[place].began.get_or_insert(id);
+            }
+            open.insert(thread, (place, is_locked));
+        }
+        turns
+    }
+
+    fn add(&mut self, (client, thread): (NodeId, u32), asked: RecordId, until: RecordId) -> usize {
+        self.threads = self.threads.max(thread as usize);
+        self.all.push(Turn { client, thread, asked, began: None, ordered: None, until });
+        self.all.len() - 1
+    }
+
+    /// Finds the turn that a client has begun last before a record.
+    fn place(&self, client: NodeId, at: RecordId) -> Option<usize> {
+        let own = self.all.iter().enumerate().rev().filter(|it| it.1.client == client);
+        let begun = own.filter(|it| it.1.began.is_some_and(|it| it <= at));
+        begun.take(self.threads.max(1)).max_by_key(|it| it.1.began).map(|it| it.0)
+    }
+
+    /// Returns the turns that meet at a record. For an order, they are its own turn and the one that has come between.
+    fn around(&self, at: RecordId, nodes: &[NodeId]) -> Vec<Turn> {
+        let Some(own) = sender(self.history, at).and_then(|it| self.place(it.0, it.1)) else {
+            let latest = |node| self.all.iter().rposition(|it| it.client == node && it.asked <= at);
+            let places = nodes.iter().filter_map(|it| self.place(*it, at).or_else(|| latest(*it)));
+            let mut turns: Vec<Turn> = places.map(|it| self.all[it]).collect();
+            if turns.len() < 2 {
+                let others = self.all.iter().filter(|it| it.asked <= at && !turns.contains(it));
+                turns.extend(others.max_by_key(|it| it.began.filter(|it| *it <= at)).copied());
+            }
+            return turns;
+        };
+        let own = self.all[own];
+        let others = || self.all.iter().filter(|it| **it != own);
+        let is_between = |id: Option<RecordId>| own.began < id && id < Some(at);
+        let writer = others().filter(|it| is_between(it.ordered)).min_by_key(|it| it.ordered);
+        let holder = || others().filter(|it| is_between(it.began)).min_by_key(|it| it.began);
+        // A leader has one turn for all its orders.
+        let leader = || others().rfind(|it| it.began < Some(at) && it.ordered > Some(at));
+        // A server can forget an order or a token of the turn before.
+        let earlier = || {
+            others()
+                .filter(|it| it.ordered.is_some() && it.began < own.began)
+                .max_by_key(|it| it.began)
+        };
+        let rival = writer.or_else(holder).or_else(leader).or_else(earlier);
+        rival.copied().into_iter().chain([own]).collect()
+    }
+
+    /// Returns the turn that goes on at a record, and the next one of another client.
+    fn from(&self, at: RecordId) -> Vec<Turn> {
+        let begun = || self.all.iter().filter(|it| it.began.is_some());
+        let own = begun().filter(|it| it.began <= Some(at)).max_by_key(|it| it.began);
+        let Some(own) = own.or_else(|| begun().min_by_key(|it| it.began)) else {
+            return Vec::new();
+        };
+        let is_same = |it: &Turn| (it.client, it.thread) == (own.client, own.thread);
+        let next =
+            begun().filter(|it| it.began > own.began).min_by_key(|it| (is_same(it), it.began));
+        [own].into_iter().chain(next).copied().collect()
+    }
+
+    /// Returns the record at which the last of these turns has its result.
+    fn end_of(&self, turns: &[Turn]) -> RecordId {
+        let end = |turn: &Turn| {
+            let is_over = |note: &Note| {
+                matches!(note, Note::Released { .. } | Note::LockLost { .. } | Note::SoldOut { .. })
+            };
+            let later = self.history.notes().skip_while(|it| Some(it.0) < turn.began);
+            let mut own = later.filter(|it| it.1.node == turn.client && it.0 < turn.until);
+            own.find(|it| is_over(it.2)).map(|it| it.0).max(turn.ordered).max(turn.began)
+        };
+        turns.iter().filter_map(end).max().unwrap_or(RecordId(0))
+    }
+}

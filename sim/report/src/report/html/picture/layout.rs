@@ -1,0 +1,146 @@
+//! Places the boxes in three rows: lock servers, clients, the store. The width is that of a phone.
+
+use fencepost_models::lean::Order as _;
+use fencepost_models::machine::NodeId;
+
+use super::boxes::Frame;
+use super::steps::{Spot, Step};
+use crate::report::roles::Roles;
+use crate::writing::words::count;
+
+pub const WIDTH: i32 = 400;
+pub const BOX_HEIGHT: i32 = 68;
+const WIDEST_BOX: i32 = 150;
+const STORE_WIDTH: i32 = 190;
+const BETWEEN_ROWS: i32 = 46;
+const BETWEEN_BOXES: i32 = 4;
+
+/// A message between two servers rises by at most this much above their row.
+const ARC: i32 = 28;
+
+/// A row is filled up to the first number of boxes. It has the second one if the steps need them.
+const SERVERS: [usize; 2] = [5, 5];
+const CLIENTS: [usize; 2] = [3, 4];
+
+pub type Point = (i32, i32);
+
+#[derive(Clone, Copy)]
+pub struct Place {
+    pub left: i32,
+    pub top: i32,
+    pub width: i32,
+}
+
+/// A quadratic Bézier curve.
+#[derive(Clone, Copy)]
+pub struct Way(pub [Point; 3]);
+
+pub struct Layout {
+    places: Vec<(Spot, Place)>,
+    pub height: i32,
+    /// Names the machines without a box.
+    pub left_out: Option<String>,
+}
+
+impl Layout {
+    pub fn new(roles: &Roles, steps: &[Step], frames: &[Frame]) -> Self {
+        let contents = || frames.iter().flat_map(|it| &it.boxes);
+        let need = |spot: Spot| {
+            let named = steps.iter().filter(|it| it.spots().any(|it| it == spot)).count();
+            named + usize::from(contents().any(|it| it.0 == spot && it.1.owner.is_some()))
+        };
+        let row = |nodes: &[NodeId], [usual, most]: [usize; 2]| {
+            let mut all: Vec<(usize, NodeId)> =
+                nodes.iter().map(|it| (need(Spot::Node(*it)), *it)).collect();
+            let needed = all.iter().filter(|it| it.0 > 0).count();
+            all.order_by_key(|it| (std::cmp::Reverse(it.0), it.1));
+            all.truncate(if nodes.len() <= usual { usual } else { needed.clamp(2, most) });
+            all.order_by_key(|it| it.1);
+            all.into_iter().map(|it| Spot::Node(it.1)).collect::<Vec<_>>()
+        };
+        let all_servers = if roles.locks.is_empty() { &[][..] } else { &roles.servers };
+        let (servers, clients) = (row(all_servers, SERVERS), row(&roles.clients, CLIENTS));
+        let store = Vec::from_iter(contents().map(|it| it.0).find(|it| *it == Spot::Store));
+
+        let others = [
+            (all_servers.len() - servers.len(), "server", "servers"),
+            (roles.watchers.len(), "Sentinel", "Sentinels"),
+            (roles.clients.len() - clients.len(), "buyer", "buyers"),
+        ];
+        let others: Vec<String> =
+            others.iter().filter(|it| it.0 > 0).map(|it| count(it.0 as u64, it.1, it.2)).collect();
+        let left_out = (!others.is_empty()).then(|| format!("not shown: {}", others.join(", ")));
+
+        let arrows = steps.iter().flat_map(|it| &it.arrows).map(|it| [it.from, it.to]);
+        let mut links = arrows.chain(frames.iter().flat_map(|it| it.cuts.iter().copied()));
+        let has_arcs = links.any(|ends| ends.iter().all(|it| servers.contains(it)));
+        let (mut places, mut top) = (Vec::new(), if has_arcs { ARC + 14 } else { 14 });
+        for (row, widest) in [(servers, WIDEST_BOX), (clients, WIDEST_BOX), (store, STORE_WIDTH)] {
+            let Some(room) = WIDTH.checked_div(row.len() as i32) else { continue };
+            let width = widest.min(room - BETWEEN_BOXES);
+            let lefts = (0..).map(|place| place * room + (room - width) / 2);
+            places.extend(
+                row.into_iter().zip(lefts).map(|(spot, left)| (spot, Place { left, top, width })),
+            );
+            top += BOX_HEIGHT + BETWEEN_ROWS;
+        }
+        let height = (top - BETWEEN_ROWS).max(0) + if left_out.is_some() { 18 } else { 4 };
+        Self { places, height, left_out }
+    }
+
+    pub fn place(&self, spot: Spot) -> Option<Place> {
+        self.places.iter().find(|it| it.0 == spot).map(|it| it.1)
+    }
+
+    pub fn way(&self, from: Spot, to: Spot) -> Option<Way> {
+        let (from, to) = (self.place(from)?, self.place(to)?);
+        let [one, other] = [from, to].map(|it| it.left + it.width / 2);
+        // Ways from different sides end at different points of a box.
+        let aside = (other - one) / 12;
+        let (one, other, middle) = (one + aside, other - aside, i32::midpoint(one, other));
+        if from.top == to.top {
+            let rise = ARC.min(8 + (other - one).abs() / 11);
+            return Some(Way([(one, from.top), (middle, from.top - 2 * rise), (other, to.top)]));
+        }
+        let (begin, end) = match from.top < to.top {
+            true => (from.top + BOX_HEIGHT, to.top),
+            false => (from.top, to.top + BOX_HEIGHT),
+        };
+        Some(Way([(one, begin), (middle, i32::midpoint(begin, end)), (other, end)]))
+    }
+}
+
+impl Way {
+    /// Returns the first part of the way.
+    pub fn until(self, percent: i32) -> Self {
+        let between = |one: Point, other: Point| {
+            (one.0 + (other.0 - one.0) * percent / 100, one.1 + (other.1 - one.1) * percent / 100)
+        };
+        let [begin, bend, end] = self.0;
+        Self([begin, between(begin, bend), between(between(begin, bend), between(bend, end))])
+    }
+
+    pub const fn end(self) -> Point {
+        self.0[2]
+    }
+
+    pub fn path(self) -> String {
+        let [(x0, y0), (x1, y1), (x2, y2)] = self.0;
+        format!("M{x0} {y0}Q{x1} {y1} {x2} {y2}")
+    }
+
+    /// Returns the path of an arrowhead at the end.
+    pub fn head(self) -> String {
+        let [_, bend, (x, y)] = self.0;
+        let (right, down) = (x - bend.0, y - bend.1);
+        let long = (right * right + down * down).isqrt().max(1);
+        let corner = |aside: i32| {
+            format!(
+                "{} {}",
+                x - (10 * right + aside * down) / long,
+                y - (10 * down - aside * right) / long
+            )
+        };
+        format!("M{x} {y}L{}L{}z", corner(5), corner(-5))
+    }
+}

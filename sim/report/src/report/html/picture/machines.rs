@@ -1,0 +1,192 @@
+//! Follows what a box shows beyond the state of the timeline: roles, tokens, reads, clocks and cuts.
+
+use std::time::Duration;
+
+use fencepost_models::lean::VecMap;
+use fencepost_models::machine::NodeId;
+use fencepost_models::note::Note;
+use fencepost_models::shop::Fencing;
+use fencepost_world::owners::{Grant, Place};
+
+use crate::judge::ViolationKind;
+use crate::report::describe::{State, View as _};
+use crate::report::html::tokens::Tokens;
+use crate::report::roles::Roles;
+use crate::scenario::Outcome;
+use crate::world::history::{Event, History, Record, RecordId, SignedNanos};
+use crate::world::{Role, SimTime, when_right_clocks_show};
+
+/// The role of a lock server among the others.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Rank {
+    Master,
+    Replica,
+    Leader,
+    Follower,
+}
+
+impl Rank {
+    pub const fn word(self) -> &'static str {
+        match self {
+            Self::Master => "master",
+            Self::Replica => "replica",
+            Self::Leader => "leader",
+            Self::Follower => "follower",
+        }
+    }
+
+    /// The names are those that triggers of faults wait for.
+    pub fn after(note: &Note) -> Option<Self> {
+        Some(match note.kind() {
+            "promoted" | "standby-promoted" => Self::Master,
+            "replica-of" | "primary-changed" => Self::Replica,
+            "epoch-established" | "leader-elected" => Self::Leader,
+            "looking" | "follows" | "steps-down" | "leader-steps-down" => Self::Follower,
+            _ => return None,
+        })
+    }
+}
+
+/// Returns the ranks at the start of a run. Servers that work alone have none.
+pub fn ranks(history: &History, roles: &Roles) -> VecMap<NodeId, Rank> {
+    let is_replica = |node: &NodeId| history.role(*node) == Some(Role::Replica);
+    let usual = if roles.servers.iter().any(is_replica) {
+        Rank::Master
+    } else if history.notes().any(|it| Rank::after(it.2) == Some(Rank::Leader)) {
+        Rank::Follower
+    } else {
+        return VecMap::new();
+    };
+    let rank = |node: &NodeId| (*node, if is_replica(node) { Rank::Replica } else { usual });
+    roles.servers.iter().map(rank).collect()
+}
+
+/// How far a wall clock is ahead.
+#[derive(Clone, Copy, Default)]
+pub struct Clock {
+    pub stepped_nanos: i64,
+    pub ppm: i32,
+    drifted_nanos: i128,
+    drifts_since: SimTime,
+}
+
+impl Clock {
+    fn drift(self, now: SimTime) -> i128 {
+        let nanos = now.saturating_since(self.drifts_since).as_nanos() as i128;
+        self.drifted_nanos + nanos * i128::from(self.ppm) / 1_000_000
+    }
+}
+
+pub struct Machines<'o> {
+    pub outcome: &'o Outcome,
+    pub state: State<'o>,
+    pub fencing: Fencing,
+    pub ranks: VecMap<NodeId, Rank>,
+    pub clocks: VecMap<NodeId, Clock>,
+    /// The token of each client's last grant, and the stock that it has read since.
+    pub granted: VecMap<NodeId, Option<u64>>,
+    pub read: VecMap<NodeId, u64>,
+    /// The highest token of the requests that the store checks.
+    pub highest: Option<u64>,
+    /// `None` if tokens decide nothing in this run, and would only distract.
+    tokens: Option<Tokens>,
+}
+
+impl<'o> Machines<'o> {
+    pub fn new(outcome: &'o Outcome, roles: &'o Roles, fencing: Fencing) -> Self {
+        let (history, kinds) = (&outcome.run.history, outcome.verdict.kinds());
+        let is_about_tokens = kinds.into_iter().eq([ViolationKind::TokenRegression])
+            || outcome.verdict.books.fenced_off > 0;
+        Self {
+            outcome,
+            state: State::new(&outcome.run, roles),
+            fencing,
+            ranks: ranks(history, roles),
+            clocks: VecMap::new(),
+            granted: VecMap::new(),
+            read: VecMap::new(),
+            highest: None,
+            tokens: (fencing != Fencing::Off || is_about_tokens).then(|| Tokens::of(history)),
+        }
+    }
+
+    pub fn apply(&mut self, id: RecordId, record: &Record) {
+        self.state.apply(id, record);
+        let node = record.node;
+        match record.event {
+            Event::ClockJumped { by_nanos: SignedNanos(by) } => {
+                let clock = self.clocks.entry(node).or_default();
+                clock.stepped_nanos = clock.stepped_nanos.saturating_add(by);
+            }
+            Event::ClockDrifts { ppm } => {
+                let clock = self.clocks.entry(node).or_default();
+                let drifted_nanos = clock.drift(record.at);
+                *clock = Clock { ppm, drifted_nanos, drifts_since: record.at, ..*clock };
+            }
+            Event::Started { .. } if self.rank(node) == Some(Rank::Leader) => {
+                self.ranks.insert(node, Rank::Follower);
+            }
+            Event::Noted(note) => self.enter(node, self.state.history().note(note)),
+            _ => {}
+        }
+    }
+
+    fn enter(&mut self, node: NodeId, note: &Note) {
+        match note {
+            Note::Acquired { token, reentered: false, .. } => {
+                self.granted.insert(node, *token);
+                self.read.remove(&node);
+            }
+            Note::StockSeen { stock, .. } => _ = self.read.insert(node, *stock),
+            Note::StockServed { .. } if self.fencing == Fencing::Writes => {}
+            Note::StockServed { token, .. }
+            | Note::WriteTaken { token, .. }
+            | Note::StockWritten { token, .. } => self.highest = self.highest.max(*token),
+            _ => _ = Rank::after(note).map(|rank| self.ranks.insert(node, rank)),
+        }
+    }
+
+    pub fn rank(&self, node: NodeId) -> Option<Rank> {
+        self.ranks.get(&node).copied()
+    }
+
+    pub fn token(&self, token: Option<u64>) -> Option<String> {
+        Some(self.tokens.as_ref()?.short(token?))
+    }
+
+    /// Returns the grants that a server has. A leader stands for all servers of its group.
+    pub fn grants(&self, server: NodeId) -> Vec<Grant<'o>> {
+        let (owners, rank) = (&self.state.owners, self.rank(server));
+        let locks = self.state.roles.locks.iter().filter_map(|it| owners.locks.find(it.as_bytes()));
+        let is_here = |grant: &&Grant<'_>| match rank {
+            Some(Rank::Follower) => false,
+            Some(Rank::Leader) => !self.state.is_down(server),
+            _ => grant.place == Place::Server(server) || grant.place == Place::Ensemble,
+        };
+        let mut all: Vec<_> = locks.flat_map(|it| owners.of(it)).filter(is_here).copied().collect();
+        // A former leader that is cut off still has its last grant.
+        let has_own = all.iter().any(|it| it.place == Place::Server(server));
+        all.retain(|it| !has_own || it.place == Place::Server(server));
+        all
+    }
+
+    pub fn grant_of(&self, server: NodeId, client: NodeId) -> Option<Grant<'o>> {
+        self.grants(server).into_iter().find(|it| self.state.owners.owner(it) == Some(client))
+    }
+
+    /// Whether a grant is a key, which a master copies to its replicas and which no session ends.
+    pub fn is_key(&self, grant: &Grant<'_>) -> bool {
+        let history = self.state.history();
+        let note = history.record(grant.said).and_then(|it| history.note_of(it));
+        matches!(note, Some(Note::KeySet { .. }))
+    }
+
+    /// Returns the rest of a lease on the server's own clock.
+    pub fn lease_left(&self, server: NodeId, grant: &Grant<'_>, now: SimTime) -> Option<Duration> {
+        let clock = self.clocks.get(&server).copied().unwrap_or_default();
+        let ahead = i128::from(clock.stepped_nanos) + clock.drift(now);
+        let until = when_right_clocks_show(grant.until_ms?)?.elapsed().as_nanos() as i128;
+        let left = until - now.elapsed().as_nanos() as i128 - ahead;
+        Some(Duration::from_nanos(u64::try_from(left.max(0)).unwrap_or(u64::MAX)))
+    }
+}

@@ -1,0 +1,68 @@
+//! The picture of a run: its machines as boxes, in a few steps with one sentence each.
+//!
+//! ```text
+//! focus      the event that the steps lead to, and its clients     machines   the state of all nodes
+//! events     a step for each event that can explain it             boxes      what each box shows at a step
+//! steps      chooses the steps                                     layout     the places of boxes and arrows
+//! drawing    all steps as one SVG                                  animated   an SVG that plays by itself
+//! ```
+
+mod animated;
+mod boxes;
+mod drawing;
+mod events;
+mod focus;
+mod layout;
+mod machines;
+mod steps;
+
+use fencepost_models::note::Note;
+use fencepost_models::shop::Fencing;
+use serde::Serialize;
+
+pub use self::animated::animated;
+use self::focus::Focus;
+use self::layout::Layout;
+use self::machines::Machines;
+pub use self::machines::{Rank, ranks};
+use self::steps::Step;
+use crate::report::roles::Roles;
+use crate::scenario::Outcome;
+
+pub const STYLE: &str = include_str!("../page/picture.css");
+
+#[derive(Debug, Serialize)]
+pub struct Picture {
+    pub steps: Vec<Step>,
+    /// The parts of the SVG. Each has a bit for every step that shows it.
+    parts: Vec<(u16, String)>,
+    width: i32,
+    height: i32,
+}
+
+impl Picture {
+    pub fn of(outcome: &Outcome, fencing: Fencing) -> Self {
+        let roles = Roles::of(&outcome.run.history);
+        let focus = Focus::of(outcome);
+        let start = || Machines::new(outcome, &roles, fencing);
+        let steps = steps::choose(events::all(outcome, &focus, start()));
+        let frames = boxes::frames(&steps, start());
+        let layout = Layout::new(&roles, &steps, &frames);
+        let parts = drawing::parts(&layout, &steps, &frames);
+        Self { steps, parts, width: layout::WIDTH, height: layout.height }
+    }
+}
+
+/// Returns what the store checks in a run whose scenario is unknown. Only a refusal shows that it is not `usual`.
+pub fn fencing_in(outcome: &Outcome, usual: Fencing) -> Fencing {
+    let mut highest_read = None;
+    for (.., note) in outcome.run.history.notes() {
+        match note {
+            Note::StockServed { token, .. } => highest_read = highest_read.max(*token),
+            Note::Fenced { mark, .. } if Some(*mark) < highest_read => return Fencing::Writes,
+            Note::Fenced { .. } => return Fencing::ReadsAndWrites,
+            _ => {}
+        }
+    }
+    usual
+}

@@ -1,0 +1,119 @@
+//! An answer that an earlier lesson has refuted solves no later task. So the answer meets that lesson's experiment.
+
+use std::time::Duration;
+
+use fencepost_faults::{Action, Fault, FaultKind, REQUESTER, Start, Trigger};
+
+use super::run::limited;
+use crate::judge::ViolationKind;
+use crate::lessons::{self, Lesson};
+use crate::scenario::{Backend, Fencing, Scenario};
+
+/// A lock counts as stuck if a dead holder keeps it for this time.
+const STUCK_AFTER: Duration = Duration::from_secs(600);
+
+struct Experiment {
+    lesson: &'static str,
+    what: &'static str,
+    kind: ViolationKind,
+    /// Takes the task's first scenario and the answer. `None` if the answer has nothing to do with the lesson.
+    of: fn(&Scenario, &Scenario) -> Option<Scenario>,
+}
+
+const EXPERIMENTS: [Experiment; 4] = [
+    Experiment {
+        lesson: "jvm",
+        what: "If each buyer has a process of its own",
+        kind: ViolationKind::TwoHolders,
+        of: own_processes,
+    },
+    Experiment {
+        lesson: "expiry",
+        what: "If the holder's machine dies",
+        kind: ViolationKind::StuckLock,
+        of: dead_holder,
+    },
+    Experiment {
+        lesson: "paused-holder",
+        what: "If the holder pauses for 10 minutes",
+        kind: ViolationKind::Oversell,
+        of: long_pause,
+    },
+    Experiment {
+        lesson: "writes-alone",
+        what: "If the next holder pauses too",
+        kind: ViolationKind::Oversell,
+        of: two_pauses,
+    },
+];
+
+/// Returns a sentence that says why the answer is no cure.
+pub fn check(lesson: Option<&Lesson>, began: &Scenario, answer: &Scenario) -> Result<(), String> {
+    let Some(own) = lesson else { return Ok(()) };
+    for Experiment { lesson, what, kind, of } in EXPERIMENTS {
+        let mut earlier = lessons::all().take_while(|it| it.name != own.name);
+        let Some(scenario) = earlier.find(|it| it.name == lesson).and_then(|_| of(began, answer))
+        else {
+            continue;
+        };
+        let outcome = limited(&scenario).run_for_verdict(scenario.seed);
+        if outcome.map_err(|why| format!("Not judged: {why}"))?.verdict.first(kind).is_some() {
+            let result = kind.sentence(|row| row.clause);
+            return Err(format!("{what}, {result}: see the lesson `{lesson}`"));
+        }
+    }
+    Ok(())
+}
+
+fn own_processes(_: &Scenario, answer: &Scenario) -> Option<Scenario> {
+    let mut apart = answer.clone();
+    let Some(Backend::Memory { processes, .. }) = &mut apart.backend else { return None };
+    *processes = apart.shop.buyers;
+    Some(apart)
+}
+
+fn dead_holder(began: &Scenario, answer: &Scenario) -> Option<Scenario> {
+    let is_same =
+        began.lock.as_str() == answer.lock.as_str() && began.lock.lease() == answer.lock.lease();
+    let has_lease = answer.granted_lease().is_some_and(|it| it < STUCK_AFTER);
+    (answer.lock.is_lock() && !is_same && !has_lease).then(|| {
+        answer.clone().but(|s| {
+            s.faults = vec![after_read(1, None, Action::PowerLoss { node: REQUESTER.to_owned() })];
+            (s.stuck_after, s.duration) = (Some(STUCK_AFTER), s.duration + STUCK_AFTER);
+        })
+    })
+}
+
+/// A time-out of the server is a lease too. One that outlasts this pause lets a dead holder block the lock.
+fn long_pause(began: &Scenario, answer: &Scenario) -> Option<Scenario> {
+    began.tasks.iter().find(|it| it.avoids.contains(&ViolationKind::Oversell))?;
+    began.faults.iter().find(|it| it.kind() == FaultKind::Pause)?;
+    (answer.shop.fencing == Fencing::Off).then(|| {
+        answer.clone().but(|s| {
+            s.faults = vec![after_read(
+                1,
+                Some(STUCK_AFTER),
+                Action::Pause { node: REQUESTER.to_owned() },
+            )];
+            s.duration += STUCK_AFTER;
+        })
+    })
+}
+
+fn two_pauses(_: &Scenario, answer: &Scenario) -> Option<Scenario> {
+    answer
+        .faults
+        .iter()
+        .find(|it| it.kind() == FaultKind::Pause && answer.shop.fencing == Fencing::Writes)?;
+    let length = STUCK_AFTER;
+    let pause = |nth| after_read(nth, Some(length), Action::Pause { node: REQUESTER.to_owned() });
+    Some(answer.clone().but(|s| {
+        s.faults = vec![pause(1), pause(2)];
+        s.duration = s.duration.saturating_add(length.saturating_mul(2));
+    }))
+}
+
+fn after_read(nth: u32, length: Option<Duration>, action: Action) -> Fault {
+    let read = Trigger { node: None, event: "stock-seen".to_owned(), nth, after: Duration::ZERO };
+    Fault { start: Start::When(read), length, action }
+}

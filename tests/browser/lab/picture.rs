@@ -1,0 +1,105 @@
+//! The picture, and the chart as its second view.
+
+use fencepost::{gallery, lessons};
+use serde_json::json;
+
+use super::{QUIET, assert_no_errors, choose, lab, open, text};
+use crate::driver::Browser;
+use crate::{DESK, END, PHONE, RIGHT, write_page};
+
+/// Defines `overprints`, which returns the labels of a drawing that meet. The box of a text is a quarter higher than its letters.
+const OVERPRINTS: &str = "
+    const overprints = (drawing) => {
+      const all = [...drawing.querySelectorAll('text')].map((it) => [it.textContent, it.getBoundingClientRect()]);
+      const meet = (a, b) => Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1
+        && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > Math.min(a.height, b.height) / 3 + 0.5;
+      return all.flatMap(([one, a], place) => all.slice(place + 1).filter(([, b]) => meet(a, b)).map(([other]) => `${one} / ${other}`));
+    };";
+
+/// Measures the charts as they open, and the pictures at each step.
+fn overprints(browser: &Browser) -> serde_json::Value {
+    browser.run(&format!(
+        "{OVERPRINTS}
+         const found = [...document.querySelectorAll('.diagram')].flatMap(overprints);
+         for (const scene of document.querySelectorAll('.scene')) {{
+           for (const step of scene.querySelectorAll('li')) {{
+             step.click();
+             found.push(...overprints(scene.querySelector('svg')));
+           }}
+         }}
+         return document.querySelector('.diagram text') && document.querySelector('.machine text') ? found : ['nothing is drawn'];"
+    ))
+}
+
+#[test]
+#[ignore = "needs chromium and chromedriver"]
+fn no_labels_overprint_in_any_lesson() {
+    let (lab, desk) = (lab("race"), Browser::start(DESK));
+    let (phone, mut wrong) = (open(PHONE, &lab), Vec::new());
+    for lesson in lessons::all() {
+        desk.open(&write_page(
+            &format!("lesson-{}", lesson.name),
+            &gallery::lesson(lesson, false).unwrap(),
+        ));
+        phone.open("about:blank");
+        phone.open(&format!("{}#{}", lab.url(), lesson.name));
+        phone.until(QUIET);
+        let found = [&desk, &phone].map(overprints).into_iter();
+        wrong
+            .extend(found.filter(|it| *it != json!([])).map(|it| format!("{}: {it}", lesson.name)));
+        let is_whole = phone.run(
+            "const { scale, pictures } = lab.player;
+             lab.player.begin(false);
+             return pictures[0].steps.every(({ at }) => scale.begin <= at && at <= scale.end)",
+        );
+        assert_eq!(is_whole, true, "{}: the chart opens on all steps", lesson.name);
+        // The seeds of the lab would keep a core busy.
+        phone.open("about:blank");
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[test]
+#[ignore = "needs chromium and chromedriver"]
+fn the_picture_plays_by_keyboard_and_shares_its_cursor_with_the_chart() {
+    let lab = lab("failover");
+    let browser = open(DESK, &lab);
+    let boxes = browser.run("return document.querySelector('.machines').ariaLabel").to_string();
+    assert!(
+        boxes.contains("redis-1 master lock: buyer-2 30 s left. redis-2 replica no holder"),
+        "{boxes}"
+    );
+    let lanes = browser.run("return document.querySelector('.names').textContent").to_string();
+    assert!(lanes.contains("redis-3replica → master"), "{lanes}");
+
+    browser.press(".scene", &RIGHT.repeat(3));
+    assert!(text(&browser, ".sentence").starts_with("redis-3 is promoted"));
+    assert!(text(&browser, ".moment").contains("redis-3 is a master now"));
+    browser.press(".diagram", END);
+    assert!(text(&browser, ".sentence").contains("sold 2 pieces"));
+    browser.press(".scene", " ");
+    browser.until("lab.player.pictures[0].step === 1");
+
+    let moving = "lab.player.pictures[0].ask(1); lab.player.pictures[0].ask(0); return document.getAnimations().length > 0";
+    assert_eq!(browser.run(moving), true);
+    let feature = json!({"name": "prefers-reduced-motion", "value": "reduce"});
+    browser.chrome("Emulation.setEmulatedMedia", &json!({"features": [feature]}));
+    assert_eq!(browser.run(moving), false);
+    assert_no_errors(&browser);
+}
+
+#[test]
+#[ignore = "needs chromium and chromedriver"]
+fn a_phone_shows_a_control_and_its_result_together() {
+    let lab = lab("sessions");
+    let browser = open(PHONE, &lab);
+    choose(&browser, "shop.fencing", "reads-and-writes");
+    browser.until("document.querySelector('#task.done')");
+    assert!(text(&browser, ".sentence").starts_with("The store refuses the order of buyer-1"));
+    let locks = "return document.forms.settings.elements['lock.recipe'].length";
+    let fits = "const box = (it) => document.querySelector(it).getBoundingClientRect();
+                return box('.machines').bottom - box('#settings').top < innerHeight * 0.8";
+    assert_eq!((browser.run(locks), browser.run(fits)), (json!(3), json!(true)));
+    browser.press("#more", " ");
+    assert!(browser.run(locks).as_u64() > Some(30) && browser.run(fits) == true);
+}
