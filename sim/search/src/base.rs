@@ -26,6 +26,14 @@ pub fn part(of: Duration, number: u64) -> Duration {
     of / 1_000 * (number % 1_000 * 618 % 1_000) as u32
 }
 
+/// Returns one of a seed's independent numbers. Source: the finaliser of SplitMix64.
+pub const fn mixed(seed: u64, number: u64) -> u64 {
+    let mut it = (seed << 16 ^ number).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+    it = (it ^ it >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+    it = (it ^ it >> 27).wrapping_mul(0x94d0_49bb_1331_11eb);
+    it ^ it >> 31
+}
+
 /// A run without faults, and the moments of one of its clients.
 #[derive(Clone, Debug)]
 pub struct Base {
@@ -36,6 +44,8 @@ pub struct Base {
     pub rivals: Vec<String>,
     pub master: Option<String>,
     pub moments: Vec<Moment>,
+    /// Some of all its moments. The seed decides which.
+    pub sample: Vec<Moment>,
     /// See [`moments::timed_request`].
     pub timed_request: Option<String>,
     /// The time from a client's first request until it has read the stock, if the lock is free.
@@ -127,6 +137,11 @@ impl Base {
             races: moments::races(&all, lead),
             master,
             moments: moments::first_and_last(&all, repeats_from),
+            sample: (0..MORE_MOMENTS as u64)
+                .map(|number| {
+                    all[(mixed(workload.seed, number) % all.len() as u64) as usize].clone()
+                })
+                .collect(),
             timed_request: moments::timed_request(&all, repeats_from),
             lead,
             own_grant,

@@ -12,7 +12,7 @@ use fencepost_product::Need;
 use fencepost_world::history::History;
 
 use crate::attempt::{Shown, Tally};
-use crate::base::{AT_ONCE, Base, Hint, JUST_BEFORE, MORE_MOMENTS, part};
+use crate::base::{AT_ONCE, Base, Hint, JUST_BEFORE, MORE_MOMENTS, mixed, part};
 use crate::clients::{Clients, State, Step};
 use crate::moments::{self, INSTANT, Moment, Phase};
 use crate::place::fault;
@@ -42,6 +42,9 @@ const SHORTEST_BUSY_WORK: Duration = Duration::from_millis(100);
 
 /// The requests of one order may take this long on a slow network.
 const SLOW_ORDER: Duration = Duration::from_secs(60);
+
+/// See [`Conditions::drawn`].
+pub const DRAWN_SEEDS: std::ops::Range<u64> = 1_000..3_000;
 
 /// What all base runs of a search have in common.
 #[derive(Clone, Copy)]
@@ -97,6 +100,33 @@ impl Conditions<'_> {
             idle: Some(if facts.is_role { AT_ONCE } else { (idle / 10, idle) }),
             ..alone
         }
+    }
+
+    /// Returns a base run with drawn times and drawn moments. In the other base runs, the timers of all clients begin
+    /// together, clients come back soon, and only the first and the last message of a kind count.
+    pub fn drawn(&self, seed: u64, tally: &mut Tally) -> Option<Base> {
+        let (facts, busy) = (self.subject.facts(), self.busy(seed % 2, seed));
+        let draw = |number: u64| mixed(seed, MORE_MOMENTS as u64 + number);
+        let lease = facts.usual_lease().min(LONGEST_BUSY_WORK);
+        let later = part(if facts.has_sessions { lease } else { busy.work }, draw(0));
+        let idle = part(lease, draw(1)).max(AT_ONCE.1);
+        let workload = Workload {
+            rivals_come: busy.rivals_come
+                + if facts.every.is_zero() { later } else { Duration::ZERO },
+            idle: if draw(2) % 2 == 0 || facts.is_role {
+                busy.idle
+            } else {
+                Some((idle / 10, idle))
+            },
+            ..busy
+        };
+        let mut base = self.watch(workload, (draw(3) % 2) as usize, tally)?;
+        // A sample seldom has the rare messages that keep a lock or end it.
+        base.moments.retain(|it| {
+            it.is_renewal() || it.kind.state == State::Releasing && it.kind.phase == Phase::Sent
+        });
+        base.moments.append(&mut base.sample);
+        Some(base)
     }
 
     /// Returns pairs of base runs, and more runs for their races. Each run of a pair is the one of several seeds that

@@ -401,6 +401,9 @@ impl Search<'_> {
     fn orders(&self, sum: Sum, clock: Duration) -> Worst {
         let mut worst = Worst::default();
         sums::add_orders(&mut worst, &self.field, sum);
+        if self.depth == Depth::Whole {
+            sums::add_drawn(&mut worst, &self.field, &self.usual, sum);
+        }
         let (first, nanos) =
             (&self.field.pairs[0][0], i64::try_from(clock.as_nanos()).unwrap_or(i64::MAX));
         let without_step = Sum { write: SlowWrite { clock: Duration::ZERO, ..sum.write }, ..sum };

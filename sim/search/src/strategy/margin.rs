@@ -5,13 +5,13 @@
 
 use std::time::Duration;
 
-use fencepost_product::{Act, Row, Sizes};
+use fencepost_product::{Act, Need, Row, Sizes};
 use fencepost_world::judge::{Level, ViolationKind};
 
 use super::{BATCH, ENOUGH_EVENTS, Field, label, whole_millis};
 use crate::attempt::{Attempt, Shown, Tally, Wanted};
 use crate::base::{Base, part};
-use crate::choice::Conditions;
+use crate::choice::{Conditions, DRAWN_SEEDS};
 use crate::moments::Kind;
 use crate::place::is_of_clock;
 use crate::spot::Spot;
@@ -166,6 +166,7 @@ pub fn smallest(
     if let Some(conditions) = conditions {
         search.among_other_clients(rows, conditions);
         search.under_more_seeds(conditions);
+        search.with_drawn_times(rows, conditions);
     }
     if search.found.tally.failure.is_some() {
         search.found.tried_up_to = Duration::ZERO;
@@ -252,6 +253,34 @@ impl<'s> Search<'s> {
             });
             let further = if seed % 3 == 2 { part(margin / 3, seed) } else { Duration::ZERO };
             self.try_size(row, &spots, margin * 9 / 10 - further);
+        }
+    }
+
+    /// The margins of a lock that renews depend on the phases of its timers. Each smaller margin renews the budget.
+    fn with_drawn_times(&mut self, rows: &[Row], conditions: &Conditions<'_>) {
+        let renews = self.field.subject.facts().has(Need::Renewal);
+        let Some(row) = rows.first().filter(|it| renews && matches!(it.act, Act::Pause | Act::Cut))
+        else {
+            return;
+        };
+        let mut since = (None, self.found.tally.events);
+        for seed in DRAWN_SEEDS {
+            let margins = self.goals().iter().filter_map(|goal| self.found.least(*goal));
+            let margin = margins.map(|it| it.size).max();
+            if margin != since.0 {
+                since = (margin, self.found.tally.events);
+            }
+            if self.found.tally.events
+                > since.1 + ENOUGH_EVENTS * if row.act == Act::Cut { 2 } else { 1 }
+            {
+                return;
+            }
+            let Some(base) = conditions.drawn(seed, &mut self.found.tally) else { return };
+            let size = match margin {
+                Some(margin) => margin * 9 / 10 - part(margin / 2, seed % 2 * seed),
+                None => (EVERYDAY + part(EVERYDAY, seed)) * (1 << (seed % 3)),
+            };
+            self.try_size(row, &self.field.spots(row, [&base]), size);
         }
     }
 

@@ -3,11 +3,13 @@
 use std::time::Duration;
 
 use fencepost_product::{Act, Row, Target};
+use fencepost_world::judge::Level;
 
 use super::case::Worst;
 use super::{ENOUGH_EVENTS, Field, label, whole_millis};
 use crate::attempt::{Attempt, SlowWrite};
 use crate::base::{Base, part};
+use crate::choice::{Conditions, DRAWN_SEEDS};
 use crate::moments::INSTANT;
 use crate::table::{ALL_LIMITS, CUT, PAUSE, SERVER_AHEAD};
 
@@ -57,6 +59,27 @@ pub fn add_orders(worst: &mut Worst, field: &Field<'_>, sum: Sum) {
         size -= size / 8;
         worst.sweep(field, &before_grant, &|it| {
             _ = network_first(it, field, (&SLOW_MESSAGE, size), sum.write)
+        });
+    }
+}
+
+/// Adds runs with drawn times, each with the longest pause or the longest cut alone.
+pub fn add_drawn(worst: &mut Worst, field: &Field<'_>, conditions: &Conditions<'_>, sum: Sum) {
+    let enough = worst.tally.events + 3 * ENOUGH_EVENTS;
+    for seed in DRAWN_SEEDS {
+        if worst.tally.events > enough || worst.level() == Level::LosesData {
+            return;
+        }
+        // A cut also changes the order of messages, so it gets more of the runs.
+        let (row, size) = if seed % 5 == 0 { (&PAUSE, sum.write.pause) } else { (&CUT, sum.cut) };
+        let base = (!size.is_zero()).then(|| conditions.drawn(seed, &mut worst.tally)).flatten();
+        worst.sweep(field, &field.spots(row, &base), &|it| {
+            if let Some(placed) =
+                it.spot.place(row, Some(size)).filter(|_| field.allows(&it.spot, size))
+            {
+                it.with_each_rival(&placed);
+                label(it, &ALL_LIMITS, Duration::ZERO);
+            }
         });
     }
 }

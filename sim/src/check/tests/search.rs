@@ -82,6 +82,14 @@ fn a_reset_between_a_release_and_its_answer_frees_the_next_holders_lock() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_rival_whose_timer_has_another_phase_makes_a_margin_smaller() {
+    let settings = "work=600ms lease=30s clients=3";
+    let margin = margin_on("quartz", "rows", settings, SizedFault::Cut);
+    assert!(margin.lost_data_ms.is_some_and(|it| it < 10_370), "{:?}", margin.lost_data_ms);
+}
+
+#[test]
 fn a_killed_holder_frees_its_lock_before_its_late_write_arrives() {
     let (asked, case) =
         (question("GET_LOCK", "", "work=200ms").unwrap(), "holder-killed-late-write");
