@@ -68,7 +68,8 @@ def _builders(
     knows_no_master = stage.backend in ("redis-independent", "etcd", "consul") or len(servers) == 1
     server = rng.choice(servers) if knows_no_master else "master"
     restart = show(min(rng.choice([100 * MS, S, 5 * S]), stage.lease // 2))
-    outage = show(stage.lease * rng.choice([3, 4]) // 2)
+    # The manual counts 60 s for a lock without a lease. A shorter outage is a restart.
+    outage = show((question.answer.lease or 60 * S) * rng.choice([3, 4]) // 2)
 
     def restarted(kind: str) -> list[Table]:
         nodes = [server]
