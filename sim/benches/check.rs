@@ -5,14 +5,14 @@
 //! ```
 //!
 //! The limit is 10 s for a lock on one Redis, and 45 s for any other. The slowest lock of each kind also has its time with
-//! rates, so that the two can be compared on any machine. A second table has the slowest checks. The text may have 70
+//! rates, so that the two can be compared on any machine. A second table has the slowest checks. The text may have 25
 //! lines of 100 columns.
 #![allow(clippy::disallowed_methods, reason = "real time is what a benchmark measures")]
 
 use std::num::NonZeroUsize;
 use std::time::{Duration, Instant};
 
-use fencepost::check::{Check, Question, TextOptions, cures_text, known_locks, text};
+use fencepost::check::{Check, Question, TextOptions, advice_text, brief_text, known_locks};
 use fencepost::scenario::Backend;
 
 const LIMITS: [(bool, Duration); 2] =
@@ -62,10 +62,13 @@ fn main() {
 fn measure(name: String, on: String, has_rates: bool) -> Row {
     let start = Instant::now();
     let question = Question::about(&name, Backend::named(&on).as_ref(), &[]).expect("a known lock");
-    let report = Check::new(question).jobs(NonZeroUsize::MIN).rates(has_rates).run().expect("runs");
+    let check = Check::new(question).jobs(NonZeroUsize::MIN).rates(has_rates);
+    let go_on = &mut |_: &_| std::ops::ControlFlow::Continue(());
+    let mut report = check.troubles(go_on).expect("runs");
+    check.recommend(&mut report, go_on).expect("runs");
     let command = format!("fencepost check {name} --on {on}");
     let options = TextOptions { colour: false, command: Some(&command) };
-    let shown = text(&report, &options) + &cures_text(&report, &options);
+    let shown = brief_text(&report, &options) + &advice_text(&report, &options);
     let lines = shown.lines().map(|line| line.chars().count().div_ceil(100).max(1)).sum();
     Row { time: start.elapsed(), name, on, lines }
 }

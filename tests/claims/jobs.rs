@@ -24,7 +24,7 @@ fn mutual_exclusion_alone_lets_every_node_run_a_short_job() {
             s.shop.lock_use.job = Some(schedule);
         });
         // Leaders, readers and writers have no schedule.
-        if scenario.misplaced_settings().iter().any(|setting| setting.starts_with("job:")) {
+        if scenario.warnings().iter().any(|warning| warning.key == "job") {
             continue;
         }
         scenario.clone().sweep(0..5).must_find(JobRanTwice);

@@ -173,7 +173,7 @@ fn every_kind_of_violation_has_a_fault_that_brings_it_about() {
     let in_bad_times = |recipe| sale_in_bad_times(Recipe::named(recipe).expect("a recipe"));
     for &kind in ViolationKind::BUILT_IN {
         let scenario = match kind.as_str() {
-            "two-holders" | "oversell" | "stale-write" | "token-regression" => {
+            "two-holders" | "oversell" | "stale-write" | "token-regression" | "lost-lock" => {
                 in_bad_times("set-nx")
             }
             "foreign-release" => in_bad_times("set-nx-plain-del"),

@@ -25,6 +25,8 @@ fn the_known_stories_have_their_steps() {
         "pg-failover-lost-order",
         "setnx-expire-crash",
         "jvm-one-process",
+        "snapshot-old-lock",
+        "redisson-rw-paused-reader",
     ];
     let story = |name| format!("{name}\n  {}\n", sentences(&of_corpus(name)).join("\n  "));
     insta::assert_snapshot!(names.map(story).join("\n"));
@@ -62,6 +64,21 @@ fn the_readme_has_the_picture_that_the_program_writes() {
         drawn == include_str!("../../docs/paused-holder.svg"),
         "fencepost run paused-holder --format svg --out docs/paused-holder.svg"
     );
+}
+
+#[test]
+fn a_box_has_the_role_that_its_server_plays() {
+    for (name, roles) in [
+        ("mysql-galera", &["lock server"][..]),
+        ("pg-pooler-shared-lock", &["lock server", "pool"]),
+        ("sentinel-lost-lock", &["master", "old master", "replica"]),
+    ] {
+        let scenario = of_corpus(name);
+        let drawn = html::animated(&scenario, &scenario.run(scenario.seed).unwrap());
+        let mut all = vec!["lock server", "pool", "master", "old master", "replica"];
+        all.retain(|role| drawn.contains(&format!(">{role}<")));
+        assert_eq!(all, roles, "{name}");
+    }
 }
 
 #[test]

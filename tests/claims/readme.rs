@@ -50,9 +50,12 @@ fn the_readmes_answer_is_an_excerpt_of_the_real_one() {
     assert_eq!(shown.next(), Some("$ fencepost check redis-py --set timeout=10 --set work=2s"));
     let settings = ["timeout=10".to_owned(), "work=2s".to_owned()];
     let question = Question::about("redis-py", None, &settings).unwrap();
-    let report = Check::new(question).rates(false).run().unwrap();
-    let answer = check::text(&report, &check::TextOptions::default());
-    assert!(answer.contains(&shown.collect::<Vec<_>>().join("\n")), "{answer}");
+    let (check, go_on) =
+        (Check::new(question).rates(false), &mut |_: &_| std::ops::ControlFlow::Continue(()));
+    let (mut report, options) = (check.troubles(go_on).unwrap(), check::TextOptions::default());
+    check.recommend(&mut report, go_on).unwrap();
+    let answer = check::brief_text(&report, &options) + &check::advice_text(&report, &options);
+    assert!(shown.all(|line| line == "…" || answer.lines().any(|it| it == line)), "{answer}");
 }
 
 #[test]

@@ -67,7 +67,7 @@ class Program:
         self.checks += 1
         out, errors = self.folder / "asked.toml", self.folder / "errors.txt"
         out.unlink(missing_ok=True)
-        command = [self.path, "check", *words, "--jobs", "1", "--out", out.name]
+        command = [self.path, "check", *words, "--full", "--jobs", "1", "--out", out.name]
         with (
             errors.open("w") as stderr,
             subprocess.Popen(command, cwd=self.folder, stdout=subprocess.PIPE, stderr=stderr, text=True) as child,

@@ -11,6 +11,7 @@ use fencepost_faults::toml::{Keys, Table};
 
 use super::client::Client;
 use super::system::Servers;
+use super::warning::Warning;
 
 /// Everything that distinguishes one recipe from another.
 ///
@@ -79,7 +80,7 @@ pub trait Method {
     fn options(_: &mut Keys<'_, '_>, _: &mut LockUse) {}
 
     /// Describes one of these keys that has no effect.
-    fn misplaced_option(_: &Self::Settings, _: &LockUse) -> Option<String> {
+    fn misplaced_option(_: &Self::Settings, _: &LockUse) -> Option<Warning> {
         None
     }
 
@@ -125,7 +126,7 @@ pub trait Method {
     }
 
     /// Returns a description of each setting that cannot work on that backend.
-    fn misplaced(_: &Self::Settings, _: Topology<'_>) -> Vec<String> {
+    fn misplaced(_: &Self::Settings, _: Topology<'_>) -> Vec<Warning> {
         Vec::new()
     }
 

@@ -11,8 +11,8 @@ use fencepost_core::shop::Orders;
 use fencepost_faults::toml::Keys;
 use fencepost_world::World;
 
-use crate::Behaviour;
 use crate::protocol::ClientProtocol;
+use crate::{Behaviour, Warning};
 
 /// Everything that distinguishes one backend from another.
 ///
@@ -118,7 +118,7 @@ pub trait System {
 
     /// Returns a description of each setting that cannot work as intended. `key` is the lock's key, if it
     /// has one.
-    fn misplaced(_: &Self::Settings, _key: Option<&Name>) -> Vec<String> {
+    fn misplaced(_: &Self::Settings, _key: Option<&Name>) -> Vec<Warning> {
         Vec::new()
     }
 

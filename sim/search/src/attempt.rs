@@ -112,13 +112,14 @@ impl Wanted {
     }
 }
 
-/// Faults at the client's write. Only a run shows when that is.
+/// The sizes of faults that come together.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct SlowWrite {
+pub struct Sum {
     /// By how much the clocks of the servers step.
     pub clock: Duration,
     pub pause: Duration,
     pub late: Duration,
+    pub cut: Duration,
 }
 
 /// The runs of one fault at one spot.
@@ -193,7 +194,7 @@ impl Attempt<'_> {
     }
 
     /// Runs the faults to see when the client writes, and then again with a slow write.
-    pub fn with_slow_write(&mut self, placed: &Placed, slow: SlowWrite) -> Option<()> {
+    pub fn with_slow_write(&mut self, placed: &Placed, slow: Sum) -> Option<()> {
         let mut placed = placed.clone();
         let mut conduct = self.run(&self.with_waiting_rival(&placed), true)?;
         if let Some(shorter) = conduct.with_shorter_work {

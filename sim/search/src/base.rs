@@ -70,7 +70,7 @@ pub struct Base {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Hint {
     /// The margin or the case.
-    pub(crate) name: &'static str,
+    pub name: &'static str,
     /// The work of the search that has found it.
     pub(crate) whole_work: Duration,
     pub(crate) calm: Experiment,

@@ -33,7 +33,7 @@ mod strategy;
 mod subject;
 pub mod table;
 
-pub use self::attempt::{Shown, SlowWrite, Tally};
+pub use self::attempt::{Shown, Sum, Tally};
 pub use self::base::Hint;
 pub use self::clients::State;
 pub use self::moments::{INSTANT, Kind, Moment, Phase};

@@ -8,14 +8,13 @@ use fencepost_product::{Act, Need, Row, Target, Then};
 use fencepost_world::judge::Level;
 use rayon::prelude::*;
 
-use crate::attempt::{Shown, SlowWrite, Tally};
+use crate::attempt::{Shown, Sum, Tally};
 use crate::base::{Base, Hint, Seen};
 use crate::choice::Conditions;
 use crate::place::{fault, is_of_clock};
 use crate::strategy::case::{self, Worst};
 use crate::strategy::margin::{self, Goal, Smallest};
-use crate::strategy::sums::{self, Sum};
-use crate::strategy::{Field, calm, clocks};
+use crate::strategy::{Field, calm, clocks, sums};
 use crate::subject::{Facts, Subject};
 use crate::table::{
     self, ALL_LIMITS, CUT, EVERYDAY, HOLDER_KILLED, LATE_WRITE, NO_FAULT, PAUSE, SERVER_AHEAD,
@@ -291,7 +290,7 @@ impl Search<'_> {
         found
     }
 
-    fn case(&self, rows: &[Row], slow: Option<SlowWrite>) -> Worst {
+    fn case(&self, rows: &[Row], slow: Option<Sum>) -> Worst {
         let mut tally = Tally::default();
         if let Some(Need::Untried(why)) = rows[0].needs.first() {
             tally.failure = Some((*why).to_owned());
@@ -344,12 +343,12 @@ impl Search<'_> {
         let size =
             |row: &Row| self.limits.of(row.name).or_else(|| any_size(row)).unwrap_or_default();
         let clock = size(&SERVER_AHEAD);
-        let write = SlowWrite {
+        let sum = Sum {
+            cut: size(&CUT),
             clock: if servers_clocks { clock } else { Duration::ZERO },
             pause: size(&PAUSE),
             late: size(&LATE_WRITE),
         };
-        let sum = Sum { cut: size(&CUT), write };
 
         // A fault that loses data alone would do so in every case.
         let harmless = |row: &Row| {
@@ -359,12 +358,12 @@ impl Search<'_> {
                 .is_none_or(|it| it.level() < Level::GetsStuck)
                 .then_some(limit)
         };
-        let [pause, late] = [PAUSE, LATE_WRITE].map(|row| harmless(&row).unwrap_or_default());
-        let slow = SlowWrite { pause, late, ..SlowWrite::default() };
+        let [pause, late, cut] =
+            [PAUSE, LATE_WRITE, CUT].map(|row| harmless(&row).unwrap_or_default());
+        let slow = Sum { pause, late, cut, ..Sum::default() };
         let with_slow_write = |(rows, alone): &(&[Row], &Worst)| {
-            let is_open = alone.run.is_some()
-                && alone.level() < Level::LosesData
-                && slow != SlowWrite::default();
+            let is_open =
+                alone.run.is_some() && alone.level() < Level::LosesData && slow != Sum::default();
             // A client that is gone writes nothing.
             let is_gone = rows[0].target == Target::Client
                 && matches!(rows[0].act, Act::Kill | Act::PowerLoss);
@@ -377,13 +376,13 @@ impl Search<'_> {
             || self.orders(sum, if own_clocks { clock } else { Duration::ZERO }),
             || cases.par_iter().filter_map(with_slow_write).collect(),
         );
-        let sizes = [sum.cut, write.clock, write.pause, write.late, clock];
+        let sizes = [sum.cut, sum.clock, sum.pause, sum.late, clock];
         if self.depth == Depth::Whole
             && worst.level() > Level::Holds
             && sizes.iter().any(|it| *it > EVERYDAY)
         {
             let [cut, clock, pause, late, own] = sizes.map(|it| it.min(EVERYDAY));
-            let small = Sum { cut, write: SlowWrite { clock, pause, late } };
+            let small = Sum { cut, clock, pause, late };
             let small = self.orders(small, if own_clocks { own } else { Duration::ZERO });
             worst.tally.add(&small.tally);
             worst.everyday.clone_from(&small.run);
@@ -406,7 +405,7 @@ impl Search<'_> {
         }
         let (first, nanos) =
             (&self.field.pairs[0][0], i64::try_from(clock.as_nanos()).unwrap_or(i64::MAX));
-        let without_step = Sum { write: SlowWrite { clock: Duration::ZERO, ..sum.write }, ..sum };
+        let without_step = Sum { clock: Duration::ZERO, ..sum };
         for by_nanos in [nanos, -nanos].into_iter().filter(|_| nanos != 0) {
             let step = |node: &String| {
                 fault(Duration::ZERO, None, Action::ClockJump { node: node.clone(), by_nanos })

@@ -59,7 +59,7 @@ function show({ html, runs, command }) {
   links[focused]?.focus();
   const element = (name, className, textContent) => Object.assign(document.createElement(name), { className, textContent });
   const hint = "The name of a margin or a case opens its run in the lab. That run is timed for these settings, so check other settings here.";
-  if (links.length > 0) answer.querySelector("table").before(element("p", "dim", hint));
+  if (links.length > 0) links[0].closest("table, p").before(element("p", "dim", hint));
   answer.append(element("p", "dim", "This command gives the same answer:"), element("pre", "command", command));
 }
 

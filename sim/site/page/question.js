@@ -1,7 +1,7 @@
 // The question of the form, and its address: `#redis-py&on=sentinel&lease=10s&work=2s&set=clients=3&assume=pause=4s`.
 
 // A question has a text for each of these, and for `lock`. The text of `set` has a line for each setting.
-const FIELDS = ["on", "lease", "work", "set", "assume"];
+const FIELDS = ["on", "lease", "work", "set", "assume", "beside"];
 
 const lines = (text) => text.split("\n").map((line) => line.trim()).filter(Boolean);
 
@@ -24,6 +24,6 @@ function questionOf(address) {
 }
 
 // The arguments of `fencepost check`.
-function requestOf({ lock, on, lease, work, set, assume }) {
-  return { lock, on, assume, set: [lease && `lease=${lease}`, work && `work=${work}`, ...lines(set)].filter(Boolean) };
+function requestOf({ lock, on, lease, work, set, assume, beside }) {
+  return { lock, on, assume, beside: beside.split(/[\s,]+/).filter(Boolean), set: [lease && `lease=${lease}`, work && `work=${work}`, ...lines(set)].filter(Boolean) };
 }

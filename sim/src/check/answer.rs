@@ -18,7 +18,8 @@ impl CheckReport {
             let cause = calm.cause.as_deref().unwrap_or_default();
             return format!("Not safe without any fault: {cause}. That {}.", calm.sentence.1);
         }
-        let within = if self.has_limits { " within your limits" } else { "" };
+        let within =
+            if self.assumed != super::Assumed::default() { " within your limits" } else { "" };
         let first = match self.level {
             Level::Holds => format!("The lock holds{within}: no run shows a violation."),
             Level::NotJudged => return format!("Not judged: {}.", self.why_not_judged()),
@@ -61,7 +62,7 @@ impl CheckReport {
     }
 
     /// Names the user's limit that is nearest to its margin.
-    fn room(&self) -> Option<String> {
+    pub(super) fn room(&self) -> Option<String> {
         let held = self.margins.iter().filter(|it| it.level == Level::Holds);
         let held = held.filter_map(|it| Some((it.fault, it.assumed_ms?, it.breaks_from()?)));
         let is_held =
@@ -69,11 +70,16 @@ impl CheckReport {
         let (fault, assumed, breaks) = held
             .filter(|it| is_held(it.0) && it.1 > 0)
             .min_by_key(|(_, assumed, breaks)| breaks.saturating_sub(*assumed))?;
+        let is_timeout = self
+            .margins
+            .iter()
+            .any(|it| it.fault == fault && it.is_store_timeout && it.breaks_from() == Some(breaks));
         let fault =
             if fault == "clock" { "clock step".to_owned() } else { fault.replace('-', " ") };
         Some(format!(
-            "A {fault} breaks it from {}, and your limit is {}.",
+            "A {fault} breaks it from {}{}, and your limit is {}.",
             about(breaks),
+            if is_timeout { " (the store's time-out)" } else { "" },
             about(assumed)
         ))
     }

@@ -7,7 +7,7 @@ use fencepost_search::table::{self, ALL_LIMITS, NO_FAULT};
 use fencepost_search::{Shown, Subject as _, Worst};
 use serde::Serialize;
 
-use super::cause::{cause, result};
+use super::cause::{cause, effect, result};
 use super::runner::Runner;
 use super::subject::Simulated;
 use super::times::{about, millis};
@@ -46,6 +46,12 @@ pub struct Case {
     /// The cause without the details of the worst run, such as `down for 5 s`.
     #[serde(skip)]
     pub(super) short_cause: Option<String>,
+    /// The length of the fault in the worst run.
+    #[serde(skip)]
+    pub(super) size_ms: u64,
+    /// The fault and what it does to the lock, in one clause.
+    #[serde(skip)]
+    pub(super) summary: String,
     /// The case and its result, as the two halves of a sentence.
     #[serde(skip)]
     pub(crate) sentence: (&'static str, &'static str),
@@ -69,6 +75,8 @@ impl Case {
             level: Level::Holds,
             cause: None,
             short_cause: None,
+            summary: String::new(),
+            size_ms: 0,
             blocked_ms: 0,
             stays_blocked: false,
             sentence: (row.in_words, result(&[])),
@@ -91,11 +99,15 @@ impl Case {
             && let Ok(scenario) = subject.scenario(&shown.experiment)
         {
             let outcome = (!shown.kinds.is_empty()).then(|| runner.run(&scenario).ok()).flatten();
-            self.short_cause = outcome.and_then(|it| cause(&scenario, &it, &shown.kinds));
+            self.short_cause = outcome.as_ref().and_then(|it| cause(&scenario, it, &shown.kinds));
+            let effect =
+                outcome.map_or(result(&shown.kinds), |it| effect(&scenario, &it, &shown.kinds));
+            self.summary = self.summary(shown, &scenario, effect);
             let detail = self.detail(shown, subject.facts().servers.len());
             let with_detail =
                 |cause| if detail.is_empty() { cause } else { format!("{detail}: {cause}") };
             self.cause = self.short_cause.clone().map(with_detail);
+            self.size_ms = millis(shown.size);
             self.sentence.1 = result(&shown.kinds);
             self.group = if shown.row.name == self.name {
                 self.group
@@ -108,6 +120,28 @@ impl Case {
         let is_open =
             found.stays_blocked.then(|| "no client got the lock after the fault".to_owned());
         self.not_judged(found.tally.failure.clone().or(is_open))
+    }
+
+    fn summary(&self, shown: &Shown, scenario: &Scenario, effect: &str) -> String {
+        let product = scenario
+            .version()
+            .map(|it| it.product())
+            .or_else(|| scenario.backend.as_ref()?.product());
+        let product = product.and_then(|it| it.split(' ').next()).unwrap_or("the server");
+        let size = about(millis(shown.size));
+        match shown.row.name {
+            name if name == NO_FAULT.name => {
+                format!("without any fault, {}", self.short_cause.as_deref().unwrap_or(effect))
+            }
+            name if name != self.name => {
+                format!("{}, with a slow holder, {effect}", shown.row.in_words)
+            }
+            name if name != table::KILLED.name => format!("{} {effect}", shown.row.in_words),
+            _ if shown.targets > 1 => {
+                format!("a restart of {} servers in {size} {effect}", shown.targets)
+            }
+            _ => format!("a restart of {product} in {size} {effect}"),
+        }
     }
 
     /// Says how a run differs from the other runs of the case.

@@ -4,7 +4,7 @@ use fencepost_faults::show;
 
 use super::times::{self, about, behaviour, millis};
 use crate::judge::{Level, ViolationKind as Kind};
-use crate::scenario::{Outcome, Scenario};
+use crate::scenario::{Fencing, Outcome, Scenario};
 use crate::story::{Ending, Mechanism};
 
 pub const fn is_two_holders(kind: Kind) -> bool {
@@ -21,6 +21,32 @@ pub fn result(kinds: &[Kind]) -> &'static str {
     worst(kinds.iter().copied()).map_or("does no harm", |kind| kind.row().result)
 }
 
+/// Returns what a fault does to the lock, as the rest of a sentence: "a restart of Redis …".
+pub fn effect(scenario: &Scenario, outcome: &Outcome, kinds: &[Kind]) -> &'static str {
+    let is_own_result = worst(kinds.iter().copied())
+        .is_none_or(|it| it.row().level == Level::GetsStuck || it.row().needs_jobs);
+    let twice = kinds.iter().copied().find(|kind| is_two_holders(*kind));
+    match twice.map(|kind| Mechanism::of(scenario, outcome, kind).and_then(|it| it.ending)) {
+        _ if is_own_result && kinds.contains(&Kind::StuckLock) => {
+            "leaves the clients waiting for good"
+        }
+        _ if is_own_result => result(kinds),
+        _ if kinds.contains(&Kind::TokenRegression) && scenario.shop.fencing != Fencing::Off => {
+            result(&[Kind::TokenRegression])
+        }
+        Some(Some(Ending::Expired)) => "lets the lease run out",
+        Some(Some(Ending::ExpiredEarly)) => "ends the lease early",
+        Some(Some(Ending::Deleted)) => "gets the holder's lock deleted",
+        Some(Some(Ending::Evicted)) => "evicts the lock",
+        Some(Some(Ending::Forgotten)) => "forgets the lock",
+        Some(Some(Ending::NeverThere)) => "leaves a server without the lock",
+        Some(Some(Ending::SessionExpired)) => "ends the holder's session",
+        Some(_) => result(twice.as_slice()),
+        None if kinds.contains(&Kind::StaleWrite) => "lets a write arrive after the next grant",
+        None => result(kinds),
+    }
+}
+
 /// Returns why a run shows these kinds of violations. `None` if there are none.
 pub fn cause(scenario: &Scenario, outcome: &Outcome, kinds: &[Kind]) -> Option<String> {
     let worst = worst(kinds.iter().copied())?;
@@ -33,7 +59,7 @@ pub fn cause(scenario: &Scenario, outcome: &Outcome, kinds: &[Kind]) -> Option<S
         }
         (Kind::StuckLock, _) => {
             let why = match scenario.granted_lease() {
-                _ if !scenario.misplaced_settings().is_empty() => "; see the warning",
+                _ if !super::warnings(scenario).is_empty() => "; see the warning",
                 None => " (no lease)",
                 Some(_) => "",
             };

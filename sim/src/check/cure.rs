@@ -2,13 +2,15 @@
 //!
 //! A change is a list of settings. So the user can try it with `--set`, and gets the same answer.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use fencepost_faults::show;
 
+use super::assume::Assumed;
 use super::question::Question;
 use super::times;
-use crate::catalogue::{CureEntry, Need, catalogue};
+use crate::catalogue::{CureEntry, KnownLock, Need, catalogue};
 
 /// The lease for a lock that has none: the default of many libraries.
 const USUAL_LEASE: Duration = Duration::from_secs(30);
@@ -22,6 +24,49 @@ pub struct Cure {
     pub catch: String,
     pub code: String,
     pub question: Question,
+    /// Its place in the catalogue.
+    pub number: usize,
+    pub changes_lease: bool,
+}
+
+impl Cure {
+    pub fn keys(&self) -> impl Iterator<Item = &str> {
+        self.settings.iter().filter_map(|it| it.split('=').next())
+    }
+
+    /// Whether the user needs another library, or no lock at all.
+    pub fn replaces_lock(&self) -> bool {
+        self.keys().any(|key| key == "lock")
+    }
+}
+
+/// Returns the code that fits a lock best.
+fn code_for(question: &Question, all: &BTreeMap<String, String>) -> String {
+    let (name, language) = question.lock.as_ref().map_or(("", ""), |it| (&*it.name, &*it.language));
+    let servers = question.scenario.backend.as_ref().map_or("", |it| it.as_str());
+    let keys = [
+        name,
+        &format!("{language} on {servers}"),
+        language,
+        question.scenario.lock.as_str(),
+        servers,
+        "any",
+    ];
+    keys.into_iter()
+        .find_map(|key| all.get(key))
+        .map(|it| with_snippets(question, it))
+        .unwrap_or_default()
+}
+
+fn with_snippets(question: &Question, text: &str) -> String {
+    let mut code = text.to_owned();
+    for (name, snippet) in &catalogue().snippets {
+        let blank = format!("{{{name}}}");
+        if code.contains(&blank) {
+            code = code.replace(&blank, &code_for(question, snippet));
+        }
+    }
+    code
 }
 
 fn applies_to(entry: &CureEntry, question: &Question) -> bool {
@@ -35,7 +80,12 @@ fn applies_to(entry: &CureEntry, question: &Question) -> bool {
         Need::Replicas => scenario.backend.as_ref().is_some_and(|it| it.replicas() > 0),
         Need::Lease => scenario.lock.lease().is_some(),
         Need::Renewal => scenario.lock.is_renewed(),
-        Need::Lock => scenario.lock.is_lock(),
+        Need::Lock => {
+            let sets_lease = |it: &KnownLock| {
+                it.is_recipe() || it.options.values().any(|it| it == scenario.lock.lease_key())
+            };
+            scenario.lock.is_lock() && question.lock.as_ref().is_none_or(sets_lease)
+        }
     };
     allows(&entry.recipes, Some(scenario.lock.as_str()))
         && allows(&entry.locks, question.lock.as_ref().map(|lock| lock.name.as_str()))
@@ -44,21 +94,21 @@ fn applies_to(entry: &CureEntry, question: &Question) -> bool {
 }
 
 /// Returns the changes that are possible for a lock, in the order of the catalogue.
-pub fn cures(question: &Question) -> Vec<Cure> {
-    let blanks = blanks(question);
+pub fn cures(question: &Question, assumed: &Assumed) -> Vec<Cure> {
+    let blanks = blanks(question, assumed);
     let filled = |text: &String| {
         blanks
             .iter()
             .fold(text.clone(), |text, (name, value)| text.replace(&format!("{{{name}}}"), value))
     };
-    let language = question.lock.as_ref().map_or("any", |lock| &lock.language);
-    let known = question.scenario.misplaced_settings();
-    let cure = |entry: &CureEntry| {
-        let settings: Vec<String> = entry.settings.iter().map(filled).collect();
+    let known = question.scenario.warnings();
+    let cure = |(number, entry): (usize, &CureEntry)| {
+        let settings: Vec<String> =
+            entry.settings.iter().map(|it| filled(&with_snippets(question, it))).collect();
         // A lock that has no such key, or for which the key does nothing, cannot be cured by it.
         let cured = question.with(&settings).ok()?;
         let changed = &cured.scenario;
-        let is_possible = changed.misplaced_settings().iter().all(|it| known.contains(it));
+        let is_possible = changed.warnings().iter().all(|it| known.contains(it));
         let is_other_lease = changed.lock.lease() != question.scenario.lock.lease();
         let is_granted = !is_other_lease || changed.granted_lease() == changed.lock.lease();
         (*changed != question.scenario && is_possible && is_granted).then(|| Cure {
@@ -66,26 +116,26 @@ pub fn cures(question: &Question) -> Vec<Cure> {
             is_own: entry.is_own,
             settings,
             catch: entry.catch.clone(),
-            code: entry
-                .code
-                .get(language)
-                .or_else(|| entry.code.get("any"))
-                .map(filled)
-                .unwrap_or_default(),
+            code: filled(&code_for(question, &entry.code)),
+            number,
+            changes_lease: is_other_lease,
             question: cured,
         })
     };
-    let entries = catalogue().cures.iter().filter(|entry| applies_to(entry, question));
-    let replaced: Vec<&String> = entries.clone().filter_map(|it| it.replaces.as_ref()).collect();
-    entries.filter(|entry| !replaced.contains(&&entry.change)).filter_map(cure).collect()
+    let entries = catalogue().cures.iter().enumerate().filter(|it| applies_to(it.1, question));
+    let replaced: Vec<&String> = entries.clone().filter_map(|it| it.1.replaces.as_ref()).collect();
+    entries.filter(|it| !replaced.contains(&&it.1.change)).filter_map(cure).collect()
 }
 
 /// Returns the values for the blanks in the catalogue's texts.
-fn blanks(question: &Question) -> Vec<(String, String)> {
+fn blanks(question: &Question, assumed: &Assumed) -> Vec<(String, String)> {
     let scenario = &question.scenario;
     let (lease, key) = (scenario.granted_lease(), scenario.lock.lease_key());
-    let holds = 2 * question.hold().unwrap_or_default();
-    let wanted = lease.map_or(USUAL_LEASE, |lease| 3 * lease).max(holds);
+    // TCP can deliver a renewal twice as late as a cut ends.
+    let needed = 2 * (question.hold().unwrap_or_default() + assumed.sum());
+    let wanted = lease.map_or(USUAL_LEASE, |lease| 3 * lease).max(needed);
+    // Some libraries take only whole seconds.
+    let wanted = Duration::from_secs(times::millis(wanted).div_ceil(1_000));
     let longer = scenario.backend.as_ref().map_or(wanted, |servers| servers.granted_lease(wanted));
     // The servers grant no more. So the lease stays as it is, which is no change.
     let longer =
@@ -110,6 +160,7 @@ fn blanks(question: &Question) -> Vec<(String, String)> {
     let option = option.map_or(key, |(option, _)| option);
     let value = match lock.and_then(|lock| lock.unit(option)) {
         Some("s") => longer.as_secs().to_string(),
+        Some("m") => longer.as_secs().div_ceil(60).to_string(),
         Some("ms") => longer.as_millis().to_string(),
         _ => show(longer),
     };
@@ -135,6 +186,7 @@ mod tests {
             ("shedlock", None, "job.every=1m"),
             ("laravel-schedule", None, "job.every=1m"),
             ("python-redis-lock", None, "expire=60"),
+            ("redisson", None, "leaseTime=5s"),
             ("leaderlatch", None, "version=5.4.0"),
             ("dynamodb", None, "version=1.2.0"),
             ("client-go", None, "lock.stops_after=9s"),
@@ -148,17 +200,19 @@ mod tests {
             let on = on.and_then(Backend::named);
             questions.push(Question::about(name, on.as_ref(), &[setting.to_owned()]).unwrap());
         }
-        let offered: Vec<Cure> = questions.iter().flat_map(cures).collect();
+        let offered: Vec<Cure> =
+            questions.iter().flat_map(|it| cures(it, &Assumed::default())).collect();
         for entry in &catalogue().cures {
             let start = entry.change.split('{').next().unwrap();
             let is_it = |cure: &Cure| cure.change.starts_with(start) && cure.catch == entry.catch;
             assert!(offered.iter().any(is_it), "{}", entry.change);
         }
         for cure in offered {
-            let has_blank = blanks(&cure.question)
+            let has_blank = blanks(&cure.question, &Assumed::default())
                 .iter()
                 .any(|(name, _)| cure.code.contains(&format!("{{{name}}}")));
             assert!(!cure.code.is_empty() && !has_blank && cure.catch.ends_with('.'), "{cure:?}");
+            assert!(cure.code.lines().all(|it| it.len() <= 100), "{}", cure.code);
         }
     }
 }

@@ -5,7 +5,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use fencepost_search::table::NO_FAULT;
-use fencepost_search::{Depth, Hint, Subject as _};
+use fencepost_search::{Depth, Experiment, Hint, Subject as _};
 use rayon::prelude::*;
 use toml_edit::Value;
 
@@ -16,7 +16,7 @@ use super::lost_lock::{LostLock, lost_lock};
 use super::margin::{Margin, SizedFault};
 use super::question::{Question, changed};
 use super::random::{Known, RandomRuns, random_runs};
-use super::report::Tried;
+use super::report::{Tried, is_all_judged};
 use super::runner::{Runner, Watch};
 use super::subject::Simulated;
 use super::times::{self, about, millis};
@@ -36,6 +36,8 @@ pub struct Findings {
     pub tried: Tried,
     /// For each hold, where faults have broken the lock.
     pub hints: Vec<Vec<Hint>>,
+    /// The runs that break the lock within the limits.
+    pub failing: Vec<Experiment>,
     /// Whether an order was finished with every hold.
     pub finishes_work: bool,
     /// Why the lock as a whole has no verdict.
@@ -53,10 +55,16 @@ impl Findings {
         margins.chain(cases).chain(random).chain(failed).max().unwrap_or(Level::NotJudged)
     }
 
+    /// Whether every margin and every case has a verdict.
+    pub fn is_all_judged(&self) -> bool {
+        is_all_judged(&self.margins, &self.cases, &self.tried) && self.failure.is_none()
+    }
+
     fn add(&mut self, mut other: Self) {
         self.margins.append(&mut other.margins);
         self.cases.append(&mut other.cases);
         self.hints.append(&mut other.hints);
+        self.failing.append(&mut other.failing);
         self.kinds.append(&mut other.kinds);
         self.tried.base_runs += other.tried.base_runs;
         self.tried.moments += other.tried.moments;
@@ -78,6 +86,7 @@ pub struct Search<'s> {
     counts_tokens: bool,
     is_renewed: bool,
     holds: Vec<Duration>,
+    is_alone: bool,
     pub seeks_lost_lock: bool,
     /// The hints of the same lock before a change.
     pub hints: &'s [Vec<Hint>],
@@ -103,6 +112,7 @@ impl<'s> Search<'s> {
             counts_tokens,
             is_renewed,
             holds,
+            is_alone: question.is_alone,
             seeks_lost_lock: is_renewed,
             hints: &[],
         }
@@ -134,6 +144,17 @@ impl<'s> Search<'s> {
             all.tried.left_out.push("every fault".to_owned());
             return Findings { failure: Some(why), ..all };
         }
+        if self.is_alone {
+            let alone = self.base.clone().but(|s| s.shop.buyers = 1);
+            (all.margins, all.lost_lock) =
+                (Vec::new(), Some(lost_lock(&alone, self.holds[0], runner)));
+            all.cases = self.outages(all.lost_lock.as_ref());
+            all.failure = all
+                .cases
+                .is_empty()
+                .then(|| "one client can only lose its lock: add `--assume outage=10s`".to_owned());
+            return all;
+        }
         let at = |place| self.at(place, &subject, (runner, watch));
         let (parts, lost_lock): (Vec<Findings>, _) = rayon::join(
             || (0..self.holds.len()).into_par_iter().map(at).collect(),
@@ -146,6 +167,7 @@ impl<'s> Search<'s> {
         });
         let rows = case::all();
         all.cases.sort_by_key(|it| (rows.iter().position(|row| row.name == it.name), it.hold_ms));
+        all.cases.extend(self.outages(all.lost_lock.as_ref()));
 
         let is_broken = |it: &Case| it.name == NO_FAULT.name && it.level != Level::Holds;
         // The report takes only the level from a cure's random faults, and no level is worse than lost data.
@@ -160,6 +182,32 @@ impl<'s> Search<'s> {
                 .extend(all.failure.iter().map(|why| format!("the random faults: {why}")));
         }
         all
+    }
+
+    /// Returns the level of the first of these runs that is above `known`. They are too short to show a stuck lock.
+    pub fn replay(&self, runs: &[Experiment], known: Level, watch: &Watch) -> Option<Level> {
+        let runner = Runner::new(watch, self.counts_tokens);
+        let subject = Simulated::new(&self.base, self.is_renewed, &runner);
+        let level = |run| {
+            let kinds = subject.replay(run).ok()?.kinds.into_iter();
+            Some(Level::of(kinds.filter(|kind| Level::of([*kind]) != Level::GetsStuck)))
+        };
+        runs.iter().filter_map(level).find(|level| *level > known)
+    }
+
+    /// Returns the cases that the user's limit for outages adds.
+    fn outages(&self, lost: Option<&LostLock>) -> Vec<Case> {
+        let Some(limit) = self.assumed.outage else { return Vec::new() };
+        let mut cases = lost.map_or_else(
+            || {
+                vec![Case::new(&super::lost_lock::ROWS[0], self.holds[0]).not_judged(Some(
+                    "`outage` is for locks that renew, and this one does not".to_owned(),
+                ))]
+            },
+            |lost| lost.cases(limit, self.holds[0]),
+        );
+        cases.retain(|it| !self.assumed.never.contains(it.name));
+        cases
     }
 
     /// Says why no search fits the budget. A fault can harm a session until its lease ends, so many runs last for two leases.
@@ -202,7 +250,7 @@ impl<'s> Search<'s> {
             let Some((_, smallest)) = found.margins.iter().find(|it| it.0 == name) else {
                 return without_fault(kind, calm, hold, self.assumed);
             };
-            let mut margin = Margin::untried(kind, hold, limit).with(smallest, subject);
+            let mut margin = Margin::untried(kind, hold, limit).with(smallest, subject, runner);
             let limit = limit.unwrap_or(Duration::MAX);
             kinds.extend(
                 smallest.runs.iter().filter(|it| it.size <= limit).flat_map(|it| &it.kinds),
@@ -222,12 +270,22 @@ impl<'s> Search<'s> {
         left_out.extend(open.filter_map(|(row, it)| {
             Some(format!("a part of `{}`: {}", row.name, it.tally.failure.as_ref()?))
         }));
+        let worst = found
+            .margins
+            .iter()
+            .map(|(name, it)| it.worst_within(limits.of(name).unwrap_or(Duration::MAX)));
+        let worst = worst.chain(found.cases.iter().map(|it| it.1.run.as_ref())).flatten();
+        let failing = worst
+            .filter(|it| matches!(it.level(), Level::Overlaps | Level::LosesData))
+            .map(|it| it.experiment.clone())
+            .collect();
         let tried =
             Tried { base_runs: found.bases, moments: found.moments, runs: found.runs, left_out };
         Findings {
             margins,
             cases,
             tried,
+            failing,
             hints: vec![found.hints(hold)],
             kinds,
             failure,

@@ -1,82 +1,113 @@
 //! Sorts the results of a check into the three groups of faults.
 
-use fencepost_product::Group;
-use fencepost_search::table::{ALL_LIMITS, EVERYDAY, NO_FAULT};
+use std::cmp::Reverse;
 
-use super::answer::clause;
+use fencepost_product::Group;
+use fencepost_search::table::{ALL_LIMITS, EVERYDAY, KILLED, NO_FAULT};
+
 use super::assume::Assumed;
 use super::cause::result;
 use super::report::{CheckReport, GroupReport};
 use super::times::millis;
 use crate::judge::Level;
 
-/// The level of a margin, a case or a random run. A failure also has its fault and its result in words.
-type Item = (Level, Option<(String, &'static str)>);
+/// A margin, a case or a random run.
+pub struct Item {
+    /// The name of its run.
+    pub name: String,
+    pub level: Level,
+    pub summary: String,
+}
 
-pub fn of(report: &CheckReport, assumed: &Assumed) -> Vec<GroupReport> {
+pub fn of(report: &CheckReport) -> Vec<GroupReport> {
     let calm = report.cases.iter().filter(|it| it.name == NO_FAULT.name);
     let fails_alone = calm.map(|it| it.level).max() == Some(Level::LosesData);
     let group = |group: Group| {
-        let items = items(report, assumed, group);
-        let level = items.iter().map(|it| it.0).max().unwrap_or(Level::NotJudged);
-        let mut worst: Vec<_> =
-            items.iter().filter(|it| it.0 == level).filter_map(|it| it.1.clone()).collect();
-        worst.dedup();
-        let (level, cause) = match level {
+        let (level, cause) = match items(report, group).into_iter().next() {
             _ if fails_alone && group != Group::Everyday => {
                 (Level::NotJudged, Some("the lock loses data without any fault".to_owned()))
             }
-            Level::Holds if report.failure.is_none() => (level, None),
-            _ if items.is_empty() && report.failure.is_none() => {
-                (level, Some("your limits leave it out".to_owned()))
+            Some(worst) if worst.level > Level::NotJudged => (worst.level, Some(worst.summary)),
+            _ if report.failure.is_some() => (Level::NotJudged, report.failure.clone()),
+            Some(Item { level: Level::Holds, .. }) => (Level::Holds, None),
+            Some(_) => (Level::NotJudged, Some(report.why_not_judged())),
+            None if report.margins.is_empty() => {
+                (Level::NotJudged, Some("one client has no rival".to_owned()))
             }
-            Level::Holds | Level::NotJudged => (Level::NotJudged, Some(report.why_not_judged())),
-            _ => (level, clause(worst)),
+            None => (Level::NotJudged, Some("your limits leave it out".to_owned())),
         };
         GroupReport { name: group.as_str(), level, cause }
     };
     Group::ALL.map(group).to_vec()
 }
 
-fn items(report: &CheckReport, assumed: &Assumed, group: Group) -> Vec<Item> {
+/// Returns the worst result of each fault of a group. The worst level comes first, and in it the most ordinary fault.
+pub fn items(report: &CheckReport, group: Group) -> Vec<Item> {
+    let item = |name: &str, level, summary: &str| Item {
+        name: name.to_owned(),
+        level,
+        summary: summary.to_owned(),
+    };
     let mut margins: Vec<_> = report.margins.iter().collect();
-    margins.sort_by_key(|it| it.breaks_from());
+    // Margins within a second of each other keep the order of the table.
+    margins.sort_by_key(|it| {
+        (
+            it.is_store_timeout,
+            it.lost_data_ms
+                .filter(|_| it.level == Level::LosesData)
+                .or(it.breaks_from())
+                .map(|it| (it + 500) / 1_000),
+        )
+    });
     let mut items: Vec<Item> = Vec::new();
-    // The hold that breaks sooner stands for both.
-    for faults in report.margins.chunk_by(|one, next| one.fault == next.fault) {
-        let of_margin = |it: &super::Margin| match group {
-            Group::Everyday if it.tried_up_to_ms < millis(EVERYDAY) && it.everyday.is_none() => {
-                Some((Level::NotJudged, None))
+    for it in margins {
+        items.extend(match (group, &it.everyday) {
+            (Group::Everyday, Some((level, summary))) => Some(item(it.fault, *level, summary)),
+            (Group::Everyday, None) if it.tried_up_to_ms < millis(EVERYDAY) => {
+                Some(item(it.fault, Level::NotJudged, ""))
             }
-            Group::Everyday => Some(
-                it.everyday
-                    .clone()
-                    .map_or((Level::Holds, None), |(level, words)| (level, Some(words))),
-            ),
-            Group::LongDelays if it.assumed_ms.is_none_or(|limit| limit > millis(EVERYDAY)) => {
-                Some((it.level, it.sentence.clone()))
+            (Group::Everyday, None) => Some(item(it.fault, Level::Holds, "")),
+            (Group::LongDelays, _)
+                if it.assumed_ms.is_none_or(|limit| limit > millis(EVERYDAY)) =>
+            {
+                Some(item(
+                    it.fault,
+                    it.level,
+                    if it.summary.is_empty() {
+                        "the lock fails without any fault"
+                    } else {
+                        &it.summary
+                    },
+                ))
             }
             _ => None,
-        };
-        let own =
-            margins.iter().filter(|it| it.fault == faults[0].fault).filter_map(|it| of_margin(it));
-        items.extend(own.min_by_key(|it| std::cmp::Reverse(it.0)));
+        });
     }
-    let delays = if assumed.has_no_long_delay() { Group::Everyday } else { Group::LongDelays };
     for case in &report.cases {
         // A sum belongs to the outages if one of them takes part in it.
         let is_sum = case.name == ALL_LIMITS.name
             && (case.group != Group::Outages || case.level <= Level::NotJudged);
-        if group == if is_sum { delays } else { case.group } {
-            items.push((case.level, Some((case.sentence.0.to_owned(), case.sentence.1))));
+        if group == if is_sum { delays(&report.assumed) } else { case.group } {
+            items.push(item(case.name, case.level, &case.summary));
         } else if group == Group::Everyday && !case.everyday.is_empty() {
-            let words = ("the sum of the everyday faults".to_owned(), result(&case.everyday));
-            items.push((Level::of(case.everyday.iter().copied()), Some(words)));
+            let summary = format!("the sum of the everyday faults {}", result(&case.everyday));
+            items.push(item(case.name, Level::of(case.everyday.iter().copied()), &summary));
         }
     }
-    let random = report.random.found.iter().filter(|it| it.group == group);
-    items.extend(
-        random.map(|it| (it.level, Some(("a run with random faults".to_owned(), it.result)))),
-    );
+    for it in report.random.found.iter().filter(|it| it.group == group) {
+        items.push(item(
+            &format!("random:{}", it.seed),
+            it.level,
+            &format!("a run with random faults {}", it.result),
+        ));
+    }
+    items.sort_by_key(|it| (Reverse(it.level), it.name != NO_FAULT.name && it.name != KILLED.name));
+    let mut seen = std::collections::BTreeSet::new();
+    items.retain(|it| seen.insert(it.name.clone()));
     items
+}
+
+/// Returns the group of a run with several delays.
+pub fn delays(assumed: &Assumed) -> Group {
+    if assumed.has_no_long_delay() { Group::Everyday } else { Group::LongDelays }
 }

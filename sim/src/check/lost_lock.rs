@@ -1,20 +1,28 @@
 //! Finds the shortest outage of the servers that costs a healthy holder its lock.
 //!
-//! Such a loss is no violation. So the verdicts of these runs count for nothing.
+//! Such a loss counts only if the user sets a limit for outages. The verdicts of these runs count for nothing.
 
 use std::time::Duration;
 
 use fencepost_faults::{Action, Fault, Groups};
+use fencepost_product::Row;
 use fencepost_search::{Tally, fault, narrow, tolerance};
 use serde::Serialize;
 
+use super::case::Case;
 use super::probe::{Moment, Probe};
 use super::runner::Runner;
-use super::times::{self, behaviour, holding, last_until, millis, pace};
-use crate::judge::{Hold, HoldEnd, holds};
+use super::times::{self, about, behaviour, holding, last_until, millis, pace};
+use crate::judge::{Hold, HoldEnd, Level, ViolationKind, holds};
 use crate::owners::{End, Grant, Owners};
 use crate::scenario::{Backend, Outcome, Scenario};
 use crate::world::history::History;
+
+/// The cases that a limit for outages adds.
+pub const ROWS: [Row; 2] = [
+    Row::named(LostLock::NAME, "an outage of all servers"),
+    Row::named(LostLock::OF_ONE_SERVER, "the loss of one server"),
+];
 
 /// The search tries no shorter outage, since it is not more exact than that.
 const SHORTEST: Duration = Duration::from_millis(10);
@@ -58,34 +66,122 @@ pub struct LostLock {
     pub outage: Option<Outage>,
     /// Whether the servers forget the lock at any restart. The margin is then that of [`Outage::Unreachable`].
     pub forgotten_at_restart: bool,
+    /// The same for any one of several servers.
+    #[serde(rename = "lost_lock_one_server", skip_serializing_if = "Option::is_none")]
+    pub(super) one_server: Option<OneServer>,
     #[serde(skip)]
     pub(super) run: Option<Box<Scenario>>,
+    /// The run in which the servers forget the lock.
+    #[serde(skip)]
+    restart: Option<Box<Scenario>>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct OneServer {
+    /// `None` if the holder has kept its lock in all runs.
+    pub lost_lock_ms: Option<u64>,
+    /// Zero if it was not judged.
+    pub tried_up_to_ms: u64,
+    #[serde(skip)]
+    pub run: Option<Box<Scenario>>,
 }
 
 impl LostLock {
     /// The name in tables and for `--run`.
     pub(super) const NAME: &'static str = "lost-lock";
+    pub(super) const OF_ONE_SERVER: &'static str = "lost-lock-one-server";
+
+    /// Judges both margins by the user's limit.
+    pub(super) fn cases(&self, limit: Duration, hold: Duration) -> Vec<Case> {
+        let case = |row: &Row, lost: Option<u64>, tried: u64, run: &Option<Box<Scenario>>| {
+            let mut case = Case::new(row, hold);
+            match lost {
+                Some(lost) if lost <= millis(limit) => {
+                    (case.level, case.sentence.1) = (
+                        Level::of([ViolationKind::LostLock]),
+                        ViolationKind::LostLock.row().result,
+                    );
+                    case.summary =
+                        format!("{} for {} {}", row.in_words, about(lost), case.sentence.1);
+                    case.cause = Some(case.summary.clone());
+                    case.run =
+                        run.clone().map(|it| Box::new(it.but(|s| s.judges_lost_lock = true)));
+                    case
+                }
+                None if tried == 0 => case.not_judged(Some(
+                    "the check has found no outage that alone ends a hold".to_owned(),
+                )),
+                None if tried < millis(limit) => case
+                    .not_judged(Some(format!("the check tries outages of up to {}", about(tried)))),
+                _ => case,
+            }
+        };
+        let mut all = match &self.restart {
+            Some(_) => case(&ROWS[0], Some(millis(SHORTEST)), 0, &self.restart),
+            None => case(&ROWS[0], self.lost_lock_ms, 0, &self.run),
+        };
+        if self.restart.is_some() && all.level > Level::NotJudged {
+            "any restart of the servers forgets the holder's lock".clone_into(&mut all.summary);
+            all.cause = Some(all.summary.clone());
+        }
+        let one = self
+            .one_server
+            .iter()
+            .map(|it| case(&ROWS[1], it.lost_lock_ms, it.tried_up_to_ms, &it.run));
+        [all].into_iter().chain(one).collect()
+    }
 }
 
 /// Returns the margin of a lock that renews. It does not depend on the user's work, but a leader's orders take `hold`.
 pub fn lost_lock(base: &Scenario, hold: Duration, runner: &Runner<'_>) -> LostLock {
     let mut runs = Runs { runner, tally: Tally::default() };
-    search(base, hold, &mut runs).filter(|_| runs.tally.failure.is_none()).unwrap_or_default()
+    let Some(all) = search(base, hold, &mut runs).filter(|_| runs.tally.failure.is_none()) else {
+        return LostLock::default();
+    };
+    let servers: Vec<String> = base.backend.iter().flat_map(Backend::server_names).collect();
+    let mut runs = Runs { runner, tally: Tally::default() };
+    let one =
+        || of_one_server(base, hold, &servers, &mut runs).filter(|_| runs.tally.failure.is_none());
+    LostLock { one_server: (servers.len() > 1).then(one).map(Option::unwrap_or_default), ..all }
+}
+
+fn of_one_server(
+    base: &Scenario,
+    hold: Duration,
+    servers: &[String],
+    runner: &mut Runs<'_>,
+) -> Option<OneServer> {
+    let (mut least, mut longest) = (None::<Loss>, Duration::ZERO);
+    for seed in 0..RESTART_SEEDS {
+        if runner.tally.events > RESTART_EVENTS
+            || least.as_ref().is_some_and(|it| it.size == SHORTEST)
+        {
+            break;
+        }
+        let mut holder = Holder::of(base, hold, seed, runner)?;
+        longest = holder.longest();
+        for server in servers {
+            holder.only = Some(server.clone());
+            least = holder.loss(Outage::Down, SHORTEST, runner).or(least);
+            for outage in [Outage::Down, Outage::Unreachable] {
+                holder.lower(outage, &mut least, runner);
+            }
+        }
+    }
+    least.as_ref().is_none_or(|it| it.needs_outage(runner)).then(|| OneServer {
+        lost_lock_ms: least.as_ref().map(|it| millis(it.size)),
+        tried_up_to_ms: millis(longest),
+        run: least.map(|it| Box::new(it.run)),
+    })
 }
 
 fn search(base: &Scenario, hold: Duration, runner: &mut Runs<'_>) -> Option<LostLock> {
-    let lease = base.granted_lease().map_or(Some(USUAL_LEASE), |_| times::lease_in_reach(base))?;
-    let hold = if base.lock.is_role() { hold } else { lease + lease / 4 };
-    let holder = |seed, runner: &mut Runs<'_>| {
-        let probe = Probe::new(base, hold, seed, runner.runner)?;
-        runner.tally.events += probe.events;
-        Holder::new(probe, lease, seed)
-    };
+    let holder = |seed, runner: &mut Runs<'_>| Holder::of(base, hold, seed, runner);
     let first = holder(0, runner)?;
     // A forgotten lock is lost however long the lease is. As a margin, that would hide what a longer lease does.
-    let restart = first.loss(Outage::Down, SHORTEST, runner);
-    let forgotten_at_restart = restart.as_ref().is_some_and(|it| it.is_forgotten);
-    let mut least = restart.filter(|_| !forgotten_at_restart);
+    let mut least = first.loss(Outage::Down, SHORTEST, runner);
+    let restart = least.take_if(|it| it.is_forgotten).map(|it| Box::new(it.run));
+    let forgotten_at_restart = restart.is_some();
     let outages = &[Outage::Unreachable, Outage::Down][..if forgotten_at_restart { 1 } else { 2 }];
     outages.iter().for_each(|outage| first.lower(*outage, &mut least, runner));
     for seed in (1..MOST_SEEDS).filter(|_| first.probe.rival_waits) {
@@ -103,15 +199,13 @@ fn search(base: &Scenario, hold: Duration, runner: &mut Runs<'_>) -> Option<Lost
         let Some(other) = holder(seed, runner) else { continue };
         other.lower(Outage::Down, &mut least, runner);
     }
-    // A hold that ends without the outage too says nothing about the outage.
-    let least = least.filter(|it| {
-        let calm = it.run.clone().but(|s| s.faults.clear());
-        runner.run(&calm).is_some_and(|calm| ended(&it.run, &calm.run.history).is_none())
-    });
+    let least = least.filter(|it| it.needs_outage(runner));
     Some(LostLock {
         lost_lock_ms: least.as_ref().map(|it| millis(it.size)),
         outage: least.as_ref().map(|it| it.outage),
         forgotten_at_restart,
+        one_server: None,
+        restart,
         run: least.map(|it| Box::new(it.run)),
     })
 }
@@ -141,31 +235,50 @@ struct Loss {
     run: Scenario,
 }
 
+impl Loss {
+    /// A hold that ends without the outage too says nothing about the outage.
+    fn needs_outage(&self, runner: &mut Runs<'_>) -> bool {
+        let calm = self.run.clone().but(|s| s.faults.clear());
+        runner.run(&calm).is_some_and(|calm| ended(&self.run, &calm.run.history).is_none())
+    }
+}
+
 /// A holder, and the moment at which its outages begin.
 struct Holder {
     probe: Probe,
     lease: Duration,
     moment: Moment,
+    has_rivals: bool,
+    /// The server that its outages hit. `None` for all servers.
+    only: Option<String>,
 }
 
 impl Holder {
     /// `None` if the run does not show the renewals of a lease.
-    fn new(probe: Probe, lease: Duration, seed: u64) -> Option<Self> {
+    fn of(base: &Scenario, hold: Duration, seed: u64, runner: &mut Runs<'_>) -> Option<Self> {
+        let lease =
+            base.granted_lease().map_or(Some(USUAL_LEASE), |_| times::lease_in_reach(base))?;
+        let hold = if base.lock.is_role() { hold } else { lease + lease / 4 };
+        let probe = Probe::new(base, hold, seed, runner.runner)?;
+        runner.tally.events += probe.events;
         // Each renewal meets the servers' ticks and the rivals' polls at another phase.
         let other = probe.renewals.iter().cycle().nth(seed as usize).filter(|_| seed > 0);
         let at_once = Moment { at: probe.granted + probe.lead, renewed: probe.granted };
         let at_once = probe.scenario.granted_lease().is_none().then_some(at_once);
         let moment = other.copied().or_else(|| probe.latest_renewal()).or(at_once)?;
-        Some(Self { probe, lease, moment })
+        Some(Self { probe, lease, moment, has_rivals: base.shop.buyers > 1, only: None })
+    }
+
+    fn longest(&self) -> Duration {
+        2 * (self.lease + times::round(&self.probe.scenario) + SETTLED)
     }
 
     /// Looks for a shorter outage than `least`.
     fn lower(&self, outage: Outage, least: &mut Option<Loss>, runner: &mut Runs<'_>) {
-        let round = times::round(&self.probe.scenario);
         let rest = self.lease.saturating_sub(self.moment.used()) + 2 * SHORTEST;
         let sizes = match least {
             Some(least) => vec![least.size.saturating_sub(tolerance(least.size))],
-            None => vec![rest, self.lease + round + SETTLED, 2 * (self.lease + round + SETTLED)],
+            None => vec![rest, self.longest() / 2, self.longest()],
         };
         let mut loses = |size| {
             let loss = (size >= SHORTEST).then(|| self.loss(outage, size, runner)).flatten();
@@ -205,23 +318,34 @@ impl Holder {
         };
         let hold = if probe.scenario.lock.is_role() { probe.hold } else { end };
         holding(&probe.scenario, hold).but(|s| {
-            s.faults = faults(s, outage, at, size);
-            s.shop.lock_use.rivals_after = rivals.saturating_sub(s.opens_after());
+            s.faults = faults(s, outage, self.only.as_ref(), at, size);
+            s.shop.lock_use.rivals_after =
+                if self.has_rivals { rivals.saturating_sub(s.opens_after()) } else { end + ASKING };
             last_until(s, end);
             pace(s);
         })
     }
 }
 
-fn faults(scenario: &Scenario, outage: Outage, at: Duration, size: Duration) -> Vec<Fault> {
+fn faults(
+    scenario: &Scenario,
+    outage: Outage,
+    only: Option<&String>,
+    at: Duration,
+    size: Duration,
+) -> Vec<Fault> {
     let during = |action| fault(at, Some(size), action);
-    match outage {
-        Outage::Unreachable => {
+    match (outage, only.cloned()) {
+        (Outage::Unreachable, Some(server)) => {
+            vec![during(Action::Partition(Groups { one: vec![server], other: Vec::new() }))]
+        }
+        (Outage::Down, Some(node)) => vec![during(Action::Crash { node })],
+        (Outage::Unreachable, None) => {
             let stage = scenario.stage();
             let other = [stage.servers, stage.watchers].concat();
             vec![during(Action::Partition(Groups { one: stage.buyers, other }))]
         }
-        Outage::Down => {
+        (Outage::Down, None) => {
             let servers = scenario.backend.iter().flat_map(Backend::server_names);
             servers.map(|server| during(Action::Crash { node: server })).collect()
         }
@@ -260,13 +384,16 @@ fn on_servers(
     };
     let mut deaths = history.deaths().peekable();
     let (mut forgotten, mut is_asked_again) = (None, false);
-    for (id, record, note) in history.notes() {
-        while let Some((_, death)) = deaths.next_if(|(death, _)| *death < id) {
+    for next in history.notes().map(Some).chain([None]) {
+        while let Some((_, death)) =
+            deaths.next_if(|(death, _)| next.is_none_or(|it| *death < it.0))
+        {
             let was_held = is_held(&owners);
             owners.die(death.node);
             forgotten =
                 forgotten.or_else(|| (was_held && !is_held(&owners)).then(|| death.at.elapsed()));
         }
+        let Some((id, record, note)) = next else { break };
         owners.follow(id, record, note);
         // A server that starts notes the locks that it still has, without a request.
         if forgotten.is_some() && !is_asked_again && is_held(&owners) {

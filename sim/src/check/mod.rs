@@ -23,6 +23,7 @@ mod assume;
 mod case;
 mod catalogue;
 mod cause;
+mod choice;
 mod cure;
 mod findings;
 mod groups;
@@ -33,6 +34,7 @@ mod probe;
 mod question;
 mod random;
 mod rates;
+mod recommend;
 mod report;
 mod rest;
 mod runner;
@@ -44,6 +46,7 @@ use std::num::NonZeroUsize;
 use std::ops::{ControlFlow, Range};
 use std::time::Duration;
 
+use fencepost_product::Warning;
 use fencepost_search::Depth;
 use rayon::ThreadPool;
 use rayon::prelude::*;
@@ -52,6 +55,8 @@ pub use self::assume::Assumed;
 pub use self::case::Case;
 pub use self::catalogue::drivers::Driver;
 pub use self::catalogue::{KnownLock, UnknownLock, known_locks};
+#[doc(hidden)]
+pub use self::choice::Choice;
 use self::cure::{Cure, cures};
 use self::findings::{Findings, Search};
 pub use self::lost_lock::{LostLock, Outage};
@@ -60,13 +65,17 @@ pub use self::question::{NoQuestion, Question};
 pub use self::random::{RandomRun, RandomRuns};
 use self::rates::measure;
 pub use self::rates::{Trouble, TroubleReport, Worst};
+pub use self::recommend::Recommendation;
 pub use self::report::{Base, CheckReport, Cost, CureReport, GroupReport, LockReport, Tried};
 use self::runner::{Watch, pool, threads};
 #[cfg(test)]
 use self::show::questions;
 pub use self::show::{Overview, TextOptions, cures_text, overview, page, text};
 #[doc(hidden)]
-pub use self::show::{PAGE_STYLE, head_text, page_body};
+pub use self::show::{
+    PAGE_STYLE, advice_text, brief_text, choice_body, choice_page, choice_text, head_text,
+    page_body,
+};
 use self::times::millis;
 use crate::compare::{crash_cost, load_cost};
 use crate::hunt::{HuntError, HuntReport, Series};
@@ -83,6 +92,7 @@ pub struct Check {
     seeds: Option<Range<u64>>,
     jobs: Option<NonZeroUsize>,
     has_rates: bool,
+    accepted: Level,
 }
 
 /// The reasons why a check has no answer.
@@ -102,7 +112,14 @@ pub type Progress<'p> = &'p mut dyn FnMut(&HuntReport) -> ControlFlow<()>;
 impl Check {
     /// Prepares a check with the usual number of seeds.
     pub fn new(question: Question) -> Self {
-        Self { question, assumed: Assumed::default(), seeds: None, jobs: None, has_rates: true }
+        Self {
+            question,
+            assumed: Assumed::default(),
+            seeds: None,
+            jobs: None,
+            has_rates: true,
+            accepted: Level::Holds,
+        }
     }
 
     /// Draws the random faults under these seeds.
@@ -123,6 +140,12 @@ impl Check {
         self
     }
 
+    /// Lets a lock pass that overlaps and loses no data. The recommendation aims at that level.
+    pub const fn accept_overlaps(mut self, is_accepted: bool) -> Self {
+        self.accepted = if is_accepted { Level::Overlaps } else { Level::Holds };
+        self
+    }
+
     /// Sets whether the check also counts rates under each kind of trouble. It does by default, and that takes
     /// most of its time.
     pub const fn rates(mut self, has_rates: bool) -> Self {
@@ -137,13 +160,16 @@ impl Check {
         let scenario = &self.question.scenario;
         let troubles = Trouble::ALL.iter().filter(|trouble| trouble.apply(scenario).is_some());
         let runs = |kinds: usize| seeds.saturating_mul(kinds as u64);
-        (runs(troubles.count()), runs(cures(&self.question).len()))
+        (runs(troubles.count()), runs(cures(&self.question, &self.assumed).len()))
     }
 
     /// Returns each change that the check tries, with its code.
     #[doc(hidden)]
     pub fn cure_codes(&self) -> Vec<(String, String)> {
-        cures(&self.question).into_iter().map(|cure| (cure.change, cure.code)).collect()
+        cures(&self.question, &self.assumed)
+            .into_iter()
+            .map(|cure| (cure.change, cure.code))
+            .collect()
     }
 
     /// Runs the whole check.
@@ -202,7 +228,7 @@ impl Check {
         }
         let worst = rates::worst(&troubles, scenario)?;
         let mut report = CheckReport { worst, troubles, ..self.report(found, level) };
-        report.groups = groups::of(&report, &self.assumed);
+        report.groups = groups::of(&report);
         Ok(report)
     }
 
@@ -213,7 +239,10 @@ impl Check {
     fn report(&self, found: Findings, level: Level) -> CheckReport {
         let scenario = &self.question.scenario;
         let unused = self.question.has_faults.then(|| {
-            "faults: the check tries its own, and not those of the file; --assume sets their limits".to_owned()
+            Warning::new(
+                "faults",
+                "the check tries its own, and not those of the file; --assume sets their limits",
+            )
         });
         CheckReport {
             lock: self.lock(&found),
@@ -226,10 +255,18 @@ impl Check {
             lost_lock: found.lost_lock,
             cases: found.cases,
             random: found.random,
-            warnings: [warnings(scenario), self.question.warnings(), unused.into_iter().collect()]
-                .concat(),
-            has_limits: self.assumed != Assumed::default(),
+            warnings: warnings(scenario)
+                .iter()
+                .chain(&self.question.warnings)
+                .chain(&unused)
+                .map(Warning::to_string)
+                .collect(),
+            assumed: self.assumed.clone(),
+            accepted: self.accepted,
+            recommendation: None,
+            is_advised: false,
             hints: found.hints,
+            failing: found.failing,
             failure: found.failure,
             worst: None,
             troubles: Vec::new(),
@@ -239,6 +276,27 @@ impl Check {
             seeds: self.rate_seeds(),
             elapsed_ms: 0,
         }
+    }
+
+    /// Adds the recommendation and the costs to a report. [`Check::run`] leaves the recommendation out, because it takes a
+    /// second whole search.
+    ///
+    /// # Errors
+    ///
+    /// The same as those of [`Check::troubles`].
+    pub fn recommend(
+        &self,
+        report: &mut CheckReport,
+        progress: Progress<'_>,
+    ) -> Result<(), CheckError> {
+        let (pool, scenario) = (pool(self.jobs)?, &self.question.scenario);
+        if report.level > self.accepted.max(Level::NotJudged) {
+            report.recommendation =
+                Watch::over(&pool, scenario, progress, |watch| self.recommendation(report, watch))?;
+            report.is_advised = true;
+        }
+        report.cost.get_or_insert_with(|| self.cost(scenario, &pool));
+        Ok(())
     }
 
     /// Adds the effect and the cost of each change to a report. The library's own fixes come first.
@@ -254,7 +312,7 @@ impl Check {
         let (pool, scenario) = (pool(self.jobs)?, &self.question.scenario);
         // A lock that holds needs no cure. The rates have one line for each change in any case.
         let is_wanted = self.has_rates || report.level != Level::Holds;
-        let cures = if is_wanted { cures(&self.question) } else { Vec::new() };
+        let cures = if is_wanted { cures(&self.question, &self.assumed) } else { Vec::new() };
         let all = |watch: &Watch| {
             let of = |cure: &Cure| {
                 let mut search = self.search(&cure.question, Depth::Short, watch);
@@ -266,7 +324,7 @@ impl Check {
         let all: Vec<Findings> = Watch::over(&pool, scenario, progress, all)?;
         let mut series = Series::new(self.rate_seeds(), Some(threads(self.jobs)), progress);
         let mut ranked = Vec::new();
-        for (Cure { change, is_own, settings, catch, code, question }, found) in
+        for (Cure { change, is_own, settings, catch, code, question, .. }, found) in
             cures.into_iter().zip(all)
         {
             let mixed = if self.has_rates {
@@ -342,20 +400,21 @@ impl Check {
             hold_ms: found.holds.first().copied().map_or(0, millis),
             is_role: scenario.lock.is_role(),
             run_version: self.question.run_version().map(str::to_owned),
+            partly_run: known.and_then(|lock| lock.partly_run.clone()),
             differs: self.question.differences(),
         }
     }
 }
 
 /// Returns the settings that have no effect in a check.
-fn warnings(scenario: &Scenario) -> Vec<String> {
-    let mut warnings = scenario.misplaced_settings();
+fn warnings(scenario: &Scenario) -> Vec<Warning> {
+    let mut warnings = scenario.warnings();
     // The case `eviction` sets a limit for the memory itself.
-    warnings.retain(|warning| !warning.starts_with("maxmemory_policy:"));
+    warnings.retain(|warning| warning.key != "maxmemory_policy");
     // The catalogue sets the unit for a lease that the user may add.
-    warnings.retain(|warning| warning != "lease_unit: has no effect without `lease`");
+    warnings.retain(|warning| warning.key != "lease_unit" || !scenario.lock.is_renewed());
     // And it says what Rails does with a stock that the user may move into the database.
-    warnings.retain(|warning| !warning.starts_with("reconnects:"));
+    warnings.retain(|warning| warning.key != "reconnects");
     warnings
 }
 

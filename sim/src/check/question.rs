@@ -1,16 +1,20 @@
 //! A question about a lock: the lock, its servers, and the settings that the user names.
 
 mod options;
+pub(super) mod time;
 
 use std::time::Duration;
 
 use fencepost_faults::toml::{Row, parse_duration};
+use fencepost_product::Warning;
 use toml_edit::DocumentMut;
 
 use self::options::{Change, Options};
 use super::catalogue::drivers::Driver;
 use super::catalogue::{KnownLock, UnknownLock, find};
+use super::runner::{Runner, Watch};
 use super::times::{self, LONGEST_TIME};
+use crate::catalogue::{product_of, release};
 use crate::counterfactual::{Setting, SettingError};
 use crate::scenario::{Backend, InvalidScenario, Located, Recipe, Scenario, Shop};
 use crate::writing::words::in_shell;
@@ -30,6 +34,11 @@ pub struct Question {
     has_own_work: bool,
     /// Whether the user's file has faults, which a check does not use.
     pub(super) has_faults: bool,
+    /// Whether the user has only one client. It can lose its lock, and nothing else can go wrong.
+    pub(super) is_alone: bool,
+    /// The settings that do not mean what the user may think.
+    #[doc(hidden)]
+    pub warnings: Vec<Warning>,
 }
 
 /// The inputs of a question. A cure adds settings to them.
@@ -38,6 +47,7 @@ struct Origin {
     /// The scenario before the settings.
     text: String,
     recipe: Recipe,
+    backend: Option<Backend>,
     settings: Vec<String>,
 }
 
@@ -153,7 +163,43 @@ impl Question {
         on: Option<&Backend>,
         settings: &[String],
     ) -> Result<Self, NoQuestion> {
-        let (lock, recipe, backend) = find(name, on)?;
+        Self::named([name, ""], on, settings)
+    }
+
+    /// The same as [`Question::about`] for `NAME` or `NAME@SERVERS`, with the servers as the user has typed them.
+    #[doc(hidden)]
+    pub fn typed(lock: &str, on: Option<&str>, settings: &[String]) -> Result<Self, NoQuestion> {
+        let (name, on) = lock
+            .rsplit_once('@')
+            .filter(|it| !it.0.is_empty())
+            .map_or((lock, on), |it| (it.0, Some(it.1)));
+        let servers = |on: &str| {
+            Backend::named(on).ok_or_else(|| {
+                let known: Vec<&str> = Backend::list().iter().map(Backend::as_str).collect();
+                NoQuestion::Value {
+                    setting: on.to_owned(),
+                    reason: format!(
+                        "there are no such servers; expected one of: {}",
+                        known.join(", ")
+                    ),
+                }
+            })
+        };
+        Self::named([name, on.unwrap_or_default()], on.map(servers).transpose()?.as_ref(), settings)
+    }
+
+    /// `names` are those of the lock and of the servers. Either can be that of another product, such as `mariadb`.
+    fn named(
+        names: [&str; 2],
+        on: Option<&Backend>,
+        settings: &[String],
+    ) -> Result<Self, NoQuestion> {
+        let (lock, recipe, backend) = find(names[0], on)?;
+        let usual = backend.current_version().map(product_of);
+        let mut products = names.into_iter().filter_map(|it| release(it, &backend.versions()));
+        let other = products.find(|it| Some(product_of(it.0)) != usual);
+        let version = other.map(|it| format!("version={}", it.0.as_str()));
+        let settings: &Vec<String> = &version.into_iter().chain(settings.iter().cloned()).collect();
         let title = format!("{} {} on {}", lock.library, lock.lock, backend.as_str());
         let text = format!(
             "title = {}\n\n{}\n[lock]\nrecipe = \"{}\"\n{}\n[shop]\nbuyers = {CLIENTS}\n",
@@ -162,12 +208,27 @@ impl Question {
             recipe.as_str(),
             lock.keys.trim_start(),
         );
-        let is_one = on.is_some_and(|on| on.as_str() != backend.as_str());
-        let own = is_one.then(|| "backend.servers=1".to_owned());
+        let other = on.map(Backend::as_str).filter(|on| *on != backend.as_str());
+        let own = other.filter(|_| backend.is_majority()).map(|_| "backend.servers=1".to_owned());
+        let table = other.filter(|_| own.is_none()).map(|on| {
+            Warning::new(
+                on,
+                format!(
+                    "the model is `{}`: a table on one such server, without replicas",
+                    backend.as_str()
+                ),
+            )
+        });
         let on = on.map(|on| format!(" --on {}", on.as_str())).unwrap_or_default();
         let asked = format!("{}{on}{}", lock.name, shown(settings));
         let settings = own.into_iter().chain(settings.iter().cloned()).collect();
-        Self::new(Some(lock), Origin { text, recipe, settings }, asked)
+        let mut question = Self::new(
+            Some(lock),
+            Origin { text, recipe, backend: Some(backend), settings },
+            asked,
+        )?;
+        question.warnings.extend(table);
+        Ok(question)
     }
 
     /// Asks about the lock of a scenario file. The lock, the servers, the network and the clients
@@ -180,22 +241,54 @@ impl Question {
         let file = Scenario::from_toml(name, text)?;
         let has_faults = !file.faults.is_empty();
         let as_is = without_faults(file);
-        let origin =
-            Origin { text: as_is.to_toml(), recipe: as_is.lock, settings: settings.to_vec() };
+        let origin = Origin {
+            text: as_is.to_toml(),
+            recipe: as_is.lock,
+            backend: as_is.backend,
+            settings: settings.to_vec(),
+        };
         let asked = format!("{}{}", in_shell(name), shown(settings));
         Ok(Self { has_faults, ..Self::new(None, origin, asked)? })
     }
 
     fn new(lock: Option<KnownLock>, origin: Origin, asked: String) -> Result<Self, NoQuestion> {
-        let options = Options { lock: lock.as_ref(), recipe: &origin.recipe };
-        let mut changes = Vec::new();
+        let options = Options {
+            lock: lock.as_ref(),
+            recipe: &origin.recipe,
+            backend: origin.backend.as_ref(),
+        };
+        let (mut changes, mut warnings) = (Vec::new(), Vec::new());
         for setting in &origin.settings {
-            changes.extend(options.changes(setting)?);
+            changes.extend(options.changes(setting, &mut warnings)?);
         }
+        let sets_clients = changes.iter().any(|it| it.key == "shop.buyers");
         let scenario = with_derived(&origin, lock.as_ref(), changes)?;
+        if let Some(version) = scenario.version() {
+            origin.settings.iter().try_for_each(|it| options.refuse_on(version, it))?;
+        }
         within_limits(&scenario, &origin.settings)?;
+        let is_alone = sets_clients
+            && scenario.shop.buyers == 1
+            && times::is_renewed(&busy(scenario.clone()), &Runner::new(&Watch::default(), false));
+        let permits = scenario.lock.permits();
+        if sets_clients && !is_alone && u32::from(scenario.shop.buyers) <= permits {
+            let reason = format!(
+                "the lock can fail only with {} clients or more",
+                permits.saturating_add(1)
+            );
+            return Err(NoQuestion::Value { setting: origin.settings.join(" "), reason });
+        }
         let has_own_work = scenario.shop.buyer.work != Shop::default().buyer.work;
-        Ok(Self { lock, scenario: busy(scenario), asked, origin, has_own_work, has_faults: false })
+        Ok(Self {
+            lock,
+            scenario: busy(scenario),
+            asked,
+            origin,
+            has_own_work,
+            has_faults: false,
+            is_alone,
+            warnings,
+        })
     }
 
     /// Returns the question that a user asks by adding these settings.
@@ -208,17 +301,12 @@ impl Question {
             origin = Origin {
                 text: self.scenario.to_toml(),
                 recipe: self.scenario.lock.clone(),
+                backend: self.scenario.backend.clone(),
                 settings: Vec::new(),
             };
         }
         origin.settings.extend_from_slice(more);
         again(origin)
-    }
-
-    /// Returns a warning for each option that does not mean what its name suggests.
-    pub(super) fn warnings(&self) -> Vec<String> {
-        let options = Options { lock: self.lock.as_ref(), recipe: &self.origin.recipe };
-        self.origin.settings.iter().filter_map(|setting| options.warning(setting)).collect()
     }
 
     /// Returns the longest time under the lock that the user has set.
@@ -242,7 +330,7 @@ impl Question {
 }
 
 /// The settings as arguments of a command.
-fn shown(settings: &[String]) -> String {
+pub fn shown(settings: &[String]) -> String {
     settings.iter().map(|setting| format!(" --set {}", in_shell(setting))).collect()
 }
 
@@ -275,7 +363,7 @@ fn busy(scenario: Scenario) -> Scenario {
     })
 }
 
-/// Refuses what no check can run, or what it would change in silence.
+/// Refuses what no check can run.
 fn within_limits(scenario: &Scenario, settings: &[String]) -> Result<(), NoQuestion> {
     let refused = |reason: String| {
         let setting = if settings.is_empty() { scenario.title.clone() } else { settings.join(" ") };
@@ -295,14 +383,6 @@ fn within_limits(scenario: &Scenario, settings: &[String]) -> Result<(), NoQuest
             "a check takes times of up to {} days",
             LONGEST_TIME.as_secs() / (24 * 3600)
         ));
-    }
-    let sets_clients =
-        |it: &String| it.to_lowercase().contains("clients") || it.contains("shop.buyers");
-    if u32::from(scenario.shop.buyers) <= scenario.lock.permits()
-        && settings.iter().any(sets_clients)
-    {
-        let least = scenario.lock.permits().saturating_add(1);
-        return refused(format!("the lock can fail only with {least} clients or more"));
     }
     Ok(())
 }
@@ -384,9 +464,10 @@ fn apply(text: &str, changes: &[Change]) -> Result<Scenario, NoQuestion> {
 
 /// Returns a scenario with other values of some keys.
 pub fn changed(scenario: &Scenario, settings: &[String]) -> Result<Scenario, NoQuestion> {
-    let options = Options { lock: None, recipe: &scenario.lock };
+    let options =
+        Options { lock: None, recipe: &scenario.lock, backend: scenario.backend.as_ref() };
     let changes: Result<Vec<Vec<Change>>, NoQuestion> =
-        settings.iter().map(|it| options.changes(it)).collect();
+        settings.iter().map(|it| options.changes(it, &mut Vec::new())).collect();
     apply(&scenario.to_toml(), &changes?.concat())
 }
 

@@ -114,9 +114,8 @@ pub fn random_runs(
                 fired.clone().flat_map(|it| cases_of(&it.fault, &stage)).collect();
             let is_outage =
                 rows.iter().any(|row| row.group == Group::Outages && cases.contains(&row.name));
-            let delays =
-                if known.assumed.has_no_long_delay() { Group::Everyday } else { Group::LongDelays };
-            let group = if is_outage { Group::Outages } else { delays };
+            let group =
+                if is_outage { Group::Outages } else { super::groups::delays(known.assumed) };
             let faults: Vec<String> = fired.map(|it| format!("`{}`", it.fault.action)).collect();
             let faults = if faults.is_empty() {
                 "ordinary operation".to_owned()

@@ -4,13 +4,17 @@ use std::cmp::Reverse;
 use std::ops::Range;
 
 use fencepost_faults::toml::same_name;
+use fencepost_product::Group;
 use serde::{Serialize, Serializer};
 
+use super::assume::Assumed;
 use super::case::Case;
+use super::groups;
 use super::lost_lock::LostLock;
 use super::margin::Margin;
 use super::random::RandomRuns;
 use super::rates::{MOST_FAULTS, Trouble, TroubleReport, Worst};
+use super::recommend::Recommendation;
 use crate::judge::Level;
 use crate::scenario::Scenario;
 use crate::seeds::show_range;
@@ -41,12 +45,21 @@ pub struct CheckReport {
     pub random: RandomRuns,
     /// The settings that have no effect or cannot work.
     pub warnings: Vec<String>,
-    /// Whether the user has set limits or left cases out.
     #[serde(skip)]
-    pub(super) has_limits: bool,
+    pub(super) assumed: Assumed,
+    /// The highest level that passes.
+    #[serde(skip)]
+    pub(super) accepted: Level,
+    /// `None` if the lock passes, or if no change leads to a better level.
+    pub recommendation: Option<Recommendation>,
+    /// Whether the check has looked for one.
+    #[serde(skip)]
+    pub(super) is_advised: bool,
     /// Where faults have broken the lock, for the search of its cures.
     #[serde(skip)]
     pub(super) hints: Vec<Vec<fencepost_search::Hint>>,
+    #[serde(skip)]
+    pub(super) failing: Vec<fencepost_search::Experiment>,
     /// Why a run has no verdict.
     #[serde(skip)]
     pub(super) failure: Option<String>,
@@ -127,6 +140,9 @@ pub struct LockReport {
     /// The release of the real library that has run on such servers, for a comparison with the model. `None` if the
     /// model only follows the library's source.
     pub run_version: Option<String>,
+    /// The real client that has run under some of the faults, if the library has no driver.
+    #[serde(skip)]
+    pub(super) partly_run: Option<String>,
     /// The differences between the library and the recipe.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub differs: Vec<String>,
@@ -201,16 +217,22 @@ impl CheckReport {
     /// Whether every margin and every case has a verdict. [`CheckReport::level`] hides those that have none behind a
     /// failure.
     pub fn is_all_judged(&self) -> bool {
-        let levels =
-            self.margins.iter().map(|it| it.level).chain(self.cases.iter().map(|it| it.level));
-        self.failure.is_none() && self.search.left_out.is_empty() && { levels }
-            .all(|level| level != Level::NotJudged)
+        self.failure.is_none() && is_all_judged(&self.margins, &self.cases, &self.search)
+    }
+
+    /// Whether the lock holds, or has a level that the user accepts. What was not judged could be worse than that.
+    #[doc(hidden)]
+    pub fn passes(&self) -> bool {
+        self.level == Level::Holds || self.level == self.accepted && self.is_all_judged()
     }
 
     /// Returns the run that shows a margin, a case or a find of the random faults: `pause`, `master-dies`,
     /// `random:17`. The scenario has its seed.
     pub fn run(&self, name: &str) -> Option<&Scenario> {
         let runs = self.runs();
+        let group = Group::ALL.into_iter().find(|it| same_name(name, [it.as_str()]).is_some());
+        let worst = group.and_then(|it| groups::items(self, it).into_iter().next());
+        let name = worst.as_ref().map_or(name, |it| &it.name);
         let name = same_name(name, runs.iter().map(|run| run.0.as_str()))?;
         runs.iter().find(|run| run.0 == name).map(|run| run.2)
     }
@@ -226,7 +248,8 @@ impl CheckReport {
 
     /// Returns the name of the run that shows the worst result. `None` if nothing went wrong.
     pub(super) fn worst_run(&self) -> Option<String> {
-        self.runs().into_iter().next().filter(|run| run.1 > Level::NotJudged).map(|run| run.0)
+        let mut items = Group::ALL.into_iter().flat_map(|group| groups::items(self, group));
+        items.find(|it| it.level == self.level && it.level > Level::NotJudged).map(|it| it.name)
     }
 
     /// Returns all runs with their names, the worst first.
@@ -244,10 +267,17 @@ impl CheckReport {
             self.random.found.iter().map(|it| (format!("random:{}", it.seed), it.level, &*it.run));
         let lost = self.lost_lock.iter().filter_map(|it| it.run.as_deref());
         let lost = lost.map(|run| (LostLock::NAME.to_owned(), Level::Holds, run));
-        let mut runs: Vec<_> = margins.chain(cases).chain(random).chain(lost).collect();
+        let one = self.lost_lock.iter().filter_map(|it| it.one_server.as_ref()?.run.as_deref());
+        let one = one.map(|run| (LostLock::OF_ONE_SERVER.to_owned(), Level::Holds, run));
+        let mut runs: Vec<_> = margins.chain(cases).chain(random).chain(lost).chain(one).collect();
         runs.sort_by_key(|(name, level, _)| (Reverse(*level), name != NO_FAULT.name));
         runs
     }
+}
+
+pub fn is_all_judged(margins: &[Margin], cases: &[Case], tried: &Tried) -> bool {
+    let mut levels = margins.iter().map(|it| it.level).chain(cases.iter().map(|it| it.level));
+    tried.left_out.is_empty() && levels.all(|level| level != Level::NotJudged)
 }
 
 impl Base {

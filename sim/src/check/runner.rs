@@ -64,6 +64,10 @@ pub struct Watch {
 }
 
 impl Watch {
+    pub fn is_stopped(&self) -> bool {
+        self.is_stopped.load(Ordering::Relaxed)
+    }
+
     /// Does `work` in the pool, and calls `progress` on this thread meanwhile.
     pub fn over<T: Send>(
         pool: &ThreadPool,
@@ -147,14 +151,13 @@ impl<'w> Runner<'w> {
                     next(history, now)? + Duration::from_nanos(999_999),
                 ));
             }
-            (!self.watch.is_stopped.load(Ordering::Relaxed))
-                .then(|| due.min(now + LOOK_EVERY.max(now / 8)))
+            (!self.watch.is_stopped()).then(|| due.min(now + LOOK_EVERY.max(now / 8)))
         };
         // The servers have found each other by then.
         let settled = scenario.backend.as_ref().map(Backend::settles_after).unwrap_or_default();
         let rest = (rest.0, rest.1.max(settled));
         let outcome = scenario.clone().but(|s| s.limits = limits).run_in_steps(rest, &mut step);
-        if self.watch.is_stopped.load(Ordering::Relaxed) {
+        if self.watch.is_stopped() {
             return Err(CheckError::Interrupted.to_string());
         }
         self.watch.runs.fetch_add(1, Ordering::Relaxed);

@@ -43,8 +43,8 @@ pub struct Arguments {
 pub enum Command {
     /// Answers the question "is my lock safe?" for a lock library, and measures what would help.
     ///
-    /// It finds the smallest pause, network cut, clock step and late write that break the lock, runs failures of its servers, and tries
-    /// cures. The exit code is 0 if the lock holds within the limits of --assume, or if --accept names its level. It is 1 if the lock
+    /// It finds the smallest pause, network cut, clock step and late write that break the lock, runs failures of its servers, and
+    /// recommends a change. The exit code is 0 if the lock holds within the limits of --assume, or if --accept names its level. It is 1 if the lock
     /// overlaps, gets stuck or loses data, and 4 if it was not judged.
     #[command(
         after_help = "Example: fencepost check redis-py --on sentinel --set timeout=10s --set work=2s"
@@ -102,6 +102,7 @@ pub enum Command {
     Exhaust(ExhaustArguments),
     /// Compares all locks under every kind of fault: what breaks them, and what they cost.
     ///
+    /// To choose among libraries within your own limits, use `fencepost check A B C --assume …`.
     /// The exit code is 0 whatever the tables show, and 1 if some runs failed.
     #[command(after_help = "Example: fencepost compare --rows set-nx,redlock,pg-advisory")]
     Compare(CompareArguments),

@@ -1,5 +1,7 @@
 //! `fencepost check`.
 
+mod about;
+
 use std::io::{self, Write as _};
 use std::num::NonZeroUsize;
 use std::ops::Range;
@@ -8,31 +10,35 @@ use std::time::Duration;
 
 use clap::ValueEnum;
 use fencepost::check::{
-    self, Assumed, Check, CheckError, CheckReport, KnownLock, NoQuestion, Question, TextOptions,
+    self, Assumed, Check, CheckError, CheckReport, Choice, NoQuestion, Question, TextOptions,
     Trouble, UnknownLock, known_locks,
 };
 use fencepost::judge::Level;
 use fencepost::report::html::Besides;
 use fencepost::scenario::{Backend, Scenario};
 use fencepost_faults::toml::same_name;
+use fencepost_report::writing::words::in_shell;
 use miette::{Report, miette};
 
+use self::about::{about, list};
 use super::{Ending, Failed, compare, hunt, new, output, progress, source};
 
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// The lock: a name such as redis-py or redisson, or a scenario file. Without it, the command lists all names.
-    lock: Option<PathBuf>,
+    /// The lock: a name such as redis-py or redisson, NAME@SERVERS, or a scenario file. Several locks stand side by side.
+    /// Without one, the command lists all names.
+    lock: Vec<PathBuf>,
     /// The servers that the lock runs on: a backend such as redis, sentinel, cluster or postgresql. The default are those on which most
     /// people use the lock.
-    #[arg(long, value_name = "SERVERS", value_parser = new::read_backend, requires = "lock")]
-    on: Option<Backend>,
+    #[arg(long, value_name = "SERVERS", value_parser = read_servers, requires = "lock")]
+    on: Option<String>,
     /// Sets an option of the library (timeout=10s), the whole time under the lock (work=2s), the number of clients
     /// (clients=5), or a key of a scenario file (network.latency=5ms).
     #[arg(long, value_name = "NAME=VALUE", requires = "lock")]
     set: Vec<String>,
     /// Judges the lock within your own limits: pause=4s,cut=10s,clock=1s,late-write=2s. CASE=never leaves a case out.
-    /// `everyday` judges only faults of up to 1 s, a killed client and a reset connection.
+    /// `everyday` judges only faults of up to 1 s, a killed client and a reset connection. With outage=10s, a holder has to keep its
+    /// lock while the servers are away for that long.
     #[arg(long, value_name = "FAULT=LIMIT,…", requires = "lock")]
     assume: Vec<String>,
     /// Makes the exit code 0 for this level too.
@@ -45,6 +51,9 @@ pub struct Arguments {
         conflicts_with = "run"
     )]
     accept: Option<Accepted>,
+    /// Shows the tables of all margins, cases and cures.
+    #[arg(long, requires = "lock", conflicts_with_all = ["run", "about"])]
+    full: bool,
     /// Also shows how often random faults of each kind break the lock.
     #[arg(long, requires = "lock", conflicts_with = "run")]
     rates: bool,
@@ -61,7 +70,7 @@ pub struct Arguments {
     #[arg(long, requires = "lock", conflicts_with_all = ["run", "out", "seeds", "format", "assume", "accept", "rates"])]
     about: bool,
     /// Checks all known locks on all their servers, and writes a page with the results.
-    #[arg(long, conflicts_with = "lock")]
+    #[arg(long, conflicts_with_all = ["lock", "on", "set", "assume", "accept", "full", "rates", "run", "about"])]
     all: bool,
     /// The format of the answer.
     #[arg(long, value_enum, default_value_t = CheckFormat::Text)]
@@ -110,7 +119,7 @@ impl Arguments {
     /// The command that gives the same answer.
     fn command(&self, question: &Question) -> String {
         let limits: String = self.assume.join(",").split_whitespace().collect();
-        let assume = (!limits.is_empty()).then(|| format!(" --assume {limits}"));
+        let assume = (!limits.is_empty()).then(|| format!(" --assume {}", in_shell(&limits)));
         let seeds =
             self.seeds.as_ref().map(|seeds| format!(" --seeds {}..{}", seeds.start, seeds.end));
         format!(
@@ -136,9 +145,12 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
     if arguments.all {
         return all(arguments);
     }
-    let Some(lock) = &arguments.lock else {
-        output::to_stdout(list)?;
-        return Ok(Ending::AsExpected);
+    let assumed: Assumed =
+        arguments.assume.join(",").parse().map_err(|why| miette!("--assume: {why}"))?;
+    let lock = match arguments.lock.as_slice() {
+        [] => return Ok(output::to_stdout(list).map(|()| Ending::AsExpected)?),
+        [one] => one,
+        _ => return side_by_side(arguments, &assumed),
     };
     let question = question(lock, arguments)?;
     if arguments.about {
@@ -146,8 +158,6 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
         output::to_stdout(|out| out.write_all(text.as_bytes()))?;
         return Ok(Ending::AsExpected);
     }
-    let assumed: Assumed =
-        arguments.assume.join(",").parse().map_err(|why| miette!("--assume: {why}"))?;
     let limits = assumed.limits();
     let check = prepared(arguments, Check::new(question.clone())).assume(assumed);
     if let Some(wanted) = &arguments.run {
@@ -167,6 +177,7 @@ fn answer(arguments: &Arguments, check: &Check, command: &str) -> Result<Ending,
     let print = |text: String| output::text(arguments.result_file(), &text);
 
     let is_text = arguments.format == CheckFormat::Text;
+    let is_full = arguments.full || arguments.rates || !is_text;
     let mut head = (String::new(), Ok(()));
     let found = watched(|progress, beside| {
         check.troubles_with_level(progress, &mut |early| {
@@ -179,27 +190,78 @@ fn answer(arguments: &Arguments, check: &Check, command: &str) -> Result<Ending,
     head.1?;
     let Some((mut report, elapsed)) = found else { return Ok(Ending::Interrupted) };
     if is_text {
-        let text = check::text(&report, &options);
+        let text = if is_full { check::text } else { check::brief_text }(&report, &options);
         print(text.strip_prefix(&head.0).unwrap_or(&text).to_owned())?;
     }
-    let cured = watched(|progress, _| check.add_cures(&mut report, progress))?;
+    let cured = watched(|progress, _| {
+        if is_full {
+            check.add_cures(&mut report, progress)?;
+        }
+        check.recommend(&mut report, progress)
+    })?;
     let Some(((), more)) = cured else { return Ok(Ending::Interrupted) };
     report.elapsed_ms = u64::try_from((elapsed + more).as_millis()).unwrap_or(u64::MAX);
     print(match arguments.format {
-        CheckFormat::Text => check::cures_text(&report, &options),
+        CheckFormat::Text if is_full => check::cures_text(&report, &options),
+        CheckFormat::Text => check::advice_text(&report, &options),
         CheckFormat::Html => check::page(&report),
         CheckFormat::Json => serde_json::to_string_pretty(&report).unwrap_or_default() + "\n",
     })?;
     Ok(ending(&report, arguments.accept))
 }
 
+fn side_by_side(arguments: &Arguments, assumed: &Assumed) -> Result<Ending, Failed> {
+    let of_one = [
+        ("--run", arguments.run.is_some()),
+        ("--about", arguments.about),
+        ("--full", arguments.full),
+        ("--rates", arguments.rates),
+        (
+            "--out with a scenario file",
+            arguments.out.is_some() && arguments.result_file().is_none(),
+        ),
+    ];
+    if let Some((option, _)) = of_one.into_iter().find(|it| it.1) {
+        return Err(
+            miette!("{option} takes one lock, and there are {}", arguments.lock.len()).into()
+        );
+    }
+    let questions = arguments
+        .lock
+        .iter()
+        .map(|lock| question(lock, arguments))
+        .collect::<Result<Vec<_>, _>>()?;
+    let mut checks = Vec::new();
+    for question in questions {
+        let check = prepared(arguments, Check::new(question)).assume(assumed.clone()).rates(false);
+        let found = watched(|progress, _| {
+            let mut report = check.troubles(progress)?;
+            check.recommend(&mut report, progress).map(|()| report)
+        })?;
+        let Some((mut report, elapsed)) = found else { return Ok(Ending::Interrupted) };
+        report.elapsed_ms = u64::try_from(elapsed.as_millis()).unwrap_or(u64::MAX);
+        checks.push(report);
+    }
+    let choice = Choice::new(
+        arguments.lock.iter().map(|it| it.to_string_lossy().into_owned()).collect(),
+        checks,
+    );
+    let options = TextOptions { colour: output::wants_colour(&io::stdout()), command: None };
+    let text = match arguments.format {
+        CheckFormat::Text => check::choice_text(&choice, &options),
+        CheckFormat::Html => check::choice_page(&choice),
+        CheckFormat::Json => serde_json::to_string_pretty(&choice).unwrap_or_default() + "\n",
+    };
+    output::text(arguments.result_file(), &text)?;
+    let worst = choice.checks.iter().max_by_key(|it| (!it.passes(), it.level));
+    Ok(worst.map_or(Ending::AsExpected, |it| ending(it, arguments.accept)))
+}
+
 fn ending(report: &CheckReport, accepted: Option<Accepted>) -> Ending {
     match report.level {
-        Level::Holds => Ending::AsExpected,
+        _ if report.passes() => Ending::AsExpected,
         Level::NotJudged => Ending::NotJudged,
-        // What was not judged could be worse than what the user accepts.
-        Level::Overlaps if accepted.is_some() && !report.is_all_judged() => Ending::NotJudged,
-        Level::Overlaps if accepted.is_some() => Ending::AsExpected,
+        Level::Overlaps if accepted.is_some() => Ending::NotJudged,
         _ => Ending::NotAsExpected,
     }
 }
@@ -225,26 +287,37 @@ fn prepared(arguments: &Arguments, mut check: Check) -> Check {
     if let Some(jobs) = arguments.jobs {
         check = check.jobs(jobs);
     }
-    check
+    check.accept_overlaps(arguments.accept.is_some())
 }
 
 /// A lock of the catalogue, or that of a scenario file. A path or the ending `.toml` means a file.
 fn question(lock: &Path, arguments: &Arguments) -> Result<Question, Report> {
     let name = lock.to_string_lossy();
-    let is_known =
-        || known_locks().iter().any(|lock| lock.names().any(|it| same_name(&name, [it]).is_some()));
+    if name.contains('=') && !lock.is_file() {
+        return Err(miette!(
+            "`{name}` is no lock: each setting needs its own --set, and limits need --assume"
+        ));
+    }
+    let known = Question::typed(&name, arguments.on.as_deref(), &arguments.set);
+    let is_known = || !matches!(known, Err(NoQuestion::Lock(UnknownLock::Name { .. })));
     let is_file =
         lock.is_file() || name.ends_with(".toml") || (name.contains(['/', '\\']) && !is_known());
-    let question = if is_file {
-        if let Some(on) = &arguments.on {
-            let help = format!("use `--set 'backend={{kind=\"{}\"}}'`", on.as_str());
-            return Err(miette!(help = help, "`--on` does not apply to a scenario file"));
-        }
-        let (name, text) = source::text(lock)?;
-        Question::of_file(&name, &text, &arguments.set)
-    } else {
-        Question::about(&name, arguments.on.as_ref(), &arguments.set)
-    };
+    let question =
+        if is_file {
+            if let Some(on) = &arguments.on {
+                let help = format!("use `--set 'backend={{kind=\"{on}\"}}'`");
+                return Err(miette!(help = help, "`--on` does not apply to a scenario file"));
+            }
+            let (name, text) = source::text(lock)?;
+            Question::of_file(&name, &text, &arguments.set)
+        } else {
+            if let Some(on) = arguments.on.as_ref().filter(|_| {
+                arguments.lock.iter().all(|it| it.to_string_lossy().rfind('@') > Some(0))
+            }) {
+                return Err(miette!("`--on {on}` has no effect, since `{name}` names its servers"));
+            }
+            known
+        };
     question.map_err(explain)
 }
 
@@ -255,6 +328,14 @@ fn explain(error: NoQuestion) -> Report {
         None => String::new(),
     };
     let help = match &error {
+        NoQuestion::Lock(UnknownLock::Name { name, .. }) if Backend::named(name).is_some() => {
+            let servers = Backend::named(name);
+            let mut locks: Vec<String> = known_locks().into_iter().map(|it| it.name).collect();
+            locks.retain(|lock| Question::about(lock, servers.as_ref(), &[]).is_ok());
+            locks.sort_unstable();
+            locks.dedup();
+            format!("these locks run on such servers: {}", locks.join(", "))
+        }
         NoQuestion::Lock(UnknownLock::Name { similar, .. }) => format!(
             "{}`fencepost check` lists all names. For another lock, write a scenario file: `fencepost new my-lock.toml`",
             meant(similar)
@@ -330,73 +411,23 @@ fn show_run(
 }
 
 fn all(arguments: &Arguments) -> Result<Ending, Failed> {
+    if arguments.format == CheckFormat::Html {
+        return Err(miette!("--all writes Markdown or JSON: leave out `--format html`").into());
+    }
     let prepare = |check| prepared(arguments, check).rates(arguments.format == CheckFormat::Json);
     let overview = watched(|progress, _| check::overview(prepare, progress))?;
     let Some((overview, _)) = overview else { return Ok(Ending::Interrupted) };
     let text = match arguments.format {
         CheckFormat::Json => serde_json::to_string_pretty(&overview).unwrap_or_default() + "\n",
-        CheckFormat::Text => overview.to_markdown(),
-        CheckFormat::Html => {
-            return Err(miette!("--all writes Markdown or JSON: leave out `--format html`").into());
-        }
+        _ => overview.to_markdown(),
     };
     output::text(arguments.out.as_deref(), &text)?;
     Ok(Ending::AsExpected)
 }
 
-/// Lists the known locks by language.
-fn list(out: &mut output::Out<'_>) -> io::Result<()> {
-    let mut locks = known_locks();
-    let languages: Vec<String> = locks.iter().map(|lock| lock.language.clone()).collect();
-    locks.sort_by_key(|lock| languages.iter().position(|language| *language == lock.language));
-    let width = locks.iter().map(|lock| lock.name.len()).max().unwrap_or_default();
-    let mut language = "";
-    for lock in &locks {
-        if lock.language != language {
-            writeln!(out, "{}{}", if language.is_empty() { "" } else { "\n" }, lock.language)?;
-            language = &lock.language;
-        }
-        let on = match &lock.missing {
-            Some(_) => "not modelled yet".to_owned(),
-            None => format!("on {}", lock.on.join(", ")),
-        };
-        let class = format!("{} {}, {}", lock.library, lock.version, lock.lock);
-        writeln!(out, "  {:<width$}  {class}; {on}", lock.name)?;
-    }
-    writeln!(out, "\nExample: fencepost check redis-py --on sentinel --set timeout=10s")
-}
-
-/// Describes the model of a lock.
-fn about(question: &Question) -> String {
-    let mut text = String::new();
-    let mut add = |title: &str, lines: &[String]| {
-        if !lines.is_empty() {
-            text += &format!("{title}\n");
-            lines.iter().for_each(|line| text += &format!("  {line}\n"));
-        }
-    };
-    if let Some(lock) = &question.lock {
-        let KnownLock { library, version, lock: class, .. } = lock;
-        let servers = question.scenario.backend.as_ref().map_or("these servers", Backend::as_str);
-        let run = match question.run_version() {
-            Some(run) => format!(
-                "The real {library} {run} was run on {servers}, and compared with the model."
-            ),
-            None => format!("No real library was run on {servers}."),
-        };
-        let evidence = [format!("Source: {}", lock.source), run];
-        add(&format!("{library} {version}, {class}"), &evidence);
-        let options = lock.options.iter().map(|(name, key)| format!("{name} sets lock.{key}"));
-        add("Options for --set", &options.collect::<Vec<_>>());
-        add("Differences between the library and the model", &question.differences());
-        add("Not verified", &lock.unverified);
-    }
-    for (change, code) in Check::new(question.clone()).cure_codes() {
-        add(&format!("Cure: {change}"), &code.lines().map(str::to_owned).collect::<Vec<_>>());
-    }
-    let scenario = question.scenario.to_toml();
-    add("The model as a scenario", &scenario.lines().map(str::to_owned).collect::<Vec<_>>());
-    text
+/// Keeps the name as it is, since `mariadb` says more than its backend.
+fn read_servers(name: &str) -> Result<String, String> {
+    new::read_backend(name).map(|_| name.to_owned())
 }
 
 /// Reads `--run`.

@@ -86,11 +86,6 @@ pub fn resume<S: Search>(
     if is_of_another_build(&blank, &earlier) {
         let cannot =
             format!("cannot resume the hunt in {folder}: another build of fencepost began it");
-        if earlier.is_complete() {
-            let help =
-                format!("the hunt is complete: `fencepost merge {folder}` prints its report");
-            return Err(miette!(help = help, "{cannot}"));
-        }
         let runs = S::RUNS;
         eprintln!(
             "another build of fencepost began this hunt: repeating its {done} {runs} to compare"
@@ -102,11 +97,17 @@ pub fn resume<S: Search>(
             return Ok(None);
         }
         if let Some(difference) = first_difference(&earlier, &again) {
-            let help = format!(
-                "`fencepost merge {folder}` prints the report so far. Finish the hunt with the build that \
+            let help = if earlier.is_complete() {
+                format!(
+                    "`fencepost merge {folder}` prints the old report. For a new one, choose another folder"
+                )
+            } else {
+                format!(
+                    "`fencepost merge {folder}` prints the report so far. Finish the hunt with the build that \
                  began it, or {}",
-                S::other_way(&earlier)
-            );
+                    S::other_way(&earlier)
+                )
+            };
             return Err(miette!(
                 help = help,
                 "{cannot}, and this build gives other runs for its {done} {runs}: {difference}"

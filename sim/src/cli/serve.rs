@@ -8,6 +8,7 @@ use std::path::PathBuf;
 
 use fencepost::scenario::{Backend, Deployment, Version};
 use fencepost::serve::{self, Listen, Serving, Settings};
+use fencepost_report::catalogue::{Fit, release};
 use miette::{IntoDiagnostic as _, Report, WrapErr as _, miette};
 use signal_hook::consts::{SIGINT, SIGTERM};
 
@@ -56,7 +57,14 @@ pub fn read_backend(name: &str) -> Result<Backend, String> {
 /// Reads the value of `--release`.
 pub fn read_release(name: &str, backend: &Backend) -> Result<Version, Report> {
     let versions = backend.versions();
-    Version::named(name).filter(|version| versions.contains(version)).ok_or_else(|| {
+    let found = release(name, &versions);
+    if let Some((model, _)) = found.filter(|it| it.1 != Fit::Same) {
+        eprintln!(
+            "warning: --release: {name} has no model, so the servers are {}",
+            model.product()
+        );
+    }
+    found.map(|it| it.0).ok_or_else(|| {
         let names: Vec<&str> = versions.iter().map(|version| version.as_str()).collect();
         let (backend, names) = (backend.as_str(), names.join(", "));
         miette!("--release: `{backend}` has no release `{name}`; expected one of: {names}")

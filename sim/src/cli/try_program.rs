@@ -18,7 +18,7 @@ use fencepost::scenario::Backend;
 use fencepost::trial::search::Scope;
 use fencepost::trial::{self, End, Repeats, Settings, Trial, TrialError, Trials, Trouble};
 use fencepost_faults::show;
-use fencepost_faults::toml::{parse_duration, same_name};
+use fencepost_faults::toml::{QuantityError, parse_duration, same_name};
 use indicatif::{ProgressBar, ProgressStyle};
 use miette::{IntoDiagnostic as _, Report, WrapErr as _, miette};
 
@@ -228,7 +228,10 @@ fn read_command(text: &str) -> Result<OsString, &'static str> {
 }
 
 fn read_time(text: &str) -> Result<Time, String> {
-    parse_duration(text).map(Time).map_err(|error| error.to_string())
+    parse_duration(text).map(Time).map_err(|error| match error {
+        QuantityError::NoUnit => format!("{error}: write {}s", text.trim()),
+        _ => error.to_string(),
+    })
 }
 
 pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
@@ -237,6 +240,12 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
     let stop = serve::stop_signal().into_diagnostic().wrap_err("cannot listen for Ctrl-C")?;
     let assumed: Assumed =
         arguments.assume.join(",").parse().map_err(|why| miette!("--assume: {why}"))?;
+    if assumed.outage.is_some() {
+        return Err(miette!(
+            "--assume: only `check` takes `outage`, since a program does not say why it stops"
+        )
+        .into());
+    }
     let limits = assumed.limits();
     if [limits.pause, limits.cut, limits.clock, limits.late_write]
         .iter()

@@ -68,7 +68,7 @@ pub fn check(
     Ok(others.runs)
 }
 
-fn not_judged(failure: impl std::fmt::Display) -> String {
+pub fn not_judged(failure: impl std::fmt::Display) -> String {
     format!("Not judged: {failure}")
 }
 

@@ -44,6 +44,9 @@ pub fn fit(document: &mut DocumentMut, before: &Scenario) -> Vec<String> {
     if !servers.as_ref().is_some_and(Backend::takes_load) && document.remove("load").is_some() {
         notes.push("The load on the lock's Redis is gone with the Redis.".to_owned());
     }
+    if before.lock.as_str() != recipe.as_str() {
+        notes.extend(drop_refused_lease(document, &recipe));
+    }
     notes.extend(fit_faults(document, before));
     notes
 }
@@ -67,6 +70,17 @@ fn lease(document: &DocumentMut, before: &Scenario, recipe: &Recipe) -> Option<I
     // The file does not write the default of the old lock.
     let is_needed = before.lock.as_str() != recipe.as_str() && old != default;
     written.or_else(|| is_needed.then(|| value(show(old))))
+}
+
+fn drop_refused_lease(document: &mut DocumentMut, recipe: &Recipe) -> Option<String> {
+    let (invalid, key) =
+        (Scenario::from_toml("", &document.to_string()).err()?, recipe.lease_key());
+    invalid.problems().iter().find(|it| it.problem.key == format!("lock.{key}"))?;
+    document.get_mut("lock")?.as_table_like_mut()?.remove(key)?;
+    Some(format!(
+        "The lease is now {}, because this lock does not take the old one.",
+        show(recipe.lease()?)
+    ))
 }
 
 fn item<'d>(document: &'d DocumentMut, section: &str, key: &str) -> Option<&'d Item> {

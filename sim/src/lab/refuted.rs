@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use fencepost_faults::{Action, Fault, FaultKind, REQUESTER, Start, Trigger};
 
+use super::cure::not_judged;
 use super::run::limited;
 use crate::judge::ViolationKind;
 use crate::lessons::{self, Lesson};
@@ -11,6 +12,9 @@ use crate::scenario::{Backend, Fencing, Scenario};
 
 /// A lock counts as stuck if a dead holder keeps it for this time.
 const STUCK_AFTER: Duration = Duration::from_secs(600);
+
+/// Random tokens are almost never in order for so many turns.
+const TURNS: u64 = 12;
 
 struct Experiment {
     lesson: &'static str,
@@ -20,7 +24,7 @@ struct Experiment {
     of: fn(&Scenario, &Scenario) -> Option<Scenario>,
 }
 
-const EXPERIMENTS: [Experiment; 4] = [
+const EXPERIMENTS: [Experiment; 6] = [
     Experiment {
         lesson: "jvm",
         what: "If each buyer has a process of its own",
@@ -32,6 +36,18 @@ const EXPERIMENTS: [Experiment; 4] = [
         what: "If the holder's machine dies",
         kind: ViolationKind::StuckLock,
         of: dead_holder,
+    },
+    Experiment {
+        lesson: "expiry",
+        what: "If a buyer's machine dies while it takes the lock",
+        kind: ViolationKind::StuckLock,
+        of: death_at_grant,
+    },
+    Experiment {
+        lesson: "paused-holder",
+        what: "Even without a fault",
+        kind: ViolationKind::TokenRegression,
+        of: many_turns,
     },
     Experiment {
         lesson: "paused-holder",
@@ -57,7 +73,7 @@ pub fn check(lesson: Option<&Lesson>, began: &Scenario, answer: &Scenario) -> Re
             continue;
         };
         let outcome = limited(&scenario).run_for_verdict(scenario.seed);
-        if outcome.map_err(|why| format!("Not judged: {why}"))?.verdict.first(kind).is_some() {
+        if outcome.map_err(not_judged)?.verdict.first(kind).is_some() {
             let result = kind.sentence(|row| row.clause);
             return Err(format!("{what}, {result}: see the lesson `{lesson}`"));
         }
@@ -82,6 +98,28 @@ fn dead_holder(began: &Scenario, answer: &Scenario) -> Option<Scenario> {
             (s.stuck_after, s.duration) = (Some(STUCK_AFTER), s.duration + STUCK_AFTER);
         })
     })
+}
+
+fn death_at_grant(began: &Scenario, answer: &Scenario) -> Option<Scenario> {
+    let lease = answer
+        .granted_lease()
+        .filter(|it| *it < STUCK_AFTER && began.lock.as_str() != answer.lock.as_str())?;
+    let event = (*answer.backend.as_ref()?.grants().first()?).to_owned();
+    let start = Start::When(Trigger { node: None, event, nth: 1, after: Duration::ZERO });
+    Some(answer.clone().but(|s| {
+        s.faults = vec![Fault {
+            start,
+            length: None,
+            action: Action::PowerLoss { node: REQUESTER.to_owned() },
+        }];
+        s.duration += 3 * lease;
+    }))
+}
+
+/// A store that checks tokens without an order refuses true holders.
+fn many_turns(_: &Scenario, answer: &Scenario) -> Option<Scenario> {
+    (answer.shop.fencing != Fencing::Off)
+        .then(|| answer.clone().but(|s| (s.faults, s.shop.stock) = (Vec::new(), TURNS)))
 }
 
 /// A time-out of the server is a lease too. One that outlasts this pause lets a dead holder block the lock.

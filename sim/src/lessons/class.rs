@@ -28,10 +28,10 @@ const WRITE: Check = Check {
 };
 
 const READ: Check = Check {
-    what: "This read checks the token and stores it. If it returns no row, the store has refused it:",
+    what: "This read stores the token, commits, and checks it. If it returns no row, the store has refused it:",
     sql: "UPDATE stock SET token = :token\n\
-          WHERE item = :item AND token <= :token\n\
-          RETURNING pieces;",
+          WHERE item = :item AND token < :token; COMMIT;\n\
+          SELECT pieces FROM stock WHERE item = :item AND token = :token;",
 };
 
 /// Returns the lessons of the class, in order.

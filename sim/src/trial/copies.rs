@@ -197,13 +197,18 @@ pub fn readable(line: &str) -> String {
     plain.chars().filter(|c| !c.is_control() && !is_direction(c)).take(MOST_CHARACTERS).collect()
 }
 
-/// Removes each `ESC [` up to its final character. Source: ECMA-48, 5.4, control sequences.
+/// Removes the codes for a terminal. Source: ECMA-48, 5.4 for `ESC [`, and 5.6 for `ESC ]`, which xterm also ends with BEL.
 pub fn without_colours(line: &str) -> String {
-    let mut parts = line.split("\u{1b}[");
+    let mut parts = line.split('\u{1b}');
     let first = parts.next();
-    let rest = parts.map(|part| {
-        let end = part.trim_start_matches(|c| matches!(c, ' '..='?'));
-        end.strip_prefix(|c| matches!(c, '@'..='~')).unwrap_or(end)
+    let rest = parts.map(|part| match part.split_at_checked(1) {
+        Some(("[", rest)) => {
+            let end = rest.trim_start_matches(|c| matches!(c, ' '..='?'));
+            end.strip_prefix(|c| matches!(c, '@'..='~')).unwrap_or(end)
+        }
+        Some(("]", rest)) => rest.split_once('\u{7}').map_or("", |it| it.1),
+        Some(("\\", rest)) => rest,
+        _ => part,
     });
     first.into_iter().chain(rest).collect()
 }

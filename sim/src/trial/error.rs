@@ -23,7 +23,7 @@ pub enum TrialError {
     )]
     Unfit { trouble: Trouble, backend: &'static str },
     /// The program cannot be started.
-    #[error("cannot start `{program}`: {error}")]
+    #[error("cannot start `{program}`: {error}{}", if program.contains(' ') { ". Quotes make a command one word: leave them out" } else { "" })]
     Start { program: String, error: io::Error },
     /// The command of `--setup` has failed, or that of `--verify` gave no answer.
     #[error("the command of `--{option}` {problem}")]

@@ -100,7 +100,7 @@ mod tests {
             (r#"{"fencepost":"released"}"#, Belief::Released),
             (r#"{"msg":"\u001b[32mfencepost:\u001b[0m lost\n"}"#, Belief::Lost),
             (
-                "\u{1b}[1;32mfencepost:\u{1b}[0m acquired \u{1b}[36mtoken\u{1b}[0m=\u{1b}[35m3\u{1b}[0m",
+                "\u{1b}]0;title\u{7}\u{1b}[1;32mfencepost:\u{1b}]8;;link\u{1b}\\\u{1b}[0m acquired \u{1b}[36mtoken\u{1b}[0m=\u{1b}[35m3\u{1b}[0m",
                 acquired(Some(3)),
             ),
             ("größe İ fencepost:acquired.", acquired(None)),

@@ -287,6 +287,6 @@ fn never_released(trial: &Trial) -> Vec<Hold> {
 pub fn ending(copy: &CopyReport) -> String {
     match &copy.ended {
         Some(status) => format!("{} ended with {status}", copy.name),
-        None => format!("{} ran to the end", copy.name),
+        None => format!("{} was still running", copy.name),
     }
 }

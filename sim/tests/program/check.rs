@@ -22,7 +22,21 @@ fn the_run_behind_a_case_is_a_file_that_fails_in_the_same_way() {
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_exit_code_follows_the_level_that_the_user_accepts() {
     let code = |more: &[&str]| {
-        fencepost(&[&["check", "curator", "--set", "work=1s"], more].concat()).status.code()
+        fencepost(
+            &[
+                &[
+                    "check",
+                    "redis-py",
+                    "--set=timeout=3",
+                    "--set=work=1s",
+                    "--set=persistence=aof-always",
+                ],
+                more,
+            ]
+            .concat(),
+        )
+        .status
+        .code()
     };
     let fenced = "--set=shop.fencing=reads-and-writes";
     assert_eq!(code(&["--accept", "overlaps"]), Some(1));
@@ -69,9 +83,30 @@ fn json_has_the_new_keys_beside_the_released_ones_and_the_page_has_bars() {
         &[&ask[..], &["--assume", "pause=4s", "--format", "html", "--out", path(&file)]].concat(),
     );
     let page = fs::read_to_string(file).unwrap();
-    // The bars go to five fourths of the lease.
+    // The bars go to 20 s.
     assert!(
-        page.contains(r#"class="lease" x1="80%""#) && page.contains(r#"class="limit" x1="32%""#),
+        page.contains(r#"class="lease" x1="50%""#) && page.contains(r#"class="limit" x1="20%""#),
         "{page}"
     );
+}
+
+#[test]
+fn options_that_would_do_nothing_are_refused() {
+    for (asked, why) in [
+        ("check --all --assume pause=5s", "--assume"),
+        ("check --all --set work=1s", "--set"),
+        ("check --all --format html", "Markdown or JSON"),
+        ("check redisson curator --run pause", "takes one lock"),
+        ("check redisson@sentinel --on cluster", "no effect"),
+        ("check redis-py --set timeout=10 work=2s", "its own --set"),
+        ("check postgres", "django-pglock"),
+        ("try --assume outage=5s -- true", "only `check`"),
+    ] {
+        let refused = fencepost(&asked.split(' ').collect::<Vec<_>>());
+        assert!(
+            refused.status.code() == Some(2) && stderr(&refused).contains(why),
+            "{asked}: {}",
+            stderr(&refused)
+        );
+    }
 }

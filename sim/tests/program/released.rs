@@ -126,6 +126,13 @@ fn a_half_done_hunt_with_the_same_runs_is_resumed_and_ends_like_an_undivided_one
         assert!(said.contains(&format!("resuming: {done} of 120")), "{name}: {said}");
         assert_eq!(report(&half_done), report(&whole), "{name}");
     }
+    // The same goes for a hunt that another build has finished.
+    let finished = report(&whole);
+    let older = finished.replace("\"build\": \"", "\"build\": \"old ");
+    assert_ne!(older, finished);
+    fs::write(whole.join("report.json"), older).expect("a report");
+    assert!(stderr(&resume(&whole, "0..120")).contains("resuming: 120 of 120"));
+    assert_eq!(report(&whole), finished);
 }
 
 #[test]

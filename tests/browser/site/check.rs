@@ -38,9 +38,12 @@ fn a_user_sets_lease_and_work_and_opens_the_run_behind_a_margin() {
     browser.until(DONE);
     let asked = "#redis-py&on=redis&lease=10s&work=2s&set=clients=3&set=network.latency+=+1ms";
     assert_eq!(address(&browser), asked);
-    assert!(verdict(&browser).starts_with("Not safe: a process pause of 8 s"));
+    assert!(verdict(&browser).starts_with("Not safe"));
     let answer = text(&browser, "#answer");
-    assert!(answer.contains("What would help"), "{answer}");
+    assert!(
+        answer.contains("a process pause of 8 s") && answer.contains("Change: store checks"),
+        "{answer}"
+    );
     assert!(answer.contains(
         "fencepost check redis-py --on redis --set lease=10s --set work=2s --set clients=3"
     ));
@@ -54,6 +57,16 @@ fn a_user_sets_lease_and_work_and_opens_the_run_behind_a_margin() {
     browser.until(DONE);
     assert_eq!(text(&browser, "#answer"), answer);
     assert_eq!(browser.run("return document.forms.question.elements.work.value"), "2s");
+    browser.until("document.querySelector('.failure img').naturalWidth > 0");
+    assert_no_errors(&browser);
+}
+
+#[test]
+#[ignore = "needs the site, chromium and chromedriver"]
+fn the_form_chooses_among_several_locks_within_limits() {
+    let (site, browser) = (Site::serve("several"), Browser::start(DESK));
+    site.open(&browser, "check.html#none&work=1s&assume=everyday&beside=set-nx@redis");
+    assert!(verdict(&browser).starts_with("Take set-nx@redis. As it is, it holds."));
     assert_no_errors(&browser);
 }
 
@@ -89,7 +102,7 @@ fn no_answer_stays_beside_another_question() {
         (format!("{safe}&leas=1s"), "It accepts: on=…"),
         (format!("{safe}&lease=1s"), "lease= twice"),
         (format!("{safe}&set=timeout=60"), "sets the lease or the work again"),
-        (format!("{safe}&on=oracle"), "no servers `oracle`"),
+        (format!("{safe}&on=oracle"), "`oracle`: there are no such servers"),
         (format!("{safe}%2"), "cut or damaged"),
         ("#no-such-lock".to_owned(), "no-such-lock"),
     ];
@@ -108,7 +121,7 @@ fn a_newer_question_replaces_one_that_never_ends() {
     let endless = "const answer = onmessage;
                    onmessage = (event) => { while (event.data.request.includes('redisson')); answer(event); };";
     std::fs::write(site.file("worker.js"), worker + endless).expect("a file");
-    site.open(&browser, "check.html");
+    site.open(&browser, &format!("check.html#redis-py&lease=15s&work=2s&{LIMITS}"));
     browser.until(DONE);
     enter(&browser, "lock", "redisson", true);
     assert_eq!(

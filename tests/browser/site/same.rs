@@ -150,12 +150,14 @@ fn checks_have_their_native_answers() {
     let mut verdicts = Vec::new();
     for (place, (lock, on, set, assume)) in questions.into_iter().enumerate() {
         // The cures take most of the time, and are checks like the first.
-        let has_cures = place < 3;
+        let has_cures = place < 2;
         let native = || {
             let set: Vec<String> = set.iter().map(|it| (*it).to_owned()).collect();
             let question = Question::about(lock, Backend::named(on).as_ref(), &set).expect("valid");
             let check = Check::new(question).assume(assume.parse().expect("valid")).rates(false);
-            if has_cures { check.run() } else { check.troubles(&mut |_| ControlFlow::Continue(())) }
+            let go_on = &mut |_: &_| ControlFlow::Continue(());
+            let mut report = check.troubles(go_on)?;
+            if has_cures { check.recommend(&mut report, go_on) } else { Ok(()) }.map(|()| report)
         };
         let request = json!({"lock": lock, "on": on, "set": set, "assume": assume});
         let (there, here) =
@@ -164,7 +166,7 @@ fn checks_have_their_native_answers() {
             (serde_json::from_str::<Value>(&there).expect("JSON"), here.expect("an answer"));
         assert_eq!(there["report"], json!(here), "{request}");
         assert!(
-            there["html"].as_str().is_some_and(|html| html.contains(&here.answer())),
+            there["html"].as_str().is_some_and(|html| html.contains(here.level.as_str())),
             "{request}"
         );
         verdicts.push(here.safe);

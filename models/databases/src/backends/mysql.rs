@@ -6,7 +6,7 @@ use fencepost_core::machine::NodeId;
 use fencepost_core::note::Name;
 use fencepost_faults::toml::{Keys, OneOf, Switch, Time, Unit};
 use fencepost_product::keys::{SECOND, ZERO};
-use fencepost_product::{Behaviour, Count, Servers, Setup, System, next_nodes, numbered};
+use fencepost_product::{Behaviour, Count, Servers, Setup, System, Warning, next_nodes, numbered};
 use fencepost_world::{Keepalive, World};
 
 use super::postgresql::{POOLER_PLACE, STUCK_AFTER};
@@ -112,12 +112,16 @@ impl MySql {
 }
 
 /// Source: `QueuePool` of SQLAlchemy 2.1, which keeps its connections for ever.
-const POOL: PoolerSettings = PoolerSettings {
+pub(super) const POOL: PoolerSettings = PoolerSettings {
     pool_size: 5,
     query_wait_timeout: Duration::from_secs(30),
     server_idle_timeout: YEAR,
     server_lifetime: YEAR,
 };
+
+pub(super) const BORROWS: &str =
+    "whether each statement borrows a connection from a pool that all clients share";
+pub(super) const LENT: &str = "the pool lends the connection that has the lock to a second client";
 
 /// The backend `mysql`.
 pub struct Database;
@@ -147,13 +151,12 @@ impl System for Database {
     const CURRENT: Option<&'static str> = Some(Release::MySql9.as_str());
 
     fn behaviour(it: &MySql) -> Behaviour {
-        const SHARED: &str = "the pool lends the connection that has the lock to a second client";
         const APART: &str = "each node of a Galera cluster grants the lock by itself";
         Behaviour {
             idle_timeout: Some(it.wait_timeout),
             causes: match it.spreads_clients() && it.galera_nodes > 1 {
                 true => &[("granted", APART)],
-                false => &[(event::SESSION_SHARED, SHARED)],
+                false => &[(event::SESSION_SHARED, LENT)],
             },
             ..Behaviour::default()
         }
@@ -198,9 +201,7 @@ impl System for Database {
         keys.key("galera_nodes", nodes, 0..=MOST_SERVERS, galera_nodes);
         let first = "whether each client begins with another node of the cluster, or all use the first one that answers";
         keys.key("balance", first, OneOf("way to balance", Balance::ALL), balance);
-        let borrows =
-            "whether each statement borrows a connection from a pool that all clients share";
-        keys.key("pool", borrows, Switch, pool);
+        keys.key("pool", BORROWS, Switch, pool);
     }
 
     fn counts(it: &mut MySql) -> Vec<Count<'_>> {
@@ -210,17 +211,23 @@ impl System for Database {
         }
     }
 
-    fn misplaced(it: &MySql, _: Option<&Name>) -> Vec<String> {
+    fn misplaced(it: &MySql, _: Option<&Name>) -> Vec<Warning> {
         let is_spread = it.balance == Balance::RoundRobin;
         let all = [
-            (it.is_galera() && it.replicas > 0, "replicas: has no effect beside `galera_nodes`"),
-            (!it.is_galera() && !is_spread, "balance: there are no `galera_nodes`"),
+            (
+                it.is_galera() && it.replicas > 0,
+                Warning::new("replicas", "has no effect beside `galera_nodes`"),
+            ),
+            (!it.is_galera() && !is_spread, Warning::new("balance", "there are no `galera_nodes`")),
             (
                 it.is_galera() && it.pool && is_spread,
-                "balance: a pool opens all its connections on the `first` node that answers",
+                Warning::new(
+                    "balance",
+                    "a pool opens all its connections on the `first` node that answers",
+                ),
             ),
         ];
-        all.into_iter().filter(|(is_so, _)| *is_so).map(|(_, text)| text.to_owned()).collect()
+        all.into_iter().filter(|(is_so, _)| *is_so).map(|(_, text)| text).collect()
     }
 
     fn add(it: &MySql, setup: Setup<'_>, world: &mut World) -> Option<Servers> {

@@ -4,11 +4,12 @@ use std::time::Duration;
 
 use fencepost_core::machine::NodeId;
 use fencepost_core::note::Name;
-use fencepost_faults::toml::{Keys, OneOf, Time, Unit};
+use fencepost_faults::toml::{Keys, OneOf, Switch, Time, Unit};
 use fencepost_product::keys::{MILLISECOND, SECOND, ZERO};
-use fencepost_product::{Behaviour, Count, Servers, Setup, System, next_nodes, numbered};
+use fencepost_product::{Behaviour, Count, Servers, Setup, System, Warning, next_nodes, numbered};
 use fencepost_world::{Keepalive, World};
 
+use super::mysql::{BORROWS, LENT, POOL};
 use crate::postgresql::{
     Cluster, PoolMode, Pooler, PoolerSettings, Promote, SERVER_LOGIN_RETRY, Server, ServerSettings,
     Stock, WAL_RETRIEVE_RETRY_INTERVAL,
@@ -30,11 +31,22 @@ pub struct PostgreSql {
     pub pooler_keepalive: Keepalive,
     /// `tcp_user_timeout` of the node that the clients connect to. Zero is off.
     pub user_timeout: Duration,
+    /// Whether each statement borrows a connection from a pool of the application.
+    pub has_application_pool: bool,
 }
 
 impl PostgreSql {
     /// The largest number of standbys. Source: the default of `max_wal_senders`.
     pub const MAX_REPLICAS: u16 = 10;
+
+    /// Returns the node between the clients and the servers.
+    const fn relay(&self) -> Option<(&'static str, PoolMode, PoolerSettings)> {
+        match self.pooler {
+            _ if self.has_application_pool => Some(("pool", PoolMode::Transaction, POOL)),
+            Some(mode) => Some(("pooler", mode, self.pool)),
+            None => None,
+        }
+    }
 
     /// Returns the longest timeout that the scenario sets to end the session of a silent client.
     const fn ends_sessions_after(&self) -> Duration {
@@ -62,15 +74,15 @@ impl PostgreSql {
     pub fn add(&self, stock: Option<Stock>, world: &mut World) -> Vec<NodeId> {
         let names = Database::servers(self);
         let mut nodes = next_nodes(world, names.len() as u16);
-        let pooler = self.pooler.map(|mode| (nodes.remove(POOLER_PLACE), mode));
+        let pooler = self.relay().map(|relay| (nodes.remove(POOLER_PLACE), relay));
         let cluster = Cluster::new(&nodes, self.server, stock);
         let (mut keepalive, mut pooler_keepalive) = (self.keepalive, self.pooler_keepalive);
         let for_clients = if pooler.is_some() { &mut pooler_keepalive } else { &mut keepalive };
         for_clients.user_timeout = self.user_timeout;
         for name in names {
             let node = world.next_node();
-            if let Some((_, mode)) = pooler.filter(|(pooler, _)| *pooler == node) {
-                let (settings, nodes) = (self.pool, nodes.clone());
+            if let Some((_, (_, mode, settings))) = pooler.filter(|(pooler, _)| *pooler == node) {
+                let nodes = nodes.clone();
                 world.add_server(&name, move |_| Pooler::new(mode, settings, nodes.clone()));
                 world.set_keepalive(node, pooler_keepalive);
             } else {
@@ -113,7 +125,7 @@ impl Database {
     /// Sessions have to time out, and standbys and the pooler have to connect again.
     pub const fn recovers_after(it: &PostgreSql) -> Duration {
         let standbys = if it.replicas > 0 { WAL_RETRIEVE_RETRY_INTERVAL } else { ZERO };
-        let pooler = if it.pooler.is_some() { SERVER_LOGIN_RETRY } else { ZERO };
+        let pooler = if it.relay().is_some() { SERVER_LOGIN_RETRY } else { ZERO };
         it.ends_sessions_after().saturating_add(standbys).saturating_add(pooler)
     }
 }
@@ -130,7 +142,11 @@ impl System for Database {
         let idle =
             it.server.idle_session_timeout.max(it.server.idle_in_transaction_session_timeout);
         Behaviour {
-            causes: &[("session-shared", SHARED)],
+            causes: if it.has_application_pool {
+                &[("session-shared", LENT)]
+            } else {
+                &[("session-shared", SHARED)]
+            },
             idle_timeout: (!idle.is_zero()).then_some(idle),
             ..Behaviour::default()
         }
@@ -138,14 +154,14 @@ impl System for Database {
 
     fn servers(it: &PostgreSql) -> Vec<String> {
         let mut servers = numbered("postgres", it.replicas.saturating_add(1));
-        if it.pooler.is_some() {
-            servers.insert(POOLER_PLACE, "pooler".to_owned());
+        if let Some((name, ..)) = it.relay() {
+            servers.insert(POOLER_PLACE, name.to_owned());
         }
         servers
     }
 
     fn masters(it: &PostgreSql) -> usize {
-        1 + usize::from(it.pooler.is_some())
+        1 + usize::from(it.relay().is_some())
     }
 
     fn grantors(_: &PostgreSql, _: Option<&Name>) -> Vec<String> {
@@ -165,6 +181,7 @@ impl System for Database {
             pool,
             pooler_keepalive,
             user_timeout,
+            has_application_pool,
         } = it;
         let counts = || 0..=PostgreSql::MAX_REPLICAS;
         keys.key("replicas", "how many standbys there are", counts(), replicas);
@@ -192,6 +209,7 @@ impl System for Database {
         let unanswered = "how long data or probes to a client may stay without an answer; with a pooler, this is the pooler's setting; 0 is the kernel's default";
         keys.key("tcp_user_timeout", unanswered, TIMEOUT, user_timeout);
 
+        keys.key("pool", BORROWS, Switch, has_application_pool);
         let mode = "whether clients connect through PgBouncer, and in which `pool_mode`";
         keys.key("pooler", mode, OneOf("pool mode", POOLERS), pooler);
         let size = "how many sessions the pooler opens at most (`default_pool_size`)";
@@ -216,25 +234,31 @@ impl System for Database {
         vec![Count { least: it.server.synchronous_standbys, number: &mut it.replicas }]
     }
 
-    fn misplaced(it: &PostgreSql, _: Option<&Name>) -> Vec<String> {
+    fn misplaced(it: &PostgreSql, _: Option<&Name>) -> Vec<Warning> {
         let (mut misplaced, wanted) = (Vec::new(), it.server.synchronous_standbys);
         if wanted > it.replicas {
-            misplaced.push(format!(
-                "synchronous_standbys: {wanted} is more than `replicas`, so a commit waits for ever"
+            misplaced.push(Warning::new(
+                "synchronous_standbys",
+                format!("{wanted} is more than `replicas`, so a commit waits for ever"),
             ));
         }
         if it.pooler.is_none() && it.pool != PoolerSettings::default() {
             let keys = "pool_size, query_wait_timeout, server_idle_timeout, server_lifetime";
-            misplaced.push(format!("{keys}: there is no `pooler`"));
+            misplaced.push(Warning::new(keys, "there is no `pooler`"));
+        }
+        if it.pooler.is_some() && it.has_application_pool {
+            misplaced.push(Warning::new("pooler", "has no effect beside `pool`"));
         }
         let is_set = |keepalive| keepalive != Keepalive::default();
         if it.pooler.is_none() && is_set(it.pooler_keepalive) {
-            misplaced
-                .push("tcp_keepidle, tcp_keepintvl, tcp_keepcnt: there is no `pooler`".to_owned());
+            misplaced.push(Warning::new(
+                "tcp_keepidle, tcp_keepintvl, tcp_keepcnt",
+                "there is no `pooler`",
+            ));
         }
         if it.pooler.is_some() && is_set(it.keepalive) && !is_set(it.pooler_keepalive) {
             let why = "the server probes only the pooler; `tcp_keepidle` lets the pooler probe its clients";
-            misplaced.push(format!("tcp_keepalives_*: {why}"));
+            misplaced.push(Warning::new("tcp_keepalives_*", why));
         }
         misplaced
     }

@@ -7,7 +7,7 @@ use fencepost_core::process::Process;
 use fencepost_faults::show;
 use fencepost_faults::toml::{Keys, Maybe, OneOf, Switch, Table, Time};
 use fencepost_product::keys::MILLISECOND;
-use fencepost_product::{Client, Method, Servers, Topology};
+use fencepost_product::{Client, Method, Servers, Topology, Warning};
 
 use super::{LOCK_NAME, ON_ROWS, TIMEOUT, misplaced_commit, refuse};
 use crate::locks::rows::dynamodb::{DynamoDbLock, DynamoDbLockSettings, DynamoDbVersion};
@@ -70,10 +70,10 @@ impl Method for DynamoDb {
         }
     }
 
-    fn misplaced(it: &DynamoDbLockSettings, backend: Topology<'_>) -> Vec<String> {
+    fn misplaced(it: &DynamoDbLockSettings, backend: Topology<'_>) -> Vec<Warning> {
         let mut misplaced = misplaced_commit("DynamoDB", backend);
         if it.version != DynamoDbVersion::default() && !it.skip_blocking_wait {
-            misplaced.push("version: has no effect without `skip_blocking_wait`".to_owned());
+            misplaced.push(Warning::new("version", "has no effect without `skip_blocking_wait`"));
         }
         misplaced
     }

@@ -8,7 +8,7 @@ use fencepost_core::shop::leader::Term;
 use fencepost_faults::show;
 use fencepost_faults::toml::{Keys, Maybe, OneOf, Switch, Table, Time};
 use fencepost_product::keys::{MILLISECOND, SECOND, ZERO};
-use fencepost_product::{Client, Method, Servers, Topology};
+use fencepost_product::{Client, Method, Servers, Topology, Warning};
 
 use super::{LOCK_NAME, ON_ROWS, misplaced_commit, refuse};
 use crate::locks::rows::kubernetes::{KubernetesLease, KubernetesLeaseSettings, Token};
@@ -68,7 +68,7 @@ impl Method for Kubernetes {
         }
     }
 
-    fn misplaced(_: &KubernetesLeaseSettings, backend: Topology<'_>) -> Vec<String> {
+    fn misplaced(_: &KubernetesLeaseSettings, backend: Topology<'_>) -> Vec<Warning> {
         misplaced_commit("Kubernetes", backend)
     }
 

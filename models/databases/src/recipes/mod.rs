@@ -11,8 +11,8 @@ pub mod solid_queue;
 
 use fencepost_core::note::Name;
 use fencepost_faults::toml::{Table, Text};
-use fencepost_product::Topology;
 use fencepost_product::keys::{read_name, write_name};
+use fencepost_product::{Topology, Warning};
 
 use crate::rows::RowsSettings;
 
@@ -35,8 +35,11 @@ fn refuse(table: &mut Table<'_>, key: &'static str, library: &str, expected: &st
 }
 
 /// A hosted service confirms only writes that it keeps.
-fn misplaced_commit(service: &str, backend: Topology<'_>) -> Vec<String> {
+fn misplaced_commit(service: &str, backend: Topology<'_>) -> Vec<Warning> {
     let forgets =
         backend.server.downcast_ref().is_some_and(|rows: &RowsSettings| !rows.synchronous_commit);
-    Vec::from_iter(forgets.then(|| format!("synchronous_commit: {service} has no such setting")))
+    Vec::from_iter(
+        forgets
+            .then(|| Warning::new("synchronous_commit", format!("{service} has no such setting"))),
+    )
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 use fencepost_core::machine::Boot;
 use fencepost_core::process::Process;
 use fencepost_faults::toml::{Keys, Switch};
-use fencepost_product::{Client, Method, Servers, Topology};
+use fencepost_product::{Client, Method, Servers, Topology, Warning};
 
 use super::postgresql::{Advisory, stock_key, timeout_keys};
 use crate::backends::mysql::MySql;
@@ -82,10 +82,11 @@ impl Method for GetLock {
         )
     }
 
-    fn misplaced(it: &GetLockSettings, backend: Topology<'_>) -> Vec<String> {
+    fn misplaced(it: &GetLockSettings, backend: Topology<'_>) -> Vec<Warning> {
         let mut misplaced = Advisory::misplaced(&it.of_client(), backend);
         if it.counts_tokens && it.stock_in == StockIn::Database {
-            misplaced.push("counts_tokens: a stock in the database checks no tokens".to_owned());
+            misplaced
+                .push(Warning::new("counts_tokens", "a stock in the database checks no tokens"));
         }
         misplaced
     }

@@ -6,7 +6,7 @@ use fencepost_core::machine::Boot;
 use fencepost_core::process::Process;
 use fencepost_faults::toml::{Keys, Maybe, OneOf, Switch, Text, Time, Times};
 use fencepost_product::keys::{MILLISECOND, read_name, write_name};
-use fencepost_product::{Client, Method, Servers, Topology};
+use fencepost_product::{Client, Method, Servers, Topology, Warning};
 
 use crate::locks::postgresql::{PgLock, PgLockSettings, StockIn};
 use crate::postgresql::{IfTaken, LockKind, Timeouts};
@@ -89,10 +89,10 @@ impl<const IS_ROW: bool> Method for Locks<IS_ROW> {
         keys.key("name", "the name of the lock", name, &mut it.name);
     }
 
-    fn misplaced(it: &PgLockSettings, _: Topology<'_>) -> Vec<String> {
+    fn misplaced(it: &PgLockSettings, _: Topology<'_>) -> Vec<Warning> {
         let is_idle = it.reconnects && it.stock_in == StockIn::Store;
         Vec::from_iter(
-            is_idle.then(|| "reconnects: has no effect on a stock in the store".to_owned()),
+            is_idle.then(|| Warning::new("reconnects", "has no effect on a stock in the store")),
         )
     }
 

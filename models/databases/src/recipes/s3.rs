@@ -7,7 +7,7 @@ use fencepost_core::process::Process;
 use fencepost_faults::show;
 use fencepost_faults::toml::{Keys, Maybe, OneOf, Time};
 use fencepost_product::keys::{MAX_RETRIES, MILLISECOND, OrNone};
-use fencepost_product::{Client, Method, Servers, Topology};
+use fencepost_product::{Client, Method, Servers, Topology, Warning};
 
 use super::{LOCK_NAME, ON_ROWS, TIMEOUT, misplaced_commit};
 use crate::locks::rows::s3::{Release, S3Lock, S3LockSettings, Token};
@@ -54,14 +54,14 @@ impl Method for S3 {
         it.token != Token::None
     }
 
-    fn misplaced(it: &S3LockSettings, backend: Topology<'_>) -> Vec<String> {
+    fn misplaced(it: &S3LockSettings, backend: Topology<'_>) -> Vec<Warning> {
         let why = it.renew_every.and_then(|every| match it.lease() {
             None => Some("a lock without an expiry needs no renewal".to_owned()),
             Some(lease) => (every >= lease)
                 .then(|| format!("a lease of {} ends before its first renewal", show(lease))),
         });
         let mut misplaced = misplaced_commit("S3", backend);
-        misplaced.extend(why.map(|why| format!("renew_every: {why}")));
+        misplaced.extend(why.map(|why| Warning::new("renew_every", why)));
         misplaced
     }
 

@@ -7,7 +7,7 @@ use fencepost_core::process::Process;
 use fencepost_faults::show;
 use fencepost_faults::toml::{Keys, Maybe, OneOf, Time};
 use fencepost_product::keys::{MILLISECOND, ZERO};
-use fencepost_product::{Client, Method, Servers, Topology};
+use fencepost_product::{Client, Method, Servers, Topology, Warning};
 
 use super::{LOCK_NAME, ON_ROWS};
 use crate::locks::rows::solid_queue::{SolidQueue as Worker, SolidQueueSettings, Version};
@@ -66,9 +66,9 @@ impl Method for SolidQueue {
         keys.key("key", "the concurrency key of the jobs", LOCK_NAME, &mut it.key);
     }
 
-    fn misplaced(it: &SolidQueueSettings, _: Topology<'_>) -> Vec<String> {
+    fn misplaced(it: &SolidQueueSettings, _: Topology<'_>) -> Vec<Warning> {
         let dead = format!("a worker counts as dead after {}", show(it.alive_threshold));
-        let late = format!("heartbeat_interval: {dead}, before its next heartbeat");
+        let late = Warning::new("heartbeat_interval", format!("{dead}, before its next heartbeat"));
         Vec::from_iter((it.interval() >= it.alive_threshold).then_some(late))
     }
 

@@ -8,7 +8,7 @@ use fencepost_core::machine::Boot;
 use fencepost_core::process::Process;
 use fencepost_faults::toml::{Keys, OneOf, Switch, Time};
 use fencepost_product::keys::{KEY, MAX_RETRIES, MILLISECOND, ZERO};
-use fencepost_product::{Client, Method, Servers, Topology};
+use fencepost_product::{Client, Method, Servers, Topology, Warning};
 
 use super::lock::{ConsulLock, ConsulLockSettings, LOCK_RETRY_TIME, Token};
 use super::members::Members;
@@ -73,15 +73,18 @@ impl Method for ApiLock {
         keys.key("key", "the lock's key", KEY, &mut it.key);
     }
 
-    fn misplaced(it: &ConsulLockSettings, _: Topology<'_>) -> Vec<String> {
+    fn misplaced(it: &ConsulLockSettings, _: Topology<'_>) -> Vec<Warning> {
         let has_time = it.monitor_retry_time != ConsulLockSettings::default().monitor_retry_time;
         let problem = if it.on_lost == Reaction::GoesOn && (has_time || it.monitor_retries > 0) {
-            Some("monitor_retries, monitor_retry_time: a holder that goes on ignores its monitor")
+            Some(Warning::new(
+                "monitor_retries, monitor_retry_time",
+                "a holder that goes on ignores its monitor",
+            ))
         } else {
             (has_time && it.monitor_retries == 0)
-                .then_some("monitor_retry_time: `monitor_retries` is 0")
+                .then_some(Warning::new("monitor_retry_time", "`monitor_retries` is 0"))
         };
-        Vec::from_iter(problem.map(str::to_owned))
+        Vec::from_iter(problem)
     }
 
     fn start(it: &ConsulLockSettings, boot: Boot, client: &Client, servers: &Servers) -> Process {

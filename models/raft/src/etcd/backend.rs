@@ -8,7 +8,7 @@ use fencepost_core::note::Name;
 use fencepost_core::time::nanos;
 use fencepost_faults::toml::{Keys, Maybe, Time, Unit};
 use fencepost_product::keys::{MILLISECOND, SECOND};
-use fencepost_product::{Behaviour, Count, Servers, Setup, System, next_nodes, numbered};
+use fencepost_product::{Behaviour, Count, Servers, Setup, System, Warning, next_nodes, numbered};
 use fencepost_world::World;
 
 use super::client::LONGEST_BACKOFF;
@@ -122,10 +122,13 @@ impl System for Members {
     }
 
     /// Source: `Validate` in `server/embed/config.go`.
-    fn misplaced(it: &Etcd, _: Option<&Name>) -> Vec<String> {
-        let why = "election_timeout: etcd does not start with less than five heartbeat intervals";
+    fn misplaced(it: &Etcd, _: Option<&Name>) -> Vec<Warning> {
+        let why = Warning::new(
+            "election_timeout",
+            "etcd does not start with less than five heartbeat intervals",
+        );
         let is_short = it.election_timeout < it.heartbeat_interval.saturating_mul(5);
-        Vec::from_iter(is_short.then(|| why.to_owned()))
+        Vec::from_iter(is_short.then_some(why))
     }
 
     fn add(it: &Etcd, setup: Setup<'_>, world: &mut World) -> Option<Servers> {
@@ -136,6 +139,7 @@ impl System for Members {
             stock: setup.stock,
             witness: RefCell::default(),
         });
+        world.send_loss_probes();
         for name in Self::servers(it) {
             let cluster = Rc::clone(&cluster);
             world.add_server(&name, move |boot| Server::new(boot, Rc::clone(&cluster)));

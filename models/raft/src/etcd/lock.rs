@@ -43,6 +43,8 @@ pub struct EtcdLockSettings {
     pub dial_keep_alive_time: Option<Duration>,
     /// How long the client waits for the answer to a ping.
     pub dial_keep_alive_timeout: Duration,
+    /// It limits the wait for a session's first renewal.
+    pub dial_timeout: Option<Duration>,
 }
 
 impl Default for EtcdLockSettings {
@@ -55,6 +57,7 @@ impl Default for EtcdLockSettings {
             has_stock: false,
             compares_key: false,
             serializable_reads: false,
+            dial_timeout: None,
             dial_keep_alive_time: None,
             // `defaultClientKeepaliveTimeout` of grpc-go.
             dial_keep_alive_timeout: Duration::from_secs(20),
@@ -107,7 +110,8 @@ impl EtcdLock {
                     user.client.host.note(Note::LockLost { lock, hold: None, reason });
                 }
             };
-            self.session = Session::open(&self.user.client, self.user.settings.ttl, on_loss).await;
+            let EtcdLockSettings { ttl, dial_timeout, .. } = self.user.settings;
+            self.session = Session::open(&self.user.client, ttl, dial_timeout, on_loss).await;
         }
         self.session.clone()
     }

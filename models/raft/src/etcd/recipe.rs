@@ -9,7 +9,7 @@ use fencepost_core::process::{Host, Process};
 use fencepost_core::shop::leader::Term;
 use fencepost_faults::toml::{Keys, Maybe, OneOf, Switch, Text, Time, Unit};
 use fencepost_product::keys::{MILLISECOND, SECOND, read_name, write_name};
-use fencepost_product::{Client, Method, Servers, Topology};
+use fencepost_product::{Client, Method, Servers, Topology, Warning};
 
 use super::lock::{EtcdLock, EtcdLockSettings};
 use super::server::Cluster;
@@ -66,6 +66,8 @@ impl<const IS_ELECTION: bool> Method for Concurrency<IS_ELECTION> {
             "how long the client waits for the answer to a ping (`DialKeepAliveTimeout`)";
         let time = Time::from(MILLISECOND);
         keys.key("dial_keep_alive_timeout", patience, time, &mut it.dial_keep_alive_timeout);
+        let first = "`DialTimeout`: the first renewal of a session may take 1 s more; without the key, it may take 5 s";
+        keys.key("dial_timeout", first, Maybe(Time::from(MILLISECOND)), &mut it.dial_timeout);
         let name = Text {
             says: "a text in one line",
             read: |value| read_name(value, "the lock's name"),
@@ -78,25 +80,34 @@ impl<const IS_ELECTION: bool> Method for Concurrency<IS_ELECTION> {
         true
     }
 
-    fn misplaced(it: &EtcdLockSettings, _: Topology<'_>) -> Vec<String> {
+    fn misplaced(it: &EtcdLockSettings, _: Topology<'_>) -> Vec<Warning> {
         let has_patience =
             it.dial_keep_alive_timeout != EtcdLockSettings::default().dial_keep_alive_timeout;
         let all = [
-            (it.compares_key && !it.has_stock, "compares_key: needs `stock_in = \"database\"`"),
+            (
+                it.compares_key && !it.has_stock,
+                Warning::new("compares_key", "needs `stock_in = \"database\"`"),
+            ),
             (
                 it.serializable_reads && !it.has_stock,
-                "serializable_reads: needs `stock_in = \"database\"`",
+                Warning::new("serializable_reads", "needs `stock_in = \"database\"`"),
             ),
             (
                 has_patience && it.dial_keep_alive_time.is_none(),
-                "dial_keep_alive_timeout: has no effect without `dial_keep_alive_time`",
+                Warning::new(
+                    "dial_keep_alive_timeout",
+                    "has no effect without `dial_keep_alive_time`",
+                ),
             ),
             (
                 it.has_stock && format!("{}/", it.name) == ORDERS,
-                "name: the orders have this prefix too, so clients wait for them to be deleted",
+                Warning::new(
+                    "name",
+                    "the orders have this prefix too, so clients wait for them to be deleted",
+                ),
             ),
         ];
-        all.iter().filter(|(is_so, _)| *is_so).map(|(_, why)| (*why).to_owned()).collect()
+        all.into_iter().filter(|(is_so, _)| *is_so).map(|(_, why)| why).collect()
     }
 
     fn start(it: &EtcdLockSettings, boot: Boot, client: &Client, servers: &Servers) -> Process {

@@ -14,8 +14,10 @@ use super::protocol::{Change, Reply, Request};
 const SEND_LOOP: Duration = Duration::from_millis(500);
 /// The time between two looks for a lease that got no answer. Source: `deadlineLoop`.
 const DEADLINE_LOOP: Duration = Duration::from_secs(1);
-/// How long the first renewal may take. Source: `defaultTTL`.
+/// How long the first renewal may take without a `DialTimeout`. Source: `defaultTTL`.
 const FIRST_DEADLINE: Duration = Duration::from_secs(5);
+/// What it may take beyond a `DialTimeout`. Source: `NewLease`.
+const BEYOND_DIAL_TIMEOUT: Duration = Duration::from_secs(1);
 
 pub struct Session {
     client: Rc<Client>,
@@ -39,6 +41,7 @@ impl Session {
     pub async fn open(
         client: &Rc<Client>,
         ttl: Duration,
+        dial_timeout: Option<Duration>,
         on_loss: impl FnOnce() + 'static,
     ) -> Option<Rc<Self>> {
         let grant = Request::Change(Change::Grant { ttl: ttl.as_secs() });
@@ -46,8 +49,9 @@ impl Session {
         let (ttl, is_done) = (Duration::from_secs(ttl), Cell::new(false));
         let session = Rc::new(Self { client: Rc::clone(client), lease, ttl, is_done });
         let own = Rc::clone(&session);
+        let first = dial_timeout.map_or(FIRST_DEADLINE, |it| it + BEYOND_DIAL_TIMEOUT);
         client.host.spawn_daemon(async move {
-            if own.client.unless(&|| own.is_done(), own.keep_alive()).await.is_some() {
+            if own.client.unless(&|| own.is_done(), own.keep_alive(first)).await.is_some() {
                 own.end();
                 on_loss();
             }
@@ -76,10 +80,12 @@ impl Session {
 
     /// Returns when the lease is gone, or no renewal was answered for one TTL. The time counts from the last
     /// answer, so the server can revoke the lease before that.
-    async fn keep_alive(&self) {
+    async fn keep_alive(&self, first_deadline: Duration) {
         let host = &self.client.host;
         let began = host.mono();
-        let (mut stream, mut due, mut deadline) = (None, began, began + FIRST_DEADLINE);
+        // The client sets this deadline just before it starts the loop that looks at it.
+        let mut deadline = began + (first_deadline - Duration::from_nanos(1));
+        let (mut stream, mut due) = (None, began);
         loop {
             let left = next_turn(began, DEADLINE_LOOP, deadline).saturating_since(host.mono());
             if host.timeout(left, self.renew(&mut stream, due)).await != Ok(true) {

@@ -11,7 +11,9 @@ use fencepost_core::process::Process;
 use fencepost_faults::toml::{Keys, Maybe, Switch, Time};
 use fencepost_product::keys::{MILLISECOND, ZERO};
 use fencepost_product::protocol::ClientProtocol;
-use fencepost_product::{Behaviour, Count, Operator, Servers, Setup, System, next_nodes, numbered};
+use fencepost_product::{
+    Behaviour, Count, Operator, Servers, Setup, System, Warning, next_nodes, numbered,
+};
 use fencepost_world::World;
 
 use super::conf::{self, INT_MAX, redis_conf};
@@ -190,14 +192,14 @@ impl System for Cluster {
         [&mut it.replicas, &mut it.masters].map(|number| Count { least: 1, number }).into()
     }
 
-    fn misplaced(it: &RedisCluster, key: Option<&Name>) -> Vec<String> {
+    fn misplaced(it: &RedisCluster, key: Option<&Name>) -> Vec<Warning> {
         let mut misplaced = conf::misplaced(&it.redis);
         if it.moves_slot_after.is_some() && (it.masters == 1 || key.is_none()) {
             let why = match it.masters {
                 1 => "there is no other master to move the slot to",
                 _ => "the lock has no key in the cluster",
             };
-            misplaced.push(format!("moves_slot_after: {why}"));
+            misplaced.push(Warning::new("moves_slot_after", why));
         }
         misplaced
     }

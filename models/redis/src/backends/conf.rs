@@ -1,6 +1,7 @@
 //! The settings of `redis.conf` in the `[backend]` section.
 
 use fencepost_faults::toml::{Keys, Maybe, OneOf, RedisSize, Switch, Text, Value};
+use fencepost_product::Warning;
 
 use crate::model::SavePoints;
 use crate::model::server::{EventClasses, MaxmemoryPolicy, Persistence, RedisSettings};
@@ -75,14 +76,14 @@ fn read_events(value: &Value<'_>) -> Option<EventClasses> {
 }
 
 /// Returns a description of each memory setting that has no effect without a memory limit.
-pub fn misplaced(it: &RedisSettings) -> Vec<String> {
+pub fn misplaced(it: &RedisSettings) -> Vec<Warning> {
     let (none, defaults) = (it.maxmemory_bytes == 0, RedisSettings::default());
     let mut misplaced = Vec::new();
     if none && it.maxmemory_policy != defaults.maxmemory_policy {
-        misplaced.push("maxmemory_policy: has no effect without `maxmemory`".to_owned());
+        misplaced.push(Warning::new("maxmemory_policy", "has no effect without `maxmemory`"));
     }
     if none && it.maxmemory_samples != defaults.maxmemory_samples {
-        misplaced.push("maxmemory_samples: has no effect without `maxmemory`".to_owned());
+        misplaced.push(Warning::new("maxmemory_samples", "has no effect without `maxmemory`"));
     }
     misplaced
 }

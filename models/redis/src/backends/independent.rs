@@ -7,7 +7,7 @@ use fencepost_core::note::Name;
 use fencepost_faults::toml::{Keys, Time};
 use fencepost_product::keys::ZERO;
 use fencepost_product::protocol::ClientProtocol;
-use fencepost_product::{Behaviour, Count, Servers, Setup, System, numbered};
+use fencepost_product::{Behaviour, Count, Servers, Setup, System, Warning, numbered};
 use fencepost_world::World;
 
 use super::conf::{self, redis_conf};
@@ -98,7 +98,7 @@ impl System for Independent {
         vec![Count { least: 3, number: &mut it.servers }]
     }
 
-    fn misplaced(it: &RedisIndependent, _: Option<&Name>) -> Vec<String> {
+    fn misplaced(it: &RedisIndependent, _: Option<&Name>) -> Vec<Warning> {
         conf::misplaced(&it.redis)
     }
 

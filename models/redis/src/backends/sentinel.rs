@@ -10,7 +10,7 @@ use fencepost_core::note::Name;
 use fencepost_faults::toml::{Keys, Time};
 use fencepost_product::keys::MILLISECOND;
 use fencepost_product::protocol::ClientProtocol;
-use fencepost_product::{Behaviour, Count, Servers, Setup, System, numbered};
+use fencepost_product::{Behaviour, Count, Servers, Setup, System, Warning, numbered};
 use fencepost_world::World;
 
 use super::conf::{self, redis_conf};
@@ -189,7 +189,7 @@ impl System for Sentinel {
         it.quorum = it.quorum.min(u32::from(it.sentinels));
     }
 
-    fn misplaced(it: &RedisSentinel, _: Option<&Name>) -> Vec<String> {
+    fn misplaced(it: &RedisSentinel, _: Option<&Name>) -> Vec<Warning> {
         conf::misplaced(&it.redis)
     }
 

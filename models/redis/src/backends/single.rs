@@ -5,7 +5,7 @@ use std::time::Duration;
 use fencepost_core::note::Name;
 use fencepost_faults::toml::Keys;
 use fencepost_product::protocol::ClientProtocol;
-use fencepost_product::{Behaviour, Servers, Setup, System};
+use fencepost_product::{Behaviour, Servers, Setup, System, Warning};
 use fencepost_world::World;
 
 use super::conf::{self, redis_conf};
@@ -52,7 +52,7 @@ impl System for Single {
         redis_conf(keys, it);
     }
 
-    fn misplaced(it: &RedisSettings, _: Option<&Name>) -> Vec<String> {
+    fn misplaced(it: &RedisSettings, _: Option<&Name>) -> Vec<Warning> {
         conf::misplaced(it)
     }
 

@@ -8,7 +8,7 @@ use fencepost_core::process::Process;
 use fencepost_core::shop::{Schedule, Scheduler};
 use fencepost_faults::toml::{Keys, OneOf, Switch, Time, Unit};
 use fencepost_product::keys::{INSTANT, KEY, OrNone, SECOND};
-use fencepost_product::{Client, Method, Servers, Topology};
+use fencepost_product::{Client, Method, Servers, Topology, Warning};
 
 use super::set_nx::ON_ONE_KEY;
 use crate::backends::address;
@@ -70,10 +70,10 @@ impl Method for LaravelSchedule {
         keys.key("key", "the lock's key", KEY, &mut it.key);
     }
 
-    fn misplaced(it: &LaravelScheduleSettings, _: Topology<'_>) -> Vec<String> {
+    fn misplaced(it: &LaravelScheduleSettings, _: Topology<'_>) -> Vec<Warning> {
         let is_probed = it.lease().is_some() || it.probe == Probe::default();
-        let why = "probe: has no effect on a job that may overlap itself";
-        if is_probed { Vec::new() } else { vec![why.to_owned()] }
+        let why = Warning::new("probe", "has no effect on a job that may overlap itself");
+        if is_probed { Vec::new() } else { vec![why] }
     }
 
     fn start(

@@ -6,7 +6,7 @@ use fencepost_core::machine::Boot;
 use fencepost_core::process::Process;
 use fencepost_faults::toml::{Keys, Maybe, OneOf, Switch, Table, Time};
 use fencepost_product::keys::{KEY, MAX_RETRIES, MILLISECOND, ZERO};
-use fencepost_product::{Client, Method, Servers, Topology, second};
+use fencepost_product::{Client, Method, Servers, Topology, Warning, second};
 
 use super::redlock::{Redlock, check_extension};
 use super::set_nx::MILLISECONDS_OF_PX;
@@ -69,14 +69,14 @@ impl Method for NodeRedlock {
         }
     }
 
-    fn misplaced(it: &NodeRedlockSettings, _: Topology<'_>) -> Vec<String> {
+    fn misplaced(it: &NodeRedlockSettings, _: Topology<'_>) -> Vec<Warning> {
         let usual = NodeRedlockSettings::default();
         let changed = [
             ("extend_before", it.extend_before != usual.extend_before),
             ("on_lost", it.on_lost != usual.on_lost),
         ];
         let idle = changed.into_iter().filter(|(_, is_changed)| *is_changed && !it.extend);
-        idle.map(|(key, _)| format!("{key}: has no effect without `extend`")).collect()
+        idle.map(|(key, _)| Warning::new(key, "has no effect without `extend`")).collect()
     }
 
     fn start(it: &NodeRedlockSettings, boot: Boot, client: &Client, servers: &Servers) -> Process {

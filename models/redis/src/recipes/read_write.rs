@@ -7,7 +7,7 @@ use fencepost_core::note::Name;
 use fencepost_core::process::Process;
 use fencepost_core::shop::LockUse;
 use fencepost_faults::toml::Keys;
-use fencepost_product::{Client, Method, Servers, Topology};
+use fencepost_product::{Client, Method, Servers, Topology, Warning};
 
 use super::redisson::{Redisson, option_keys};
 use crate::backends::address;
@@ -55,7 +55,7 @@ impl Method for RedissonReadWrite {
         Redisson::is_renewed(it)
     }
 
-    fn misplaced(it: &RedissonSettings, backend: Topology<'_>) -> Vec<String> {
+    fn misplaced(it: &RedissonSettings, backend: Topology<'_>) -> Vec<Warning> {
         Redisson::misplaced(it, backend)
     }
 

@@ -8,7 +8,7 @@ use fencepost_core::process::Process;
 use fencepost_faults::show;
 use fencepost_faults::toml::{Keys, Maybe, OneOf, Switch, Time};
 use fencepost_product::keys::{INSTANT, KEY, MAX_RETRIES, OrNone};
-use fencepost_product::{Client, Method, Servers, Topology, second};
+use fencepost_product::{Client, Method, Servers, Topology, Warning, second};
 
 use super::redisson::MILLISECONDS_OF_PEXPIRE;
 use super::set_nx::{LEASE_OF_PX, MAX_REPLICAS, ON_ONE_KEY, misplaced, round};
@@ -79,17 +79,21 @@ impl Method for RedisPy {
         keys.key("key", "the lock's key", KEY, &mut it.key);
     }
 
-    fn misplaced(it: &RedisPySettings, backend: Topology<'_>) -> Vec<String> {
+    fn misplaced(it: &RedisPySettings, backend: Topology<'_>) -> Vec<Warning> {
         let mut misplaced = misplaced(&it.on_one_key(), backend);
         misplaced.extend(match (it.extend_every, it.lease()) {
-            (Some(_), None) => {
-                Some("extend_every: redis-py cannot extend a lock without an expiry".to_owned())
-            }
+            (Some(_), None) => Some(Warning::new(
+                "extend_every",
+                "redis-py cannot extend a lock without an expiry",
+            )),
             (Some(every), Some(lease)) => (every >= lease).then(|| {
-                format!("extend_every: a lease of {} ends before its first extension", show(lease))
+                Warning::new(
+                    "extend_every",
+                    format!("a lease of {} ends before its first extension", show(lease)),
+                )
             }),
             (None, _) => (it.extend_by.is_some() || it.replace_ttl).then(|| {
-                "extend_by, replace_ttl: have no effect without `extend_every`".to_owned()
+                Warning::new("extend_by, replace_ttl", "have no effect without `extend_every`")
             }),
         });
         misplaced

@@ -12,7 +12,7 @@ use fencepost_core::shop::LockUse;
 use fencepost_faults::show;
 use fencepost_faults::toml::{Keys, Maybe, OneOf, Switch, Time, Unit};
 use fencepost_product::keys::MAX_RETRIES;
-use fencepost_product::{Client, Method, Servers, Topology, second};
+use fencepost_product::{Client, Method, Servers, Topology, Warning, second};
 
 use crate::backends::address;
 use crate::locks::redisson::multi::{Needs, RedissonMultiLock};
@@ -96,7 +96,7 @@ impl Method for Redisson {
         it.lease.is_none()
     }
 
-    fn misplaced(it: &RedissonSettings, backend: Topology<'_>) -> Vec<String> {
+    fn misplaced(it: &RedissonSettings, backend: Topology<'_>) -> Vec<Warning> {
         misplaced(it, backend)
     }
 
@@ -156,7 +156,7 @@ impl Method for Fenced {
         it.lease.is_none()
     }
 
-    fn misplaced(it: &RedissonSettings, backend: Topology<'_>) -> Vec<String> {
+    fn misplaced(it: &RedissonSettings, backend: Topology<'_>) -> Vec<Warning> {
         misplaced(it, backend)
     }
 
@@ -195,15 +195,18 @@ impl Method for Multi {
         });
     }
 
-    fn misplaced_option(it: &RedissonMulti, lock_use: &LockUse) -> Option<String> {
+    fn misplaced_option(it: &RedissonMulti, lock_use: &LockUse) -> Option<Warning> {
         let unit = lock_use.redisson.lease_unit;
         let Some(lease) = it.lock.lease else {
-            let why = "lease_unit: has no effect without `lease`";
-            return (unit != LeaseUnit::default()).then(|| why.to_owned());
+            let why = Warning::new("lease_unit", "has no effect without `lease`");
+            return (unit != LeaseUnit::default()).then_some(why);
         };
         (!unit.can_express(lease)).then(|| {
             let (lease, unit) = (show(lease), unit.as_str());
-            format!("lease_unit: {lease} is not whole {unit}, so the unit is milliseconds")
+            Warning::new(
+                "lease_unit",
+                format!("{lease} is not whole {unit}, so the unit is milliseconds"),
+            )
         })
     }
 
@@ -221,7 +224,7 @@ impl Method for Multi {
         it.lock.lease.is_none()
     }
 
-    fn misplaced(it: &RedissonMulti, backend: Topology<'_>) -> Vec<String> {
+    fn misplaced(it: &RedissonMulti, backend: Topology<'_>) -> Vec<Warning> {
         misplaced(&it.lock, backend)
     }
 
@@ -265,18 +268,18 @@ fn lock_keys(it: &mut RedissonSettings, keys: &mut Keys<'_, '_>) {
     keys.key("key", "the lock's name, and its key in Redis", KEY, &mut it.key);
 }
 
-fn misplaced(it: &RedissonSettings, backend: Topology<'_>) -> Vec<String> {
+fn misplaced(it: &RedissonSettings, backend: Topology<'_>) -> Vec<Warning> {
     let defaults = RedissonSettings::default();
     let mut misplaced = Vec::new();
     if it.lease.is_some() && it.watchdog_timeout != defaults.watchdog_timeout {
-        misplaced.push("watchdog_timeout: a lock with a lease has no watchdog".to_owned());
+        misplaced.push(Warning::new("watchdog_timeout", "a lock with a lease has no watchdog"));
     }
     if backend.replicas == 0 {
         if it.check_synced_slaves != defaults.check_synced_slaves {
-            misplaced.push("check_synced_slaves: has no effect without replicas".to_owned());
+            misplaced.push(Warning::new("check_synced_slaves", "has no effect without replicas"));
         }
         if it.slaves_sync_timeout != defaults.slaves_sync_timeout {
-            misplaced.push("slaves_sync_timeout: has no effect without replicas".to_owned());
+            misplaced.push(Warning::new("slaves_sync_timeout", "has no effect without replicas"));
         }
     }
     misplaced

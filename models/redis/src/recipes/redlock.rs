@@ -8,7 +8,7 @@ use fencepost_core::shop::LockUse;
 use fencepost_faults::show;
 use fencepost_faults::toml::{Keys, OneOf, Switch, Table, Time, Times};
 use fencepost_product::keys::{INSTANT, KEY, MAX_RETRIES, ZERO};
-use fencepost_product::{Client, Method, Servers, Topology};
+use fencepost_product::{Client, Method, Servers, Topology, Warning};
 
 use super::set_nx::MILLISECONDS_OF_PX;
 use crate::locks::redlock::{
@@ -54,13 +54,13 @@ impl Method for Redlock {
         keys.key("ignores_loss", ignores, Switch, &mut lock_use.ignores_loss);
     }
 
-    fn misplaced_option(it: &RedlockSettings, lock_use: &LockUse) -> Option<String> {
+    fn misplaced_option(it: &RedlockSettings, lock_use: &LockUse) -> Option<Warning> {
         let options = [
             ("set_nx_on_extend", lock_use.set_nx_on_extend),
             ("ignores_loss", lock_use.ignores_loss),
         ];
         let (key, _) = options.into_iter().find(|(_, is_set)| *is_set && !it.extend)?;
-        Some(format!("{key}: has no effect without `extend`"))
+        Some(Warning::new(key, "has no effect without `extend`"))
     }
 
     /// The nodes are asked, and asked to take it back, and the delay passes; as often as it may be tried before the keys of
@@ -137,9 +137,11 @@ impl Method for Redlock {
         it.token != Tokens::None
     }
 
-    fn misplaced(it: &RedlockSettings, _: Topology<'_>) -> Vec<String> {
+    fn misplaced(it: &RedlockSettings, _: Topology<'_>) -> Vec<Warning> {
         let is_idle = !it.extend && it.extend_before != RedlockSettings::default().extend_before;
-        Vec::from_iter(is_idle.then(|| "extend_before: has no effect without `extend`".to_owned()))
+        Vec::from_iter(
+            is_idle.then(|| Warning::new("extend_before", "has no effect without `extend`")),
+        )
     }
 
     fn start(it: &RedlockSettings, boot: Boot, client: &Client, servers: &Servers) -> Process {

@@ -9,7 +9,7 @@ use fencepost_core::shop::LockUse;
 use fencepost_faults::show;
 use fencepost_faults::toml::{Keys, Maybe, OneOf, Switch, Table, Time, Type, Unit};
 use fencepost_product::keys::{INSTANT, KEY, MAX_RETRIES, MILLISECOND, OrNone, SECOND, ZERO};
-use fencepost_product::{Client, Method, Servers, Topology, second};
+use fencepost_product::{Client, Method, Servers, Topology, Warning, second};
 
 use crate::backends::address;
 use crate::locks::redis::RedisLockSettings;
@@ -84,7 +84,7 @@ macro_rules! polls_a_key {
                 check_wait(it, table);
             }
 
-            fn misplaced(it: &RedisLockSettings, backend: Topology<'_>) -> Vec<String> {
+            fn misplaced(it: &RedisLockSettings, backend: Topology<'_>) -> Vec<Warning> {
                 misplaced(it, backend)
             }
 
@@ -117,9 +117,9 @@ polls_a_key! {
         keys.key("initial_ttl", initial, time, &mut lock_use.initial_ttl);
     }
 
-    fn misplaced_option(it: &RedisLockSettings, lock_use: &LockUse) -> Option<String> {
+    fn misplaced_option(it: &RedisLockSettings, lock_use: &LockUse) -> Option<Warning> {
         (lock_use.initial_ttl.is_some() && it.lease().is_none())
-            .then(|| "initial_ttl: has no effect on a lock without an expiry".to_owned())
+            .then(|| Warning::new("initial_ttl", "has no effect on a lock without an expiry"))
     }
 }
 
@@ -177,24 +177,25 @@ pub fn check_wait(it: &RedisLockSettings, table: &mut Table<'_>) {
     }
 }
 
-pub fn misplaced(it: &RedisLockSettings, backend: Topology<'_>) -> Vec<String> {
+pub fn misplaced(it: &RedisLockSettings, backend: Topology<'_>) -> Vec<Warning> {
     let defaults = RedisLockSettings::default();
     let replicas = backend.replicas;
     let no_sentinels = !backend.has_watchers;
     let mut misplaced = Vec::new();
     if it.wait_replicas > u32::from(replicas) {
-        misplaced.push(format!(
-            "wait_replicas: the number of replicas is only {replicas}, so no client gets the lock"
+        misplaced.push(Warning::new(
+            "wait_replicas",
+            format!("the number of replicas is only {replicas}, so no client gets the lock"),
         ));
     }
     if it.wait_replicas == 0 && it.wait_timeout != defaults.wait_timeout {
-        misplaced.push("wait_timeout: has no effect without `wait_replicas`".to_owned());
+        misplaced.push(Warning::new("wait_timeout", "has no effect without `wait_replicas`"));
     }
     if no_sentinels && it.discovery != defaults.discovery {
-        misplaced.push("discovery: has no effect without Sentinels".to_owned());
+        misplaced.push(Warning::new("discovery", "has no effect without Sentinels"));
     }
     if no_sentinels && it.check_role {
-        misplaced.push("check_role: has no effect without Sentinels".to_owned());
+        misplaced.push(Warning::new("check_role", "has no effect without Sentinels"));
     }
     misplaced
 }

@@ -8,7 +8,7 @@ use fencepost_core::process::Process;
 use fencepost_faults::show;
 use fencepost_faults::toml::{Keys, Maybe, OneOf, Switch, Table, Time};
 use fencepost_product::keys::MILLISECOND;
-use fencepost_product::{Client, Method, Servers, Topology, second};
+use fencepost_product::{Client, Method, Servers, Topology, Warning, second};
 
 use super::set_nx::{MILLISECONDS_OF_PX, ON_ONE_KEY, check_wait, lock_keys, misplaced, round};
 use crate::backends::{address, release};
@@ -69,24 +69,30 @@ impl Method for SetNxIfeq {
         it.missing_in(release)
     }
 
-    fn misplaced(it: &IfeqLockSettings, backend: Topology<'_>) -> Vec<String> {
+    fn misplaced(it: &IfeqLockSettings, backend: Topology<'_>) -> Vec<Warning> {
         let mut misplaced = misplaced(&it.lock, backend);
         // `WAITAOF` has that timeout too, and this recipe has a default of its own.
         let is_idle = it.wait_aof == WaitAof::Off
             && it.lock.wait_timeout != IfeqLockSettings::default().lock.wait_timeout;
-        misplaced.retain(|said| is_idle || !said.starts_with("wait_timeout:"));
+        misplaced.retain(|said| is_idle || said.key != "wait_timeout");
         if it.renew_every.is_some_and(|every| every >= it.lock.ttl) {
             let lease = show(it.lock.ttl);
-            misplaced
-                .push(format!("renew_every: a lease of {lease} ends before its first renewal"));
+            misplaced.push(Warning::new(
+                "renew_every",
+                format!("a lease of {lease} ends before its first renewal"),
+            ));
         }
         if it.wait_aof != WaitAof::Off && !backend.server.downcast_ref().is_some_and(syncs) {
-            let text = "wait_aof: no client gets the lock unless `persistence` is `aof-everysec` or \
-                        `aof-always`";
-            misplaced.push(text.to_owned());
+            let text = Warning::new(
+                "wait_aof",
+                "no client gets the lock unless `persistence` is `aof-everysec` or \
+                        `aof-always`",
+            );
+            misplaced.push(text);
         }
         if it.wait_aof == WaitAof::MasterAndReplicas && it.lock.wait_replicas == 0 {
-            misplaced.push("wait_aof: waits for no replica without `wait_replicas`".to_owned());
+            misplaced
+                .push(Warning::new("wait_aof", "waits for no replica without `wait_replicas`"));
         }
         misplaced
     }

@@ -8,7 +8,7 @@ use fencepost_core::process::Process;
 use fencepost_faults::show;
 use fencepost_faults::toml::{Keys, Maybe, OneOf, Table, Time};
 use fencepost_product::keys::MILLISECOND;
-use fencepost_product::{Client, Method, Servers, Topology};
+use fencepost_product::{Client, Method, Servers, Topology, Warning};
 
 use super::set_nx::{MILLISECONDS_OF_PX, ON_ONE_KEY, check_wait, lock_keys, misplaced, round};
 use crate::backends::address;
@@ -58,16 +58,20 @@ impl Method for SetNxRenewed {
         true
     }
 
-    fn misplaced(it: &RenewedLockSettings, backend: Topology<'_>) -> Vec<String> {
+    fn misplaced(it: &RenewedLockSettings, backend: Topology<'_>) -> Vec<Warning> {
         let mut misplaced = misplaced(&it.lock, backend);
         if it.interval() >= it.lock.ttl {
             let lease = show(it.lock.ttl);
-            misplaced
-                .push(format!("renew_every: a lease of {lease} ends before its first renewal"));
+            misplaced.push(Warning::new(
+                "renew_every",
+                format!("a lease of {lease} ends before its first renewal"),
+            ));
         }
         if it.renewal == Renewal::Expires && it.on_lost == OnLost::Stops {
-            misplaced
-                .push("on_lost: a renewal with `expires` never finds the lock lost".to_owned());
+            misplaced.push(Warning::new(
+                "on_lost",
+                "a renewal with `expires` never finds the lock lost",
+            ));
         }
         misplaced
     }

@@ -8,7 +8,7 @@ use fencepost_core::process::Process;
 use fencepost_faults::show;
 use fencepost_faults::toml::{Keys, OneOf, Switch, Table, Time};
 use fencepost_product::keys::{INSTANT, KEY, ZERO};
-use fencepost_product::{Client, Method, Servers, Topology};
+use fencepost_product::{Client, Method, Servers, Topology, Warning};
 use fencepost_redis::backends::{Details, address};
 use fencepost_redis::model::server::RedisSettings;
 use fencepost_redis::recipes::set_nx::MILLISECONDS_OF_PX;
@@ -88,15 +88,18 @@ impl Method for ShedLock {
         it.keep_alive
     }
 
-    fn misplaced(it: &ShedLockSettings, backend: Topology<'_>) -> Vec<String> {
+    fn misplaced(it: &ShedLockSettings, backend: Topology<'_>) -> Vec<Warning> {
         let (defaults, mut misplaced) = (ShedLockSettings::default(), Vec::new());
         let is_redis = backend.server.is::<RedisSettings>();
         if is_redis && it.clock != defaults.clock {
-            misplaced.push("clock: has no effect on Redis, which goes by its own clock".to_owned());
+            misplaced
+                .push(Warning::new("clock", "has no effect on Redis, which goes by its own clock"));
         }
         if !is_redis && it.safe_update != defaults.safe_update {
-            misplaced
-                .push("safe_update: has no effect in a database, which always checks".to_owned());
+            misplaced.push(Warning::new(
+                "safe_update",
+                "has no effect in a database, which always checks",
+            ));
         }
         misplaced
     }

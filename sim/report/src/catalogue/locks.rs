@@ -74,6 +74,14 @@ pub struct KnownLock {
     #[serde(default)]
     #[doc(hidden)]
     pub dangers: BTreeMap<String, String>,
+    #[serde(default)]
+    #[doc(hidden)]
+    pub at_least: BTreeMap<String, String>,
+    #[serde(default)]
+    table_in: Vec<String>,
+    #[serde(default)]
+    #[doc(hidden)]
+    pub partly_run: Option<String>,
 }
 
 /// How people use a library. That decides the holds to try, if the user sets no `work`.
@@ -160,6 +168,9 @@ pub type Found = (KnownLock, Recipe, Backend);
 ///
 /// The catalogue has no such lock, or the lock does not run on these servers.
 pub fn find(name: &str, on: Option<&Backend>) -> Result<Found, UnknownLock> {
+    // The path of a Go module ends with its major version.
+    let name =
+        name.rsplit_once("/v").filter(|it| it.1.parse::<u8>().is_ok()).map_or(name, |it| it.0);
     let is_absent =
         |it: &&Absent| it.names.iter().any(|known| known.eq_ignore_ascii_case(name.trim()));
     if let Some(absent) = catalogue().absent.iter().find(is_absent) {
@@ -193,8 +204,11 @@ pub fn find(name: &str, on: Option<&Backend>) -> Result<Found, UnknownLock> {
     };
     let runs_on =
         |servers: &str| found.iter().find(|lock| lock.on.iter().any(|one| one == servers));
-    let fallback =
-        catalogue().backend_fallbacks.get(servers).filter(|_| runs_on(servers).is_none());
+    let table = found.iter().find(|lock| lock.table_in.iter().any(|it| it == servers));
+    let fallback = table
+        .and_then(|lock| lock.on.first())
+        .or(catalogue().backend_fallbacks.get(servers))
+        .filter(|_| runs_on(servers).is_none());
     let servers = fallback.map_or(servers, String::as_str);
     let lock = runs_on(servers);
     let backend = on.filter(|_| fallback.is_none()).cloned().or_else(|| Backend::named(servers));
@@ -244,6 +258,9 @@ fn recipe(name: &str, on: Option<&Backend>) -> Option<Result<Found, UnknownLock>
         values: BTreeMap::new(),
         beside: BTreeMap::new(),
         dangers: BTreeMap::new(),
+        at_least: BTreeMap::new(),
+        table_in: Vec::new(),
+        partly_run: None,
     };
     let servers = on.map_or("", Backend::as_str);
     Some(match backend {

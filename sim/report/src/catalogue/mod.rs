@@ -4,6 +4,7 @@
 //! Each product has its own file. `common.toml` has the rest, and explains the fields.
 
 mod locks;
+mod releases;
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -13,6 +14,7 @@ use serde::Deserialize;
 
 use self::locks::Absent;
 pub use self::locks::{KnownLock, UnknownLock, UsedFor, find, known_locks};
+pub use self::releases::{Fit, product_of, release};
 use crate::scenario::{InvalidScenario, Scenario};
 
 /// Returns the texts of all files.
@@ -34,6 +36,10 @@ pub struct Catalogue {
     #[serde(rename = "row")]
     pub rows: Vec<RowEntry>,
     pub advice: Vec<AdviceEntry>,
+    pub snippets: BTreeMap<String, BTreeMap<String, String>>,
+    pub server_units: BTreeMap<String, String>,
+    pub server_hints: BTreeMap<String, String>,
+    first_releases: BTreeMap<String, String>,
     recipe_aliases: BTreeMap<String, String>,
     backend_fallbacks: BTreeMap<String, String>,
 }
@@ -49,6 +55,12 @@ pub fn catalogue() -> &'static Catalogue {
             all.cures.extend(file.cures);
             all.rows.extend(file.rows);
             all.advice.extend(file.advice);
+            for (name, code) in file.snippets {
+                all.snippets.entry(name).or_default().extend(code);
+            }
+            all.server_units.extend(file.server_units);
+            all.server_hints.extend(file.server_hints);
+            all.first_releases.extend(file.first_releases);
             all.recipe_aliases.extend(file.recipe_aliases);
             all.backend_fallbacks.extend(file.backend_fallbacks);
         }

@@ -115,10 +115,13 @@ mod tests {
     use super::*;
     use crate::judge::Level;
 
-    /// Only a scenario's own bound makes a wait too long, and no series sets one.
+    /// The judge looks for long waits and lost locks only on request, and no series asks.
     #[test]
     fn each_kind_that_is_worse_than_an_overlap_counts_as_harm() {
-        for kind in ViolationKind::BUILT_IN.iter().filter(|it| **it != ViolationKind::LongWait) {
+        for kind in ViolationKind::BUILT_IN
+            .iter()
+            .filter(|it| !matches!(it, ViolationKind::LongWait | ViolationKind::LostLock))
+        {
             assert_eq!(HARM.contains(kind), Level::of([*kind]) > Level::Overlaps, "{kind}");
         }
     }

@@ -14,7 +14,7 @@ use fencepost_models::note::Name;
 use fencepost_models::redis::server::RedisSettings;
 #[doc(hidden)]
 pub use fencepost_product::protocol;
-use fencepost_product::{Behaviour, Count, Operator, Servers, Setup, System, Topology};
+use fencepost_product::{Behaviour, Count, Operator, Servers, Setup, System, Topology, Warning};
 
 pub use self::deployment::Deployment;
 pub(crate) use self::version::versions;
@@ -307,7 +307,7 @@ impl Backend {
     }
 
     /// See [`System::misplaced`].
-    pub(crate) fn misplaced(&self, key: Option<&Name>) -> Vec<String> {
+    pub(crate) fn misplaced(&self, key: Option<&Name>) -> Vec<Warning> {
         each!(self, S, it => S::misplaced(it, key))
     }
 

@@ -18,7 +18,7 @@ use fencepost_models::machine::Boot;
 use fencepost_models::note::Name;
 use fencepost_models::process::Process;
 use fencepost_models::shop::{LockUse, Schedule};
-use fencepost_product::{Client, Method, Servers, Topology};
+use fencepost_product::{Client, Method, Servers, Topology, Warning};
 
 use crate::backends::{Backend, Version, is_same};
 pub use crate::products::Recipe;
@@ -323,7 +323,7 @@ impl Recipe {
     }
 
     /// See [`Method::misplaced`].
-    pub(crate) fn misplaced(&self, backend: Option<&Backend>) -> Vec<String> {
+    pub(crate) fn misplaced(&self, backend: Option<&Backend>) -> Vec<Warning> {
         let topology = backend.map_or(Topology::NONE, Backend::topology);
         each!(self, M, it => M::misplaced(it, topology))
     }
@@ -349,7 +349,7 @@ impl Recipe {
     }
 
     /// See [`Method::misplaced_option`].
-    pub(crate) fn misplaced_option(&self, lock_use: &LockUse) -> Option<String> {
+    pub(crate) fn misplaced_option(&self, lock_use: &LockUse) -> Option<Warning> {
         each!(self, M, it => M::misplaced_option(it, lock_use))
     }
 

@@ -10,6 +10,7 @@ use fencepost_faults::{
 use fencepost_models::locks::redis::RedisLockSettings;
 use fencepost_models::random::Random;
 use fencepost_models::shop;
+use fencepost_product::Warning;
 
 use super::{Backend, Scenario};
 use crate::products::PRODUCTS;
@@ -134,18 +135,19 @@ impl Scenario {
     }
 
     /// The kinds that are named for the draw, but cannot hit the group that it is limited to.
-    pub(super) fn misplaced_kinds(&self) -> Option<String> {
+    pub(super) fn misplaced_kinds(&self) -> Option<Warning> {
         let (random, on) = (self.random_faults.as_ref()?, self.random_on?);
         let possible = self.stage().kinds_on(on);
         let others = random.kinds.iter().filter(|kind| !possible.contains(kind));
         let others: Vec<String> = others.map(|kind| format!("`{kind}`")).collect();
         let on = on.as_str();
-        (!others.is_empty())
-            .then(|| format!("random_faults.on: {} cannot hit {on}", others.join(", ")))
+        (!others.is_empty()).then(|| {
+            Warning::new("random_faults.on", format!("{} cannot hit {on}", others.join(", ")))
+        })
     }
 
     /// The messages that faults wait for, although no message has that name.
-    pub(super) fn misplaced_messages(&self) -> Vec<String> {
+    pub(super) fn misplaced_messages(&self) -> Vec<Warning> {
         let unknown = self.faults.iter().filter_map(|fault| match &fault.action {
             Action::HoldMessage { message: Some(message), .. } => Some(message),
             _ => None,
@@ -153,8 +155,9 @@ impl Scenario {
         let names = message_names();
         let unknown =
             unknown.filter(|message| !names.iter().any(|name| name.eq_ignore_ascii_case(message)));
-        let misplaced = unknown
-            .map(|message| format!("faults.message: no message has the name {}", quoted(message)));
+        let misplaced = unknown.map(|message| {
+            Warning::new("faults.message", format!("no message has the name {}", quoted(message)))
+        });
         // The user's own code can send messages of any name.
         if self.has_own_code() { Vec::new() } else { misplaced.collect() }
     }

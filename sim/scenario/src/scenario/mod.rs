@@ -114,6 +114,8 @@ pub struct Scenario {
     /// The longest time that a client may wait for the lock. A longer wait is a violation of the
     /// kind [`LongWait`](ViolationKind::LongWait). `None` accepts every wait.
     pub max_wait: Option<Duration>,
+    /// Whether the judge looks for [`LostLock`](ViolationKind::LostLock). It does so too if `expect` or a task has that kind.
+    pub judges_lost_lock: bool,
     /// The user's own laws, written in code, that every run must keep. Scenario files cannot
     /// contain them.
     pub invariants: Vec<Invariant>,
@@ -201,6 +203,7 @@ impl Default for Scenario {
             limits: Limits::default(),
             stuck_after: None,
             max_wait: None,
+            judges_lost_lock: false,
             invariants: Vec::new(),
             expect: None,
             tasks: Vec::new(),
@@ -271,6 +274,10 @@ impl Scenario {
         settings.job_every = self.shop.lock_use.job.as_ref().map(|job| job.every);
         settings.invariants = self.invariants.clone();
         settings.judges_tokens = self.judges_tokens();
+        let of_tasks = self.tasks.iter().flat_map(|it| it.shows.iter().chain(&it.avoids));
+        let mut named = self.expect.iter().flatten().chain(of_tasks);
+        settings.judges_lost_lock =
+            self.judges_lost_lock || named.any(|it| *it == ViolationKind::LostLock);
         settings
     }
 
@@ -285,6 +292,7 @@ impl Scenario {
     /// Returns the scenario such that the judge looks for this kind of violation.
     #[doc(hidden)]
     pub fn judged_for(mut self, kind: Option<ViolationKind>) -> Self {
+        self.judges_lost_lock |= kind == Some(ViolationKind::LostLock);
         if kind == Some(ViolationKind::TokenRegression) && !self.judges_tokens() {
             self.expect.get_or_insert_default().extend(kind);
         }

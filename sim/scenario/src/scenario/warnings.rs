@@ -4,6 +4,7 @@ use fencepost_faults::{MASTER, show};
 use fencepost_models::locks::redisson::Subscriptions;
 use fencepost_models::shop::buyer::LeaseCheck;
 use fencepost_models::shop::{Commit, Conversion, LockUse, Schedule, SecondLock, WithoutLock};
+use fencepost_product::Warning;
 
 use super::{Fencing, Recipe, Scenario};
 
@@ -24,6 +25,12 @@ impl Scenario {
     /// assert_eq!(race.misplaced_settings(), [said]);
     /// ```
     pub fn misplaced_settings(&self) -> Vec<String> {
+        self.warnings().iter().map(Warning::to_string).collect()
+    }
+
+    /// The same as [`Scenario::misplaced_settings`], with the key of each.
+    #[doc(hidden)]
+    pub fn warnings(&self) -> Vec<Warning> {
         let recipe = self.lock.as_str();
         let mut misplaced = Vec::new();
         if self.shop.fencing != Fencing::Off
@@ -34,20 +41,25 @@ impl Scenario {
                 Recipe::ConditionalUpdate => "and needs none",
                 _ => "so the store refuses each request that it checks",
             };
-            misplaced.push(format!("fencing: `{recipe}` gives no tokens, {why}"));
+            misplaced.push(Warning::new("fencing", format!("`{recipe}` gives no tokens, {why}")));
         }
         if self.shop.buyer.lease_check != LeaseCheck::None {
             if self.lock.is_lock() && self.lock.lease().is_none() {
-                misplaced.push(format!("lease_check: a grant of `{recipe}` has no lease here"));
+                misplaced.push(Warning::new(
+                    "lease_check",
+                    format!("a grant of `{recipe}` has no lease here"),
+                ));
             } else if !self.lock.knows_its_end() {
-                misplaced.push(format!(
-                    "lease_check: a client of `{recipe}` does not know when its lease ends"
+                misplaced.push(Warning::new(
+                    "lease_check",
+                    format!("a client of `{recipe}` does not know when its lease ends"),
                 ));
             }
             if self.lock.is_renewed() {
-                misplaced.push(
-                    "lease_check: a watchdog renews the lease, so it has no fixed end".to_owned(),
-                );
+                misplaced.push(Warning::new(
+                    "lease_check",
+                    "a watchdog renews the lease, so it has no fixed end",
+                ));
             }
         }
         if self.shop.buyer.reenters && !self.lock.is_reentrant() {
@@ -59,13 +71,13 @@ impl Scenario {
                 (true, None) => "not reentrant, so a buyer waits for itself for ever",
                 (false, _) => "not a lock",
             };
-            misplaced.push(format!("reenters: `{recipe}` is {why}"));
+            misplaced.push(Warning::new("reenters", format!("`{recipe}` is {why}")));
         }
         if self.lock.has_stock() && self.shop.fencing != Fencing::Off {
-            misplaced.push("fencing: the database with the stock checks no tokens".to_owned());
+            misplaced.push(Warning::new("fencing", "the database with the stock checks no tokens"));
         }
         if self.lock.has_stock() && self.shop.buyer.retries > 0 && !self.shop.has_order_store() {
-            misplaced.push("retries: a buyer repeats no statement to the database".to_owned());
+            misplaced.push(Warning::new("retries", "a buyer repeats no statement to the database"));
         }
         misplaced.extend(self.misplaced_lock_use());
         misplaced.extend(self.misplaced_readers());
@@ -74,31 +86,34 @@ impl Scenario {
         misplaced.extend(self.lock.misplaced_option(&self.shop.lock_use));
         misplaced.extend(backend.map(|it| it.misplaced(self.lock.key())).unwrap_or_default());
         if let Some(named) = self.deployment.version.filter(|it| Some(*it) != self.version()) {
-            misplaced.push(format!("version: no server here can run `{}`", named.as_str()));
+            misplaced.push(Warning::new(
+                "version",
+                format!("no server here can run `{}`", named.as_str()),
+            ));
         }
         misplaced.extend(self.misplaced_kinds());
         misplaced.extend(self.misplaced_messages());
         misplaced.extend(self.misplaced_lease());
         if self.names_master() && self.first_master().is_none() {
             let why = "no single server has this lock, so the fault never begins";
-            misplaced.push(format!("faults: `{MASTER}`: {why}"));
+            misplaced.push(Warning::new("faults", format!("`{MASTER}`: {why}")));
         }
         misplaced
     }
 
     /// A lease that the user has chosen, and that the servers do not grant.
-    fn misplaced_lease(&self) -> Option<String> {
+    fn misplaced_lease(&self) -> Option<Warning> {
         let (asked, granted) = self.lock.lease().zip(self.granted_lease())?;
         let is_chosen =
             || Recipe::named(self.lock.as_str()).and_then(|it| it.lease()) != Some(asked);
         (asked != granted && is_chosen()).then(|| {
             let key = self.lock.lease_key();
-            format!("{key}: the servers grant {}, not {}", show(granted), show(asked))
+            Warning::new(key, format!("the servers grant {}, not {}", show(granted), show(asked)))
         })
     }
 
     /// Returns a warning if the scenario asks for readers and gets none.
-    fn misplaced_readers(&self) -> Option<String> {
+    fn misplaced_readers(&self) -> Option<Warning> {
         let has_threads = self.backend.as_ref().is_some_and(|it| it.processes().is_some());
         let who = match self.lock {
             Recipe::Own(_) => "your own code decides what a buyer does",
@@ -106,11 +121,11 @@ impl Scenario {
             _ if self.lock.is_role() => "every candidate buys while it leads",
             _ => return None,
         };
-        (self.readers() > 0).then(|| format!("readers: {who}"))
+        (self.readers() > 0).then(|| Warning::new("readers", who))
     }
 
     /// The settings of [`LockUse`] that have no effect here.
-    fn misplaced_lock_use(&self) -> Vec<String> {
+    fn misplaced_lock_use(&self) -> Vec<Warning> {
         let LockUse {
             try_for,
             without_lock,
@@ -124,37 +139,55 @@ impl Scenario {
         let (recipe, mut misplaced) = (self.lock.as_str(), Vec::new());
         if matches!(self.lock, Recipe::Own(_)) && self.shop.lock_use != LockUse::default() {
             let why = "your own code decides when it runs, how long it tries and when it commits";
-            return vec![format!("try_for, without_lock, commit, job, hold, rivals_after: {why}")];
+            return vec![Warning::new(
+                "try_for, without_lock, commit, job, hold, rivals_after",
+                why,
+            )];
         }
         if !self.lock.waits() && try_for.is_some() {
-            misplaced.push(format!("try_for: a buyer never waits for `{recipe}`"));
+            misplaced.push(Warning::new("try_for", format!("a buyer never waits for `{recipe}`")));
         }
         if !self.lock.is_lock() && *commit != Commit::default() {
-            misplaced.push(format!("commit: `{recipe}` is not a lock, so nothing is released"));
+            misplaced.push(Warning::new(
+                "commit",
+                format!("`{recipe}` is not a lock, so nothing is released"),
+            ));
         }
         if self.lock.is_role() && *commit != Commit::default() {
-            misplaced.push("commit: a leader commits each order while it leads".to_owned());
+            misplaced.push(Warning::new("commit", "a leader commits each order while it leads"));
         }
         if let Some(why) = job.as_ref().and_then(|job| self.misplaced_job(job)) {
-            misplaced.push(format!("job: {why}"));
+            misplaced.push(Warning::new("job", why));
         }
         if *without_lock != WithoutLock::default() {
             if !self.lock.is_lock() || !self.lock.gives_up() {
-                misplaced.push(format!("without_lock: a buyer of `{recipe}` never gives up"));
+                misplaced.push(Warning::new(
+                    "without_lock",
+                    format!("a buyer of `{recipe}` never gives up"),
+                ));
             } else if try_for.is_none() && self.lock.waits() {
-                misplaced
-                    .push("without_lock: without `try_for`, a buyer never gives up".to_owned());
+                misplaced.push(Warning::new(
+                    "without_lock",
+                    "without `try_for`, a buyer never gives up",
+                ));
             }
         }
         if *second_lock != SecondLock::None && !self.lock.can_be_two() {
-            misplaced.push(format!("second_lock: a buyer of `{recipe}` takes one lock only"));
+            misplaced.push(Warning::new(
+                "second_lock",
+                format!("a buyer of `{recipe}` takes one lock only"),
+            ));
         }
         if *conversion != Conversion::default() && !self.lock.is_read_write() {
-            misplaced.push(format!("conversion: `{recipe}` is not a read-write lock"));
+            misplaced
+                .push(Warning::new("conversion", format!("`{recipe}` is not a read-write lock")));
         }
 
         if !self.lock.needs_subscription() && *subscriptions != Subscriptions::default() {
-            misplaced.push(format!("other_subscriptions: `{recipe}` needs no subscription"));
+            misplaced.push(Warning::new(
+                "other_subscriptions",
+                format!("`{recipe}` needs no subscription"),
+            ));
         }
         misplaced
     }

@@ -2,16 +2,17 @@
 
 use std::time::Duration;
 
-use fencepost_product::{Act, Need, Row, Sizes, Then};
+use fencepost_product::{Act, Need, Row, Sizes, Target, Then};
 use fencepost_world::judge::{Level, ViolationKind};
 
 use super::{BATCH, ENOUGH_EVENTS, Field, label, whole_millis};
-use crate::attempt::{Attempt, Shown, SlowWrite, Tally, Wanted};
+use crate::attempt::{Attempt, Shown, Sum, Tally, Wanted};
 use crate::base::part;
 use crate::choice::Conditions;
 use crate::moments::Kind;
 use crate::search::Limits;
 use crate::spot::Spot;
+use crate::table::{CUT, PAUSE};
 
 /// The seeds that repeat a near miss.
 const MORE_SEEDS: std::ops::Range<u64> = 200..800;
@@ -80,7 +81,7 @@ impl Worst {
         field: &Field<'_>,
         conditions: &Conditions<'_>,
         limits: &Limits,
-        slow: Option<SlowWrite>,
+        slow: Option<Sum>,
     ) {
         let enough = self.tally.events + 3 * ENOUGH_EVENTS;
         for seed in MORE_SEEDS {
@@ -110,8 +111,8 @@ fn is_near_miss(spot: &Spot<'_>, shown: &Shown) -> bool {
     is_close && !is_fenced && !spot.facts.only_overlaps
 }
 
-/// Tries the rows of one case. With `slow`, the client's write is slow too.
-pub fn worst(field: &Field<'_>, rows: &[Row], limits: &Limits, slow: Option<SlowWrite>) -> Worst {
+/// Tries the rows of one case. With `slow`, the client is slow too.
+pub fn worst(field: &Field<'_>, rows: &[Row], limits: &Limits, slow: Option<Sum>) -> Worst {
     let mut worst = Worst::default();
     let facts = field.subject.facts();
     let variants: Vec<(&Row, usize)> =
@@ -173,7 +174,7 @@ fn attempt_at(
     row: &Row,
     size: Option<Duration>,
     limits: &Limits,
-    mut slow: Option<SlowWrite>,
+    mut slow: Option<Sum>,
 ) -> Option<()> {
     let (mut row, mut size) = (*row, size.map(whole_millis));
     let allows = |limit: Option<Duration>| limit.is_none_or(|limit| size <= Some(limit));
@@ -193,6 +194,19 @@ fn attempt_at(
         .spot
         .place(&row, size)
         .filter(|_| field.allows(&attempt.spot, length) && size != Some(Duration::ZERO))?;
+    // A client that stops when the fault begins goes on with what it knew before.
+    for (stop, size) in slow.iter().flat_map(|it| [(&PAUSE, it.pause), (&CUT, it.cut)]) {
+        let (spot, mut both) = (attempt.spot, placed.clone());
+        if !size.is_zero()
+            && row.target != Target::Client
+            && field.allows(&spot, size)
+            && spot.moment.matters_to(stop, spot.facts)
+        {
+            spot.scene().add(&mut both, stop, spot.begins(stop), Some(size));
+            both.back = None;
+            attempt.with_each_rival(&both);
+        }
+    }
     if row.then.contains(&Then::ClientPauses) {
         slow.get_or_insert_default().pause =
             limits.sizes.pause.map_or(length, |limit| limit.min(length));

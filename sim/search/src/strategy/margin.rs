@@ -137,8 +137,8 @@ pub fn smallest(
         Search { field, found: Smallest::default(), is_rough: false, leads: Vec::new() };
     for (place, size) in ladder.iter().enumerate() {
         search.climb(rows, *size, &hinted);
-        // A short search tries every third size.
-        if !field.is_short || place % 3 == 0 || place + 1 == ladder.len() {
+        // A short search tries every third size. So does the whole one where the store is known to save the data.
+        if !field.is_short && !search.is_fenced() || place % 3 == 0 || place + 1 == ladder.len() {
             search.climb(rows, *size, field.pair(place, 0));
             search.climb(rows, *size, field.extra);
         }
@@ -186,6 +186,16 @@ impl<'s> Search<'s> {
         if self.field.subject.facts().only_overlaps { &[Goal::TwoHolders] } else { &Goal::ALL }
     }
 
+    /// Whether the search has seen two holders, and their tokens or the lock's own server have saved the data.
+    fn is_fenced(&self) -> bool {
+        let is_saved = |it: &Shown| {
+            !it.shows(Goal::LostData) && !it.kinds.contains(&ViolationKind::TokenRegression)
+        };
+        [Need::Fencing, Need::Stock].into_iter().any(|it| self.field.subject.facts().has(it))
+            && self.found.least(Goal::TwoHolders).is_some()
+            && self.found.runs.iter().all(is_saved)
+    }
+
     /// Tries a size, unless both margins are smaller.
     fn climb(&mut self, rows: &[Row], size: Duration, bases: &'s [Base]) {
         for row in rows {
@@ -211,7 +221,7 @@ impl<'s> Search<'s> {
                 most.min(self.field.subject.facts().longest_busy_fault())
             };
             // The largest faults cost most, and depend least on the seed.
-            let is_spare = (pair > 0 || self.field.is_short) && base.is_alone();
+            let is_spare = (pair > 0 || self.field.is_short) && base.is_alone() || self.is_fenced();
             for row in rows {
                 for batch in self.field.spots(row, [base]).chunks(BATCH) {
                     let goals = self

@@ -18,7 +18,7 @@ use crate::spot::Spot;
 use crate::subject::Subject;
 
 /// A margin or a case ends early when its runs have taken this many events. It is then not judged.
-const MOST_EVENTS: u64 = 20_000_000;
+const MOST_EVENTS: u64 = 40_000_000;
 
 /// Each size of a fault meets one pair of base runs. It meets the other pairs too, until the runs of its margin or case
 /// have taken this many events.

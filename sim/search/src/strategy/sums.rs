@@ -7,7 +7,7 @@ use fencepost_world::judge::Level;
 
 use super::case::Worst;
 use super::{ENOUGH_EVENTS, Field, label, whole_millis};
-use crate::attempt::{Attempt, SlowWrite};
+use crate::attempt::{Attempt, Sum};
 use crate::base::{Base, part};
 use crate::choice::{Conditions, DRAWN_SEEDS};
 use crate::moments::INSTANT;
@@ -17,13 +17,6 @@ const SLOW_MESSAGE: Row = Row { act: Act::SlowMessage, ..CUT };
 
 /// The first base run meets a slow message of this many sizes, each an eighth below the last.
 const SLOW_SIZES: u32 = 8;
-
-/// The size of each fault that has a margin. It is zero for one that takes no part.
-#[derive(Clone, Copy, Debug)]
-pub struct Sum {
-    pub cut: Duration,
-    pub write: SlowWrite,
-}
 
 /// Adds the runs in which the faults come in one order or another.
 pub fn add_orders(worst: &mut Worst, field: &Field<'_>, sum: Sum) {
@@ -40,13 +33,11 @@ pub fn add_orders(worst: &mut Worst, field: &Field<'_>, sum: Sum) {
         });
         for row in [&CUT, &SLOW_MESSAGE].into_iter().filter(|_| !sum.cut.is_zero()) {
             let spots = field.spots(row, bases.iter().copied());
-            worst.sweep(field, &spots, &|it| {
-                _ = network_first(it, field, (row, sum.cut), sum.write)
-            });
+            worst.sweep(field, &spots, &|it| _ = network_first(it, field, (row, sum.cut), sum));
             // A client gives up on an answer that is too late, so a shorter fault can be worse.
             let shorter = |it: &mut Attempt<'_>| {
                 let size = sum.cut - part(sum.cut * 3 / 4, it.spot.number + 1);
-                network_first(it, field, (row, size), sum.write);
+                network_first(it, field, (row, size), sum);
             };
             worst.sweep(field, &spots, &shorter);
         }
@@ -58,7 +49,7 @@ pub fn add_orders(worst: &mut Worst, field: &Field<'_>, sum: Sum) {
     for _ in 0..SLOW_SIZES {
         size -= size / 8;
         worst.sweep(field, &before_grant, &|it| {
-            _ = network_first(it, field, (&SLOW_MESSAGE, size), sum.write)
+            _ = network_first(it, field, (&SLOW_MESSAGE, size), sum)
         });
     }
 }
@@ -71,7 +62,7 @@ pub fn add_drawn(worst: &mut Worst, field: &Field<'_>, conditions: &Conditions<'
             return;
         }
         // A cut also changes the order of messages, so it gets more of the runs.
-        let (row, size) = if seed % 5 == 0 { (&PAUSE, sum.write.pause) } else { (&CUT, sum.cut) };
+        let (row, size) = if seed % 5 == 0 { (&PAUSE, sum.pause) } else { (&CUT, sum.cut) };
         let base = (!size.is_zero()).then(|| conditions.drawn(seed, &mut worst.tally)).flatten();
         worst.sweep(field, &field.spots(row, &base), &|it| {
             if let Some(placed) =
@@ -85,28 +76,24 @@ pub fn add_drawn(worst: &mut Worst, field: &Field<'_>, conditions: &Conditions<'
 }
 
 /// A clock steps and the client stops. Then it is cut off, and its write is late.
-fn pause_first(
-    attempt: &mut Attempt<'_>,
-    field: &Field<'_>,
-    Sum { cut, write }: Sum,
-) -> Option<()> {
+fn pause_first(attempt: &mut Attempt<'_>, field: &Field<'_>, sum: Sum) -> Option<()> {
     let (spot, at) = (attempt.spot, attempt.spot.begins(&PAUSE));
     let mut placed = spot.calm();
     // A sum can be harmless where one of its parts is not.
-    if !write.pause.is_zero() && field.allows(&spot, write.pause) {
-        spot.scene().add(&mut placed, &PAUSE, at, Some(write.pause))?;
+    if !sum.pause.is_zero() && field.allows(&spot, sum.pause) {
+        spot.scene().add(&mut placed, &PAUSE, at, Some(sum.pause))?;
         attempt.with_each_rival(&placed);
     }
     let resumes = placed.over.saturating_sub(INSTANT);
     let servers = Row { target: spot.facts.clock_servers(), ..SERVER_AHEAD };
-    for (row, at, size) in [(&servers, at, write.clock), (&CUT, resumes, cut)] {
+    for (row, at, size) in [(&servers, at, sum.clock), (&CUT, resumes, sum.cut)] {
         if !size.is_zero() && (row.target != Target::Client || field.allows(&spot, size)) {
             spot.scene().add(&mut placed, row, at, Some(size));
         }
     }
-    match write.late {
+    match sum.late {
         Duration::ZERO => attempt.with_each_rival(&placed),
-        late => attempt.with_slow_write(&placed, SlowWrite { late, ..SlowWrite::default() }),
+        late => attempt.with_slow_write(&placed, Sum { late, ..Sum::default() }),
     };
     label(attempt, &ALL_LIMITS, Duration::ZERO);
     Some(())
@@ -117,21 +104,21 @@ fn network_first(
     attempt: &mut Attempt<'_>,
     field: &Field<'_>,
     (row, size): (&Row, Duration),
-    mut write: SlowWrite,
+    mut sum: Sum,
 ) -> Option<()> {
     let (spot, size) = (attempt.spot, whole_millis(size));
     let placed =
         spot.place(row, Some(size)).filter(|_| field.allows(&spot, size) && !size.is_zero())?;
     // A client that learns of the cut during its pause does not write.
-    let goes_on = attempt.with_slow_write(&placed, write).is_some();
+    let goes_on = attempt.with_slow_write(&placed, sum).is_some();
     if goes_on
         && spot.base.is_alone()
-        && !write.pause.is_zero()
-        && !write.late.is_zero()
+        && !sum.pause.is_zero()
+        && !sum.late.is_zero()
         && row.act == Act::Cut
     {
-        write.pause = Duration::ZERO;
-        attempt.with_slow_write(&placed, write);
+        sum.pause = Duration::ZERO;
+        attempt.with_slow_write(&placed, sum);
     }
     label(attempt, &ALL_LIMITS, Duration::ZERO);
     Some(())

@@ -45,6 +45,9 @@ pub fn page() -> serde_json::Result<String> {
                 span { "Your limits (" code { "--assume" } ")" }
                 input name="assume" placeholder="such as pause=4s,clock=1s" autocapitalize="off" spellcheck="false";
             }
+            label class="wide" { "Other locks to compare with"
+                input name="beside" placeholder="such as curator redisson@sentinel" autocapitalize="off" spellcheck="false";
+            }
             p id="options" class="dim" {}
             p { button { "Check" } " " span id="status" role="status" {} }
         }

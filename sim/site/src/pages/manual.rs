@@ -1,6 +1,5 @@
 //! The lock report, and the pages of the manual that explain it, as HTML.
 
-use fencepost::check::known_locks;
 use fencepost::report::html::drawing;
 use fencepost::scenario::Backend;
 use fencepost_report::writing::web;
@@ -81,10 +80,7 @@ fn address(link: &str) -> Option<String> {
 /// Returns the link that asks the question of a row of the lock report. `None` for the rows of other tables.
 fn to_the_form(row: &[Event<'_>]) -> Option<Markup> {
     let Event::Code(name) = row.first()? else { return None };
-    let lock = known_locks().into_iter().find(|lock| lock.name == **name)?;
-    let servers = words(row.split(|event| *event == Event::Start(Tag::TableCell)).nth(2)?);
-    let servers = Backend::named(&servers)?.as_str();
-    let on =
-        lock.on.iter().find(|on| Backend::named(on).is_some_and(|it| it.as_str() == servers))?;
-    Some(html! { a href={ "check.html#" (lock.name) "&on=" (on) } { code { (lock.name) } } })
+    let (lock, servers) = name.split_once('@')?;
+    let servers = Backend::named(servers)?.as_str();
+    Some(html! { a href={ "check.html#" (lock) "&on=" (servers) } { code { (name) } } })
 }

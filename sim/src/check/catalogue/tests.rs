@@ -17,7 +17,7 @@ fn the_catalogue_is_valid_and_every_lock_runs_on_its_servers() {
             let question =
                 question.unwrap_or_else(|error| panic!("{} on {on}: {error}", lock.name));
             let misplaced = crate::check::warnings(&question.scenario);
-            assert_eq!(misplaced, [""; 0], "{} on {on}", lock.name);
+            assert_eq!(misplaced, [], "{} on {on}", lock.name);
             assert_eq!(question.scenario.backend, Some(backend));
         }
     }

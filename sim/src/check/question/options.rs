@@ -1,13 +1,17 @@
 //! Turns an option of a library, with a value as the library takes it, into keys of a scenario file.
 
-use std::time::Duration;
+use std::sync::LazyLock;
 
-use fencepost_faults::toml::{Accepts, Row, near_miss, same_name};
+use fencepost_faults::show;
+use fencepost_faults::toml::{Accepts, Row, near_miss, parse_duration, same_name};
+use fencepost_product::Warning;
 
 use super::NoQuestion;
+use super::time::Typed;
+use crate::catalogue::{Fit, catalogue, product_of, release};
 use crate::check::catalogue::KnownLock;
 use crate::counterfactual::SettingError;
-use crate::scenario::Recipe;
+use crate::scenario::{Backend, Recipe, Section, Version, sections};
 
 /// The check sets these keys and sections itself, so a user's value would do nothing.
 const DECIDED: [&str; 9] = [
@@ -26,7 +30,12 @@ const DECIDED: [&str; 9] = [
 const SECTIONS: [&str; 5] = ["backend", "lock", "job", "load", "network"];
 
 /// The words with which programs say "no value".
-const NOTHING: [&str; 5] = ["none", "null", "nil", "-1", "infinite"];
+const NOTHING: [&str; 4] = ["none", "null", "nil", "infinite"];
+
+/// All negative numbers count as this one.
+const NEGATIVE: &str = "-1";
+
+const VERSION: &str = "backend.version";
 
 /// A file leaves these keys of `[lock]` out to say "no value". The other keys take `none`.
 const LEFT_OUT: [&str; 3] = ["try_for", "lease", "safe_time"];
@@ -45,11 +54,16 @@ pub struct Change {
 pub struct Options<'q> {
     pub lock: Option<&'q KnownLock>,
     pub recipe: &'q Recipe,
+    pub backend: Option<&'q Backend>,
 }
 
 impl Options<'_> {
     /// Returns the changes that one `NAME=VALUE` stands for.
-    pub fn changes(&self, typed: &str) -> Result<Vec<Change>, NoQuestion> {
+    pub fn changes(
+        &self,
+        typed: &str,
+        warnings: &mut Vec<Warning>,
+    ) -> Result<Vec<Change>, NoQuestion> {
         let no_value = || SettingError::NoValue { text: typed.to_owned() };
         let (name, value) = typed.split_once('=').ok_or_else(no_value)?;
         let (name, value) = (name.trim(), value.trim());
@@ -68,31 +82,111 @@ impl Options<'_> {
                 "the check decides `{key}` itself. To set it, write a scenario file with `--out`, and run that"
             )));
         }
-        if name.contains('.') || SECTIONS.contains(&name) {
+        if SECTIONS.contains(&name) {
             return Ok(vec![change(name, Some(value))]);
         }
-        let plain = plain(value);
-        if let Some(keys) = self.special(name, &plain) {
+        if value.split_once(',').is_some_and(|(first, rest)| {
+            rest.contains('=') && !first.contains(['{', '[', '(', '"', '\''])
+        }) {
+            return Err(refused("write one --set for each setting".to_owned()));
+        }
+        let hints = &catalogue().server_hints;
+        if let Some(known) =
+            same_name(name.trim_start_matches("backend."), hints.keys().map(String::as_str))
+        {
+            return Err(refused(hints[known].clone()));
+        }
+        let (found, mut plain) = (self.key(name), plain(value));
+        let option = found.as_ref().map_or(name, |it| &it.0);
+        let danger = self.danger(&format!("{option}={plain}"));
+        let is_time = found.as_ref().is_ok_and(|it| self.is_time(&it.1));
+        if self.special(option, &plain).is_none() {
+            if let Some(danger) = danger {
+                return Err(refused(danger.clone()));
+            }
+            if plain == NEGATIVE && is_time && value.trim_matches(['"', '\'']) == NEGATIVE {
+                warnings.push(Warning::new(
+                    name,
+                    "-1 is read as `none`. Check that it means the same to your library",
+                ));
+                plain = "none".to_owned();
+            }
+        }
+        warnings.extend(danger.or(self.danger(option)).map(|it| Warning::new(option, it)));
+        if let Some(keys) = self.special(option, &plain) {
             let keys = keys.iter().filter_map(|setting| setting.split_once('='));
             return Ok(keys
                 .map(|(key, value)| change(key, Some(value).filter(|it| !it.is_empty())))
                 .collect());
         }
-        let (option, key) = self.key(name).map_err(|unknown| match self.special_values(name) {
+        let (option, key) = found.map_err(|unknown| match self.special_values(name) {
             Some(values) => refused(format!("fencepost takes these values: {values}")),
             None => unknown,
         })?;
-        let value = self.value(&option, &key, value, &plain).map_err(refused)?;
+        // The library may have an option of that name, with another meaning.
+        if let Some(row) = self.row(&key).filter(|_| same_name(name, [option.as_str()]).is_none()) {
+            warnings.push(Warning::new(name, format!("read as `{option}`: {}", row.meaning)));
+        }
+        let value = match key.as_str() {
+            VERSION => match self.version(value, warnings).map_err(refused)? {
+                None => return Ok(Vec::new()),
+                version => version,
+            },
+            _ if is_time => self.time(&option, &key, value, &plain, warnings).map_err(refused)?,
+            _ => Some(if matches!(&*plain, "true" | "false") { &plain } else { value }.to_owned()),
+        };
         let beside = self.lock.and_then(|lock| lock.beside.get(&option)).into_iter().flatten();
         let beside = beside.filter_map(|setting| setting.split_once('='));
         let beside = beside.map(|(key, value)| change(key, Some(value)));
         Ok(beside.chain([change(&key, value.as_deref())]).collect())
     }
 
-    /// Returns the catalogue's warning about the option of a `NAME=VALUE`.
-    pub fn warning(&self, typed: &str) -> Option<String> {
-        let (option, _) = self.key(typed.split_once('=')?.0.trim()).ok()?;
-        Some(format!("{option}: {}", self.lock?.dangers.get(&option)?))
+    /// Refuses a `NAME=VALUE` that this product does not take.
+    pub fn refuse_on(&self, version: Version, typed: &str) -> Result<(), NoQuestion> {
+        let (name, value) = typed.split_once('=').unwrap_or_default();
+        let danger =
+            self.danger(&format!("{}={} on {}", name.trim(), plain(value), product_of(version)));
+        danger.map_or(Ok(()), |it| {
+            Err(NoQuestion::Value { setting: typed.to_owned(), reason: it.clone() })
+        })
+    }
+
+    fn danger(&self, of: &str) -> Option<&String> {
+        self.lock?.dangers.iter().find(|it| it.0.eq_ignore_ascii_case(of)).map(|it| it.1)
+    }
+
+    /// Returns the model of a release of the servers. `None` for the library's own release.
+    fn version(&self, typed: &str, warnings: &mut Vec<Warning>) -> Result<Option<String>, String> {
+        let models = self.backend.map(Backend::versions).unwrap_or_default();
+        let library = self.lock.filter(|it| !it.is_recipe());
+        let model = match release(typed, &models) {
+            Some((model, Fit::Same)) => model,
+            _ if library.is_some_and(|it| it.version == typed.trim_start_matches('v')) => {
+                return Ok(None);
+            }
+            Some((model, Fit::Nearest)) => {
+                warnings.push(Warning::new(
+                    "version",
+                    format!(
+                        "servers of {typed} have no model, so the check runs {}",
+                        model.product()
+                    ),
+                ));
+                model
+            }
+            Some((model, Fit::Far)) => {
+                let own = library
+                    .map(|it| format!("fencepost models only {} {}. ", it.library, it.version));
+                return Err(format!(
+                    "{}If you mean the servers, write version={}-{typed}",
+                    own.unwrap_or_default(),
+                    product_of(model)
+                ));
+            }
+            // The scenario's reader lists the releases.
+            None => return Ok(Some(typed.to_owned())),
+        };
+        Ok(Some(model.as_str().to_owned()))
     }
 
     /// The option and the value of each entry of the catalogue's `values`, with its keys.
@@ -118,15 +212,19 @@ impl Options<'_> {
 
     /// Returns the option that a name means, and the key that it sets.
     fn key(&self, name: &str) -> Result<(String, String), NoQuestion> {
+        if name.contains('.') {
+            return Ok((name.to_owned(), name.to_owned()));
+        }
         let own = self.lock.into_iter().flat_map(|lock| &lock.options);
         let mut known: Vec<(&str, String)> =
             own.map(|(name, key)| (name.as_str(), format!("lock.{key}"))).collect();
-        if self.recipe.is_lock() && self.row(self.recipe.lease_key()).is_some() {
-            known.push(("lease", format!("lock.{}", self.recipe.lease_key())));
+        let lease = format!("lock.{}", self.recipe.lease_key());
+        if self.recipe.is_lock() && self.row(&lease).is_some() {
+            known.push(("lease", lease));
         }
         known.extend([("work", "shop.hold".to_owned()), ("clients", "shop.buyers".to_owned())]);
         if self.recipe.backends().iter().any(|backend| backend.current_version().is_some()) {
-            known.push(("version", "backend.version".to_owned()));
+            known.push(("version", VERSION.to_owned()));
         }
         let same = same_name(name, known.iter().map(|(name, _)| *name));
         if let Some((option, key)) = known.iter().find(|(option, _)| Some(*option) == same) {
@@ -146,74 +244,89 @@ impl Options<'_> {
                 None => NoQuestion::Fixed { lock: lock.name.clone(), name, known: all },
             });
         }
+        let in_section =
+            |section| Some(format!("{section}.{}", self.row(&format!("{section}.{name}"))?.name));
+        let key = ["lock", "backend", "shop"].into_iter().find_map(in_section);
+        if let Some(key) =
+            key.filter(|it| !DECIDED.contains(&it.as_str()) && self.special_values(name).is_none())
+        {
+            let mut options = self.lock.into_iter().flat_map(|lock| &lock.options);
+            let option = options.find(|it| format!("lock.{}", it.1) == key).map_or(name, |it| it.0);
+            return Ok((option.to_owned(), key));
+        }
+        let longer =
+            names.iter().copied().find(|it| it.to_lowercase().ends_with(&name.to_lowercase()));
         Err(NoQuestion::Option {
             lock: self.lock.map_or(self.recipe.as_str(), |lock| &lock.name).to_owned(),
             name: name.to_owned(),
             known: all,
-            similar: near_miss(name, names).map(str::to_owned),
+            similar: near_miss(name, names).or(longer).map(str::to_owned),
         })
     }
 
-    fn row(&self, key: &str) -> Option<Row> {
-        Row::list(|keys| self.recipe.clone().keys(keys)).into_iter().find(|row| row.name == key)
+    /// Finds a key such as `lock.ttl`.
+    fn row(&self, key: &str) -> Option<&'static Row> {
+        static ALL: LazyLock<Vec<Section>> = LazyLock::new(sections);
+        let (path, name) = key.split_once('.')?;
+        let form = if path == "lock" {
+            Some(self.recipe.as_str())
+        } else {
+            self.backend.map(Backend::as_str)
+        };
+        let section =
+            ALL.iter().find(|it| it.path == path && it.form.is_none_or(|it| Some(it.1) == form))?;
+        section.keys.iter().find(|row| same_name(name, [row.name]).is_some())
     }
 
-    /// Returns a value as a scenario file has it.
-    fn value(
+    fn is_time(&self, key: &str) -> bool {
+        match self.row(key).map(|row| &row.accepts) {
+            Some(Accepts::Time { .. } | Accepts::Times) => true,
+            Some(Accepts::Other(form) | Accepts::Text(form)) => form.contains("duration"),
+            _ => false,
+        }
+    }
+
+    /// Returns a time as a scenario file has it.
+    fn time(
         &self,
         option: &str,
         key: &str,
         typed: &str,
         plain: &str,
+        warnings: &mut Vec<Warning>,
     ) -> Result<Option<String>, String> {
-        let of_lock = key.strip_prefix("lock.").unwrap_or_default();
-        let is_time = match self.row(of_lock).map(|row| row.accepts) {
-            Some(Accepts::Time { .. } | Accepts::Times) => true,
-            Some(Accepts::Other(form) | Accepts::Text(form)) => form.contains("duration"),
-            _ => key == "shop.hold" || of_lock == "try_for",
-        };
-        if !is_time {
-            return Ok(Some(
-                if matches!(plain, "true" | "false") { plain } else { typed }.to_owned(),
-            ));
-        }
         if plain == "none" {
-            return Ok(Some("none".to_owned()).filter(|_| !LEFT_OUT.contains(&of_lock)));
+            return Ok(Some("none".to_owned()).filter(|_| {
+                !LEFT_OUT.contains(&key.trim_start_matches("lock.")) || key == option
+            }));
         }
-        if let Some(time) = iso_8601(plain) {
-            return Ok(Some(fencepost_faults::show(time)));
-        }
-        let number = plain.replace('_', "");
-        if number.is_empty() || !number.chars().all(|sign| sign.is_ascii_digit() || sign == '.') {
-            return Ok(Some(typed.to_owned()));
-        }
-        match self.lock.and_then(|lock| lock.unit(option)) {
-            Some(unit) => Ok(Some(format!("{number}{unit}"))),
-            None if plain == "0" => Ok(Some("0s".to_owned())),
-            None => Err(format!(
-                "the time has no unit: write {option}={number}s or {option}={number}ms"
-            )),
-        }
+        let Some(time) = Typed::read(typed) else { return Ok(Some(typed.to_owned())) };
+        let of_server =
+            key.strip_prefix("backend.").and_then(|it| catalogue().server_units.get(it));
+        let unit = self.lock.and_then(|lock| lock.unit(option)).or(of_server.map(String::as_str));
+        let time = time.in_unit(unit).ok_or_else(|| {
+            let number =
+                if plain.chars().all(|it| it.is_ascii_digit() || it == '.') { plain } else { "10" };
+            format!("the time has no unit: write {option}={number}s or {option}={number}ms")
+        })?;
+        let least = self.lock.and_then(|lock| parse_duration(lock.at_least.get(option)?).ok());
+        let least = least.filter(|least| time < *least);
+        warnings.extend(
+            least.map(|it| Warning::new(option, format!("the library raises it to {}", show(it)))),
+        );
+        Ok(Some(show(least.unwrap_or(time))))
     }
 }
 
-/// Returns a value in one spelling: lower case, without quotes, and `none` for no value.
+/// Returns a value in one spelling: lower case, without quotes, `none` for no value, and `0` for any zero.
 fn plain(value: &str) -> String {
-    let value = value.trim_matches(['"', '\'']).to_lowercase();
-    if NOTHING.contains(&value.as_str()) { "none".to_owned() } else { value }
-}
-
-/// Reads a time as Java's `Duration.parse` does, in lower case: `pt10m`, `p1dt0.5s`.
-fn iso_8601(text: &str) -> Option<Duration> {
-    let text = text.strip_prefix('p')?;
-    let (days, time) = text.split_once('t').unwrap_or((text, ""));
-    let days = match days {
-        "" if !time.is_empty() => 0,
-        days => days.strip_suffix('d')?.parse().ok()?,
-    };
-    let parts = time.split_inclusive(['h', 'm', 's']);
-    let mut parts = parts.map(|part| fencepost_faults::toml::parse_duration(part).ok());
-    parts.try_fold(Duration::from_secs(24 * 3600).checked_mul(days)?, |sum, part| {
-        sum.checked_add(part?)
-    })
+    let value = value.trim().replace(['"', '\''], "").to_lowercase();
+    let size = Typed::read(value.trim_start_matches('-'));
+    match size.map(|it| it.in_unit(None).is_some_and(|it| it.is_zero())) {
+        _ if NOTHING.contains(&value.as_str()) => "none",
+        Some(true) => "0",
+        Some(false) if value.starts_with('-') => NEGATIVE,
+        _ => &value,
+    }
+    .to_owned()
 }

@@ -89,6 +89,36 @@ fn values_are_read_as_the_library_takes_them() {
         ("shedlock", "usingDbTime=true", "lock.clock=server"),
         ("redlock-rb", "redis_timeout=0.02", "lock.timeout=20ms"),
         ("symfony/lock", "ttl=30", "lock.ttl=30s"),
+        ("mariadb", "wait_timeout=600", "backend.version=mariadb-10.11 backend.wait_timeout=10m"),
+        ("GET_LOCK", "version=10.11.3", "backend.version=mariadb-10.11.3"),
+        ("GET_LOCK", "version=10.11.19-MariaDB", "backend.version=mariadb-10.11"),
+        ("GET_LOCK", "version=mysql-8.4", "backend.version=mysql-9"),
+        ("redis-py", "version=7.2.4", "backend.version=redis-7.2"),
+        ("redis-py", "version=8.0", "backend.version=redis-7.2"),
+        ("etcd", "version=v3.5.12", "backend.version=etcd-3.4"),
+        ("etcd", "version=etcd-3.5", "backend.version=etcd-3.6"),
+        ("etcd", "version=etcd-3.7", "backend.version=etcd-3.6"),
+        ("etcd", "ttl=10 on_lost=stops", "lock.ttl=10s lock.on_lost=stops"),
+        ("etcd", "WithTTL=0 DialKeepAliveTime=5s", "lock.ttl=60s lock.dial_keep_alive_time=10s"),
+        (
+            "consul",
+            "LockDelay=0.0s TTL=30s Checks=[]",
+            "lock.lock_delay=15s lock.ttl=30s lock.health_check=false",
+        ),
+        ("redis-py", "blocking_timeout=-1", "lock.try_for=0s"),
+        ("redis-py", "timeout=timedelta(minutes=1.5)", "lock.ttl=90s"),
+        (
+            "redisson",
+            "waitTime=-1 lockWatchdogTimeout=10000L",
+            "lock.try_for=0s lock.watchdog_timeout=10s",
+        ),
+        ("redisson", "leaseTime=10,TimeUnit.SECONDS", "lock.lease=10s"),
+        ("curator", "sessionTimeoutMs=20*1000", "lock.session_timeout=20s"),
+        ("shedlock", "lockAtMostFor=Duration.ofMinutes(2)", "lock.lock_at_most_for=2m"),
+        ("stackexchange.redis", "expiry=00:00:20", "lock.ttl=20s"),
+        ("github.com/go-redsync/redsync/v4", "WithExpiry=9*time.Second", "lock.ttl=9s"),
+        ("redsync", "WithExpiry=time.Minute/2", "lock.ttl=30s"),
+        ("set-nx", "ttl=20s", "lock.ttl=20s"),
         (
             "python-redis-lock",
             "auto_renewal=True expire=100",
@@ -113,6 +143,13 @@ fn a_setting_that_would_do_nothing_or_cannot_be_read_is_refused_by_its_own_words
         ("redis-py", "work=9999h", "up to 400 days"),
         ("redis-py", "work=2", "write work=2s or work=2ms"),
         ("redis-py", "lock.tll=2s", "tll"),
+        ("redis-py", "timeout=10,work=2s", "one --set for each"),
+        ("redis-py", "timeout=-1", "Redis refuses"),
+        ("redis-py", "timeout=5+5", "lock.ttl"),
+        ("redis-py", "timeout=timedelta(5)", "lock.ttl"),
+        ("mariadb", "timeout=-1", "answers NULL"),
+        ("redisson", "version=3.11.2", "only Redisson 4.7.0"),
+        ("curator", "backend.maxSessionTimeout=60000", "backend.tick"),
         ("redsync", "WithExpiry=8", "write WithExpiry=8s"),
         ("python-redis-lock", "auto_renewal=true", "needs a lease"),
         ("shedlock", "usingDbTime=maybe", "takes these values: false, true"),
@@ -126,6 +163,75 @@ fn a_setting_that_would_do_nothing_or_cannot_be_read_is_refused_by_its_own_words
     let refused =
         asked("dynamodb", &["holdLockOnServiceUnavailable=true"]).unwrap_err().to_string();
     assert!(refused.contains("a lease that it has not renewed"), "{refused}");
+}
+
+#[test]
+fn servers_have_the_names_that_people_use() {
+    let servers = |lock, on| {
+        Question::typed(lock, on, &[])
+            .map(|it| {
+                (it.scenario.version().map(|it| it.as_str()), it.scenario.backend.unwrap().as_str())
+            })
+            .ok()
+    };
+    for (lock, on) in [("mariadb", None), ("GET_LOCK", Some("MariaDB")), ("GET_LOCK@mariadb", None)]
+    {
+        assert_eq!(servers(lock, on), Some((Some("mariadb-10.11"), "mysql")));
+    }
+    for lock in ["shedlock@postgres", "quartz@postgresql", "laravel@mariadb"] {
+        assert_eq!(servers(lock, None), Some((None, "rows")), "{lock}");
+    }
+    assert_eq!(servers("client-go@postgres", None), None);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn every_name_that_a_check_prints_is_accepted() {
+    use crate::check::{Assumed, case, known_locks, lost_lock, questions};
+    for question in known_locks().iter().flat_map(questions) {
+        let name =
+            format!("{}@{}", question.name(), question.scenario.backend.as_ref().unwrap().as_str());
+        let again = |setting: String| {
+            Question::typed(&name, None, &[setting])
+                .unwrap_or_else(|why| panic!("{name}: {why}"))
+                .scenario
+        };
+        for version in question.scenario.backend.iter().flat_map(Backend::versions) {
+            for printed in [version.as_str(), version.product()] {
+                assert_eq!(
+                    again(format!("backend.version={printed}")).version(),
+                    Some(version),
+                    "{printed}"
+                );
+            }
+        }
+        let keys = Row::list(|keys| question.scenario.lock.clone().keys(keys));
+        let is_option = |key| {
+            question.lock.iter().any(|it| {
+                it.options
+                    .keys()
+                    .chain(&it.fixed)
+                    .any(|it| fencepost_faults::toml::same_name(key, [&**it]).is_some())
+            })
+        };
+        for Row { name: key, value, .. } in keys
+            .into_iter()
+            .filter(|it| !["lease", "version"].contains(&it.name) && !is_option(it.name))
+        {
+            value.into_iter().for_each(|value| drop(again(format!("{key}={value}"))));
+        }
+    }
+    Recipe::list().iter().for_each(|it| drop(asked(it.as_str(), &[]).unwrap()));
+    let cases = case::all().into_iter().skip(1).chain(lost_lock::ROWS).map(|it| it.name);
+    for name in
+        cases.chain(["holder-*", "master-*", "server-*", "outages", "long-delays", "partition"])
+    {
+        assert_ne!(format!("{name}=never").parse::<Assumed>().unwrap(), Assumed::default());
+    }
+    assert_eq!(
+        "pause=PT4S,partition=29.8 s,clock=10 min".parse::<Assumed>().unwrap(),
+        "pause=4s,cut=29800ms,clock=600s".parse().unwrap()
+    );
 }
 
 #[test]

@@ -28,12 +28,10 @@ pub struct Effect<'r> {
     lessens: Vec<String>,
     /// The margins and cases that have the cure's level.
     remains: Vec<String>,
-    /// Those of `remains` that had a lower level before.
-    adds: Vec<String>,
-    /// The margins and cases that have a higher level now, whichever it is.
-    worsens: Vec<String>,
-    /// The outage that costs a healthy holder its lock now, if it is far longer than before.
-    outlasts: Option<u64>,
+    /// See [`worse`].
+    worse: String,
+    /// The outages that a healthy holder survives now, if they are far longer than before.
+    outlasts: Vec<String>,
 }
 
 /// The name of each margin and case with its worst level, and the size from which a margin breaks.
@@ -66,7 +64,9 @@ pub fn effect<'r>(report: &CheckReport, cure: &'r CureReport) -> Effect<'r> {
         match broke.zip(breaks) {
             _ if fails_alone || is == Level::NotJudged => {}
             _ if is == Level::Holds => repairs.push(name.to_owned()),
-            _ if is < was => lessens.push(name.to_owned()),
+            _ if is < was || is == was && is_milder(name, &report.cases, &cure.cases) => {
+                lessens.push(name.to_owned())
+            }
             Some((broke, breaks)) if broke > 0 && breaks >= MOVED_BY * broke => {
                 repairs.push(format!("{name} up to {}", about(breaks)));
             }
@@ -79,20 +79,65 @@ pub fn effect<'r>(report: &CheckReport, cure: &'r CureReport) -> Effect<'r> {
     if remains.is_empty() && cure.level > Level::Holds {
         remains.push("random faults".to_owned());
     }
-    let was_as_bad = |name: &String| before.iter().any(|it| it.0 == name && it.1 >= cure.level);
-    let adds = remains.iter().filter(|name| !was_as_bad(name)).cloned().collect();
+    // What the change has made worse does not remain.
+    remains.retain(|name| before.iter().all(|it| it.0 != name || it.1 >= cure.level));
     let known: Vec<&str> = before.iter().chain(&after).map(|it| it.0).collect();
-    let worsens = after.iter().filter(|it| {
-        it.1 > Level::NotJudged && before.iter().all(|was| was.0 != it.0 || was.1 < it.1)
+    let [repairs, lessens, remains] =
+        [repairs, lessens, remains].map(|names| in_families(names, &known));
+    let both = report.lost_lock.as_ref().zip(cure.lost_lock.as_ref()).filter(|_| !fails_alone);
+    let outlasts = both.map(|(was, is)| outlasts(was, is)).unwrap_or_default();
+    Effect {
+        cure,
+        was: report.level,
+        repairs,
+        lessens,
+        remains,
+        worse: worse(report, &cure.margins, &cure.cases),
+        outlasts,
+    }
+}
+
+/// Whether a case has a lower level with one of its holds, or needs a far longer fault.
+fn is_milder(name: &str, before: &[Case], after: &[Case]) -> bool {
+    let mut pairs =
+        before.iter().filter(|it| it.name == name).zip(after.iter().filter(|it| it.name == name));
+    pairs.any(|(was, is)| {
+        let has_other_cause = is.short_cause != was.short_cause
+            && was.size_ms > 0
+            && is.size_ms >= MOVED_BY * was.size_ms;
+        was.level > Level::NotJudged
+            && is.level != Level::NotJudged
+            && (is.level < was.level || has_other_cause)
+    })
+}
+
+fn outlasts(was: &LostLock, is: &LostLock) -> Vec<String> {
+    let one = was.one_server.as_ref().zip(is.one_server.as_ref());
+    let one = one.and_then(|(was, is)| {
+        Some((was.lost_lock_ms?, is.lost_lock_ms.unwrap_or(is.tried_up_to_ms)))
     });
-    let worsens = worsens.map(|it| it.0.to_owned()).collect();
-    let [repairs, lessens, remains, adds, worsens] =
-        [repairs, lessens, remains, adds, worsens].map(|names| in_families(names, &known));
-    let outage = |lost: &Option<LostLock>| lost.as_ref()?.lost_lock_ms;
-    let outlasts = outage(&cure.lost_lock).filter(|is| {
-        !fails_alone && outage(&report.lost_lock).is_some_and(|was| *is >= MOVED_BY * was)
-    });
-    Effect { cure, was: report.level, repairs, lessens, remains, adds, worsens, outlasts }
+    let all =
+        [(LostLock::NAME, was.lost_lock_ms.zip(is.lost_lock_ms)), (LostLock::OF_ONE_SERVER, one)];
+    let moved = |(name, sizes): (&str, Option<(u64, u64)>)| {
+        sizes
+            .filter(|(was, is)| *is >= MOVED_BY * was)
+            .map(|(_, is)| format!("{name} up to {}", about(is)))
+    };
+    all.into_iter().filter_map(moved).collect()
+}
+
+/// Returns a sentence with the margins and cases that have a higher level after a change, or nothing.
+pub fn worse(report: &CheckReport, margins: &[Margin], cases: &[Case]) -> String {
+    let (before, after) = (results(&report.margins, &report.cases), results(margins, cases));
+    let was_better = |name, is| {
+        before.iter().any(|was| was.0 == name && was.1 < is && was.1 != Level::NotJudged)
+    };
+    let worse = after.iter().filter(|it| it.1 > Level::NotJudged && was_better(it.0, it.1));
+    let known: Vec<&str> = after.iter().map(|it| it.0).collect();
+    match in_families(worse.map(|it| it.0.to_owned()).collect(), &known).as_slice() {
+        [] => String::new(),
+        names => format!(" Worse: {}.", names.join(", ")),
+    }
 }
 
 /// Puts one name in the place of each family whose `known` cases are all in the list.
@@ -113,7 +158,7 @@ fn in_families(mut names: Vec<String>, known: &[&str]) -> Vec<String> {
 
 impl Effect<'_> {
     pub const fn helps(&self) -> bool {
-        self.repairs() || (self.cure.finishes_work && self.outlasts.is_some())
+        self.repairs() || (self.cure.finishes_work && !self.outlasts.is_empty())
     }
 
     /// Whether the change helps against a violation, and not only against a lock that is lost without need.
@@ -123,27 +168,21 @@ impl Effect<'_> {
 
     /// Says what the change repairs, what remains at its level, and its catch.
     pub fn sentences(&self) -> String {
-        let (level, catch) = (self.cure.level, &self.cure.catch);
+        let (level, catch, worse) = (self.cure.level, &self.cure.catch, &self.worse);
         let remains = self.remains.join(", ");
         let is_long = self.repairs.len() + self.lessens.len() > MOST_NAMES;
-        if let Some(outage) = self.outlasts.filter(|_| !self.repairs()) {
-            let worse = match self.worsens.as_slice() {
-                [] => String::new(),
-                names => format!(" Worse: {}.", names.join(", ")),
-            };
-            return format!(
-                "Repairs only {} up to {}.{worse} {catch}",
-                LostLock::NAME,
-                about(outage)
-            );
+        if !self.repairs() {
+            return format!("Repairs only {}.{worse} {catch}", self.outlasts.join(", "));
         }
         match level {
             Level::Holds => format!("Repairs all. {catch}"),
             // No result lies between this level and `holds`, so the list of the rest is complete.
-            Level::Overlaps if is_long && self.was > level && self.is_all_judged() => {
-                format!("Repairs all, but {remains} can give overlaps. {catch}")
+            Level::Overlaps
+                if is_long && !remains.is_empty() && self.was > level && self.is_all_judged() =>
+            {
+                format!("Repairs all, but {remains} can give overlaps.{worse} {catch}")
             }
-            _ => format!("Repairs {}. {} {catch}", self.repaired(), self.rest()),
+            _ => format!("Repairs {}.{}{worse} {catch}", self.repaired(), self.rest()),
         }
     }
 
@@ -158,15 +197,12 @@ impl Effect<'_> {
 
     fn rest(&self) -> String {
         // Below the old level, "the rest" would hide which of the partly repaired faults have the new one.
-        if self.remains.len() <= MOST_NAMES
-            || self.cure.level < self.was
-            || self.adds == self.remains
-        {
-            format!("Remains as {}: {}.", self.cure.level, self.remains.join(", "))
-        } else if self.adds.is_empty() {
-            "The rest remains.".to_owned()
+        if self.remains.is_empty() {
+            String::new()
+        } else if self.remains.len() <= MOST_NAMES || self.cure.level < self.was {
+            format!(" Remains as {}: {}.", self.cure.level, self.remains.join(", "))
         } else {
-            format!("The rest remains. Worse: {}.", self.adds.join(", "))
+            " The rest remains.".to_owned()
         }
     }
 

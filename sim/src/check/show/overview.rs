@@ -79,9 +79,9 @@ impl Overview {
             "<!-- Written by `fencepost check --all`. -->\n# The lock report\n\n\
              Each lock has its library's defaults, once it is set up for these servers: Quartz, for example, needs \
              `isClustered=true`. `fencepost check NAME` shows the details of a lock, and what would help. [Is my lock safe?](check.md) explains the margins, the cases and the levels.\n\n\
-             * `everyday` and `outages` are the levels of these [groups of faults](check.md#groups).\n\
+             * `everyday`, `outages` and `long-delays` are the levels of these [groups of faults](check.md#groups).\n\
              * A margin is the smallest fault that gives two holders or loses data. `none` holds up to 10 min or two \
-             leases, whichever is longer.\n\
+             leases, whichever is longer. A time in brackets is only the client's time-out for the store.\n\
              * `lost-lock` is the shortest outage of the servers that costs a healthy holder its lock. `restart` means that \
              the servers also forget the lock at any restart. A lock that does not renew has `–`.\n\
              * Each cell has the worse result of a short and a long hold. A case that no cell names holds.\n\
@@ -97,17 +97,18 @@ impl Overview {
             let faults = SizedFault::ALL.map(SizedFault::as_str).join(" | ");
             let _ = write!(
                 page,
-                "\n## {language}\n\n| lock | evidence | servers | lease | everyday | outages | {faults} | lost-lock | cases that fail |\n|---|---|---|---|---|---|--:|--:|--:|--:|--:|---|\n"
+                "\n## {language}\n\n| lock | everyday | outages | long-delays | evidence | lease | {faults} | lost-lock | cases that fail |\n|---|---|---|---|---|---|--:|--:|--:|--:|--:|---|\n"
             );
             for check in checks {
                 let version = check.lock.version.as_deref().unwrap_or_default();
                 let margins = SizedFault::ALL.map(|fault| margin(check, fault)).join(" | ");
                 let (name, servers, lease) = (&check.lock.name, check.servers, rows::lease(check));
                 let (servers, lease) = (short_name(servers), lease.trim_start_matches("lease "));
-                let [everyday, outages] = [0, 1].map(|place| check.groups[place].level);
+                let groups: Vec<&str> = check.groups.iter().map(|it| it.level.as_str()).collect();
                 let _ = writeln!(
                     page,
-                    "| `{name}` {version} | {} | {servers} | {lease} | {everyday} | {outages} | {margins} | {} | {} |",
+                    "| `{name}@{servers}` {version} | {} | {} | {lease} | {margins} | {} | {} |",
+                    groups.join(" | "),
                     evidence(&check.lock),
                     lost_lock(check),
                     cases(check)
@@ -132,6 +133,7 @@ impl Overview {
 /// Says whether the real library was run on such servers, or only its source was read.
 fn evidence(lock: &LockReport) -> String {
     match &lock.run_version {
+        None if lock.partly_run.is_some() => "partly run".to_owned(),
         None => "read".to_owned(),
         run if *run == lock.version => "run".to_owned(),
         Some(run) => format!("run ({run})"),
@@ -150,6 +152,9 @@ fn margin(check: &CheckReport, fault: SizedFault) -> String {
     let margins = || check.margins.iter().filter(|it| it.fault == fault.as_str());
     match margins().filter_map(Margin::breaks_from).min() {
         Some(0) => "0".to_owned(),
+        Some(size) if margins().any(|it| it.is_store_timeout && it.breaks_from() == Some(size)) => {
+            format!("({})", about(size))
+        }
         Some(size) => about(size),
         None if margins().any(|it| it.level == Level::NotJudged) => "?".to_owned(),
         None => "none".to_owned(),

@@ -3,17 +3,21 @@
 use maud::{Markup, html};
 
 use super::effect::{self, Effect};
-use super::rows::{self, CASE_COLUMNS, MARGIN_COLUMNS};
-use crate::check::lost_lock::LostLock;
+use super::rows::{self, CASE_COLUMNS};
+use super::{brief, pictures};
 use crate::check::margin::Margin;
 use crate::check::rates::table as rates;
 use crate::check::report::CheckReport;
 use crate::check::times::about;
 use crate::judge::Level;
+use crate::report::html::prose;
 use crate::scenario::Scenario;
 use crate::writing::web;
 
 pub const PAGE_STYLE: &str = include_str!("page.css");
+
+/// The axis has so many marks after its zero.
+const TICKS: u64 = 4;
 
 /// Returns a check as an HTML page.
 pub fn page(report: &CheckReport) -> String {
@@ -36,22 +40,35 @@ pub fn page_body(
     let margins = rows::margins(report);
     let is_bad = |level| level > Level::NotJudged;
     html! {
-        p { (rows::title(report)) }
-        @for warning in &report.warnings { p class="open" { "Warning: " (warning) } }
-        p class={ "answer " (verdict) } { (report.answer()) }
-        (table(&rows::GROUP_COLUMNS, report.groups.iter().map(|it| (rows::group_cells(it), is_bad(it.level), None))))
+        p { (prose(&rows::title(report))) }
+        @for warning in &report.warnings { p class="open" { "Warning: " (prose(warning)) } }
+        p class={ "answer " (verdict) } { (headline(report)) }
+        (table(&rows::GROUP_COLUMNS, brief::causes(report).into_iter().map(|(name, level, cause)| (vec![name.to_owned(), level.to_string(), cause], is_bad(level), None))))
+        p class="dim" {
+            "Everyday: delays of up to 1 s, a killed client, a reset connection. Outages: a server or a machine fails. "
+            "Long delays: pauses, network cuts, clock steps and late writes above 1 s. " (prose(brief::SCOPE))
+        }
+        @if let Some(advice) = brief::advice(report) {
+            p { b { (advice.change) } }
+            @if !advice.code.is_empty() { pre { code { (advice.code) } } }
+            @for line in &advice.after { p { (prose(line)) } }
+        }
         h2 { "Margins" }
-        (bars(report, &margins))
-        (table(&MARGIN_COLUMNS, margins.iter().map(|(name, it)| (rows::margin_cells(name, it), is_bad(it.level), link(it.fault, it.run.as_deref())))))
-        @if let Some(lost) = &report.lost_lock { p { b { (linked(LostLock::NAME, link(LostLock::NAME, lost.run.as_deref()))) } ": " (rows::lost_lock(lost)) "." } }
-        h2 { "Cases" }
+        @if !margins.is_empty() {
+            (bars(report, &margins))
+            (table(rows::margin_columns(&report.margins), margins.iter().map(|(name, it)| (rows::margin_cells(name, it), false, link(it.fault, it.run.as_deref())))))
+        }
+        @for (name, sentence) in rows::below_margins(report) { p { b { (linked(name, link(name, report.run(name)))) } ": " (prose(&sentence)) "." } }
+        (pictures::failures(report))
+        details { summary { "All cases" }
         (table(&CASE_COLUMNS, rows::cases(report).iter().map(|(name, it)| (rows::case_cells(name, it), is_bad(it.level), link(it.name, it.run.as_deref())))))
-        @for line in rows::tried(report) { p class="dim" { (line) } }
+        @for line in rows::tried(report) { p class="dim" { (prose(&line)) } }
         @for (place, line) in rows::random(report).iter().enumerate() {
             @let found = report.random.found.get(place);
             p class="dim" { (linked(line, found.and_then(|it| address(&format!("random-{}", it.seed), &it.run)))) }
         }
-        @if !report.cures.is_empty() && report.level != Level::Holds { (cures(report)) }
+        }
+        @if !report.cures.is_empty() && report.level != Level::Holds { details { summary { "What would help, change by change" } (cures(report)) } }
         @if !report.troubles.is_empty() {
             h2 { "Rates under random faults" }
             (table(&[vec!["trouble"], rates::columns(report)].concat(), report.troubles.iter().map(|it| {
@@ -60,10 +77,31 @@ pub fn page_body(
             p class="dim" { (rates::base(report)) }
         }
         @if !report.lock.differs.is_empty() {
-            h2 { "Differences between the library and its model" }
-            ul { @for difference in &report.lock.differs { li { (difference) } } }
+            details {
+                summary { "Differences between the library and its model" }
+                ul { @for difference in &report.lock.differs { li { (prose(difference)) } } }
+            }
         }
     }
+}
+
+fn headline(report: &CheckReport) -> String {
+    let within =
+        if report.assumed == crate::check::Assumed::default() { "" } else { " within your limits" };
+    match report.level {
+        Level::Holds => format!("The lock holds{within}."),
+        Level::NotJudged => report.answer(),
+        Level::Overlaps => format!("No data is lost{within}, but the lock overlaps."),
+        level => format!("Not safe{within}: {level}."),
+    }
+}
+
+/// Returns a round time, of which [`TICKS`] are more than `most`.
+fn tick(most: u64) -> u64 {
+    let seconds = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1_800]
+        .into_iter()
+        .chain((0..32).map(|it| 3_600 << it));
+    seconds.map(|it| it * 1_000).find(|it| it * TICKS > most + most / 10).unwrap_or(most)
 }
 
 /// Draws each margin as a bar, with marks for the lease and for the user's limit.
@@ -71,7 +109,7 @@ fn bars(report: &CheckReport, margins: &[(String, &Margin)]) -> Markup {
     let lease = report.lock.granted_lease_ms;
     let sizes =
         margins.iter().flat_map(|(_, it)| [it.two_holders_ms, it.lost_data_ms, it.assumed_ms]);
-    let most = sizes.chain([lease]).flatten().max().unwrap_or_default().max(1_000) / 4 * 5;
+    let most = TICKS * tick(sizes.chain([lease]).flatten().max().unwrap_or_default());
     let percent = |size: u64| format!("{}%", size.min(most) * 100 / most);
     html! {
         figure class="bars" {
@@ -88,8 +126,10 @@ fn bars(report: &CheckReport, margins: &[(String, &Margin)]) -> Markup {
                     }
                 }
             }
+            span {}
+            div class="axis" { span { "0" } @for tick in 1..=TICKS { span { (about(most / TICKS * tick)) } } }
             figcaption class="dim" {
-                "Each bar goes from 0 to " (about(most)) ". Green: the lock holds. Yellow: two holders. Red: lost data. "
+                "The axis has the size of the fault. Green: the lock holds. Yellow: two holders. Red: lost data. "
                 "Grey: not tried. The solid line is the lease, and the dashed line is your limit."
             }
         }
@@ -102,7 +142,6 @@ fn cures(report: &CheckReport) -> Markup {
     let helping = || effects.iter().filter(|it| it.helps());
     let cures = [None].into_iter().chain(helping().map(|it| Some(it.cure)));
     html! {
-        h2 { "What would help" }
         (table(rows::cure_columns(report), cures.map(|cure| (rows::cure_cells(report, cure), false, None))))
         p class="dim" {
             "Latency: the time to get a free lock. Messages: for each grant. "
@@ -121,11 +160,11 @@ fn cures(report: &CheckReport) -> Markup {
 }
 
 fn linked(text: &str, address: Option<String>) -> Markup {
-    html! { @if let Some(address) = address { a href=(address) { (text) } } @else { (text) } }
+    html! { @if let Some(address) = address { a href=(address) { (prose(text)) } } @else { (prose(text)) } }
 }
 
 /// A table that becomes a list of cards on a phone: each cell carries the name of its column.
-fn table(
+pub fn table(
     columns: &[&str],
     rows: impl Iterator<Item = (Vec<String>, bool, Option<String>)>,
 ) -> Markup {
@@ -136,7 +175,7 @@ fn table(
                 @for (cells, is_bad, address) in rows {
                     tr class=[is_bad.then_some("bad")] {
                         @if let Some(name) = cells.first() { th scope="row" { (linked(name, address)) } }
-                        @for (cell, column) in cells.iter().zip(columns).skip(1) { td data-column=(column) { (cell) } }
+                        @for (cell, column) in cells.iter().zip(columns).skip(1) { td data-column=(column) class=[(*cell == Level::Holds.as_str()).then_some("safe")] { (prose(cell)) } }
                     }
                 }
             }

@@ -7,7 +7,7 @@ use fencepost_faults::show;
 use crate::check::case::Case;
 use crate::check::lost_lock::{LostLock, Outage};
 use crate::check::margin::Margin;
-use crate::check::report::{CheckReport, CureReport, GroupReport, Tried};
+use crate::check::report::{CheckReport, Cost, CureReport, GroupReport, Tried};
 use crate::check::times::about;
 use crate::judge::Level;
 use fencepost_search::table::HOLDER_KILLED;
@@ -19,7 +19,7 @@ const ALIKE_WITHIN: u64 = 50;
 pub const NOTICED_MS: u64 = 100;
 
 pub const GROUP_COLUMNS: [&str; 3] = ["group", "level", "cause"];
-pub const MARGIN_COLUMNS: [&str; 4] = ["margin", "two holders", "lost data", "your limit"];
+const MARGIN_COLUMNS: [&str; 4] = ["margin", "two holders", "lost data", "your limit"];
 pub const CASE_COLUMNS: [&str; 4] = ["case", "level", "blocked", "cause"];
 const CURE_COLUMNS: [&str; 6] =
     ["what would help (short search)", "level", "latency", "messages", "blocked", LostLock::NAME];
@@ -33,15 +33,19 @@ pub fn title(report: &CheckReport) -> String {
         _ => lock.name.clone(),
     };
     let server = lock.server.map(|server| format!(" ({server})")).unwrap_or_default();
-    let mut holds: Vec<u64> = report.margins.iter().map(|it| it.hold_ms).collect();
+    let mut holds: Vec<u64> =
+        report.margins.iter().map(|it| it.hold_ms).chain([lock.hold_ms]).collect();
     holds.sort_unstable();
     holds.dedup();
     let holds = holds.into_iter().map(about).collect::<Vec<_>>().join(" and ");
     let work = if lock.is_role { "a role for life, with orders of" } else { "work of" };
     let evidence = match (&lock.run_version, lock.library.as_deref()) {
-        (Some(run), _) => format!("; model compared with a run of the real {run}"),
+        (Some(run), _) => format!("; real {run} run"),
         (None, None | Some("fencepost")) => String::new(),
-        (None, _) => "; model read from the source, library not run".to_owned(),
+        (None, _) => match &lock.partly_run {
+            Some(client) => format!("; {client} partly run"),
+            None => "; library not run".to_owned(),
+        },
     };
     format!("{library}, on {}{server}, {}; {work} {holds}{evidence}", report.servers, lease(report))
 }
@@ -112,6 +116,40 @@ pub fn size(margin: &Margin, size: Option<u64>) -> String {
     }
 }
 
+/// Only a check with limits has the last column.
+pub fn margin_columns(margins: &[Margin]) -> &'static [&'static str] {
+    &MARGIN_COLUMNS
+        [..MARGIN_COLUMNS.len() - usize::from(margins.iter().all(|it| it.assumed_ms.is_none()))]
+}
+
+/// Returns what the table of margins has no column for, each with the name of its run.
+pub fn below_margins(report: &CheckReport) -> Vec<(&'static str, String)> {
+    let timeout = report
+        .margins
+        .iter()
+        .find(|it| it.is_store_timeout && it.breaks_from().is_some())
+        .map(|it| {
+            let size = size(it, it.lost_data_ms.or(it.two_holders_ms));
+            (
+                it.fault,
+                format!("{size} is only the client's time-out for the store, `shop.store_timeout`"),
+            )
+        });
+    let all = report.lost_lock.iter().map(|it| (LostLock::NAME, lost_lock(it)));
+    let one = report.lost_lock.iter().filter_map(|it| it.one_server.as_ref()).map(|it| {
+        match (it.lost_lock_ms, it.tried_up_to_ms) {
+            (Some(size), _) => {
+                format!("it loses its lock if one server is away for {}", about(size))
+            }
+            (None, 0) => "not judged".to_owned(),
+            (None, tried) => {
+                format!("it keeps its lock if one server is away for up to {}", about(tried))
+            }
+        }
+    });
+    timeout.into_iter().chain(all).chain(one.map(|it| (LostLock::OF_ONE_SERVER, it))).collect()
+}
+
 pub fn margin_cells(name: &str, margin: &Margin) -> Vec<String> {
     let limit = margin.assumed_ms.map(|assumed| {
         let room = match (margin.level, margin.breaks_from()) {
@@ -127,7 +165,7 @@ pub fn margin_cells(name: &str, margin: &Margin) -> Vec<String> {
 }
 
 /// Says which outage costs a healthy holder its lock.
-pub fn lost_lock(lost: &LostLock) -> String {
+fn lost_lock(lost: &LostLock) -> String {
     let outage = lost.outage.zip(lost.lost_lock_ms).map(|(outage, size)| match outage {
         Outage::Unreachable => format!("are unreachable for {}", about(size)),
         Outage::Down => format!("are down for {}", about(size)),
@@ -192,26 +230,36 @@ pub fn cure_columns(report: &CheckReport) -> &'static [&'static str] {
     &CURE_COLUMNS[..CURE_COLUMNS.len() - usize::from(report.lost_lock.is_none())]
 }
 
-/// Returns the first row of the table of cures, and a row for each change that helps.
-pub fn cure_cells(report: &CheckReport, cure: Option<&CureReport>) -> Vec<String> {
-    let (change, level, cost, cases) = match cure {
-        Some(cure) => (cure.change.as_str(), cure.level, cure.cost, &cure.cases),
-        None => ("as it is", report.level, report.cost.unwrap_or_default(), &report.cases),
-    };
+/// Returns the latency, the messages, and how long a killed holder blocks the lock.
+pub fn costs(cost: Cost, cases: &[Case]) -> [String; 3] {
     let tenths = |thousandths: Option<u64>, unit: &str| {
         let tenths = thousandths.map(|it| (it + 50) / 100);
         tenths.map_or_else(|| "–".to_owned(), |it| format!("{}.{}{unit}", it / 10, it % 10))
     };
     let killed =
         cases.iter().filter(|it| it.name == HOLDER_KILLED.name).max_by_key(|it| it.blocked_ms);
+    [
+        tenths(cost.latency_us, " ms"),
+        tenths(cost.messages_per_1000_grants, ""),
+        killed.map_or_else(|| "–".to_owned(), blocked),
+    ]
+}
+
+/// Returns the first row of the table of cures, and a row for each change that helps.
+pub fn cure_cells(report: &CheckReport, cure: Option<&CureReport>) -> Vec<String> {
+    let (change, level, cost, cases) = match cure {
+        Some(cure) => (cure.change.as_str(), cure.level, cure.cost, &cure.cases),
+        None => ("as it is", report.level, report.cost.unwrap_or_default(), &report.cases),
+    };
+    let [latency, messages, blocked] = costs(cost, cases);
     let lost = cure.map_or(&report.lost_lock, |cure| &cure.lost_lock);
     let outage = |it: &LostLock| it.lost_lock_ms.map_or_else(|| "not judged".to_owned(), about);
     let mut cells = vec![
         change.to_owned(),
         level.to_string(),
-        tenths(cost.latency_us, " ms"),
-        tenths(cost.messages_per_1000_grants, ""),
-        killed.map_or_else(|| "–".to_owned(), blocked),
+        latency,
+        messages,
+        blocked,
         lost.as_ref().map_or_else(|| "–".to_owned(), outage),
     ];
     cells.truncate(cure_columns(report).len());

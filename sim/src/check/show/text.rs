@@ -1,4 +1,4 @@
-//! Shows a check on one screen of a terminal.
+//! Shows all tables of a check in a terminal.
 
 use std::fmt;
 
@@ -6,19 +6,19 @@ use anstyle::{AnsiColor, Style};
 use unicode_width::UnicodeWidthStr;
 
 use super::effect::{self, Effect};
-use super::rows::{self, CASE_COLUMNS, MARGIN_COLUMNS};
-use super::short;
+use super::rows::{self, CASE_COLUMNS};
+use super::{brief, short};
+use crate::check::question::shown;
 use crate::check::rates::table;
 use crate::check::report::CheckReport;
-use crate::check::{Case, GroupReport, LostLock, Margin};
+use crate::check::{Case, GroupReport, Margin};
 use crate::judge::Level;
 use crate::writing::paint::Styled as _;
 use crate::writing::paint::{PAGE_WIDTH, Painter};
-use crate::writing::words::in_shell;
 
 type Screen<'s> = Painter<'s, String>;
 
-const DIM: Style = Style::new().dimmed();
+pub const DIM: Style = Style::new().dimmed();
 
 /// The way in which the text is shown.
 #[derive(Clone, Copy, Debug, Default)]
@@ -58,13 +58,29 @@ pub fn cures_text(report: &CheckReport, options: &TextOptions<'_>) -> String {
         let effects: Vec<Effect<'_>> =
             report.cures.iter().map(|cure| effect::effect(report, cure)).collect();
         cures(screen, report, &effects)?;
+        if let Some(it) = &report.recommendation {
+            screen.plain(&brief::with_code(
+                report,
+                &TextOptions { command: None, ..*options },
+                true,
+                true,
+            ))?;
+            return commands(screen, report, Some(&it.settings), options.command);
+        }
         let best = effects.iter().filter(|it| it.repairs()).min_by_key(|it| it.cure.level);
         let first = effects.iter().find(|it| it.repairs() && it.cure.level < report.level).or(best);
-        commands(screen, report, first, options.command)
+        if let Some(Effect { cure, .. }) = first {
+            screen.plain(&format!(
+                "\nThe code for \"{}\" (--about has that of the others):\n",
+                cure.change
+            ))?;
+            cure.code.lines().try_for_each(|line| screen.plain(&format!("{line}\n")))?;
+        }
+        commands(screen, report, first.map(|it| &it.cure.settings[..]), options.command)
     })
 }
 
-fn painted(
+pub fn painted(
     options: &TextOptions<'_>,
     write: impl FnOnce(&mut Screen<'_>) -> fmt::Result,
 ) -> String {
@@ -75,10 +91,10 @@ fn painted(
 }
 
 /// A row of a table, and a paragraph below it.
-struct Row {
-    cells: Vec<String>,
-    style: Style,
-    below: Option<String>,
+pub struct Row {
+    pub cells: Vec<String>,
+    pub style: Style,
+    pub below: Option<String>,
 }
 
 fn row((cells, level): (Vec<String>, Level)) -> Row {
@@ -86,7 +102,7 @@ fn row((cells, level): (Vec<String>, Level)) -> Row {
 }
 
 /// Writes a table after an empty line. The last column wraps.
-fn table(screen: &mut Screen<'_>, head: &[&str], rows: Vec<Row>) -> fmt::Result {
+pub fn table(screen: &mut Screen<'_>, head: &[&str], rows: Vec<Row>) -> fmt::Result {
     screen.end_line()?;
     let head =
         Row { cells: head.iter().map(|it| (*it).to_owned()).collect(), style: DIM, below: None };
@@ -114,13 +130,13 @@ fn table(screen: &mut Screen<'_>, head: &[&str], rows: Vec<Row>) -> fmt::Result 
 
 fn results(screen: &mut Screen<'_>, report: &CheckReport) -> fmt::Result {
     group_table(screen, &report.groups)?;
-    let (head, margins) = short::margins(report);
-    let head: Vec<&str> = head.iter().map(String::as_str).collect();
-    let width = margins.iter().map(|(cells, _)| cells[0].width()).max().unwrap_or_default() + 2;
-    table(screen, &head, margins.into_iter().map(row).collect())?;
-    if let Some(lost) = &report.lost_lock {
-        let line = format!("{:<width$}{}", LostLock::NAME, rows::lost_lock(lost));
-        screen.plain(&(line + "\n"))?;
+    let columns = rows::margin_columns(&report.margins);
+    let margin = |(name, it): (String, &Margin)| {
+        row((rows::margin_cells(&name, it)[..columns.len()].to_vec(), it.level))
+    };
+    table(screen, columns, rows::margins(report).into_iter().map(margin).collect())?;
+    for (name, sentence) in rows::below_margins(report) {
+        screen.paragraph("", Style::new(), &format!("{name}: {sentence}"))?;
     }
     table(screen, &short::CASE_COLUMNS, short::cases(report).into_iter().map(row).collect())?;
     rows::tried(report)
@@ -136,17 +152,16 @@ pub fn tables(
     cases: &[Case],
     judges_data: bool,
 ) -> fmt::Result {
-    let columns =
-        MARGIN_COLUMNS.len() - usize::from(margins.iter().all(|it| it.assumed_ms.is_none()));
+    let columns = rows::margin_columns(margins);
     let margin = |it: &Margin| {
         let mut cells = rows::margin_cells(it.fault, it);
         if !judges_data {
             cells[2] = "not judged".to_owned();
         }
-        cells.truncate(columns);
+        cells.truncate(columns.len());
         Row { cells, style: it.level.style(), below: None }
     };
-    table(screen, &MARGIN_COLUMNS[..columns], margins.iter().map(margin).collect())?;
+    table(screen, columns, margins.iter().map(margin).collect())?;
     let case = |it: &Case| Row {
         cells: rows::case_cells(it.name, it),
         style: it.level.style(),
@@ -201,27 +216,16 @@ fn cures(screen: &mut Screen<'_>, report: &CheckReport, effects: &[Effect<'_>]) 
 fn commands(
     screen: &mut Screen<'_>,
     report: &CheckReport,
-    first: Option<&Effect<'_>>,
+    cure: Option<&[String]>,
     command: Option<&str>,
 ) -> fmt::Result {
-    let first = first.map(|it| it.cure);
-    if let Some(cure) = first {
-        screen.plain(&format!(
-            "\nThe code for \"{}\" (--about has that of the others):\n",
-            cure.change
-        ))?;
-        cure.code.lines().try_for_each(|line| screen.plain(&format!("  {line}\n")))?;
-    }
     let Some(command) = command else { return Ok(()) };
     let mut lines = Vec::new();
     lines.extend(report.worst_run().map(|name| format!("--run {name}")));
-    let settings = |settings: &[String]| {
-        settings.iter().map(|it| format!("--set {}", in_shell(it))).collect::<Vec<_>>()
-    };
-    lines.extend(first.map(|cure| settings(&cure.settings).join(" ")));
+    lines.extend(cure.map(|settings| shown(settings).trim_start().to_owned()));
     if !lines.is_empty() {
-        let more = if first.is_some() { ", and the check with that cure" } else { "" };
-        let gap = if first.is_some() { "" } else { "\n" };
+        let more = if cure.is_some() { ", and the check with that cure" } else { "" };
+        let gap = if cure.is_some() { "" } else { "\n" };
         screen.plain(&format!("{gap}A run as a timeline (--format html gives a page){more}:\n"))?;
     }
     lines.iter().try_for_each(|line| screen.plain(&format!("  {command} {line}\n")))

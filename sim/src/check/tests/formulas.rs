@@ -74,10 +74,10 @@ fn the_pause_margin_is_the_lease_less_the_renewal_period_or_the_hold() {
                 // Consul waits for a second TTL, and then for its lock delay.
                 let grace = if lock.name == "consul" { lease + 15_000 } else { 0 };
                 let formula = lease - period.unwrap_or(held).min(held) + grace;
-                // etcd's client gives its session up if the first renewal takes more than 5 s. It looks each second.
+                // etcd's client gives its session up if the first renewal takes more than 5 s.
                 let outlives_session =
                     lock.on[0] == "etcd" && (base.lock.is_role() || hold > lease);
-                let formula = if outlives_session { 6_000 } else { formula };
+                let formula = if outlives_session { 5_000 } else { formula };
                 let (below, above) = tolerance(&lock, lease);
                 if !found.is_some_and(|found| {
                     (formula.saturating_sub(below)..=formula + above).contains(&found)

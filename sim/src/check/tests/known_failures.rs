@@ -82,8 +82,10 @@ fn each_failure_has_its_case_and_a_cure_that_repairs_it() {
             Level::LosesData,
             "{lock}"
         );
-        let cure =
-            cures(&asked).into_iter().find(|it| it.change.starts_with(change)).expect(change);
+        let cure = cures(&asked, &Assumed::default())
+            .into_iter()
+            .find(|it| it.change.starts_with(change))
+            .expect(change);
         let cured = searched(&cure.question, &[case], "").cases;
         assert!(
             cured.iter().all(|it| it.name != case || it.level == Level::Holds),

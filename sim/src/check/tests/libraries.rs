@@ -10,7 +10,7 @@ fn case_level(lock: &str, settings: &str, case: &str) -> Level {
 
 /// The settings of the change that a check offers under this name.
 fn offered(lock: &str, settings: &str, change: &str) -> Option<String> {
-    let all = cures(&question(lock, "", settings).unwrap());
+    let all = cures(&question(lock, "", settings).unwrap(), &Assumed::default());
     let cure = all.into_iter().find(|cure| cure.change.starts_with(change))?;
     Some(format!("{settings} {}", cure.settings.join(" ")))
 }
@@ -183,7 +183,7 @@ fn each_name_leads_to_the_release_that_it_means() {
 
 #[test]
 fn an_option_that_does_not_mean_what_its_name_suggests_has_a_warning() {
-    let warnings = |lock, settings| question(lock, "", settings).unwrap().warnings().len();
+    let warnings = |lock, settings| question(lock, "", settings).unwrap().warnings.len();
     for (lock, warned, quiet) in [
         ("kazoo", "timeout=5", "lease=5s"),
         ("quartz", "dbRetryInterval=1000", "dbFailureRetryInterval=1000"),

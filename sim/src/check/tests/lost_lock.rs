@@ -63,9 +63,74 @@ fn a_curator_session_lasts_as_long_as_its_timeout_allows() {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
-fn a_rare_seed_gives_the_margin_of_a_restart_of_etcd() {
-    // The client tries to connect after 1 s, 2.6 s and 5.2 s, each ± 20 %. Its next try is too late.
-    assert_within(&found("etcd", "WithTTL=10"), 4_000..=5_000);
+fn a_lease_of_etcd_ends_if_tcp_sends_the_renewal_too_late() {
+    // The renewal is due with 6.5 s left. TCP sends it again after 3.3 s, and next after 6.7 s.
+    assert_within(&found("etcd", "WithTTL=10"), 3_300..=3_400);
+}
+
+#[test]
+fn a_limit_for_outages_judges_one_client() {
+    let level = |limit| answered("controller-runtime", "", "clients=1", limit).level;
+    assert_eq!(
+        ["outage=7s", "outage=10s", ""].map(level),
+        [Level::Holds, Level::GetsStuck, Level::NotJudged]
+    );
+    let report = answered("controller-runtime", "", "clients=1", "outage=10s");
+    let run = report.run("outages").unwrap();
+    assert_eq!(run.run(run.seed).unwrap().verdict.kinds(), [ViolationKind::LostLock].into());
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn monitor_retries_keep_the_lock_through_the_loss_of_one_server() {
+    let one = |settings| {
+        level(&answered("consul", "", settings, "outage=5s").cases, LostLock::OF_ONE_SERVER)
+    };
+    assert_eq!(
+        ["clients=1", "clients=1 MonitorRetries=10"].map(one),
+        [Level::GetsStuck, Level::Holds]
+    );
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn the_judge_sees_each_loss_that_the_check_reports_for_one_client() {
+    let mut wrong = Vec::new();
+    for lock in known_locks() {
+        let Ok(asked) = question(&lock.name, "", "clients=1") else { continue };
+        let check = Check::new(asked).rates(false).assume("outage=1h".parse().unwrap());
+        let report = check.troubles(&mut |_| ControlFlow::Continue(())).unwrap();
+        assert!(
+            report.servers != "redis" || report.lost_lock.as_ref().unwrap().forgotten_at_restart,
+            "{}",
+            lock.name
+        );
+        for case in report.cases.iter().filter(|it| it.level == Level::GetsStuck) {
+            let is_lost = |run: &Scenario| {
+                run.run(run.seed).unwrap().verdict.first(ViolationKind::LostLock).is_some()
+            };
+            let run = report.run(case.name).unwrap();
+            if !is_lost(run) || is_lost(&run.clone().but(|s| s.faults.clear())) {
+                wrong.push((lock.name.clone(), case.name));
+            }
+        }
+    }
+    assert_eq!(wrong, []);
+}
+
+#[test]
+fn a_scenario_has_the_violation_only_if_it_asks() {
+    let kinds = |more: &str| {
+        let text = format!(
+            "title = 'x'\nduration = '20s'\nbackend.kind = 'zookeeper'\nlock.recipe = 'leader-latch'\nshop = {{ stock = 99, work = '1s' }}\n\
+             faults = [{{ kind = 'crash', at = '8s', for = '2s', node = 'master' }}]\n{more}"
+        );
+        Vec::from_iter(Scenario::from_toml("x", &text).unwrap().run(0).unwrap().verdict.kinds())
+    };
+    assert_eq!(kinds(""), []);
+    assert_eq!(kinds("expect.violations = ['lost-lock']"), [ViolationKind::LostLock]);
+    assert_eq!(kinds("judge.lost_lock = true"), [ViolationKind::LostLock]);
+    assert_eq!(kinds("judge.lost_lock = true\nlock.on_suspended = 'goes-on'"), []);
 }
 
 #[test]

@@ -1,3 +1,4 @@
+mod advice;
 mod formulas;
 mod known_failures;
 mod libraries;

@@ -39,7 +39,10 @@ fn problems(driver: &Driver, run: &Run) -> Vec<String> {
     let mut question = Question::about(driver.lock, run.servers().as_ref(), &run.set).unwrap();
     let mut code = String::new();
     if let Some(change) = &run.cure {
-        let cure = cures(&question).into_iter().find(|it| it.change == *change).expect(change);
+        let cure = cures(&question, &Assumed::default())
+            .into_iter()
+            .find(|it| it.change == *change)
+            .expect(change);
         (question, code) = (cure.question, cure.code);
     }
     let edit = |text: String, (old, new): &(String, String)| {

@@ -90,6 +90,22 @@ fn a_rival_whose_timer_has_another_phase_makes_a_margin_smaller() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_client_that_pauses_during_a_failover_gets_its_lock_from_the_old_master() {
+    let asked = question(
+        "redisson-read-write",
+        "sentinel",
+        "work=4s lease=10s backend.down_after=5s shop.orders=with-stock",
+    );
+    let names = ["pause", "planned-failover", "all-limits"];
+    let found = searched(&asked.unwrap(), &names, "pause=5800ms,cut=0s,clock=0s,late-write=0s");
+    assert_eq!(
+        (level(&found.cases, names[1]), level(&found.cases, names[2])),
+        (Level::Holds, Level::LosesData)
+    );
+}
+
+#[test]
 fn a_killed_holder_frees_its_lock_before_its_late_write_arrives() {
     let (asked, case) =
         (question("GET_LOCK", "", "work=200ms").unwrap(), "holder-killed-late-write");

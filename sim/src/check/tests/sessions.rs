@@ -97,14 +97,13 @@ fn a_power_loss_at_a_release_leaves_holder_and_rival_without_an_answer() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_grant_can_arrive_after_its_session_has_ended() {
-    // TCP sends a message again after 6.2 s, 12.6 s and 25.4 s. A cut that outlasts one try waits for the next.
-    // With the loss probes of Consul's kernels, those times are 6.7 s, 13.3 s and 26.6 s.
+    // TCP sends a message again after 6.7 s, 13.3 s and 26.6 s. A cut that outlasts one try waits for the next.
     let at_most =
         |found: Option<u64>, most| assert!(found.is_some_and(|it| it <= most), "{found:?}");
     at_most(margins("consul", "lock.lock_delay=0s", 2_000, SizedFault::Cut)[0], 6_500);
     assert_near(margins("consul", "", 3_000, SizedFault::Cut)[0], 13_300);
     at_most(margins("etcd", "WithTTL=10", 1_000, SizedFault::Cut)[1], 6_500);
-    assert_near(margins("etcd", "", 200, SizedFault::Cut)[0], 25_400);
+    assert_near(margins("etcd", "", 200, SizedFault::Cut)[0], 26_600);
     // The holder's monitor waits behind a renewal, so the holder writes before it hears of its loss.
     at_most(margins("consul", "", 200, SizedFault::Cut)[1], 13_700);
 }
@@ -112,9 +111,9 @@ fn a_grant_can_arrive_after_its_session_has_ended() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_client_of_etcd_stops_its_renewals_if_the_first_one_is_late() {
-    // TCP tries again after 3 s and 6.2 s, and the client waits for 5 s.
-    assert_near(margins("etcd", "", 120_000, SizedFault::Cut)[1], 3_000);
-    assert_near(margins("concurrency.Election", "", 1_000, SizedFault::Cut)[1], 3_000);
+    // TCP tries again after 3.3 s and 6.7 s, and the client waits for 5 s.
+    assert_near(margins("etcd", "", 120_000, SizedFault::Cut)[1], 3_300);
+    assert_near(margins("concurrency.Election", "", 1_000, SizedFault::Cut)[1], 3_300);
     // Pings close the connection after 13 s, and the grant comes after 12.6 s.
     let pings = "WithTTL=10 lock.dial_keep_alive_time=10s lock.dial_keep_alive_timeout=3s";
     assert!(margins("etcd", pings, 1_000, SizedFault::Cut)[1].is_some_and(|it| it <= 6_300));

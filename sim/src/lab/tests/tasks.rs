@@ -116,6 +116,9 @@ fn the_last_task_refuses_what_earlier_lessons_have_refuted() {
         (&["lock=get-lock", "backend.wait_timeout=120s"], "`paused-holder`"),
         (&["lock=set-nx", "lock.poll=100s"], "`paused-holder`"),
         (&["lock=pg-advisory"], "`expiry`"),
+        (&["lock=setnx-expire", "shop.fencing=reads-and-writes"], "`expiry`"),
+        (&["lock.token=value", "shop.fencing=reads-and-writes"], "`paused-holder`"),
+        (&["lock=consul-lock"], "No cure yet"),
         (&["lock=set-nx", "shop.fencing=writes"], "`writes-alone`"),
         (&["lock=zookeeper", "shop.fencing=writes"], "`writes-alone`"),
     ] {

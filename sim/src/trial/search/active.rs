@@ -6,7 +6,7 @@ use std::time::Duration;
 use fencepost_faults::{Action, Fault, Start};
 use fencepost_product::{Act, Need, Row, Then};
 use fencepost_search::table::{CUT, EVERYDAY, PAUSE, SERVER_AHEAD};
-use fencepost_search::{INSTANT, Phase, Placed, Scene, SlowWrite, State, fault};
+use fencepost_search::{INSTANT, Phase, Placed, Scene, State, Sum, fault};
 
 use super::attempt::{Attempt, Until};
 use super::habits::Habits;
@@ -235,7 +235,7 @@ impl<'a> Active<'a> {
 
     /// Begins the faults at the write, if this step is their moment. Returns whether it is.
     fn slow_down(&mut self, step: &Step, view: &View<'_>, world: &mut Live<'_>) -> bool {
-        let SlowWrite { clock, mut pause, mut late } = self.attempt.slow;
+        let Sum { clock, mut pause, mut late, .. } = self.attempt.slow;
         let is_first = world.now() == self.made.began;
         let is_own = match self.attempt.moment.kind.state {
             _ if self.attempt.kills_copy() => !is_first,
@@ -246,7 +246,7 @@ impl<'a> Active<'a> {
             true => step.kind.phase == Phase::BeforeSending && step.kind.request.is_order(),
             false => step.kind.state == State::Holding,
         };
-        if self.made.was_slow || self.attempt.slow == SlowWrite::default() || !is_own || !is_write {
+        if self.made.was_slow || self.attempt.slow == Sum::default() || !is_own || !is_write {
             return false;
         }
         let mut at = Duration::ZERO;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use fencepost_product::{Act, Group, Row, Target, Then};
 use fencepost_search::table::{self, EVERYDAY};
-use fencepost_search::{SlowWrite, is_of_clock};
+use fencepost_search::{Sum, is_of_clock};
 
 use super::habits::Moment;
 use crate::check::parts::{about, millis};
@@ -18,7 +18,7 @@ pub struct Attempt {
     /// A cut of this length follows the fault.
     pub cut: Duration,
     /// The faults at the copy's next write. If the copy is killed or done, they hit the next write of any copy.
-    pub slow: SlowWrite,
+    pub slow: Sum,
     /// Whether a rival starts anew when the servers are back. One that has waited may sleep, or stay with an old master.
     pub has_new_rival: bool,
 }
@@ -40,7 +40,7 @@ impl Attempt {
             moment: moment.clone(),
             until: Until::Size,
             cut: Duration::ZERO,
-            slow: SlowWrite::default(),
+            slow: Sum::default(),
             has_new_rival: false,
         }
     }
@@ -95,7 +95,7 @@ impl Attempt {
             }
             _ => format!("Copy {copy} met {in_words} {time} {place}"),
         };
-        let slow = if was_slow { self.slow } else { SlowWrite::default() };
+        let slow = if was_slow { self.slow } else { Sum::default() };
         let more = [
             (self.cut, "it was cut off for"),
             (slow.clock, "the server's clock stepped by"),

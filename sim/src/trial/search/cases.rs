@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use fencepost_product::{Act, Row, Sizes, Then};
 use fencepost_search::table::{CUT, PAUSE};
-use fencepost_search::{Limits, SlowWrite};
+use fencepost_search::{Limits, Sum};
 
 use super::attempt::Attempt;
 use super::habits::Habits;
@@ -60,10 +60,10 @@ pub fn sums(limits: &Limits, most: Duration, habits: &Habits) -> Vec<Attempt> {
     if all.iter().filter(|size| !size.is_zero()).count() < 2 {
         return Vec::new();
     }
-    let slow = SlowWrite { clock, pause, late };
+    let slow = Sum { clock, pause, late, ..Sum::default() };
     let paused = everywhere(&[PAUSE], pause, habits).into_iter();
     let paused =
-        paused.map(|it| Attempt { cut, slow: SlowWrite { pause: Duration::ZERO, ..slow }, ..it });
+        paused.map(|it| Attempt { cut, slow: Sum { pause: Duration::ZERO, ..slow }, ..it });
     let cut_off = everywhere(&[CUT], cut, habits).into_iter().filter(|_| !cut.is_zero());
     paused.chain(cut_off.map(|it| Attempt { slow, ..it })).collect()
 }
@@ -73,7 +73,7 @@ pub fn sums(limits: &Limits, most: Duration, habits: &Habits) -> Vec<Attempt> {
 pub fn with_slow_holder(rows: &[Row], limits: &Limits, habits: &Habits) -> Vec<Attempt> {
     let [pause, late] =
         [limits.sizes.pause, limits.sizes.late_write].map(Option::unwrap_or_default);
-    let slow = SlowWrite { pause, late, ..SlowWrite::default() };
+    let slow = Sum { pause, late, ..Sum::default() };
     let is_worth = |it: &Attempt| match it.row.act {
         Act::Reset => true,
         Act::LateWrite => false,
@@ -81,6 +81,6 @@ pub fn with_slow_holder(rows: &[Row], limits: &Limits, habits: &Habits) -> Vec<A
     };
     let all = attempts(rows, limits, habits)
         .into_iter()
-        .filter(|it| is_worth(it) && slow != SlowWrite::default());
+        .filter(|it| is_worth(it) && slow != Sum::default());
     all.map(|it| Attempt { slow, ..it }).collect()
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use fencepost_product::Group;
 use fencepost_search::table::{self, ALL_LIMITS, EVERYDAY, PAUSE};
-use fencepost_search::{Limits, SlowWrite};
+use fencepost_search::{Limits, Sum};
 
 use super::attempt::{Attempt, Until};
 use super::runs::Tried;
@@ -213,7 +213,7 @@ impl Search<'_> {
         let mut alone = None;
         for Tried { attempt, size, trial, .. } in all.into_iter().take(MOST_SUSPECTS) {
             let is_single = attempt.cut.is_zero()
-                && attempt.slow == SlowWrite::default()
+                && attempt.slow == Sum::default()
                 && attempt.until == Until::Size;
             let may_be_smaller =
                 is_single && table::has_margin(&attempt.row) && SMALL < *size && *size <= EVERYDAY;

@@ -178,6 +178,14 @@ kinds! {
         goal: "No more holders than permits",
         result: "gives more holders than permits",
     }
+    /// A client lost its lock before it gave the lock back. The judge looks for this only if the scenario asks
+    /// (`Scenario::judges_lost_lock`).
+    LostLock("lost-lock", 'X', GetsStuck) {
+        title: "a holder that lost its lock",
+        clause: "a holder loses its lock",
+        goal: "No holder loses its lock",
+        result: "costs the holder its lock",
+    }
 }
 
 impl ViolationKind {

@@ -16,6 +16,7 @@ mod jobs;
 mod kind;
 mod level;
 mod listen;
+mod lost_lock;
 mod oversell;
 mod stale_write;
 mod stuck_lock;
@@ -239,6 +240,13 @@ impl<'h> Checks<'h> {
         let mut violations = self.violations;
         if settings.judges_tokens {
             violations.extend(token_regression::check(self.history, &self.beliefs.holds));
+        }
+        if settings.judges_lost_lock {
+            violations.extend(lost_lock::check(
+                self.history,
+                &self.beliefs.holds,
+                settings.locks.quorum(),
+            ));
         }
         let left = self.oversell.left_behind(self.history);
         violations.extend(torn_read::check(self.history, &self.reads, &left));

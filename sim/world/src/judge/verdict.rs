@@ -119,6 +119,8 @@ pub struct JudgeSettings {
     /// Whether a token that does not grow is a violation.
     #[doc(hidden)]
     pub judges_tokens: bool,
+    #[doc(hidden)]
+    pub judges_lost_lock: bool,
 }
 
 impl JudgeSettings {
@@ -131,6 +133,7 @@ impl JudgeSettings {
             locks,
             invariants: Vec::new(),
             judges_tokens: true,
+            judges_lost_lock: false,
         }
     }
 }

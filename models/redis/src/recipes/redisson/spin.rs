@@ -8,7 +8,7 @@ use fencepost_core::process::Process;
 use fencepost_core::shop::LockUse;
 use fencepost_faults::toml::{Keys, Time, Unit};
 use fencepost_product::keys::MILLISECOND;
-use fencepost_product::{Client, Method, Servers, Topology};
+use fencepost_product::{Client, Method, Servers, Topology, Warning};
 
 use super::option_keys;
 use super::{Redisson, lock_keys, misplaced, round};
@@ -68,7 +68,7 @@ impl Method for Spin {
         it.lock.lease.is_none()
     }
 
-    fn misplaced(it: &SpinLockSettings, backend: Topology<'_>) -> Vec<String> {
+    fn misplaced(it: &SpinLockSettings, backend: Topology<'_>) -> Vec<Warning> {
         misplaced(&it.lock, backend)
     }
 

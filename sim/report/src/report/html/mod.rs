@@ -53,7 +53,7 @@ pub use self::claim::claim;
 #[doc(hidden)]
 pub use self::headline::headline;
 #[doc(hidden)]
-pub use self::picture::animated;
+pub use self::picture::{animated, animated_alone};
 #[doc(hidden)]
 pub use self::prose::prose;
 #[doc(hidden)]

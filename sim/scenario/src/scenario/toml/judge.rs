@@ -1,6 +1,6 @@
 //! `[judge]`: settings of the judge.
 
-use fencepost_faults::toml::{Keys, Maybe, Row, Table, Time, written};
+use fencepost_faults::toml::{Keys, Maybe, Row, Switch, Table, Time, written};
 
 use crate::keys::MILLISECOND;
 use crate::scenario::Scenario;
@@ -12,6 +12,8 @@ fn judge(keys: &mut Keys<'_, '_>, it: &mut Scenario) {
     let wait =
         "how long a client may wait for the lock; a longer wait is the violation `long-wait`";
     keys.key("max_wait", wait, Maybe(Time::from(MILLISECOND)), &mut it.max_wait);
+    let lost = "whether a holder that loses its lock is the violation `lost-lock`, also if `[expect]` does not name it";
+    keys.key("lost_lock", lost, Switch, &mut it.judges_lost_lock);
 }
 
 pub(super) fn read_judge(root: &mut Table<'_>, it: &mut Scenario) {

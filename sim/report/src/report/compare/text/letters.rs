@@ -131,7 +131,9 @@ pub fn shown(row: &RowReport, column: Column) -> String {
 /// Returns the kinds of violations of each level, the worst level first.
 pub fn kinds_by_level() -> [(Level, Vec<ViolationKind>); 3] {
     [Level::LosesData, Level::GetsStuck, Level::Overlaps].map(|level| {
-        let kinds = ViolationKind::BUILT_IN.iter().copied();
+        // No row asks for lost locks.
+        let kinds =
+            ViolationKind::BUILT_IN.iter().copied().filter(|it| *it != ViolationKind::LostLock);
         (level, kinds.filter(|kind| Level::of([*kind]) == level).collect())
     })
 }

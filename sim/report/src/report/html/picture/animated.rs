@@ -32,6 +32,21 @@ pub fn animated(scenario: &Scenario, outcome: &Outcome) -> String {
         }
         None => vec![(scenario.title.as_str(), own)],
     };
+    svg(&headline(scenario, outcome), &pictures)
+}
+
+/// Returns the picture of this run alone, and its sentences.
+pub fn animated_alone(
+    title: &str,
+    scenario: &Scenario,
+    outcome: &Outcome,
+) -> (String, Vec<String>) {
+    let picture = Picture::of(outcome, scenario.shop.fencing);
+    let sentences = picture.steps.iter().map(|it| it.text.clone()).collect();
+    (svg(&headline(scenario, outcome), &[(title, picture)]), sentences)
+}
+
+fn svg(headline: &str, pictures: &[(&str, Picture)]) -> String {
     let beats = pictures.iter().map(|it| it.1.steps.len()).max().unwrap_or_default() + REST;
     let mut patterns = BTreeSet::new();
     let drawn: Vec<(Markup, i32)> =
@@ -46,7 +61,7 @@ pub fn animated(scenario: &Scenario, outcome: &Outcome) -> String {
     let svg = html! {
         svg xmlns="http://www.w3.org/2000/svg" class="machines" role="img" width=(width) height=(height)
             viewBox={ "0 0 " (width) " " (height) } {
-            title { (headline(scenario, outcome)) }
+            title { (headline) }
             style { (style) }
             rect width=(width) height=(height) rx="8" fill="var(--ground)" {}
             @for (place, (picture, _)) in (0..).zip(drawn) {

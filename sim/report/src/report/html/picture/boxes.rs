@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use fencepost_faults::show_signed;
 use fencepost_models::machine::NodeId;
+use fencepost_models::note::Name;
 use fencepost_models::shop::Fencing;
 use fencepost_world::owners::{End, Grant};
 
@@ -12,9 +13,13 @@ use super::steps::{Spot, Step};
 use crate::report::describe::{Glyph, View as _};
 use crate::world::SimTime;
 use crate::world::history::{Event, RecordId};
+use crate::writing::words::cut;
 
 /// Only so many clients are asked for their cuts. A picture has room for fewer.
 const MOST_CLIENTS: usize = 16;
+
+/// A box with two locks has a line for each, with the end of its name.
+const LETTERS_OF_A_LOCK: usize = 8;
 
 #[derive(Clone, Debug, Default)]
 pub struct Content {
@@ -127,10 +132,24 @@ fn machine(machines: &Machines<'_>, node: NodeId) -> Content {
 
 fn server(machines: &Machines<'_>, node: NodeId, now: SimTime) -> Content {
     let (state, rank, grants) = (&machines.state, machines.rank(node), machines.grants(node));
-    let role = rank.map_or("lock server", Rank::word).to_owned();
+    let old = if machines.is_replaced(node) { "old " } else { "" };
+    let role = old.to_owned() + rank.map_or("lock server", Rank::word);
     let mut content = Content { role, ..machine(machines, node) };
+    let line = |lock: &Name| {
+        let owner = state.owners.owner(machines.grants_of_lock(node, lock).first()?)?;
+        let lock = lock.to_string();
+        Some(format!(
+            "{}: {}",
+            cut(lock.rsplit([':', '/']).next()?, LETTERS_OF_A_LOCK),
+            state.name(owner)
+        ))
+    };
+    let lines: Vec<String> = state.roles.locks.iter().filter_map(line).collect();
+    if let Ok(state) = <[String; 2]>::try_from(lines) {
+        return Content { state, ..content };
+    }
     let Some(grant) = grants.first() else {
-        let is_known = !state.is_down(node) && rank != Some(Rank::Follower);
+        let is_known = !state.is_down(node) && !matches!(rank, Some(Rank::Follower | Rank::Pool));
         content.state[0] = if is_known { "no holder" } else { "" }.to_owned();
         return content;
     };

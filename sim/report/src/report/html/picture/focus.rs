@@ -164,6 +164,19 @@ impl<'h> Turns<'h> {
             let latest = |node| self.all.iter().rposition(|it| it.client == node && it.asked <= at);
             let places = nodes.iter().filter_map(|it| self.place(*it, at).or_else(|| latest(*it)));
             let mut turns: Vec<Turn> = places.map(|it| self.all[it]).collect();
+            // What a reader sees comes from the first order during its turn.
+            let reader = self
+                .history
+                .record(at)
+                .filter(|it| matches!(self.history.note_of(it), Some(Note::BooksSeen { .. })));
+            if let Some(own) = reader.and_then(|it| self.place(it.node, at)).map(|it| self.all[it])
+                && let Some(writer) = self
+                    .all
+                    .iter()
+                    .find(|it| **it != own && own.began < it.ordered && it.ordered < Some(at))
+            {
+                return vec![*writer, own];
+            }
             if turns.len() < 2 {
                 let others = self.all.iter().filter(|it| it.asked <= at && !turns.contains(it));
                 turns.extend(others.max_by_key(|it| it.began.filter(|it| *it <= at)).copied());

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use fencepost_models::lean::VecMap;
 use fencepost_models::machine::NodeId;
-use fencepost_models::note::Note;
+use fencepost_models::note::{Name, Note};
 use fencepost_models::shop::Fencing;
 use fencepost_world::owners::{Grant, Place};
 
@@ -23,6 +23,8 @@ pub enum Rank {
     Replica,
     Leader,
     Follower,
+    /// It passes the requests of the clients on.
+    Pool,
 }
 
 impl Rank {
@@ -32,6 +34,7 @@ impl Rank {
             Self::Replica => "replica",
             Self::Leader => "leader",
             Self::Follower => "follower",
+            Self::Pool => "pool",
         }
     }
 
@@ -49,16 +52,22 @@ impl Rank {
 
 /// Returns the ranks at the start of a run. Servers that work alone have none.
 pub fn ranks(history: &History, roles: &Roles) -> VecMap<NodeId, Rank> {
-    let is_replica = |node: &NodeId| history.role(*node) == Some(Role::Replica);
-    let usual = if roles.servers.iter().any(is_replica) {
-        Rank::Master
-    } else if history.notes().any(|it| Rank::after(it.2) == Some(Rank::Leader)) {
-        Rank::Follower
-    } else {
-        return VecMap::new();
+    if history.notes().any(|it| Rank::after(it.2) == Some(Rank::Leader)) {
+        return roles.servers.iter().map(|it| (*it, Rank::Follower)).collect();
+    }
+    let is_replica = |node: NodeId| history.role(node) == Some(Role::Replica);
+    let grant = history.notes().find(|it| it.2.kind() == "granted");
+    let asker = grant.and_then(|it| history.brought_by(it.1)).map(|it| history.message(it).from);
+    let pool = asker.filter(|it| roles.servers.contains(it));
+    let keeps_locks = |node: NodeId| roles.servers.contains(&node) && Some(node) != pool;
+    // The other nodes of Galera count as replicas, but get no copy of a lock.
+    let has_copies = history.messages().iter().any(|it| is_replica(it.from) && keeps_locks(it.to));
+    let rank = |node: NodeId| match has_copies {
+        _ if Some(node) == pool => Some(Rank::Pool),
+        true => Some(if is_replica(node) { Rank::Replica } else { Rank::Master }),
+        false => None,
     };
-    let rank = |node: &NodeId| (*node, if is_replica(node) { Rank::Replica } else { usual });
-    roles.servers.iter().map(rank).collect()
+    roles.servers.iter().filter_map(|it| Some((*it, rank(*it)?))).collect()
 }
 
 /// How far a wall clock is ahead.
@@ -82,6 +91,8 @@ pub struct Machines<'o> {
     pub state: State<'o>,
     pub fencing: Fencing,
     pub ranks: VecMap<NodeId, Rank>,
+    /// The master that each server has followed last.
+    pub followed: VecMap<NodeId, NodeId>,
     pub clocks: VecMap<NodeId, Clock>,
     /// The token of each client's last grant, and the stock that it has read since.
     pub granted: VecMap<NodeId, Option<u64>>,
@@ -102,6 +113,7 @@ impl<'o> Machines<'o> {
             state: State::new(&outcome.run, roles),
             fencing,
             ranks: ranks(history, roles),
+            followed: VecMap::new(),
             clocks: VecMap::new(),
             granted: VecMap::new(),
             read: VecMap::new(),
@@ -132,6 +144,12 @@ impl<'o> Machines<'o> {
     }
 
     fn enter(&mut self, node: NodeId, note: &Note) {
+        if let Note::ReplicaOf { master } | Note::Synced { master, .. } = note {
+            self.followed.insert(node, *master);
+            if self.followed.get(master) == Some(&node) {
+                self.followed.remove(master);
+            }
+        }
         match note {
             Note::Acquired { token, reentered: false, .. } => {
                 self.granted.insert(node, *token);
@@ -150,16 +168,26 @@ impl<'o> Machines<'o> {
         self.ranks.get(&node).copied()
     }
 
+    /// Whether a master has a successor, and does not know it.
+    pub fn is_replaced(&self, node: NodeId) -> bool {
+        let is_master = |it| self.rank(it) == Some(Rank::Master);
+        is_master(node) && self.followed.iter().any(|(heir, old)| *old == node && is_master(*heir))
+    }
+
     pub fn token(&self, token: Option<u64>) -> Option<String> {
         Some(self.tokens.as_ref()?.short(token?))
     }
 
     /// Returns the grants that a server has. A leader stands for all servers of its group.
     pub fn grants(&self, server: NodeId) -> Vec<Grant<'o>> {
+        self.state.roles.locks.iter().flat_map(|it| self.grants_of_lock(server, it)).collect()
+    }
+
+    pub fn grants_of_lock(&self, server: NodeId, lock: &Name) -> Vec<Grant<'o>> {
         let (owners, rank) = (&self.state.owners, self.rank(server));
-        let locks = self.state.roles.locks.iter().filter_map(|it| owners.locks.find(it.as_bytes()));
+        let locks = owners.locks.find(lock.as_bytes()).into_iter();
         let is_here = |grant: &&Grant<'_>| match rank {
-            Some(Rank::Follower) => false,
+            Some(Rank::Follower | Rank::Pool) => false,
             Some(Rank::Leader) => !self.state.is_down(server),
             _ => grant.place == Place::Server(server) || grant.place == Place::Ensemble,
         };

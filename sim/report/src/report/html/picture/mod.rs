@@ -20,7 +20,7 @@ use fencepost_models::note::Note;
 use fencepost_models::shop::Fencing;
 use serde::Serialize;
 
-pub use self::animated::animated;
+pub use self::animated::{animated, animated_alone};
 use self::focus::Focus;
 use self::layout::Layout;
 use self::machines::Machines;

@@ -275,7 +275,7 @@ prop_compose! {
         let mut scenario = Scenario {
             deployment: Scenario::default().deployment,
             title, explain, seed, duration, backend, lock, shop, load, network,
-            faults: Vec::new(), random_faults, random_on: None, random_focused: false, random_pairs: false, random_limits: Default::default(), limits, stuck_after, max_wait,
+            faults: Vec::new(), random_faults, random_on: None, random_focused: false, random_pairs: false, judges_lost_lock: max_wait.is_some(), random_limits: Default::default(), limits, stuck_after, max_wait,
             invariants: Vec::new(), expect, tasks: Vec::new(),
             cures: (0..count % 3).map(|number| format!("failure-{number}")).collect(),
         };

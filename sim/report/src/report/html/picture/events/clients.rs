@@ -10,6 +10,7 @@ use super::{Fate, Need, Spot, Teller, Tone, arrow};
 use crate::judge::ViolationKind;
 use crate::report::describe::{Glyph, View as _};
 use crate::report::html::headline::list;
+use crate::world::history::RecordId;
 use crate::writing::words::count;
 
 impl Teller<'_, '_> {
@@ -74,6 +75,13 @@ impl Teller<'_, '_> {
                 let text = format!("{name} keeps its lock, and asks for {lock} too");
                 self.add(Need::Detail, &text).topic = Some(("asks", turn.asked));
             }
+            Note::GaveUp { .. }
+                if self.holder.is_some()
+                    && !self.machines.state.roles.clients.iter().any(|it| self.believes(*it)) =>
+            {
+                let text = format!("{name} does not get the lock, although no client uses it");
+                self.add(Need::Cause, &text).topic = Some((note.kind(), RecordId(client.0.into())));
+            }
             Note::StockSeen { stock, .. } => {
                 let is_last = turn.ordered.is_none_or(|it| id < it);
                 let step = self.add(Need::Cause, &format!("{name} reads the stock: {stock} left"));
@@ -115,9 +123,18 @@ impl Teller<'_, '_> {
 
     fn grant(&mut self, mut text: String, token: Option<u64>) {
         let (client, machines) = (self.record.node, &self.machines);
-        let (roles, grantors) = (machines.state.roles, self.grantors(client));
+        let (roles, mut grantors) = (machines.state.roles, self.grantors(client));
+        let history = machines.state.history();
         match grantors[..] {
-            [] => {}
+            [] => {
+                let sender = history.brought_by(self.record).map(|it| history.message(it).from);
+                grantors.extend(sender.filter(|it| machines.state.is_down(*it)));
+                text.extend(
+                    grantors
+                        .iter()
+                        .map(|it| format!(" with the last answer of {}", self.name(*it))),
+                );
+            }
             [server] => {
                 let rank = machines.rank(server).map(|it| format!("the {} ", it.word()));
                 text += &format!(" from {}{}", rank.unwrap_or_default(), self.name(server));

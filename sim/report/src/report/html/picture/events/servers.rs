@@ -22,6 +22,7 @@ impl Teller<'_, '_> {
         if let Some(holder) = holder.filter(|_| has_lock) {
             self.copy_arrives(holder);
         }
+        self.old_lock_returns();
         match Rank::after(note) {
             Some(Rank::Master) => self.promotion(holder.filter(|it| self.believes(*it)), has_lock),
             // The first election is no news.
@@ -43,12 +44,8 @@ impl Teller<'_, '_> {
             |it: &&NodeId| machines.grant_of(**it, client).is_some_and(|it| machines.is_key(&it));
         let Some(master) = grantors.iter().find(has_key) else { return Vec::new() };
         let follows = |replica: &NodeId| {
-            let earlier = machines.state.history().notes().take_while(|it| it.0 < self.id);
-            let masters = earlier.filter(|it| it.1.node == *replica).filter_map(|it| match it.2 {
-                Note::ReplicaOf { master } | Note::Synced { master, .. } => Some(master),
-                _ => None,
-            });
-            machines.rank(*replica) == Some(Rank::Replica) && masters.last() == Some(master)
+            machines.rank(*replica) == Some(Rank::Replica)
+                && machines.followed.get(replica) == Some(master)
         };
         machines.state.roles.servers.iter().copied().filter(follows).collect()
     }
@@ -69,6 +66,27 @@ impl Teller<'_, '_> {
             let step = self.add(Need::Detail, &format!("{name} gets its copy of the lock"));
             step.arrows.push(arrow(Spot::Node(master), Spot::Node(server), "copy", Fate::Arrives));
             step.topic = Some(("copy", asked));
+        }
+    }
+
+    /// A server that starts has found a lock on its disk whose client does not hold it.
+    fn old_lock_returns(&mut self) {
+        let (server, state) = (self.record.node, &self.machines.state);
+        let is_unasked = state.history().brought_by(self.record).is_none();
+        let loaded = self
+            .machines
+            .grants(server)
+            .into_iter()
+            .find(|it| is_unasked && self.machines.is_key(it) && it.said == self.id);
+        if let Some(owner) =
+            loaded.and_then(|it| state.owners.owner(&it)).filter(|it| !self.believes(*it))
+        {
+            let text = format!(
+                "{} loads an old lock of {} from its disk",
+                self.name(server),
+                self.name(owner)
+            );
+            self.add(Need::Cause, &text).tone = Tone::Fault;
         }
     }
 

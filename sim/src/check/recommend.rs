@@ -1,0 +1,250 @@
+//! Finds the smallest set of changes that reaches the accepted level, or else the best level.
+//!
+//! A search can only raise the level of a set. So the set that looks best gets the next and dearer search, until the
+//! whole search has confirmed one. Most sets drop out at a run that has broken another set.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use fencepost_search::table::{ALL_LIMITS, NO_FAULT};
+use fencepost_search::{Depth, Hint};
+use serde::Serialize;
+
+use super::cure::{Cure, cures};
+use super::findings::{Findings, Search};
+use super::margin::SizedFault;
+use super::report::{CheckReport, GroupReport};
+use super::runner::Watch;
+use super::{Check, Question, case, groups, lost_lock};
+use crate::judge::Level;
+
+const MOST_CHANGES: usize = 4;
+
+/// After so many whole searches, the best of their sets wins.
+const MOST_WHOLE_SEARCHES: usize = 4;
+
+/// The changes that a check recommends.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Recommendation {
+    /// Each change in a few words.
+    pub changes: Vec<String>,
+    /// The same changes as arguments of `--set`.
+    pub settings: Vec<String>,
+    /// The level after the changes, from the whole search.
+    pub level: Level,
+    pub groups: Vec<GroupReport>,
+    pub code: String,
+    /// What the changes do not give, or what they take.
+    pub catch: String,
+    #[serde(skip)]
+    pub(super) replaces_lock: bool,
+    #[serde(skip)]
+    pub(super) after: Box<CheckReport>,
+}
+
+struct Candidate {
+    cures: Vec<Cure>,
+    question: Question,
+    /// The worst result so far. The whole search gives none that is better.
+    level: Level,
+    /// Whether it overlaps without any fault.
+    fails_alone: bool,
+    /// The margins and cases that have had a short search.
+    tried: BTreeSet<&'static str>,
+    /// How many failing runs of other sets it has survived.
+    replayed: usize,
+    whole: Option<Findings>,
+}
+
+impl Candidate {
+    fn replaces_lock(&self) -> bool {
+        self.cures.iter().any(Cure::replaces_lock)
+    }
+}
+
+impl Check {
+    pub(super) fn recommendation(
+        &self,
+        report: &CheckReport,
+        watch: &Watch,
+    ) -> Option<Recommendation> {
+        let mut open = self.candidates();
+        let (mut failures, mut hints) = (failures(report), report.hints.clone());
+        // The work and the sizes of a run fit only locks with the same lease and servers.
+        let alike = |it: &Question| (it.scenario.lock.lease(), it.scenario.node_names());
+        let mut failing = BTreeMap::from([(alike(&self.question), report.failing.clone())]);
+        let mut searches = 0;
+        loop {
+            open.retain(|it| it.whole.is_some() || searches < MOST_WHOLE_SEARCHES);
+            open.retain(|it| it.level < report.level && !watch.is_stopped());
+            let rank = |it: &&mut Candidate| {
+                (it.level.max(self.accepted), it.replaces_lock(), it.fails_alone, it.cures.len())
+            };
+            let best = open.iter_mut().min_by_key(rank)?;
+            if let Some(found) = best.whole.take() {
+                return Some(self.recommended(best, found));
+            }
+            let (failing, known) =
+                (failing.entry(alike(&best.question)).or_default(), best.level.max(self.accepted));
+            if best.replayed < failing.len() {
+                match self.search(&best.question, Depth::Short, watch).replay(
+                    &failing[best.replayed..],
+                    known,
+                    watch,
+                ) {
+                    Some(level) => best.level = level,
+                    None => best.replayed = failing.len(),
+                }
+                continue;
+            }
+            if let Some(place) = failures.iter().position(|name| !best.tried.contains(name)) {
+                best.tried.insert(failures[place]);
+                let (level, found) =
+                    self.level_under(failures[place], &best.question, &hints, watch);
+                best.fails_alone = found
+                    .cases
+                    .iter()
+                    .any(|it| it.name == NO_FAULT.name && it.level > Level::NotJudged);
+                if level > known {
+                    failing.extend(found.failing);
+                    // The next set most likely fails in the same way.
+                    failures[..=place].rotate_right(1);
+                }
+                best.level = best.level.max(level);
+                continue;
+            }
+            let found = self.search(&best.question, Depth::Whole, watch).run(watch);
+            // A set that was not judged, or whose failure the whole search misses, is no advice.
+            let is_sure =
+                found.finishes_work && found.is_all_judged() && found.level() >= best.level;
+            best.level = if is_sure { found.level() } else { Level::LosesData };
+            for (known, new) in hints.iter_mut().zip(&found.hints) {
+                known.extend(
+                    new.iter().filter(|it| !known.contains(it)).cloned().collect::<Vec<_>>(),
+                );
+            }
+            let worst = found
+                .cases
+                .iter()
+                .map(|it| (it.name, it.level))
+                .chain(found.margins.iter().map(|it| (it.fault, it.level)));
+            failures.splice(..0, worst.filter(|it| it.1 == best.level).map(|it| it.0));
+            failing.extend_from_slice(&found.failing);
+            best.whole = Some(found);
+            searches += 1;
+        }
+    }
+
+    /// Returns the sets of changes that fit together, the small ones first.
+    fn candidates(&self) -> Vec<Candidate> {
+        let new = |cures, question| Candidate {
+            cures,
+            question,
+            level: Level::Holds,
+            tried: BTreeSet::new(),
+            replayed: 0,
+            fails_alone: false,
+            whole: None,
+        };
+        let (mut all, mut known) = (vec![new(Vec::new(), self.question.clone())], BTreeSet::new());
+        for place in 0.. {
+            let Some(set) = all.get(place).filter(|it| it.cures.len() < MOST_CHANGES) else {
+                break;
+            };
+            let fits = |cure: &Cure| {
+                // Other changes take their times from the lease.
+                let is_in_order = set
+                    .cures
+                    .iter()
+                    .all(|it| !cure.replaces_lock() && (it.changes_lease || !cure.changes_lease));
+                let is_set = |key| set.cures.iter().any(|it| it.keys().any(|it| it == key));
+                cure.question.scenario.lock.is_lock()
+                    && !set.replaces_lock()
+                    && is_in_order
+                    && !cure.keys().any(is_set)
+            };
+            // A client that doubles its waits needs a lease of several times the user's limits.
+            let with_longer = |cure: Cure| {
+                let again = (cure.changes_lease && !self.assumed.sum().is_zero())
+                    .then(|| cures(&cure.question, &self.assumed));
+                let longer = again.into_iter().flatten().find(|it| it.number == cure.number);
+                [cure].into_iter().chain(longer)
+            };
+            let mut larger = Vec::new();
+            for cure in
+                cures(&set.question, &self.assumed).into_iter().filter(fits).flat_map(with_longer)
+            {
+                if known.insert(
+                    set.cures
+                        .iter()
+                        .chain([&cure])
+                        .map(|it| it.change.clone())
+                        .collect::<BTreeSet<_>>(),
+                ) {
+                    let question = cure.question.clone();
+                    larger.push(new(set.cures.iter().cloned().chain([cure]).collect(), question));
+                }
+            }
+            all.append(&mut larger);
+        }
+        all.split_off(1)
+    }
+
+    /// Makes a short search of one margin or case.
+    fn level_under(
+        &self,
+        name: &str,
+        question: &Question,
+        hints: &[Vec<Hint>],
+        watch: &Watch,
+    ) -> (Level, Findings) {
+        let mut assumed = self.assumed.clone();
+        let cases = case::all().into_iter().chain(lost_lock::ROWS).map(|row| row.name);
+        // A sum needs all its parts, and a case needs the faults that come with it.
+        let is_needed = |it: &&str| name == ALL_LIMITS.name || name.starts_with(it);
+        assumed.never.extend(
+            cases.chain(SizedFault::ALL.map(SizedFault::as_str)).filter(|it| !is_needed(it)),
+        );
+        let own = |all: &Vec<Hint>| all.iter().filter(|it| is_needed(&it.name)).cloned().collect();
+        let hints: Vec<_> = hints.iter().map(own).collect();
+        let mut search = Search::new(question, &assumed, Some(0..0), Depth::Short, watch);
+        search.hints = &hints;
+        search.seeks_lost_lock &= lost_lock::ROWS.iter().any(|row| row.name == name);
+        let found = search.run(watch);
+        let level = match found.level() {
+            _ if !found.finishes_work || found.failure.is_some() => Level::LosesData,
+            Level::NotJudged => Level::Holds,
+            level => level,
+        };
+        (level, found)
+    }
+
+    fn recommended(&self, best: &Candidate, found: Findings) -> Recommendation {
+        let mut after =
+            Self { question: best.question.clone(), ..self.clone() }.report(found, best.level);
+        after.groups = groups::of(&after);
+        let each =
+            |part: fn(&Cure) -> &String| best.cures.iter().map(part).cloned().collect::<Vec<_>>();
+        Recommendation {
+            changes: each(|it| &it.change),
+            settings: best.cures.iter().flat_map(|it| it.settings.clone()).collect(),
+            level: best.level,
+            groups: after.groups.clone(),
+            code: each(|it| &it.code).join("\n"),
+            catch: each(|it| &it.catch).join(" "),
+            replaces_lock: best.replaces_lock(),
+            after: Box::new(after),
+        }
+    }
+}
+
+/// Returns the margins and cases that have failed. If the lock fails without a fault, any of them may.
+fn failures(report: &CheckReport) -> Vec<&'static str> {
+    let margins = report.margins.iter().map(|it| (it.fault, it.level));
+    let all = margins.chain(report.cases.iter().map(|it| (it.name, it.level)));
+    let mut names: Vec<&str> = all.filter(|it| it.1 > Level::NotJudged).map(|it| it.0).collect();
+    if names.contains(&NO_FAULT.name) {
+        names.extend(case::all().iter().map(|row| row.name));
+    }
+    names
+}

@@ -1,0 +1,80 @@
+"""Runs each cure that `check` prints in SQL or Python on real servers, with the defaults of the drivers.
+
+    python3 tests/real/cures target/release/fencepost [PART OF A NAME]
+
+The failure has to show without the printed code, and not with it. All servers are on 127.0.0.1.
+"""
+
+import re
+import subprocess
+import sys
+import textwrap
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+
+import in_python  # noqa: E402
+import in_sql  # noqa: E402
+from servers import Servers  # noqa: E402
+
+TOKEN, ZOOKEEPER = "store checks a fencing token", "ZooKeeper's lock, and store checks its czxid"
+OWN_CONNECTION, ONE_CONNECTION = "data on the lock's own connection", "one connection from lock to release"
+WAIT, NO_LOCK = "a replica confirms each grant (WAIT)", "no lock: store checks and writes in one step"
+REDIS_PY = "redis-py --set timeout=1"
+
+# The arguments of `check`, the cure, its experiment, and the further arguments of that.
+EXPERIMENTS = [
+    (REDIS_PY, TOKEN, in_python.paused_holder, "redis-py", "postgresql"),
+    (REDIS_PY, TOKEN, in_python.paused_holder, "redis-py", "mariadb"),
+    ("python-redis-lock --set expire=1", TOKEN, in_python.paused_holder, "python-redis-lock", "postgresql"),
+    ("kazoo", TOKEN, in_python.paused_holder, "kazoo", "mariadb"),
+    (REDIS_PY, ZOOKEEPER, in_python.paused_holder, "zookeeper", "postgresql"),
+    (REDIS_PY, "lease of 3s", in_python.long_work),
+    (REDIS_PY, "client checks its lease before it writes", in_python.late_write),
+    (REDIS_PY, "Redis syncs each write to disk", in_python.restart),
+    ("python-redis-lock --set expire=1", "auto_renewal", in_python.no_renewal),
+    (REDIS_PY + " --on sentinel", WAIT, in_python.stopped_replica, False),
+    (REDIS_PY + " --on cluster", WAIT, in_python.stopped_replica, True),
+    ("kazoo", "holder stops when it is disconnected", in_python.unnoticed_loss),
+    ("kazoo-election", "holder stops at SUSPENDED", in_python.unnoticed_loss),
+    ("kazoo", "a reconnect at least every second", in_python.slow_reconnect),
+    ("django-pglock", "side_effect=pglock.Raise", in_python.ignored_failure),
+    ("GET_LOCK --set pool=true", ONE_CONNECTION, in_python.pool, "mariadb"),
+    ("django-pglock --set pool=true", ONE_CONNECTION, in_python.pool, "postgresql"),
+    ("django-pglock", TOKEN, in_sql.lost_session, "postgresql"),
+    ("GET_LOCK", "store checks a token from a counter", in_sql.lost_session, "mariadb"),
+    ("django-pglock", OWN_CONNECTION, in_sql.own_connection, "postgresql"),
+    ("django-select-for-update --set stock_in=store", OWN_CONNECTION, in_sql.own_connection, "postgresql"),
+    ("GET_LOCK", "data on the connection of GET_LOCK", in_sql.own_connection, "mariadb"),
+    ("django-pglock", NO_LOCK, in_sql.race, "postgresql"),
+    ("GET_LOCK", NO_LOCK, in_sql.race, "mariadb"),
+    ("django-pglock", "pg_advisory_xact_lock", in_sql.kept_by_session),
+    ("django-pglock", "keepalives after 10s, then each second", in_sql.silent_host),
+    ("GET_LOCK", "read_timeout of 10 s", in_python.silent_server),
+    ("GET_LOCK", "wait_timeout of 5 min", in_sql.idle_holder),
+    ("django-pglock --set replicas=1", "commits wait for a standby", in_sql.unreplicated_commit),
+]
+
+
+def printed(question):
+    """Returns the code of each cure."""
+    command = [sys.argv[1], "check", *question.split(), "--about"]
+    about = subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout
+    return {name: textwrap.dedent(code) for name, code in re.findall(r"^Cure: (.*)\n((?:  .*\n)+)", about, re.M)}
+
+
+def main():
+    cures = {question: printed(question) for question, *_ in EXPERIMENTS}
+    offered = {name for each in cures.values() for name in each if not name.startswith("lease of")}
+    wrong = [f"no experiment: {name}" for name in offered - {it[1] for it in EXPERIMENTS}]
+    with Servers() as servers:
+        for question, name, experiment, *more in EXPERIMENTS:
+            if all(part in name for part in sys.argv[2:]):
+                fails = [experiment(servers, code, *more) for code in (None, cures[question][name])]
+                line = f"{question}: {name} {more}: fails without it: {fails[0]}, with it: {fails[1]}"
+                print(line, flush=True)
+                wrong += [] if fails == [True, False] else [line]
+    sys.exit("\n".join(["wrong:", *wrong]) if wrong else 0)
+
+
+main()

@@ -1,0 +1,153 @@
+"""Experiments for cures in SQL. Each gets the printed code or `None`, and returns whether the failure shows."""
+
+import contextlib
+import ctypes
+import re
+import socket
+import struct
+import time
+from concurrent.futures import ThreadPoolExecutor, wait
+
+from servers import ERRORS
+
+PLAIN = "SELECT pieces FROM stock WHERE id = :id; UPDATE stock SET pieces = :pieces WHERE id = :id; COMMIT;"
+SO_ATTACH_FILTER = 26
+DROP_ALL = ctypes.create_string_buffer(struct.pack("HBBI", 6, 0, 0, 0))  # The BPF program `return 0`.
+
+
+def statements(code):
+    return [it.strip() for it in re.sub("--.*", "", code).split(";") if it.strip()]
+
+
+def run(connection, code):
+    """Returns the last value that the statements select."""
+    cursor, value = connection.cursor(), None
+    for text in statements(code):
+        cursor.execute(text)
+        value = cursor.fetchone()[0] if cursor.description else value
+    return value
+
+
+def set_up(database, code):
+    """Runs the lines that say `once`, and returns the others."""
+    once = re.compile("^.*-- once.*\n", re.M)
+    run(database.connect(), "".join(once.findall(code)))
+    return once.sub("", code)
+
+
+class Order:
+    """Runs statements up to the write of the stock. `finish` runs the rest."""
+
+    def __init__(self, connection, code, token=None):
+        self.cursor, self.rest = connection.cursor(), statements(code)
+        self.values = {"id": 1, "token": token}
+        while not self.rest[0].startswith("UPDATE stock SET pieces"):
+            if self.step().startswith("SELECT pieces"):
+                self.values["pieces"] = self.cursor.fetchone()[0] - 1
+
+    def step(self):
+        text = self.rest.pop(0)
+        self.cursor.execute(re.sub(r":(\w+)", r"%(\1)s", text), self.values)
+        return text
+
+    def finish(self):
+        """Returns the pieces sold. Only code that can refuse a write looks at the number of rows."""
+        with contextlib.suppress(*ERRORS):
+            sold = self.cursor.rowcount if " AND " in self.step() else 1
+            while self.rest:
+                self.step()
+            return sold
+        return 0
+
+
+def oversells(database, orders, had=10):
+    sold = sum(order.finish() for order in orders)
+    assert sold > 0, "a cure has to sell"
+    return sold + database.left() != had
+
+
+def race(servers, code, name):
+    database = getattr(servers, name).fresh(1)
+    return oversells(database, [Order(database.connect(), code or PLAIN) for _ in range(2)], had=1)
+
+
+def lost_session(servers, code, name):
+    database, orders = getattr(servers, name).fresh(), []
+    count, _, fence = set_up(database, code).partition("UPDATE stock") if code else ("", "", "")
+    for _ in range(2):
+        connection = database.connect()
+        run(connection, database.lock)
+        token = run(connection, count)
+        orders.append(Order(database.connect(), "UPDATE stock" + fence if code else PLAIN, token))
+        database.end_session(connection)
+    return oversells(database, orders)
+
+
+def own_connection(servers, code, name):
+    """The first buyer loses its session. The third one has read the table before the order of the second."""
+    database = getattr(servers, name).fresh()
+    first, second, third = (database.connect() for _ in range(3))
+    run(third, "SELECT pieces FROM stock")
+
+    def begin(connection):
+        run(connection, "" if code else database.lock)
+        return Order(connection, code) if code else Order(database.connect(), PLAIN)
+
+    def orders():
+        late = begin(first)
+        database.end_session(first)
+        yield from (begin(second), late)
+        if code:
+            yield begin(third)
+
+    return oversells(database, orders())
+
+
+def kept_by_session(servers, code):
+    """A pooler gives the release to another session than the one that has the lock."""
+    database = servers.postgresql.fresh()
+    connection = database.connect()
+    begin, end = (code or f"{database.lock}; /* the work */ COMMIT").split("/* the work */")
+    run(connection, begin)
+    assert not database.ask(database.try_lock)
+    run(connection, end)
+    run(database.connect(), "SELECT pg_advisory_unlock(42)")
+    return not database.ask(database.try_lock)
+
+
+def stays_taken(database, seconds):
+    end = time.monotonic() + seconds
+    while time.monotonic() < end:
+        if database.ask(database.try_lock):
+            return False
+        time.sleep(0.2)
+    return True
+
+
+def silent_host(servers, code):
+    database = servers.postgresql.fresh()
+    connection = database.connect()
+    run(connection, f"{code or ''}\n; ROLLBACK; {database.lock}")
+    with socket.fromfd(connection.fileno(), socket.AF_INET, socket.SOCK_STREAM) as own:
+        own.setsockopt(socket.SOL_SOCKET, SO_ATTACH_FILTER, struct.pack("HP", 1, ctypes.addressof(DROP_ALL)))
+    is_stuck = stays_taken(database, 25)
+    database.end_session(connection)
+    return is_stuck
+
+
+def idle_holder(servers, code):
+    """The time-out is a hundredth of what the session has, so that the test does not wait for minutes."""
+    database = servers.mariadb.fresh()
+    run(database.connect(), f"{code or ''}\n; SET SESSION wait_timeout = @@wait_timeout DIV 100; {database.lock}")
+    return stays_taken(database, 6)
+
+
+def unreplicated_commit(servers, code):
+    """Whether the server confirms an order that no standby has. `psql` commits each statement."""
+    database = servers.postgresql.fresh()
+    run(database.connect(autocommit=True), code or "")
+    time.sleep(1)  # The server's processes read the new settings.
+    with ThreadPoolExecutor() as threads:
+        is_confirmed = bool(wait([threads.submit(Order(database.connect(), PLAIN).finish)], 3).done)
+        run(database.connect(autocommit=True), "ALTER SYSTEM RESET ALL; SELECT pg_reload_conf()")
+    return is_confirmed

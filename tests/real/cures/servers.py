@@ -1,0 +1,106 @@
+"""The real servers of the experiments. Each starts at its first use."""
+
+import contextlib
+import glob
+import os
+import shutil
+import signal
+import subprocess
+from functools import cached_property
+
+import psycopg
+import pymysql
+from fixtures import Processes, RealRedis, RealZooKeeper, free_ports, until
+
+HOST = "127.0.0.1"
+ERRORS = (psycopg.OperationalError, pymysql.OperationalError, pymysql.InterfaceError)
+
+
+class Database(Processes):
+    def wait(self):
+        def answers():
+            with contextlib.suppress(*ERRORS):
+                return self.connect()
+
+        self.connections = []
+        until("the database", answers)
+
+    def connect(self, **options):
+        self.connections.append(self.driver.connect(host=HOST, port=self.port, **self.login, **options))
+        return self.connections[-1]
+
+    def fresh(self, pieces=10):
+        """Closes all connections, and fills the stock."""
+        while self.connections:
+            with contextlib.suppress(pymysql.Error):
+                self.connections.pop().close()
+        self.admin = self.connect(autocommit=True).cursor()
+        for text in (self.drop_tokens, "DROP TABLE IF EXISTS stock", "CREATE TABLE stock (id int, pieces int)"):
+            self.admin.execute(text)
+        self.admin.execute(f"INSERT INTO stock VALUES (1, {pieces})")
+        return self
+
+    def ask(self, text):
+        self.admin.execute(text)
+        return self.admin.fetchone()[0]
+
+    def left(self):
+        return self.ask("SELECT pieces FROM stock")
+
+
+class PostgreSql(Database):
+    driver, login = psycopg, {"user": "shop", "dbname": "postgres"}
+    url = "postgresql+psycopg://shop@{}:{}/postgres"
+    lock, try_lock = "SELECT pg_advisory_lock(42)", "SELECT pg_try_advisory_lock(42)"
+    drop_tokens = "DROP SEQUENCE IF EXISTS tokens"
+
+    def begin(self):
+        programs = os.path.dirname(max(glob.glob("/usr/lib/postgresql/*/bin/initdb")))
+        user = "postgres" if os.geteuid() == 0 else None  # The server refuses to run as root.
+        if user:
+            shutil.chown(self.folder, user)
+        how = {"cwd": self.folder, "user": user, "stdout": subprocess.DEVNULL, "stderr": subprocess.DEVNULL}
+        subprocess.run([f"{programs}/initdb", "-D", "data", "-N", "-A", "trust", "-U", "shop"], check=True, **how)
+        (self.port,) = free_ports(1)
+        command = [f"{programs}/postgres", "-D", "data", "-h", HOST, "-p", str(self.port), "-k", ""]
+        self.callback(self.enter_context(subprocess.Popen(command, **how)).send_signal, signal.SIGQUIT)
+        self.wait()
+
+    def end_session(self, connection):
+        self.ask(f"SELECT pg_terminate_backend({connection.info.backend_pid}, 10000)")
+
+
+class MariaDb(Database):
+    driver, login = pymysql, {"user": "root", "database": "shop"}
+    url = "mysql+pymysql://root@{}:{}/shop"
+    lock, try_lock = "SELECT GET_LOCK('stock', 60)", "SELECT GET_LOCK('stock', 0)"
+    drop_tokens = "DROP TABLE IF EXISTS tokens"
+
+    def begin(self):
+        os.mkdir(f"{self.folder}/shop")
+        (self.port,) = free_ports(1)
+        places = [f"--datadir={self.folder}", f"--socket={self.folder}/socket", f"--bind-address={HOST}"]
+        options = [f"--port={self.port}", "--user=root", "--skip-grant-tables"]
+        self.run("mariadb", ["/usr/sbin/mariadbd", "--no-defaults", *places, *options])
+        self.wait()
+
+    def end_session(self, connection):
+        self.admin.execute(f"KILL {connection.thread_id()}")
+
+
+class Servers(contextlib.ExitStack):
+    @cached_property
+    def postgresql(self):
+        return self.enter_context(PostgreSql())
+
+    @cached_property
+    def mariadb(self):
+        return self.enter_context(MariaDb())
+
+    @cached_property
+    def redis(self):
+        return self.enter_context(RealRedis(["redis"]))
+
+    @cached_property
+    def zookeeper(self):
+        return self.enter_context(RealZooKeeper())
