@@ -123,7 +123,8 @@ def main():
     parser.add_argument("--table", action="store_true")
     parser.add_argument("--fencepost", default="fencepost", type=lambda it: os.path.abspath(shutil.which(it) or it))
     arguments = parser.parse_args()
-    print(table.HEAD)
+    if arguments.table:
+        print(table.HEAD)
     for lock in arguments.locks or sorted(it.parent.name for it in DRIVERS.glob("*/driver.toml")):
         driver = tomllib.loads((DRIVERS / lock / "driver.toml").read_text())
         path = DRIVERS / lock / "recorded.json"
@@ -136,6 +137,7 @@ def main():
                 recorded[run["name"]] = record(arguments.fencepost, lock, driver, run)
                 write(path, {it["name"]: recorded[it["name"]] for it in driver["run"] if it["name"] in recorded})
                 print(f"{lock}, {run['name']}: {time.monotonic() - began:.0f} s", file=sys.stderr)
+                continue
             model = check(arguments.fencepost, lock, run)
             model = next((it for it in model["cures"] if it["change"] == run.get("cure")), model)
             print(table.row(f"{lock} {driver['version']}, {run['name']}", model, recorded[run["name"]]), flush=True)
