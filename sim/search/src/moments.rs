@@ -81,6 +81,8 @@ pub enum Phase {
     Coming,
     /// The client has read the last message of its order.
     Done,
+    /// The client has read the stock on a server of its lock, and works.
+    Working,
 }
 
 pub const fn time(at: SimTime) -> Duration {
@@ -234,7 +236,13 @@ impl Finder<'_> {
             }
             Event::Delivered(id) if record.node == self.client => {
                 if let Some(place) = self.coming.iter().position(|it| it.0 == id) {
-                    self.all[self.coming.swap_remove(place).1].unread_until = at - INSTANT;
+                    let coming = &mut self.all[self.coming.swap_remove(place).1];
+                    coming.unread_until = at - INSTANT;
+                    // A fault at these messages ends the order. Only a later one can go unnoticed.
+                    let (kind, from) = (coming.kind.clone(), history.message(id).from);
+                    if kind.is_of_store && !is_store(from) && self.state == State::Holding {
+                        self.add(at + INSTANT, Phase::Working, (kind.name, true), from, true);
+                    }
                 }
                 return;
             }

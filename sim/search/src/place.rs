@@ -47,6 +47,9 @@ impl Moment {
                 is_client && is_of_clock(row.act) || row.then.contains(&Then::MasterRestarts)
             }
             _ if kind.phase == Phase::Done => !is_client,
+            _ if kind.phase == Phase::Working => {
+                !is_client || matches!(row.act, Act::Reset | Act::Cut)
+            }
             Act::WasAhead | Act::WasBehind => false,
             Act::LateWrite => is_before && kind.is_of_store && !self.is_connect(),
             Act::SlowMessage => is_on_way && !is_at_store,

@@ -52,6 +52,15 @@ fn a_cut_also_meets_the_requests_for_a_stock_on_the_locks_server() {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_reset_during_the_work_goes_unnoticed_if_the_locks_server_has_the_stock() {
+    let settings = r#"work=200ms network.latency={min="1ms",max="5ms"}"#;
+    for lock in ["django-select-for-update", "rails-with-lock"] {
+        assert_eq!(case_on(lock, "", settings, "connection-reset"), Level::Overlaps, "{lock}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_case_meets_every_kind_of_message_and_a_rival_that_comes_later() {
     let durable = "work=7s lease=10s backend.persistence=aof-always backend.down_after=5s";
     let mut wrong = Vec::new();
