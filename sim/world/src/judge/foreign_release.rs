@@ -383,6 +383,15 @@ mod tests {
         }
 
         #[test]
+        fn a_session_whose_id_comes_again_after_a_reboot_keeps_its_client() {
+            let mut run = queued();
+            run.connect(A, SessionId(3));
+            delete(&mut run, 1, 3);
+            run.connect(B, SessionId(1));
+            assert_eq!(found(&run), []);
+        }
+
+        #[test]
         fn to_delete_the_node_of_who_holds_the_lock_is_a_foreign_release() {
             let mut run = queued();
             delete(&mut run, 1, 2);

@@ -142,6 +142,8 @@ pub struct Owners<'h> {
     by_token: BTreeMap<(LockId, u64), RecordId>,
     /// The clients of the sessions. They are computed at the first use.
     sessions: OnceCell<Sessions>,
+    /// The record of the last note.
+    now: RecordId,
 }
 
 impl<'h> Owners<'h> {
@@ -160,6 +162,7 @@ impl<'h> Owners<'h> {
             changes: Vec::new(),
             by_token: BTreeMap::new(),
             sessions: OnceCell::new(),
+            now: RecordId(0),
         }
     }
 
@@ -171,6 +174,7 @@ impl<'h> Owners<'h> {
     /// Takes the next note of a server. The note may be about anything.
     #[inline]
     pub fn follow(&mut self, id: RecordId, record: &Record, note: &'h Note) {
+        self.now = id;
         self.lost.clear();
         match LockChange::of(note) {
             Some((name, lock_change)) => self.carry_out(id, record, name, lock_change),
@@ -250,7 +254,7 @@ impl<'h> Owners<'h> {
         match asker {
             Asker::Request(request) => Some(request.client),
             Asker::Session(session) => {
-                self.sessions.get_or_init(|| Sessions::of(self.history)).client(session)
+                self.sessions.get_or_init(|| Sessions::of(self.history)).client(session, self.now)
             }
         }
     }

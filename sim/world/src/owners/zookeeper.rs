@@ -22,7 +22,7 @@ pub use fencepost_core::released::zookeeper::protocol::SessionId;
 use fencepost_core::released::zookeeper::protocol::{Op, Packet, Zxid};
 
 use super::{Asker, End};
-use crate::history::History;
+use crate::history::{History, RecordId};
 
 /// A znode in a queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -307,9 +307,10 @@ pub fn is_ephemeral(history: &History, path: &Name) -> bool {
     mode.is_some_and(|mode| mode.ephemeral)
 }
 
-/// The client of each session.
+/// The client of each session, from the record of the server's answer on. An id has the uptime of its server, so it can
+/// come again after a reboot.
 #[derive(Clone, Debug, Default)]
-pub struct Sessions(BTreeMap<SessionId, NodeId>);
+pub struct Sessions(BTreeMap<(SessionId, RecordId), NodeId>);
 
 impl Sessions {
     /// Returns every session that a server has given to a client.
@@ -320,15 +321,16 @@ impl Sessions {
                 && let Packet::Connected(connected) = &**packet
                 && connected.session != SessionId::NONE
             {
-                clients.insert(connected.session, envelope.to);
+                clients.insert((connected.session, envelope.sent), envelope.to);
             }
         }
         Self(clients)
     }
 
-    /// Returns the client of a session.
-    pub fn client(&self, session: SessionId) -> Option<NodeId> {
-        self.0.get(&session).copied()
+    /// Returns the client of a session at a record.
+    pub fn client(&self, session: SessionId, now: RecordId) -> Option<NodeId> {
+        let mut all = self.0.range((session, RecordId(0))..=(session, RecordId(u32::MAX)));
+        all.clone().rfind(|it| it.0.1 <= now).or_else(|| all.next()).map(|it| *it.1)
     }
 }
 
