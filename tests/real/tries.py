@@ -38,6 +38,8 @@ CASES = [
     ("celery: broken", f"{CELERY} looks", LOST),
     ("celery: cured", f"{CELERY} token", CURED),
     ("curator", f"{ACCEPT} --on zookeeper --copies 2 --faults pause -- java -Xmx128m -XX:TieredStopAtLevel=1 CuratorWorker", LOST),
+    ("search: curator recovers between resets", "--on zookeeper --copies 2 --faults connection-reset -- java -Xmx128m -XX:TieredStopAtLevel=1 Seller", (0, "holds")),
+    ("search: a replica frees the lock late", f"--on sentinel --copies 2 --faults holder-killed -- {SELLER} replica", (0, "holds")),
     ("gate: plain", f"{ACCEPT} -- {SELLER}", LOST),
     ("gate: looks before it writes", f"{ACCEPT} -- {SELLER} looks", LOST),
     ("gate: token on writes alone", f"{ACCEPT} -- {SELLER} token-on-writes", LOST),
@@ -116,9 +118,9 @@ def carry_out(fencepost, time, name, arguments, expected):
             environment["DATABASE_URL"] = servers.enter_context(postgresql())
         if name == "new --program":
             run(fencepost, "new", "--program", "redis-py").check_returncode()
-        if name == "curator":
+        if "curator" in name:
             environment["CLASSPATH"] = f".:{jars(*CURATOR)}"
-            run("javac", "CuratorWorker.java").check_returncode()
+            run("javac", "-d", ".", "CuratorWorker.java", f"{REPOSITORY}/sim/drivers/curator/Seller.java").check_returncode()
         # pairs.py and the workflow have the everyday faults, which would take most of the time here.
         if "--faults" not in arguments and name not in ("gate: token", "redis-cli"):
             arguments = f"--faults pause,late-write {arguments}"
@@ -147,6 +149,7 @@ def main():
     cases = [(time, *case) for time in ("real", "auto") if options.time in (None, time) for case in CASES if options.only in case[0]]
     # The workflow has its own options, and PostgreSQL needs real time anyway.
     cases = [case for case in cases if case[0] == "auto" or options.time or not case[1].startswith(("docs/", "postgresql"))]
+    cases = [case for case in cases if case[0] == "auto" or not case[1].startswith("search")]
     with ThreadPoolExecutor(options.at_once) as pool:
         results = list(pool.map(passes, cases * options.times))
     print(f"{results.count(True)} passed, {results.count(False)} failed")

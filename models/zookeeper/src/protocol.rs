@@ -90,6 +90,12 @@ impl ClientProtocol for Jute {
         }
     }
 
+    fn session(&self, reply: &Message) -> Option<u64> {
+        let Message::ZooKeeper(packet) = reply else { return None };
+        let Packet::Connected(connected) = &**packet else { return None };
+        Some(connected.session.0)
+    }
+
     fn session_timeout(&self, reply: &Message) -> Option<Duration> {
         let Message::ZooKeeper(packet) = reply else { return None };
         let Packet::Connected(session) = &**packet else { return None };

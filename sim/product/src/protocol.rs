@@ -53,6 +53,11 @@ pub trait ClientProtocol {
         false
     }
 
+    /// Returns the id of the session that a reply grants.
+    fn session(&self, _reply: &Message) -> Option<u64> {
+        None
+    }
+
     /// Returns the timeout of the session that a reply grants. Locks end with their session.
     fn session_timeout(&self, _reply: &Message) -> Option<Duration> {
         None

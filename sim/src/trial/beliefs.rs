@@ -95,7 +95,7 @@ enum Pending {
     GrantAndRead,
     /// The copy has read the stock, and no server has shown a grant.
     Read,
-    /// A server has granted the lock, and the lease has ended since.
+    /// The lease of a grant has ended, or the copy has given up the session in which it asked.
     Expiry,
 }
 
@@ -114,6 +114,7 @@ struct Client {
     /// Its own command has freed the lock of its hold.
     has_freed: bool,
     last_reply: Option<(RecordId, SimTime)>,
+    session: Option<u64>,
 }
 
 impl Beliefs {
@@ -129,6 +130,7 @@ impl Beliefs {
             is_looking: false,
             has_freed: false,
             last_reply: None,
+            session: None,
         };
         Self { copies: nodes.map(client).collect(), ..Self::default() }
     }
@@ -454,6 +456,12 @@ impl Beliefs {
         self.session = self.session.max(protocol.session_timeout(message));
         let client = &mut self.copies[copy];
         client.last_reply = Some((record, at));
+        if let Some(new) = protocol.session(message)
+            && client.session.replace(new).is_some_and(|old| old != new)
+            && client.waits.is_some()
+        {
+            client.pending = Pending::Expiry;
+        }
         std::mem::take(&mut client.is_looking)
             && client.hold.is_some()
             && !protocol.is_error(message)
@@ -477,7 +485,11 @@ impl Beliefs {
         let sender = history.brought_by(record).map(|message| history.message(message).from);
         // A real server does not say which client has deleted the key.
         let by = sender.map_or(self.last, |sender| self.copy(sender));
+        let home = self.requested.get(&name).and_then(|key| key.home);
+        let is_of_replica = sender.is_some() && by.is_none() && home != Some(record.node);
         match lock_change {
+            // The master may have granted the lock again by now.
+            LockChange::Freed { .. } if is_of_replica => None,
             LockChange::Granted { until_ms, .. } => {
                 let key = self.requested.get_mut(&name)?;
                 let mut granted = None;

@@ -10,7 +10,11 @@ from urllib.request import urlopen
 import redis
 
 has = sys.argv.__contains__
-client = redis.Redis.from_url(os.environ["REDIS_URL"])
+if has("replica"):
+    sentinels = [it.split(":") for it in os.environ["SENTINELS"].split(",")]
+    client = redis.Sentinel(sentinels).master_for(os.environ["SENTINEL_MASTER"])
+else:
+    client = redis.Redis.from_url(os.environ["REDIS_URL"])
 
 
 def say(words):
@@ -40,6 +44,9 @@ while left != 0:
         continue
     lock = new_lock()
     lock.acquire()
+    if has("replica"):
+        client.wait(1, 1000)
+        time.sleep(0.2)
     first = int(shop("/stock")) if has("reads-first") else None
     token = f"token={client.incr('token')}" if has("token") or has("token-on-writes") else ""
     say(f"acquired {token}")
@@ -52,3 +59,5 @@ while left != 0:
         lock.release()
     except (redis.RedisError, RuntimeError) as error:
         print(error)
+    if has("replica"):
+        time.sleep(0.15)

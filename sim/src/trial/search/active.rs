@@ -111,6 +111,8 @@ pub struct Active<'a> {
     /// The grants since `over`, and those of them since the last overlap. The orders of a leader count too.
     grants: u32,
     clean_grants: u32,
+    /// The copies that have got these grants.
+    served: BTreeSet<usize>,
     last_change: SimTime,
     restarts: usize,
 }
@@ -143,6 +145,7 @@ impl<'a> Active<'a> {
             orders: 0,
             grants: 0,
             clean_grants: 0,
+            served: BTreeSet::new(),
             last_change: begins,
             restarts: 0,
         };
@@ -398,6 +401,9 @@ impl<'a> Active<'a> {
         let is_progress =
             matches!(activity, Activity::Acquired(_)) || is_order && self.habits.facts.is_role;
         if is_progress && now > self.over && self.delayed.is_empty() {
+            if let Activity::Acquired(copy) = activity {
+                self.served.insert(copy);
+            }
             self.grants += 1;
             self.clean_grants =
                 if self.habits.is_in_order(view.beliefs) { self.clean_grants + 1 } else { 0 };
@@ -428,7 +434,12 @@ impl<'a> Active<'a> {
     fn is_settled(&self, view: &View<'_>, now: SimTime) -> bool {
         let has_gone_on = self.clean_grants >= CLEAN_GRANTS || self.grants >= MOST_GRANTS;
         if !self.habits.facts.is_role {
-            return now > self.over && has_gone_on;
+            // A queue serves each copy in turn. One that it has left out still repeats a request, and the next
+            // fault would use up its retries.
+            let has_straggler = self.habits.facts.has_sessions
+                && now < self.over + RECOVERY
+                && view.running.iter().any(|it| !self.served.contains(it));
+            return now > self.over && has_gone_on && !has_straggler;
         }
         // A fault can stop the renewals of a leader. That shows when its lease ends.
         let aftermath = self.habits.expiry.until_renewed().min(LONGEST_LEASE);
