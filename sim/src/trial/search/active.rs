@@ -10,8 +10,9 @@ use fencepost_search::{INSTANT, Phase, Placed, Scene, State, Sum, fault};
 
 use super::attempt::{Attempt, Until};
 use super::habits::Habits;
+use super::outdated::{has_old_vote, is_unconfirmed};
 use crate::trial::beliefs::Beliefs;
-use crate::trial::bounds::{LONGEST_LEASE, RECOVERY};
+use crate::trial::bounds::{Expiry, LONGEST_LEASE, RECOVERY};
 use crate::trial::clocks::OPEN;
 use crate::trial::injection::COPY_RESTARTS_AFTER;
 use crate::trial::moments::Activity;
@@ -51,6 +52,8 @@ pub struct View<'v> {
 pub enum Luck {
     /// A copy has worked without the lock, and no rival had it.
     Unprotected,
+    /// A copy has relied on an answer that was older than its lease, and no rival had the lock.
+    Outdated,
     /// A copy has stopped, and no rival came meanwhile.
     Unrivalled,
 }
@@ -107,6 +110,7 @@ pub struct Active<'a> {
     /// Whether one has had it while the first fault lasted.
     has_rival_held: bool,
     unprotected_before: u32,
+    is_outdated: bool,
     orders: u32,
     /// The grants since `over`, and those of them since the last overlap. The orders of a leader count too.
     grants: u32,
@@ -140,6 +144,7 @@ impl<'a> Active<'a> {
             delayed: BTreeSet::new(),
             successors: BTreeSet::new(),
             unprotected_before: habits.unprotected(view.beliefs),
+            is_outdated: false,
             has_rival: false,
             has_rival_held: false,
             orders: 0,
@@ -354,6 +359,8 @@ impl<'a> Active<'a> {
         self.has_rival_held |= now <= self.begins + self.made.size
             && view.beliefs.holders().iter().any(|it| *it != self.copy);
         self.made.has_overlap |= view.beliefs.holders().len() > 1;
+        self.is_outdated |= (0..steps.len())
+            .any(|later| self.relies_on_old_answer(&view.steps[..view.steps.len() - later]));
         let mut has_changed = steps.iter().any(|step| self.slow_down(step, view, world));
         let mut has_rival_worked = now >= self.begins + self.made.size;
         for one in activity {
@@ -447,6 +454,14 @@ impl<'a> Active<'a> {
             && (has_gone_on || !self.habits.uses_shop && view.beliefs.is_held())
     }
 
+    fn relies_on_old_answer(&self, steps: &[Step]) -> bool {
+        let Expiry::After(lease) = self.habits.expiry else { return false };
+        let has_votes = self.habits.facts.has(Need::IndependentServers);
+        self.attempt.hits_servers()
+            && (is_unconfirmed(steps, lease)
+                || has_votes && has_old_vote(steps, lease, self.begins))
+    }
+
     fn luck(&self, is_unprotected: bool) -> Option<Luck> {
         let Attempt { row, moment, .. } = self.attempt;
         // The other servers may still have the lock.
@@ -455,6 +470,8 @@ impl<'a> Active<'a> {
             None
         } else if is_unprotected && is_sure {
             Some(Luck::Unprotected)
+        } else if self.is_outdated {
+            Some(Luck::Outdated)
         } else {
             let is_alone = self.habits.has_rare_rivals() && !self.has_rival;
             let is_untaken = self.habits.is_outside_hold(moment) && !self.has_rival_held;

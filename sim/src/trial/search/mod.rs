@@ -9,6 +9,7 @@
 //! runs      runs them, and assigns each violation to its attempt
 //! series    the attempts of one run           active    one of them, while it lasts
 //! rivals    lets a rival that sleeps come at the fault
+//! outdated  finds a copy that has survived an outage by luck
 //! verdict   the answer that shows one run     margins   the answer of `--margins`
 //! ```
 
@@ -18,6 +19,7 @@ mod cases;
 pub(super) mod habits;
 mod margins;
 mod margins_text;
+mod outdated;
 mod rivals;
 mod runs;
 pub(super) mod series;

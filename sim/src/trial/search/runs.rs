@@ -209,7 +209,7 @@ impl Runs<'_> {
             let is_open = tried.kinds.is_empty() && (made.luck.is_some() || !made.is_settled);
             // The first attempt of a run has all the work, and rivals that have started together.
             let is_first = trial.made[0].attempt == made.attempt;
-            let is_spent = made.is_settled && made.luck == Some(Luck::Unprotected);
+            let is_spent = made.is_settled && made.luck.is_some_and(|it| it != Luck::Unrivalled);
             if is_open && (is_repeated || done.contains(&made.attempt) || !is_first && !is_spent) {
                 continue;
             }
@@ -270,6 +270,10 @@ fn doubt_of(made: &Made, sentence: &str, trial: &Trial) -> Option<Doubt> {
         (Some(Luck::Unprotected), _) => {
             ("A copy then worked without the lock, and no other copy happened to have it.", CONTEND)
         }
+        (Some(Luck::Outdated), _) => (
+            "A copy then relied on an answer that was older than its lease, and no other copy happened to have the lock.",
+            "Ask `fencepost check`, which tries many more orders of the reconnects.",
+        ),
         (Some(Luck::Unrivalled), _) => ("No other copy came for the lock meanwhile.", CONTEND),
         _ if made.has_finished => return None,
         (_, End::Limit) => {

@@ -1,0 +1,90 @@
+//! Finds a copy that relies on an answer which is older than its lease.
+//!
+//! After an outage, the order in which the copies reconnect decides whether that does harm. One run has only one order.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use fencepost_search::{Phase, State};
+
+use crate::trial::steps::Step;
+use crate::world::SimTime;
+
+/// Whether the last step is that of a holder which no server has answered for a whole lease.
+pub fn is_unconfirmed(steps: &[Step], lease: Duration) -> bool {
+    let Some((last, mut earlier)) = of_last_copy(steps) else { return false };
+    let confirms = |it: &Step| matches!(it.kind.phase, Phase::Coming | Phase::Start);
+    last.kind.state == State::Holding
+        && last.kind.phase != Phase::Start
+        && earlier.find(|it| confirms(it)).is_some_and(|it| it.at + lease < last.at)
+}
+
+/// Whether the last step is a grant for which the copy has asked one of its independent servers a whole lease ago.
+pub fn has_old_vote(steps: &[Step], lease: Duration, since: SimTime) -> bool {
+    let Some((last, earlier)) = of_last_copy(steps) else { return false };
+    let mut servers = BTreeSet::new();
+    last.kind.phase == Phase::Start
+        && earlier
+            .take_while(|it| it.at > since && it.kind.phase != Phase::Start)
+            .filter(|it| it.kind.phase == Phase::Sent && servers.insert(&it.server))
+            .any(|it| it.at + lease < last.at)
+}
+
+/// Returns the last step, and the earlier ones of its copy with the lock's servers. The latest comes first.
+fn of_last_copy(steps: &[Step]) -> Option<(&Step, impl Iterator<Item = &Step>)> {
+    let (last, earlier) = steps.split_last()?;
+    Some((
+        last,
+        earlier.iter().rev().filter(|it| it.copy == last.copy && !it.kind.request.is_of_shop),
+    ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::trial::steps::{Kind, Request};
+
+    const LEASE: Duration = Duration::from_secs(5);
+
+    fn step(copy: usize, seconds: u64, phase: Phase, server: &str) -> Step {
+        let (state, request) = (State::Holding, Request::default());
+        Step {
+            copy,
+            at: SimTime::after(Duration::from_secs(seconds)),
+            kind: Kind { phase, state, request, is_queued: false, is_renewal: false },
+            server: Some(server.to_owned()),
+            follows_timer: false,
+            is_release: false,
+            own_grants: 0,
+            grants: 0,
+            held_for: Duration::ZERO,
+            silent_for: Duration::ZERO,
+        }
+    }
+
+    #[test]
+    fn only_an_answer_to_the_holder_confirms_its_lock() {
+        for (copy, phase, expected) in
+            [(0, Phase::Coming, false), (0, Phase::Sent, true), (1, Phase::Coming, true)]
+        {
+            let steps = [
+                step(0, 1, Phase::Start, "a"),
+                step(copy, 4, phase, "a"),
+                step(0, 7, Phase::Coming, "a"),
+            ];
+            assert_eq!(is_unconfirmed(&steps, LEASE), expected, "{copy} {phase:?}");
+        }
+    }
+
+    #[test]
+    fn only_a_new_request_to_the_same_server_replaces_an_old_vote() {
+        for (server, expected) in [("a", false), ("b", true)] {
+            let steps = [
+                step(0, 1, Phase::Sent, "a"),
+                step(0, 7, Phase::Sent, server),
+                step(0, 7, Phase::Start, server),
+            ];
+            assert_eq!(has_old_vote(&steps, LEASE, SimTime::ZERO), expected, "{server}");
+        }
+    }
+}
