@@ -46,6 +46,9 @@ const SLOW_ORDER: Duration = Duration::from_secs(60);
 /// See [`Conditions::drawn`].
 pub const DRAWN_SEEDS: std::ops::Range<u64> = 1_000..3_000;
 
+/// See [`Conditions::at_grant`].
+pub const GRANT_SEEDS: std::ops::Range<u64> = 3_000..3_032;
+
 /// What all base runs of a search have in common.
 #[derive(Clone, Copy)]
 pub struct Conditions<'c> {
@@ -127,6 +130,18 @@ impl Conditions<'_> {
         });
         base.moments.append(&mut base.sample);
         Some(base)
+    }
+
+    /// Returns a base run whose only moment is the last request before the grant. A client that gets no answer repeats
+    /// it after random waits. These decide whether the grant comes after its session, so one seed says little.
+    /// `None` for a lock without sessions.
+    pub fn at_grant(&self, seed: u64, tally: &mut Tally) -> Option<Base> {
+        let facts = self.subject.facts();
+        facts.lease.filter(|_| facts.has_sessions && tally.failure.is_none())?;
+        let base = self.watch(self.alone(seed), 0, tally)?;
+        let is_request =
+            |it: &&Moment| it.kind.phase == Phase::Sent && it.kind.state == State::Waiting;
+        Some(Base { moments: vec![base.moments.iter().rfind(is_request)?.clone()], ..base })
     }
 
     /// Returns pairs of base runs, and more runs for their races. Each run of a pair is the one of several seeds that

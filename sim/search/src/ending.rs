@@ -36,7 +36,7 @@ pub struct Ending<'e> {
     over: Duration,
     /// The messages from and to clients that a fault still keeps back.
     delayed: Vec<MessageId>,
-    /// The grants since `over`, and those of them since the last overlap or delay. The orders of a leader count too.
+    /// The grants since `over` or a late message, and those of them since the last overlap. The orders of a leader count too.
     grants: u32,
     clean_grants: u32,
     last_step: Duration,
@@ -111,7 +111,8 @@ impl<'e> Ending<'e> {
                 if self.delayed.contains(&id) =>
             {
                 self.delayed.retain(|it| *it != id);
-                (self.clean_grants, self.last_step) = (0, at);
+                // A late message needs some more grants to do its harm.
+                (self.grants, self.clean_grants, self.last_step) = (0, 0, at);
             }
             // The time of a fault that waits for an event is known only now.
             Event::FaultBegan(id)

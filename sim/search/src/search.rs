@@ -301,6 +301,9 @@ impl Search<'_> {
                 let mut worst = case::worst(&self.field, rows, self.limits, slow);
                 if self.depth == Depth::Whole {
                     worst.repeat_near_misses(&self.field, &self.usual, self.limits, slow);
+                    if slow.is_none() {
+                        worst.at_more_grants(&self.field, rows, &self.usual, self.limits);
+                    }
                 }
                 worst
             }

@@ -106,7 +106,14 @@ pub fn is_renewed(scenario: &Scenario, runner: &Runner<'_>) -> bool {
 pub fn holds(question: &Question, is_renewed: bool) -> Vec<Duration> {
     let scenario = &question.scenario;
     if let Some(hold) = question.hold() {
-        return vec![hold];
+        // The search shortens other work by itself. A job keeps its work, and runs twice sooner if that is short.
+        let least = scenario
+            .shop
+            .lock_use
+            .hold
+            .map_or(scenario.shop.buyer.work.0.saturating_mul(WORKS_PER_ORDER), |it| it.0);
+        let is_needed = least < hold && !every(scenario).is_zero();
+        return [hold].into_iter().chain(is_needed.then_some(least)).collect();
     }
     if scenario.lock.is_role() {
         return vec![LEADERS_ORDER];

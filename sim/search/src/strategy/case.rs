@@ -8,7 +8,7 @@ use fencepost_world::judge::{Level, ViolationKind};
 use super::{BATCH, ENOUGH_EVENTS, Field, label, whole_millis};
 use crate::attempt::{Attempt, Shown, Sum, Tally, Wanted};
 use crate::base::part;
-use crate::choice::Conditions;
+use crate::choice::{Conditions, GRANT_SEEDS};
 use crate::moments::Kind;
 use crate::search::Limits;
 use crate::spot::Spot;
@@ -75,6 +75,35 @@ impl Worst {
         }
     }
 
+    /// Tries the outages that can end a session at the grant, under more seeds.
+    pub(crate) fn at_more_grants(
+        &mut self,
+        field: &Field<'_>,
+        rows: &[Row],
+        conditions: &Conditions<'_>,
+        limits: &Limits,
+    ) {
+        let (lease, enough) =
+            (field.subject.facts().usual_lease(), self.tally.events + ENOUGH_EVENTS);
+        for seed in GRANT_SEEDS {
+            if rows[0].target == Target::Client
+                || self.level() == Level::LosesData
+                || self.tally.events > enough
+            {
+                return;
+            }
+            let base = conditions.at_grant(seed, &mut self.tally);
+            for (row, size) in variants(rows) {
+                self.sweep(field, &field.spots(row, &base), &|it| {
+                    let size = size_at(&it.spot, row, size, 1);
+                    if size.is_none_or(|size| size >= lease / 2) {
+                        attempt_at(it, field, row, size, limits, None);
+                    }
+                });
+            }
+        }
+    }
+
     /// Repeats the near misses in turn, with other work and other seeds.
     pub(crate) fn repeat_near_misses(
         &mut self,
@@ -115,8 +144,7 @@ fn is_near_miss(spot: &Spot<'_>, shown: &Shown) -> bool {
 pub fn worst(field: &Field<'_>, rows: &[Row], limits: &Limits, slow: Option<Sum>) -> Worst {
     let mut worst = Worst::default();
     let facts = field.subject.facts();
-    let variants: Vec<(&Row, usize)> =
-        rows.iter().flat_map(|row| (0..count(row)).map(move |size| (row, size))).collect();
+    let variants = variants(rows);
     for round in 0..field.pairs.len() {
         for (place, (row, size)) in variants.iter().enumerate() {
             // A client of an ensemble gets its server by chance. A fault with one size would meet only one choice.
@@ -146,6 +174,11 @@ pub fn worst(field: &Field<'_>, rows: &[Row], limits: &Limits, slow: Option<Sum>
         }
     }
     worst
+}
+
+/// Returns each row with the place of each of its sizes.
+fn variants(rows: &[Row]) -> Vec<(&Row, usize)> {
+    rows.iter().flat_map(|row| (0..count(row)).map(move |size| (row, size))).collect()
 }
 
 /// Returns the number of attempts that a row has at each spot.

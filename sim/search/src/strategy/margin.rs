@@ -11,7 +11,7 @@ use fencepost_world::judge::{Level, ViolationKind};
 use super::{BATCH, ENOUGH_EVENTS, Field, label, whole_millis};
 use crate::attempt::{Attempt, Shown, Tally, Wanted};
 use crate::base::{Base, part};
-use crate::choice::{Conditions, DRAWN_SEEDS};
+use crate::choice::{Conditions, DRAWN_SEEDS, GRANT_SEEDS};
 use crate::moments::Kind;
 use crate::place::is_of_clock;
 use crate::spot::Spot;
@@ -167,6 +167,7 @@ pub fn smallest(
         search.among_other_clients(rows, conditions);
         search.under_more_seeds(conditions);
         search.with_drawn_times(rows, conditions);
+        search.at_more_grants(rows, conditions);
     }
     if search.found.tally.failure.is_some() {
         search.found.tried_up_to = Duration::ZERO;
@@ -291,6 +292,23 @@ impl<'s> Search<'s> {
                 None => (EVERYDAY + part(EVERYDAY, seed)) * (1 << (seed % 3)),
             };
             self.try_size(row, &self.field.spots(row, [&base]), size);
+        }
+    }
+
+    /// Tries cuts of about one session at the grant, under more seeds.
+    fn at_more_grants(&mut self, rows: &[Row], conditions: &Conditions<'_>) {
+        let Some(row) = rows.first().filter(|it| it.act == Act::Cut) else { return };
+        let (lease, enough) =
+            (self.field.subject.facts().usual_lease(), self.found.tally.events + ENOUGH_EVENTS);
+        for seed in GRANT_SEEDS {
+            let open =
+                self.goals().iter().map(|goal| self.found.below(*goal)).max().unwrap_or_default();
+            let size = (lease * 3 / 4 + part(lease, seed)).min(open).min(self.found.tried_up_to);
+            if size < lease / 2 || self.found.tally.events > enough {
+                return;
+            }
+            let base = conditions.at_grant(seed, &mut self.found.tally);
+            self.try_size(row, &self.field.spots(row, &base), size);
         }
     }
 

@@ -61,6 +61,36 @@ fn a_reset_during_the_work_goes_unnoticed_if_the_locks_server_has_the_stock() {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_run_goes_on_after_a_release_that_comes_many_grants_late() {
+    let settings = "withoutOverlapping=1 work=3s lock.probe=reads";
+    let found = margin_on("laravel-schedule", "redis", settings, SizedFault::Cut).lost_data_ms;
+    assert!(found.is_some_and(|it| it.abs_diff(51_000) < 500), "{found:?}");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn the_shortest_work_of_a_job_decides_when_it_runs_twice() {
+    for (work, from) in
+        [("12s", 12_000), ("1ms..12s", 5_000), ("0s..12s", 5_000), ("8s..12s", 8_000)]
+    {
+        let settings = format!("work={work} lease=30s job.every=30s lock.lock_at_least_for=5s");
+        let found = searched(&question("shedlock-jdbc", "", &settings).unwrap(), &["pause"], "");
+        let least = found.margins.iter().filter_map(|it| it.lost_data_ms).min();
+        assert!(least.is_some_and(|it| it.abs_diff(from) < 100), "{work}: {least:?}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_retry_with_random_waits_can_bring_a_grant_after_its_session() {
+    let settings = "sessionTimeoutMs=4000 maxLeases=1 work=200ms";
+    let found = margin_on("curator-semaphore", "", settings, SizedFault::Cut).lost_data_ms;
+    assert!(found.is_some_and(|it| it <= 4_000), "{found:?}");
+    assert_eq!(case_on("curator-semaphore", "", settings, "server-killed"), Level::LosesData);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_case_meets_every_kind_of_message_and_a_rival_that_comes_later() {
     let durable = "work=7s lease=10s backend.persistence=aof-always backend.down_after=5s";
     let mut wrong = Vec::new();
