@@ -6,7 +6,7 @@ use fencepost_product::{Act, Group, Row, Target, Then};
 use fencepost_search::table::{self, EVERYDAY};
 use fencepost_search::{Sum, is_of_clock};
 
-use super::habits::Moment;
+use super::habits::{Habits, Moment};
 use crate::check::parts::{about, millis};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,6 +48,11 @@ impl Attempt {
     pub const fn hits_servers(&self) -> bool {
         !matches!(self.row.target, Target::Client | Target::Waiter | Target::Rivals)
             && !is_of_clock(self.row.act)
+    }
+
+    /// Each cut of a follower can drive its clients to the leader, where no later one would hit them.
+    pub fn needs_copy_at_follower(&self, habits: &Habits) -> bool {
+        self.row.target == Target::Follower && self.moment.is_central() && habits.facts.has_sessions
     }
 
     pub fn kills_copy(&self) -> bool {

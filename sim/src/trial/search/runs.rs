@@ -118,7 +118,7 @@ impl Runs<'_> {
                 // The remaining moments come only when few pieces are left.
                 stock = usual;
             } else if trial.made.is_empty() {
-                self.part.tried.push(unmade(left.swap_remove(0), trial));
+                self.part.tried.push(unmade(left.swap_remove(0), trial, self.habits));
                 break;
             } else {
                 let done = self.take(trial, &left);
@@ -292,11 +292,18 @@ fn doubt_of(made: &Made, sentence: &str, trial: &Trial) -> Option<Doubt> {
 }
 
 /// Returns the result of a run in which no moment came.
-fn unmade(attempt: Attempt, trial: Trial) -> Tried {
-    let cause = format!(
-        "A moment for `{}` from the run without faults did not come again.",
-        attempt.row.name
-    );
+fn unmade(attempt: Attempt, trial: Trial, habits: &Habits) -> Tried {
+    let name = attempt.row.name;
+    let doubt = match attempt.needs_copy_at_follower(habits) {
+        true => doubt(
+            format!("No holder was connected to a follower when `{name}` was due."),
+            "Try another `--seed`, or raise `--copies`.",
+        ),
+        false => doubt(
+            format!("A moment for `{name}` from the run without faults did not come again."),
+            "Let `--setup` restore the files that the program changes, and let each copy take the lock several times.",
+        ),
+    };
     Tried {
         size: attempt.size.unwrap_or_default(),
         attempt,
@@ -304,10 +311,7 @@ fn unmade(attempt: Attempt, trial: Trial) -> Tried {
         sentence: super::NO_FAULT_NEEDED.to_owned(),
         detail: trial.outcome.verdict.violations.first().map(|it| it.detail.clone()),
         blocked: (Duration::ZERO, false),
-        doubt: Some(doubt(
-            cause,
-            "Let `--setup` restore the files that the program changes, and let each copy take the lock several times.",
-        )),
+        doubt: Some(doubt),
         trial: Some(Arc::new(trial)),
     }
 }

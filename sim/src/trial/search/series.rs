@@ -127,8 +127,13 @@ impl<'p> Series<'p> {
         if plan.times_rivals && !self.rivals.are_ready(habits.facts.round, world.now()) {
             return None;
         }
+        let leader = view.beliefs.home();
+        let is_at_leader = leader
+            .is_some_and(|it| Some(world.history().name(it)) == view.steps[step].server.as_deref());
         let place = self.due.iter_mut().position(|due| {
-            let is_at = plan.attempts[due.attempt].moment.is_at(&view.steps[step]);
+            let attempt = &plan.attempts[due.attempt];
+            let misses = is_at_leader && attempt.needs_copy_at_follower(habits);
+            let is_at = attempt.moment.is_at(&view.steps[step]) && !misses;
             let passes = is_at && due.skips > 0;
             due.skips -= u32::from(passes);
             is_at && !passes
