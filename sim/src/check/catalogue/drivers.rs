@@ -78,6 +78,8 @@ pub struct RecordedMargin {
 pub struct RecordedCase {
     pub name: String,
     pub level: String,
+    #[cfg(test)]
+    pub blocked_ms: u64,
 }
 
 impl Driver {

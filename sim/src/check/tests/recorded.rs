@@ -11,11 +11,25 @@ const NO_LEASE_MS: u64 = 10_000;
 /// ZooKeeper ends sessions at its ticks. `check` looks for the worst phase of a tick, and `try` meets one by chance.
 const TICK_MS: u64 = 2_000;
 
+/// The known bugs of `try`: it says `holds` for this lock, run and fault, and `check` finds a failure.
+const MISSED: &[(&str, &str, &str)] = &[
+    ("curator-leaderlatch", "leader for life", "cut"),
+    ("curator-leaderlatch", "leader for life", "master-cut-off"),
+    ("curator-leaderselector", "leader for life", "server-power-loss"),
+    ("curator-read-write", "short hold", "server-killed"),
+    ("curator-read-write", "short hold", "server-power-loss"),
+    ("curator-read-write", "short hold", "long-outage"),
+    ("curator", "short hold", "server-power-loss"),
+    ("redis-py", "WAIT", "master-dies-replica-behind"),
+];
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Fit {
     Agrees,
-    /// The model is worse than the library, or the library was not judged. That needs a reason.
+    /// Both fail in different ways, or the library was not judged. That needs a reason.
     Differs,
+    /// Only a difference of the library excuses this, which the lock report prints. Otherwise `try` has missed a failure.
+    OnlyModelFails,
     /// No reason excuses this.
     ModelIsMilder,
 }
@@ -61,6 +75,7 @@ fn problems(driver: &Driver, run: &Run) -> Vec<String> {
     let lease = question.scenario.granted_lease().map_or(NO_LEASE_MS, millis);
     let is_zookeeper = matches!(question.scenario.backend, Some(Backend::ZooKeeper(_)));
     let tolerance = (lease / 10, lease / 10 + if is_zookeeper { TICK_MS } else { 0 });
+    let is_served = question.scenario.backend.as_ref().is_some_and(Backend::is_served);
     let mut results = BTreeMap::new();
     for model in &found.margins {
         let real = run.recorded.margins.iter().find(|it| it.fault == model.fault).unwrap();
@@ -68,15 +83,24 @@ fn problems(driver: &Driver, run: &Run) -> Vec<String> {
         let sizes =
             [(model.two_holders_ms, real.two_holders_ms), (model.lost_data_ms, real.lost_data_ms)];
         let fits = sizes.map(|sizes| fit(sizes, real.tried_up_to_ms, tolerance));
-        results.insert(model.fault, (fits[0].max(fits[1]), shown));
+        let holds = real.tried_up_to_ms > 0 && sizes.iter().all(|it| it.1.is_none());
+        let fit = match fits[0].max(fits[1]) {
+            Fit::Differs if holds => Fit::OnlyModelFails,
+            other => other,
+        };
+        results.insert(model.fault, (fit, shown));
     }
     for model in &found.cases {
         let real = run.recorded.cases.iter().find(|it| it.name == model.name);
+        // `try` calls a lock stuck after a minute, and `check` after ten.
+        let blocks_as_long = real.is_some_and(|it| it.blocked_ms <= model.blocked_ms);
         let judged = [Level::Holds, Level::Overlaps, Level::GetsStuck, Level::LosesData];
         let real = real.and_then(|real| judged.into_iter().find(|it| it.to_string() == real.level));
         let fit = match real {
             Some(real) if real == model.level => Fit::Agrees,
+            Some(Level::GetsStuck) if model.level == Level::Holds && blocks_as_long => Fit::Agrees,
             Some(real) if real > model.level => Fit::ModelIsMilder,
+            Some(Level::Holds) if model.level > Level::NotJudged => Fit::OnlyModelFails,
             _ => Fit::Differs,
         };
         results.insert(model.name, (fit, format!("{} / {real:?}", model.level)));
@@ -87,8 +111,13 @@ fn problems(driver: &Driver, run: &Run) -> Vec<String> {
     let unknown = explained.iter().filter(|name| !results.contains_key(*name));
     let mut problems: Vec<String> = unknown.map(|it| format!("there is no `{it}`")).collect();
     for (name, (fit, shown)) in results {
+        let is_missed = MISSED.contains(&(driver.lock, run.name.as_str(), name));
         match (fit, explained.contains(&name)) {
+            (Fit::OnlyModelFails, true) if is_missed => {}
+            _ if is_missed => problems.push(format!("`{name}` is not missed any more")),
             (Fit::Agrees, false) | (Fit::Differs, true) => {}
+            // `try` did not make the recordings on PostgreSQL.
+            (Fit::OnlyModelFails, true) if run.differs.contains_key(name) || !is_served => {}
             (Fit::Agrees, true) => problems.push(format!("`{name}` agrees, and needs no reason")),
             _ => problems.push(format!("`{name}` {fit:?}, model / library: {shown}")),
         }
