@@ -270,10 +270,9 @@ impl<'s> Search<'s> {
     /// The margins of a lock that renews depend on the phases of its timers. Each smaller margin renews the budget.
     fn with_drawn_times(&mut self, rows: &[Row], conditions: &Conditions<'_>) {
         let renews = self.field.subject.facts().has(Need::Renewal);
-        let Some(row) = rows.first().filter(|it| renews && matches!(it.act, Act::Pause | Act::Cut))
-        else {
-            return;
-        };
+        let delay = rows.first().copied().filter(|it| matches!(it.act, Act::Pause | Act::Cut));
+        let step = self.leads.first().map(|it| it.row).filter(|it| is_of_clock(it.act));
+        let Some(row) = &delay.or(step).filter(|_| renews) else { return };
         let mut since = (None, self.found.tally.events);
         for seed in DRAWN_SEEDS {
             let margins = self.goals().iter().filter_map(|goal| self.found.least(*goal));

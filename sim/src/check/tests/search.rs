@@ -82,6 +82,14 @@ fn the_shortest_work_of_a_job_decides_when_it_runs_twice() {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_clock_step_meets_the_renewals_at_several_phases() {
+    let settings = "work=2s lease=20s clients=3";
+    let found = margin_on("quartz", "", settings, SizedFault::Clock).lost_data_ms;
+    assert!(found.is_some_and(|it| it <= 8_000), "{found:?}");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_retry_with_random_waits_can_bring_a_grant_after_its_session() {
     let settings = "sessionTimeoutMs=4000 maxLeases=1 work=200ms";
     let found = margin_on("curator-semaphore", "", settings, SizedFault::Cut).lost_data_ms;
