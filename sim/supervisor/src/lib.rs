@@ -18,10 +18,10 @@
 //! ```
 //!
 //! It works on Linux on x86-64, and needs no privileges. These stay real: the times and contents
-//! of files, most of `/proc`, the ports that the kernel picks for connections between programs,
-//! and the instruction `rdrand`.
+//! of files, most of `/proc`, the port that the kernel picks for a listener, and the instruction `rdrand`.
 
 use std::io;
+use std::time::Duration;
 
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod linux;
@@ -36,6 +36,20 @@ pub use unavailable::{Supervisor, probe};
 /// One start of a command, with all its descendants. A supervisor counts its programs from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ProgramId(usize);
+
+/// The options with which a program lets the kernel give up a silent connection. `None` is the kernel's default.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct TcpTimers {
+    /// The ports of the connection, as the program sees them.
+    pub local: u16,
+    pub peer: u16,
+    pub keeps_alive: bool,
+    pub idle: Option<Duration>,
+    pub interval: Option<Duration>,
+    pub count: Option<u8>,
+    pub user_timeout: Duration,
+}
 
 /// The reason why programs cannot run, or cannot go on, in virtual time.
 #[derive(Debug, thiserror::Error)]

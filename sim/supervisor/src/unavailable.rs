@@ -3,11 +3,12 @@
 use std::convert::Infallible;
 use std::io;
 use std::marker::PhantomData;
+use std::net::TcpStream;
 use std::os::fd::BorrowedFd;
 use std::process::{Command, ExitStatus};
 use std::time::Duration;
 
-use crate::{Error, ProgramId};
+use crate::{Error, ProgramId, TcpTimers};
 
 fn unavailable() -> Error {
     Error::Unavailable("virtual time needs Linux on x86-64".to_owned())
@@ -34,6 +35,35 @@ impl Supervisor {
     ) -> io::Result<ProgramId> {
         match self.0 {}
     }
+
+    pub fn start_server(
+        &mut self,
+        _: &Command,
+        _: BorrowedFd<'_>,
+        _: Option<u32>,
+    ) -> io::Result<ProgramId> {
+        match self.0 {}
+    }
+
+    pub fn reserve_port(&mut self, _: u16) -> io::Result<()> {
+        match self.0 {}
+    }
+
+    pub fn keep_ports_private(&mut self) {}
+
+    pub fn connections(&self, _: u16) -> Option<u64> {
+        match self.0 {}
+    }
+
+    pub fn dial(&mut self, _: u16) -> io::Result<(TcpStream, u16)> {
+        match self.0 {}
+    }
+
+    pub fn take_tcp_timers(&mut self, _: ProgramId) -> Vec<TcpTimers> {
+        match self.0 {}
+    }
+
+    pub fn terminate(&mut self, _: ProgramId) {}
 
     pub fn now(&self) -> Duration {
         match self.0 {}

@@ -96,7 +96,11 @@ impl Supervisor {
             libc::SYS_read | libc::SYS_write | libc::SYS_close => {
                 self.descriptor(call, call.arguments[0]).kind == Kind::File
             }
-            libc::SYS_mmap | libc::SYS_mremap | libc::SYS_brk => true,
+            libc::SYS_mmap
+            | libc::SYS_mremap
+            | libc::SYS_brk
+            | libc::SYS_fsync
+            | libc::SYS_fdatasync => true,
             number => path_index(number).is_some(),
         }
     }

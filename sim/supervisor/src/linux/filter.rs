@@ -27,7 +27,7 @@ const ALWAYS: &[c_long] = &[
     SYS_write, SYS_writev, SYS_sendto, SYS_sendmsg, SYS_sendmmsg,
     SYS_sendfile, SYS_splice, SYS_tee, SYS_vmsplice,
     SYS_close, SYS_close_range, SYS_dup2, SYS_dup3, SYS_shutdown,
-    SYS_socket, SYS_bind, SYS_connect, SYS_accept, SYS_accept4,
+    SYS_socket, SYS_bind, SYS_listen, SYS_connect, SYS_accept, SYS_accept4,
     SYS_getpeername, SYS_getsockname, SYS_setsockopt,
     SYS_flock, SYS_semop, SYS_semtimedop, SYS_msgsnd, SYS_msgrcv,
     SYS_kill, SYS_tkill, SYS_tgkill, SYS_rt_sigqueueinfo, SYS_rt_tgsigqueueinfo,
@@ -39,6 +39,7 @@ const ALWAYS: &[c_long] = &[
     SYS_wait4, SYS_waitid, SYS_exit, SYS_exit_group, SYS_ptrace,
     SYS_open, SYS_openat, SYS_stat, SYS_lstat, SYS_newfstatat, SYS_statx,
     SYS_access, SYS_faccessat, SYS_faccessat2, SYS_readlink, SYS_readlinkat,
+    SYS_fsync, SYS_fdatasync, SYS_shmat,
     SYS_getrandom, SYS_brk, SYS_mremap,
     SYS_io_uring_setup, SYS_futex_waitv, SYS_rseq,
 ];

@@ -10,6 +10,7 @@ mod descriptors;
 mod family;
 mod filter;
 mod ids;
+mod readiness;
 mod scheduler;
 mod spinning;
 mod start;
@@ -36,10 +37,11 @@ use self::cores::Pinned;
 use self::ids::Ids;
 use self::scheduler::Round;
 use self::spinning::Patience;
+use self::start::Role;
 pub use self::start::probe;
 use self::table::{Pid, Process, Program, Threads};
 use self::watchdog::Watchdog;
-use crate::{Error, ProgramId};
+use crate::{Error, ProgramId, TcpTimers};
 
 /// The kernel gives files the time of its last tick.
 const FILE_CLOCK_LAG: Duration = Duration::from_millis(20);
@@ -126,9 +128,32 @@ impl Supervisor {
         output: BorrowedFd<'_>,
         ports: &[(u16, u16)],
     ) -> io::Result<ProgramId> {
+        self.start_as(Role::Client, command, output, ports)
+    }
+
+    /// Starts a server whose data the caller throws away, as the user and the group with this id.
+    ///
+    /// It has only the variables of `command`. It waits for no disk, and leaves no shared memory of System V. A
+    /// connection from outside the run is an [`Error::Outside`].
+    pub fn start_server(
+        &mut self,
+        command: &Command,
+        output: BorrowedFd<'_>,
+        user: Option<u32>,
+    ) -> io::Result<ProgramId> {
+        self.start_as(Role::Server { user }, command, output, &[])
+    }
+
+    fn start_as(
+        &mut self,
+        role: Role,
+        command: &Command,
+        output: BorrowedFd<'_>,
+        ports: &[(u16, u16)],
+    ) -> io::Result<ProgramId> {
         let id = ProgramId(self.programs.len());
         let printed = Output::new(output)?;
-        let tracee = start::launch(command, output)?;
+        let tracee = start::launch(role, command, output)?;
         let mut random = ChaCha8Rng::seed_from_u64(self.seed);
         // Stream 0 draws the order of threads.
         random.set_stream(id.0 as u64 + 1);
@@ -144,6 +169,8 @@ impl Supervisor {
             ports: ports.to_vec(),
             connections: 0,
             listens: false,
+            is_server: role != Role::Client,
+            tcp_timers: BTreeMap::new(),
             output: printed,
             failure: None,
         });
@@ -186,6 +213,20 @@ impl Supervisor {
     pub fn resume(&mut self, program: ProgramId) {
         self.programs[program.0].paused = false;
         self.round.disturbed = true;
+    }
+
+    /// Sends SIGTERM to the first process of a program.
+    pub fn terminate(&mut self, program: ProgramId) {
+        if let Program { first, status: None, .. } = self.programs[program.0] {
+            tracee::Tracee(first).signal(nix::sys::signal::Signal::SIGTERM);
+            self.announce_signal(first, None);
+        }
+    }
+
+    /// Returns the timers that a program has changed on its connections with the caller since the last call. The
+    /// kernel's own timers follow the real clock.
+    pub fn take_tcp_timers(&mut self, program: ProgramId) -> Vec<TcpTimers> {
+        std::mem::take(&mut self.programs[program.0].tcp_timers).into_values().collect()
     }
 
     /// Sends SIGKILL to all processes of a program, and reaps them.

@@ -141,10 +141,12 @@ impl Supervisor {
         if !unlocked && !self.programs.iter().any(|program| program.stale) {
             return false;
         }
-        let mut woken = false;
+        let (mut woken, idle) = (false, self.idle_threads());
         for thread in self.threads.iter_mut() {
             let retries = match thread.state {
-                State::Waiting(Awaited::Io, _) => self.programs[thread.program.0].stale,
+                State::Waiting(Awaited::Io, _) => {
+                    self.programs[thread.program.0].stale && !idle.contains(&thread.tracee.0)
+                }
                 State::Waiting(Awaited::Lock, _) => unlocked,
                 _ => false,
             };

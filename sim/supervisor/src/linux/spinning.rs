@@ -9,7 +9,7 @@ use std::time::Duration;
 use super::Supervisor;
 use super::calls::{Call, is_restart};
 use super::clock::{MICROSECOND, Nanos, nanos};
-use super::table::{Awaited, Next, State, ThreadId};
+use super::table::{Awaited, Next, State, Thread, ThreadId};
 use super::tracee::{Stop, Tracee};
 use super::watchdog::{Finding, LONGEST_HANG, SHORTEST_QUOTA};
 use crate::Error;
@@ -42,6 +42,11 @@ const RECOVERY: Nanos = MICROSECOND;
 /// Delays grow from 1 µs to about 1 ms.
 const DOUBLINGS: i64 = 10;
 
+/// The watchdog looks for a spin after so much CPU time without a call, until [`SHORTEST_QUOTA`] is used up.
+const SPIN_QUOTA: Duration = Duration::from_millis(10);
+/// The instruction `pause`, which takes nearly all the time of a loop that waits for another thread.
+const PAUSE: [u8; 2] = [0xf3, 0x90];
+
 /// The limits in real time.
 pub struct Patience {
     /// A thread that uses more CPU time without a call starts to take virtual time.
@@ -64,6 +69,11 @@ pub fn spelled(limit: Duration) -> String {
         0 => format!("{} ms", limit.as_millis()),
         seconds => format!("{seconds} s"),
     }
+}
+
+fn is_at_pause(tracee: Tracee) -> bool {
+    let code = tracee.registers().and_then(|it| tracee.read::<4>(it.rip.wrapping_sub(2)));
+    code.is_some_and(|code| code.starts_with(&PAUSE) || code.ends_with(&PAUSE))
 }
 
 fn delay(doublings: i64) -> Nanos {
@@ -147,8 +157,11 @@ impl Supervisor {
     }
 
     /// The CPU time after which the watchdog stops a thread.
-    pub(super) fn quota(&self, computed: Duration) -> Duration {
-        self.patience.free.saturating_sub(computed).max(SHORTEST_QUOTA)
+    pub(super) fn quota(&self, thread: &Thread) -> Duration {
+        match thread.computed < SHORTEST_QUOTA {
+            true => SPIN_QUOTA,
+            false => self.patience.free.saturating_sub(thread.computed).max(SHORTEST_QUOTA),
+        }
     }
 
     /// Handles the stop that the watchdog has caused.
@@ -170,6 +183,9 @@ impl Supervisor {
                     let deadline = self.programs[program.0].clock.after(self.now, span);
                     thread.state = State::Waiting(Awaited::Delay(Next::Resume), Some(deadline));
                     self.note("A thread has computed for seconds without a system call.");
+                } else if is_at_pause(thread.tracee) {
+                    let deadline = self.programs[program.0].clock.after(self.now, delay(0));
+                    thread.state = State::Waiting(Awaited::Delay(Next::Resume), Some(deadline));
                 } else {
                     thread.state = State::Ready(Next::Resume);
                     self.round.unfinished = Some(id);

@@ -10,6 +10,7 @@ use std::io::{self, Read, Write};
 use std::os::fd::{AsRawFd, BorrowedFd, RawFd};
 use std::os::unix::ffi::OsStrExt;
 use std::process::Command;
+use std::sync::RwLock;
 use std::{env, ptr};
 
 use nix::errno::Errno;
@@ -23,12 +24,28 @@ use crate::Error;
 /// The exit code of a child that could not install the filter. Other codes are values of `errno`.
 const NO_SECCOMP: i32 = 255;
 
+/// A new child has all descriptors of this process until it executes its program.
+static LAUNCH: RwLock<()> = RwLock::new(());
+
+/// Waits until no new child of another supervisor has a descriptor that this thread has closed.
+pub fn await_launches() {
+    drop(LAUNCH.read());
+}
+
+/// See [`Supervisor::start_server`](super::Supervisor::start_server).
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Role {
+    Client,
+    Server { user: Option<u32> },
+}
+
 /// Tries ptrace and seccomp on a short-lived child. The error says why they do not work here.
 pub fn probe() -> Result<(), Error> {
     let attempt = || {
         let null = File::options().write(true).open("/dev/null")?;
         // The child ends before the first instruction of this program.
-        let child = launch(&Command::new("/proc/self/exe"), std::os::fd::AsFd::as_fd(&null))?;
+        let child =
+            launch(Role::Client, &Command::new("/proc/self/exe"), std::os::fd::AsFd::as_fd(&null))?;
         let memory = child.registers().and_then(|registers| child.read_u64(registers.rsp));
         child.kill_and_reap();
         memory.ok_or_else(|| io::Error::other("process_vm_readv is not allowed"))
@@ -37,8 +54,9 @@ pub fn probe() -> Result<(), Error> {
 }
 
 /// Returns the child stopped at its `exec` event.
-pub fn launch(command: &Command, output: BorrowedFd<'_>) -> io::Result<Tracee> {
-    let plan = Plan::new(command)?;
+pub fn launch(role: Role, command: &Command, output: BorrowedFd<'_>) -> io::Result<Tracee> {
+    let plan = Plan::new(role, command)?;
+    let _alone = LAUNCH.write();
     let input = File::open("/dev/null")?;
     // The copy has a number above 2, so the child cannot overwrite it with its input.
     let output = output.try_clone_to_owned()?;
@@ -87,6 +105,7 @@ pub fn launch(command: &Command, output: BorrowedFd<'_>) -> io::Result<Tracee> {
 
 /// All that the child needs. It cannot allocate, because another thread may hold the allocator.
 struct Plan {
+    role: Role,
     /// The places where the program may be, in the order of `PATH`.
     paths: Vec<CString>,
     arguments: Vec<CString>,
@@ -96,8 +115,8 @@ struct Plan {
 }
 
 impl Plan {
-    fn new(command: &Command) -> io::Result<Self> {
-        let variables = environment(command);
+    fn new(role: Role, command: &Command) -> io::Result<Self> {
+        let variables = environment(role, command);
         let program = command.get_program();
         let paths = if program.is_empty() || program.as_bytes().contains(&b'/') {
             vec![c_string(program)?]
@@ -110,6 +129,7 @@ impl Plan {
         let arguments = [program].into_iter().chain(command.get_args());
         let lines = variables.into_iter().map(|(name, value)| [name, value].join(OsStr::new("=")));
         Ok(Self {
+            role,
             paths,
             arguments: arguments.map(c_string).collect::<io::Result<_>>()?,
             environment: lines.map(|line| c_string(&line)).collect::<io::Result<_>>()?,
@@ -172,6 +192,12 @@ impl Plan {
             if let Some(folder) = &self.folder {
                 check(libc::chdir(folder.as_ptr()));
             }
+            if let Role::Server { user: Some(id) } = self.role {
+                // The functions of the C library would wait for threads that the child does not have.
+                check(libc::syscall(libc::SYS_setgroups, 0_usize, 0_usize) as i32);
+                check(libc::syscall(libc::SYS_setgid, id) as i32);
+                check(libc::syscall(libc::SYS_setuid, id) as i32);
+            }
             // Containers refuse this. `calls::addresses` fixes most addresses without it.
             libc::personality(libc::ADDR_NO_RANDOMIZE as libc::c_ulong);
             libc::prctl(libc::PR_SET_TSC, libc::PR_TSC_SIGSEGV as libc::c_ulong);
@@ -194,8 +220,8 @@ impl Plan {
     }
 }
 
-fn environment(command: &Command) -> BTreeMap<OsString, OsString> {
-    let mut variables: BTreeMap<_, _> = env::vars_os().collect();
+fn environment(role: Role, command: &Command) -> BTreeMap<OsString, OsString> {
+    let mut variables: BTreeMap<_, _> = env::vars_os().filter(|_| role == Role::Client).collect();
     for (name, value) in command.get_envs() {
         match value {
             Some(value) => variables.insert(name.to_owned(), value.to_owned()),

@@ -4,6 +4,7 @@ use std::io;
 
 use super::Supervisor;
 use super::calls::{Call, Exit, Outcome, RESTART_ALWAYS, Run, Step};
+use super::readiness::Interest;
 use super::table::{Next, State, ThreadId};
 use super::tracee::{self, Stop};
 use super::watchdog::Finding;
@@ -14,7 +15,7 @@ impl Supervisor {
         let State::Ready(next) = std::mem::replace(&mut thread.state, State::Running) else {
             return Ok(());
         };
-        thread.urgent = false;
+        (thread.urgent, thread.interest) = (false, Interest::Unknown);
         match (next, thread.call.take()) {
             (Next::Enter, Some(call)) => self.enter(&call),
             (Next::Answer(result), Some(call)) => self.carry_out(&call, Step::Answer(result)),
@@ -34,7 +35,7 @@ impl Supervisor {
     pub(super) fn follow(&mut self, running: Option<ThreadId>) -> io::Result<()> {
         if let Some(id) = running {
             let thread = &self.threads[id];
-            self.watchdog.watch(thread.tracee, thread.process, self.quota(thread.computed));
+            self.watchdog.watch(thread.tracee, thread.process, self.quota(thread));
         }
         let stopped = tracee::wait_for_any();
         let finding = self.watchdog.release();
@@ -147,6 +148,7 @@ impl Supervisor {
             }
             Outcome::Wait(awaited, repeat) => {
                 thread.repeat = Some(repeat);
+                thread.interest = Interest::InCall(Box::new(call));
                 thread.state = State::Waiting(awaited, repeat.deadline);
                 if thread.signalled {
                     thread.interrupt_wait();

@@ -11,8 +11,9 @@ use rand_chacha::ChaCha8Rng;
 use super::calls::{Call, Exit, FutexWait, Output, PosixTimer, Repeat, Timer, TimerFd};
 use super::clock::{Clock, Deadline};
 use super::descriptors::Descriptor;
+use super::readiness::Interest;
 use super::tracee::Tracee;
-use crate::{Error, ProgramId};
+use crate::{Error, ProgramId, TcpTimers};
 
 /// The id of a process or a thread.
 pub type Pid = libc::pid_t;
@@ -35,6 +36,9 @@ pub struct Program {
     pub connections: u16,
     /// It has bound a Unix socket, to which the caller may connect.
     pub listens: bool,
+    pub is_server: bool,
+    /// The timers that the caller has not taken yet, by the peer's port.
+    pub tcp_timers: BTreeMap<u16, TcpTimers>,
     pub output: Output,
     /// The next `run` returns this.
     pub failure: Option<Error>,
@@ -101,6 +105,7 @@ pub struct Thread {
     pub exit: Option<Exit>,
     /// The thread's next call is the repetition of one that had to wait.
     pub repeat: Option<Repeat>,
+    pub interest: Interest,
     /// A signal may have arrived since the thread last waited.
     pub signalled: bool,
     /// It runs before all others, because Linux gives a process's signals to its main thread.
@@ -174,6 +179,7 @@ impl Threads {
             call: None,
             exit: None,
             repeat: None,
+            interest: Interest::Unknown,
             signalled: false,
             urgent: false,
             stopped: false,

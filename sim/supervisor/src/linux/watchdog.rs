@@ -18,7 +18,7 @@ use super::tracee::Tracee;
 const TICK: Duration = Duration::from_millis(20);
 /// The caller looks for Ctrl-C between two calls of `run`.
 const LONGEST_RUN: Duration = Duration::from_secs(3);
-/// The watchdog stops no thread that has computed for less time.
+/// A run that is overdue lets a thread compute for this time.
 pub const SHORTEST_QUOTA: Duration = Duration::from_millis(100);
 /// Only SIGKILL ends some waits of the kernel, such as the wait for a dead file server.
 pub const LONGEST_HANG: Duration = Duration::from_secs(10);
@@ -148,7 +148,7 @@ fn examine(watched: Watched, stall: &mut Option<Stall>, overdue: bool) -> Option
         stall.last_progress = Instant::now();
     }
     let computed = cpu.saturating_sub(stall.first_cpu);
-    let quota = if overdue { SHORTEST_QUOTA } else { watched.quota };
+    let quota = if overdue { SHORTEST_QUOTA.min(watched.quota) } else { watched.quota };
     match state {
         'S' if slept_before => Some(Finding::Asleep),
         'R' if computed >= quota => Some(Finding::Computed(computed)),

@@ -118,6 +118,13 @@ impl Supervisor {
             }
         };
         Some(run.keeping_awake(true).then(move |it, call, result| {
+            if let Kind::Socket(inode) = transfer.descriptor.kind
+                && transfer.sends
+                && (would_sleep(result).is_some() || result == super::error(libc::EAGAIN))
+                && it.network.socket(inode).is_tcp
+            {
+                it.note("A program has filled the buffer of a TCP socket, whose size the kernel tunes in real time.");
+            }
             if let Some(restart) = would_sleep(result) {
                 let repeat = Repeat { done: call.done(), ..Repeat::new(restart, deadline) };
                 return it.wait_or_fail(call, Awaited::Io, repeat, libc::EAGAIN);

@@ -1,4 +1,4 @@
-//! File locks, and the semaphores and message queues of System V.
+//! File locks, and the semaphores, message queues and shared memory of System V.
 
 use super::time::NANOSECOND;
 use super::{Call, Outcome, Repeat, Run, Step, would_sleep};
@@ -6,6 +6,24 @@ use crate::linux::Supervisor;
 use crate::linux::table::Awaited;
 
 impl Supervisor {
+    /// Lets the kernel remove a segment with its last user, however that process ends.
+    #[allow(unsafe_code)]
+    pub(super) fn attach_segment(call: &Call) -> Step {
+        Run::of(call).then(|_, call, result| {
+            let id = call.arguments[0] as i32;
+            // SAFETY: the structure has only numbers, and the kernel writes to nothing else. nix has no `shmctl`.
+            unsafe {
+                let mut segment: libc::shmid_ds = std::mem::zeroed();
+                if libc::shmctl(id, libc::IPC_STAT, &raw mut segment) == 0
+                    && segment.shm_cpid == call.process
+                {
+                    libc::shmctl(id, libc::IPC_RMID, std::ptr::null_mut());
+                }
+            }
+            Outcome::Return(result)
+        })
+    }
+
     pub(super) fn lock(&mut self, call: &Call) -> Option<Step> {
         let mut run = Run::of(call).keeping_awake(true);
         let mut timeout = None;

@@ -14,6 +14,7 @@ mod network;
 mod output;
 mod peers;
 mod polls;
+mod ports;
 mod posix_timers;
 mod processes;
 mod random;
@@ -78,6 +79,9 @@ impl Supervisor {
             SYS_close | SYS_close_range | SYS_dup2 | SYS_dup3 | SYS_shutdown => self.close(call),
             SYS_socket => Self::create_socket(call),
             SYS_bind => self.bind(call),
+            SYS_listen => self.listen(call),
+            SYS_fsync | SYS_fdatasync if self.programs[call.program.0].is_server => Step::Answer(0),
+            SYS_shmat if self.programs[call.program.0].is_server => Self::attach_segment(call),
             SYS_connect => self.connect(call),
             SYS_getpeername | SYS_getsockname => self.show_port(call),
             SYS_setsockopt => self.set_socket_option(call)?,

@@ -2,13 +2,16 @@
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr};
+use std::time::Duration;
 
-use super::peers::{Address, Bound};
+use super::peers::{Address, Bound, is_closed};
+use super::ports::{LOCAL_PORTS, Port};
 use super::{Call, Outcome, Repeat, Run, Step, would_sleep};
 use crate::linux::Supervisor;
 use crate::linux::clock::{MICROSECOND, Nanos};
 use crate::linux::descriptors::Kind;
 use crate::linux::table::Awaited;
+use crate::{Error, TcpTimers};
 
 /// The place of the port in the addresses of IPv4 and IPv6.
 const PORT: usize = 2;
@@ -19,23 +22,19 @@ const TYPE_MASK: i32 = 0xf;
 const RECEIVE_TIMEOUT: i32 = 66;
 const SEND_TIMEOUT: i32 = 67;
 
-/// The start of the range from which Linux picks local ports, and the size of the range.
-const LOCAL_PORTS: (u16, u16) = (32_768, 28_232);
-
-/// The ports of a connection to the caller, as the program sees them.
-#[derive(Clone, Copy)]
-struct Route {
-    peer: u16,
-    local: u16,
-}
-
 #[derive(Clone, Default)]
 pub struct Socket {
     pub datagrams: bool,
     /// It is a TCP socket that may still hold a small write back until a real timer fires.
     nagle: bool,
+    pub is_tcp: bool,
+    reuses_address: bool,
     /// It is connected to the caller.
-    route: Option<Route>,
+    is_routed: bool,
+    /// Its ports as the program sees them, if they are not the real ones.
+    local_port: Option<u16>,
+    peer_port: Option<u16>,
+    timers: TcpTimers,
     /// The peer of a datagram socket. The `connect` alone sends nothing.
     pub peer: Option<Address>,
     pub receive_timeout: Option<Nanos>,
@@ -47,6 +46,8 @@ pub struct Network {
     /// The sockets of all programs, by inode.
     pub(super) sockets: BTreeMap<u64, Socket>,
     pub(super) bound: Bound,
+    pub(super) ports: BTreeMap<u16, Port>,
+    pub(super) is_private: bool,
     /// The connections that programs have opened to each other, less those that they have accepted.
     pub(super) unaccepted: i64,
 }
@@ -57,8 +58,25 @@ impl Network {
     }
 
     pub fn is_routed(&self, inode: u64) -> bool {
-        self.sockets.get(&inode).is_some_and(|socket| socket.route.is_some())
+        self.sockets.get(&inode).is_some_and(|socket| socket.is_routed)
     }
+}
+
+/// Sets an option of the call's socket first.
+fn switch_on(call: &Call, level: i32, option: i32) -> Step {
+    Run::new(libc::SYS_setsockopt, [call.arguments[0], level as u64, option as u64, 0, 4, 0])
+        .with_data(3, 1_i32.to_ne_bytes().to_vec())
+        .before_the_call()
+}
+
+/// Returns the address of a `bind` or a `connect` with another port. 0.0.0.0 becomes 127.0.0.1.
+fn at_port(call: &Call, port: u16) -> Vec<u8> {
+    let mut bytes = Address::bytes(call, call.arguments[1], call.arguments[2]);
+    bytes[PORT..PORT + 2].copy_from_slice(&port.to_be_bytes());
+    if i32::from(bytes[0]) == libc::AF_INET && bytes[4..8] == [0; 4] {
+        bytes[4..8].copy_from_slice(&Ipv4Addr::LOCALHOST.octets());
+    }
+    bytes
 }
 
 impl Supervisor {
@@ -74,8 +92,12 @@ impl Supervisor {
             if let Some(inode) = it.inode(call, result as u64) {
                 let stream = call.arguments[1] as i32 & TYPE_MASK == libc::SOCK_STREAM;
                 let internet = matches!(call.arguments[0] as i32, libc::AF_INET | libc::AF_INET6);
-                let socket =
-                    Socket { datagrams: !stream, nagle: stream && internet, ..Socket::default() };
+                let socket = Socket {
+                    datagrams: !stream,
+                    nagle: stream && internet,
+                    is_tcp: stream && internet,
+                    ..Socket::default()
+                };
                 it.network.sockets.insert(inode, socket);
             }
             Outcome::Return(result)
@@ -84,20 +106,43 @@ impl Supervisor {
 
     /// A new connection has the options of its listener.
     pub(super) fn accepted(&mut self, call: &Call, listener: u64, descriptor: u64) {
-        if let Some(inode) = self.inode(call, descriptor) {
-            let socket = self.network.socket(listener).clone();
-            self.network.sockets.insert(inode, socket);
+        let Some(inode) = self.inode(call, descriptor) else { return };
+        let mut socket = self.network.socket(listener).clone();
+        if let Some(port) = socket.local_port.and_then(|it| self.network.ports.get_mut(&it)) {
+            let program = &mut self.programs[call.program.0];
+            if let Some((peer, is_caller)) = port.waiting.pop_front() {
+                (socket.peer_port, socket.is_routed) = (Some(peer), is_caller);
+                if call.arguments[1] != 0 {
+                    call.tracee.write(call.arguments[1] + PORT as u64, &peer.to_be_bytes());
+                }
+            } else if program.is_server {
+                program.failure =
+                    Some(Error::Outside { program: call.program, peer: "a client".to_owned() });
+            }
+        }
+        self.network.sockets.insert(inode, socket);
+        self.tell_timers(call, inode);
+    }
+
+    fn tell_timers(&mut self, call: &Call, inode: u64) {
+        if let Socket {
+            is_routed: true,
+            local_port: Some(local),
+            peer_port: Some(peer),
+            timers,
+            ..
+        } = *self.network.socket(inode)
+        {
+            self.programs[call.program.0]
+                .tcp_timers
+                .insert(peer, TcpTimers { local, peer, ..timers });
         }
     }
 
     /// Turns Nagle's algorithm off before a `bind` or a `connect`.
     fn send_without_delay(&mut self, call: &Call, inode: u64) -> Option<Step> {
-        std::mem::take(&mut self.network.socket(inode).nagle).then(|| {
-            let (level, option) = (libc::IPPROTO_TCP as u64, libc::TCP_NODELAY as u64);
-            Run::new(libc::SYS_setsockopt, [call.arguments[0], level, option, 0, 4, 0])
-                .with_data(3, 1_i32.to_ne_bytes().to_vec())
-                .before_the_call()
-        })
+        std::mem::take(&mut self.network.socket(inode).nagle)
+            .then(|| switch_on(call, libc::IPPROTO_TCP, libc::TCP_NODELAY))
     }
 
     pub(super) fn set_socket_option(&mut self, call: &Call) -> Option<Step> {
@@ -119,24 +164,87 @@ impl Supervisor {
                     _ => socket.send_timeout = timeout,
                 }
             }
+            (libc::SOL_SOCKET, libc::SO_REUSEADDR) => {
+                self.network.socket(inode).reuses_address = call.tracee.read_u32(value)? != 0;
+            }
+            (libc::SOL_SOCKET, libc::SO_KEEPALIVE)
+            | (
+                libc::IPPROTO_TCP,
+                libc::TCP_KEEPIDLE
+                | libc::TCP_KEEPINTVL
+                | libc::TCP_KEEPCNT
+                | libc::TCP_USER_TIMEOUT,
+            ) => {
+                let (value, timers) =
+                    (call.tracee.read_u32(value)?, &mut self.network.socket(inode).timers);
+                let seconds = (value > 0).then(|| Duration::from_secs(value.into()));
+                match option as i32 {
+                    libc::SO_KEEPALIVE => timers.keeps_alive = value != 0,
+                    libc::TCP_KEEPIDLE => timers.idle = seconds,
+                    libc::TCP_KEEPINTVL => timers.interval = seconds,
+                    libc::TCP_KEEPCNT => {
+                        timers.count = u8::try_from(value).ok().filter(|it| *it > 0)
+                    }
+                    _ => timers.user_timeout = Duration::from_millis(value.into()),
+                }
+                self.tell_timers(call, inode);
+            }
             _ => {}
         }
         Some(Step::Pass)
     }
 
     pub(super) fn bind(&mut self, call: &Call) -> Step {
-        let [descriptor, address, length, ..] = call.arguments;
+        let [descriptor, pointer, length, ..] = call.arguments;
         let Some(inode) = self.inode(call, descriptor) else { return Step::Pass };
-        self.send_without_delay(call, inode).unwrap_or_else(|| {
-            Run::of(call).then(move |it, call, result| {
-                if let (0, Some(address)) = (result, Address::read(call, address, length)) {
-                    it.programs[call.program.0].listens |= matches!(address, Address::Unix(_));
-                    let datagrams = it.network.socket(inode).datagrams;
-                    it.network.bound.add(call, &address, datagrams);
-                    it.touch_all();
+        let Some(address) = Address::read(call, pointer, length) else { return Step::Pass };
+        if let Some(step) = self.send_without_delay(call, inode) {
+            return step;
+        }
+        let Socket { is_tcp, datagrams, reuses_address, .. } = *self.network.socket(inode);
+        let port = match address {
+            Address::Internet(it) => Some(it.port()).filter(|port| *port != 0),
+            _ => None,
+        };
+        if let Some(port) = port.filter(|_| is_tcp && reuses_address && self.network.is_private)
+            && self.reserve_port(port).is_err()
+        {
+            return Step::fail(libc::EADDRINUSE);
+        }
+        let (mut run, real) = (Run::of(call), port.and_then(|port| self.network.real_port(port)));
+        if let Some(real) = real {
+            if !std::mem::replace(&mut self.network.socket(inode).reuses_address, true) {
+                return switch_on(call, libc::SOL_SOCKET, libc::SO_REUSEADDR);
+            }
+            run = run.with_data(1, at_port(call, real));
+        }
+        run.then(move |it, call, result| {
+            if result == 0 {
+                it.programs[call.program.0].listens |= matches!(address, Address::Unix(_));
+                it.network.socket(inode).local_port = port;
+                match (real, &address) {
+                    (Some(_), Address::Internet(seen)) => {
+                        it.network.ports.entry(seen.port()).or_default().has_ipv6 |= seen.is_ipv6()
+                    }
+                    _ => it.network.bound.add(call, &address, datagrams),
                 }
-                Outcome::Return(result)
-            })
+                it.touch_all();
+            }
+            Outcome::Return(result)
+        })
+    }
+
+    pub(super) fn listen(&mut self, call: &Call) -> Step {
+        let port =
+            self.inode(call, call.arguments[0]).and_then(|it| self.network.socket(it).local_port);
+        let Some(port) = port else { return Step::Pass };
+        Run::of(call).then(move |it, call, result| {
+            let port = it.network.ports.entry(port).or_default();
+            if result == 0 && port.listener.replace(call.program) != Some(call.program) {
+                port.waiting.clear();
+                it.round.visible = true;
+            }
+            Outcome::Return(result)
         })
     }
 
@@ -160,18 +268,43 @@ impl Supervisor {
             if seen.ip() != IpAddr::V4(Ipv4Addr::LOCALHOST) && seen.ip() != Ipv4Addr::UNSPECIFIED {
                 return Step::fail(libc::ECONNREFUSED);
             }
-            let mut bytes = Address::bytes(call, pointer, length);
-            bytes[PORT..PORT + 2].copy_from_slice(&real.to_be_bytes());
-            run = run.with_data(1, bytes);
-            let count = &mut self.programs[call.program.0].connections;
-            self.network.socket(inode).route.get_or_insert_with(|| {
+            run = run.with_data(1, at_port(call, real));
+            let (count, socket) =
+                (&mut self.programs[call.program.0].connections, self.network.socket(inode));
+            if !std::mem::replace(&mut socket.is_routed, true) {
                 *count = (*count + 1) % LOCAL_PORTS.1;
-                Route { peer: seen.port(), local: LOCAL_PORTS.0 + *count }
-            });
-        } else if let Some(address) = address
-            && !self.network.is_inside(call, &address, false)
-        {
-            return self.refuse(call, address);
+                (socket.peer_port, socket.local_port) =
+                    (Some(seen.port()), Some(LOCAL_PORTS.0 + *count));
+                self.tell_timers(call, inode);
+            }
+        } else if let Some(address) = address {
+            let local = match address {
+                Address::Internet(it) if it.ip().is_loopback() || it.ip().is_unspecified() => {
+                    Some(it)
+                }
+                _ => None,
+            };
+            match local.and_then(|it| self.network.real_port(it.port())) {
+                Some(_)
+                    if local.is_some_and(|it| {
+                        it.is_ipv6() && !self.network.ports[&it.port()].has_ipv6
+                    }) =>
+                {
+                    return Step::fail(libc::ECONNREFUSED);
+                }
+                Some(real) => run = run.with_data(1, at_port(call, real)),
+                None if self.network.is_inside(call, &address, false) => {}
+                None if local.is_some_and(is_closed) => return Step::fail(libc::ECONNREFUSED),
+                None => return self.refuse(call, address),
+            }
+            if let Some(seen) = local.map(|it| it.port())
+                && self.network.socket(inode).peer_port.is_none()
+                && let Some(port) = self.network.ports.get_mut(&seen)
+            {
+                let (own, socket) = (port.add_client(false), self.network.socket(inode));
+                (socket.peer_port, socket.local_port) =
+                    (Some(seen), socket.local_port.or(Some(own)));
+            }
         }
         if let Some(step) = self.send_without_delay(call, inode) {
             return step;
@@ -204,10 +337,12 @@ impl Supervisor {
     /// Programs log the ports of their connections, and the real ones differ in each run.
     pub(super) fn show_port(&mut self, call: &Call) -> Step {
         let [descriptor, address, length, ..] = call.arguments;
-        let route = self.inode(call, descriptor).and_then(|inode| self.network.socket(inode).route);
+        let port = self.inode(call, descriptor).and_then(|inode| {
+            let socket = self.network.socket(inode);
+            if call.number == libc::SYS_getpeername { socket.peer_port } else { socket.local_port }
+        });
         let has_room = call.tracee.read_u32(length).is_some_and(|room| room as usize >= PORT + 2);
-        let (Some(route), true) = (route, has_room) else { return Step::Pass };
-        let port = if call.number == libc::SYS_getpeername { route.peer } else { route.local };
+        let (Some(port), true) = (port, has_room) else { return Step::Pass };
         Run::of(call).then(move |_, call, result| {
             if result == 0 {
                 call.tracee.write(address + PORT as u64, &port.to_be_bytes());

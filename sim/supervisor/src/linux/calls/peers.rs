@@ -132,21 +132,36 @@ impl Network {
 
     /// Looks up the ports that the kernel has picked for the programs' sockets.
     fn learn_ports(&mut self, datagrams: bool) {
-        const LISTENING: &str = "0A";
-        for table in if datagrams { ["udp", "udp6"] } else { ["tcp", "tcp6"] } {
-            let text = fs::read_to_string(format!("/proc/net/{table}")).unwrap_or_default();
-            for line in text.lines().skip(1) {
-                if let [_, local, _, state, _, _, _, _, _, inode, ..] =
-                    line.split_whitespace().collect::<Vec<_>>()[..]
-                    && (datagrams || state == LISTENING)
-                    && inode.parse().is_ok_and(|inode| self.sockets.contains_key(&inode))
-                    && let Some((ip, port)) = parse_local(local)
-                {
-                    self.bound.ports.insert((datagrams, port, ip));
-                }
+        for (inode, ip, port) in listeners(datagrams).unwrap_or_default() {
+            if self.sockets.contains_key(&inode) {
+                self.bound.ports.insert((datagrams, port, ip));
             }
         }
     }
+}
+
+/// Whether no process listens at a TCP address of this machine. A program may still be about to.
+pub fn is_closed(peer: SocketAddr) -> bool {
+    peer.ip().is_loopback()
+        && listeners(false).is_some_and(|all| all.iter().all(|it| it.2 != peer.port()))
+}
+
+/// Returns the inode and the address of each socket of this machine that takes connections or datagrams.
+fn listeners(datagrams: bool) -> Option<Vec<(u64, IpAddr, u16)>> {
+    const LISTENING: &str = "0A";
+    let table = if datagrams { "/proc/net/udp" } else { "/proc/net/tcp" };
+    let text = fs::read_to_string(table).ok()?
+        + &fs::read_to_string(format!("{table}6")).unwrap_or_default();
+    let read = |line: &str| {
+        let [_, local, _, state, _, _, _, _, _, inode, ..] =
+            line.split_whitespace().collect::<Vec<_>>()[..]
+        else {
+            return None;
+        };
+        let (ip, port) = parse_local(local).filter(|_| datagrams || state == LISTENING)?;
+        Some((inode.parse().ok()?, ip, port))
+    };
+    Some(text.lines().filter_map(read).collect())
 }
 
 /// The kernel prints an address as 32-bit words in the processor's byte order.

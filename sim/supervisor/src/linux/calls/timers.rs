@@ -43,6 +43,12 @@ pub struct TimerFd {
     expirations: u64,
 }
 
+impl TimerFd {
+    pub fn is_due(&self) -> bool {
+        self.expirations > 0
+    }
+}
+
 impl Supervisor {
     /// Reads an `itimerval` or an `itimerspec`. With a scale, its time is absolute.
     pub(super) fn read_timer(

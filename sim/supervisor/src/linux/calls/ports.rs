@@ -1,0 +1,94 @@
+//! The TCP ports on which programs listen.
+//!
+//! A private port exists only inside the run: the kernel has a free port in its place. So parallel runs do not
+//! collide, and a server of the user with the same port is out of reach.
+
+use std::collections::VecDeque;
+use std::io;
+use std::net::{Ipv4Addr, TcpStream};
+use std::os::fd::{AsRawFd, OwnedFd};
+
+use nix::sys::socket::{self, AddressFamily, SockFlag, SockType, SockaddrIn, sockopt};
+
+use super::Network;
+use crate::ProgramId;
+use crate::linux::Supervisor;
+
+/// The start of the range from which Linux picks local ports, and the size of the range.
+pub const LOCAL_PORTS: (u16, u16) = (32_768, 28_232);
+
+/// Linux refuses more connections that wait for `accept` (`somaxconn`).
+const MOST_WAITING: usize = 4096;
+
+#[derive(Default)]
+pub struct Port {
+    /// The real port of a private one, and the socket that keeps it from other processes.
+    pub real: Option<(u16, OwnedFd)>,
+    /// `localhost` names two addresses, and a client may try the wrong one first.
+    pub has_ipv6: bool,
+    pub listener: Option<ProgramId>,
+    /// The made-up port of each client that waits for `accept`, and whether that client is the caller.
+    pub waiting: VecDeque<(u16, bool)>,
+    connections: u64,
+}
+
+impl Port {
+    /// Returns the made-up port of a new client.
+    pub fn add_client(&mut self, is_caller: bool) -> u16 {
+        self.connections += 1;
+        let local = LOCAL_PORTS.0 + (self.connections % u64::from(LOCAL_PORTS.1)) as u16;
+        if self.waiting.len() < MOST_WAITING {
+            self.waiting.push_back((local, is_caller));
+        }
+        local
+    }
+}
+
+impl Network {
+    pub(super) fn real_port(&self, port: u16) -> Option<u16> {
+        Some(self.ports.get(&port)?.real.as_ref()?.0)
+    }
+}
+
+impl Supervisor {
+    /// Makes a port private. A connection to it is refused until a program listens there.
+    pub fn reserve_port(&mut self, port: u16) -> io::Result<()> {
+        let port = self.network.ports.entry(port).or_default();
+        if port.real.is_none() {
+            let keeper = socket::socket(
+                AddressFamily::Inet,
+                SockType::Stream,
+                SockFlag::SOCK_CLOEXEC,
+                None,
+            )?;
+            socket::setsockopt(&keeper, sockopt::ReuseAddr, &true)?;
+            socket::bind(keeper.as_raw_fd(), &SockaddrIn::new(0, 0, 0, 0, 0))?;
+            port.real =
+                Some((socket::getsockname::<SockaddrIn>(keeper.as_raw_fd())?.port(), keeper));
+        }
+        Ok(())
+    }
+
+    /// Makes each port private that a program binds with `SO_REUSEADDR`, as servers do.
+    pub fn keep_ports_private(&mut self) {
+        self.network.is_private = true;
+    }
+
+    /// Returns the number of connections to a port so far, if a program that still runs has listened there.
+    pub fn connections(&self, port: u16) -> Option<u64> {
+        let port = self.network.ports.get(&port)?;
+        self.status(port.listener?).is_none().then_some(port.connections)
+    }
+
+    /// Connects the caller to a private port. Returns the stream, and its port as the program sees it.
+    pub fn dial(&mut self, port: u16) -> io::Result<(TcpStream, u16)> {
+        let real = self.network.real_port(port).ok_or(io::ErrorKind::ConnectionRefused)?;
+        // The kernel answers at once, unless the listener's queue is full.
+        let patience = std::time::Duration::from_millis(200);
+        let stream = TcpStream::connect_timeout(&(Ipv4Addr::LOCALHOST, real).into(), patience)?;
+        stream.set_nodelay(true)?;
+        stream.set_nonblocking(true)?;
+        self.network.unaccepted += 1;
+        Ok((stream, self.network.ports.entry(port).or_default().add_client(true)))
+    }
+}

@@ -1,0 +1,130 @@
+//! Finds out whether a thread that waits for I/O would get anything if it tried again.
+//!
+//! A try costs four switches between processes. So the supervisor takes a copy of the thread's descriptors, and asks
+//! the kernel about all threads in one `poll`. Where the system refuses such copies, each thread tries.
+
+use std::collections::BTreeSet;
+use std::os::fd::{AsFd, AsRawFd, FromRawFd, OwnedFd};
+
+use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
+
+use super::Supervisor;
+use super::calls::Call;
+use super::start::await_launches;
+use super::table::{Awaited, Pid, State};
+
+/// A thread with more descriptors is cheaper to wake.
+const MOST_DESCRIPTORS: u64 = 64;
+
+/// The descriptors that a thread waits for.
+#[derive(Default)]
+pub enum Interest {
+    #[default]
+    Unknown,
+    InCall(Box<Call>),
+    Copied(Copies),
+}
+
+/// They keep a socket open, as the kernel does for a thread that waits on it.
+pub struct Copies(Vec<(OwnedFd, PollFlags)>);
+
+impl Drop for Copies {
+    fn drop(&mut self) {
+        self.0.clear();
+        await_launches();
+    }
+}
+
+impl Supervisor {
+    /// Returns the threads of stale programs whose descriptors are certainly not ready.
+    pub(super) fn idle_threads(&mut self) -> BTreeSet<Pid> {
+        let (mut asked, mut owners, mut idle) = (Vec::new(), Vec::new(), BTreeSet::new());
+        for thread in self.threads.iter_mut() {
+            if !matches!(thread.state, State::Waiting(Awaited::Io, _))
+                || !self.programs[thread.program.0].stale
+                || self
+                    .processes
+                    .get(&thread.process)
+                    .is_none_or(|it| it.timer_fds.values().any(|it| it.is_due()))
+            {
+                continue;
+            }
+            if let Interest::InCall(call) = &thread.interest {
+                thread.interest = copies(call).map_or(Interest::Unknown, Interest::Copied);
+            }
+            if let Interest::Copied(copies) = &thread.interest {
+                idle.insert(thread.tracee.0);
+                asked.extend(
+                    copies.0.iter().map(|(copy, events)| PollFd::new(copy.as_fd(), *events)),
+                );
+                owners.resize(asked.len(), thread.tracee.0);
+            }
+        }
+        if !asked.is_empty() && poll(&mut asked, PollTimeout::ZERO).is_err() {
+            idle.clear();
+        }
+        for (_, owner) in asked.iter().zip(&owners).filter(|it| it.0.any() != Some(false)) {
+            idle.remove(owner);
+        }
+        idle
+    }
+}
+
+fn copies(call: &Call) -> Option<Copies> {
+    let wanted = wanted(call)?;
+    let process = new_descriptor(libc::SYS_pidfd_open, call.process, 0)?;
+    let mut copies = Copies(Vec::new());
+    for (number, events) in wanted.into_iter().filter(|it| it.0 >= 0) {
+        copies
+            .0
+            .push((new_descriptor(libc::SYS_pidfd_getfd, process.as_raw_fd(), number)?, events));
+    }
+    Some(copies)
+}
+
+/// Returns the descriptors and events of a call. A writer always tries: it can have room before `poll` says so.
+fn wanted(call: &Call) -> Option<Vec<(i32, PollFlags)>> {
+    let [first, second, third, fourth, ..] = call.arguments;
+    match call.number {
+        libc::SYS_read
+        | libc::SYS_readv
+        | libc::SYS_recvfrom
+        | libc::SYS_recvmsg
+        | libc::SYS_accept
+        | libc::SYS_accept4
+        | libc::SYS_epoll_wait
+        | libc::SYS_epoll_pwait
+        | libc::SYS_epoll_pwait2 => Some(vec![(first as i32, PollFlags::POLLIN)]),
+        libc::SYS_poll | libc::SYS_ppoll if second <= MOST_DESCRIPTORS => (0..second)
+            .map(|index| {
+                let entry = call.tracee.read_u64(first + 8 * index)?;
+                Some((entry as i32, PollFlags::from_bits_retain((entry >> 32) as i16)))
+            })
+            .collect(),
+        libc::SYS_select | libc::SYS_pselect6 if first <= MOST_DESCRIPTORS => {
+            let sets = [
+                (second, PollFlags::POLLIN),
+                (third, PollFlags::POLLOUT),
+                (fourth, PollFlags::POLLPRI),
+            ];
+            let mut all = Vec::new();
+            for (set, events) in sets.into_iter().filter(|it| it.0 != 0) {
+                let bits = call.tracee.read_u64(set)?;
+                all.extend(
+                    (0..first as i32).filter(|it| bits >> it & 1 == 1).map(|it| (it, events)),
+                );
+            }
+            Some(all)
+        }
+        _ => None,
+    }
+}
+
+#[allow(unsafe_code)]
+fn new_descriptor(number: i64, first: i32, second: i32) -> Option<OwnedFd> {
+    // SAFETY: both calls take only numbers, and return a descriptor that nobody else owns. nix has neither.
+    unsafe {
+        let result = libc::syscall(number, first, second, 0) as i32;
+        (result >= 0).then(|| OwnedFd::from_raw_fd(result))
+    }
+}
