@@ -46,7 +46,7 @@ pub struct Arguments {
     #[arg(long, value_name = "SERVERS", default_value = usual().backend.as_str(), value_parser = serve::read_backend, help = format!("The servers: {}", serve::backends()))]
     on: Backend,
     /// The release that the simulated servers run, such as redis-8.4, valkey-9 or zookeeper-3.9.
-    #[arg(long, value_name = "VERSION", conflicts_with = "with")]
+    #[arg(long, value_name = "VERSION")]
     release: Option<String>,
     /// The faults, separated by commas: pause, late-write, crash, partition, delay, drop-connection, restart, failover, master-dies,
     /// master-dies-replica-behind, clock, or none. Each begins while a copy has the lock. A case of `fencepost check`, such as
@@ -54,7 +54,7 @@ pub struct Arguments {
     #[arg(long, value_name = "FAULTS", value_parser = read_faults)]
     faults: Option<Faults>,
     /// Sets up the simulated servers with a key of a scenario file: backend.persistence=aof-always.
-    #[arg(long, value_name = "backend.KEY=VALUE", conflicts_with = "with")]
+    #[arg(long, value_name = "backend.KEY=VALUE")]
     set: Vec<String>,
     /// The number of pieces in the shop: 10 by default, and 20 with the fault `clock`.
     #[arg(long, value_name = "N")]
@@ -86,7 +86,7 @@ pub struct Arguments {
     /// Violations of these kinds are no failure, separated by commas. `overlaps` names all kinds of that level.
     #[arg(long, value_name = "KINDS", value_delimiter = ',', value_parser = read_accepted)]
     accept: Vec<Accepted>,
-    /// A shell command that prepares your own database before each run.
+    /// A shell command that prepares your own database before each run. For the servers of --with, it runs once.
     #[arg(long, value_name = "COMMAND", value_parser = read_command)]
     setup: Option<OsString>,
     /// A shell command that checks your own database after each run. If it fails, the program has lost data.
@@ -95,9 +95,13 @@ pub struct Arguments {
     /// A plan that fails runs this many times in all. The default is 3, or 2 if the second run is the same as the first.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000))]
     repeat: Option<u32>,
-    /// Runs your own Redis or Valkey server in place of the simulated one, for commands that the model does not have: redis-server.
+    /// Runs a real server from your installation: postgres, mariadb, mysql, etcd, consul, or any other as NAME:PORT=COMMAND.
+    /// redis-server takes the place of the simulated Redis. The option can be repeated.
     #[arg(long, value_name = "SERVER")]
-    with: Option<OsString>,
+    with: Vec<OsString>,
+    /// A shell command that sends requests to the copies, once each listens on its PORT. FENCEPOST_URLS has their addresses.
+    #[arg(long, value_name = "COMMAND", value_parser = read_command)]
+    load: Option<OsString>,
     /// Shows the long timeline, the measures of the run, and the same failure as a scenario file.
     #[arg(long, conflicts_with_all = ["seeds", "margins"])]
     full: bool,
@@ -238,6 +242,13 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
     arguments.out.as_deref().map_or(Ok(()), check_writable)?;
     let fencepost = std::env::current_exe().into_diagnostic().wrap_err("cannot find fencepost")?;
     let stop = serve::stop_signal().into_diagnostic().wrap_err("cannot listen for Ctrl-C")?;
+    // A server that is broken off while it starts gives an error.
+    judge(arguments, &fencepost, &stop).or_else(|error| {
+        if trial::is_stopped(&stop) { Ok(Ending::Interrupted) } else { Err(error) }
+    })
+}
+
+fn judge(arguments: &Arguments, fencepost: &Path, stop: &UnixStream) -> Result<Ending, Failed> {
     let assumed: Assumed =
         arguments.assume.join(",").parse().map_err(|why| miette!("--assume: {why}"))?;
     if assumed.outage.is_some() {
@@ -256,7 +267,7 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
         );
     }
     let settings = settings(arguments)?;
-    let trials = Trials::open(settings.clone(), &fencepost).into_diagnostic()?;
+    let trials = Trials::open(settings.clone(), fencepost).into_diagnostic()?;
     let scope = match &arguments.faults {
         _ if !arguments.assume.is_empty() || arguments.margins => {
             Some(Scope::Within(assumed.clone()))
@@ -265,22 +276,22 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
         Some(faults) => (!faults.cases.is_empty()).then(|| Scope::Cases(faults.cases.clone())),
     };
     let begins_with = if scope.is_some() { settings.calm() } else { settings.clone() };
-    let mut first = run(&trials, &begins_with, &stop, "run 1")?;
+    let mut first = run(&trials, &begins_with, stop, "run 1")?;
     if let Some((message, help)) = trial::complaint(&first) {
         first.misspelt.iter().for_each(|line| eprintln!("{line}"));
         return Err(miette!(help = help, "{message}").into());
     }
-    let search = Search { arguments, settings: &settings, fencepost: &fencepost, stop: &stop };
+    let search = Search { arguments, settings: &settings, fencepost, stop };
     if let Some(seeds) = &arguments.seeds {
         return Ok(search.hunt((&trials, first), seeds)?);
     }
     if arguments.margins {
         return Ok(search.margins(&trials, &first, &assumed)?);
     }
-    if let Some(scope) = scope.filter(|_| !trial::is_stopped(&stop)) {
+    if let Some(scope) = scope.filter(|_| !trial::is_stopped(stop)) {
         first = search.verdict(&trials, &first, &scope)?;
         // A part of the search would look like a pass.
-        if trial::is_stopped(&stop) && !first.has_failed() {
+        if trial::is_stopped(stop) && !first.has_failed() {
             return Ok(Ending::Interrupted);
         }
     }
@@ -290,9 +301,9 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
         let colour = output::wants_colour(&io::stdout());
         output::to_stdout(|out| write_text(out, &first, &replay, arguments.full, colour))?;
     }
-    let repeats = repeat(arguments, &trials, &mut first, &stop)?;
+    let repeats = repeat(arguments, &trials, &mut first, stop)?;
     let has_failed = repeats.failed > 0;
-    let simulated = if has_failed { first.simulated(&stop) } else { None };
+    let simulated = if has_failed { first.simulated(stop) } else { None };
     let closing = |out: &mut output::Out<'_>| -> io::Result<()> {
         let second_run = trial::replayed(&first);
         if let Some((name, line)) = &second_run {
@@ -337,7 +348,7 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
         None => output::to_stdout(write)?,
     }
     Ok(match has_failed {
-        _ if trial::is_stopped(&stop) => Ending::Interrupted,
+        _ if trial::is_stopped(stop) => Ending::Interrupted,
         true => Ending::NotAsExpected,
         false if first.is_conclusive() => Ending::AsExpected,
         false => Ending::NotJudged,
@@ -368,15 +379,24 @@ fn settings(arguments: &Arguments) -> Result<Settings, Report> {
     settings.limit_follows_lease = arguments.limit.is_none();
     settings.max_wait = Some(arguments.max_wait.0);
     (settings.setup, settings.verify) = (arguments.setup.clone(), arguments.verify.clone());
-    settings.with = arguments.with.clone();
+    settings.load.clone_from(&arguments.load);
+    arguments
+        .with
+        .iter()
+        .try_for_each(|it| settings.add_servers(it))
+        .map_err(|why| miette!("--with: {why}"))?;
+    if settings.with.is_some() && (arguments.release.is_some() || !arguments.set.is_empty()) {
+        return Err(miette!(
+            "`--release` and `--set` are for the simulated servers, and cannot be used with a Redis of `--with`"
+        ));
+    }
     settings.accept = arguments.accept.iter().flat_map(|one| one.kinds.clone()).collect();
     if arguments.format == TrialFormat::Html && (arguments.margins || arguments.seeds.is_some()) {
         return Err(miette!(
             "a page shows one run: `--seeds` and `--margins` accept the formats text and json"
         ));
     }
-    let has_database = arguments.setup.is_some() || arguments.verify.is_some();
-    if has_database && arguments.jobs > Some(NonZeroUsize::MIN) {
+    if settings.shares_data() && arguments.jobs > Some(NonZeroUsize::MIN) {
         return Err(miette!(
             "runs with `--setup` or `--verify` share your database: accepted is `--jobs 1`"
         ));
@@ -502,7 +522,7 @@ fn replay(arguments: &Arguments, seed: u64, faults: Option<&Faults>, stock: u64)
         ("--setup", arguments.setup.as_ref().map(text)),
         ("--verify", arguments.verify.as_ref().map(text)),
         ("--repeat", arguments.repeat.map(|runs| runs.to_string())),
-        ("--with", arguments.with.as_ref().map(text)),
+        ("--load", arguments.load.as_ref().map(text)),
         ("--format", format.map(|format| format.get_name().to_owned())),
         (
             "--out",
@@ -518,6 +538,7 @@ fn replay(arguments: &Arguments, seed: u64, faults: Option<&Faults>, stock: u64)
         options.into_iter().filter_map(|(name, value)| Some([name.to_owned(), value?])).flatten(),
     );
     words.extend(arguments.set.iter().flat_map(|key| ["--set".to_owned(), key.clone()]));
+    words.extend(arguments.with.iter().flat_map(|it| ["--with".to_owned(), text(it)]));
     words.push("--".to_owned());
     words.extend(arguments.command.iter().map(text));
     let line = shlex::try_join(words.iter().map(String::as_str));

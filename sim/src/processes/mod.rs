@@ -41,6 +41,12 @@ pub(super) trait Control {
     fn kill(&mut self) -> ExitStatus;
     /// Tells the program that one of its sockets or its terminal has changed.
     fn wake(&self) {}
+    /// Asks the program to shut down.
+    fn terminate(&self) {}
+    #[cfg(all(feature = "try", target_os = "linux"))]
+    fn take_tcp_timers(&self) -> Vec<fencepost_supervisor::TcpTimers> {
+        Vec::new()
+    }
     fn step_clock(&self, _nanoseconds: i64) {}
     fn set_clock_rate(&self, _ppm: i32) {}
     /// Returns the CPU time that its clock does not show.

@@ -94,6 +94,7 @@ pub fn reap() {
         tree::kill(group);
     }
     for folder in folders {
-        let _ = std::fs::remove_dir_all(folder);
+        // A server that the kernel is still killing can make a last file.
+        let _ = std::fs::remove_dir_all(&folder).or_else(|_| std::fs::remove_dir_all(&folder));
     }
 }

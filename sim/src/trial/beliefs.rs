@@ -13,6 +13,8 @@ use fencepost_search::State;
 use super::bounds::Expiry;
 use super::leftovers::Leftover;
 use super::protocol::Belief;
+use super::servers::statement::Purpose;
+use super::servers::wire::statement;
 use crate::backends::protocol::{ClientProtocol, LockRequest, RequestForm};
 use crate::owners::LockChange;
 use crate::world::SimTime;
@@ -23,6 +25,9 @@ const RECENT: Duration = Duration::from_millis(100);
 
 /// The name of the lock if the copies ask no server for one.
 const UNNAMED: Name = Name::from_static("lock");
+
+/// The name of any lock on a real server. A statement often has the key only as a parameter.
+const IN_DATABASE: Name = Name::from_static("the lock");
 
 /// A key with a shorter lease is no lock. Symfony tests the server with a key of 1 ms.
 const SHORTEST_LEASE: Duration = Duration::from_millis(10);
@@ -75,6 +80,7 @@ pub struct Beliefs {
     pub leftovers: Vec<Leftover>,
     /// See [`Settings::infers_holds`](super::Settings::infers_holds).
     pub infers_holds: bool,
+    pub infers_jobs: bool,
 }
 
 #[derive(Default)]
@@ -176,6 +182,10 @@ impl Beliefs {
         !self.requested.is_empty()
     }
 
+    pub fn has_asked_simulated(&self) -> bool {
+        self.requested.keys().any(|it| *it != IN_DATABASE)
+    }
+
     /// Whether a copy without lines has the lock by now: a server has answered it with a grant.
     pub fn seems_granted(&self, copy: usize) -> bool {
         let client = &self.copies[copy];
@@ -251,7 +261,23 @@ impl Beliefs {
     ) {
         let Some(number) = self.copy(node) else { return };
         self.senders.insert(number);
-        let (lock, request) = (self.lock(), protocol.lock_request(message));
+        if self.infers_jobs {
+            return;
+        }
+        // Only the copy's line shows whether a real server has granted a lock.
+        let asks_database =
+            !self.infers_holds && statement(message).is_some_and(|it| it.purpose == Purpose::Lock);
+        let in_database = asks_database.then_some(LockRequest {
+            lock: IN_DATABASE,
+            form: RequestForm::Queue,
+            lease: None,
+        });
+        let (lock, request) = (self.lock(), protocol.lock_request(message).or(in_database));
+        let releases = |lock: &Name| {
+            protocol.releases(message, lock)
+                || *lock == IN_DATABASE
+                    && statement(message).is_some_and(|it| it.purpose == Purpose::Release)
+        };
         let asks_anew =
             request.as_ref().is_some_and(|it| it.lock == lock && self.forms.contains(&it.form));
         if self.infers_holds && asks_anew {
@@ -259,7 +285,7 @@ impl Beliefs {
         }
         if self.owns(number) {
             self.last = Some(number);
-            if protocol.releases(message, &lock) {
+            if releases(&lock) {
                 self.free(None);
             } else if let Some(left) = self.leftovers.last_mut().filter(|it| it.until.is_none()) {
                 left.has_asked |= protocol.names_lock(message, &lock)
@@ -271,7 +297,7 @@ impl Beliefs {
         if let Some((lock, _)) = &copy.hold {
             self.last = Some(number);
             copy.is_looking |= protocol.names_lock(message, lock);
-            if protocol.releases(message, lock) {
+            if releases(lock) {
                 self.release(number, context);
             }
             return;

@@ -32,8 +32,9 @@ pub fn conclude(
     ended: Ended,
     verification: Option<Verification>,
 ) -> Trial {
-    let Ended { copies, scheduler, observations, steps, made, end, closed, time, unrepeatable } =
-        ended;
+    let Ended {
+        copies, scheduler, observations, steps, made, end, closed, time, unrepeatable, ..
+    } = ended;
     scheduler.complete(&mut run);
     let (bounds, now) = (Bounds::of(settings, time), run.history.end());
     let lease = beliefs.lease().map(in_tenths);

@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use serde::Serialize;
 
+use super::environment::Environment;
 use crate::processes::{Control, Launcher, Process};
-use crate::serve::protocols;
 use crate::world::SimTime;
 use crate::world::history::Event;
 
@@ -64,7 +64,7 @@ pub struct OutputLine {
 
 pub struct CopyProcess {
     command: Vec<OsString>,
-    variables: Vec<(&'static str, String)>,
+    variables: Environment,
     launcher: Launcher,
     process: Option<Process>,
     /// The faults of the host's clock so far. They outlast a crash.
@@ -76,7 +76,7 @@ impl CopyProcess {
     pub(super) const fn new(
         name: String,
         command: Vec<OsString>,
-        variables: Vec<(&'static str, String)>,
+        variables: Environment,
         launcher: Launcher,
     ) -> Self {
         let report = CopyReport {
@@ -100,17 +100,7 @@ impl CopyProcess {
         let (program, arguments) = self.command.split_first().ok_or(io::ErrorKind::InvalidInput)?;
         let mut command = Command::new(program);
         command.args(arguments);
-        // These may have the addresses of the user's real servers.
-        for name in protocols().flat_map(|protocol| protocol.variables()) {
-            command.env_remove(name);
-        }
-        command.envs(self.variables.iter().map(|(name, value)| (*name, value)));
-        // There is no person at the terminal.
-        command.env("TERM", "dumb").env("NO_COLOR", "1");
-        for name in ["no_proxy", "NO_PROXY"] {
-            let others = std::env::var(name).map(|others| format!("{others},")).unwrap_or_default();
-            command.env(name, format!("{others}127.0.0.1"));
-        }
+        self.variables.apply(&mut command);
         (self.report.ended, self.report.failed) = (None, false);
         let process = self.process.insert((self.launcher)(&command)?);
         self.clock.iter().for_each(|event| process.follow(*event));
@@ -127,6 +117,18 @@ impl CopyProcess {
     /// Lets a process in virtual time look at its sockets.
     pub fn wake(&self) {
         self.process.iter().filter_map(Process::control).for_each(Control::wake);
+    }
+
+    pub fn take_tcp_timers(&self) -> Vec<fencepost_supervisor::TcpTimers> {
+        self.process
+            .iter()
+            .filter_map(Process::control)
+            .flat_map(Control::take_tcp_timers)
+            .collect()
+    }
+
+    pub fn last_lines(&self) -> Vec<&str> {
+        self.report.last_lines()
     }
 
     /// Returns the CPU time of a process in virtual time.

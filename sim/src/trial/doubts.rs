@@ -246,6 +246,10 @@ impl Evidence<'_> {
         ))
     }
 
+    fn sees_writes(&self) -> bool {
+        self.trial.steps.last().is_some_and(|it| it.writes > 0)
+    }
+
     fn has_trigger(&self, trigger: Trigger) -> bool {
         self.scheduler.injections().any(|one| one.trigger == trigger && !one.is_missed)
     }
@@ -266,6 +270,9 @@ impl Evidence<'_> {
     fn faults(&self) -> impl Iterator<Item = Doubt> {
         let missing: Vec<&str> = self.trial.never_began.iter().map(|one| one.as_str()).collect();
         let next_step = match self.trial.end {
+            _ if self.settings.infers_jobs => {
+                "Leave out `--faults` and `--seeds`, or print `fencepost: acquired` and `fencepost: released`."
+            }
             End::Limit => "Raise `--limit`.",
             _ if self.observations.has_used_shop => {
                 "Raise `--stock`, and let each copy order until nothing is left."
@@ -314,9 +321,14 @@ impl Evidence<'_> {
                     && settings.verify.is_some()
                     && !observations.has_used_shop
                     && trial.time == Time::Virtual
-                    || has_points,
+                    && !self.sees_writes()
+                    || has_points && !self.sees_writes(),
                 "fencepost does not see your database, so it also aims its faults at five points of a hold. They can miss a step that \
                  takes less than a fifth of the hold, such as the time between two writes.",
+            ),
+            (
+                has_points && self.sees_writes(),
+                "These faults begin at five points of a hold. Without `--faults` and `--seeds`, they begin at each statement.",
             ),
             (
                 observations.has_token_on_order && !observations.has_token_on_read,
@@ -328,7 +340,7 @@ impl Evidence<'_> {
                 "`--stock` had no effect, because no copy used the shop.",
             ),
             (
-                settings.verify.is_some() && settings.setup.is_none(),
+                settings.shares_data() && settings.setup.is_none(),
                 "Without `--setup`, each run begins with the data that the last one has left.",
             ),
             (

@@ -2,6 +2,7 @@
 //! shop, and lets the scheduler inject its faults.
 
 mod ending;
+mod serving;
 mod stepping;
 mod waiting;
 
@@ -23,7 +24,9 @@ use super::bounds::Bounds;
 use super::copies::{CopyProcess, readable};
 use super::fixed_faults::FixedFaults;
 use super::injection::{COPY_RESTARTS_AFTER, Situation};
+use super::jobs::Jobs;
 use super::lines::{Lines, Output};
+use super::load::Load;
 use super::moments::{Activity, Trigger};
 use super::observations::Observations;
 use super::ports::Ports;
@@ -31,17 +34,18 @@ use super::protocol::{self, Belief};
 use super::scheduler::FaultScheduler;
 use super::search::active::Made;
 use super::search::series::Series;
+use super::servers::running::Servers;
 use super::shop::{HttpRequest, Shop};
 use super::shop_client::ShopClient;
 use super::steps::{Step, Steps};
 use super::store::ShopStore;
-use super::{End, Time, TrialError};
+use super::{End, Time, TrialError, Verification};
 use crate::serve::gateway::Gateway;
 use crate::serve::real::RealServer;
 use crate::serve::sockets::Sockets;
-use crate::world::SimTime;
 use crate::world::history::{Event, History, Record, RecordId};
 use crate::world::live::{Health, Live, Outside};
+use crate::world::{Run, SimTime};
 
 /// The connections between the program and the simulation.
 pub struct Harness<'t> {
@@ -64,6 +68,10 @@ pub struct Harness<'t> {
     pub store: (NodeId, Rc<RefCell<ShopStore>>),
     pub scheduler: FaultScheduler,
     pub real: Option<RealServer>,
+    /// The real servers other than Redis.
+    pub databases: Option<Servers<'t>>,
+    pub jobs: Jobs,
+    pub load: Option<Load>,
     pub observations: Observations,
     pub progress: Progress,
     pub stop: &'t UnixStream,
@@ -79,6 +87,8 @@ pub struct Ended {
     pub observations: Observations,
     pub steps: Vec<Step>,
     pub made: Vec<Made>,
+    /// The result of `--verify`, if it has run with the real servers.
+    pub verification: Option<Verification>,
     pub end: Option<End>,
     /// When the run began to wait for its last holder.
     pub closed: SimTime,
@@ -94,6 +104,10 @@ pub struct Progress {
     activity: Vec<Activity>,
     /// The copies whose own command has freed the lock.
     freed: Vec<usize>,
+    /// The copies that have begun a job, and the statements that the timeline does not have yet.
+    jobs: Vec<usize>,
+    statements: Vec<(NodeId, String)>,
+    last_grant: SimTime,
     /// The copies that start again, and when.
     restarts: Vec<(usize, SimTime)>,
     /// The number of copies that have started again after they had lost the lock.
@@ -237,6 +251,7 @@ impl Harness<'_> {
 
     fn count_grant(&mut self, copy: usize, world: &mut Live<'_>) {
         self.progress.grants += 1;
+        self.progress.last_grant = world.now();
         self.progress.later_grants +=
             u64::from(self.fixed_faults.is_some_and(|it| it.over < world.now()));
         self.observations.first_grant.get_or_insert(world.now());
@@ -315,6 +330,8 @@ impl Harness<'_> {
         self.follow_series(&activity, world);
         let beliefs = self.beliefs.borrow();
         let home = beliefs.home().map(|node| world.history().name(node).to_owned());
+        let home = home
+            .or_else(|| self.steps.real_server.clone().filter(|_| !beliefs.has_asked_simulated()));
         let situation = Situation {
             now: world.now(),
             server: home.as_deref(),
@@ -325,7 +342,10 @@ impl Harness<'_> {
             expiry: beliefs.expiry(),
             bounds: self.bounds,
         };
-        if beliefs.uses_lock() || self.observations.has_used_shop {
+        if beliefs.uses_lock()
+            || self.observations.has_used_shop
+            || self.load.is_none() && self.steps.real_server.is_some()
+        {
             self.observations.first_request.get_or_insert(situation.now);
         }
         if self.observations.first_grant.is_some() {
@@ -354,7 +374,11 @@ impl Harness<'_> {
         let mut senders = self.admit_commands(senders, world);
         if self.progress.closing.as_ref().is_some_and(|it| it.is_last) {
             let beliefs = self.beliefs.borrow();
-            senders.retain(|(node, _)| beliefs.copy(*node).is_some_and(|copy| beliefs.holds(copy)));
+            senders.retain(|(node, _)| {
+                beliefs
+                    .copy(*node)
+                    .is_some_and(|copy| beliefs.holds(copy) || self.jobs.has_written(copy))
+            });
         }
         for (node, ids) in &senders {
             world.speak_as(*node, |context| self.gateway.borrow_mut().forward(ids, context));
@@ -382,21 +406,38 @@ impl Harness<'_> {
     }
 
     /// Ends all processes.
-    pub fn close(mut self, now: SimTime) -> Result<Ended, TrialError> {
+    pub fn close(mut self, run: &Run) -> Result<Ended, TrialError> {
+        let now = run.history.end();
         for copy in (0..self.copies.len()).filter(|copy| self.beliefs.borrow().holds(*copy)) {
             self.observations.computing.end_hold(copy, self.copies[copy].computed());
         }
         self.copies.iter_mut().for_each(|copy| copy.kill(now));
+        // A load may fail because of a fault.
+        let failure =
+            self.load.take().and_then(|it| it.finish().err()).filter(|_| run.faults.is_empty());
+        if let Some(error) = self.progress.error.take().or(failure) {
+            return Err(error);
+        }
+        let verification = match (&mut self.databases, &mut self.clock) {
+            (Some(servers), RunClock::Virtual(supervised))
+                if self.progress.end != Some(End::Interrupted) =>
+            {
+                servers.verify(supervised)?
+            }
+            _ => None,
+        };
+        self.observations.stray_release = self.jobs.stray_release.take();
         let (time, unrepeatable) = match &self.clock {
             RunClock::Real(_) => (Time::Real, Vec::new()),
             RunClock::Virtual(supervised) => (Time::Virtual, supervised.unrepeatable()),
         };
         let Self { copies, mut scheduler, observations, steps, series, progress, .. } = self;
-        let Progress { error, end, closing, .. } = progress;
+        let Progress { end, closing, .. } = progress;
         let made = series.map(|it| it.finish(end == Some(End::AllEnded), now)).unwrap_or_default();
         scheduler.ends.extend(made.iter().flat_map(|it| &it.ends));
         let closed = closing.map_or(now, |it| it.since);
-        let ended = Ended {
+        Ok(Ended {
+            verification,
             copies,
             scheduler,
             observations,
@@ -406,8 +447,7 @@ impl Harness<'_> {
             closed,
             time,
             unrepeatable,
-        };
-        error.map_or(Ok(ended), Err)
+        })
     }
 }
 
@@ -420,6 +460,11 @@ impl Outside for Harness<'_> {
         self.gateway.borrow_mut().on_records(history, records);
         if let Some(Err(error)) = self.real.as_mut().map(|real| real.on_records(records)) {
             self.fail(TrialError::System(error));
+        }
+        if let (Some(servers), RunClock::Virtual(supervised)) = (&mut self.databases, &self.clock)
+            && let Err(error) = servers.hear(records, supervised)
+        {
+            self.fail(error);
         }
         let protocol = self.gateway.borrow().protocol;
         let beliefs = self.beliefs.clone();
@@ -512,7 +557,7 @@ impl Outside for Harness<'_> {
         }
         let now = world.now();
         (self.beliefs.borrow_mut().now, self.progress.has_new_fault) = (now, false);
-        let mut requests = Vec::new();
+        let (mut requests, has_run) = (Vec::new(), self.progress.turn == Turn::Whole);
         match self.progress.turn {
             Turn::Before(_) => return self.follow_series(&[], world),
             Turn::After => {}
@@ -529,6 +574,7 @@ impl Outside for Harness<'_> {
         }
         let mut acted = self.end_holds(world);
         self.infer_holds(&requests, world);
+        self.count_jobs(world);
         let requests = self.admit_requests(requests, world);
         acted |= self.forward_shop_requests(requests, world);
         acted |= self.schedule_faults(world);
@@ -538,6 +584,10 @@ impl Outside for Harness<'_> {
             Some(Ok(served)) => acted |= served,
             Some(Err(failure)) => self.fail(TrialError::Ended(failure)),
             None => {}
+        }
+        match self.serve(has_run, world) {
+            Ok(served) => acted |= served,
+            Err(error) => self.fail(error),
         }
         acted |= self.progress.has_new_fault;
         if !acted {

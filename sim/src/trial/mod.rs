@@ -37,6 +37,8 @@
 //! conclusion    the verdict                  simulated     the same failure in a simulated run
 //! observations  facts that weaken a verdict  doubts        when a run is not judged
 //! text, report  the result in each format    hooks         the user's commands around a run
+//! servers       real databases as nodes      jobs          the statements that copies send to them
+//! load          the requests to a service    environment   the variables of the user's programs
 //! ```
 
 mod beliefs;
@@ -45,6 +47,7 @@ mod clocks;
 mod conclusion;
 mod copies;
 mod doubts;
+mod environment;
 mod error;
 mod fixed_faults;
 mod harness;
@@ -52,8 +55,10 @@ mod hooks;
 #[doc(hidden)]
 pub mod hunt;
 mod injection;
+mod jobs;
 mod leftovers;
 mod lines;
+mod load;
 mod moments;
 mod observations;
 mod ports;
@@ -64,6 +69,7 @@ mod scheduler;
 #[doc(hidden)]
 pub mod search;
 mod seen;
+mod servers;
 mod settings;
 mod shop;
 mod shop_client;
@@ -267,8 +273,10 @@ impl Trials {
         if settings.with.is_some() && !matches!(settings.backend, Backend::Redis(_)) {
             return Err(ServeError::NotOneRedis(backend).into());
         }
-        if settings.time == Some(Time::Real) && settings.troubles.contains(&Trouble::Clock) {
-            return Err(TrialError::NeedsVirtualTime("the fault `clock`"));
+        if let Some(setting) =
+            settings.needs_virtual_time().filter(|_| settings.time == Some(Time::Real))
+        {
+            return Err(TrialError::NeedsVirtualTime(setting));
         }
         serve::raise_descriptor_limit();
         let _turn = supervised::take_turn();
@@ -299,8 +307,7 @@ impl Trials {
         stop: &UnixStream,
         on_progress: &mut dyn FnMut(&str),
     ) -> Result<Trial, TrialError> {
-        let has_clock = settings.troubles.contains(&Trouble::Clock);
-        if let Some(time) = settings.time.or(has_clock.then_some(Time::Virtual)) {
+        if let Some(time) = settings.time.or(settings.needs_virtual_time().map(|_| Time::Virtual)) {
             return self.run_in(time, settings, stop, on_progress);
         }
         let reason = match self.needs_real_time.get() {
@@ -331,13 +338,19 @@ impl Trials {
         on_progress: &mut dyn FnMut(&str),
     ) -> Result<Trial, TrialError> {
         let hooks = Hooks { reaper: &self.reaper, stop };
-        if let Some(command) = &settings.setup {
+        let are_outside = settings.servers.is_empty();
+        if !are_outside && settings.prepared.get().is_none() {
+            on_progress("the servers create their data");
+            let prepared = servers::running::prepare(settings, &self.reaper, stop)?;
+            settings.prepared.get_or_init(|| prepared);
+        }
+        if let Some(command) = settings.setup.as_ref().filter(|_| are_outside) {
             on_progress("the command of `--setup` runs");
             hooks.setup(command)?;
         }
         let (run, beliefs, mut ended) = self.run_copies(settings, time, stop, on_progress)?;
-        let mut verification = None;
-        if let Some(command) = &settings.verify {
+        let mut verification = ended.verification.take();
+        if let Some(command) = settings.verify.as_ref().filter(|_| are_outside) {
             on_progress("the command of `--verify` runs");
             verification = hooks.verify(command)?;
             ended.end = ended.end.filter(|_| verification.is_some());
@@ -345,12 +358,19 @@ impl Trials {
         let trial = conclude(settings, run, &beliefs, ended, verification);
         let has_data = trial.has_used_shop
             || settings.verify.is_some() && trial.copies.iter().all(|it| !it.failed);
-        let is_first =
-            !settings.infers_holds && trial.made.is_empty() && trial.end != End::Interrupted;
-        if is_first && trial.is_silent && !trial.has_grants && has_data {
+        let is_blind = trial.made.is_empty()
+            && trial.end != End::Interrupted
+            && trial.is_silent
+            && !trial.has_grants;
+        let has_statements = !trial.has_used_shop
+            && trial.steps.iter().any(|it| it.kind.request.statement.is_some());
+        let infers_jobs =
+            has_statements && (settings.infers_holds || !beliefs.has_asked_simulated());
+        if is_blind && has_data && (!settings.infers_holds || infers_jobs && !settings.infers_jobs)
+        {
             return self.run_in(
                 time,
-                &Settings { infers_holds: true, ..settings.clone() },
+                &Settings { infers_holds: true, infers_jobs, ..settings.clone() },
                 stop,
                 on_progress,
             );

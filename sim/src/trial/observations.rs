@@ -42,6 +42,8 @@ pub struct Observations {
     pub has_order_without_token: bool,
     /// The first copy that has sent an order outside of a hold, and when.
     pub wrote_outside: Option<(usize, SimTime)>,
+    /// See [`Jobs::stray_release`](super::jobs::Jobs::stray_release).
+    pub stray_release: Option<(usize, SimTime, String)>,
     /// Whether a copy has printed a line of the protocol.
     pub has_lines: bool,
     /// The copies whose last hold has ended with the line `lost`.

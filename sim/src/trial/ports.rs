@@ -10,7 +10,9 @@ use std::rc::Rc;
 use fencepost_models::message::Message;
 use rustix::net::{self, AddressFamily, SocketFlags, SocketType};
 
-use super::Time;
+use super::servers::definition::Definition;
+use super::servers::wire::Wire;
+use super::{Settings, Time};
 use crate::backends::protocol::{Codec, Decoded, NoEncoding};
 
 /// Any free port.
@@ -20,10 +22,27 @@ pub const ANY: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(Ipv4Addr::LOCAL
 /// program which uses a server of the user's own is noticed.
 const FIRST_FIXED_PORT: u16 = 20_300;
 
+/// The port on which the first copy of a service listens. Those of the others follow it.
+const FIRST_COPY_PORT: u16 = 20_401;
+
+/// No real server can have one of these ports.
+pub const TAKEN: std::ops::Range<u16> = FIRST_FIXED_PORT..FIRST_COPY_PORT + Settings::MOST_COPIES;
+
+pub const fn port_of_copy(copy: u16) -> u16 {
+    FIRST_COPY_PORT + copy
+}
+
+/// Returns the addresses of so many simulated servers in virtual time.
+pub fn fixed(count: usize) -> Vec<SocketAddr> {
+    (FIRST_FIXED_PORT + 1..).take(count).map(local).collect()
+}
+
 /// The ports of all servers, copy by copy.
 pub struct Ports {
     addresses: Vec<SocketAddr>,
     servers: usize,
+    /// The real servers, which follow the simulated ones and keep their usual ports.
+    real: Vec<Definition>,
     time: Time,
     /// The sockets that keep the ports of dead servers, by the numbers of their listeners.
     reserved: BTreeMap<usize, Option<OwnedFd>>,
@@ -31,8 +50,13 @@ pub struct Ports {
 
 impl Ports {
     /// Takes the addresses of all listeners, first those of the first copy.
-    pub const fn new(addresses: Vec<SocketAddr>, servers: usize, time: Time) -> Self {
-        Self { addresses, servers, time, reserved: BTreeMap::new() }
+    pub const fn new(
+        addresses: Vec<SocketAddr>,
+        servers: usize,
+        real: Vec<Definition>,
+        time: Time,
+    ) -> Self {
+        Self { addresses, servers, real, time, reserved: BTreeMap::new() }
     }
 
     /// Keeps the port of a listener that is closed, so that no other program gets it.
@@ -56,11 +80,11 @@ impl Ports {
         (listener / self.servers, listener % self.servers)
     }
 
-    /// Returns the addresses at which a copy finds the servers.
+    /// Returns the addresses at which a copy finds the simulated servers.
     pub fn seen_by(&self, copy: usize) -> Vec<SocketAddr> {
         match self.time {
             Time::Real => self.of_copy(copy).to_vec(),
-            Time::Virtual => (FIRST_FIXED_PORT + 1..).take(self.servers).map(local).collect(),
+            Time::Virtual => fixed(self.servers - self.real.len()),
         }
     }
 
@@ -72,7 +96,16 @@ impl Ports {
     /// Returns the fixed ports of a copy, each with the real one.
     pub fn routes(&self, copy: usize, shop: SocketAddr) -> Vec<(u16, u16)> {
         let real = [&shop].into_iter().chain(self.of_copy(copy));
-        real.zip(FIRST_FIXED_PORT..).map(|(real, fixed)| (fixed, real.port())).collect()
+        let simulated = (FIRST_FIXED_PORT..).take(1 + self.servers - self.real.len());
+        real.zip(simulated.chain(self.real.iter().map(|it| it.port)))
+            .map(|(real, fixed)| (fixed, real.port()))
+            .collect()
+    }
+
+    /// Returns the codec for a connection to this server, if it is a real one.
+    pub fn wire(&self, server: usize) -> Option<Box<dyn Codec>> {
+        let real = self.real.get((server + self.real.len()).checked_sub(self.servers)?)?;
+        Some(Box::new(Wire::to(&real.name)))
     }
 
     fn of_copy(&self, copy: usize) -> &[SocketAddr] {

@@ -13,11 +13,15 @@ use fencepost_models::shop::store::Books;
 use super::beliefs::Beliefs;
 use super::bounds::Bounds;
 use super::copies::CopyProcess;
+use super::environment::Environment;
 use super::harness::{Ended, Harness, LATENCY, Progress, RunClock};
+use super::jobs::Jobs;
+use super::load::Load;
 use super::observations::Observations;
 use super::ports::{self, Ports};
 use super::scheduler::{FaultScheduler, Targets};
 use super::search::series::Series;
+use super::servers::running::Servers;
 use super::shop::Shop;
 use super::steps::Steps;
 use super::store::{ShopStore, StoreNode};
@@ -28,7 +32,7 @@ use crate::processes::Process;
 use crate::serve;
 use crate::serve::clock::Clock;
 use crate::serve::sockets::Sockets;
-use crate::world::{Latency, LinkId, Run, World};
+use crate::world::{Latency, LinkId, Role, Run, World};
 
 impl Trials {
     pub(super) fn run_copies(
@@ -42,10 +46,33 @@ impl Trials {
         let protocol = protocol.ok_or(TrialError::NoServers(settings.backend.as_str()))?;
         let scenario = settings.scenario();
         let settled = scenario.opens_after();
-        let clock = match time {
+        let prepared = settings.prepared.get();
+        let mut clock = match time {
             Time::Real => RunClock::Real(Clock::new(settled)),
-            Time::Virtual => RunClock::Virtual(Supervised::new(settings.seed, self.core, settled)?),
+            Time::Virtual => RunClock::Virtual(Supervised::new(
+                settings.seed,
+                self.core,
+                settled,
+                prepared.map(|it| it.age).unwrap_or_default(),
+            )?),
         };
+        let (mut databases, mut load) = (None, None);
+        if let RunClock::Virtual(supervised) = &mut clock {
+            if let Some(prepared) = prepared {
+                let servers = databases.insert(Servers::new(
+                    settings,
+                    Some(&prepared.data),
+                    &self.reaper,
+                    stop,
+                )?);
+                servers.start(supervised)?;
+                if prepared.is_elsewhere {
+                    servers.setup(supervised)?;
+                }
+                supervised.begin();
+            }
+            load = Load::of(settings, supervised)?;
+        }
         let launcher = |name: &str, routes| match &clock {
             RunClock::Real(_) => Process::launcher(&self.reaper),
             RunClock::Virtual(supervised) => supervised.launcher(name, routes),
@@ -65,7 +92,8 @@ impl Trials {
                 None
             }
         };
-        let servers: Vec<NodeId> = (store_node.0 + 1..world.next_node().0).map(NodeId).collect();
+        let mut servers: Vec<NodeId> =
+            (store_node.0 + 1..world.next_node().0).map(NodeId).collect();
 
         let count = usize::from(settings.copies);
         let shop = Shop::open(count)?;
@@ -76,17 +104,20 @@ impl Trials {
             let wiring = wiring.clone();
             world.add_client(&names[usize::from(node.0)], move |_| wiring.copy_node(copy));
         }
+        servers.extend(databases.iter_mut().flat_map(|it| it.join(&mut world)));
+        wiring.beliefs.borrow_mut().infers_jobs = settings.infers_jobs;
         wiring.beliefs.borrow_mut().infers_holds = settings.infers_holds;
         let plan = settings.series.as_ref().filter(|_| time == Time::Virtual);
         let latency = if plan.is_some() { LATENCY } else { Duration::ZERO };
         for copy in &nodes {
-            for other in (0..nodes[0].0).map(NodeId) {
+            for other in servers.iter().copied().chain([store_node]) {
                 for (from, to) in [(*copy, other), (other, *copy)] {
                     world.set_latency(LinkId { from, to }, Latency::Fixed(latency));
                 }
             }
         }
-        world.set_roles(scenario.nodes().into_iter().map(|(_, role)| role).collect());
+        let roles = scenario.nodes().into_iter().map(|(_, role)| role);
+        world.set_roles(roles.chain(settings.servers.iter().map(|_| Role::Other)).collect());
         world.set_wall_clocks(settled, clock.unix_time(Duration::ZERO));
         if let Some(fixed_faults) = &settings.fixed_faults {
             world.inject(fixed_faults.faults.clone());
@@ -96,19 +127,21 @@ impl Trials {
         let mut sockets = Sockets::bind(&listeners, None, stop.try_clone()?)
             .map_err(|(_, error)| TrialError::System(error))?;
         shop.listeners().try_for_each(|listener| sockets.watch(listener))?;
-        let ports = Ports::new(sockets.addresses(), servers.len(), time);
+        let ports = Ports::new(sockets.addresses(), servers.len(), settings.servers.clone(), time);
         let others =
             [store_node].into_iter().chain(nodes.iter().copied()).map(|node| (node, ports::ANY));
         let _book = AddressBook::open(servers.iter().copied().zip(ports.seen_by(0)).chain(others));
 
-        let targets = Targets::of(&settings.backend, &names[usize::from(nodes[0].0)..]);
+        let mut targets = Targets::of(&settings.backend, &names[usize::from(nodes[0].0)..]);
+        targets.servers.extend(settings.servers.iter().map(|it| it.name.clone()));
         let copies = targets.copies.iter().enumerate().map(|(number, name)| {
-            let addresses = ports.seen_by(number);
-            let (with_data, watchers) = addresses.split_at(targets.with_data.len());
-            let variables = protocol.environment(with_data, watchers);
+            let mut variables = Environment::new(settings, &ports.seen_by(number));
             let shop_address = shop.address(number)?;
-            let shop = ("SHOP_URL", format!("http://{}", ports.shop_as_seen(shop_address)));
-            let variables = variables.into_iter().chain([shop]).collect();
+            variables.set("SHOP_URL", format!("http://{}", ports.shop_as_seen(shop_address)));
+            variables.set("FENCEPOST_COPY", number + 1);
+            if load.is_some() {
+                variables.set("PORT", ports::port_of_copy(number as u16));
+            }
             let launcher = launcher(name, ports.routes(number, shop_address));
             Ok(CopyProcess::new(name.clone(), settings.command.clone(), variables, launcher))
         });
@@ -131,6 +164,9 @@ impl Trials {
             store: (store_node, store),
             scheduler: FaultScheduler::new(targets, settings, time),
             real,
+            databases,
+            load,
+            jobs: Jobs::default(),
             observations: Observations::default(),
             progress: Progress::default(),
             stop,
@@ -138,7 +174,7 @@ impl Trials {
             clock,
         };
         let run = world.run_recorded(nodes[0], &mut harness)?;
-        let ended = harness.close(run.history.end())?;
+        let ended = harness.close(&run)?;
         Ok((run, wiring.beliefs.take(), ended))
     }
 }

@@ -41,6 +41,9 @@ impl Seen<'_> {
         if self.settings.infers_holds {
             leave_open([TwoHolders, StaleWrite], "no copy printed `fencepost: acquired`");
         }
+        if self.settings.infers_jobs {
+            leave_open([StuckLock, LongWait], "no copy printed `fencepost: acquired`");
+        }
         // The script of a job queue also runs when there is no job.
         if self.beliefs.expiry() == Expiry::Unknown
             && matches!(self.beliefs.form(), Some(RequestForm::Script(_)))
@@ -105,6 +108,19 @@ impl Seen<'_> {
                 RecordId(record as u32),
                 one.describe(&names[one.copy], self.closed),
             ));
+            verdict.violations.sort_by_key(|it| it.record);
+            verdict.unjudged.retain(|it| it.kind != StuckLock);
+        }
+        if let Some((copy, at, statement)) = &self.observations.stray_release
+            && self.run.faults.iter().all(|it| it.began_at.is_none_or(|began| began > *at))
+        {
+            let record =
+                RecordId(self.run.history.records().partition_point(|it| it.at < *at) as u32);
+            let detail = format!(
+                "{} sent `{statement}` on a connection that never asked for the lock, so it released nothing",
+                names[*copy]
+            );
+            verdict.violations.push(Violation::new(StuckLock, *at, record, detail));
             verdict.violations.sort_by_key(|it| it.record);
             verdict.unjudged.retain(|it| it.kind != StuckLock);
         }

@@ -1,6 +1,7 @@
 //! The settings of a trial.
 
 use std::ffi::OsString;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use fencepost_faults::Action;
@@ -8,7 +9,10 @@ use fencepost_search::fault;
 
 use super::copies::readable;
 use super::fixed_faults::FixedFaults;
+use super::ports::TAKEN;
 use super::search::series::Plan;
+use super::servers::data::Prepared;
+use super::servers::definition::Definition;
 use super::time::Time;
 use super::trouble::Trouble;
 use crate::check::parts::changed;
@@ -60,6 +64,14 @@ pub struct Settings {
     pub(super) series: Option<Plan>,
     /// Whether the program prints no lines, so that its holds follow from its requests.
     pub(super) infers_holds: bool,
+    /// Whether fencepost sees no lock either, so that [`jobs`](super::jobs) take the place of the holds.
+    pub(super) infers_jobs: bool,
+    /// The real servers beside the simulated ones, and their data after the setup. They need virtual time.
+    pub(super) servers: Vec<Definition>,
+    pub(super) prepared: Arc<OnceLock<Prepared>>,
+    /// A shell command that sends requests to the copies. It needs virtual time.
+    #[doc(hidden)]
+    pub load: Option<OsString>,
 }
 
 impl Settings {
@@ -87,6 +99,10 @@ impl Settings {
             fixed_faults: None,
             series: None,
             infers_holds: false,
+            infers_jobs: false,
+            servers: Vec::new(),
+            prepared: Arc::default(),
+            load: None,
         }
     }
 
@@ -124,6 +140,53 @@ impl Settings {
         self.backend = same.ok_or("`--on` names the kind of the servers")?;
         self.deployment = scenario.deployment;
         Ok(())
+    }
+
+    /// Adds the real servers that a value of `--with` names.
+    #[doc(hidden)]
+    pub fn add_servers(&mut self, value: &OsString) -> Result<(), String> {
+        let text = value.to_string_lossy();
+        if text.contains(',') && !text.contains('=') && !std::path::Path::new(value).is_file() {
+            return text.split(',').try_for_each(|one| self.add_servers(&one.trim().into()));
+        }
+        let Some(server) = Definition::read(&text)? else {
+            let first = self.with.replace(value.clone());
+            return first.map_or(Ok(()), |_| Err("accepted is one Redis program".to_owned()));
+        };
+        let Definition { name, port, .. } = &server;
+        if self.scenario().node_names().contains(name)
+            || self.servers.iter().any(|it| it.name == *name)
+        {
+            return Err(format!(
+                "the run has a node `{name}` already: each server needs a name of its own"
+            ));
+        }
+        if TAKEN.contains(port) || self.servers.iter().any(|it| it.port == *port) {
+            return Err(format!(
+                "port {port} of `{name}` is taken: each server needs its own, outside of {TAKEN:?}"
+            ));
+        }
+        self.servers.push(server);
+        Ok(())
+    }
+
+    /// Whether all runs use the same data, so that only one can run at a time.
+    #[doc(hidden)]
+    pub fn shares_data(&self) -> bool {
+        match self.servers.is_empty() {
+            true => self.setup.is_some() || self.verify.is_some(),
+            false => self.prepared.get().is_some_and(|it| it.is_elsewhere),
+        }
+    }
+
+    /// Returns the setting that rules out real time, if there is one.
+    pub(super) fn needs_virtual_time(&self) -> Option<&'static str> {
+        let all = [
+            (self.troubles.contains(&Trouble::Clock), "the fault `clock`"),
+            (!self.servers.is_empty(), "a real server other than Redis"),
+            (self.load.is_some(), "`--load`"),
+        ];
+        all.into_iter().find(|it| it.0).map(|it| it.1)
     }
 
     /// Stops one copy at a fixed time, for the benchmark.

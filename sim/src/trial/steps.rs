@@ -10,6 +10,8 @@ use fencepost_search::{Phase, State};
 
 use super::beliefs::Beliefs;
 use super::copies::readable;
+use super::servers::statement::{Purpose, Statement};
+use super::servers::wire::Chunk;
 use crate::backends::protocol::{ClientProtocol, RequestForm};
 use crate::world::SimTime;
 
@@ -40,6 +42,8 @@ pub struct Request {
     form: Option<RequestForm>,
     pub is_of_shop: bool,
     pub is_ping: bool,
+    /// The server and the statement, if the server is a real one.
+    pub statement: Option<(String, Statement)>,
 }
 
 impl Request {
@@ -50,12 +54,19 @@ impl Request {
             Message::Shop(_) => "POST /order".to_owned(),
             other => readable(&other.name()),
         };
+        let statement = message.get::<Chunk>().and_then(|it| it.request.clone());
         Self {
             name,
             form: protocol.lock_request(message).map(|it| it.form),
             is_of_shop: matches!(message, Message::Shop(_)),
-            is_ping: message.sort() == Sort::Chatter,
+            is_ping: message.sort() == Sort::Chatter
+                || statement.as_ref().is_some_and(|it| it.1.purpose == Purpose::Connection),
+            statement,
         }
+    }
+
+    pub fn purpose(&self) -> Option<Purpose> {
+        Some(self.statement.as_ref()?.1.purpose)
     }
 
     pub fn is_order(&self) -> bool {
@@ -79,6 +90,14 @@ pub struct Step {
     /// For a holder, the time since its grant and since its last request to a server.
     pub held_for: Duration,
     pub silent_for: Duration,
+    /// The number of writes to real servers so far.
+    pub writes: u32,
+}
+
+impl Step {
+    pub fn is(&self, phase: Phase, purpose: Purpose) -> bool {
+        self.kind.phase == phase && self.kind.request.purpose() == Some(purpose)
+    }
 }
 
 #[derive(Clone, Default)]
@@ -94,6 +113,9 @@ struct Latest {
 #[derive(Default)]
 pub struct Steps {
     pub all: Vec<Step>,
+    /// The real server that a copy has last asked for a lock, or else the first that it has used.
+    pub real_server: Option<String>,
+    writes: u32,
     copies: BTreeMap<usize, Latest>,
     /// The place of the last request on each connection.
     requests: BTreeMap<ConnectionId, usize>,
@@ -122,6 +144,10 @@ impl Steps {
         beliefs: &Beliefs,
     ) {
         let is_of_shop = request.is_of_shop;
+        self.writes += u32::from(request.purpose() == Some(Purpose::Write));
+        if request.purpose().is_some_and(|it| it == Purpose::Lock || self.real_server.is_none()) {
+            self.real_server = Some(to.to_owned());
+        }
         self.requests.insert(connection, self.all.len());
         self.add(copy, beliefs.now, Phase::Sent, request, beliefs);
         if !is_of_shop {
@@ -149,7 +175,10 @@ impl Steps {
     /// The last request of a copy has freed the lock.
     pub fn release(&mut self, copy: usize) {
         let is_it = |it: &&mut Step| {
-            it.copy == copy && it.kind.phase == Phase::Sent && !it.kind.request.is_of_shop
+            it.copy == copy
+                && it.kind.phase == Phase::Sent
+                && !it.kind.request.is_of_shop
+                && it.kind.request.statement.is_none()
         };
         if let Some(step) = self.all.iter_mut().rfind(is_it) {
             step.is_release = true;
@@ -170,8 +199,15 @@ impl Steps {
         let follows_timer = is_request && at.saturating_since(latest.answered) > AT_ONCE;
         let is_holding = state == State::Holding;
         let since = |then| if is_holding { at.saturating_since(then) } else { Duration::ZERO };
-        let is_renewal = is_holding && !request.is_of_shop && (follows_timer || request.is_ping);
+        let is_renewal = is_holding
+            && match request.purpose() {
+                None | Some(Purpose::Unknown) => {
+                    !request.is_of_shop && (follows_timer || request.is_ping)
+                }
+                Some(purpose) => purpose == Purpose::Renewal,
+            };
         let is_queued = state == State::Waiting
+            && request.statement.is_none()
             && (phase == Phase::BeforeSending || beliefs.is_taken_from(copy));
         let place = self.all.len();
         self.all.push(Step {
@@ -183,6 +219,7 @@ impl Steps {
             is_release: false,
             own_grants: latest.grants,
             grants,
+            writes: self.writes,
             held_for: since(latest.granted),
             silent_for: since(latest.asked.max(latest.granted)),
         });
@@ -196,7 +233,7 @@ pub fn whereabouts(steps: &[Step], copy: usize, place: usize) -> String {
     let (past, future) = steps.split_at(place.min(steps.len()));
     let words = |step: &Step| match step.kind.phase {
         _ if step.copy != copy || step.kind.request.is_ping => None,
-        Phase::Start => Some("its grant".to_owned()),
+        Phase::Start if step.kind.state != State::Idle => Some("its grant".to_owned()),
         Phase::Sent if step.is_release => Some("its release".to_owned()),
         Phase::Sent => Some(format!("`{}`", step.kind.request.name)),
         _ => None,

@@ -3,20 +3,21 @@
 //! Both run on one thread. The supervisor runs the copies until they all wait, and the world then answers
 //! them at the next half millisecond.
 
-use std::cell::RefCell;
+use std::cell::{RefCell, RefMut};
 use std::collections::BTreeMap;
 use std::os::fd::AsFd as _;
 use std::os::unix::net::UnixStream;
-use std::process::ExitStatus;
+use std::process::{Command, ExitStatus};
 use std::rc::Rc;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use fencepost_supervisor::{Error, ProgramId, Supervisor};
+use fencepost_supervisor::{Error, ProgramId, Supervisor, TcpTimers};
 
 use super::TrialError;
 use super::bounds::is_stopped;
 use super::copies::readable;
+use super::servers::definition::Definition;
 use crate::processes::{Control, Launcher, Process};
 use crate::world::SimTime;
 
@@ -26,7 +27,7 @@ pub const TICK: Duration = Duration::from_micros(500);
 
 /// The wall clocks begin at 2025-01-01. The date is fixed, so that runs repeat. It lies in the past, so that no program
 /// takes the user's files for old and removes them.
-pub const EPOCH: Duration = Duration::from_secs(1_735_689_600);
+const EPOCH: Duration = Duration::from_secs(1_735_689_600);
 
 /// A new process has all descriptors of fencepost for a moment. A socket that another trial closes in that moment would
 /// stay open. So only one trial at a time does anything but let its programs run.
@@ -41,6 +42,9 @@ pub struct Supervised {
     shared: Rc<RefCell<Shared>>,
     /// The simulated time before the first client.
     settled: Duration,
+    /// The supervisor's time at which the copies start, and the wall clock at its time zero.
+    origin: Duration,
+    epoch: Duration,
     turn: Option<MutexGuard<'static, ()>>,
 }
 
@@ -50,13 +54,28 @@ struct Shared {
 }
 
 impl Supervised {
-    pub fn new(seed: u64, core: Option<usize>, settled: Duration) -> Result<Self, TrialError> {
+    /// `age` is the virtual time that the setup has taken.
+    pub fn new(
+        seed: u64,
+        core: Option<usize>,
+        settled: Duration,
+        age: Duration,
+    ) -> Result<Self, TrialError> {
         let turn = Some(take_turn());
         let names = BTreeMap::new();
-        let supervisor = fencepost_supervisor::probe()
-            .and_then(|()| Supervisor::new(seed, EPOCH, core))
+        let mut supervisor = fencepost_supervisor::probe()
+            .and_then(|()| Supervisor::new(seed, EPOCH + age, core))
             .map_err(|error| explained(error, &names))?;
-        Ok(Self { shared: Rc::new(RefCell::new(Shared { supervisor, names })), settled, turn })
+        if core.is_some() {
+            supervisor.keep_ports_private();
+        }
+        Ok(Self {
+            origin: Duration::ZERO,
+            epoch: EPOCH + age,
+            shared: Rc::new(RefCell::new(Shared { supervisor, names })),
+            settled,
+            turn,
+        })
     }
 
     /// Returns the function that starts a program. `ports` has the ports that it sees, each with the real one.
@@ -71,8 +90,35 @@ impl Supervised {
         })
     }
 
+    pub fn start_server(
+        &self,
+        server: &Definition,
+        command: &Command,
+    ) -> Result<Process, TrialError> {
+        let started = Process::with(|output| {
+            let id = self.supervisor().start_server(command, output.as_fd(), server.user())?;
+            self.shared.borrow_mut().names.insert(id, server.name.clone());
+            Ok(Box::new(Program { shared: self.shared.clone(), id }))
+        });
+        started.map_err(|error| TrialError::Start { program: server.name.clone(), error })
+    }
+
+    pub fn supervisor(&self) -> RefMut<'_, Supervisor> {
+        RefMut::map(self.shared.borrow_mut(), |it| &mut it.supervisor)
+    }
+
+    /// The real servers are ready, and the world's time begins.
+    pub fn begin(&mut self) {
+        self.origin = self.shared.borrow().supervisor.now();
+    }
+
+    /// Returns the time since 1970 at which the copies start.
+    pub fn unix_time(&self) -> Duration {
+        self.epoch + self.origin
+    }
+
     pub fn now(&self) -> SimTime {
-        SimTime::after(self.settled + self.shared.borrow().supervisor.now())
+        SimTime::after(self.settled + self.shared.borrow().supervisor.now() - self.origin)
     }
 
     /// Lets the programs run for `most`, or until one has something for the world. It ends at a later tick.
@@ -138,6 +184,14 @@ impl Control for Program {
 
     fn wake(&self) {
         self.shared.borrow_mut().supervisor.notify(Some(self.id));
+    }
+
+    fn terminate(&self) {
+        self.shared.borrow_mut().supervisor.terminate(self.id);
+    }
+
+    fn take_tcp_timers(&self) -> Vec<TcpTimers> {
+        self.shared.borrow_mut().supervisor.take_tcp_timers(self.id)
     }
 
     fn step_clock(&self, nanoseconds: i64) {

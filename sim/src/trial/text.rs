@@ -131,8 +131,10 @@ fn setting(trial: &Trial) -> String {
         scenario.backend.as_ref().map(|it| format!(" on {}", it.as_str())).unwrap_or_default();
     let version = scenario.version().map(|it| format!(" ({})", it.product())).unwrap_or_default();
     let lease = scenario.lock.lease().map(|it| format!(", lease {}", show(it))).unwrap_or_default();
+    let real: String =
+        trial.settings.servers.iter().map(|it| format!(" and {}", it.name)).collect();
     format!(
-        "{copies}{backend}{version}{lease}; seed {}; {} of {} time",
+        "{copies}{backend}{version}{real}{lease}; seed {}; {} of {} time",
         scenario.seed,
         words::seconds(trial.length),
         trial.time

@@ -48,9 +48,7 @@ impl Workers<'_> {
             }
         };
         // Such runs share the user's database, or take the time from each other.
-        let is_alone = self.settings.setup.is_some()
-            || self.settings.verify.is_some()
-            || first.takes_real_time();
+        let is_alone = self.settings.shares_data() || first.takes_real_time();
         let parts: Vec<Result<Vec<_>, TrialError>> = match self.jobs.get().min(count) {
             jobs if is_alone || jobs < 2 => vec![serve(first)],
             jobs => std::thread::scope(|scope| {

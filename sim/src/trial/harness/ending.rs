@@ -27,6 +27,9 @@ const LAST_WORK: Duration = Duration::from_secs(5);
 /// A holder with this many requests to the shop is a leader, whose work has no end.
 const REQUESTS_OF_LEADER: usize = 6;
 
+/// A run waits for its load, unless no copy has got the lock for this time.
+const IDLE_LOAD: Duration = Duration::from_secs(60);
+
 /// The time in which the holders finish their work. Its harm shows only with their writes.
 pub struct Closing {
     reason: End,
@@ -47,9 +50,10 @@ impl Harness<'_> {
     pub(super) fn end(&mut self, world: &mut Live<'_>) -> Option<End> {
         let (now, holders) = (world.now(), self.beliefs.borrow().holders());
         if self.progress.closing.is_none() {
-            let reason = self.reason(world)?;
+            let reason = self.reason(world);
+            let reason = self.with_load(reason, now)?;
             let is_forced = reason == End::Full || reason == End::Limit && self.bounds.is_fixed();
-            if reason == End::AllEnded || is_forced && !self.is_verified {
+            if reason == End::AllEnded && self.load.is_none() || is_forced && !self.is_verified {
                 return Some(reason);
             }
             let until = now + if is_forced { LAST_WORK } else { self.time_to_finish(&holders) };
@@ -70,7 +74,11 @@ impl Harness<'_> {
             holders.contains(copy)
                 && !new.iter().any(|it| it.copy == *copy && it.kind.phase == Phase::Start)
         });
-        if !holders.is_empty() {
+        if !holders.is_empty()
+            || new
+                .iter()
+                .any(|it| it.kind.request.statement.is_some() && self.jobs.has_written(it.copy))
+        {
             closing.last_held = now;
         }
         // The other copies get their answers until then. They might take a long silence for an outage.
@@ -81,6 +89,24 @@ impl Harness<'_> {
         };
         let is_full = world.history().memory() > MOST_MEMORY + MOST_MEMORY / 2;
         (is_finished || is_full || now >= closing.until).then_some(closing.reason)
+    }
+
+    /// A run with a load ends when the load has ended and the faults are over.
+    fn with_load(&self, reason: Option<End>, now: SimTime) -> Option<End> {
+        let Some(load) = &self.load else { return reason };
+        let active = self.series.as_ref().and_then(|it| it.active.as_ref());
+        let is_calm =
+            active.is_none_or(|it| now > it.over + QUIET) && self.scheduler.current().is_none();
+        let is_busy = now < self.progress.last_grant + IDLE_LOAD && now.elapsed() < LONGEST_LEASE;
+        // A service can work on after its answer.
+        let is_quiet = |ended: SimTime| {
+            now > ended + SHORT_WAIT
+                && (now > self.progress.last_grant + SHORT_WAIT || now > ended + IDLE_LOAD)
+        };
+        match load.ended {
+            Some(ended) if is_calm && is_quiet(ended) => Some(End::AllEnded),
+            _ => reason.filter(|it| *it != End::Calm || !is_busy),
+        }
     }
 
     /// Returns how long the run waits for these holders at most.

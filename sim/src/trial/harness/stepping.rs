@@ -13,6 +13,8 @@ use crate::trial::beliefs::Beliefs;
 use crate::trial::copies::CopyProcess;
 use crate::trial::moments::Activity;
 use crate::trial::search::active::View;
+use crate::trial::servers::statement::Purpose;
+use crate::trial::servers::wire::statement;
 use crate::trial::shop::HttpRequest;
 use crate::trial::steps::{Request, Step};
 use crate::world::SimTime;
@@ -98,12 +100,21 @@ impl Harness<'_> {
                     history.name(sent.to),
                     beliefs,
                 );
+                if let Some(statement) = statement(&sent.message) {
+                    self.jobs.sent(copy, sent.connection, statement, record.at);
+                    if statement.purpose > Purpose::Session {
+                        self.progress.statements.push((sent.from, statement.name.clone()));
+                    }
+                }
                 if protocol.releases(&sent.message, &beliefs.lock()) {
                     self.steps.release(copy);
                 }
             }
             (Event::Sent(_), _, Some(copy)) => {
                 self.steps.coming(copy, record.at, sent.connection, beliefs);
+                if self.jobs.answered(sent.connection) && beliefs.infers_jobs {
+                    self.progress.jobs.push(copy);
+                }
                 // A copy that is refused may end before the holder prints its line.
                 let is_refused =
                     beliefs.state(copy) == State::Waiting && beliefs.is_taken_from(copy);

@@ -6,7 +6,7 @@ use super::{Harness, SimTime};
 use crate::serve::clock::{Clock, unix_time};
 use crate::serve::sockets::SocketEvent;
 use crate::trial::End;
-use crate::trial::supervised::{EPOCH, Supervised, TICK};
+use crate::trial::supervised::{Supervised, TICK};
 
 /// The longest time between two polls of the processes.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -31,7 +31,7 @@ impl RunClock {
     pub fn unix_time(&self, age: Duration) -> Duration {
         match self {
             Self::Real(_) => unix_time(),
-            Self::Virtual(_) => EPOCH + age,
+            Self::Virtual(supervised) => supervised.unix_time() + age,
         }
     }
 }
@@ -78,7 +78,10 @@ impl Harness<'_> {
             if let SocketEvent::Accepted(id, address, listener) = event {
                 let (copy, server) = self.ports.of(listener);
                 self.observations.note_activity(copy, self.progress.polled);
-                let codec = self.ports.translated(copy, gateway.protocol.codec());
+                let codec = self
+                    .ports
+                    .wire(server)
+                    .unwrap_or_else(|| self.ports.translated(copy, gateway.protocol.codec()));
                 gateway.accept(id, address, [self.nodes[copy], self.servers[server]], codec);
             }
         }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use fencepost_faults::{Action, Fault, Start};
 use fencepost_product::{Act, Need, Row, Then};
 use fencepost_search::table::{CUT, EVERYDAY, PAUSE, SERVER_AHEAD};
-use fencepost_search::{INSTANT, Phase, Placed, Scene, State, Sum, fault};
+use fencepost_search::{INSTANT, Phase, Placed, Scene, State, Sum, fault, is_of_clock};
 
 use super::attempt::{Attempt, Until};
 use super::habits::Habits;
@@ -17,6 +17,7 @@ use crate::trial::clocks::OPEN;
 use crate::trial::injection::COPY_RESTARTS_AFTER;
 use crate::trial::moments::Activity;
 use crate::trial::scheduler::{LONGEST_LAG, ORDER};
+use crate::trial::servers::statement::Purpose;
 use crate::trial::steps::Step;
 use crate::trial::supervised::TICK;
 use crate::world::history::{Event, FaultId, MessageId};
@@ -33,6 +34,9 @@ const MOST_GRANTS: u32 = 12;
 /// at this interval.
 const MANY_ORDERS: u32 = 8;
 const SLOW_SHOP: Duration = Duration::from_millis(50);
+
+/// A load goes on slowly after so many requests during a fault.
+const ENOUGH_REQUESTS: usize = 3;
 
 /// A copy that fails at each start is not started for ever.
 const MOST_RESTARTS_EACH: usize = 3;
@@ -119,6 +123,12 @@ pub struct Active<'a> {
     served: BTreeSet<usize>,
     last_change: SimTime,
     restarts: usize,
+    /// See [`Writes`](super::writes::Writes): how many are left, when the last one was sent, and the rivals that have sent one.
+    writes_left: usize,
+    last_write: SimTime,
+    writers: BTreeSet<usize>,
+    /// The copies that have read from a real server during the attempt.
+    readers: BTreeSet<usize>,
 }
 
 impl<'a> Active<'a> {
@@ -145,7 +155,14 @@ impl<'a> Active<'a> {
             successors: BTreeSet::new(),
             unprotected_before: habits.unprotected(view.beliefs),
             is_outdated: false,
-            has_rival: false,
+            // A rival may wait inside a real server.
+            has_rival: view.running.iter().filter(|it| **it != step.copy).any(|copy| {
+                let last =
+                    view.steps.iter().rfind(|it| it.copy == *copy && !it.kind.request.is_ping);
+                last.is_some_and(|it| {
+                    it.kind.phase == Phase::Sent && it.kind.request.statement.is_some()
+                })
+            }),
             has_rival_held: false,
             orders: 0,
             grants: 0,
@@ -153,6 +170,10 @@ impl<'a> Active<'a> {
             served: BTreeSet::new(),
             last_change: begins,
             restarts: 0,
+            writes_left: habits.writes.as_ref().map_or(0, |it| it.left_after(view.steps)),
+            last_write: begins,
+            writers: BTreeSet::new(),
+            readers: BTreeSet::new(),
         };
         match active.first_faults(step, view, world) {
             Some(placed) => {
@@ -177,12 +198,25 @@ impl<'a> Active<'a> {
         view: &View<'_>,
         world: &Live<'_>,
     ) -> Option<Placed> {
-        let (facts, client) = (&self.habits.facts, &view.copies[step.copy]);
+        // The clock of the lock's server ends a lease, wherever the copy writes.
+        let real = self
+            .habits
+            .facts_of_real(step)
+            .filter(|_| !is_of_clock(row.act) || self.habits.home.is_none());
+        if real.is_some() && row.needs.iter().any(|it| !matches!(it, Need::Lease | Need::Renewal)) {
+            return None;
+        }
+        let own = real.as_ref().and_then(|it| it.servers.first().cloned());
+        let (facts, client) =
+            (real.as_ref().unwrap_or(&self.habits.facts), &view.copies[step.copy]);
         let rivals = &view.copies.iter().filter(|it| *it != client).cloned().collect();
         let home = view.beliefs.home().map(|node| world.history().name(node).to_owned());
-        let master =
-            &home.or_else(|| self.habits.home.clone()).or_else(|| facts.shard.first().cloned());
-        let moment = &self.attempt.moment.for_search(step.server.clone());
+        let master = &own
+            .clone()
+            .or(home)
+            .or_else(|| self.habits.home.clone())
+            .or_else(|| facts.shard.first().cloned());
+        let moment = &self.attempt.moment.for_search(own.or_else(|| step.server.clone()));
         let scene = Scene { facts, moment, client, rivals, master, grants: &[] };
         scene.place(Placed { begins: at, over: at, ..Placed::default() }, row, size)
     }
@@ -252,13 +286,14 @@ impl<'a> Active<'a> {
         };
         let is_write = match self.habits.uses_shop {
             true => step.kind.phase == Phase::BeforeSending && step.kind.request.is_order(),
+            false if self.habits.writes.is_some() => step.is(Phase::BeforeSending, Purpose::Write),
             false => step.kind.state == State::Holding,
         };
         if self.made.was_slow || self.attempt.slow == Sum::default() || !is_own || !is_write {
             return false;
         }
         let mut at = Duration::ZERO;
-        if !self.habits.uses_shop {
+        if !self.habits.uses_shop && self.habits.writes.is_none() {
             // fencepost does not see the user's database, so only a pause can make a write late.
             (at, pause, late) = (
                 self.habits.writes_after.saturating_sub(step.held_for),
@@ -280,7 +315,7 @@ impl<'a> Active<'a> {
         if !late.is_zero() {
             let action = Action::HoldMessage {
                 from: view.copies[step.copy].clone(),
-                to: "store".to_owned(),
+                to: step.kind.request.statement.as_ref().map_or("store", |it| &it.0).to_owned(),
                 message: None,
             };
             let mut placed = Placed { over: at + pause + late, ..Placed::default() };
@@ -305,6 +340,15 @@ impl<'a> Active<'a> {
         let is_busy = self.orders > MANY_ORDERS
             && (self.habits.hold < SLOW_SHOP || self.habits.facts.is_role);
         if is_busy { SLOW_SHOP.min(self.habits.expiry.enough() / 20) } else { Duration::ZERO }
+    }
+
+    /// Whether more requests of the load would show nothing new before the fault is over. `steps` counts those of the run.
+    pub fn has_enough_load(&self, steps: usize, now: SimTime) -> bool {
+        (now < self.over || self.grants == 0)
+            && !self.attempt.moment.is_before_last_write()
+            && (self.attempt.kills_copy()
+                || self.attempt.hits_servers()
+                || steps > self.made.step + ENOUGH_REQUESTS * self.habits.steps_of_grant)
     }
 
     /// A copy has ended with an error. Returns when it starts again, as it would under systemd.
@@ -363,6 +407,9 @@ impl<'a> Active<'a> {
             .any(|later| self.relies_on_old_answer(&view.steps[..view.steps.len() - later]));
         let mut has_changed = steps.iter().any(|step| self.slow_down(step, view, world));
         let mut has_rival_worked = now >= self.begins + self.made.size;
+        for step in steps {
+            has_rival_worked |= self.follow_statement(step);
+        }
         for one in activity {
             has_rival_worked |= self.follow(*one, view, now);
         }
@@ -381,13 +428,33 @@ impl<'a> Active<'a> {
         let patience = self.habits.facts.stuck_after + recovery + 2 * (self.habits.hold + EVERYDAY);
         let is_unprotected = self.habits.unprotected(view.beliefs) > self.unprotected_before;
         self.made.luck = self.luck(is_unprotected);
-        if is_settled || now > self.over.max(self.last_change) + patience {
+        let last_change =
+            if self.habits.writes.is_some() { self.last_write } else { self.last_change };
+        if is_settled || now > self.over.max(last_change) + patience {
+            self.made.has_finished =
+                !is_settled && self.habits.writes.is_some() && self.writes_left == 0;
             (self.is_done, self.made.is_settled) = (true, is_settled);
         }
         if !self.made.has_later_grant && !view.beliefs.is_held() {
             self.made.blocked = now.saturating_since(self.last_change);
         }
         has_changed
+    }
+
+    /// Returns whether this step with a real server ends the first fault.
+    fn follow_statement(&mut self, step: &Step) -> bool {
+        let Some(writes) = &self.habits.writes else { return false };
+        if writes.is_progress(step) {
+            (self.last_write, self.writes_left) = (step.at, self.writes_left.saturating_sub(1));
+            self.writers.insert(step.copy);
+        }
+        if step.is(Phase::Coming, Purpose::Read) || step.is(Phase::Coming, Purpose::Lock) {
+            self.readers.insert(step.copy);
+        }
+        self.attempt.until == Until::RivalWorks
+            && step.copy != self.copy
+            && self.readers.contains(&step.copy)
+            && step.is(Phase::BeforeSending, Purpose::Write)
     }
 
     /// Returns whether this is the event that ends the first fault.
@@ -419,6 +486,10 @@ impl<'a> Active<'a> {
             self.last_change = now;
         }
         match (self.attempt.until, activity) {
+            (_, Activity::Left(copy)) if self.habits.writes.is_some() => {
+                copy != self.copy && self.writers.contains(&copy)
+            }
+            _ if self.habits.writes.is_some() => false,
             (Until::RivalWorks, Activity::Acquired(copy)) if !self.habits.uses_shop => {
                 self.successors.contains(&copy)
             }
@@ -440,6 +511,9 @@ impl<'a> Active<'a> {
 
     fn is_settled(&self, view: &View<'_>, now: SimTime) -> bool {
         let has_gone_on = self.clean_grants >= CLEAN_GRANTS || self.grants >= MOST_GRANTS;
+        if self.habits.writes.is_some() && self.last_write <= self.over {
+            return false;
+        }
         if !self.habits.facts.is_role {
             // A queue serves each copy in turn. One that it has left out still repeats a request, and the next
             // fault would use up its retries.
@@ -473,15 +547,28 @@ impl<'a> Active<'a> {
         } else if self.is_outdated {
             Some(Luck::Outdated)
         } else {
-            let is_alone = self.habits.has_rare_rivals() && !self.has_rival;
-            let is_untaken = self.habits.is_outside_hold(moment) && !self.has_rival_held;
+            let is_alone = (self.habits.has_rare_rivals() || self.habits.writes.is_some())
+                && !self.has_rival
+                && !self.is_after_work();
+            let is_untaken = self.habits.is_outside_hold(moment)
+                && !self.has_rival_held
+                && !self.is_after_work();
             (row.act == Act::Pause && (is_alone || is_untaken)).then_some(Luck::Unrivalled)
         }
     }
 
+    /// Whether no rival can come because the program is at the end of its work.
+    fn is_after_work(&self) -> bool {
+        self.attempt.moment.is_before_last_write()
+    }
+
     /// The run has ended before the attempt. Copies that have done all their work have got over the fault.
     pub fn break_off(self, have_all_ended: bool, now: SimTime) -> Made {
-        let has_finished = have_all_ended && now >= self.over && self.made.has_later_grant;
+        let has_gone_on = match self.habits.writes {
+            Some(_) => self.writes_left == 0 || self.last_write >= self.over,
+            None => self.made.has_later_grant,
+        };
+        let has_finished = have_all_ended && now >= self.over && has_gone_on;
         Made { has_finished, ..self.made }
     }
 }

@@ -9,6 +9,7 @@ use fencepost_search::{Limits, Sum};
 use super::attempt::Attempt;
 use super::habits::Habits;
 use super::sizes::everywhere;
+use crate::trial::servers::statement::Purpose;
 
 /// A fault of a copy meets every moment. An outage takes long and has many rows and sizes. Each of them meets the central
 /// moments, and they take turns at the others.
@@ -65,7 +66,16 @@ pub fn sums(limits: &Limits, most: Duration, habits: &Habits) -> Vec<Attempt> {
     let paused =
         paused.map(|it| Attempt { cut, slow: Sum { pause: Duration::ZERO, ..slow }, ..it });
     let cut_off = everywhere(&[CUT], cut, habits).into_iter().filter(|_| !cut.is_zero());
-    paused.chain(cut_off.map(|it| Attempt { slow, ..it })).collect()
+    // Delays add up to the same at any statement.
+    let is_new = |it: &Attempt| {
+        it.moment
+            .kind
+            .request
+            .purpose()
+            .is_none_or(|it| matches!(it, Purpose::Lock | Purpose::Renewal | Purpose::Unknown))
+            || it.moment.is_before_write()
+    };
+    paused.chain(cut_off.map(|it| Attempt { slow, ..it })).filter(is_new).collect()
 }
 
 /// Returns the attempts of a case again, with a holder that is as slow as the limits allow. A lock that is lost does harm

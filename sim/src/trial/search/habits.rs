@@ -7,12 +7,14 @@ use fencepost_product::{Act, Need, Row, Target};
 use fencepost_search::table::EVERYDAY;
 use fencepost_search::{self as search, Facts, Phase, State};
 
+use super::writes::Writes;
 use crate::check::parts::facts;
 use crate::judge::{self, HoldEnd};
 use crate::trial::Trial;
 use crate::trial::beliefs::Beliefs;
 use crate::trial::bounds::{Expiry, LONGEST_LEASE};
 use crate::trial::moments::POINTS;
+use crate::trial::servers::statement::Purpose;
 use crate::trial::steps::{Kind, Request, Step};
 use crate::trial::supervised::{TICK, at_tick};
 
@@ -37,6 +39,7 @@ pub struct Moment {
     pub is_after_release: bool,
     /// The least values that a step must have.
     grants: u32,
+    writes: u32,
     held_for: Duration,
     silent_for: Duration,
     /// The fault begins this long after the step. Only that can hit the work on a database of the user.
@@ -47,6 +50,7 @@ impl Moment {
     pub fn is_at(&self, step: &Step) -> bool {
         step.kind == self.kind
             && step.grants >= self.grants
+            && step.writes >= self.writes
             && step.held_for >= self.held_for
             && step.silent_for >= self.silent_for
     }
@@ -61,9 +65,50 @@ impl Moment {
     pub fn is_before_write(&self) -> bool {
         self.kind.request.is_order() && self.kind.phase == Phase::BeforeSending
             || !self.delay.is_zero()
+            || self.kind.phase == Phase::BeforeSending && self.changes_data()
+    }
+
+    fn changes_data(&self) -> bool {
+        matches!(self.kind.request.purpose(), Some(Purpose::Write | Purpose::Commit))
+    }
+
+    pub fn is_unlocked_statement(&self) -> bool {
+        self.kind.request.statement.is_some() && self.kind.state != State::Holding
+    }
+
+    /// See [`Writes::last_reads`].
+    pub const fn is_before_last_write(&self) -> bool {
+        self.writes > 0
+    }
+
+    /// A program has many statements, so each meets only the faults that its neighbours cannot stand for.
+    fn statement_matters_to(&self, row: &Row, purpose: Purpose) -> bool {
+        let phase = self.kind.phase;
+        match row.act {
+            _ if self.is_before_last_write() => row.act == Act::Pause,
+            _ if row.target == Target::Waiter || search::is_of_clock(row.act) => false,
+            Act::Pause => {
+                phase == Phase::BeforeSending || phase == Phase::Coming && purpose == Purpose::Lock
+            }
+            _ if purpose == Purpose::Session => false,
+            Act::LateWrite => phase == Phase::BeforeSending && self.changes_data(),
+            Act::Kill | Act::PowerLoss if row.target == Target::Client => {
+                phase == Phase::Coming && purpose != Purpose::Read
+            }
+            // A read does nothing, so it is the same whether it is lost or its answer.
+            _ => phase == Phase::Coming || phase == Phase::Sent && purpose != Purpose::Read,
+        }
     }
 
     pub fn matters_to(&self, row: &Row, habits: &Habits) -> bool {
+        if let Some(purpose) = self
+            .kind
+            .request
+            .purpose()
+            .filter(|it| !matches!(it, Purpose::Unknown | Purpose::Renewal))
+        {
+            return self.statement_matters_to(row, purpose);
+        }
         let stops_copy = row.target == Target::Client && matches!(row.act, Act::Pause | Act::Kill);
         match self.kind.phase {
             // No copy has read its clock before it starts.
@@ -77,8 +122,14 @@ impl Moment {
             }
             // All links of a copy have the same latency, so its end cannot overtake its request.
             Phase::Sent if stops_copy => false,
+            // A job begins with an answer, which is a moment itself.
+            Phase::Start if self.kind.state == State::Idle => {
+                search::is_of_clock(row.act) || row.target != Target::Client
+            }
             Phase::Start if self.delay.is_zero() => {
-                !habits.uses_shop && row.act != Act::LateWrite || row.target != Target::Client
+                search::is_of_clock(row.act) && !habits.real_servers.is_empty()
+                    || !habits.uses_shop && row.act != Act::LateWrite
+                    || row.target != Target::Client
             }
             Phase::Start => {
                 stops_copy || search::is_of_clock(row.act) && self.delay == habits.writes_after
@@ -132,6 +183,10 @@ pub struct Habits {
     pub length: Duration,
     pub grants: u32,
     pub uses_shop: bool,
+    pub real_servers: Vec<String>,
+    /// `None` unless the data is on a real server whose protocol fencepost reads.
+    pub writes: Option<Writes>,
+    pub steps_of_grant: usize,
     are_grants_seen: bool,
 }
 
@@ -140,7 +195,9 @@ impl Habits {
         let (steps, holds) = (&calm.steps, judge::holds(&calm.outcome.run.history));
         let orders =
             || steps.iter().filter(|it| it.kind.phase == Phase::Sent && it.kind.request.is_order());
-        let is_role = holds.iter().all(|it| it.ended_by == HoldEnd::Open)
+        let writes = Writes::of(steps).filter(|_| !calm.has_used_shop);
+        let is_role = !calm.settings.infers_jobs
+            && holds.iter().all(|it| it.ended_by == HoldEnd::Open)
             || orders().count() >= ORDERS_OF_LEADER && orders().all(|it| it.grants == 1);
         let mut lengths: Vec<Duration> =
             holds.iter().map(|it| it.until.saturating_since(it.from)).collect();
@@ -152,13 +209,26 @@ impl Habits {
         let own: Vec<&Step> = steps
             .iter()
             .filter(|it| !is_role || it.grants <= 1 && it.kind.state != State::Idle)
+            .filter(|it| it.kind.request.purpose() != Some(Purpose::Connection))
             .collect();
-        let mut moments = first_and_last(&recurring(&own), is_role);
+        let mut moments = first_and_last(&recurring(&own, writes.as_ref()), is_role);
+        if let Some(writes) = &writes {
+            if writes.grants <= 2 * WARM + u32::from(calm.settings.copies) {
+                moments.iter_mut().for_each(|it| it.grants = 0);
+            }
+            for read in &writes.last_reads {
+                let first = moments.iter().find(|it| it.kind == read.kind).cloned();
+                moments.extend(first.map(|it| Moment { writes: read.writes, ..it }));
+            }
+        }
+        let is_data_unseen = writes.is_none()
+            || calm.settings.shares_data()
+            || steps.iter().any(|it| it.is(Phase::Sent, Purpose::Unknown));
         if let Some(grant) = moments
             .iter()
             .find(|it| it.kind.phase == Phase::Start)
             .cloned()
-            .filter(|_| !calm.has_used_shop)
+            .filter(|_| !calm.has_used_shop && is_data_unseen)
         {
             let points = POINTS.map(|tenths| at_tick(usual * tenths / 10).min(writes_after));
             let delays: BTreeSet<Duration> =
@@ -187,7 +257,33 @@ impl Habits {
             length: calm.length,
             grants: steps.last().map_or(0, |it| it.grants),
             uses_shop: calm.has_used_shop,
+            real_servers: calm.settings.servers.iter().map(|it| it.name.clone()).collect(),
+            writes,
+            steps_of_grant: steps.len() / steps.last().map_or(1, |it| it.grants.max(1) as usize),
         }
+    }
+
+    /// Returns the facts for a fault at a step with a real server. That fault hits no other server.
+    pub fn facts_of_real(&self, step: &Step) -> Option<Facts> {
+        let name = match &step.kind.request.statement {
+            Some((server, _)) => server,
+            None if step.kind.request.is_of_shop
+                || matches!(step.kind.phase, Phase::Start | Phase::Done) =>
+            {
+                step.server
+                    .as_ref()
+                    .filter(|it| self.home.is_none() && self.real_servers.contains(it))?
+            }
+            None => return None,
+        };
+        let servers = vec![name.clone()];
+        Some(Facts {
+            shard: servers.clone(),
+            servers,
+            watchers: Vec::new(),
+            failover_target: None,
+            ..self.facts.clone()
+        })
     }
 
     /// Whether a rival may sleep through a whole everyday fault.
@@ -225,7 +321,7 @@ impl Habits {
 
 /// Leaves out the requests with which a copy only connects, loads its scripts or ends. Each fault at them would need a
 /// new process. Nothing is left out if each copy takes the lock once.
-fn recurring<'s>(steps: &[&'s Step]) -> Vec<&'s Step> {
+fn recurring<'s>(steps: &[&'s Step], writes: Option<&Writes>) -> Vec<&'s Step> {
     let mut first: BTreeMap<(usize, &Request), u32> = BTreeMap::new();
     let mut kept: BTreeSet<&Request> = BTreeSet::new();
     for Step { copy, kind, own_grants, .. } in steps {
@@ -234,6 +330,11 @@ fn recurring<'s>(steps: &[&'s Step]) -> Vec<&'s Step> {
             || kind.is_queued && *own_grants > 0
             || kind.is_renewal
             || kind.request.is_of_shop
+            || kind
+                .request
+                .purpose()
+                .zip(writes)
+                .is_some_and(|(it, writes)| it > Purpose::Read || !writes.is_repeated)
         {
             kept.insert(&kind.request);
         }
@@ -273,6 +374,7 @@ fn first_and_last(steps: &[&Step], is_role: bool) -> Vec<Moment> {
                 follows_timer,
                 is_after_release,
                 grants: 0,
+                writes: 0,
                 held_for,
                 silent_for,
                 delay: zero,

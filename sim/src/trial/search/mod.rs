@@ -4,6 +4,7 @@
 //!
 //! ```text
 //! habits    the moments and times of a run without faults
+//! writes    its writes to real servers
 //! attempt   one fault at one moment
 //! sizes     the attempts of a margin          cases     those of a case, and of the sum of the limits
 //! runs      runs them, and assigns each violation to its attempt
@@ -25,11 +26,12 @@ mod runs;
 pub(super) mod series;
 mod sizes;
 mod verdict;
+mod writes;
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use fencepost_product::{Group, Row};
+use fencepost_product::{Act, Group, Row};
 use fencepost_search::Limits;
 use fencepost_search::table::{self, ALL_LIMITS, EVERYDAY, NO_FAULT, PAUSE};
 
@@ -141,10 +143,10 @@ impl<'s> Search<'s> {
                     sizes::everywhere(rows, limit.min(EVERYDAY), &self.habits)
                 }
             };
-        let (pauses, others) = by_name
-            .iter()
-            .flat_map(attempts)
-            .partition(|it| it.row == PAUSE && self.habits.is_outside_hold(&it.moment));
+        let (pauses, others) = by_name.iter().flat_map(attempts).partition(|it| {
+            it.row == PAUSE
+                && (self.habits.is_outside_hold(&it.moment) || it.moment.is_unlocked_statement())
+        });
         let mut runs = self.runs(Group::Everyday.as_str());
         runs.make(pauses)?;
         runs.make(others)?;
@@ -316,6 +318,13 @@ impl<'s> Search<'s> {
         if self.calm.misuses.is_empty() && !self.is_whole {
             all.extend(self.parts.iter().flat_map(|it| &it.misuses).next().cloned());
         }
+        if !self.habits.real_servers.is_empty()
+            && self
+                .within()
+                .any(|it| it.attempt.hits_servers() && it.attempt.row.act == Act::PowerLoss)
+        {
+            all.push("A real server keeps all that it wrote, also after a power loss. `fencepost check` has the loss of its last writes.".to_owned());
+        }
         if !self.calm.is_data_judged() {
             all.push("Nothing judged the data. Sell the stock at `SHOP_URL`, or check your own database with `--setup` and `--verify`.".to_owned());
         }
@@ -344,7 +353,7 @@ fn obstacle(calm: &Trial, habits: &Habits) -> Option<Doubt> {
     let real = (calm.time == Time::Real).then(|| {
         doubt(
             "The faults at the program's messages need virtual time.",
-            "Keep the data in the shop or in SQLite under test, or name faults with `--faults`.",
+            "Run the database inside the run, as with `--with postgres`, or name faults with `--faults`.",
         )
     });
     let has_ended = calm.end == End::AllEnded && calm.steps.last().is_some_and(|it| it.grants < 2);
@@ -354,7 +363,13 @@ fn obstacle(calm: &Trial, habits: &Habits) -> Option<Doubt> {
             "Run the job in a loop under test.",
         )
     });
-    calm.doubts.first().cloned().or(real).or(once.filter(|_| !habits.facts.is_role))
+    let unread = (calm.settings.infers_jobs && habits.writes.is_none()).then(|| {
+        doubt(
+            "fencepost saw neither a lock nor a write. It reads SQL and HTTP/1 without TLS.",
+            "Print `fencepost: acquired` and `fencepost: released`, and let `--setup` leave work to do.",
+        )
+    });
+    calm.doubts.first().cloned().or(real).or(unread).or(once.filter(|_| !habits.facts.is_role))
 }
 
 /// Returns a fault and its result, as the two halves of a sentence.

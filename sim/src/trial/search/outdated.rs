@@ -57,6 +57,7 @@ mod tests {
             is_release: false,
             own_grants: 0,
             grants: 0,
+            writes: 0,
             held_for: Duration::ZERO,
             silent_for: Duration::ZERO,
         }

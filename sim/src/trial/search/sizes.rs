@@ -82,15 +82,20 @@ pub fn reach(row: &Row, habits: &Habits) -> Duration {
 /// Returns the attempts that last until a rival has the lock. They find a margin in one step.
 pub fn until_rival(row: &Row, most: Duration, habits: &Habits) -> Vec<Attempt> {
     let is_likely = |it: &Moment| {
-        let is_look =
-            !habits.uses_shop && it.kind.phase == Phase::Coming && it.kind.state == State::Holding;
+        let is_look = !habits.uses_shop
+            && habits.writes.is_none()
+            && it.kind.phase == Phase::Coming
+            && it.kind.state == State::Holding;
         it.is_before_write()
             || is_look
             || it.kind.is_renewal && it.kind.phase == Phase::BeforeSending
     };
     let all = everywhere(&[*row], most, habits).into_iter();
-    let all =
-        all.filter(|it| matches!(row.act, Act::Pause | Act::LateWrite) && is_likely(&it.moment));
+    let all = all.filter(|it| {
+        (row.act == Act::Pause
+            || row.act == Act::LateWrite && it.moment.kind.request.statement.is_none())
+            && is_likely(&it.moment)
+    });
     all.flat_map(|it| {
         [Until::RivalWorks, Until::RivalIsDone].map(|until| Attempt { until, ..it.clone() })
     })
@@ -101,7 +106,7 @@ pub fn everywhere(rows: &[Row], size: Duration, habits: &Habits) -> Vec<Attempt>
     let mut all = Vec::new();
     for row in rows {
         // fencepost does not see the user's database, so only a pause can make a write late.
-        let is_unseen = row.act == Act::LateWrite && !habits.uses_shop;
+        let is_unseen = row.act == Act::LateWrite && !habits.uses_shop && habits.writes.is_none();
         let row = &if is_unseen { Row { act: Act::Pause, ..*row } } else { *row };
         let moments = habits.moments_of(row).filter(|it| {
             !is_unseen

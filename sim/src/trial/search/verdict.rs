@@ -163,10 +163,14 @@ impl Search<'_> {
             let settings = Settings {
                 troubles: troubles.to_vec(),
                 infers_holds: self.calm.settings.infers_holds,
+                infers_jobs: self.calm.settings.infers_jobs,
                 ..(*settings).clone()
             };
             self.trials.run_with(&settings, stop, &mut |status| on_progress(status))
         };
+        if is_plain && self.habits.writes.is_some() && self.obstacle.is_none() {
+            return self.long_pauses();
+        }
         let all = run(&settings.troubles)?;
         if !is_plain || all.time == Time::Real || self.is_decided(Group::Everyday) {
             return Ok(all);
@@ -199,6 +203,20 @@ impl Search<'_> {
             }
         }
         Ok(all)
+    }
+
+    /// Stops a copy before each write to a real server, until a rival has worked.
+    fn long_pauses(&self) -> Result<Trial, TrialError> {
+        let most = match self.habits.expiry {
+            Expiry::Unknown => LONGEST_LEASE,
+            _ => sizes::reach(&PAUSE, &self.habits),
+        };
+        let mut runs = self.runs(PAUSE.name);
+        runs.make(sizes::until_rival(&PAUSE, most, &self.habits))?;
+        let doubts = runs.part.tried.iter().find_map(|it| it.doubt.clone()).into_iter().collect();
+        Ok(self
+            .shrink(runs.part.tried.iter().collect())?
+            .unwrap_or_else(|| Trial { doubts, ..self.calm.clone() }))
     }
 
     /// Returns a run with the worst of these results, and with as little of a fault as that needs.

@@ -158,6 +158,7 @@ fn unit_of_note(note: &Note) -> Option<Unit> {
         Note::Freed { cause: Freed::Expired, .. } => (14, "lease run out", "leases run out"),
         Note::Freed { cause: Freed::Evicted, .. } => (19, "lock evicted", "locks evicted"),
         Note::SessionEnded { .. } => (14, "session ended", "sessions ended"),
+        Note::Event { event: "sends", .. } => (27, "statement", "statements"),
         Note::Event { event: "prints", .. } => (27, "line of the program", "lines of the program"),
         Note::Event { event: "ends", .. } => (27, "end of a copy", "ends of copies"),
         Note::Event { .. } => (27, "event of a server", "events of servers"),

@@ -7,7 +7,7 @@ use fencepost_faults::{Fault, Start};
 use super::{Live, is_pending};
 use crate::history::{Event, FaultId, History};
 use crate::injector::{Injector, UnknownNode};
-use crate::network::LinkId;
+use crate::network::{Keepalive, LinkId};
 use crate::running::Running;
 
 impl Live<'_> {
@@ -55,6 +55,13 @@ impl Live<'_> {
     #[doc(hidden)]
     pub fn end_fault(&mut self, fault: FaultId) {
         self.running.end_fault(fault);
+    }
+
+    /// Sets the keepalives and the user time-out of one end of a connection.
+    #[doc(hidden)]
+    pub fn set_keepalive(&mut self, connection: ConnectionId, node: NodeId, times: Keepalive) {
+        let Running { network, kernel, .. } = &mut *self.running;
+        network.set_keepalive_of(kernel, connection, node, times);
     }
 
     /// Gives a node another name. Faults that are added later can use it.

@@ -55,12 +55,14 @@ struct Watch {
     times: Keepalive,
     heard: SimTime,
     unanswered: u8,
+    /// The time of its timer. New times leave the old timer in the queue.
+    due: SimTime,
 }
 
 impl Keepalives {
     #[inline]
     pub fn are_used(&self) -> bool {
-        !self.listeners.is_empty()
+        !self.listeners.is_empty() || !self.ends.is_empty()
     }
 
     /// Returns how long one end lets its data wait for an acknowledgement, if it has such a limit.
@@ -78,9 +80,21 @@ impl Keepalives {
     ) {
         let Some(times) = self.listeners.get(&listener) else { return };
         for (node, times) in [(listener, *times), (opener, Keepalive::default())] {
-            self.ends.insert((connection, node), Watch { times, heard: kernel.now, unanswered: 0 });
-            kernel.queue.push(kernel.now + times.idle, Upcoming::Keepalive { connection, node });
+            self.watch(kernel, connection, node, times);
         }
+    }
+
+    fn watch(
+        &mut self,
+        kernel: &mut Kernel,
+        connection: ConnectionId,
+        node: NodeId,
+        times: Keepalive,
+    ) {
+        let due = kernel.now + times.idle;
+        self.ends
+            .insert((connection, node), Watch { times, heard: kernel.now, unanswered: 0, due });
+        kernel.queue.push(due, Upcoming::Keepalive { connection, node });
     }
 
     /// One end has got a segment, and the other end its acknowledgement.
@@ -100,6 +114,17 @@ impl Network {
         self.keepalives.listeners.insert(listener, times);
     }
 
+    /// Sets the times of one end of an open connection.
+    pub fn set_keepalive_of(
+        &mut self,
+        kernel: &mut Kernel,
+        connection: ConnectionId,
+        node: NodeId,
+        times: Keepalive,
+    ) {
+        self.keepalives.watch(kernel, connection, node, times);
+    }
+
     /// The keepalive timer of one end fires.
     pub(super) fn probe(
         &mut self,
@@ -107,6 +132,7 @@ impl Network {
         connection: ConnectionId,
         node: NodeId,
     ) -> Option<(NodeId, Handover)> {
+        self.keepalives.ends.get(&(connection, node)).filter(|it| it.due <= kernel.now)?;
         let mut watch = self.keepalives.ends.remove(&(connection, node))?;
         let one = self.connections.get_mut(connection).filter(|it| it.end_of(node) == End::Open)?;
         let (peer, direction) = (one.peer_of(node), one.direction_from(node));
@@ -136,7 +162,7 @@ impl Network {
             (watch.heard, watch.unanswered) = (now, 0);
             now + idle.max(interval)
         };
-        self.keepalives.ends.insert((connection, node), watch);
+        self.keepalives.ends.insert((connection, node), Watch { due: next, ..watch });
         kernel.queue.push(next, Upcoming::Keepalive { connection, node });
         None
     }

@@ -1,0 +1,64 @@
+//! The variables in which the user's programs find the servers of a run.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::process::Command;
+
+use super::{Settings, ports};
+use crate::serve::protocols;
+
+/// The changes to the environment of fencepost. `None` removes a variable.
+pub struct Environment(BTreeMap<String, Option<String>>);
+
+impl Environment {
+    /// `simulated` has the addresses of the simulated servers, with the Sentinels last.
+    pub fn new(settings: &Settings, simulated: &[SocketAddr]) -> Self {
+        // These may have the addresses of the user's real servers.
+        let known = protocols().flat_map(|it| it.variables()).map(|it| (*it).to_owned());
+        let unset = known.chain(settings.servers.iter().flat_map(|it| it.unset.clone()));
+        let mut all = Self(unset.map(|name| (name, None)).collect());
+        let (with_data, watchers) = simulated.split_at(settings.backend.server_names().len());
+        for (name, value) in settings
+            .backend
+            .protocol()
+            .into_iter()
+            .flat_map(|it| it.environment(with_data, watchers))
+        {
+            all.set(name, value);
+        }
+        // `DATABASE_URL` is that of the first server.
+        settings
+            .servers
+            .iter()
+            .rev()
+            .flat_map(|it| &it.variables)
+            .for_each(|(name, value)| all.set(name, value));
+        // There is no person at the terminal.
+        all.set("TERM", "dumb");
+        all.set("NO_COLOR", 1);
+        for name in ["no_proxy", "NO_PROXY"] {
+            let others = std::env::var(name).map(|others| format!("{others},")).unwrap_or_default();
+            all.set(name, format!("{others}127.0.0.1"));
+        }
+        all
+    }
+
+    /// Returns the variables in virtual time, where the addresses are fixed.
+    pub fn inside(settings: &Settings) -> Self {
+        let count = settings.backend.server_names().len() + settings.backend.watcher_names().len();
+        Self::new(settings, &ports::fixed(count))
+    }
+
+    pub fn set(&mut self, name: &str, value: impl ToString) {
+        self.0.insert(name.to_owned(), Some(value.to_string()));
+    }
+
+    pub fn apply(&self, command: &mut Command) {
+        for (name, value) in &self.0 {
+            match value {
+                Some(value) => command.env(name, value),
+                None => command.env_remove(name),
+            };
+        }
+    }
+}

@@ -1,0 +1,66 @@
+//! Follows the statements that the copies send to real servers.
+//!
+//! A program can keep its lock in its database and print nothing. Its jobs then take the place of its holds. A job
+//! begins when a copy gets an answer to its first statement, or to one that its last job has had.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use fencepost_models::machine::ConnectionId;
+
+use super::servers::statement::{Purpose, Statement};
+use crate::world::SimTime;
+
+#[derive(Default)]
+pub struct Jobs {
+    /// The statements of each copy's job.
+    current: BTreeMap<usize, BTreeSet<Statement>>,
+    /// The copy and the statement of each connection that waits for an answer.
+    unanswered: BTreeMap<ConnectionId, (usize, Statement)>,
+    /// The connections that have asked for a lock of their session, with their copies.
+    lockers: BTreeMap<ConnectionId, usize>,
+    /// The first release that a copy has sent on a connection which cannot have the lock.
+    pub stray_release: Option<(usize, SimTime, String)>,
+}
+
+impl Jobs {
+    pub fn sent(
+        &mut self,
+        copy: usize,
+        connection: ConnectionId,
+        statement: &Statement,
+        at: SimTime,
+    ) {
+        match statement.purpose {
+            Purpose::Connection => return,
+            Purpose::Lock if statement.is_of_session_lock => {
+                _ = self.lockers.insert(connection, copy)
+            }
+            Purpose::Release
+                if statement.is_of_session_lock
+                    && !self.lockers.contains_key(&connection)
+                    && self.lockers.values().any(|it| *it == copy) =>
+            {
+                self.stray_release.get_or_insert((copy, at, statement.name.clone()));
+            }
+            _ => {}
+        }
+        self.unanswered.insert(connection, (copy, statement.clone()));
+    }
+
+    /// Returns whether a job begins with this answer.
+    pub fn answered(&mut self, connection: ConnectionId) -> bool {
+        let Some((copy, statement)) = self.unanswered.remove(&connection) else { return false };
+        let job = self.current.entry(copy).or_default();
+        let begins = job.is_empty() || job.contains(&statement);
+        if begins {
+            job.clear();
+        }
+        job.insert(statement);
+        begins
+    }
+
+    /// Whether a copy's job has written something, so that its end could leave half of an order.
+    pub fn has_written(&self, copy: usize) -> bool {
+        self.current.get(&copy).is_some_and(|job| job.iter().any(|it| it.purpose == Purpose::Write))
+    }
+}

@@ -1,0 +1,97 @@
+//! The user's command that sends requests to the copies of a service.
+
+use std::process::Command;
+use std::time::Duration;
+
+use super::hooks::{self, Logged};
+use super::ports::port_of_copy;
+use super::supervised::Supervised;
+use super::{Settings, TrialError};
+use crate::world::SimTime;
+use crate::world::history::Event;
+
+/// The load begins this long after the copies listen. Many servers start their workers only then.
+const WARM_UP: Duration = Duration::from_secs(1);
+
+/// The copies may take this long until they listen.
+const SLOW_START: Duration = Duration::from_secs(120);
+
+/// A load that is held back goes on at this interval, until the next step of a copy.
+const TRICKLE: Duration = Duration::from_millis(500);
+
+pub struct Load {
+    command: Command,
+    ports: Vec<u16>,
+    /// The start of the copies, and when the load begins.
+    began: Option<SimTime>,
+    due: Option<SimTime>,
+    process: Option<Logged>,
+    held_until: Option<SimTime>,
+    steps: usize,
+    pub ended: Option<SimTime>,
+}
+
+impl Load {
+    pub fn of(settings: &Settings, supervised: &Supervised) -> Result<Option<Self>, TrialError> {
+        let Some(script) = &settings.load else { return Ok(None) };
+        let ports: Vec<u16> = (0..settings.copies).map(port_of_copy).collect();
+        ports.iter().try_for_each(|port| supervised.supervisor().reserve_port(*port))?;
+        let urls: Vec<String> =
+            ports.iter().map(|port| format!("http://127.0.0.1:{port}")).collect();
+        let mut command = hooks::inside(script, settings);
+        command.env("FENCEPOST_URLS", urls.join(" "));
+        Ok(Some(Self {
+            command,
+            ports,
+            began: None,
+            due: None,
+            process: None,
+            held_until: None,
+            steps: 0,
+            ended: None,
+        }))
+    }
+
+    /// Starts the load when it is due, and notices its end. Returns a copy that does not listen in time.
+    pub fn turn(
+        &mut self,
+        supervised: &Supervised,
+        now: SimTime,
+    ) -> Result<Option<usize>, TrialError> {
+        let began = *self.began.get_or_insert(now);
+        match (&mut self.process, self.due) {
+            (Some(process), _) => self.ended = self.ended.or_else(|| process.poll().map(|_| now)),
+            (None, Some(due)) if now >= due => {
+                self.process =
+                    Some(Logged::new(supervised.launcher("`--load`", Vec::new())(&self.command)?))
+            }
+            (None, Some(_)) => {}
+            (None, None) => match self
+                .ports
+                .iter()
+                .position(|port| supervised.supervisor().connections(*port).is_none())
+            {
+                None => self.due = Some(now + WARM_UP),
+                deaf => return Ok(deaf.filter(|_| now > began + SLOW_START)),
+            },
+        }
+        Ok(None)
+    }
+
+    /// Lets the load go on slowly, so that one fault does not use it up. `steps` counts the steps of the copies.
+    pub fn hold_back(&mut self, is_wanted: bool, steps: usize, now: SimTime) {
+        let Some(Logged { process, .. }) = &self.process else { return };
+        let has_new_step = std::mem::replace(&mut self.steps, steps) < steps;
+        if self.held_until.take_if(|until| !is_wanted || now >= *until).is_some() {
+            process.follow(Event::Resumed);
+        } else if is_wanted && has_new_step && self.held_until.is_none() {
+            process.follow(Event::Paused);
+            self.held_until = Some(now + TRICKLE);
+        }
+    }
+
+    /// Kills the load. Returns an error if it had failed by itself.
+    pub fn finish(self) -> Result<(), TrialError> {
+        self.process.filter(|_| self.ended.is_some()).map_or(Ok(()), |it| it.succeeded("load"))
+    }
+}

@@ -1,0 +1,262 @@
+//! The processes of the servers in one run, and the user's commands that use them.
+
+use std::cell::RefCell;
+use std::ffi::OsStr;
+use std::os::unix::net::UnixStream;
+use std::time::Duration;
+
+use fencepost_models::machine::NodeId;
+
+use super::data::{Data, Prepared};
+use super::definition::Definition;
+use super::relay::Relay;
+use crate::processes::reaper::Reaper;
+use crate::trial::hooks::{self, Logged, PATIENCE};
+use crate::trial::supervised::Supervised;
+use crate::trial::{Settings, TrialError, Verification, is_stopped};
+use crate::world::World;
+use crate::world::history::{Event, Record};
+use crate::world::live::Live;
+
+/// A server that listens has recovered its data and elected itself within this time.
+const SETTLES: Duration = Duration::from_secs(3);
+
+/// A server may take this long until it listens, or until it has shut down.
+const SLOW_SERVER: Duration = Duration::from_secs(120);
+
+struct Server<'s> {
+    definition: &'s Definition,
+    process: Option<Logged>,
+    /// The faults of the host's clock so far. They outlast a crash.
+    clock: Vec<Event>,
+    relay: Option<Relay>,
+}
+
+pub struct Servers<'s> {
+    all: Vec<Server<'s>>,
+    settings: &'s Settings,
+    stop: &'s UnixStream,
+    /// It follows the processes, so that it is removed after their end.
+    data: Data,
+}
+
+/// Creates the data of the servers, and runs `--setup` on it. No seed changes the result.
+pub fn prepare(
+    settings: &Settings,
+    reaper: &RefCell<Reaper>,
+    stop: &UnixStream,
+) -> Result<Prepared, TrialError> {
+    let supervised = &mut Supervised::new(0, None, Duration::ZERO, Duration::ZERO)?;
+    let mut servers = Servers::new(settings, None, reaper, stop)?;
+    for definition in &settings.servers {
+        let Some(script) = &definition.create else { continue };
+        let command = definition.command(script, &servers.data.of(definition));
+        let mut process = Logged::new(supervised.start_server(definition, &command)?);
+        servers.wait(supervised, PATIENCE, &mut |_, _| process.poll().is_some())?;
+        if !process.poll().is_some_and(|it| it.success()) {
+            return Err(failure(definition, "could not create its data", &process));
+        }
+    }
+    servers.start(supervised)?;
+    let before = servers.connections(supervised);
+    servers.setup(supervised)?;
+    let is_elsewhere = settings.setup.is_some() && servers.connections(supervised) == before;
+    let mut processes: Vec<Logged> =
+        servers.all.iter_mut().filter_map(|it| it.process.take()).collect();
+    processes.iter().filter_map(|it| it.process.control()).for_each(|it| it.terminate());
+    servers.wait(supervised, SLOW_SERVER, &mut |_, _| {
+        processes.retain_mut(|it| it.poll().is_none());
+        processes.is_empty()
+    })?;
+    let age = Duration::from_secs(supervised.now().elapsed().as_secs() + 1);
+    Ok(Prepared { data: servers.data, age, is_elsewhere })
+}
+
+fn failure(definition: &Definition, problem: &str, process: &Logged) -> TrialError {
+    let user = if definition.user().is_some() { ", which runs as the user `nobody`," } else { "" };
+    TrialError::Ended(format!(
+        "the server `{}`{user} {problem}. {}",
+        definition.name,
+        process.printed()
+    ))
+}
+
+impl<'s> Servers<'s> {
+    pub fn new(
+        settings: &'s Settings,
+        from: Option<&Data>,
+        reaper: &RefCell<Reaper>,
+        stop: &'s UnixStream,
+    ) -> Result<Self, TrialError> {
+        let server =
+            |definition| Server { definition, process: None, clock: Vec::new(), relay: None };
+        let data = Data::new(&settings.servers, from, reaper)?;
+        Ok(Self { all: settings.servers.iter().map(server).collect(), settings, stop, data })
+    }
+
+    /// Starts the servers that do not run, and waits until all are ready.
+    pub fn start(&mut self, supervised: &mut Supervised) -> Result<(), TrialError> {
+        supervised.supervisor().keep_ports_private();
+        for server in self.all.iter_mut().filter(|it| it.process.is_none()) {
+            server.start(&self.data, supervised)?;
+        }
+        self.wait(supervised, SLOW_SERVER, &mut |it, supervised| {
+            it.connections(supervised).is_some()
+        })?;
+        for Server { definition, process, .. } in &self.all {
+            if let (None, Some(process)) =
+                (supervised.supervisor().connections(definition.port), process)
+            {
+                return Err(failure(
+                    definition,
+                    &format!("does not listen on port {}", definition.port),
+                    process,
+                ));
+            }
+        }
+        self.wait(supervised, SETTLES, &mut |_, _| false)
+    }
+
+    /// Returns the number of connections so far, if all servers listen.
+    fn connections(&self, supervised: &Supervised) -> Option<u64> {
+        self.all.iter().map(|it| supervised.supervisor().connections(it.definition.port)).sum()
+    }
+
+    /// Lets time pass outside of the world.
+    fn wait(
+        &mut self,
+        supervised: &mut Supervised,
+        most: Duration,
+        is_done: &mut dyn FnMut(&Self, &Supervised) -> bool,
+    ) -> Result<(), TrialError> {
+        let until = supervised.now() + most;
+        while !is_done(self, supervised) && supervised.now() < until {
+            if is_stopped(self.stop) {
+                return Err(TrialError::Ended("the run was broken off".to_owned()));
+            }
+            supervised.pass(until.saturating_since(supervised.now()), self.stop)?;
+            self.all.iter_mut().try_for_each(Server::check)?;
+        }
+        Ok(())
+    }
+
+    fn run(
+        &mut self,
+        option: &'static str,
+        script: &OsStr,
+        supervised: &mut Supervised,
+    ) -> Result<Logged, TrialError> {
+        let command = hooks::inside(script, self.settings);
+        let mut process =
+            Logged::new(supervised.launcher(&format!("`--{option}`"), Vec::new())(&command)?);
+        self.wait(supervised, PATIENCE, &mut |_, _| process.poll().is_some())?;
+        Ok(process)
+    }
+
+    pub fn setup(&mut self, supervised: &mut Supervised) -> Result<(), TrialError> {
+        let Some(script) = &self.settings.setup else { return Ok(()) };
+        self.run("setup", script, supervised)?.succeeded("setup")
+    }
+
+    /// Ends the faults and the connections of the run, and runs `--verify`.
+    pub fn verify(
+        &mut self,
+        supervised: &mut Supervised,
+    ) -> Result<Option<Verification>, TrialError> {
+        let Some(script) = &self.settings.verify else { return Ok(None) };
+        for server in &mut self.all {
+            server.relay = None;
+            server.process.iter().for_each(|it| it.process.follow(Event::Resumed));
+        }
+        supervised.supervisor().notify(None);
+        self.start(supervised)?;
+        self.run("verify", script, supervised)?.verification().map(Some)
+    }
+
+    /// Makes each server a node.
+    pub fn join(&mut self, world: &mut World) -> Vec<NodeId> {
+        self.all
+            .iter_mut()
+            .map(|it| it.relay.insert(Relay::new(it.definition, world)).node)
+            .collect()
+    }
+
+    /// Applies the faults of the nodes to the processes.
+    pub fn hear(&mut self, records: &[Record], supervised: &Supervised) -> Result<(), TrialError> {
+        for server in &mut self.all {
+            let node = server.relay.as_ref().map(|it| it.node);
+            for event in records.iter().filter(|it| Some(it.node) == node).map(|it| it.event) {
+                match event {
+                    Event::Crashed | Event::PowerLost => {
+                        server.process = None;
+                        server.relay.iter_mut().for_each(Relay::clear);
+                    }
+                    Event::Started { incarnation: 1.. } => server.start(&self.data, supervised)?,
+                    Event::ClockJumped { .. } | Event::ClockDrifts { .. } => {
+                        server.clock.push(event)
+                    }
+                    _ => {}
+                }
+                server.process.iter().for_each(|it| it.process.follow(event));
+            }
+        }
+        Ok(())
+    }
+
+    /// Passes bytes on. `has_run` says whether the processes have run since the last turn. Returns whether a node has acted.
+    pub fn turn(
+        &mut self,
+        has_run: bool,
+        supervised: &Supervised,
+        world: &mut Live<'_>,
+    ) -> Result<bool, TrialError> {
+        let mut acted = false;
+        for server in &mut self.all {
+            if has_run {
+                server.check()?;
+            }
+            if let Some((relay, control)) = server
+                .relay
+                .as_mut()
+                .zip(server.process.as_ref().and_then(|it| it.process.control()))
+            {
+                acted |= has_run && relay.read(control, world);
+                acted |= relay.write(control, supervised, world);
+            }
+        }
+        Ok(acted)
+    }
+
+    /// Gives the connections of a copy to one port the timers that it has last set on any of them.
+    pub fn set_client_timers(
+        &mut self,
+        copy: NodeId,
+        timers: fencepost_supervisor::TcpTimers,
+        world: &mut Live<'_>,
+    ) {
+        let own = self.all.iter_mut().filter(|it| it.definition.port == timers.peer);
+        own.filter_map(|it| it.relay.as_mut())
+            .for_each(|it| it.set_client_timers(copy, timers, world));
+    }
+}
+
+impl Server<'_> {
+    fn start(&mut self, data: &Data, supervised: &Supervised) -> Result<(), TrialError> {
+        supervised.supervisor().reserve_port(self.definition.port)?;
+        let process = supervised.start_server(
+            self.definition,
+            &self.definition.start_command(&data.of(self.definition)),
+        )?;
+        self.clock.iter().for_each(|event| process.follow(*event));
+        self.process = Some(Logged::new(process));
+        Ok(())
+    }
+
+    fn check(&mut self) -> Result<(), TrialError> {
+        let Some(process) = &mut self.process else { return Ok(()) };
+        let Some(status) = process.poll() else { return Ok(()) };
+        let hint =
+            if status.success() { ". Its command has to stay in the foreground" } else { "" };
+        Err(failure(self.definition, &format!("{}{hint}", hooks::ended_with(status)), process))
+    }
+}
