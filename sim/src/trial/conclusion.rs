@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use fencepost_models::machine::NodeId;
 use fencepost_models::shop::Fencing;
 
 use super::beliefs::Beliefs;
@@ -19,8 +20,8 @@ use crate::check::parts::result;
 use crate::judge::{Level, Unjudged, Verdict, Violation, ViolationKind, judge};
 use crate::own::OwnRecipe;
 use crate::scenario::Outcome;
-use crate::world::Run;
 use crate::world::history::RecordId;
+use crate::world::{Role, Run};
 
 /// The violation of a run after which [`Settings::verify`] fails.
 pub const VERIFY: ViolationKind = ViolationKind::Own("verify");
@@ -79,6 +80,9 @@ pub fn conclude(
         let (found, accepted) = (verdict.kinds(), settings.accept.iter().copied().collect());
         scenario.expect = Some(if found.is_subset(&accepted) { found } else { accepted });
     }
+    if !settings.servers.is_empty() {
+        drop_unused_lanes(&mut run, &steps);
+    }
     let end = end.unwrap_or(End::Interrupted);
     let mut trial = Trial {
         copies: copies.into_iter().map(CopyProcess::report).collect(),
@@ -125,6 +129,20 @@ pub fn conclude(
     (trial.doubts, trial.warnings) = (evidence.doubts(), evidence.warnings());
     trial.warnings.extend(trial.misuses.iter().cloned().chain(standby));
     trial
+}
+
+/// A program with real servers may use neither the shop nor the simulated servers.
+fn drop_unused_lanes(run: &mut Run, steps: &[Step]) {
+    let (uses_shop, uses_simulated) = (
+        steps.iter().any(|it| it.kind.request.is_of_shop),
+        steps.iter().any(Step::is_to_simulated),
+    );
+    let roles = (0..).map_while(|node| run.history.role(NodeId(node))).map(|role| match role {
+        Role::Store if !uses_shop => Role::Other,
+        Role::Server | Role::Replica if !uses_simulated => Role::Other,
+        other => other,
+    });
+    run.history.set_roles(roles.collect());
 }
 
 /// Names the last fault before the first of the worst violations. A search names its own faults.

@@ -95,6 +95,13 @@ pub struct Step {
 }
 
 impl Step {
+    /// Whether it is a request to the servers of `--on`.
+    pub fn is_to_simulated(&self) -> bool {
+        self.kind.phase == Phase::Sent
+            && !self.kind.request.is_of_shop
+            && self.kind.request.statement.is_none()
+    }
+
     pub fn is(&self, phase: Phase, purpose: Purpose) -> bool {
         self.kind.phase == phase && self.kind.request.purpose() == Some(purpose)
     }
@@ -174,12 +181,7 @@ impl Steps {
 
     /// The last request of a copy has freed the lock.
     pub fn release(&mut self, copy: usize) {
-        let is_it = |it: &&mut Step| {
-            it.copy == copy
-                && it.kind.phase == Phase::Sent
-                && !it.kind.request.is_of_shop
-                && it.kind.request.statement.is_none()
-        };
+        let is_it = |it: &&mut Step| it.copy == copy && it.is_to_simulated();
         if let Some(step) = self.all.iter_mut().rfind(is_it) {
             step.is_release = true;
         }

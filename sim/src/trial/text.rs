@@ -127,14 +127,16 @@ pub fn written(
 fn setting(trial: &Trial) -> String {
     let scenario = &trial.scenario;
     let copies = words::count(trial.copies.len() as u64, "copy", "copies");
-    let backend =
-        scenario.backend.as_ref().map(|it| format!(" on {}", it.as_str())).unwrap_or_default();
     let version = scenario.version().map(|it| format!(" ({})", it.product())).unwrap_or_default();
     let lease = scenario.lock.lease().map(|it| format!(", lease {}", show(it))).unwrap_or_default();
-    let real: String =
-        trial.settings.servers.iter().map(|it| format!(" and {}", it.name)).collect();
+    let real = &trial.settings.servers;
+    let is_used = real.is_empty() || trial.steps.iter().any(|it| it.is_to_simulated());
+    let simulated = is_used.then(|| format!("{}{version}", trial.settings.backend.as_str()));
+    let servers: Vec<String> =
+        simulated.into_iter().chain(real.iter().map(|it| it.name.clone())).collect();
     format!(
-        "{copies}{backend}{version}{real}{lease}; seed {}; {} of {} time",
+        "{copies} on {}{lease}; seed {}; {} of {} time",
+        servers.join(" and "),
         scenario.seed,
         words::seconds(trial.length),
         trial.time

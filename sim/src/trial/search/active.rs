@@ -10,7 +10,7 @@ use fencepost_search::{INSTANT, Phase, Placed, Scene, State, Sum, fault, is_of_c
 
 use super::attempt::{Attempt, Until};
 use super::habits::Habits;
-use super::outdated::{has_old_vote, is_unconfirmed};
+use super::outdated::{has_old_place, has_old_vote, is_unconfirmed};
 use crate::trial::beliefs::Beliefs;
 use crate::trial::bounds::{Expiry, LONGEST_LEASE, RECOVERY};
 use crate::trial::clocks::OPEN;
@@ -60,6 +60,10 @@ pub enum Luck {
     Outdated,
     /// A copy has stopped, and no rival came meanwhile.
     Unrivalled,
+    /// No copy got the lock while the replicas lagged, so the master died without a lag.
+    Unlagged,
+    /// The write of a killed copy was late enough to outlast what a holder can have left of its lease.
+    Outlasting,
 }
 
 /// An attempt that a run has made.
@@ -115,6 +119,7 @@ pub struct Active<'a> {
     has_rival_held: bool,
     unprotected_before: u32,
     is_outdated: bool,
+    first_grant: Option<SimTime>,
     orders: u32,
     /// The grants since `over`, and those of them since the last overlap. The orders of a leader count too.
     grants: u32,
@@ -155,6 +160,7 @@ impl<'a> Active<'a> {
             successors: BTreeSet::new(),
             unprotected_before: habits.unprotected(view.beliefs),
             is_outdated: false,
+            first_grant: None,
             // A rival may wait inside a real server.
             has_rival: view.running.iter().filter(|it| **it != step.copy).any(|copy| {
                 let last =
@@ -257,7 +263,7 @@ impl<'a> Active<'a> {
                     length = Some(COPY_RESTARTS_AFTER);
                     self.over = self.over.max(self.begins + COPY_RESTARTS_AFTER + TICK);
                 }
-                (Action::Delay { .. }, None) => length = Some(LONGEST_LAG + 2 * self.habits.hold),
+                (Action::Delay { .. }, None) => length = Some(self.longest_lag()),
                 (Action::PowerLoss { .. } | Action::ClockJump { .. }, None)
                     if matches!(start, Start::At(_)) =>
                 {
@@ -427,7 +433,7 @@ impl<'a> Active<'a> {
         let recovery = if self.attempt.hits_servers() { RECOVERY } else { Duration::ZERO };
         let patience = self.habits.facts.stuck_after + recovery + 2 * (self.habits.hold + EVERYDAY);
         let is_unprotected = self.habits.unprotected(view.beliefs) > self.unprotected_before;
-        self.made.luck = self.luck(is_unprotected);
+        self.made.luck = self.luck(is_unprotected, view.beliefs.has_tokens);
         let last_change =
             if self.habits.writes.is_some() { self.last_write } else { self.last_change };
         if is_settled || now > self.over.max(last_change) + patience {
@@ -468,6 +474,7 @@ impl<'a> Active<'a> {
                 self.over = now + self.over.saturating_since(self.begins);
             }
             self.made.has_later_grant = true;
+            self.first_grant.get_or_insert(now);
             if copy != self.copy && now <= self.begins + self.made.size {
                 self.successors.insert(copy);
             }
@@ -533,10 +540,15 @@ impl<'a> Active<'a> {
         let has_votes = self.habits.facts.has(Need::IndependentServers);
         self.attempt.hits_servers()
             && (is_unconfirmed(steps, lease)
+                || self.habits.facts.has_sessions && has_old_place(steps, lease)
                 || has_votes && has_old_vote(steps, lease, self.begins))
     }
 
-    fn luck(&self, is_unprotected: bool) -> Option<Luck> {
+    fn longest_lag(&self) -> Duration {
+        LONGEST_LAG + 2 * self.habits.hold
+    }
+
+    fn luck(&self, is_unprotected: bool, has_tokens: bool) -> Option<Luck> {
         let Attempt { row, moment, .. } = self.attempt;
         // The other servers may still have the lock.
         let is_sure = !self.habits.facts.has(Need::IndependentServers) || row.act == Act::Pause;
@@ -544,6 +556,16 @@ impl<'a> Active<'a> {
             None
         } else if is_unprotected && is_sure {
             Some(Luck::Unprotected)
+        } else if row.act == Act::Lag
+            && self.first_grant.is_some_and(|at| at >= self.begins + self.longest_lag())
+        {
+            Some(Luck::Unlagged)
+        } else if row.act == Act::LateWrite
+            && self.attempt.kills_copy()
+            && !has_tokens
+            && matches!(self.habits.expiry, Expiry::After(lease) if self.habits.silence + self.made.size >= lease)
+        {
+            Some(Luck::Outlasting)
         } else if self.is_outdated {
             Some(Luck::Outdated)
         } else {

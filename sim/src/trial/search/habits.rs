@@ -187,6 +187,8 @@ pub struct Habits {
     /// `None` unless the data is on a real server whose protocol fencepost reads.
     pub writes: Option<Writes>,
     pub steps_of_grant: usize,
+    /// The longest time for which a holder has sent nothing to the servers.
+    pub silence: Duration,
     are_grants_seen: bool,
 }
 
@@ -259,6 +261,7 @@ impl Habits {
             uses_shop: calm.has_used_shop,
             real_servers: calm.settings.servers.iter().map(|it| it.name.clone()).collect(),
             writes,
+            silence: steps.iter().map(|it| it.silent_for).max().unwrap_or_default(),
             steps_of_grant: steps.len() / steps.last().map_or(1, |it| it.grants.max(1) as usize),
         }
     }

@@ -19,6 +19,18 @@ pub fn is_unconfirmed(steps: &[Step], lease: Duration) -> bool {
         && earlier.find(|it| confirms(it)).is_some_and(|it| it.at + lease < last.at)
 }
 
+/// Whether the last step is a grant, and no server has answered the copy for a whole lease of its wait. Its place in the
+/// queue may then be that of a session which is about to end.
+pub fn has_old_place(steps: &[Step], lease: Duration) -> bool {
+    let Some((last, earlier)) = of_last_copy(steps) else { return false };
+    let mut later = last.at;
+    last.kind.phase == Phase::Start
+        && earlier
+            .take_while(|it| it.kind.state == State::Waiting)
+            .filter(|it| it.kind.phase == Phase::Coming)
+            .any(|it| it.at + lease < std::mem::replace(&mut later, it.at))
+}
+
 /// Whether the last step is a grant for which the copy has asked one of its independent servers a whole lease ago.
 pub fn has_old_vote(steps: &[Step], lease: Duration, since: SimTime) -> bool {
     let Some((last, earlier)) = of_last_copy(steps) else { return false };
@@ -74,6 +86,16 @@ mod tests {
                 step(0, 7, Phase::Coming, "a"),
             ];
             assert_eq!(is_unconfirmed(&steps, LEASE), expected, "{copy} {phase:?}");
+        }
+    }
+
+    #[test]
+    fn a_long_wait_is_old_only_if_the_servers_were_silent() {
+        for (second, expected) in [(5, false), (8, true)] {
+            let mut steps = [1, second, 9].map(|at| step(0, at, Phase::Coming, "a")).to_vec();
+            steps.iter_mut().for_each(|it| it.kind.state = State::Waiting);
+            steps.push(step(0, 9, Phase::Start, "a"));
+            assert_eq!(has_old_place(&steps, LEASE), expected, "{second}");
         }
     }
 

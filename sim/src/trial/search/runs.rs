@@ -274,6 +274,14 @@ fn doubt_of(made: &Made, sentence: &str, trial: &Trial) -> Option<Doubt> {
             "A copy then relied on an answer that was older than its lease, and no other copy happened to have the lock.",
             "Ask `fencepost check`, which tries many more orders of the reconnects.",
         ),
+        (Some(Luck::Unlagged), _) => (
+            "No copy got the lock until the lag was over.",
+            "Ask `fencepost check`, which lets the lag last.",
+        ),
+        (Some(Luck::Outlasting), _) => (
+            "Such a write can arrive after the lease, and no other copy happened to have the lock.",
+            "Give the program a longer lease, or check a fencing token.",
+        ),
         (Some(Luck::Unrivalled), _) => ("No other copy came for the lock meanwhile.", CONTEND),
         _ if made.has_finished => return None,
         (_, End::Limit) => {

@@ -97,7 +97,7 @@ impl Supervisor {
         let program = &mut self.programs[call.program.0];
         program.effort = (program.effort + effort).min(FREE_EFFORT + (DOUBLINGS + 1) * DOUBLING);
         let thread = &mut self.threads[call.thread];
-        thread.computed = Duration::ZERO;
+        (thread.computed, thread.spins) = (Duration::ZERO, 0);
         match call.number {
             libc::SYS_clock_gettime | libc::SYS_gettimeofday | libc::SYS_time => {
                 thread.reads = thread.reads.saturating_add(1);
@@ -158,7 +158,9 @@ impl Supervisor {
 
     /// The CPU time after which the watchdog stops a thread.
     pub(super) fn quota(&self, thread: &Thread) -> Duration {
-        match thread.computed < SHORTEST_QUOTA {
+        match thread.computed < SHORTEST_QUOTA
+            || thread.spins > 0 && thread.computed < self.patience.free
+        {
             true => SPIN_QUOTA,
             false => self.patience.free.saturating_sub(thread.computed).max(SHORTEST_QUOTA),
         }
@@ -184,7 +186,14 @@ impl Supervisor {
                     thread.state = State::Waiting(Awaited::Delay(Next::Resume), Some(deadline));
                     self.note("A thread has computed for seconds without a system call.");
                 } else if is_at_pause(thread.tracee) {
-                    let deadline = self.programs[program.0].clock.after(self.now, delay(0));
+                    // Each look costs a tick of the watchdog, so the delay grows fast: 1 µs, 2 ms, 4 ms, up to 64 ms.
+                    let span = if thread.spins == 0 {
+                        delay(0)
+                    } else {
+                        delay(DOUBLINGS) << thread.spins.min(6)
+                    };
+                    thread.spins += 1;
+                    let deadline = self.programs[program.0].clock.after(self.now, span);
                     thread.state = State::Waiting(Awaited::Delay(Next::Resume), Some(deadline));
                 } else {
                     thread.state = State::Ready(Next::Resume);

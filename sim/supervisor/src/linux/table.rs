@@ -115,6 +115,8 @@ pub struct Thread {
     /// The clock reads and the yields since its last other call.
     pub reads: u32,
     pub yields: u32,
+    /// How often the watchdog has found it in a spin since its last call.
+    pub spins: u32,
     /// The CPU time since its last call, as far as the watchdog has measured it.
     pub computed: Duration,
 }
@@ -185,6 +187,7 @@ impl Threads {
             stopped: false,
             reads: 0,
             yields: 0,
+            spins: 0,
             computed: Duration::ZERO,
         };
         self.all.insert(id, Box::new(thread));

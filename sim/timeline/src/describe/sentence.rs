@@ -133,6 +133,11 @@ fn say_note(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence>
             (Notable, None, format!("{name} never learns what became of its order"))
         }
         Note::SoldOut { .. } => (Quiet, None, format!("{name} finds nothing left, and leaves")),
+        Note::StockInitial { .. }
+            if state.history().role(record.node) == Some(crate::world::Role::Other) =>
+        {
+            return None;
+        }
         Note::StockInitial { stock } => {
             let pieces = words::count(*stock, "piece", "pieces");
             (Ordinary, None, format!("{name} opens with {pieces}"))

@@ -45,6 +45,8 @@ pub struct Columns {
     buyer_title: &'static str,
     /// The store, if it ever fails: it has a sign then.
     failing_store: Option<NodeId>,
+    /// A program with a database of its own has none.
+    has_store: bool,
     time_width: usize,
     server_width: usize,
     buyer_width: usize,
@@ -79,6 +81,7 @@ impl Columns {
         let mut columns = Self {
             hidden_buyers: 0,
             failing_store: roles.store.filter(|store| fails(history, *store)),
+            has_store: roles.store.is_some() || history.role(NodeId(0)).is_none(),
             time_width: TIME_WIDTH.max(history.end().to_string().len()),
             server_width: server_title.width().max(servers.len() * (digits + 1)),
             buyer_width: 1 + digits,
@@ -109,7 +112,8 @@ impl Columns {
     }
 
     fn width_without_buyers(&self) -> usize {
-        self.time_width + self.servers_width() + 2 + STORE_WIDTH + self.sign_width() + MARK_WIDTH
+        let store = if self.has_store { STORE_WIDTH } else { 0 };
+        self.time_width + self.servers_width() + 2 + store + self.sign_width() + MARK_WIDTH
     }
 
     fn sign_width(&self) -> usize {
@@ -158,8 +162,9 @@ impl Columns {
         let (servers, buyers) = (self.servers_width(), self.buyers_width());
         let wide = self.time_width;
         let title = if servers == 0 { String::new() } else { format!("  {}", self.server_title) };
+        let (store, books) = if self.has_store { ("store", "left sold") } else { ("", "") };
         let first =
-            format!("{:wide$}{title:servers$}  {:buyers$}      store", "", self.buyer_title);
+            format!("{:wide$}{title:servers$}  {:buyers$}      {store}", "", self.buyer_title);
         let mut numbers = String::new();
         for (number, _) in &self.buyers {
             let width = self.buyer_width;
@@ -167,7 +172,7 @@ impl Columns {
         }
         let time = "time";
         let has = if servers == 0 { "" } else { "  has" };
-        let second = format!("{time:>wide$}{has:servers$}  {numbers:buyers$} left sold");
+        let second = format!("{time:>wide$}{has:servers$}  {numbers:buyers$} {books}");
         for line in [first, second] {
             painter.styled(Style::new().dimmed(), line.trim_end())?;
             painter.end_line()?;
@@ -207,6 +212,9 @@ impl Columns {
             painter.plain(&" ".repeat(self.buyer_width - 1))?;
         }
         painter.plain(&" ".repeat(self.buyers_width() - self.buyers.len() * self.buyer_width))?;
+        if !self.has_store {
+            return Ok(());
+        }
         let (left, sold) = match lanes.stock.filter(|_| at.is_some()) {
             Some((left, sold)) => (short(left), short(sold)),
             None => (String::new(), String::new()),

@@ -378,6 +378,16 @@ static void wall_clock(void) {
 
 static void trace(void) { ptrace(PTRACE_TRACEME, 0, 0, 0); }
 
+static volatile int has_begun;
+static void *begin(void *unused) { has_begun = 1; return unused; }
+
+static void spin_on_start(void) {
+    pthread_t thread;
+    pthread_create(&thread, NULL, begin, NULL);
+    while (!has_begun) __builtin_ia32_pause();
+    report("done", 1);
+}
+
 #define CASE(name) if (!strcmp(values[1], #name)) return name(), 0;
 
 int main(int count, char **values) {
@@ -389,5 +399,6 @@ int main(int count, char **values) {
     CASE(randomness) CASE(identity) CASE(race) CASE(alarms) CASE(pending_signal) CASE(children)
     CASE(thread_ends) CASE(shared_semaphore) CASE(timer_descriptor) CASE(file_lock) CASE(full_pipe)
     CASE(inheriting_mutex) CASE(named_pipe) CASE(wall_clock) CASE(trace) CASE(posix_timer)
+    CASE(spin_on_start)
     return 2;
 }

@@ -104,3 +104,27 @@ fn a_named_pipe_from_before_the_run_is_outside() {
     let program = bench.start(&shell(&format!("read line <> {}", pipe.0)));
     assert!(matches!(bench.finish(program), Err(Error::Outside { peer, .. }) if peer == pipe.0));
 }
+
+#[test]
+fn a_port_refuses_connections_until_a_program_listens() {
+    let port = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
+    let script = format!("import socket; print(socket.socket().connect_ex(('127.0.0.1', {port})))");
+    assert_eq!(output(&python(&script)), libc::ECONNREFUSED.to_string());
+}
+
+#[test]
+fn a_private_port_is_free_and_its_clients_have_made_up_ports() {
+    let taken = TcpListener::bind("127.0.0.1:0").unwrap();
+    let port = taken.local_addr().unwrap().port();
+    let script = format!(
+        "import socket
+server = socket.create_server(('127.0.0.1', {port}))
+near = socket.create_connection(server.getsockname())
+far, peer = server.accept()
+print(peer[1], far.getpeername()[1], near.getsockname()[1], near.getpeername()[1])"
+    );
+    let mut bench = Bench::new(1);
+    bench.supervisor.keep_ports_private();
+    let program = bench.start(&python(&script));
+    assert_eq!(bench.finish(program).unwrap(), format!("32769 32769 32769 {port}"));
+}

@@ -36,6 +36,11 @@ fn a_loop_without_calls_lets_time_pass_and_is_reported() {
 }
 
 #[test]
+fn a_thread_that_spins_until_another_one_starts_takes_no_time() {
+    assert_eq!(output(&case(&["spin_on_start"])), "done=1@0");
+}
+
+#[test]
 fn an_endless_loop_without_calls_is_stuck() {
     let mut bench = impatient();
     let program = bench.start(&case(&["spin_on_memory"]));
