@@ -6,14 +6,12 @@
 //! This is a whole test:
 //!
 //! ```
-//! use fencepost::claim::Claims as _;
-//! use fencepost::judge::ViolationKind::{Oversell, TwoHolders};
-//! use fencepost::scenario::FaultKind::{Delay, Pause};
-//! use fencepost::scenario::{Recipe, Scenario};
+//! use fencepost::prelude::*;
 //!
-//! let sale = || Scenario::default().under(&[Pause, Delay], 3);
-//! sale().sweep(0..200).must_find(TwoHolders);
-//! sale().but(|s| (s.lock, s.backend) = (Recipe::ConditionalUpdate, None)).sweep(0..200).must_never(Oversell);
+//! let sale = Scenario::default().under(&[FaultKind::Pause, FaultKind::Delay], 3);
+//! sale.clone().sweep(0..200).must_find(ViolationKind::TwoHolders);
+//! let without_lock = sale.but(|s| (s.lock, s.backend) = (Recipe::ConditionalUpdate, None));
+//! without_lock.sweep(0..200).must_never(ViolationKind::Oversell);
 //! ```
 //!
 //! The first claim says that a Redis lock lets two clients in under pauses and slow messages. The
@@ -25,6 +23,7 @@
 //!
 //! | task | module |
 //! |---|---|
+//! | import the names that a test needs | [`prelude`] |
 //! | describe the lock, its servers, the clients and the network, in Rust or TOML | [`scenario`] |
 //! | change the settings of a lock | [`models`] |
 //! | say which faults happen, and when | [`faults`] |
@@ -121,6 +120,26 @@ pub mod world {
     pub use fencepost_world::*;
     #[doc(inline)]
     pub use fencepost_world::{Digest, Latency, Limits, Run, SimTime, history};
+}
+
+/// The names that a test of a lock needs.
+///
+/// ```
+/// use fencepost::prelude::*;
+///
+/// let sale = Scenario::default().under(&[FaultKind::Pause], 3);
+/// let found = sale.sweep(0..300).must_find(ViolationKind::Oversell);
+/// assert!(report::trace(&found.scenario, &found.outcome).contains("pause"));
+/// ```
+pub mod prelude {
+    #[doc(no_inline)]
+    pub use crate::{
+        claim::Claims,
+        judge::ViolationKind,
+        own::{self, Node, OwnLock, ReleaseOutcome},
+        report,
+        scenario::{FaultKind, Fencing, Recipe, Scenario},
+    };
 }
 
 pub mod check;
