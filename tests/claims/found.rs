@@ -197,7 +197,7 @@ fn shown(time: Duration) -> String {
     if time == Duration::MAX { "-".to_owned() } else { time.as_millis().to_string() }
 }
 
-/// With `--nocapture`, it prints the table of the manual's figures.
+/// With `--nocapture`, it prints the table of the benchmarks.
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn focused_faults_make_more_runs_fail() {
@@ -211,7 +211,9 @@ fn focused_faults_make_more_runs_fail() {
             let report = Hunt::new(scenario, 0..RUNS).run().expect("a hunt");
             report.violating_seeds
         });
-        println!("| `{name}` | {plain} | {focused} |");
+        let row = format!("| `{name}` | {plain} | {focused} |");
+        println!("{row}");
+        assert!(include_str!("../../docs/contributing/benchmarks.md").contains(&row), "{row}");
         assert!(focused > plain, "{name}: {focused} of {RUNS} runs, not more than {plain}");
     }
 }

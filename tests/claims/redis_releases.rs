@@ -1,4 +1,4 @@
-//! What the release of Redis or Valkey changes for a lock: `docs/releases.md`.
+//! What the release of Redis or Valkey changes for a lock: `docs/reference/releases.md`.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -38,7 +38,10 @@ fn the_manual_has_the_table_of_the_code() {
         format!("| {} |{marks} {} |\n", feature.text(), feature.source())
     };
     let table: String = Feature::ALL.iter().map(row).collect();
-    assert!(include_str!("../../docs/releases.md").contains(&table), "expected:\n{table}");
+    assert!(
+        include_str!("../../docs/reference/releases.md").contains(&table),
+        "expected:\n{table}"
+    );
 }
 
 #[test]
@@ -124,11 +127,17 @@ fn both_take_writes(version: &str) -> usize {
     let both: Vec<u128> = times.iter().filter_map(|[down, won]| down.checked_sub(*won)).collect();
     let [down, won] = [0, 1].map(|at| times.iter().map(|it| it[at]).sum::<u128>() / 100);
     let (count, longest) = (both.len(), both.iter().max().unwrap_or(&0));
-    println!("{version}: means {down} ms and {won} ms; both in {count} runs, up to {longest} ms");
+    let [down, won, longest] = [down, won, *longest].map(|ms| {
+        let hundredths = (ms + 5) / 10;
+        format!("{}.{:02} s", hundredths / 100, hundredths % 100)
+    });
+    let row = format!("| `{version}` | {down} | {won} | {count} of 100 runs | {longest} |");
+    println!("{row}");
+    assert!(include_str!("../../docs/reference/releases.md").contains(&row), "{row}");
     count
 }
 
-/// The ranges are the 95 % intervals of the real rates in `docs/releases.md`.
+/// The ranges are the 95 % intervals of the real rates in `docs/reference/releases.md`.
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn both_sides_of_a_cut_take_writes_as_often_as_on_real_servers() {

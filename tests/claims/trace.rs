@@ -1,4 +1,4 @@
-//! A trace kept with `insta`, as `docs/snapshots.md` has it: what it says is what stands here.
+//! A trace kept with `insta`.
 
 use std::time::Duration;
 
@@ -26,18 +26,6 @@ fn a_pause_longer_than_the_lease() {
     let scenario = the_sale_with_a_pause();
     let outcome = scenario.run(1).expect("runs");
     insta::assert_snapshot!(report::trace(&scenario, &outcome));
-}
-
-/// The how-to's code is this file's.
-#[test]
-fn the_how_to_says_what_is_done_here() {
-    let how_to = include_str!("../../docs/snapshots.md");
-    let blocks: Vec<&str> = how_to.split("```rust\n").skip(1).collect();
-    assert_eq!(blocks.len(), 2);
-    for block in blocks {
-        let code = block.split("```").next().unwrap_or_default();
-        assert!(include_str!("trace.rs").contains(code), "not done here:\n{code}");
-    }
 }
 
 #[test]

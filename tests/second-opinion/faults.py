@@ -1,4 +1,4 @@
-"""Builds the faults of the margins and of the cases, as docs/check.md defines them."""
+"""Builds the faults of the margins and of the cases, as docs/reference/check.md defines them."""
 
 from collections.abc import Callable
 from dataclasses import replace

@@ -1,4 +1,4 @@
-"""The levels of docs/verdicts.md, and the violations that belong to each."""
+"""The levels of docs/reference/verdicts.md, and the violations that belong to each."""
 
 from collections.abc import Iterable
 from enum import IntEnum

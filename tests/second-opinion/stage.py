@@ -15,7 +15,7 @@ from times import MS, S, nanos, next_second, show, whole_ms
 class Fault:
     """A placed fault. Several of them with one name make up a case or a clock step."""
 
-    name: str  # a margin or a case of docs/check.md
+    name: str  # a margin or a case of docs/reference/check.md
     keys: Table
     at: int
     size: int

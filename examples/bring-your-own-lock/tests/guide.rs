@@ -127,14 +127,13 @@ fn what_the_guide_has_put_into_files_stands_in_those_of_this_package() {
         panic!("five snippets of TOML")
     };
 
-    // The package in the guide is of a registry, the one here of this repository.
+    // The package in the guide lies beside the checkout, and this one inside it.
     let of =
         |table: &toml::Table| table["dev-dependencies"]["fencepost"].as_table().unwrap().clone();
     let (guide, own) = (of(dependencies), of(&parse(&read("Cargo.toml"))));
     assert_eq!(guide["features"], own["features"]);
-    let release = parse(&read("../../Cargo.toml"))["workspace"]["package"]["version"].clone();
-    let wanted = guide["version"].as_str().unwrap();
-    assert!(release.as_str().unwrap().starts_with(wanted), "{release} and {wanted}");
+    let folder = guide["path"].as_str().unwrap().replace("../fencepost", "../..");
+    assert_eq!(own["path"].as_str(), Some(folder.as_str()));
 
     let tokio = tokio["target"]["cfg(madsim)"]["dependencies"]["tokio"].as_table().unwrap();
     let own = &parse(&read("Cargo.toml"))["dev-dependencies"]["tokio"];

@@ -2,7 +2,7 @@
 //! faults, and returns the same kind of outcome as a simulated run.
 //!
 //! The program says in its output when it has the lock, and sells the stock of the shop over HTTP. The
-//! page `docs/try.md` of the manual has the protocol. The copies are real processes. In virtual time, two runs of
+//! page `docs/reference/try.md` of the manual has the protocol. The copies are real processes. In virtual time, two runs of
 //! a seed are the same on one machine. In real time they can differ.
 //!
 //! ```no_run

@@ -9,7 +9,6 @@ mod hunt;
 mod lab;
 mod levels;
 mod likelihood;
-mod manual;
 mod master;
 mod memory;
 mod merge;

@@ -170,12 +170,12 @@ mod tests {
 
     #[test]
     fn the_page_in_the_manual_is_this_one() {
-        let page =
-            std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/scenario-keys.md");
+        let page = std::path::Path::new(env!("CARGO_MANIFEST_DIR"))
+            .join("../../docs/reference/scenario-keys.md");
         let written = std::fs::read_to_string(page).unwrap();
         assert!(
             written == reference(),
-            "fencepost schema --format markdown > docs/scenario-keys.md"
+            "fencepost schema --format markdown > docs/reference/scenario-keys.md"
         );
     }
 

@@ -10,9 +10,13 @@ const STYLE: &str = include_str!("../../page/manual.css");
 
 /// The name in the manual, the name in the site, and the text.
 const PAGES: [(&str, &str, &str); 3] = [
-    ("lock-report.md", "lock-report.html", include_str!("../../../../docs/lock-report.md")),
-    ("check.md", "manual-check.html", include_str!("../../../../docs/check.md")),
-    ("verdicts.md", "manual-verdicts.html", include_str!("../../../../docs/verdicts.md")),
+    (
+        "lock-report.md",
+        "lock-report.html",
+        include_str!("../../../../docs/reference/lock-report.md"),
+    ),
+    ("check.md", "manual-check.html", include_str!("../../../../docs/reference/check.md")),
+    ("verdicts.md", "manual-verdicts.html", include_str!("../../../../docs/reference/verdicts.md")),
 ];
 
 /// Returns the name and the text of each page.

@@ -78,7 +78,7 @@ impl Overview {
         let mut page = format!(
             "<!-- Written by `fencepost check --all`. -->\n# The lock report\n\n\
              Each lock has its library's defaults, once it is set up for these servers: Quartz, for example, needs \
-             `isClustered=true`. `fencepost check NAME` shows the details of a lock, and what would help. [Is my lock safe?](check.md) explains the margins, the cases and the levels.\n\n\
+             `isClustered=true`. `fencepost check NAME` shows the details of a lock, and what would help. [The reference of `check`](check.md) explains the margins, the cases and the levels.\n\n\
              * `everyday`, `outages` and `long-delays` are the levels of these [groups of faults](check.md#groups).\n\
              * A margin is the smallest fault that gives two holders or loses data. `none` holds up to 10 min or two \
              leases, whichever is longer. A time in brackets is only the client's time-out for the store.\n\

@@ -1,0 +1,49 @@
+"""Finds and reads the pages. All paths are relative to the checkout."""
+
+import re
+import subprocess
+from pathlib import Path
+
+CHECKOUT = Path(__file__).resolve().parents[2]
+BLOCK = re.compile(r"^```(\S*)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
+
+
+def files(*patterns):
+    listing = ["git", "ls-files", "--cached", "--others", "--exclude-standard", "--", *patterns]
+    names = subprocess.check_output(listing, cwd=CHECKOUT, text=True).splitlines()
+    assert names, patterns
+    return [name for name in names if (CHECKOUT / name).is_file()]
+
+
+def manual():
+    return files("README.md", "docs/*.md")
+
+
+def read(name):
+    return (CHECKOUT / name).read_text(encoding="utf-8", errors="replace")
+
+
+def blocks(name, *languages):
+    return [text for language, text in BLOCK.findall(read(name)) if language in languages]
+
+
+def prose(name):
+    return BLOCK.sub("", read(name))
+
+
+def rows(name):
+    """Yields the rows of all tables of a page, each with its cells by their headings."""
+    for table in re.findall(r"(?:^\|.*\n)+", prose(name), re.MULTILINE):
+        head, _, *body = ([cell.strip() for cell in line.split("|")[1:-1]] for line in table.splitlines())
+        yield from (dict(zip(head, cells)) for cells in body)
+
+
+def sizes():
+    guide = files(":(glob)docs/*.md")
+    for what, size, most in [
+        ("pages of the guide", len(guide), 10),
+        ("words of the guide", sum(len(read(page).split()) for page in guide), 12_000),
+        ("words of the changelog", len(read("CHANGELOG.md").split()), 700),
+    ]:
+        if size > most:
+            yield f"{size} {what}, and at most {most} are accepted: move details to docs/reference"
