@@ -46,6 +46,8 @@ impl Method for ZooKeeper {
         let ignores =
             "whether a holder works on after its client has learned that the session is over";
         keys.key("ignores_loss", ignores, Switch, &mut lock_use.session_end.is_ignored);
+        let waits = "whether a client that finds its node of an earlier attempt waits for that node to go, as `WriteLock` does";
+        keys.key("waits_for_itself", waits, Switch, &mut lock_use.session_end.waits_for_itself);
     }
 
     fn round(it: &ZooKeeperLockSettings) -> Duration {

@@ -19,11 +19,19 @@ pub struct SessionEnd {
     pub max_reconnect_wait: Option<Duration>,
     /// Whether the holder of a `WriteLock` works on after its client has learned that the session is over.
     pub is_ignored: bool,
+    /// Whether a `WriteLock` that finds a node of its own session waits until that session is over.
+    pub waits_for_itself: bool,
 }
 
 impl Default for SessionEnd {
     fn default() -> Self {
-        Self { by_client: None, curator_percent: 100, max_reconnect_wait: None, is_ignored: false }
+        Self {
+            by_client: None,
+            curator_percent: 100,
+            max_reconnect_wait: None,
+            is_ignored: false,
+            waits_for_itself: false,
+        }
     }
 }
 

@@ -14,7 +14,7 @@
 //!
 //! Source: `zookeeper-docs`, `recipes.md`, "Locks", "Recoverable Errors and the GUID"; `WriteLock.java`,
 //! `ProtocolSupport.java`, `ZNodeName.java` of 3.8.0. Three things differ. A node of its session that it finds is its
-//! own, as `WriteLock` means it to be: see [`Leftover::Reused`]. `WriteLock` waits for nothing when the node before its
+//! own, unless [`SessionEnd::waits_for_itself`] is set: see [`Leftover::Reused`]. `WriteLock` waits for nothing when the node before its
 //! own has gone between two requests, and so for ever; the documentation lists again, and so does this. And a node
 //! that a release has left is deleted first, unless the settings say that it is used again. `WriteLock` gives up
 //! after ten attempts; this begins anew, with a new session if the old one is over.
@@ -58,6 +58,8 @@ struct Own {
     name: Path,
     /// The transaction that created it.
     czxid: Zxid,
+    /// Whether an earlier attempt has created it.
+    is_found: bool,
 }
 
 impl WriteLock {
@@ -104,7 +106,8 @@ impl WriteLock {
                 self.own = None;
                 continue;
             };
-            let Some(previous) = previous(names, place) else {
+            let itself = (own.is_found && self.end.waits_for_itself).then(|| &names[place]);
+            let Some(previous) = itself.or_else(|| previous(names, place)) else {
                 return Ok((own, input));
             };
             let watched = match self.settings.watching {
@@ -150,7 +153,7 @@ impl WriteLock {
             let Answer::Stat(stat) = client.request(exists).await.result? else {
                 return Err(ErrorCode::RuntimeInconsistency);
             };
-            return Ok(Own { name, czxid: stat.czxid });
+            return Ok(Own { name, czxid: stat.czxid, is_found: true });
         }
         let create = Op::Create {
             path: self.path(&prefix),
@@ -163,7 +166,7 @@ impl WriteLock {
             return Err(ErrorCode::RuntimeInconsistency);
         };
         let name = path.rsplit('/').next().unwrap_or(&path);
-        Ok(Own { name: Path::from(name), czxid: stat.czxid })
+        Ok(Own { name: Path::from(name), czxid: stat.czxid, is_found: false })
     }
 
     fn children(
