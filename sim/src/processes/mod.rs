@@ -43,6 +43,7 @@ pub(super) trait Control {
     fn wake(&self) {}
     /// Asks the program to shut down.
     fn terminate(&self) {}
+    fn stall_disk(&self, _length: Duration) {}
     #[cfg(all(feature = "try", target_os = "linux"))]
     fn take_tcp_timers(&self) -> Vec<fencepost_supervisor::TcpTimers> {
         Vec::new()

@@ -17,7 +17,7 @@ use super::seen::Seen;
 use super::steps::Step;
 use super::{End, Settings, Time, Trial, Verification};
 use crate::check::parts::result;
-use crate::judge::{Level, Unjudged, Verdict, Violation, ViolationKind, judge};
+use crate::judge::{Level, LockHome, Unjudged, Verdict, Violation, ViolationKind, judge};
 use crate::own::OwnRecipe;
 use crate::scenario::Outcome;
 use crate::world::history::RecordId;
@@ -60,7 +60,14 @@ pub fn conclude(
             (false, _) => Fencing::Off,
         };
     });
-    let mut verdict = judge(&run.history, &scenario.judge_settings());
+    let mut judged = scenario.judge_settings();
+    if let LockHome::Servers(servers) = &mut judged.locks {
+        // No lock is stuck while a real server is down. These are the last nodes.
+        servers.extend(
+            (0..run.history.nodes.len() as u16).rev().take(settings.servers.len()).map(NodeId),
+        );
+    }
+    let mut verdict = judge(&run.history, &judged);
     let seen =
         Seen { settings, beliefs, observations: &observations, steps: &steps, run: &run, closed };
     let standby = seen.drop_unfounded(&mut verdict, max_wait);

@@ -91,6 +91,7 @@ impl Evidence<'_> {
     /// Returns the doubts. Those about the program come first, since they cause those about the faults.
     pub fn doubts(&self) -> Vec<Doubt> {
         let of_program = [
+            self.failing_write(),
             self.unseen(),
             self.keys(),
             self.rivals(),
@@ -141,6 +142,14 @@ impl Evidence<'_> {
             is_elsewhere
                 .then(|| doubt("No copy asked the servers of the run for a lock.", USE_SERVERS))
         }
+    }
+
+    fn failing_write(&self) -> Option<Doubt> {
+        let (name, error) = self.observations.failing_write.as_ref()?;
+        Some(doubt(
+            format!("`{name}` never succeeded: {}", readable(error)),
+            "Correct the program, or the tables of `--setup`.",
+        ))
     }
 
     fn keys(&self) -> Option<Doubt> {

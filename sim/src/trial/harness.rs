@@ -426,6 +426,7 @@ impl Harness<'_> {
             }
             _ => None,
         };
+        self.observations.failing_write = self.jobs.failing_write();
         self.observations.stray_release = self.jobs.stray_release.take();
         let (time, unrepeatable) = match &self.clock {
             RunClock::Real(_) => (Time::Real, Vec::new()),

@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use fencepost_models::machine::ConnectionId;
 
 use super::servers::statement::{Purpose, Statement};
+use super::servers::wire::Chunk;
 use crate::world::SimTime;
 
 #[derive(Default)]
@@ -18,6 +19,8 @@ pub struct Jobs {
     unanswered: BTreeMap<ConnectionId, (usize, Statement)>,
     /// The connections that have asked for a lock of their session, with their copies.
     lockers: BTreeMap<ConnectionId, usize>,
+    /// The first error of each write, until it succeeds once.
+    errors: BTreeMap<Statement, Option<String>>,
     /// The first release that a copy has sent on a connection which cannot have the lock.
     pub stray_release: Option<(usize, SimTime, String)>,
 }
@@ -48,8 +51,14 @@ impl Jobs {
     }
 
     /// Returns whether a job begins with this answer.
-    pub fn answered(&mut self, connection: ConnectionId) -> bool {
+    pub fn answered(&mut self, connection: ConnectionId, answer: &Chunk) -> bool {
         let Some((copy, statement)) = self.unanswered.remove(&connection) else { return false };
+        if matches!(statement.purpose, Purpose::Write | Purpose::Commit) {
+            match answer.error() {
+                None => _ = self.errors.insert(statement.clone(), None),
+                error => _ = self.errors.entry(statement.clone()).or_insert(error),
+            }
+        }
         let job = self.current.entry(copy).or_default();
         let begins = job.is_empty() || job.contains(&statement);
         if begins {
@@ -57,6 +66,13 @@ impl Jobs {
         }
         job.insert(statement);
         begins
+    }
+
+    /// Returns the name and the error of a write that has never succeeded.
+    pub fn failing_write(&self) -> Option<(String, String)> {
+        self.errors
+            .iter()
+            .find_map(|(statement, error)| Some((statement.name.clone(), error.clone()?)))
     }
 
     /// Whether a copy's job has written something, so that its end could leave half of an order.

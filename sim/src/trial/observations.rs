@@ -42,6 +42,8 @@ pub struct Observations {
     pub has_order_without_token: bool,
     /// The first copy that has sent an order outside of a hold, and when.
     pub wrote_outside: Option<(usize, SimTime)>,
+    /// The name and the error of a write that a real server has refused each time.
+    pub failing_write: Option<(String, String)>,
     /// See [`Jobs::stray_release`](super::jobs::Jobs::stray_release).
     pub stray_release: Option<(usize, SimTime, String)>,
     /// Whether a copy has printed a line of the protocol.

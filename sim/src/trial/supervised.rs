@@ -186,6 +186,10 @@ impl Control for Program {
         self.shared.borrow_mut().supervisor.notify(Some(self.id));
     }
 
+    fn stall_disk(&self, length: Duration) {
+        self.shared.borrow_mut().supervisor.stall_disk(self.id, length);
+    }
+
     fn terminate(&self) {
         self.shared.borrow_mut().supervisor.terminate(self.id);
     }

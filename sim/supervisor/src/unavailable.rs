@@ -63,6 +63,8 @@ impl Supervisor {
         match self.0 {}
     }
 
+    pub fn stall_disk(&mut self, _: ProgramId, _: Duration) {}
+
     pub fn terminate(&mut self, _: ProgramId) {}
 
     pub fn now(&self) -> Duration {

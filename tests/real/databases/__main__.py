@@ -31,7 +31,9 @@ def command(line):
 
 
 def answer(line, folder=HERE, **variables):
-    done = subprocess.run(command("--format json " + line), cwd=folder, env=os.environ | variables, capture_output=True, text=True)
+    done = subprocess.run(
+        command("--format json " + line), cwd=folder, env=os.environ | variables, capture_output=True, text=True
+    )
     assert done.stdout, done.stderr
     return json.loads(done.stdout)
 
@@ -39,7 +41,9 @@ def answer(line, folder=HERE, **variables):
 def expect(level, line, says="", folder=HERE):
     done = subprocess.run(command("--repeat 1 " + line), cwd=folder, capture_output=True, text=True)
     told = " ".join(done.stdout.split())
-    is_right = f" level {level}:" in told and says in told and done.returncode == int(level != "holds")
+    is_right = (
+        f" level {level}:" in told and says in told and done.returncode == {"holds": 0, "not-judged": 4}.get(level, 1)
+    )
     assert is_right, done.stdout + done.stderr
     return " ".join([level, *(it for it in done.stdout.splitlines() if it.startswith(("Copy", "No fault", "tried")))])
 
@@ -52,6 +56,10 @@ def stock(pieces):
 
 def django(way, level, says="", limits=""):
     return partial(expect, level, f"{stock(1)} --copies 2 {limits} -- python3 django_worker.py {way}", says)
+
+
+def statements(level, says, *sql, faults=GATE):
+    return partial(expect, level, f"{stock(200)} --copies 2 {faults} -- python3 statements.py {shlex.join(sql)}", says)
 
 
 def example(level, says="", edit=("", "")):
@@ -120,7 +128,19 @@ def leftovers():
 
 
 LONG = "everyday: holds"
+SALE = 'WITH o AS (INSERT INTO orders DEFAULT VALUES) UPDATE stock SET "left" = {} - 1'
 CASES = {
+    "statement-races": statements("loses-data", "for its disk", SALE.format('(SELECT "left" FROM stock)')),
+    "statement-atomic": statements("holds", "", SALE.format('"left"')),
+    "statement-fails": statements("not-judged", '"typo" does not exist', SALE.format("typo")),
+    "statement-row-stays": statements(
+        "not-judged",
+        "may have stayed",
+        "UPDATE stock SET token = 1 WHERE token = 0",
+        SALE.format('"left"'),
+        "UPDATE stock SET token = 0",
+        faults="--faults holder-killed",
+    ),
     "pool": partial(expect, "gets-stuck", "--with postgres --faults none -- python3 seller.py pool"),
     "pool-kept": partial(expect, "holds", "--with postgres --faults pause,crash -- python3 seller.py pool kept"),
     "mariadb": partial(

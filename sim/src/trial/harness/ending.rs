@@ -97,7 +97,10 @@ impl Harness<'_> {
         let active = self.series.as_ref().and_then(|it| it.active.as_ref());
         let is_calm =
             active.is_none_or(|it| now > it.over + QUIET) && self.scheduler.current().is_none();
-        let is_busy = now < self.progress.last_grant + IDLE_LOAD && now.elapsed() < LONGEST_LEASE;
+        let is_stuck = self.series.as_ref().is_some_and(|it| it.is_stuck());
+        let is_busy = !is_stuck
+            && now < self.progress.last_grant + IDLE_LOAD
+            && now.elapsed() < LONGEST_LEASE;
         // A service can work on after its answer.
         let is_quiet = |ended: SimTime| {
             now > ended + SHORT_WAIT

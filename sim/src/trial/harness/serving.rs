@@ -35,6 +35,10 @@ impl Harness<'_> {
             load.hold_back(is_ahead, self.steps.all.len(), world.now());
         }
         let Some(servers) = &mut self.databases else { return Ok(false) };
+        let active = self.series.as_ref().and_then(|it| it.active.as_ref());
+        if let Some((name, until)) = active.and_then(|it| it.slow_disk()) {
+            servers.stall_disk(name, until.saturating_since(supervised.now()));
+        }
         for (copy, node) in self.copies.iter().zip(&self.nodes) {
             copy.take_tcp_timers()
                 .into_iter()

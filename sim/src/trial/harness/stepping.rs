@@ -112,7 +112,9 @@ impl Harness<'_> {
             }
             (Event::Sent(_), _, Some(copy)) => {
                 self.steps.coming(copy, record.at, sent.connection, beliefs);
-                if self.jobs.answered(sent.connection) && beliefs.infers_jobs {
+                if sent.message.get().is_some_and(|it| self.jobs.answered(sent.connection, it))
+                    && beliefs.infers_jobs
+                {
                     self.progress.jobs.push(copy);
                 }
                 // A copy that is refused may end before the holder prints its line.

@@ -11,6 +11,7 @@ use fencepost_search::{INSTANT, Phase, Placed, Scene, State, Sum, fault, is_of_c
 use super::attempt::{Attempt, Until};
 use super::habits::Habits;
 use super::outdated::{has_old_place, has_old_vote, is_unconfirmed};
+use super::writes::Orders;
 use crate::trial::beliefs::Beliefs;
 use crate::trial::bounds::{Expiry, LONGEST_LEASE, RECOVERY};
 use crate::trial::clocks::OPEN;
@@ -34,6 +35,9 @@ const MOST_GRANTS: u32 = 12;
 /// at this interval.
 const MANY_ORDERS: u32 = 8;
 const SLOW_SHOP: Duration = Duration::from_millis(50);
+
+/// A healthy disk can take this long for an `fsync`.
+const USUAL_SYNC: Duration = Duration::from_millis(5);
 
 /// A load goes on slowly after so many requests during a fault.
 const ENOUGH_REQUESTS: usize = 3;
@@ -128,10 +132,7 @@ pub struct Active<'a> {
     served: BTreeSet<usize>,
     last_change: SimTime,
     restarts: usize,
-    /// See [`Writes`](super::writes::Writes): how many are left, when the last one was sent, and the rivals that have sent one.
-    writes_left: usize,
-    last_write: SimTime,
-    writers: BTreeSet<usize>,
+    written: Option<Orders<'a>>,
     /// The copies that have read from a real server during the attempt.
     readers: BTreeSet<usize>,
 }
@@ -176,9 +177,7 @@ impl<'a> Active<'a> {
             served: BTreeSet::new(),
             last_change: begins,
             restarts: 0,
-            writes_left: habits.writes.as_ref().map_or(0, |it| it.left_after(view.steps)),
-            last_write: begins,
-            writers: BTreeSet::new(),
+            written: habits.writes.as_ref().map(|it| it.orders(view.steps)),
             readers: BTreeSet::new(),
         };
         match active.first_faults(step, view, world) {
@@ -341,6 +340,15 @@ impl<'a> Active<'a> {
         (self.awaiting.is_some() && self.attempt.row.act == Act::LateWrite).then_some(self.copy)
     }
 
+    /// Returns the real server whose disk is slow, and until when.
+    pub fn slow_disk(&self) -> Option<(&str, SimTime)> {
+        let (server, _) = self.attempt.moment.kind.request.statement.as_ref()?;
+        if self.attempt.until == Until::RivalSendsIt && self.awaiting.is_none() {
+            return Some((server, self.begins + self.made.size + USUAL_SYNC));
+        }
+        (self.attempt.row.act == Act::SlowDisk).then_some((server, self.begins + self.made.size))
+    }
+
     /// Returns the least time between two answers of the shop.
     pub fn shop_interval(&self) -> Duration {
         let is_busy = self.orders > MANY_ORDERS
@@ -434,11 +442,10 @@ impl<'a> Active<'a> {
         let patience = self.habits.facts.stuck_after + recovery + 2 * (self.habits.hold + EVERYDAY);
         let is_unprotected = self.habits.unprotected(view.beliefs) > self.unprotected_before;
         self.made.luck = self.luck(is_unprotected, view.beliefs.has_tokens);
-        let last_change =
-            if self.habits.writes.is_some() { self.last_write } else { self.last_change };
+        let last_change = self.written.as_ref().map_or(self.last_change, Orders::last);
         if is_settled || now > self.over.max(last_change) + patience {
             self.made.has_finished =
-                !is_settled && self.habits.writes.is_some() && self.writes_left == 0;
+                !is_settled && self.written.as_ref().is_some_and(|it| it.have_gone_on(self.over));
             (self.is_done, self.made.is_settled) = (true, is_settled);
         }
         if !self.made.has_later_grant && !view.beliefs.is_held() {
@@ -449,13 +456,13 @@ impl<'a> Active<'a> {
 
     /// Returns whether this step with a real server ends the first fault.
     fn follow_statement(&mut self, step: &Step) -> bool {
-        let Some(writes) = &self.habits.writes else { return false };
-        if writes.is_progress(step) {
-            (self.last_write, self.writes_left) = (step.at, self.writes_left.saturating_sub(1));
-            self.writers.insert(step.copy);
-        }
+        let Some(written) = &mut self.written else { return false };
+        written.follow(step);
         if step.is(Phase::Coming, Purpose::Read) || step.is(Phase::Coming, Purpose::Lock) {
             self.readers.insert(step.copy);
+        }
+        if self.attempt.until == Until::RivalSendsIt {
+            return step.kind == self.attempt.moment.kind;
         }
         self.attempt.until == Until::RivalWorks
             && step.copy != self.copy
@@ -494,7 +501,7 @@ impl<'a> Active<'a> {
         }
         match (self.attempt.until, activity) {
             (_, Activity::Left(copy)) if self.habits.writes.is_some() => {
-                copy != self.copy && self.writers.contains(&copy)
+                copy != self.copy && self.written.as_ref().is_some_and(|it| it.has_one_of(copy))
             }
             _ if self.habits.writes.is_some() => false,
             (Until::RivalWorks, Activity::Acquired(copy)) if !self.habits.uses_shop => {
@@ -518,7 +525,7 @@ impl<'a> Active<'a> {
 
     fn is_settled(&self, view: &View<'_>, now: SimTime) -> bool {
         let has_gone_on = self.clean_grants >= CLEAN_GRANTS || self.grants >= MOST_GRANTS;
-        if self.habits.writes.is_some() && self.last_write <= self.over {
+        if self.written.as_ref().is_some_and(|it| it.last() <= self.over) {
             return false;
         }
         if !self.habits.facts.is_role {
@@ -571,23 +578,19 @@ impl<'a> Active<'a> {
         } else {
             let is_alone = (self.habits.has_rare_rivals() || self.habits.writes.is_some())
                 && !self.has_rival
-                && !self.is_after_work();
+                && !moment.is_before_last_write();
             let is_untaken = self.habits.is_outside_hold(moment)
                 && !self.has_rival_held
-                && !self.is_after_work();
-            (row.act == Act::Pause && (is_alone || is_untaken)).then_some(Luck::Unrivalled)
+                && !moment.is_before_last_write();
+            (matches!(row.act, Act::Pause | Act::SlowDisk) && (is_alone || is_untaken))
+                .then_some(Luck::Unrivalled)
         }
-    }
-
-    /// Whether no rival can come because the program is at the end of its work.
-    fn is_after_work(&self) -> bool {
-        self.attempt.moment.is_before_last_write()
     }
 
     /// The run has ended before the attempt. Copies that have done all their work have got over the fault.
     pub fn break_off(self, have_all_ended: bool, now: SimTime) -> Made {
-        let has_gone_on = match self.habits.writes {
-            Some(_) => self.writes_left == 0 || self.last_write >= self.over,
+        let has_gone_on = match &self.written {
+            Some(written) => written.have_gone_on(self.over),
             None => self.made.has_later_grant,
         };
         let has_finished = have_all_ended && now >= self.over && has_gone_on;

@@ -30,6 +30,8 @@ pub enum Until {
     /// A rival has the lock and has read the data. A token on the writes alone fails only then.
     RivalWorks,
     RivalIsDone,
+    /// A rival is about to send the same statement, so that both reach the server together.
+    RivalSendsIt,
 }
 
 impl Attempt {
@@ -48,6 +50,7 @@ impl Attempt {
     pub const fn hits_servers(&self) -> bool {
         !matches!(self.row.target, Target::Client | Target::Waiter | Target::Rivals)
             && !is_of_clock(self.row.act)
+            && !matches!(self.row.act, Act::SlowDisk)
     }
 
     /// Each cut of a follower can drive its clients to the leader, where no later one would hit them.
@@ -86,7 +89,14 @@ impl Attempt {
                 format!("Copy {copy} met {in_words}{detail} {place}")
             }
             Act::Pause => format!("Copy {copy} stopped for {time} {place}"),
-            Act::Cut => format!("Copy {copy} was cut off from the servers for {time} {place}"),
+            Act::Cut => format!(
+                "Copy {copy} was cut off from {} for {time} {place}",
+                self.moment.kind.request.statement.as_ref().map_or("the servers", |it| &it.0)
+            ),
+            Act::SlowDisk => format!(
+                "The server waited {time} for its disk at `{}` of copy {copy}",
+                self.moment.kind.request.name
+            ),
             Act::Kill => format!("Copy {copy} was killed {place}"),
             Act::PowerLoss => format!("The host of copy {copy} went silent {place}"),
             Act::Reset => format!("The connections of copy {copy} were reset {place}"),

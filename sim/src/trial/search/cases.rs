@@ -3,13 +3,16 @@
 use std::time::Duration;
 
 use fencepost_product::{Act, Row, Sizes, Then};
-use fencepost_search::table::{CUT, PAUSE};
+use fencepost_search::table::{CUT, HOLDER_KILLED, KILLED_LATE_WRITE, PAUSE};
 use fencepost_search::{Limits, Sum};
 
 use super::attempt::Attempt;
 use super::habits::Habits;
 use super::sizes::everywhere;
 use crate::trial::servers::statement::Purpose;
+
+/// One way through a network can take this much longer than another.
+const SLOWER_WAY: Duration = Duration::from_millis(5);
 
 /// A fault of a copy meets every moment. An outage takes long and has many rows and sizes. Each of them meets the central
 /// moments, and they take turns at the others.
@@ -34,6 +37,12 @@ pub fn attempts(rows: &[Row], limits: &Limits, habits: &Habits) -> Vec<Attempt> 
                 all.push(attempt);
             }
         }
+    }
+    // A database frees a lock as soon as its connection ends. That end can overtake a write to another server.
+    if rows.contains(&HOLDER_KILLED) && habits.home.is_none() && !habits.real_servers.is_empty() {
+        let row =
+            Row { name: HOLDER_KILLED.name, in_words: HOLDER_KILLED.in_words, ..KILLED_LATE_WRITE };
+        all.extend(habits.moments_of(&row).map(|it| Attempt::new(&row, Some(SLOWER_WAY), it)));
     }
     all
 }

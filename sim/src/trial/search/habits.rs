@@ -10,13 +10,13 @@ use fencepost_search::{self as search, Facts, Phase, State};
 use super::writes::Writes;
 use crate::check::parts::facts;
 use crate::judge::{self, HoldEnd};
-use crate::trial::Trial;
 use crate::trial::beliefs::Beliefs;
 use crate::trial::bounds::{Expiry, LONGEST_LEASE};
 use crate::trial::moments::POINTS;
 use crate::trial::servers::statement::Purpose;
 use crate::trial::steps::{Kind, Request, Step};
 use crate::trial::supervised::{TICK, at_tick};
+use crate::trial::{End, Trial};
 
 /// A library loads its scripts in the first hold. So a fault waits for this grant if it can.
 const WARM: u32 = 2;
@@ -215,10 +215,12 @@ impl Habits {
             .collect();
         let mut moments = first_and_last(&recurring(&own, writes.as_ref()), is_role);
         if let Some(writes) = &writes {
-            if writes.grants <= 2 * WARM + u32::from(calm.settings.copies) {
+            let has_run_out = calm.end == End::AllEnded
+                || steps.last().is_some_and(|it| it.grants > writes.grants + 1);
+            if has_run_out && writes.grants <= 2 * WARM + u32::from(calm.settings.copies) {
                 moments.iter_mut().for_each(|it| it.grants = 0);
             }
-            for read in &writes.last_reads {
+            for read in writes.last_reads.iter().filter(|_| has_run_out) {
                 let first = moments.iter().find(|it| it.kind == read.kind).cloned();
                 moments.extend(first.map(|it| Moment { writes: read.writes, ..it }));
             }

@@ -264,11 +264,15 @@ fn has_timed_rivals(trial: &Trial) -> bool {
 }
 
 fn doubt_of(made: &Made, sentence: &str, trial: &Trial) -> Option<Doubt> {
-    const CONTEND: &str =
-        "Let the copies ask for the lock more often under test, or raise `--copies`.";
+    let contend = match trial.settings.load {
+        Some(_) => {
+            "Let the load order from several copies at the same time, several times a second."
+        }
+        None => "Let the copies ask for the lock more often under test, or raise `--copies`.",
+    };
     let (cause, next_step) = match (made.luck, trial.end) {
         (Some(Luck::Unprotected), _) => {
-            ("A copy then worked without the lock, and no other copy happened to have it.", CONTEND)
+            ("A copy then worked without the lock, and no other copy happened to have it.", contend)
         }
         (Some(Luck::Outdated), _) => (
             "A copy then relied on an answer that was older than its lease, and no other copy happened to have the lock.",
@@ -282,7 +286,7 @@ fn doubt_of(made: &Made, sentence: &str, trial: &Trial) -> Option<Doubt> {
             "Such a write can arrive after the lease, and no other copy happened to have the lock.",
             "Give the program a longer lease, or check a fencing token.",
         ),
-        (Some(Luck::Unrivalled), _) => ("No other copy came for the lock meanwhile.", CONTEND),
+        (Some(Luck::Unrivalled), _) => ("No other copy came for the lock meanwhile.", contend),
         _ if made.has_finished => return None,
         (_, End::Limit) => {
             ("The run ended before the copies had got over that.", "Raise `--limit`.")
@@ -290,6 +294,10 @@ fn doubt_of(made: &Made, sentence: &str, trial: &Trial) -> Option<Doubt> {
         (_, End::Full) => (
             "The history was full before the copies had got over that.",
             "Give the program a shorter lease under test.",
+        ),
+        _ if trial.settings.infers_jobs => (
+            "The copies placed no whole order afterwards, so the lock may have stayed.",
+            "Give the lock an expiry, of less than 1 minute under test. Let the copies and the load go on after an error, and give them more work.",
         ),
         _ => (
             "The copies did not work with the lock afterwards.",

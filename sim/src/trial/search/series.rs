@@ -167,6 +167,11 @@ impl<'p> Series<'p> {
         (self.idle_since, self.grants) = (Some(now), 0);
     }
 
+    /// Whether the copies have not got over the last attempt.
+    pub fn is_stuck(&self) -> bool {
+        self.made.last().is_some_and(|it| !it.is_settled && !it.has_finished)
+    }
+
     /// Whether the run has shown all that it can.
     pub fn is_over(&self, view: &View<'_>, bounds: &Bounds, now: SimTime) -> bool {
         let idle = now.saturating_since(self.idle_since.unwrap_or(now));

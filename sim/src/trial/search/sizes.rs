@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use fencepost_product::{Act, Row};
+use fencepost_product::{Act, Row, Target};
 use fencepost_search::table::EVERYDAY;
 use fencepost_search::{Goal, Phase, State, is_of_clock, ladder, narrow, tolerance};
 
@@ -12,6 +12,7 @@ use super::runs::{Part, Runs, Tried};
 use crate::check::parts::millis;
 use crate::judge::Level;
 use crate::trial::bounds::{Expiry, LONGEST_LEASE};
+use crate::trial::servers::statement::Purpose;
 use crate::trial::{TrialError, clocks};
 
 /// Clients of HTTP and of databases mostly give up within this time.
@@ -114,6 +115,21 @@ pub fn everywhere(rows: &[Row], size: Duration, habits: &Habits) -> Vec<Attempt>
                 || it.kind.phase == Phase::Start && it.delay == habits.writes_after
         });
         all.extend(moments.map(|moment| sized(row, size, moment, habits)));
+        // A statement takes no virtual time. Two of them overlap inside the server only while one waits for the disk.
+        if row.act == Act::LateWrite && size <= EVERYDAY && habits.writes.is_some() {
+            let slow = Row { act: Act::SlowDisk, target: Target::Master, ..*row };
+            let writes = habits.moments_of(row).filter(|it| it.kind.request.statement.is_some());
+            for moment in writes {
+                all.push(Attempt::new(&slow, Some(size), moment));
+                // A slow disk can stop the rivals at their other writes.
+                if moment.is_unlocked_statement()
+                    && moment.kind.request.purpose() == Some(Purpose::Write)
+                {
+                    let pause = Attempt::new(&Row { act: Act::Pause, ..*row }, Some(size), moment);
+                    all.push(Attempt { until: Until::RivalSendsIt, ..pause });
+                }
+            }
+        }
     }
     all
 }

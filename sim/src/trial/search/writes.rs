@@ -1,38 +1,45 @@
 //! What a run without faults shows of a program's writes to real servers.
 //!
-//! A shop that is sold out survives every fault. So an attempt counts only if the program has written afterwards, or if
-//! it was the first of its run.
+//! A shop that is sold out or stuck survives every fault, and may still write tokens or a log. So an attempt counts only
+//! if all writes of an order follow it. The job with the most different writes stands for an order.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_search::Phase;
 
 use crate::trial::servers::statement::Purpose;
 use crate::trial::steps::{Request, Step};
+use crate::world::SimTime;
 
 #[derive(Debug)]
 pub struct Writes {
-    /// The write that the program sends least often. Others, such as that of a token, go on when no work is left.
-    rarest: Request,
-    count: usize,
-    /// Whether one copy has sent it several times.
+    /// The writes of an order, and how often the run has each.
+    counts: BTreeMap<Request, usize>,
+    /// Whether one copy has placed several orders.
     pub is_repeated: bool,
-    /// The number of grants until it was last sent.
+    /// The number of grants until the last order.
     pub grants: u32,
-    /// The answers on which that last write rests. Some races do harm only at the last piece.
+    /// The answers on which the last order rests. Some races do harm only at the last piece.
     pub last_reads: Vec<Step>,
+}
+
+fn sent<'s>(steps: &'s [Step], request: &'s Request) -> impl Iterator<Item = usize> {
+    (0..steps.len()).filter(move |it| {
+        steps[*it].kind.phase == Phase::Sent && steps[*it].kind.request == *request
+    })
 }
 
 impl Writes {
     pub fn of(steps: &[Step]) -> Option<Self> {
-        let mut all: BTreeMap<&Request, Vec<usize>> = BTreeMap::new();
-        for (place, step) in
-            steps.iter().enumerate().filter(|it| it.1.is(Phase::Sent, Purpose::Write))
-        {
-            all.entry(&step.kind.request).or_default().push(place);
+        let mut jobs: BTreeMap<(u32, usize), BTreeSet<&Request>> = BTreeMap::new();
+        for step in steps.iter().filter(|it| it.is(Phase::Sent, Purpose::Write)) {
+            jobs.entry((step.own_grants, step.copy)).or_default().insert(&step.kind.request);
         }
-        let (rarest, places) =
-            all.into_iter().min_by_key(|(_, it)| (it.len(), std::cmp::Reverse(it[0])))?;
+        let order = jobs.into_values().rev().max_by_key(BTreeSet::len)?;
+        let places = order
+            .iter()
+            .map(|it| Vec::from_iter(sent(steps, it)))
+            .min_by_key(|it| (it.len(), it[0]))?;
         let (last, earlier) = places.split_last()?;
         let copy = steps[*last].copy;
         let before = earlier.iter().copied().rfind(|it| steps[*it].copy == copy);
@@ -48,21 +55,63 @@ impl Writes {
                 last_reads.push(step.clone());
             }
         }
+        let counts = order.into_iter().map(|it| (it.clone(), sent(steps, it).count())).collect();
         Some(Self {
-            rarest: rarest.clone(),
-            count: places.len(),
-            is_repeated: before.is_some(),
+            counts,
+            is_repeated: places.len()
+                > BTreeSet::from_iter(places.iter().map(|it| steps[*it].copy)).len(),
             grants: steps[*last].grants,
             last_reads,
         })
     }
 
-    pub fn is_progress(&self, step: &Step) -> bool {
-        step.kind.phase == Phase::Sent && step.kind.request == self.rarest
+    /// Begins to follow an attempt. `steps` are those of its run so far.
+    pub fn orders(&self, steps: &[Step]) -> Orders<'_> {
+        let write = |(request, count): (_, &usize)| {
+            (
+                request,
+                Write {
+                    left: count.saturating_sub(sent(steps, request).count()),
+                    ..Write::default()
+                },
+            )
+        };
+        Orders(self.counts.iter().map(write).collect())
+    }
+}
+
+/// The writes of orders during one attempt.
+pub struct Orders<'w>(BTreeMap<&'w Request, Write>);
+
+#[derive(Default)]
+struct Write {
+    /// How often the program has yet to send it until it has done as much as without faults.
+    left: usize,
+    last: SimTime,
+    senders: BTreeSet<usize>,
+}
+
+impl Orders<'_> {
+    pub fn follow(&mut self, step: &Step) {
+        if let Some(write) =
+            self.0.get_mut(&step.kind.request).filter(|_| step.kind.phase == Phase::Sent)
+        {
+            (write.left, write.last) = (write.left.saturating_sub(1), step.at);
+            write.senders.insert(step.copy);
+        }
     }
 
-    /// Returns how often the program has yet to write until it has done as much as without faults.
-    pub fn left_after(&self, steps: &[Step]) -> usize {
-        self.count.saturating_sub(steps.iter().filter(|it| self.is_progress(it)).count())
+    /// Returns the latest time since which the copies have sent all writes of an order.
+    pub fn last(&self) -> SimTime {
+        self.0.values().map(|it| it.last).min().unwrap_or_default()
+    }
+
+    pub fn has_one_of(&self, copy: usize) -> bool {
+        self.0.values().all(|it| it.senders.contains(&copy))
+    }
+
+    /// Whether each write has come since then, or has no work left.
+    pub fn have_gone_on(&self, since: SimTime) -> bool {
+        self.0.values().all(|it| it.left == 0 || it.last >= since)
     }
 }

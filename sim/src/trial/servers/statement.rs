@@ -43,9 +43,14 @@ impl Statement {
     }
 
     pub fn of_sql(sql: &str) -> Self {
-        let words = words(sql);
-        let parts: Vec<_> =
-            words.split(|it| it == ";").filter(|it| !it.is_empty()).map(describe).collect();
+        let plain =
+            sql.to_lowercase().replace(['"', '`'], "").replace("\\\\", "").replace("\\'", "");
+        let words = words(&plain);
+        let parts: Vec<_> = words
+            .split(|it| it == ";")
+            .filter(|it| !it.is_empty())
+            .map(|it| describe(it, &plain))
+            .collect();
         let mut names: Vec<&str> = parts.iter().map(|it| it.0.as_str()).collect();
         names.dedup();
         names.truncate(MOST_NAMES);
@@ -103,8 +108,29 @@ fn lock_function(word: &str) -> Option<Purpose> {
     }
 }
 
-fn describe(words: &[String]) -> (String, Purpose) {
-    let after = |word: &str| words.windows(2).find(|it| it[0] == word).map(|it| it[1].as_str());
+/// Drivers call these functions. Any other one may write.
+fn is_built_in(function: &str) -> bool {
+    const NAMES: [&str; 12] = [
+        "cast",
+        "clock_timestamp",
+        "connection_id",
+        "database",
+        "extract",
+        "last_insert_id",
+        "lastval",
+        "now",
+        "set_config",
+        "sleep",
+        "unnest",
+        "version",
+    ];
+    function.starts_with("pg_") || function.starts_with("current_") || NAMES.contains(&function)
+}
+
+fn describe(words: &[String], sql: &str) -> (String, Purpose) {
+    let after = |word: &str| {
+        words.windows(2).find(|it| it[0] == word && it[1] != "select").map(|it| it[1].as_str())
+    };
     let has = |pair: [&str; 2]| words.windows(2).any(|it| it == pair);
     let (verb, locks_rows) =
         (words[0].to_uppercase(), has(["for", "update"]) || has(["no", "key"]));
@@ -116,7 +142,12 @@ fn describe(words: &[String]) -> (String, Purpose) {
         after(word)
             .map_or_else(|| verb.clone(), |table| format!("{verb} {} {table}", word.to_uppercase()))
     };
+    let source = after("from").or(after("select")).unwrap_or_default();
+    let is_stored_function =
+        !source.is_empty() && sql.contains(&format!("{source}(")) && !is_built_in(source);
     match (words[0].as_str(), after("from")) {
+        ("select", _) if is_stored_function => (format!("{verb} {source}"), Purpose::Write),
+        ("start", _) => ("START TRANSACTION".to_owned(), Purpose::Session),
         ("insert" | "replace" | "merge", _) => (with("into"), Purpose::Write),
         ("delete", _) => (with("from"), Purpose::Write),
         (first @ ("update" | "call" | "execute"), _) => {
@@ -139,13 +170,9 @@ fn describe(words: &[String]) -> (String, Purpose) {
     }
 }
 
-/// Returns the keywords and names in lower case, and each `;`. Strings, numbers and comments are left out.
+/// Returns the keywords and names, and each `;`. Strings, numbers and comments are left out.
 fn words(sql: &str) -> Vec<String> {
-    let (plain, mut words) = (
-        sql.to_lowercase().replace(['"', '`'], "").replace("\\\\", "").replace("\\'", ""),
-        Vec::new(),
-    );
-    let mut rest = plain.as_str();
+    let (mut rest, mut words) = (sql, Vec::new());
     while let Some(first) = rest.chars().next() {
         let skipped =
             [("'", "'"), ("/*", "*/"), ("--", "\n")].into_iter().find_map(|(open, close)| {
@@ -186,6 +213,8 @@ mod tests {
             ),
             ("SELECT pg_catalog.pg_advisory_unlock($1)", "SELECT pg_advisory_unlock", Release),
             ("SELECT GET_LOCK('a', 10)", "SELECT get_lock", Lock),
+            ("SELECT * FROM sell(1)", "SELECT sell", Write),
+            ("SELECT now()", "SELECT now", Read),
             ("SELECT 1", "SELECT", Session),
         ] {
             let statement = Statement::of_sql(sql);

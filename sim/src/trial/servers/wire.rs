@@ -27,6 +27,26 @@ impl Chunk {
     pub fn answer(bytes: Bytes) -> Self {
         Self { length: bytes.len(), bytes, request: None }
     }
+
+    /// Returns the text of an error with which PostgreSQL or MySQL answers.
+    pub fn error(&self) -> Option<String> {
+        if let [_, _, _, _, 0xff, _, _, b'#', _, _, _, _, _, message @ ..] = &self.bytes[..] {
+            return Some(text(message));
+        }
+        let mut rest = &self.bytes[..];
+        loop {
+            let (&[tag, length @ ..], after) = rest.split_first_chunk::<5>()?;
+            let (body, next) =
+                after.split_at_checked((u32::from_be_bytes(length) as usize).checked_sub(4)?)?;
+            if tag == b'E' {
+                return body
+                    .split(|byte| *byte == 0)
+                    .find_map(|it| it.strip_prefix(b"M"))
+                    .map(text);
+            }
+            rest = next;
+        }
+    }
 }
 
 /// Returns the statement of a request to a real server.

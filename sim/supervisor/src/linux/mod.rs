@@ -133,7 +133,7 @@ impl Supervisor {
 
     /// Starts a server whose data the caller throws away, as the user and the group with this id.
     ///
-    /// It has only the variables of `command`. It waits for no disk, and leaves no shared memory of System V. A
+    /// It has only the variables of `command`. It waits for no real disk, and leaves no shared memory of System V. A
     /// connection from outside the run is an [`Error::Outside`].
     pub fn start_server(
         &mut self,
@@ -170,6 +170,7 @@ impl Supervisor {
             connections: 0,
             listens: false,
             is_server: role != Role::Client,
+            disk_ready: 0,
             tcp_timers: BTreeMap::new(),
             output: printed,
             failure: None,
@@ -213,6 +214,11 @@ impl Supervisor {
     pub fn resume(&mut self, program: ProgramId) {
         self.programs[program.0].paused = false;
         self.round.disturbed = true;
+    }
+
+    /// Lets each `fsync` of a server wait until this time has passed.
+    pub fn stall_disk(&mut self, program: ProgramId, length: Duration) {
+        self.programs[program.0].disk_ready = self.now.saturating_add(nanos(length));
     }
 
     /// Sends SIGTERM to the first process of a program.

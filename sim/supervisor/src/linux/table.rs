@@ -9,7 +9,7 @@ use std::time::Duration;
 use rand_chacha::ChaCha8Rng;
 
 use super::calls::{Call, Exit, FutexWait, Output, PosixTimer, Repeat, Timer, TimerFd};
-use super::clock::{Clock, Deadline};
+use super::clock::{Clock, Deadline, Nanos};
 use super::descriptors::Descriptor;
 use super::readiness::Interest;
 use super::tracee::Tracee;
@@ -37,6 +37,8 @@ pub struct Program {
     /// It has bound a Unix socket, to which the caller may connect.
     pub listens: bool,
     pub is_server: bool,
+    /// The virtual time before which no `fsync` of a server returns.
+    pub disk_ready: Nanos,
     /// The timers that the caller has not taken yet, by the peer's port.
     pub tcp_timers: BTreeMap<u16, TcpTimers>,
     pub output: Output,

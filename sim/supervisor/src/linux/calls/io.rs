@@ -4,7 +4,7 @@ use super::{Call, Outcome, RESTART_IF_ASKED, Repeat, Run, Step, would_sleep};
 use crate::linux::Supervisor;
 use crate::linux::clock::Nanos;
 use crate::linux::descriptors::{Descriptor, Kind};
-use crate::linux::table::Awaited;
+use crate::linux::table::{Awaited, Next};
 
 /// The most buffers that the kernel accepts in one call (`UIO_MAXIOV`).
 pub const MOST_BUFFERS: u64 = 1024;
@@ -160,6 +160,17 @@ impl Supervisor {
         }
         // A read makes room for a writer.
         self.touch(call, transfer.descriptor);
+    }
+
+    pub(super) fn await_disk(&self, call: &Call) -> Step {
+        let program = &self.programs[call.program.0];
+        match program.disk_ready - self.now {
+            ..=0 => Step::Answer(0),
+            left => Step::Wait(
+                Awaited::Delay(Next::Answer(0)),
+                Some(program.clock.after(self.now, left)),
+            ),
+        }
     }
 
     pub(super) fn close(&mut self, call: &Call) -> Step {

@@ -80,7 +80,9 @@ impl Supervisor {
             SYS_socket => Self::create_socket(call),
             SYS_bind => self.bind(call),
             SYS_listen => self.listen(call),
-            SYS_fsync | SYS_fdatasync if self.programs[call.program.0].is_server => Step::Answer(0),
+            SYS_fsync | SYS_fdatasync if self.programs[call.program.0].is_server => {
+                self.await_disk(call)
+            }
             SYS_shmat if self.programs[call.program.0].is_server => Self::attach_segment(call),
             SYS_connect => self.connect(call),
             SYS_getpeername | SYS_getsockname => self.show_port(call),
