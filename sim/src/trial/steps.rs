@@ -69,6 +69,12 @@ impl Request {
         Some(self.statement.as_ref()?.1.purpose)
     }
 
+    pub fn opens_connection(&self) -> bool {
+        let is_of_redis =
+            ["AUTH", "CLIENT", "HELLO"].iter().any(|it| self.name.eq_ignore_ascii_case(it));
+        self.purpose().map_or(is_of_redis, |it| it == Purpose::Connection)
+    }
+
     pub fn is_order(&self) -> bool {
         self.is_of_shop && self.name != READ
     }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use fencepost_models::note::Note;
 use fencepost_product::{Act, Need, Row, Target};
 use fencepost_search::table::EVERYDAY;
 use fencepost_search::{self as search, Facts, Phase, State};
@@ -17,6 +18,7 @@ use crate::trial::servers::statement::Purpose;
 use crate::trial::steps::{Kind, Request, Step};
 use crate::trial::supervised::{TICK, at_tick};
 use crate::trial::{End, Trial};
+use crate::world::SimTime;
 
 /// A library loads its scripts in the first hold. So a fault waits for this grant if it can.
 const WARM: u32 = 2;
@@ -208,10 +210,14 @@ impl Habits {
         let usual = if is_role { usual.min(calm.expiry.enough()) } else { usual };
         let writes_after = at_tick(usual).saturating_sub(2 * TICK);
 
+        let alone_from = alone_from(calm);
         let own: Vec<&Step> = steps
             .iter()
             .filter(|it| !is_role || it.grants <= 1 && it.kind.state != State::Idle)
-            .filter(|it| it.kind.request.purpose() != Some(Purpose::Connection))
+            .filter(|it| {
+                calm.settings.servers.is_empty()
+                    || !it.kind.request.opens_connection() && it.at < alone_from
+            })
             .collect();
         let mut moments = first_and_last(&recurring(&own, writes.as_ref()), is_role);
         if let Some(writes) = &writes {
@@ -322,6 +328,13 @@ impl Habits {
     pub fn moments_of<'h>(&'h self, row: &'h Row) -> impl Iterator<Item = &'h Moment> {
         self.moments.iter().filter(|it| it.matters_to(row, self))
     }
+}
+
+/// Returns the time from which at most one copy was left. No fault begins without a rival.
+fn alone_from(calm: &Trial) -> SimTime {
+    let history = &calm.outcome.run.history;
+    let mut ends = history.notes().filter(|it| matches!(it.2, Note::Event { event: "ends", .. }));
+    ends.nth(calm.copies.len().saturating_sub(2)).map_or(history.end(), |it| it.1.at)
 }
 
 /// Leaves out the requests with which a copy only connects, loads its scripts or ends. Each fault at them would need a
