@@ -20,11 +20,13 @@ import time
 import tomllib
 from pathlib import Path
 
-import postgresql
 import table
 
 REPOSITORY = Path(__file__).resolve().parents[3]
 DRIVERS = REPOSITORY / "sim/drivers"
+TABLES = """CREATE TABLE stock (id serial PRIMARY KEY, pieces int); CREATE TABLE orders (id serial PRIMARY KEY);
+INSERT INTO stock (pieces) VALUES (100000)"""
+BOOKS = "SELECT pieces + (SELECT count(*) FROM orders) = 100000 FROM stock"
 KEPT = {
     "margins": ["fault", "two_holders_ms", "lost_data_ms", "tried_up_to_ms"],
     "cases": ["name", "level", "blocked_ms"],
@@ -75,10 +77,21 @@ def install(lock, driver):
     return folder, environment
 
 
-def tried(fencepost, driver, run, folder, environment):
+def servers(run, text):
+    """Returns the options for the servers. PostgreSQL gets the `backend.` settings of the run, and none of a cure."""
+    if run["on"] != "postgresql":
+        return ["--on", run["on"]]
+    settings = [it.removeprefix("backend.").split("=") for it in run["set"] if it.startswith("backend.")]
+    statements = [TABLES, *(f"ALTER SYSTEM SET {name} = '{value}'" for name, value in settings)]
+    setup = shlex.join(["psql", "-v", "ON_ERROR_STOP=1", *(f"--command={it}" for it in statements)])
+    verify = [] if "/order?" in text else ["--verify", f"psql -Atc '{BOOKS}' | grep t"]
+    return ["--with", "postgres", "--copies", "2", "--setup", setup, *verify]
+
+
+def tried(fencepost, driver, run, text, folder, environment):
     """Returns the JSON of `try --margins`."""
     options = shlex.split(run.get("options", ""))
-    command = [fencepost, "try", "--margins", "--on", run["on"], *options, "--format", "json", "--"]
+    command = [fencepost, "try", "--margins", *servers(run, text), *options, "--format", "json", "--"]
     command += shlex.split(driver["command"])
     ended = subprocess.run(command, cwd=folder, env=environment, stdout=subprocess.PIPE, text=True)
     if not ended.stdout:
@@ -94,10 +107,7 @@ def record(fencepost, lock, driver, run):
     (folder / driver["program"]).write_text(text)
     if "build" in driver:
         subprocess.run(["sh", "-ec", driver["build"]], cwd=folder, env=environment, check=True, stdout=sys.stderr)
-    if run["on"] == "postgresql":
-        answer = postgresql.margins(shlex.split(driver["command"]), run, code, folder, environment)
-    else:
-        answer = tried(fencepost, driver, run, folder, environment)
+    answer = tried(fencepost, driver, run, text, folder, environment)
     kept = {part: [{key: row[key] for key in keys} for row in answer[part]] for part, keys in KEPT.items()}
     return {"sha1": hashlib.sha1((text + code).encode()).hexdigest(), **kept}
 

@@ -20,7 +20,14 @@ const MISSED: &[(&str, &str, &str)] = &[
     ("curator-read-write", "short hold", "server-power-loss"),
     ("curator-read-write", "short hold", "long-outage"),
     ("curator", "short hold", "server-power-loss"),
+    ("django-pglock", "idle_session_timeout", "clock"),
+    ("django-select-for-update", "idle_in_transaction_session_timeout", "clock"),
+    ("django-select-for-update", "idle_in_transaction_session_timeout", "late-write"),
+    ("pottery", "half a lease", "holder-killed-late-write"),
+    ("python-redis-lock", "auto_renewal", "holder-killed-late-write"),
+    ("rails-with-lock", "idle_in_transaction_session_timeout", "clock"),
     ("redis-py", "WAIT", "master-dies-replica-behind"),
+    ("zookeeper-writelock", "short hold", "follower-cut-off"),
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -75,7 +82,6 @@ fn problems(driver: &Driver, run: &Run) -> Vec<String> {
     let lease = question.scenario.granted_lease().map_or(NO_LEASE_MS, millis);
     let is_zookeeper = matches!(question.scenario.backend, Some(Backend::ZooKeeper(_)));
     let tolerance = (lease / 10, lease / 10 + if is_zookeeper { TICK_MS } else { 0 });
-    let is_served = question.scenario.backend.as_ref().is_some_and(Backend::is_served);
     let mut results = BTreeMap::new();
     for model in &found.margins {
         let real = run.recorded.margins.iter().find(|it| it.fault == model.fault).unwrap();
@@ -116,8 +122,7 @@ fn problems(driver: &Driver, run: &Run) -> Vec<String> {
             (Fit::OnlyModelFails, true) if is_missed => {}
             _ if is_missed => problems.push(format!("`{name}` is not missed any more")),
             (Fit::Agrees, false) | (Fit::Differs, true) => {}
-            // `try` did not make the recordings on PostgreSQL.
-            (Fit::OnlyModelFails, true) if run.differs.contains_key(name) || !is_served => {}
+            (Fit::OnlyModelFails, true) if run.differs.contains_key(name) => {}
             (Fit::Agrees, true) => problems.push(format!("`{name}` agrees, and needs no reason")),
             _ => problems.push(format!("`{name}` {fit:?}, model / library: {shown}")),
         }
