@@ -510,7 +510,10 @@ fn replay(arguments: &Arguments, seed: u64, faults: Option<&Faults>, stock: u64)
         ("--release", arguments.release.clone()),
         ("--faults", faults.map(Faults::to_string)),
         ("--assume", (!arguments.assume.is_empty()).then(|| arguments.assume.join(","))),
-        ("--stock", Some(stock.to_string())),
+        (
+            "--stock",
+            (arguments.load.is_none() || arguments.stock.is_some()).then(|| stock.to_string()),
+        ),
         ("--seed", Some(seed.to_string())),
         ("--time", time.map(|time| time.get_name().to_owned())),
         ("--limit", arguments.limit.map(|limit| limit.to_string())),

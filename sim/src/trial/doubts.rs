@@ -321,7 +321,11 @@ impl Evidence<'_> {
         }));
         let others = [
             (
-                settings.infers_holds,
+                settings.infers_holds && settings.load.is_some(),
+                "Only the data was judged. To judge two holders too, print `fencepost: acquired` and `fencepost: released`.",
+            ),
+            (
+                settings.infers_holds && settings.load.is_none(),
                 "No copy printed `fencepost: acquired`, so only the data was judged, and not two holders. A test runner may hide the \
                  output: pytest needs `-s`.",
             ),

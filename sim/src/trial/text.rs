@@ -226,7 +226,7 @@ fn measures<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Resul
     let (books, holders, waits) = parts::measures(&trial.outcome);
     list(painter, "unjudged", &unjudged)?;
     list(painter, "books", trial.has_used_shop.then_some(books).as_slice())?;
-    list(painter, "holders", &[holders])?;
+    list(painter, "holders", (!trial.settings.infers_holds).then_some(holders).as_slice())?;
     list(painter, "waits", &waits)?;
     let faults: Vec<String> = match (&trial.injections[..], &trial.outcome.plan[..]) {
         ([], []) => vec!["none".to_owned()],

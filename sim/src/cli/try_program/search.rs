@@ -5,6 +5,7 @@ use std::num::NonZeroUsize;
 use std::ops::Range;
 use std::os::unix::net::UnixStream;
 use std::path::Path;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use fencepost::check::Assumed;
 use fencepost::judge::Level;
@@ -73,12 +74,22 @@ impl Search<'_> {
     fn watched<T>(&self, work: impl FnOnce(&Workers<'_>) -> T) -> Result<T, Report> {
         let line = spinner("try")?;
         let cores = std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
+        let told = AtomicU64::new(0);
+        let on_progress = |status: &str| {
+            // A service can take minutes, and a log of CI has no terminal.
+            let minute = line.elapsed().as_secs() / 60;
+            let is_slow = self.settings.load.is_some() || !self.arguments.with.is_empty();
+            if is_slow && line.is_hidden() && told.fetch_max(minute, Ordering::Relaxed) < minute {
+                let _ = writeln!(std::io::stderr(), "minute {minute}: {status}");
+            }
+            line.set_message(status.to_owned());
+        };
         let result = work(&Workers {
             settings: self.settings,
             fencepost: self.fencepost,
             jobs: self.arguments.jobs.unwrap_or(cores),
             stop: self.stop,
-            on_progress: &|status| line.set_message(status.to_owned()),
+            on_progress: &on_progress,
         });
         line.finish_and_clear();
         Ok(result)
