@@ -6,7 +6,15 @@ names     Each command in a sentence has only options that exist, and each scena
 quotes    Python code and the counts of the drivers are those of their files.
 commands  Each `fencepost` command in a `sh` or `console` block ends with exit code 0, or as its comment says
           (`# exit code 1`). It prints the lines that follow it, in their order. `…` stands for any text.
-table     The README's table has the answers of `fencepost check`.
+          `.ci/tries` runs those that the workflow in docs/ci.md has too.
+figures   A number in a sentence or a table is that of an output, if a comment of its page names it. figures.py has the form.
+report    The lock report has a row for each library on each of its servers. The rows of `report.SAMPLE` have the levels,
+          the lease, the margins and the cases of new answers. With --all, the page equals that of `fencepost check --all`.
+table     The README's table agrees with the lock report, and its other cells with new answers.
+          Only --all and --write compute the cells of `table.SLOW_WITH_TOKEN`.
+
+CI runs without --all. No part compares CPU times, measurements of real products, numbers that no comment names, or the
+outputs in examples/*/README.md. `.ci/own-lock` compares the Rust code and its traces.
 """
 
 import argparse
@@ -14,10 +22,13 @@ import sys
 from pathlib import Path
 
 import commands
+import figures
 import links
 import quotes
+import report
 import table
 from pages import CHECKOUT, sizes
+from program import Program, cpu_seconds
 
 
 def main():
@@ -25,23 +36,27 @@ def main():
     parser.add_argument("parts", nargs="*", metavar="PART")
     parser.add_argument("--fencepost", type=Path, default=CHECKOUT / "target/long/fencepost", metavar="FILE")
     parser.add_argument("--page", default="", metavar="PATH", help="runs only the commands of the pages whose paths begin so")
+    parser.add_argument("--all", action="store_true", help="also computes the results that are too slow for CI")
     parser.add_argument("--write", action="store_true", help="writes the table into the README")
     options = parser.parse_args()
-    fencepost = options.fencepost.resolve()
+    fencepost = Program(options.fencepost.resolve())
     parts = {
         "links": links.problems,
         "sizes": sizes,
         "names": lambda: commands.unknown_names(fencepost),
         "quotes": quotes.problems,
         "commands": lambda: commands.problems(fencepost, options.page),
-        "table": lambda: table.problems(fencepost, options.write),
+        "figures": lambda: figures.problems(fencepost),
+        "report": lambda: report.problems(fencepost, options.all),
+        "table": lambda: table.problems(fencepost, options.all, options.write),
     }
     if unknown := set(options.parts) - set(parts):
         parser.error(f"there is no part {', '.join(unknown)} (there are: {', '.join(parts)})")
     failed = False
     for name in options.parts or parts:
+        before = cpu_seconds()
         problems = list(parts[name]())
-        print(*problems, f"{name}: {len(problems)} problems", sep="\n", flush=True)
+        print(*problems, f"{name}: {len(problems)} problems, {cpu_seconds() - before:.0f} s of CPU time", sep="\n", flush=True)
         failed |= bool(problems)
     return int(failed)
 

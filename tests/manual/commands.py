@@ -1,12 +1,7 @@
 """Runs the commands of the manual, and compares the outputs that it quotes."""
 
-import functools
-import os
 import re
-import shlex
 import shutil
-import subprocess
-import sys
 import tempfile
 from pathlib import Path
 
@@ -35,10 +30,9 @@ def first_missing(quoted, output):
 
 
 def problems(fencepost, prefix):
-    environment = {**os.environ, "PATH": os.path.dirname(sys.executable) + os.pathsep + os.environ["PATH"]}
     # tests/real/tries.py runs these, and expects exit code 0.
     of_workflow = re.findall(r"- run: (fencepost .*)", read("docs/ci.md"))
-    results = {}
+    ran = set()
     for page in (page for page in manual() if page.startswith(prefix)):
         # The commands of a page share a folder: later ones read what earlier ones have written.
         with tempfile.TemporaryDirectory() as folder:
@@ -46,25 +40,22 @@ def problems(fencepost, prefix):
             for command, code, quoted in commands(page):
                 if command in of_workflow and code == 0 and not quoted:
                     continue
-                if command not in results or ".toml" in command:
-                    words = [fencepost, *shlex.split(command)[1:]]
-                    results[command] = subprocess.run(words, cwd=folder, env=environment, capture_output=True, encoding="utf-8", timeout=1200)
-                done = results[command]
+                done = fencepost.run(command, folder)
+                ran.add(command)
                 if done.returncode != code:
                     yield f"{page}: {command}: exit code {done.returncode}, not {code}\n{done.stdout}{done.stderr}"
                 elif (line := first_missing(quoted, done.stdout)) is not None:
                     yield f"{page}: {command} does not print: {line}\n{done.stdout}"
-    print(f"{len(results)} commands ran")
-    if not results:
+    print(f"{len(ran)} commands ran")
+    if not ran:
         yield f"no page under `{prefix}` has a command"
 
 
 def unknown_names(fencepost):
     """Covers the commands that cannot run as they stand: they have placeholders, or serve until Ctrl-C."""
 
-    @functools.cache
     def options(command):
-        done = subprocess.run([fencepost, command, "--help"], capture_output=True, encoding="utf-8")
+        done = fencepost.run(f"fencepost {command} --help")
         return {command, *re.findall(r"--[a-z-]+", done.stdout)} if done.returncode == 0 else set()
 
     scenarios = {Path(name).stem for name in files("seeds/*.toml")}

@@ -6,6 +6,7 @@ from pathlib import Path
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 BLOCK = re.compile(r"^```(\S*)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
+COMMENT = re.compile(r"<!--(.*?)-->", re.DOTALL)
 
 
 def files(*patterns):
@@ -28,7 +29,7 @@ def blocks(name, *languages):
 
 
 def prose(name):
-    return BLOCK.sub("", read(name))
+    return COMMENT.sub("", BLOCK.sub("", read(name)))
 
 
 def rows(name):

@@ -1,11 +1,10 @@
 """Writes the README's table. The levels without a token are those of the lock report, and the others come from new checks."""
 
 import re
-import subprocess
 
 from pages import CHECKOUT, read, rows
+from report import GROUPS, levels, locks
 
-GROUPS = ["everyday", "outages", "long-delays"]
 HEAD = """\
 | lock | lease | everyday faults | outages | long delays | outages, with a token | long delays, with a token |
 |---|---|---|---|---|---|---|
@@ -20,6 +19,7 @@ LOCKS = {
     "conditional-update": "conditional `UPDATE`, no lock",
 }
 WITH_TOKEN = {"redisson@redis": "redisson-fenced@redis"}
+SLOW_WITH_TOKEN = {"redislock@sentinel", "redislock@cluster", "redisson@redis", "curator@zookeeper"}
 OUTAGES = {
     "planned-failover": "failover",
     "master-cut-off": "master cut off",
@@ -29,24 +29,11 @@ OUTAGES = {
 }
 
 
-def answer(fencepost, *arguments):
-    """Returns an answer up to its groups. The recommendation would take several more searches."""
-    text = ""
-    with subprocess.Popen([fencepost, "check", *arguments], stdout=subprocess.PIPE, encoding="utf-8") as check:
-        for line in check.stdout:
-            text += line
-            if line.startswith(GROUPS[-1]):
-                check.kill()
-                return text
-    raise RuntimeError(f"check {arguments} printed no groups:\n{text}")
-
-
-def levels(text):
-    return [re.search(rf"^{group} +(\S+)", text, re.MULTILINE)[1] for group in GROUPS]
-
-
-def with_token(fencepost, lock):
-    text = answer(fencepost, WITH_TOKEN.get(lock, lock), "--set", "shop.fencing=reads-and-writes")
+def with_token(fencepost, lock, everything):
+    if lock in SLOW_WITH_TOKEN and not everything:
+        row = next((row for row in rows("README.md") if f"`{lock}`" in row.get("lock", "")), {})
+        return [cell.strip("*") for heading, cell in row.items() if "token" in heading]
+    text = fencepost.answer(f"{WITH_TOKEN.get(lock, lock)} --set shop.fencing=reads-and-writes", until=GROUPS[-1])
     if "gives no tokens" in text:
         return ["needs none" if "needs none" in text else "has none"] * 2
     return levels(text)[1:]
@@ -54,20 +41,20 @@ def with_token(fencepost, lock):
 
 def without_token(fencepost, lock):
     """Returns the lease, and the level of each group with its cause."""
-    row = next((row for row in rows("docs/reference/lock-report.md") if row["lock"].startswith(f"`{lock}`")), None)
+    row = locks().get(lock)
     if row is None:
         # The report has only libraries.
-        return ["", *levels(answer(fencepost, lock))]
+        return ["", *levels(fencepost.answer(lock, until=GROUPS[-1]))]
     worst = re.search(rf"{row['outages']}:\*\* ([^;]+)", row["cases that fail"])[1].split(", ")
     outages = ", ".join(dict.fromkeys(OUTAGES.get(case, case) for case in worst))
     lease = re.sub(r" \(.*\)|, not renewed", "", row["lease"])
     return [lease, row["everyday"], f"{row['outages']}: {outages}", f"{row['long-delays']}: pause of {row['pause']}"]
 
 
-def problems(fencepost, write):
+def problems(fencepost, everything, write):
     table = HEAD
     for lock, title in LOCKS.items():
-        cells = " | ".join(without_token(fencepost, lock) + with_token(fencepost, lock))
+        cells = " | ".join(without_token(fencepost, lock) + with_token(fencepost, lock, everything or write))
         table += f"| {title} (`{lock}`) | {cells.replace('loses-data', '**loses-data**')} |\n"
     if write:
         readme = re.sub(r"(?<=-->\n)(\|.*\n)+", table, read("README.md"), count=1)
