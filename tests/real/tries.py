@@ -40,6 +40,7 @@ CASES = [
     ("curator", f"{ACCEPT} --on zookeeper --copies 2 --faults pause -- java -Xmx128m -XX:TieredStopAtLevel=1 CuratorWorker", LOST),
     ("search: curator recovers between resets", "--on zookeeper --copies 2 --faults connection-reset -- java -Xmx128m -XX:TieredStopAtLevel=1 Seller", (0, "holds")),
     ("search: a replica frees the lock late", f"--on sentinel --copies 2 --faults holder-killed -- {SELLER} replica", (0, "holds")),
+    ("search: a new rival finds the new master", "--on sentinel --copies 2 --faults planned-failover -- python3 redis_py.py", LOST),
     ("gate: plain", f"{ACCEPT} -- {SELLER}", LOST),
     ("gate: looks before it writes", f"{ACCEPT} -- {SELLER} looks", LOST),
     ("gate: token on writes alone", f"{ACCEPT} -- {SELLER} token-on-writes", LOST),

@@ -281,6 +281,8 @@ fn judge(arguments: &Arguments, fencepost: &Path, stop: &UnixStream) -> Result<E
         first.misspelt.iter().for_each(|line| eprintln!("{line}"));
         return Err(miette!(help = help, "{message}").into());
     }
+    // Only the first run shows whether `--setup` uses a server of `--with`.
+    check_jobs(arguments, &settings)?;
     let search = Search { arguments, settings: &settings, fencepost, stop };
     if let Some(seeds) = &arguments.seeds {
         return Ok(search.hunt((&trials, first), seeds)?);
@@ -396,11 +398,7 @@ fn settings(arguments: &Arguments) -> Result<Settings, Report> {
             "a page shows one run: `--seeds` and `--margins` accept the formats text and json"
         ));
     }
-    if settings.shares_data() && arguments.jobs > Some(NonZeroUsize::MIN) {
-        return Err(miette!(
-            "runs with `--setup` or `--verify` share your database: accepted is `--jobs 1`"
-        ));
-    }
+    check_jobs(arguments, &settings)?;
     let case = arguments.faults.as_ref().and_then(|it| it.cases.first());
     if let Some(case) = case.filter(|_| arguments.seeds.is_some()) {
         return Err(miette!(
@@ -424,6 +422,15 @@ fn settings(arguments: &Arguments) -> Result<Settings, Report> {
         settings.time = Some(trial::Time::Virtual);
     }
     Ok(settings)
+}
+
+fn check_jobs(arguments: &Arguments, settings: &Settings) -> Result<(), Report> {
+    if settings.shares_data() && arguments.jobs > Some(NonZeroUsize::MIN) {
+        return Err(miette!(
+            "runs with `--setup` or `--verify` share your database: accepted is `--jobs 1`"
+        ));
+    }
+    Ok(())
 }
 
 /// Runs a plan that has failed again.

@@ -3,10 +3,11 @@
 //! ```text
 //! terminal   pseudo-terminals for the output     reaper    kills the processes when fencepost is killed
 //! starter    the parent of each program          tree      signals for all descendants
-//! direct     a program on the real clock
+//! direct     a program on the real clock         folder    a temporary folder for a server
 //! ```
 
 mod direct;
+pub(crate) mod folder;
 pub mod reaper;
 pub mod starter;
 mod terminal;
@@ -43,7 +44,10 @@ pub(super) trait Control {
     fn wake(&self) {}
     /// Asks the program to shut down.
     fn terminate(&self) {}
-    fn stall_disk(&self, _length: Duration) {}
+    fn stall(&self, _length: Duration) {}
+    fn take_synced_answers(&self) -> Vec<u16> {
+        Vec::new()
+    }
     #[cfg(all(feature = "try", target_os = "linux"))]
     fn take_tcp_timers(&self) -> Vec<fencepost_supervisor::TcpTimers> {
         Vec::new()

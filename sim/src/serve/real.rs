@@ -23,6 +23,7 @@ use fencepost_models::redis::resp::encode_command;
 
 use super::monitor::{Monitor, NOTIFIED};
 use super::sockets::Sockets;
+use crate::processes::folder::Folder;
 use crate::processes::reaper::Reaper;
 use crate::processes::{Control, Launcher, Process};
 use crate::world::history::{Event, Record};
@@ -36,9 +37,10 @@ const LAST_LINES: usize = 5;
 /// A real server, with its connections.
 pub struct RealServer {
     program: OsString,
-    folder: PathBuf,
     launcher: Launcher,
     process: Option<Process>,
+    /// It follows the process, so that it is removed after its end.
+    folder: Folder,
     /// The last lines that the server has printed.
     printed: Vec<String>,
     node: NodeId,
@@ -74,21 +76,9 @@ impl RealServer {
         launcher: Launcher,
         node: NodeId,
     ) -> io::Result<Self> {
-        let mut tries = 0..1_000;
-        let folder = loop {
-            let number = tries.next().ok_or(ErrorKind::AlreadyExists)?;
-            let name = format!("fencepost-{}-{number}", std::process::id());
-            let folder = std::env::temp_dir().join(name);
-            match std::fs::create_dir(&folder) {
-                Ok(()) => break folder,
-                Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
-                Err(error) => return Err(error),
-            }
-        };
-        reaper.borrow_mut().add_folder(&folder)?;
         let mut real = Self {
             program: program.clone(),
-            folder,
+            folder: Folder::new(reaper)?,
             launcher,
             process: None,
             printed: Vec::new(),
@@ -108,13 +98,13 @@ impl RealServer {
         // No port: only fencepost can connect. No file is read, and none is written.
         command.args(["--port", "0", "--save", "", "--appendonly", "no", "--daemonize", "no"]);
         command.args(["--notify-keyspace-events", NOTIFIED]);
-        command.arg("--unixsocket").arg(socket).arg("--dir").arg(&self.folder);
+        command.arg("--unixsocket").arg(socket).arg("--dir").arg(self.folder.path());
         self.process = Some((self.launcher)(&command)?);
         Ok(())
     }
 
     fn socket(&self) -> PathBuf {
-        self.folder.join("socket")
+        self.folder.path().join("socket")
     }
 
     /// Returns the function that creates the simulated process of the node.
@@ -199,13 +189,6 @@ impl RealServer {
         let Some(status) = status else { return Ok(()) };
         let program = self.program.to_string_lossy();
         Err(format!("`{program}` ended ({status}). Its last lines:\n{}", self.printed.join("\n")))
-    }
-}
-
-impl Drop for RealServer {
-    fn drop(&mut self) {
-        self.process = None;
-        let _ = std::fs::remove_dir_all(&self.folder);
     }
 }
 

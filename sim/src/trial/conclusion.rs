@@ -17,7 +17,9 @@ use super::seen::Seen;
 use super::steps::Step;
 use super::{End, Settings, Time, Trial, Verification};
 use crate::check::parts::result;
-use crate::judge::{Level, LockHome, Unjudged, Verdict, Violation, ViolationKind, judge};
+use crate::judge::{
+    JudgeSettings, Level, LockHome, Unjudged, Verdict, Violation, ViolationKind, judge,
+};
 use crate::own::OwnRecipe;
 use crate::scenario::Outcome;
 use crate::world::history::RecordId;
@@ -25,6 +27,24 @@ use crate::world::{Role, Run};
 
 /// The violation of a run after which [`Settings::verify`] fails.
 pub const VERIFY: ViolationKind = ViolationKind::Own("verify");
+
+/// No lock is stuck while a real server is down. These servers are the last nodes, and have no vote in a majority.
+fn judge_beside_real_servers(run: &Run, mut judged: JudgeSettings, settings: &Settings) -> Verdict {
+    let mut verdict = judge(&run.history, &judged);
+    if let LockHome::Servers(servers) | LockHome::Majority(servers) = &mut judged.locks
+        && !settings.servers.is_empty()
+    {
+        let nodes = (0..run.history.nodes.len() as u16).map(NodeId);
+        servers.extend(nodes.rev().take(settings.servers.len()));
+        let is_stuck = |it: &Violation| it.kind == ViolationKind::StuckLock;
+        verdict.violations.retain(|it| !is_stuck(it));
+        verdict
+            .violations
+            .extend(judge(&run.history, &judged).violations.into_iter().filter(is_stuck));
+        verdict.violations.sort_by_key(|it| it.record);
+    }
+    verdict
+}
 
 pub fn conclude(
     settings: &Settings,
@@ -60,14 +80,7 @@ pub fn conclude(
             (false, _) => Fencing::Off,
         };
     });
-    let mut judged = scenario.judge_settings();
-    if let LockHome::Servers(servers) = &mut judged.locks {
-        // No lock is stuck while a real server is down. These are the last nodes.
-        servers.extend(
-            (0..run.history.nodes.len() as u16).rev().take(settings.servers.len()).map(NodeId),
-        );
-    }
-    let mut verdict = judge(&run.history, &judged);
+    let mut verdict = judge_beside_real_servers(&run, scenario.judge_settings(), settings);
     let seen =
         Seen { settings, beliefs, observations: &observations, steps: &steps, run: &run, closed };
     let standby = seen.drop_unfounded(&mut verdict, max_wait);
@@ -80,7 +93,10 @@ pub fn conclude(
         let record = RecordId(run.history.records().len().saturating_sub(1) as u32);
         let detail =
             format!("after the run, the command of `--verify` ended with {}", failed.ended);
-        verdict.violations.push(Violation::new(VERIFY, now, record, detail));
+        // The timeline shows it at the last record. The search assigns it to the attempt that began before it.
+        let last = run.history.records().last().map(|it| it.at);
+        let at = last.filter(|at| made.iter().all(|it| it.began < *at)).unwrap_or(now);
+        verdict.violations.push(Violation::new(VERIFY, at, record, detail));
     }
     if !settings.accept.is_empty() {
         // The reports then call these violations expected.

@@ -145,9 +145,9 @@ impl Evidence<'_> {
     }
 
     fn failing_write(&self) -> Option<Doubt> {
-        let (name, error) = self.observations.failing_write.as_ref()?;
+        let (name, error) = self.observations.jobs.failing_write()?;
         Some(doubt(
-            format!("`{name}` never succeeded: {}", readable(error)),
+            format!("`{name}` never succeeded: {}", readable(&error)),
             "Correct the program, or the tables of `--setup`.",
         ))
     }

@@ -24,7 +24,6 @@ use super::bounds::Bounds;
 use super::copies::{CopyProcess, readable};
 use super::fixed_faults::FixedFaults;
 use super::injection::{COPY_RESTARTS_AFTER, Situation};
-use super::jobs::Jobs;
 use super::lines::{Lines, Output};
 use super::load::Load;
 use super::moments::{Activity, Trigger};
@@ -70,7 +69,6 @@ pub struct Harness<'t> {
     pub real: Option<RealServer>,
     /// The real servers other than Redis.
     pub databases: Option<Servers<'t>>,
-    pub jobs: Jobs,
     pub load: Option<Load>,
     pub observations: Observations,
     pub progress: Progress,
@@ -375,9 +373,9 @@ impl Harness<'_> {
         if self.progress.closing.as_ref().is_some_and(|it| it.is_last) {
             let beliefs = self.beliefs.borrow();
             senders.retain(|(node, _)| {
-                beliefs
-                    .copy(*node)
-                    .is_some_and(|copy| beliefs.holds(copy) || self.jobs.has_written(copy))
+                beliefs.copy(*node).is_some_and(|copy| {
+                    beliefs.holds(copy) || self.observations.jobs.has_written(copy)
+                })
             });
         }
         for (node, ids) in &senders {
@@ -426,8 +424,6 @@ impl Harness<'_> {
             }
             _ => None,
         };
-        self.observations.failing_write = self.jobs.failing_write();
-        self.observations.stray_release = self.jobs.stray_release.take();
         let (time, unrepeatable) = match &self.clock {
             RunClock::Real(_) => (Time::Real, Vec::new()),
             RunClock::Virtual(supervised) => (Time::Virtual, supervised.unrepeatable()),

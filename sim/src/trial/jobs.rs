@@ -11,14 +11,16 @@ use super::servers::statement::{Purpose, Statement};
 use super::servers::wire::Chunk;
 use crate::world::SimTime;
 
-#[derive(Default)]
+#[derive(Debug, Default)]
 pub struct Jobs {
     /// The statements of each copy's job.
     current: BTreeMap<usize, BTreeSet<Statement>>,
     /// The copy and the statement of each connection that waits for an answer.
     unanswered: BTreeMap<ConnectionId, (usize, Statement)>,
-    /// The connections that have asked for a lock of their session, with their copies.
-    lockers: BTreeMap<ConnectionId, usize>,
+    /// The connections that have asked for a lock of their session. Each has its copy until it sends a release.
+    lockers: BTreeMap<ConnectionId, Option<usize>>,
+    /// The SQL for which a server has synced its disk although the text shows no write, as for a view that calls a function.
+    pub hidden_writes: BTreeSet<Statement>,
     /// The first error of each write, until it succeeds once.
     errors: BTreeMap<Statement, Option<String>>,
     /// The first release that a copy has sent on a connection which cannot have the lock.
@@ -36,14 +38,14 @@ impl Jobs {
         match statement.purpose {
             Purpose::Connection => return,
             Purpose::Lock if statement.is_of_session_lock => {
-                _ = self.lockers.insert(connection, copy)
+                _ = self.lockers.insert(connection, Some(copy))
             }
-            Purpose::Release
-                if statement.is_of_session_lock
-                    && !self.lockers.contains_key(&connection)
-                    && self.lockers.values().any(|it| *it == copy) =>
-            {
-                self.stray_release.get_or_insert((copy, at, statement.name.clone()));
+            Purpose::Release if statement.is_of_session_lock => {
+                if let Some(locker) = self.lockers.get_mut(&connection) {
+                    *locker = None;
+                } else if self.lockers.values().any(|it| *it == Some(copy)) {
+                    self.stray_release.get_or_insert((copy, at, statement.name.clone()));
+                }
             }
             _ => {}
         }
@@ -58,6 +60,11 @@ impl Jobs {
                 None => _ = self.errors.insert(statement.clone(), None),
                 error => _ = self.errors.entry(statement.clone()).or_insert(error),
             }
+        }
+        let seems_harmless =
+            matches!(statement.purpose, Purpose::Session | Purpose::Read | Purpose::Lock);
+        if answer.is_synced && statement.is_sql() && seems_harmless {
+            self.hidden_writes.insert(statement.clone());
         }
         let job = self.current.entry(copy).or_default();
         let begins = job.is_empty() || job.contains(&statement);

@@ -355,6 +355,12 @@ impl Trials {
             verification = hooks.verify(command)?;
             ended.end = ended.end.filter(|_| verification.is_some());
         }
+        // Only the first run of a search may learn. Later ones have to repeat its steps.
+        let is_first = settings.series.as_ref().is_some_and(|it| it.habits.is_none());
+        let hidden_writes = match is_first && settings.hidden_writes.is_empty() {
+            true => ended.observations.jobs.hidden_writes.clone(),
+            false => settings.hidden_writes.clone(),
+        };
         let trial = conclude(settings, run, &beliefs, ended, verification);
         let has_data = trial.has_used_shop
             || settings.verify.is_some() && trial.copies.iter().all(|it| !it.failed);
@@ -366,15 +372,13 @@ impl Trials {
             && trial.steps.iter().any(|it| it.kind.request.statement.is_some());
         let infers_jobs =
             has_statements && (settings.infers_holds || !beliefs.has_asked_simulated());
+        let mut learnt = Settings { hidden_writes, ..settings.clone() };
         if is_blind && has_data && (!settings.infers_holds || infers_jobs && !settings.infers_jobs)
         {
-            return self.run_in(
-                time,
-                &Settings { infers_holds: true, infers_jobs, ..settings.clone() },
-                stop,
-                on_progress,
-            );
+            (learnt.infers_holds, learnt.infers_jobs) = (true, infers_jobs);
+        } else if learnt.hidden_writes == settings.hidden_writes || trial.end == End::Interrupted {
+            return Ok(trial);
         }
-        Ok(trial)
+        self.run_in(time, &learnt, stop, on_progress)
     }
 }

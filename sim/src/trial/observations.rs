@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use super::jobs::Jobs;
 use super::protocol::Belief;
 use crate::world::SimTime;
 
@@ -42,10 +43,7 @@ pub struct Observations {
     pub has_order_without_token: bool,
     /// The first copy that has sent an order outside of a hold, and when.
     pub wrote_outside: Option<(usize, SimTime)>,
-    /// The name and the error of a write that a real server has refused each time.
-    pub failing_write: Option<(String, String)>,
-    /// See [`Jobs::stray_release`](super::jobs::Jobs::stray_release).
-    pub stray_release: Option<(usize, SimTime, String)>,
+    pub jobs: Jobs,
     /// Whether a copy has printed a line of the protocol.
     pub has_lines: bool,
     /// The copies whose last hold has ended with the line `lost`.

@@ -2,7 +2,7 @@
 //! which copy a connection belongs to. In virtual time, all copies see fixed ports instead, because free ports would
 //! enter the history through the servers' answers.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::{Ipv4Addr, SocketAddr};
 use std::os::fd::OwnedFd;
 use std::rc::Rc;
@@ -11,6 +11,7 @@ use fencepost_models::message::Message;
 use rustix::net::{self, AddressFamily, SocketFlags, SocketType};
 
 use super::servers::definition::Definition;
+use super::servers::statement::Statement;
 use super::servers::wire::Wire;
 use super::{Settings, Time};
 use crate::backends::protocol::{Codec, Decoded, NoEncoding};
@@ -43,6 +44,7 @@ pub struct Ports {
     servers: usize,
     /// The real servers, which follow the simulated ones and keep their usual ports.
     real: Vec<Definition>,
+    hidden_writes: BTreeSet<Statement>,
     time: Time,
     /// The sockets that keep the ports of dead servers, by the numbers of their listeners.
     reserved: BTreeMap<usize, Option<OwnedFd>>,
@@ -50,13 +52,14 @@ pub struct Ports {
 
 impl Ports {
     /// Takes the addresses of all listeners, first those of the first copy.
-    pub const fn new(
+    pub fn new(
         addresses: Vec<SocketAddr>,
         servers: usize,
-        real: Vec<Definition>,
+        settings: &Settings,
         time: Time,
     ) -> Self {
-        Self { addresses, servers, real, time, reserved: BTreeMap::new() }
+        let (real, hidden_writes) = (settings.servers.clone(), settings.hidden_writes.clone());
+        Self { addresses, servers, real, hidden_writes, time, reserved: BTreeMap::new() }
     }
 
     /// Keeps the port of a listener that is closed, so that no other program gets it.
@@ -105,7 +108,7 @@ impl Ports {
     /// Returns the codec for a connection to this server, if it is a real one.
     pub fn wire(&self, server: usize) -> Option<Box<dyn Codec>> {
         let real = self.real.get((server + self.real.len()).checked_sub(self.servers)?)?;
-        Some(Box::new(Wire::to(&real.name)))
+        Some(Box::new(Wire::to(&real.name).with_writes(self.hidden_writes.clone())))
     }
 
     fn of_copy(&self, copy: usize) -> &[SocketAddr] {

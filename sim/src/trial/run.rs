@@ -15,7 +15,6 @@ use super::bounds::Bounds;
 use super::copies::CopyProcess;
 use super::environment::Environment;
 use super::harness::{Ended, Harness, LATENCY, Progress, RunClock};
-use super::jobs::Jobs;
 use super::load::Load;
 use super::observations::Observations;
 use super::ports::{self, Ports};
@@ -127,7 +126,7 @@ impl Trials {
         let mut sockets = Sockets::bind(&listeners, None, stop.try_clone()?)
             .map_err(|(_, error)| TrialError::System(error))?;
         shop.listeners().try_for_each(|listener| sockets.watch(listener))?;
-        let ports = Ports::new(sockets.addresses(), servers.len(), settings.servers.clone(), time);
+        let ports = Ports::new(sockets.addresses(), servers.len(), settings, time);
         let others =
             [store_node].into_iter().chain(nodes.iter().copied()).map(|node| (node, ports::ANY));
         let _book = AddressBook::open(servers.iter().copied().zip(ports.seen_by(0)).chain(others));
@@ -166,7 +165,6 @@ impl Trials {
             real,
             databases,
             load,
-            jobs: Jobs::default(),
             observations: Observations::default(),
             progress: Progress::default(),
             stop,

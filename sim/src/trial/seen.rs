@@ -91,6 +91,13 @@ impl Seen<'_> {
             && last(wait / 2).any(is_work)
     }
 
+    fn add_stuck_lock(&self, verdict: &mut Verdict, at: SimTime, detail: String) {
+        let record = self.run.history.records().partition_point(|it| it.at < at);
+        verdict.violations.push(Violation::new(StuckLock, at, RecordId(record as u32), detail));
+        verdict.violations.sort_by_key(|it| it.record);
+        verdict.unjudged.retain(|it| it.kind != StuckLock);
+    }
+
     /// Returns the warnings about a write outside of a hold, and about a lock that has stayed. In a search, a release that
     /// was never sent is a violation if a rival has waited for it.
     pub fn misuses(&self, verdict: &mut Verdict, names: &[String]) -> Vec<String> {
@@ -101,28 +108,16 @@ impl Seen<'_> {
             .filter(|it| self.settings.series.is_some() && it.was_wanted && !it.has_asked)
         {
             let at = one.until.unwrap_or(self.closed);
-            let record = self.run.history.records().partition_point(|it| it.at < at);
-            verdict.violations.push(Violation::new(
-                StuckLock,
-                at,
-                RecordId(record as u32),
-                one.describe(&names[one.copy], self.closed),
-            ));
-            verdict.violations.sort_by_key(|it| it.record);
-            verdict.unjudged.retain(|it| it.kind != StuckLock);
+            self.add_stuck_lock(verdict, at, one.describe(&names[one.copy], self.closed));
         }
-        if let Some((copy, at, statement)) = &self.observations.stray_release
+        if let Some((copy, at, statement)) = &self.observations.jobs.stray_release
             && self.run.faults.iter().all(|it| it.began_at.is_none_or(|began| began > *at))
         {
-            let record =
-                RecordId(self.run.history.records().partition_point(|it| it.at < *at) as u32);
             let detail = format!(
                 "{} sent `{statement}` on a connection that never asked for the lock, so it released nothing",
                 names[*copy]
             );
-            verdict.violations.push(Violation::new(StuckLock, *at, record, detail));
-            verdict.violations.sort_by_key(|it| it.record);
-            verdict.unjudged.retain(|it| it.kind != StuckLock);
+            self.add_stuck_lock(verdict, *at, detail);
         }
         let stays = left.next().map(|it| it.describe(&names[it.copy], self.closed) + ".");
         let outside = self.observations.wrote_outside.map(|(copy, at)| {

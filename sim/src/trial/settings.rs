@@ -1,5 +1,6 @@
 //! The settings of a trial.
 
+use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -13,6 +14,7 @@ use super::ports::TAKEN;
 use super::search::series::Plan;
 use super::servers::data::Prepared;
 use super::servers::definition::Definition;
+use super::servers::statement::Statement;
 use super::time::Time;
 use super::trouble::Trouble;
 use crate::check::parts::changed;
@@ -66,6 +68,8 @@ pub struct Settings {
     pub(super) infers_holds: bool,
     /// Whether fencepost sees no lock either, so that [`jobs`](super::jobs) take the place of the holds.
     pub(super) infers_jobs: bool,
+    /// See [`Jobs::hidden_writes`](super::jobs::Jobs::hidden_writes).
+    pub(super) hidden_writes: BTreeSet<Statement>,
     /// The real servers beside the simulated ones, and their data after the setup. They need virtual time.
     pub(super) servers: Vec<Definition>,
     pub(super) prepared: Arc<OnceLock<Prepared>>,
@@ -100,6 +104,7 @@ impl Settings {
             series: None,
             infers_holds: false,
             infers_jobs: false,
+            hidden_writes: BTreeSet::new(),
             servers: Vec::new(),
             prepared: Arc::default(),
             load: None,

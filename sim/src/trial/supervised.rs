@@ -186,8 +186,12 @@ impl Control for Program {
         self.shared.borrow_mut().supervisor.notify(Some(self.id));
     }
 
-    fn stall_disk(&self, length: Duration) {
-        self.shared.borrow_mut().supervisor.stall_disk(self.id, length);
+    fn stall(&self, length: Duration) {
+        self.shared.borrow_mut().supervisor.stall(self.id, length);
+    }
+
+    fn take_synced_answers(&self) -> Vec<u16> {
+        self.shared.borrow_mut().supervisor.take_synced_answers(self.id)
     }
 
     fn terminate(&self) {

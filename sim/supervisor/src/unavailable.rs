@@ -63,7 +63,11 @@ impl Supervisor {
         match self.0 {}
     }
 
-    pub fn stall_disk(&mut self, _: ProgramId, _: Duration) {}
+    pub fn take_synced_answers(&mut self, _: ProgramId) -> Vec<u16> {
+        match self.0 {}
+    }
+
+    pub fn stall(&mut self, _: ProgramId, _: Duration) {}
 
     pub fn terminate(&mut self, _: ProgramId) {}
 

@@ -145,7 +145,8 @@ fn a_program_that_never_releases_is_named() {
     if !has_python() {
         return;
     }
-    let output = worker(&["--faults", "none", "--max-wait", "6s"], &["keep"]);
+    let output = worker(&["--faults", "none", "--max-wait", "6s", "--limit", "20s"], &["keep"]);
+    assert!(stdout(&output).contains("seed 0; 20.0"), "{}", stdout(&output));
     assert_eq!(output.status.code(), Some(1));
     assert!(stdout(&output).contains("violated: long-wait"), "{}", stdout(&output));
     assert!(stdout(&output).contains("and never gave it back"), "{}", stdout(&output));

@@ -23,7 +23,13 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 REPOSITORY = HERE.parents[2]
+sys.path.append(str(REPOSITORY / "tests/manual"))
+from commands import first_missing  # noqa: E402
+from pages import blocks  # noqa: E402
+
 GATE = "--assume everyday"
+ALONE = "--copies 1 --faults none --"
+HOLD = "echo fencepost: acquired; echo fencepost: released"
 
 
 def command(line):
@@ -38,18 +44,20 @@ def answer(line, folder=HERE, **variables):
     return json.loads(done.stdout)
 
 
-def expect(level, line, says="", folder=HERE):
+def expect(level, line, says="", folder=HERE, quoted=()):
     done = subprocess.run(command("--repeat 1 " + line), cwd=folder, capture_output=True, text=True)
     told = " ".join(done.stdout.split())
     is_right = (
         f" level {level}:" in told and says in told and done.returncode == {"holds": 0, "not-judged": 4}.get(level, 1)
     )
     assert is_right, done.stdout + done.stderr
+    missing = first_missing(quoted, done.stdout)
+    assert missing is None, f"the report lacks: {missing}\n{done.stdout}"
     return " ".join([level, *(it for it in done.stdout.splitlines() if it.startswith(("Copy", "No fault", "tried")))])
 
 
-def stock(pieces):
-    tables = f'CREATE TABLE stock AS SELECT 1 id, {pieces} "left", 0 token; CREATE TABLE orders (id serial)'
+def stock(pieces, more=""):
+    tables = f'CREATE TABLE stock AS SELECT 1 id, {pieces} "left", 0 token; CREATE TABLE orders (id serial); {more}'
     books = f'SELECT "left" >= 0 AND "left" + (SELECT count(*) FROM orders) = {pieces} FROM stock'
     return shlex.join(["--with=postgres", f"--setup=psql -c '{tables}'", f"--verify=psql -Atc '{books}' | grep t"])
 
@@ -58,20 +66,43 @@ def django(way, level, says="", limits=""):
     return partial(expect, level, f"{stock(1)} --copies 2 {limits} -- python3 django_worker.py {way}", says)
 
 
-def statements(level, says, *sql, faults=GATE):
-    return partial(expect, level, f"{stock(200)} --copies 2 {faults} -- python3 statements.py {shlex.join(sql)}", says)
+def statements(level, says, *sql, faults=GATE, more=""):
+    line = f"{stock(200, more)} --copies 2 {faults} -- python3 statements.py {shlex.join(sql)}"
+    return partial(expect, level, line, says)
+
+
+def hidden(level, says, pieces):
+    """Nothing in the text of the first statement says that it writes."""
+    more = f"""CREATE FUNCTION sell() RETURNS int LANGUAGE sql AS $$ {SALE.format(pieces)} RETURNING 1 $$;
+        CREATE VIEW sale AS SELECT sell(); CREATE TABLE log (id serial)"""
+    return statements(level, says, "SELECT * FROM sale", "INSERT INTO log DEFAULT VALUES", more=more)
+
+
+def procedure(level, ending):
+    """The procedure takes and releases its lock inside the server."""
+    sql = f"""CREATE TABLE stock SELECT 60 pieces, 0 sold // CREATE PROCEDURE sell() BEGIN
+        START TRANSACTION; DO GET_LOCK('stock', 100); SELECT pieces INTO @left FROM stock;
+        UPDATE stock SET pieces = @left - 1, sold = sold + 1; {ending}; END"""
+    client = "mariadb --no-defaults --host=127.0.0.1 --user=root --skip-ssl --force test"
+    setup = f"{client} --delimiter=// -e {shlex.quote(sql)}"
+    verify = f"{client} -Ne 'SELECT pieces + sold FROM stock' | grep -x 60"
+    worker = f"(sleep 0.0$FENCEPOST_COPY; for _ in $(seq 30); do echo 'CALL sell();'; sleep 0.3; done) | {client} --reconnect"
+    line = shlex.join(["--with=mariadb", f"--setup={setup}", f"--verify={verify}", "--", "sh", "-c", worker])
+    return partial(expect, level, f"--copies 2 {GATE} {line}")
 
 
 def example(level, says="", edit=("", "")):
-    """Runs the command of the example's README."""
+    """Runs the command of the example's README, and compares the report that it quotes."""
     with tempfile.TemporaryDirectory() as parent:
         folder = shutil.copytree(REPOSITORY / "examples/django-shop", Path(parent) / "shop")
         lines = (folder / "README.md").read_text().splitlines()
         views = folder / "shop/views.py"
+        line, report = blocks("examples/django-shop/README.md", "text")
         if level == "holds":
+            report = ""
             edit = [next(it[1:] for it in lines if it.startswith(f"{sign}    with")) for sign in "-+"]
         views.write_text(views.read_text().replace(*edit))
-        return expect(level, next(it for it in lines if it.startswith("fencepost try")).split(" ", 2)[2], says, folder)
+        return expect(level, line.split(" ", 2)[2], says, folder, report.splitlines())
 
 
 def replays(line):
@@ -87,6 +118,20 @@ def seeds():
         for jobs in (1, 2)
     )
     assert one == two and one["level"] == "holds", (one, two)
+
+
+def one_date():
+    """A lease that the setup has written ends in the run."""
+    setup = "psql -c 'CREATE TABLE lease AS SELECT now() since'"
+    verify = "psql -Atc 'SELECT extract(epoch FROM now() - since) BETWEEN 20 AND 60 FROM lease' | grep t"
+    line = shlex.join(["--with=postgres", f"--setup={setup}", f"--verify={verify}"])
+    expect("not-judged", f"{line} {ALONE} sh -c 'sleep 20; {HOLD}'", "verify passed")
+
+
+def environment():
+    """The run of a Go server changes with its environment."""
+    line = "--repeat 1 --copies 2 --stock 4 --faults pause --with etcd -- env -u PADDING python3 seller.py etcd"
+    assert answer(line)["digest"] == answer(line, PADDING="x" * 3000, ETCD_NAME="other")["digest"]
 
 
 def outside():
@@ -129,9 +174,22 @@ def leftovers():
 
 LONG = "everyday: holds"
 SALE = 'WITH o AS (INSERT INTO orders DEFAULT VALUES) UPDATE stock SET "left" = {} - 1'
+LAST_PIECE = """WITH s AS (UPDATE stock SET "left" = "left" - 1 WHERE (SELECT "left" FROM stock) > 0 RETURNING 1)
+    INSERT INTO orders SELECT * FROM s"""
 CASES = {
-    "statement-races": statements("loses-data", "for its disk", SALE.format('(SELECT "left" FROM stock)')),
+    "statement-races": statements("loses-data", "", SALE.format('(SELECT "left" FROM stock)')),
     "statement-atomic": statements("holds", "", SALE.format('"left"')),
+    "statement-hidden-races": hidden("loses-data", "FROM sale", '(SELECT "left" FROM stock)'),
+    "statement-hidden-atomic": hidden("holds", "", '"left"'),
+    "statement-unsynced": statements(
+        "loses-data",
+        "at the same time as another copy",
+        SALE.format('(SELECT "left" FROM stock)'),
+        more="ALTER USER postgres SET synchronous_commit = off",
+    ),
+    "statement-last-piece": statements(
+        "loses-data", "at the same time as another copy", LAST_PIECE, more='UPDATE stock SET "left" = 20; INSERT INTO orders SELECT generate_series(1, 180)'
+    ),
     "statement-fails": statements("not-judged", '"typo" does not exist', SALE.format("typo")),
     "statement-row-stays": statements(
         "not-judged",
@@ -141,6 +199,8 @@ CASES = {
         "UPDATE stock SET token = 0",
         faults="--faults holder-killed",
     ),
+    "procedure-early-release": procedure("loses-data", "DO RELEASE_LOCK('stock'); COMMIT"),
+    "procedure-cured": procedure("holds", "COMMIT; DO RELEASE_LOCK('stock')"),
     "pool": partial(expect, "gets-stuck", "--with postgres --faults none -- python3 seller.py pool"),
     "pool-kept": partial(expect, "holds", "--with postgres --faults pause,crash -- python3 seller.py pool kept"),
     "mariadb": partial(
@@ -149,6 +209,13 @@ CASES = {
     "mariadb-patient": partial(expect, "holds", "--with mariadb --faults pause -- python3 seller.py get_lock 28800"),
     "mysql": partial(
         expect, "loses-data", "--with mysql --faults pause -- python3 seller.py get_lock 30", "stopped for 30"
+    ),
+    "clock-beyond-timeout": partial(
+        expect,
+        "not-judged",
+        "--with mariadb --copies 2 --assume everyday,clock=9s,pause=0s,cut=0s,late-write=0s,holder-*=never,connection-reset=never"
+        " -- python3 seller.py get_lock 5",
+        "timers of a real server",
     ),
     "etcd": partial(expect, "loses-data", "--with etcd --faults pause -- python3 seller.py etcd", "stopped for 10"),
     "consul": partial(
@@ -178,6 +245,8 @@ CASES = {
     "replays-mariadb": partial(replays, "--with mariadb -- python3 seller.py get_lock 5"),
     "replays-etcd": partial(replays, "--with etcd -- python3 seller.py etcd"),
     "seeds": seeds,
+    "one-date": one_date,
+    "environment": environment,
     "outside": outside,
     "leftovers": leftovers,
 }

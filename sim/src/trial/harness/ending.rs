@@ -75,9 +75,9 @@ impl Harness<'_> {
                 && !new.iter().any(|it| it.copy == *copy && it.kind.phase == Phase::Start)
         });
         if !holders.is_empty()
-            || new
-                .iter()
-                .any(|it| it.kind.request.statement.is_some() && self.jobs.has_written(it.copy))
+            || new.iter().any(|it| {
+                it.kind.request.statement.is_some() && self.observations.jobs.has_written(it.copy)
+            })
         {
             closing.last_held = now;
         }
@@ -88,7 +88,21 @@ impl Harness<'_> {
             false => closing.holders.is_empty(),
         };
         let is_full = world.history().memory() > MOST_MEMORY + MOST_MEMORY / 2;
-        (is_finished || is_full || now >= closing.until).then_some(closing.reason)
+        if is_finished || is_full || now >= closing.until {
+            return Some(closing.reason);
+        }
+        let grace = if self.is_verified { LAST_WORK } else { Duration::ZERO };
+        (self.bounds.is_fixed() && now >= self.deadline()? + grace).then_some(End::Limit)
+    }
+
+    fn deadline(&self) -> Option<SimTime> {
+        let (seen, expiry) = (&self.observations, self.beliefs.borrow().expiry());
+        Some(self.bounds.deadline(
+            self.progress.began?,
+            seen.first_request,
+            seen.first_grant,
+            expiry,
+        ))
     }
 
     /// A run with a load ends when the load has ended and the faults are over.
@@ -129,7 +143,7 @@ impl Harness<'_> {
     }
 
     fn reason(&self, world: &mut Live<'_>) -> Option<End> {
-        let (now, began) = (world.now(), self.progress.began?);
+        let (now, deadline) = (world.now(), self.deadline()?);
         if let Some(fixed_faults) =
             self.fixed_faults.filter(|it| self.progress.grants > 0 || !it.faults.is_empty())
         {
@@ -147,15 +161,7 @@ impl Harness<'_> {
         }
         let (beliefs, observations) = (self.beliefs.borrow(), &self.observations);
         let series = self.series.as_ref().filter(|it| it.has_habits() || self.progress.grants > 0);
-        if (series.is_none() || self.bounds.is_fixed())
-            && now
-                >= self.bounds.deadline(
-                    began,
-                    observations.first_request,
-                    observations.first_grant,
-                    beliefs.expiry(),
-                )
-        {
+        if (series.is_none() || self.bounds.is_fixed()) && now >= deadline {
             return Some(End::Limit);
         }
         if world.history().memory() > MOST_MEMORY {

@@ -17,6 +17,7 @@ impl Harness<'_> {
         world: &mut Live<'_>,
     ) -> Result<bool, TrialError> {
         let RunClock::Virtual(supervised) = &self.clock else { return Ok(false) };
+        let active = self.series.as_ref().and_then(|it| it.active.as_ref());
         if let Some(load) = &mut self.load {
             if has_run && let Some(copy) = load.turn(supervised, world.now())? {
                 let (port, lines) =
@@ -27,7 +28,6 @@ impl Harness<'_> {
                 );
                 return Err(TrialError::Command { option: "load", problem });
             }
-            let active = self.series.as_ref().and_then(|it| it.active.as_ref());
             let is_ahead = match active {
                 Some(active) => active.has_enough_load(self.steps.all.len(), world.now()),
                 None => self.scheduler.current().is_some(),
@@ -35,9 +35,8 @@ impl Harness<'_> {
             load.hold_back(is_ahead, self.steps.all.len(), world.now());
         }
         let Some(servers) = &mut self.databases else { return Ok(false) };
-        let active = self.series.as_ref().and_then(|it| it.active.as_ref());
-        if let Some((name, until)) = active.and_then(|it| it.slow_disk()) {
-            servers.stall_disk(name, until.saturating_since(supervised.now()));
+        if let Some((name, until)) = active.and_then(|it| it.stalled_server()) {
+            servers.stall(name, until.saturating_since(supervised.now()));
         }
         for (copy, node) in self.copies.iter().zip(&self.nodes) {
             copy.take_tcp_timers()

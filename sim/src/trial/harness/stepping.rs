@@ -101,7 +101,7 @@ impl Harness<'_> {
                     beliefs,
                 );
                 if let Some(statement) = statement(&sent.message) {
-                    self.jobs.sent(copy, sent.connection, statement, record.at);
+                    self.observations.jobs.sent(copy, sent.connection, statement, record.at);
                     if statement.purpose > Purpose::Session {
                         self.progress.statements.push((sent.from, statement.name.clone()));
                     }
@@ -112,7 +112,10 @@ impl Harness<'_> {
             }
             (Event::Sent(_), _, Some(copy)) => {
                 self.steps.coming(copy, record.at, sent.connection, beliefs);
-                if sent.message.get().is_some_and(|it| self.jobs.answered(sent.connection, it))
+                if sent
+                    .message
+                    .get()
+                    .is_some_and(|it| self.observations.jobs.answered(sent.connection, it))
                     && beliefs.infers_jobs
                 {
                     self.progress.jobs.push(copy);

@@ -8,7 +8,7 @@ use fencepost_product::{Act, Need, Row, Then};
 use fencepost_search::table::{CUT, EVERYDAY, PAUSE, SERVER_AHEAD};
 use fencepost_search::{INSTANT, Phase, Placed, Scene, State, Sum, fault, is_of_clock};
 
-use super::attempt::{Attempt, Until};
+use super::attempt::{Arrival, Attempt, Until};
 use super::habits::Habits;
 use super::outdated::{has_old_place, has_old_vote, is_unconfirmed};
 use super::writes::Orders;
@@ -36,8 +36,8 @@ const MOST_GRANTS: u32 = 12;
 const MANY_ORDERS: u32 = 8;
 const SLOW_SHOP: Duration = Duration::from_millis(50);
 
-/// A healthy disk can take this long for an `fsync`.
-const USUAL_SYNC: Duration = Duration::from_millis(5);
+/// A healthy server can take this long for a statement.
+const SLOW_STATEMENT: Duration = Duration::from_millis(20);
 
 /// A load goes on slowly after so many requests during a fault.
 const ENOUGH_REQUESTS: usize = 3;
@@ -88,7 +88,9 @@ pub struct Made {
     pub luck: Option<Luck>,
     /// The time from the fault, or from the end of a hold, until the next grant or the end of the attempt.
     pub blocked: Duration,
-    pub has_later_grant: bool,
+    pub first_grant: Option<SimTime>,
+    /// How often two copies have sent its statement together.
+    pub pairs: usize,
     /// The faults that it has ended before their time.
     pub ends: Vec<(FaultId, SimTime)>,
 }
@@ -123,7 +125,6 @@ pub struct Active<'a> {
     has_rival_held: bool,
     unprotected_before: u32,
     is_outdated: bool,
-    first_grant: Option<SimTime>,
     orders: u32,
     /// The grants since `over`, and those of them since the last overlap. The orders of a leader count too.
     grants: u32,
@@ -132,6 +133,8 @@ pub struct Active<'a> {
     served: BTreeSet<usize>,
     last_change: SimTime,
     restarts: usize,
+    /// How often a copy has waited for a rival after the first pair.
+    later_waits: usize,
     written: Option<Orders<'a>>,
     /// The copies that have read from a real server during the attempt.
     readers: BTreeSet<usize>,
@@ -161,7 +164,6 @@ impl<'a> Active<'a> {
             successors: BTreeSet::new(),
             unprotected_before: habits.unprotected(view.beliefs),
             is_outdated: false,
-            first_grant: None,
             // A rival may wait inside a real server.
             has_rival: view.running.iter().filter(|it| **it != step.copy).any(|copy| {
                 let last =
@@ -177,10 +179,15 @@ impl<'a> Active<'a> {
             served: BTreeSet::new(),
             last_change: begins,
             restarts: 0,
+            later_waits: 0,
             written: habits.writes.as_ref().map(|it| it.orders(view.steps)),
             readers: BTreeSet::new(),
         };
         match active.first_faults(step, view, world) {
+            Some(_) if attempt.until == Until::RivalSendsIt => {
+                active.made.has_target = true;
+                active.await_rival(&view.steps[active.made.step..], view, world);
+            }
             Some(placed) => {
                 active.back = world.now() + placed.back.unwrap_or(placed.over);
                 let first = active.inject(placed, world);
@@ -227,7 +234,7 @@ impl<'a> Active<'a> {
     }
 
     fn first_faults(&self, step: &Step, view: &View<'_>, world: &Live<'_>) -> Option<Placed> {
-        let Attempt { row, size, moment, cut, has_new_rival, .. } = self.attempt;
+        let Attempt { row, size, moment, cut, new_rival, .. } = self.attempt;
         let mut placed = self.place(row, *size, moment.delay, step, view, world)?;
         if !cut.is_zero() {
             let next = self.place(
@@ -241,11 +248,15 @@ impl<'a> Active<'a> {
             placed.experiment.faults.extend(next.experiment.faults);
             placed.over = next.over;
         }
-        if *has_new_rival {
+        if let Some(arrival) = new_rival {
+            let comes = match arrival {
+                Arrival::WhenBack => placed.back?,
+                Arrival::Halfway => (placed.back? + placed.over) / 2,
+            };
             let node = view.copies[*view.running.iter().find(|it| **it != step.copy)?].clone();
             placed.experiment.faults.push(fault(
                 moment.delay,
-                Some(placed.back? + 2 * TICK),
+                Some(comes + 2 * TICK),
                 Action::Crash { node },
             ));
         }
@@ -340,11 +351,11 @@ impl<'a> Active<'a> {
         (self.awaiting.is_some() && self.attempt.row.act == Act::LateWrite).then_some(self.copy)
     }
 
-    /// Returns the real server whose disk is slow, and until when.
-    pub fn slow_disk(&self) -> Option<(&str, SimTime)> {
+    /// Returns the real server that is stalled, and until when.
+    pub fn stalled_server(&self) -> Option<(&str, SimTime)> {
         let (server, _) = self.attempt.moment.kind.request.statement.as_ref()?;
         if self.attempt.until == Until::RivalSendsIt && self.awaiting.is_none() {
-            return Some((server, self.begins + self.made.size + USUAL_SYNC));
+            return Some((server, self.begins + self.made.size + SLOW_STATEMENT));
         }
         (self.attempt.row.act == Act::SlowDisk).then_some((server, self.begins + self.made.size))
     }
@@ -360,6 +371,7 @@ impl<'a> Active<'a> {
     pub fn has_enough_load(&self, steps: usize, now: SimTime) -> bool {
         (now < self.over || self.grants == 0)
             && !self.attempt.moment.is_before_last_write()
+            && self.attempt.pairs.is_none()
             && (self.attempt.kills_copy()
                 || self.attempt.hits_servers()
                 || steps > self.made.step + ENOUGH_REQUESTS * self.habits.steps_of_grant)
@@ -420,6 +432,7 @@ impl<'a> Active<'a> {
         self.is_outdated |= (0..steps.len())
             .any(|later| self.relies_on_old_answer(&view.steps[..view.steps.len() - later]));
         let mut has_changed = steps.iter().any(|step| self.slow_down(step, view, world));
+        has_changed |= self.meet(steps, world) || self.begin_pair(steps, view, world);
         let mut has_rival_worked = now >= self.begins + self.made.size;
         for step in steps {
             has_rival_worked |= self.follow_statement(step);
@@ -427,11 +440,7 @@ impl<'a> Active<'a> {
         for one in activity {
             has_rival_worked |= self.follow(*one, view, now);
         }
-        if let Some(fault) = self.awaiting.take_if(|_| has_rival_worked) {
-            self.made.size = self.made.size.min(now.saturating_since(self.begins));
-            self.end(vec![fault], world);
-            has_changed = true;
-        }
+        has_changed |= has_rival_worked && self.end_first_fault(world);
         let is_settled = self.is_settled(view, now);
         if is_settled && !self.lasting.is_empty() {
             let lasting = std::mem::take(&mut self.lasting);
@@ -448,10 +457,61 @@ impl<'a> Active<'a> {
                 !is_settled && self.written.as_ref().is_some_and(|it| it.have_gone_on(self.over));
             (self.is_done, self.made.is_settled) = (true, is_settled);
         }
-        if !self.made.has_later_grant && !view.beliefs.is_held() {
+        if self.made.first_grant.is_none() && !view.beliefs.is_held() {
             self.made.blocked = now.saturating_since(self.last_change);
         }
         has_changed
+    }
+
+    /// Returns whether that fault has lasted until now.
+    fn end_first_fault(&mut self, world: &mut Live<'_>) -> bool {
+        let Some(fault) = self.awaiting.take() else { return false };
+        self.made.size = self.made.size.min(world.now().saturating_since(self.begins));
+        self.end(vec![fault], world);
+        true
+    }
+
+    /// Lets the copy go on if a rival is about to send the same statement. Returns whether it is.
+    fn meet(&mut self, steps: &[Step], world: &mut Live<'_>) -> bool {
+        let is_same = |it: &Step| it.kind == self.attempt.moment.kind;
+        let has_met = self.attempt.until == Until::RivalSendsIt
+            && steps.iter().any(is_same)
+            && self.end_first_fault(world);
+        self.made.pairs += usize::from(has_met);
+        has_met
+    }
+
+    /// No further pair follows if a lock keeps the rivals from the statement. The waits make the work last longer than without faults.
+    fn wants_pair(&self, now: SimTime) -> bool {
+        self.attempt.pairs.is_some_and(|it| (1..it.count).contains(&self.made.pairs))
+            && now < self.made.began + 3 * self.habits.length
+    }
+
+    /// Stops the next copy that is about to send the statement. Returns whether there is one.
+    fn begin_pair(&mut self, steps: &[Step], view: &View<'_>, world: &mut Live<'_>) -> bool {
+        let now = world.now();
+        let place = steps.iter().position(|it| it.kind == self.attempt.moment.kind);
+        let Some(place) = place
+            .filter(|_| self.awaiting.is_none() && self.wants_pair(now) && view.running.len() > 1)
+        else {
+            return false;
+        };
+        self.later_waits += 1;
+        self.await_rival(&steps[place..], view, world);
+        true
+    }
+
+    /// Stops the copy of the first step, unless a later step is that of its rival already.
+    fn await_rival(&mut self, steps: &[Step], view: &View<'_>, world: &mut Live<'_>) {
+        (self.copy, self.begins, self.over) = (steps[0].copy, world.now(), world.now());
+        if steps[1..].iter().any(|it| it.kind == steps[0].kind) {
+            (self.made.size, self.has_rival) = (Duration::ZERO, true);
+            self.made.pairs += 1;
+        } else {
+            self.made.size = self.attempt.size.unwrap_or_default();
+            self.awaiting =
+                self.first_faults(&steps[0], view, world).and_then(|it| self.inject(it, world));
+        }
     }
 
     /// Returns whether this step with a real server ends the first fault.
@@ -460,9 +520,6 @@ impl<'a> Active<'a> {
         written.follow(step);
         if step.is(Phase::Coming, Purpose::Read) || step.is(Phase::Coming, Purpose::Lock) {
             self.readers.insert(step.copy);
-        }
-        if self.attempt.until == Until::RivalSendsIt {
-            return step.kind == self.attempt.moment.kind;
         }
         self.attempt.until == Until::RivalWorks
             && step.copy != self.copy
@@ -475,13 +532,12 @@ impl<'a> Active<'a> {
         let is_order = matches!(activity, Activity::Ordered(_));
         self.orders += u32::from(is_order);
         if let Activity::Acquired(copy) = activity {
-            if !self.made.has_later_grant
+            if self.made.first_grant.is_none()
                 && self.attempt.row.then.contains(&Then::MasterDiesAtGrant)
             {
                 self.over = now + self.over.saturating_since(self.begins);
             }
-            self.made.has_later_grant = true;
-            self.first_grant.get_or_insert(now);
+            self.made.first_grant.get_or_insert(now);
             if copy != self.copy && now <= self.begins + self.made.size {
                 self.successors.insert(copy);
             }
@@ -500,6 +556,7 @@ impl<'a> Active<'a> {
             self.last_change = now;
         }
         match (self.attempt.until, activity) {
+            (Until::RivalSendsIt, _) => false,
             (_, Activity::Left(copy)) if self.habits.writes.is_some() => {
                 copy != self.copy && self.written.as_ref().is_some_and(|it| it.has_one_of(copy))
             }
@@ -525,7 +582,7 @@ impl<'a> Active<'a> {
 
     fn is_settled(&self, view: &View<'_>, now: SimTime) -> bool {
         let has_gone_on = self.clean_grants >= CLEAN_GRANTS || self.grants >= MOST_GRANTS;
-        if self.written.as_ref().is_some_and(|it| it.last() <= self.over) {
+        if self.wants_pair(now) || self.written.as_ref().is_some_and(|it| it.last() <= self.over) {
             return false;
         }
         if !self.habits.facts.is_role {
@@ -561,14 +618,19 @@ impl<'a> Active<'a> {
         let is_sure = !self.habits.facts.has(Need::IndependentServers) || row.act == Act::Pause;
         if self.made.has_overlap {
             None
+        } else if self.attempt.pairs.is_some() {
+            // Only the last statement of a run may go alone.
+            (self.habits.has_rare_rivals() && self.later_waits > self.made.pairs)
+                .then_some(Luck::Unrivalled)
         } else if is_unprotected && is_sure {
             Some(Luck::Unprotected)
         } else if row.act == Act::Lag
-            && self.first_grant.is_some_and(|at| at >= self.begins + self.longest_lag())
+            && self.made.first_grant.is_some_and(|at| at >= self.begins + self.longest_lag())
         {
             Some(Luck::Unlagged)
         } else if row.act == Act::LateWrite
             && self.attempt.kills_copy()
+            && moment.is_before_write()
             && !has_tokens
             && matches!(self.habits.expiry, Expiry::After(lease) if self.habits.silence + self.made.size >= lease)
         {
@@ -591,7 +653,7 @@ impl<'a> Active<'a> {
     pub fn break_off(self, have_all_ended: bool, now: SimTime) -> Made {
         let has_gone_on = match &self.written {
             Some(written) => written.have_gone_on(self.over),
-            None => self.made.has_later_grant,
+            None => self.made.first_grant.is_some(),
         };
         let has_finished = have_all_ended && now >= self.over && has_gone_on;
         Made { has_finished, ..self.made }

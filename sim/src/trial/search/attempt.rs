@@ -7,6 +7,7 @@ use fencepost_search::table::{self, EVERYDAY};
 use fencepost_search::{Sum, is_of_clock};
 
 use super::habits::{Habits, Moment};
+use super::races::Pairs;
 use crate::check::parts::{about, millis};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -15,12 +16,21 @@ pub struct Attempt {
     pub size: Option<Duration>,
     pub moment: Moment,
     pub until: Until,
+    pub pairs: Option<Pairs>,
     /// A cut of this length follows the fault.
     pub cut: Duration,
     /// The faults at the copy's next write. If the copy is killed or done, they hit the next write of any copy.
     pub slow: Sum,
-    /// Whether a rival starts anew when the servers are back. One that has waited may sleep, or stay with an old master.
-    pub has_new_rival: bool,
+    /// When a rival starts anew. One that has waited may sleep, or stay with an old master.
+    pub new_rival: Option<Arrival>,
+}
+
+/// The first and the last time at which `check` lets a rival come after an outage.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Arrival {
+    WhenBack,
+    /// Halfway from then until the fault is over. Not all servers name a new master at once.
+    Halfway,
 }
 
 /// The event that ends a fault before its size is reached.
@@ -41,9 +51,10 @@ impl Attempt {
             size,
             moment: moment.clone(),
             until: Until::Size,
+            pairs: None,
             cut: Duration::ZERO,
             slow: Sum::default(),
-            has_new_rival: false,
+            new_rival: None,
         }
     }
 
@@ -53,9 +64,9 @@ impl Attempt {
             && !matches!(self.row.act, Act::SlowDisk)
     }
 
-    /// Each cut of a follower can drive its clients to the leader, where no later one would hit them.
+    /// The cut of a follower does nothing to a copy that is connected to the leader.
     pub fn needs_copy_at_follower(&self, habits: &Habits) -> bool {
-        self.row.target == Target::Follower && self.moment.is_central() && habits.facts.has_sessions
+        self.row.target == Target::Follower && habits.facts.has_sessions
     }
 
     pub fn kills_copy(&self) -> bool {
@@ -88,6 +99,14 @@ impl Attempt {
                 };
                 format!("Copy {copy} met {in_words}{detail} {place}")
             }
+            Act::Pause if self.pairs.is_some() => format!(
+                "Each copy waited before `{}`, to send it at the same time as another copy",
+                self.moment.kind.request.name
+            ),
+            Act::Pause if self.until == Until::RivalSendsIt && Some(size) < self.size => format!(
+                "Copy {copy} stopped for {time}, and then sent `{}` at the same time as another copy",
+                self.moment.kind.request.name
+            ),
             Act::Pause => format!("Copy {copy} stopped for {time} {place}"),
             Act::Cut => format!(
                 "Copy {copy} was cut off from {} for {time} {place}",

@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use fencepost_product::{Act, Row, Sizes, Then};
+use fencepost_product::{Act, Need, Row, Sizes, Then};
 use fencepost_search::table::{CUT, HOLDER_KILLED, KILLED_LATE_WRITE, PAUSE};
 use fencepost_search::{Limits, Sum};
 
-use super::attempt::Attempt;
+use super::attempt::{Arrival, Attempt};
 use super::habits::Habits;
 use super::sizes::everywhere;
 use crate::trial::servers::statement::Purpose;
@@ -31,7 +31,9 @@ pub fn attempts(rows: &[Row], limits: &Limits, habits: &Habits) -> Vec<Attempt> 
             }
             // The session of a killed rival would keep the lock from the new one.
             if moment.is_central() && attempt.hits_servers() && !habits.facts.has_sessions {
-                all.push(Attempt { has_new_rival: true, ..attempt.clone() });
+                let later = row.needs.contains(&Need::Successor).then_some(Arrival::Halfway);
+                let arrivals = [Arrival::WhenBack].into_iter().chain(later);
+                all.extend(arrivals.map(|it| Attempt { new_rival: Some(it), ..attempt.clone() }));
             }
             if moment.is_central() || place % variants.len() == turn {
                 all.push(attempt);
@@ -39,7 +41,7 @@ pub fn attempts(rows: &[Row], limits: &Limits, habits: &Habits) -> Vec<Attempt> 
         }
     }
     // A database frees a lock as soon as its connection ends. That end can overtake a write to another server.
-    if rows.contains(&HOLDER_KILLED) && habits.home.is_none() && !habits.real_servers.is_empty() {
+    if rows.contains(&HOLDER_KILLED) && habits.locks_on_real_server() {
         let row =
             Row { name: HOLDER_KILLED.name, in_words: HOLDER_KILLED.in_words, ..KILLED_LATE_WRITE };
         all.extend(habits.moments_of(&row).map(|it| Attempt::new(&row, Some(SLOWER_WAY), it)));

@@ -39,6 +39,8 @@ pub struct Moment {
     follows_timer: bool,
     /// Whether the step is the answer to a release.
     pub is_after_release: bool,
+    /// The number of such steps in the run without faults.
+    pub count: usize,
     /// The least values that a step must have.
     grants: u32,
     writes: u32,
@@ -76,6 +78,15 @@ impl Moment {
 
     pub fn is_unlocked_statement(&self) -> bool {
         self.kind.request.statement.is_some() && self.kind.state != State::Holding
+    }
+
+    /// Whether the copy is about to send a statement that a rival may send at the same time.
+    pub fn can_race(&self) -> bool {
+        self.is_unlocked_statement() && self.kind.phase == Phase::BeforeSending
+    }
+
+    pub fn at_first_step(&self) -> Self {
+        Self { grants: 0, ..self.clone() }
     }
 
     /// See [`Writes::last_reads`].
@@ -297,6 +308,10 @@ impl Habits {
         })
     }
 
+    pub const fn locks_on_real_server(&self) -> bool {
+        self.home.is_none() && !self.real_servers.is_empty()
+    }
+
     /// Whether a rival may sleep through a whole everyday fault.
     pub fn has_rare_rivals(&self) -> bool {
         self.facts.round > EVERYDAY && !self.facts.is_role
@@ -391,6 +406,7 @@ fn first_and_last(steps: &[&Step], is_role: bool) -> Vec<Moment> {
                 kind: first.kind.clone(),
                 follows_timer,
                 is_after_release,
+                count: same.len(),
                 grants: 0,
                 writes: 0,
                 held_for,

@@ -9,6 +9,7 @@
 //! sizes     the attempts of a margin          cases     those of a case, and of the sum of the limits
 //! runs      runs them, and assigns each violation to its attempt
 //! series    the attempts of one run           active    one of them, while it lasts
+//! races     lets two copies send one statement together
 //! rivals    lets a rival that sleeps come at the fault
 //! outdated  finds a copy that has survived an outage by luck
 //! verdict   the answer that shows one run     margins   the answer of `--margins`
@@ -21,6 +22,7 @@ pub(super) mod habits;
 mod margins;
 mod margins_text;
 mod outdated;
+mod races;
 mod rivals;
 mod runs;
 pub(super) mod series;
@@ -262,7 +264,9 @@ impl<'s> Search<'s> {
             .parts
             .iter()
             .filter_map(|part| self.within_of(part).find_map(|it| it.doubt.clone()));
-        self.general_doubts().into_iter().chain(of_parts).collect()
+        let mut all = Vec::from_iter(self.general_doubts().into_iter().chain(of_parts));
+        all.dedup();
+        all
     }
 
     fn general_doubts(&self) -> Vec<Doubt> {

@@ -12,6 +12,7 @@ use super::attempt::Attempt;
 use super::habits::Habits;
 use super::series::Plan;
 use crate::judge::{Level, ViolationKind};
+use crate::trial::bounds::LONGEST_LEASE;
 use crate::trial::conclusion::VERIFY;
 use crate::trial::doubts::doubt;
 use crate::trial::steps::whereabouts;
@@ -206,7 +207,9 @@ impl Runs<'_> {
         for (place, made) in trial.made.iter().enumerate() {
             let mut tried = result(&trial, place, &attempts[made.attempt]);
             let is_repeated = trial.made[place + 1..].iter().any(|it| it.attempt == made.attempt);
-            let is_open = tried.kinds.is_empty() && (made.luck.is_some() || !made.is_settled);
+            // The pairs use up the work. The single race at their statement shows whether the copies go on.
+            let is_unsettled = !made.is_settled && tried.attempt.pairs.is_none();
+            let is_open = tried.kinds.is_empty() && (made.luck.is_some() || is_unsettled);
             // The first attempt of a run has all the work, and rivals that have started together.
             let is_first = trial.made[0].attempt == made.attempt;
             let is_spent = made.is_settled && made.luck.is_some_and(|it| it != Luck::Unrivalled);
@@ -295,6 +298,13 @@ fn doubt_of(made: &Made, sentence: &str, trial: &Trial) -> Option<Doubt> {
             "The history was full before the copies had got over that.",
             "Give the program a shorter lease under test.",
         ),
+        _ if trial.expiry.enough() > LONGEST_LEASE => {
+            let cause = "The copies did not work with the lock after a fault, and no run waits for so long a lease.";
+            return Some(doubt(
+                cause,
+                "Give the program a lease of at most 10 minutes under test.",
+            ));
+        }
         _ if trial.settings.infers_jobs => (
             "The copies placed no whole order afterwards, so the lock may have stayed.",
             "Give the lock an expiry, of less than 1 minute under test. Let the copies and the load go on after an error, and give them more work.",
@@ -312,7 +322,7 @@ fn unmade(attempt: Attempt, trial: Trial, habits: &Habits) -> Tried {
     let name = attempt.row.name;
     let doubt = match attempt.needs_copy_at_follower(habits) {
         true => doubt(
-            format!("No holder was connected to a follower when `{name}` was due."),
+            format!("The copy was not connected to a follower when `{name}` was due."),
             "Try another `--seed`, or raise `--copies`.",
         ),
         false => doubt(

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use fencepost_product::Need;
+use fencepost_product::{Act, Need};
 use fencepost_search::Phase;
 
 use super::active::{Active, Made, View};
@@ -68,7 +68,9 @@ pub struct Series<'p> {
 impl<'p> Series<'p> {
     pub fn new(plan: &'p Plan, is_verified: bool) -> Self {
         let count = if plan.most == Some(0) { 0 } else { plan.attempts.len() };
-        let due = (0..count).map(|attempt| Due { attempt, tries: 0, skips: 0 }).collect();
+        let skips = |attempt: usize| plan.attempts[attempt].pairs.map_or(0, |it| it.skips);
+        let due =
+            (0..count).map(|attempt| Due { attempt, tries: 0, skips: skips(attempt) }).collect();
         Self {
             plan,
             is_verified,
@@ -133,7 +135,9 @@ impl<'p> Series<'p> {
         let place = self.due.iter_mut().position(|due| {
             let attempt = &plan.attempts[due.attempt];
             let misses = is_at_leader && attempt.needs_copy_at_follower(habits);
-            let is_at = attempt.moment.is_at(&view.steps[step]) && !misses;
+            // The pairs need all orders of a run.
+            let is_late = attempt.pairs.is_some() && !self.made.is_empty();
+            let is_at = attempt.moment.is_at(&view.steps[step]) && !misses && !is_late;
             let passes = is_at && due.skips > 0;
             due.skips -= u32::from(passes);
             is_at && !passes
@@ -152,12 +156,16 @@ impl<'p> Series<'p> {
             self.due.push(Due { attempt: made.attempt, tries: self.tries, skips: self.tries - 1 });
         }
         // A failover and a counter that has gone back would change the results of later attempts.
-        let has_memory = self.plan.habits.as_ref().is_some_and(|it| {
-            it.facts.has(Need::Replicas) || view.beliefs.has_tokens && !it.facts.has_sessions
-        });
+        // So would a server that is still away: TCP can need as long to recover as its cut has lasted.
+        let is_cut = matches!(attempt.row.act, Act::Cut | Act::CutFromServers | Act::CutWithClient);
+        let has_memory = is_cut
+            || self.plan.habits.as_ref().is_some_and(|it| {
+                it.facts.has(Need::Replicas) || view.beliefs.has_tokens && !it.facts.has_sessions
+            });
         let is_last = !made.is_settled
             || made.has_target && attempt.hits_servers() && has_memory
             || made.has_overlap && self.is_verified
+            || made.pairs > 1
             || view.is_half_full
             || self.plan.most == Some(self.made.len() + 1);
         if is_last {

@@ -3,16 +3,17 @@
 use std::time::Duration;
 
 use fencepost_product::{Act, Row, Target};
-use fencepost_search::table::EVERYDAY;
+use fencepost_search::table::{EVERYDAY, PAUSE};
 use fencepost_search::{Goal, Phase, State, is_of_clock, ladder, narrow, tolerance};
 
-use super::attempt::{Attempt, Until};
+use super::attempt::{Attempt, Until, seconds};
 use super::habits::{Habits, Moment};
+use super::races;
 use super::runs::{Part, Runs, Tried};
 use crate::check::parts::millis;
 use crate::judge::Level;
 use crate::trial::bounds::{Expiry, LONGEST_LEASE};
-use crate::trial::servers::statement::Purpose;
+use crate::trial::doubts::doubt;
 use crate::trial::{TrialError, clocks};
 
 /// Clients of HTTP and of databases mostly give up within this time.
@@ -43,7 +44,7 @@ pub fn search(
     sizes.retain(|size| !size.is_zero());
     sizes.sort();
     sizes.dedup();
-    for size in sizes {
+    for &size in &sizes {
         let lost = runs.part.least(Goal::LostData).map(|it| it.size);
         let has_failed = !runs.is_whole
             && runs
@@ -64,9 +65,47 @@ pub fn search(
         }
     }
     runs.part.reach = most;
+    doubt_beyond_real_timeout(runs, &rows[0], &sizes)?;
     if runs.is_whole {
         descend(runs, rows, Goal::TwoHolders)?;
         descend(runs, rows, Goal::LostData)?;
+    }
+    Ok(())
+}
+
+/// A real server can end a lock by a timer of its own, and no message shows when that timer fires. So any fault may have
+/// had luck if a pause of the same size breaks the lock.
+fn doubt_beyond_real_timeout(
+    runs: &mut Runs<'_>,
+    row: &Row,
+    sizes: &[Duration],
+) -> Result<(), TrialError> {
+    let has_passed = runs.part.tried.iter().all(|it| it.kinds.is_empty());
+    if !(has_passed && runs.habits.locks_on_real_server()) || row.act == Act::Pause {
+        return Ok(());
+    }
+    let mut pauses =
+        Runs { part: Part { name: row.name, ..Part::default() }, is_whole: false, ..*runs };
+    let mut least = None;
+    for &size in sizes.iter().rev().filter(|it| **it > EVERYDAY) {
+        pauses.make(until_rival(&PAUSE, size, runs.habits))?;
+        if !pauses.part.tried.drain(..).any(|it| it.fails(runs.settings)) {
+            break;
+        }
+        least = Some(size);
+    }
+    runs.part.runs += pauses.part.runs;
+    let Some(least) = least else { return Ok(()) };
+    let cause = format!(
+        "A pause of {} breaks the lock, and fencepost cannot aim `{}` at the timers of a real server.",
+        seconds(least),
+        row.name
+    );
+    for tried in runs.part.tried.iter_mut().filter(|it| it.size >= least) {
+        tried.doubt = Some(doubt(
+            cause.clone(),
+            "Ask `fencepost check`, or give the lock a longer time-out.",
+        ));
     }
     Ok(())
 }
@@ -115,20 +154,12 @@ pub fn everywhere(rows: &[Row], size: Duration, habits: &Habits) -> Vec<Attempt>
                 || it.kind.phase == Phase::Start && it.delay == habits.writes_after
         });
         all.extend(moments.map(|moment| sized(row, size, moment, habits)));
-        // A statement takes no virtual time. Two of them overlap inside the server only while one waits for the disk.
+        // A statement takes no virtual time. Two of them overlap inside the server only while it is stalled.
         if row.act == Act::LateWrite && size <= EVERYDAY && habits.writes.is_some() {
             let slow = Row { act: Act::SlowDisk, target: Target::Master, ..*row };
             let writes = habits.moments_of(row).filter(|it| it.kind.request.statement.is_some());
-            for moment in writes {
-                all.push(Attempt::new(&slow, Some(size), moment));
-                // A slow disk can stop the rivals at their other writes.
-                if moment.is_unlocked_statement()
-                    && moment.kind.request.purpose() == Some(Purpose::Write)
-                {
-                    let pause = Attempt::new(&Row { act: Act::Pause, ..*row }, Some(size), moment);
-                    all.push(Attempt { until: Until::RivalSendsIt, ..pause });
-                }
-            }
+            all.extend(writes.map(|moment| Attempt::new(&slow, Some(size), moment)));
+            all.extend(races::attempts(row, size, habits));
         }
     }
     all

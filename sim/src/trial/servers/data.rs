@@ -2,13 +2,13 @@
 
 use std::cell::RefCell;
 use std::fs::{self, DirBuilder};
-use std::io::{self, ErrorKind};
+use std::io;
 use std::os::unix::fs::{DirBuilderExt as _, PermissionsExt as _, lchown, symlink};
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use super::definition::Definition;
+use crate::processes::folder::Folder;
 use crate::processes::reaper::Reaper;
 
 /// The state after the setup.
@@ -23,7 +23,7 @@ pub struct Prepared {
 
 /// A temporary folder with one folder for each server.
 #[derive(Debug)]
-pub struct Data(PathBuf);
+pub struct Data(Folder);
 
 impl Data {
     /// Makes empty folders, or copies of those in `from`.
@@ -32,37 +32,17 @@ impl Data {
         from: Option<&Self>,
         reaper: &RefCell<Reaper>,
     ) -> io::Result<Self> {
-        static MADE: AtomicU64 = AtomicU64::new(0);
-        let data = loop {
-            // A path of another length would move the server's memory.
-            let name = format!(
-                "fencepost-{:07}-{:07}",
-                std::process::id(),
-                MADE.fetch_add(1, Ordering::Relaxed)
-            );
-            let path = std::path::absolute(std::env::temp_dir().join(name))?;
-            match DirBuilder::new().mode(0o700).create(&path) {
-                Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
-                made => break made.map(|()| Self(path))?,
-            }
-        };
-        reaper.borrow_mut().add_folder(&data.0)?;
+        let data = Self(Folder::new(reaper)?);
         for server in servers {
             copy(from.map(|it| it.of(server)).as_deref(), &data.of(server), server.user())?;
         }
         // A server that runs as another user has to reach its folder.
-        fs::set_permissions(&data.0, fs::Permissions::from_mode(0o711))?;
+        fs::set_permissions(data.0.path(), fs::Permissions::from_mode(0o711))?;
         Ok(data)
     }
 
     pub fn of(&self, server: &Definition) -> PathBuf {
-        self.0.join(&server.name)
-    }
-}
-
-impl Drop for Data {
-    fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.0);
+        self.0.path().join(&server.name)
     }
 }
 

@@ -82,7 +82,7 @@ impl Relay {
                 world.set_keepalive(*id, self.node, keepalive(timers));
             }
         }
-        let mut acted = false;
+        let (mut acted, synced) = (false, process.take_synced_answers());
         self.connections.retain(|id, connection| {
             let mut data = Vec::new();
             let is_open = connection
@@ -93,7 +93,8 @@ impl Relay {
                 acted = true;
                 world.speak_as(self.node, |context| {
                     if !data.is_empty() {
-                        context.send(*id, Chunk::answer(data.into()).into());
+                        let is_synced = synced.contains(&connection.port);
+                        context.send(*id, Chunk::answer(data.into(), is_synced).into());
                     }
                     if !is_open {
                         context.close(*id);

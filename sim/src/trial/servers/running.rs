@@ -227,10 +227,9 @@ impl<'s> Servers<'s> {
         Ok(acted)
     }
 
-    pub fn stall_disk(&self, name: &str, length: Duration) {
+    pub fn stall(&self, name: &str, length: Duration) {
         let own = self.all.iter().filter(|it| it.definition.name == name);
-        own.filter_map(|it| it.process.as_ref()?.process.control())
-            .for_each(|it| it.stall_disk(length));
+        own.filter_map(|it| it.process.as_ref()?.process.control()).for_each(|it| it.stall(length));
     }
 
     /// Gives the connections of a copy to one port the timers that it has last set on any of them.

@@ -1,4 +1,5 @@
-//! Names a request to a real server, and says what it is for.
+//! Names a request to a real server, and guesses its purpose from its text. [`Jobs`](crate::trial::jobs::Jobs) finds the
+//! writes that the text hides.
 
 use serde::Serialize;
 
@@ -29,9 +30,9 @@ pub enum Purpose {
 pub struct Statement {
     pub name: String,
     pub purpose: Purpose,
-    /// It tells statements with the same name apart.
+    /// A hash of its SQL. It tells statements with the same name apart.
     #[serde(skip)]
-    words: u64,
+    words: Option<u64>,
     /// Whether it takes or releases a lock that belongs to its connection.
     #[serde(skip)]
     pub is_of_session_lock: bool,
@@ -39,7 +40,7 @@ pub struct Statement {
 
 impl Statement {
     pub fn new(name: &str, purpose: Purpose) -> Self {
-        Self { name: readable(name), purpose, words: 0, is_of_session_lock: false }
+        Self { name: readable(name), purpose, words: None, is_of_session_lock: false }
     }
 
     pub fn of_sql(sql: &str) -> Self {
@@ -61,12 +62,16 @@ impl Statement {
             .filter(|it| !it.contains(|c: char| c.is_ascii_digit()))
             .collect();
         Self {
-            words: xxhash_rust::xxh3::xxh3_64(Vec::from_iter(distinct).join(" ").as_bytes()),
+            words: Some(xxhash_rust::xxh3::xxh3_64(Vec::from_iter(distinct).join(" ").as_bytes())),
             is_of_session_lock: words.iter().any(|it| {
                 lock_function(it).is_some() && !it.contains("xact") && !it.contains("all")
             }),
             ..Self::new(&names.join("; "), purpose)
         }
+    }
+
+    pub const fn is_sql(&self) -> bool {
+        self.words.is_some()
     }
 
     /// The paths are those of etcd's JSON gateway and of Consul.

@@ -3,7 +3,7 @@
 //! Sources: PostgreSQL's manual, "Message Formats", and MySQL's "Client/Server Protocol".
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use fencepost_models::message::{Message, Sort};
@@ -21,11 +21,14 @@ pub struct Chunk {
     length: usize,
     /// The server and the statement of a request.
     pub request: Option<(String, Statement)>,
+    /// Whether the server has synced its disk for this answer.
+    #[serde(skip)]
+    pub is_synced: bool,
 }
 
 impl Chunk {
-    pub fn answer(bytes: Bytes) -> Self {
-        Self { length: bytes.len(), bytes, request: None }
+    pub fn answer(bytes: Bytes, is_synced: bool) -> Self {
+        Self { length: bytes.len(), bytes, request: None, is_synced }
     }
 
     /// Returns the text of an error with which PostgreSQL or MySQL answers.
@@ -89,11 +92,17 @@ pub struct Wire {
     prepared: BTreeMap<Vec<u8>, String>,
     /// The SQL whose number MySQL is about to tell.
     preparing: Option<String>,
+    hidden_writes: BTreeSet<Statement>,
 }
 
 impl Wire {
     pub fn to(server: &str) -> Self {
         Self { server: server.to_owned(), ..Self::default() }
+    }
+
+    /// Makes these statements count as writes, whatever their text says.
+    pub fn with_writes(self, hidden_writes: BTreeSet<Statement>) -> Self {
+        Self { hidden_writes, ..self }
     }
 
     fn read(&mut self, bytes: &[u8]) -> Statement {
@@ -198,8 +207,12 @@ impl Codec for Wire {
         if bytes.is_empty() {
             return Decoded::Incomplete;
         }
-        let request = Some((self.server.clone(), self.read(&bytes)));
-        Decoded::Message(Chunk { length: bytes.len(), bytes, request }.into())
+        let mut statement = self.read(&bytes);
+        if self.hidden_writes.contains(&statement) {
+            statement.purpose = Purpose::Write;
+        }
+        let request = Some((self.server.clone(), statement));
+        Decoded::Message(Chunk { length: bytes.len(), bytes, request, is_synced: false }.into())
     }
 
     fn encode(&mut self, message: &Message, out: &mut Vec<u8>) -> Result<(), NoEncoding> {
@@ -244,7 +257,7 @@ mod tests {
         assert_eq!(name(wire, b"B\0\0\0\x07\0a\0S\0\0\0\x04"), "COMMIT");
 
         let wire = &mut Wire::to("mysql");
-        let answer = |bytes| Message::from(Chunk::answer(Bytes::from_static(bytes)));
+        let answer = |bytes| Message::from(Chunk::answer(Bytes::from_static(bytes), false));
         wire.encode(&answer(b"\x01\0\0\0\x0a"), &mut Vec::new()).unwrap();
         assert_eq!(name(wire, b"\x07\0\0\0\x16COMMIT"), "connection");
         wire.encode(&answer(b"\x05\0\0\x01\0\x07\0\0\0"), &mut Vec::new()).unwrap();

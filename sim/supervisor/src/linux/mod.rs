@@ -170,7 +170,8 @@ impl Supervisor {
             connections: 0,
             listens: false,
             is_server: role != Role::Client,
-            disk_ready: 0,
+            stalled_until: 0,
+            synced_answers: Vec::new(),
             tcp_timers: BTreeMap::new(),
             output: printed,
             failure: None,
@@ -216,9 +217,10 @@ impl Supervisor {
         self.round.disturbed = true;
     }
 
-    /// Lets each `fsync` of a server wait until this time has passed.
-    pub fn stall_disk(&mut self, program: ProgramId, length: Duration) {
-        self.programs[program.0].disk_ready = self.now.saturating_add(nanos(length));
+    /// Lets each `fsync` of a server wait until this time has passed. Its other calls take a moment meanwhile, so that
+    /// its threads work side by side as on several cores.
+    pub fn stall(&mut self, program: ProgramId, length: Duration) {
+        self.programs[program.0].stalled_until = self.now.saturating_add(nanos(length));
     }
 
     /// Sends SIGTERM to the first process of a program.
@@ -227,6 +229,12 @@ impl Supervisor {
             tracee::Tracee(first).signal(nix::sys::signal::Signal::SIGTERM);
             self.announce_signal(first, None);
         }
+    }
+
+    /// Returns the caller's ports that a server has answered since the last call, if the thread has called `fsync`
+    /// between the request and the answer.
+    pub fn take_synced_answers(&mut self, program: ProgramId) -> Vec<u16> {
+        std::mem::take(&mut self.programs[program.0].synced_answers)
     }
 
     /// Returns the timers that a program has changed on its connections with the caller since the last call. The

@@ -3,7 +3,6 @@
 //! A try costs four switches between processes. So the supervisor takes a copy of the thread's descriptors, and asks
 //! the kernel about all threads in one `poll`. Where the system refuses such copies, each thread tries.
 
-use std::collections::BTreeSet;
 use std::os::fd::{AsFd, AsRawFd, FromRawFd, OwnedFd};
 
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
@@ -11,7 +10,7 @@ use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use super::Supervisor;
 use super::calls::Call;
 use super::start::await_launches;
-use super::table::{Awaited, Pid, State};
+use super::table::{Awaited, State};
 
 /// A thread with more descriptors is cheaper to wake.
 const MOST_DESCRIPTORS: u64 = 64;
@@ -36,16 +35,17 @@ impl Drop for Copies {
 }
 
 impl Supervisor {
-    /// Returns the threads of stale programs whose descriptors are certainly not ready.
-    pub(super) fn idle_threads(&mut self) -> BTreeSet<Pid> {
-        let (mut asked, mut owners, mut idle) = (Vec::new(), Vec::new(), BTreeSet::new());
-        for thread in self.threads.iter_mut() {
+    /// Says for each thread whether its program is stale and its descriptors are certainly not ready.
+    pub(super) fn idle_threads(&mut self) -> Vec<bool> {
+        let count = self.threads.iter().count();
+        let (mut asked, mut owners) = (Vec::with_capacity(count), Vec::with_capacity(count));
+        let mut idle = vec![false; count];
+        let due = self.processes.iter().filter(|it| it.1.timer_fds.values().any(|it| it.is_due()));
+        let due = Vec::from_iter(due.map(|it| *it.0));
+        for (place, thread) in self.threads.iter_mut().enumerate() {
             if !matches!(thread.state, State::Waiting(Awaited::Io, _))
                 || !self.programs[thread.program.0].stale
-                || self
-                    .processes
-                    .get(&thread.process)
-                    .is_none_or(|it| it.timer_fds.values().any(|it| it.is_due()))
+                || due.contains(&thread.process)
             {
                 continue;
             }
@@ -53,18 +53,18 @@ impl Supervisor {
                 thread.interest = copies(call).map_or(Interest::Unknown, Interest::Copied);
             }
             if let Interest::Copied(copies) = &thread.interest {
-                idle.insert(thread.tracee.0);
-                asked.extend(
-                    copies.0.iter().map(|(copy, events)| PollFd::new(copy.as_fd(), *events)),
-                );
-                owners.resize(asked.len(), thread.tracee.0);
+                idle[place] = true;
+                for (copy, events) in &copies.0 {
+                    asked.push(PollFd::new(copy.as_fd(), *events));
+                    owners.push(place);
+                }
             }
         }
         if !asked.is_empty() && poll(&mut asked, PollTimeout::ZERO).is_err() {
-            idle.clear();
+            idle.fill(false);
         }
         for (_, owner) in asked.iter().zip(&owners).filter(|it| it.0.any() != Some(false)) {
-            idle.remove(owner);
+            idle[*owner] = false;
         }
         idle
     }

@@ -142,11 +142,9 @@ impl Supervisor {
             return false;
         }
         let (mut woken, idle) = (false, self.idle_threads());
-        for thread in self.threads.iter_mut() {
+        for (thread, is_idle) in self.threads.iter_mut().zip(idle) {
             let retries = match thread.state {
-                State::Waiting(Awaited::Io, _) => {
-                    self.programs[thread.program.0].stale && !idle.contains(&thread.tracee.0)
-                }
+                State::Waiting(Awaited::Io, _) => self.programs[thread.program.0].stale && !is_idle,
                 State::Waiting(Awaited::Lock, _) => unlocked,
                 _ => false,
             };

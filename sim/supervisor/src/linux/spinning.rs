@@ -7,7 +7,7 @@ use std::io;
 use std::time::Duration;
 
 use super::Supervisor;
-use super::calls::{Call, is_restart};
+use super::calls::{Call, Step, is_restart};
 use super::clock::{MICROSECOND, Nanos, nanos};
 use super::table::{Awaited, Next, State, Thread, ThreadId};
 use super::tracee::{Stop, Tracee};
@@ -41,6 +41,8 @@ const DOUBLING: i64 = 2_000 * CALL;
 const RECOVERY: Nanos = MICROSECOND;
 /// Delays grow from 1 µs to about 1 ms.
 const DOUBLINGS: i64 = 10;
+/// A call of a stalled server takes 16 µs.
+const STALLED_DOUBLINGS: i64 = 4;
 
 /// The watchdog looks for a spin after so much CPU time without a call, until [`SHORTEST_QUOTA`] is used up.
 const SPIN_QUOTA: Duration = Duration::from_millis(10);
@@ -108,6 +110,7 @@ impl Supervisor {
         let doublings = [
             (call.number == libc::SYS_sched_yield).then(|| i64::from(thread.yields / 8)),
             doublings_after(thread.reads),
+            (self.now < program.stalled_until && !on_file).then_some(STALLED_DOUBLINGS),
             (program.effort > FREE_EFFORT).then(|| (program.effort - FREE_EFFORT) / DOUBLING),
         ];
         if let Some(doublings) = doublings.into_iter().flatten().max() {
@@ -124,6 +127,16 @@ impl Supervisor {
             return None;
         }
         Some(State::Ready(Next::Enter))
+    }
+
+    /// In a stalled server, a thread that gets a lock overtakes the one that has released it.
+    pub(super) fn after_wake(&self, call: &Call, woken: i64) -> Step {
+        let program = &self.programs[call.program.0];
+        if woken == 0 || self.now >= program.stalled_until {
+            return Step::Answer(woken);
+        }
+        let deadline = program.clock.after(self.now, delay(DOUBLINGS));
+        Step::Wait(Awaited::Delay(Next::Answer(woken)), Some(deadline))
     }
 
     /// The supervisor has carried out an instruction that reads the clock. A thread can spin on it.

@@ -37,8 +37,10 @@ pub struct Program {
     /// It has bound a Unix socket, to which the caller may connect.
     pub listens: bool,
     pub is_server: bool,
-    /// The virtual time before which no `fsync` of a server returns.
-    pub disk_ready: Nanos,
+    /// See [`Supervisor::stall`](super::Supervisor::stall).
+    pub stalled_until: Nanos,
+    /// See [`Supervisor::take_synced_answers`](super::Supervisor::take_synced_answers).
+    pub synced_answers: Vec<u16>,
     /// The timers that the caller has not taken yet, by the peer's port.
     pub tcp_timers: BTreeMap<u16, TcpTimers>,
     pub output: Output,
@@ -108,6 +110,8 @@ pub struct Thread {
     /// The thread's next call is the repetition of one that had to wait.
     pub repeat: Option<Repeat>,
     pub interest: Interest,
+    /// It has called `fsync` since its last transfer with the caller.
+    pub has_synced: bool,
     /// A signal may have arrived since the thread last waited.
     pub signalled: bool,
     /// It runs before all others, because Linux gives a process's signals to its main thread.
@@ -166,7 +170,8 @@ pub enum Awaited {
 
 #[derive(Default)]
 pub struct Threads {
-    all: BTreeMap<ThreadId, Box<Thread>>,
+    /// In the order of their ids. The scheduler walks through all of them at each turn.
+    all: Vec<(ThreadId, Thread)>,
     by_tid: BTreeMap<Pid, ThreadId>,
     created: u64,
 }
@@ -184,6 +189,7 @@ impl Threads {
             exit: None,
             repeat: None,
             interest: Interest::Unknown,
+            has_synced: false,
             signalled: false,
             urgent: false,
             stopped: false,
@@ -192,7 +198,7 @@ impl Threads {
             spins: 0,
             computed: Duration::ZERO,
         };
-        self.all.insert(id, Box::new(thread));
+        self.all.push((id, thread));
         self.by_tid.insert(tracee.0, id);
         id
     }
@@ -202,11 +208,16 @@ impl Threads {
     }
 
     pub fn get(&self, id: ThreadId) -> Option<&Thread> {
-        self.all.get(&id).map(|thread| &**thread)
+        Some(&self.all[self.place(id)?].1)
     }
 
-    pub fn remove(&mut self, tid: Pid) -> Option<Box<Thread>> {
-        self.all.remove(&self.by_tid.remove(&tid)?)
+    fn place(&self, id: ThreadId) -> Option<usize> {
+        self.all.binary_search_by_key(&id, |it| it.0).ok()
+    }
+
+    pub fn remove(&mut self, tid: Pid) -> Option<Thread> {
+        let id = self.by_tid.remove(&tid)?;
+        Some(self.all.remove(self.place(id)?).1)
     }
 
     /// A thread that executes a program takes the place and the id of the main thread.
@@ -219,24 +230,27 @@ impl Threads {
     }
 
     pub fn iter(&self) -> impl Iterator<Item = (ThreadId, &Thread)> {
-        self.all.iter().map(|(id, thread)| (*id, &**thread))
+        self.all.iter().map(|(id, thread)| (*id, thread))
     }
 
-    pub fn iter_mut(&mut self) -> impl Iterator<Item = &mut Box<Thread>> {
-        self.all.values_mut()
+    pub fn iter_mut(&mut self) -> impl Iterator<Item = &mut Thread> {
+        self.all.iter_mut().map(|it| &mut it.1)
     }
 }
+
+const IN_TABLE: &str = "the supervisor handles only threads in its table";
 
 impl Index<ThreadId> for Threads {
     type Output = Thread;
 
     fn index(&self, id: ThreadId) -> &Thread {
-        &self.all[&id]
+        self.get(id).expect(IN_TABLE)
     }
 }
 
 impl IndexMut<ThreadId> for Threads {
     fn index_mut(&mut self, id: ThreadId) -> &mut Thread {
-        self.all.get_mut(&id).expect("the supervisor handles only threads in its table")
+        let place = self.place(id).expect(IN_TABLE);
+        &mut self.all[place].1
     }
 }

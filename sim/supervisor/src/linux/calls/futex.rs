@@ -52,7 +52,7 @@ impl Supervisor {
             }
             _ => return Some(Step::fail(libc::ENOSYS)),
         };
-        Some(Step::Answer(woken))
+        Some(self.after_wake(call, woken))
     }
 
     /// A wait with bits has an absolute time-out.

@@ -154,17 +154,24 @@ impl Supervisor {
                 if self.network.unaccepted < 0 {
                     self.note("A program has taken requests from outside the run.");
                 }
-            } else if !transfer.sends && result < LARGE_READ && self.network.is_routed(inode) {
-                return;
+            } else if self.network.is_routed(inode) {
+                if std::mem::take(&mut self.threads[call.thread].has_synced) && transfer.sends {
+                    let port = self.network.socket(inode).peer_port;
+                    self.programs[call.program.0].synced_answers.extend(port);
+                }
+                if !transfer.sends && result < LARGE_READ {
+                    return;
+                }
             }
         }
         // A read makes room for a writer.
         self.touch(call, transfer.descriptor);
     }
 
-    pub(super) fn await_disk(&self, call: &Call) -> Step {
+    pub(super) fn await_disk(&mut self, call: &Call) -> Step {
+        self.threads[call.thread].has_synced = true;
         let program = &self.programs[call.program.0];
-        match program.disk_ready - self.now {
+        match program.stalled_until - self.now {
             ..=0 => Step::Answer(0),
             left => Step::Wait(
                 Awaited::Delay(Next::Answer(0)),

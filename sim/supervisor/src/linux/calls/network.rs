@@ -33,7 +33,7 @@ pub struct Socket {
     is_routed: bool,
     /// Its ports as the program sees them, if they are not the real ones.
     local_port: Option<u16>,
-    peer_port: Option<u16>,
+    pub peer_port: Option<u16>,
     timers: TcpTimers,
     /// The peer of a datagram socket. The `connect` alone sends nothing.
     pub peer: Option<Address>,
