@@ -11,25 +11,6 @@ const NO_LEASE_MS: u64 = 10_000;
 /// ZooKeeper ends sessions at its ticks. `check` looks for the worst phase of a tick, and `try` meets one by chance.
 const TICK_MS: u64 = 2_000;
 
-/// The known bugs of `try`: it says `holds` for this lock, run and fault, and `check` finds a failure.
-const MISSED: &[(&str, &str, &str)] = &[
-    ("curator-leaderlatch", "leader for life", "cut"),
-    ("curator-leaderlatch", "leader for life", "master-cut-off"),
-    ("curator-leaderselector", "leader for life", "server-power-loss"),
-    ("curator-read-write", "short hold", "server-killed"),
-    ("curator-read-write", "short hold", "server-power-loss"),
-    ("curator-read-write", "short hold", "long-outage"),
-    ("curator", "short hold", "server-power-loss"),
-    ("django-pglock", "idle_session_timeout", "clock"),
-    ("django-select-for-update", "idle_in_transaction_session_timeout", "clock"),
-    ("django-select-for-update", "idle_in_transaction_session_timeout", "late-write"),
-    ("pottery", "half a lease", "holder-killed-late-write"),
-    ("python-redis-lock", "auto_renewal", "holder-killed-late-write"),
-    ("rails-with-lock", "idle_in_transaction_session_timeout", "clock"),
-    ("redis-py", "WAIT", "master-dies-replica-behind"),
-    ("zookeeper-writelock", "short hold", "follower-cut-off"),
-];
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Fit {
     Agrees,
@@ -44,19 +25,30 @@ enum Fit {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_model_of_each_library_has_the_margins_and_cases_of_the_real_one() {
+    compare(|_| true);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn each_recording_is_of_its_program_and_some_are_compared_with_their_models() {
+    compare(|place| place % 10 == 0);
+}
+
+fn compare(is_searched: fn(usize) -> bool) {
     let runs: Vec<(&Driver, &Run)> =
         Driver::all().iter().flat_map(|it| it.runs.iter().map(move |run| (it, run))).collect();
     let problems: Vec<String> = runs
         .into_par_iter()
-        .flat_map_iter(|(driver, run)| {
-            let problems = problems(driver, run).into_iter();
+        .enumerate()
+        .flat_map_iter(|(place, (driver, run))| {
+            let problems = problems(driver, run, is_searched(place)).into_iter();
             problems.map(|it| format!("{}, {}: {it}", driver.lock, run.name))
         })
         .collect();
     assert!(problems.is_empty(), "{}", problems.join("\n"));
 }
 
-fn problems(driver: &Driver, run: &Run) -> Vec<String> {
+fn problems(driver: &Driver, run: &Run, is_searched: bool) -> Vec<String> {
     let mut question = Question::about(driver.lock, run.servers().as_ref(), &run.set).unwrap();
     let mut code = String::new();
     if let Some(change) = &run.cure {
@@ -72,6 +64,9 @@ fn problems(driver: &Driver, run: &Run) -> Vec<String> {
     let program = run.edits.iter().fold(driver.text.to_owned(), edit);
     if sha1_smol::Sha1::from(program + &code).digest().to_string() != run.recorded.sha1 {
         return vec!["the program or the cure's code has changed: record it again".to_owned()];
+    }
+    if !is_searched {
+        return Vec::new();
     }
 
     let margins = run.recorded.margins.iter().map(|it| it.fault.as_str());
@@ -117,10 +112,7 @@ fn problems(driver: &Driver, run: &Run) -> Vec<String> {
     let unknown = explained.iter().filter(|name| !results.contains_key(*name));
     let mut problems: Vec<String> = unknown.map(|it| format!("there is no `{it}`")).collect();
     for (name, (fit, shown)) in results {
-        let is_missed = MISSED.contains(&(driver.lock, run.name.as_str(), name));
         match (fit, explained.contains(&name)) {
-            (Fit::OnlyModelFails, true) if is_missed => {}
-            _ if is_missed => problems.push(format!("`{name}` is not missed any more")),
             (Fit::Agrees, false) | (Fit::Differs, true) => {}
             (Fit::OnlyModelFails, true) if run.differs.contains_key(name) => {}
             (Fit::Agrees, true) => problems.push(format!("`{name}` agrees, and needs no reason")),
