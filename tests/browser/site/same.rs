@@ -129,13 +129,21 @@ fn the_lab_gets_the_native_answer_in_each_lesson() {
 #[ignore = "needs the site, chromium and chromedriver"]
 fn checks_have_their_native_answers() {
     let limits = "pause=4s,cut=4s,clock=1s,late-write=2s,server-killed=never,server-power-loss=never,long-outage=never";
-    // The first two are close to both sides of the line between safe and not safe.
-    let questions: [(&str, &str, &[&str], &str); 13] = [
+    // These are close to both sides of the line between safe and not safe.
+    let close: [Asked<'_>; 2] = [
         ("redis-py", "", &["lease=15s", "work=2s"], limits),
         ("redis-py", "", &["lease=8s", "work=2s"], limits),
+    ];
+    assert_eq!(compare("close", &close, true), [Some(true), Some(false)]);
+    // Its milliseconds do not fit into 32 bits.
+    compare("long", &[("redisson", "", &["lease=60d", "work=2s"], "")], false);
+}
+
+#[test]
+#[ignore = "needs the site, chromium and chromedriver"]
+fn checks_on_other_servers_have_their_native_answers() {
+    let questions: [Asked<'_>; 10] = [
         ("redis-py", "", &["lease=10s", "work=2s"], ""),
-        // Its milliseconds do not fit into 32 bits.
-        ("redisson", "", &["lease=60d", "work=2s"], ""),
         ("redisson", "sentinel", &["work=2s"], ""),
         ("redis-py", "cluster", &["lease=10s", "work=2s"], ""),
         ("redsync", "", &[], ""),
@@ -146,11 +154,18 @@ fn checks_have_their_native_answers() {
         ("etcd", "", &["work=2s"], ""),
         ("consul", "", &["work=2s"], ""),
     ];
-    let worker = Worker::start("checks");
+    // The cures take most of the time, and are checks like the first.
+    compare("checks", &questions, false);
+}
+
+/// A lock, its servers, its settings and its limits.
+type Asked<'a> = (&'a str, &'a str, &'a [&'a str], &'a str);
+
+/// Returns whether each lock is safe.
+fn compare(name: &str, questions: &[Asked<'_>], has_cures: bool) -> Vec<Option<bool>> {
+    let worker = Worker::start(name);
     let mut verdicts = Vec::new();
-    for (place, (lock, on, set, assume)) in questions.into_iter().enumerate() {
-        // The cures take most of the time, and are checks like the first.
-        let has_cures = place < 2;
+    for &(lock, on, set, assume) in questions {
         let native = || {
             let set: Vec<String> = set.iter().map(|it| (*it).to_owned()).collect();
             let question = Question::about(lock, Backend::named(on).as_ref(), &set).expect("valid");
@@ -171,5 +186,5 @@ fn checks_have_their_native_answers() {
         );
         verdicts.push(here.safe);
     }
-    assert_eq!(verdicts[..2], [Some(true), Some(false)]);
+    verdicts
 }
