@@ -10,6 +10,7 @@ The servers have to be installed, and Python needs examples/django-shop/requirem
 import argparse
 import json
 import os
+import re
 import shlex
 import shutil
 import signal
@@ -98,6 +99,8 @@ def example(level, says="", edit=("", "")):
         lines = (folder / "README.md").read_text().splitlines()
         views = folder / "shop/views.py"
         line, report = blocks("examples/django-shop/README.md", "text")
+        # The copy that comes first, and so the timeline, depends on the installation.
+        report = re.sub(r"(?<=Copy )\d|(?<=…\n) [\s\S]*?(?=\n…\n)", "…", report)
         if level == "holds":
             report = ""
             edit = [next(it[1:] for it in lines if it.startswith(f"{sign}    with")) for sign in "-+"]
