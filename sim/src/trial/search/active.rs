@@ -481,10 +481,11 @@ impl<'a> Active<'a> {
         has_met
     }
 
-    /// No further pair follows if a lock keeps the rivals from the statement. The waits make the work last longer than without faults.
+    /// No further pair follows if a lock keeps the rivals from the statement, or if the copies send it no more.
     fn wants_pair(&self, now: SimTime) -> bool {
-        self.attempt.pairs.is_some_and(|it| (1..it.count).contains(&self.made.pairs))
-            && now < self.made.began + 3 * self.habits.length
+        self.attempt.pairs.is_some_and(|it| {
+            (1..it.count).contains(&self.made.pairs) && self.later_waits < 2 * it.count
+        }) && now < self.over + self.habits.length
     }
 
     /// Stops the next copy that is about to send the statement. Returns whether there is one.
