@@ -55,11 +55,11 @@ def parse(text: str) -> Answer:
         raise Unreadable("the answer lacks the table of margins or of cases")
     rows = _margin_rows(text[margin_head.start() : case_head.start()])
     margins = {
-        fault: {goal: nanos(cell) if cell[0].isdigit() else None for goal, cell in zip(GOALS, cells)}
-        for fault, cells in rows.items()
+        fault: {goal: _least(row[column] for row in holds) for column, goal in enumerate(GOALS)}
+        for fault, holds in rows.items()
     }
     cases = _cases(text[case_head.start() :])
-    if None in cases.values() or any("not judged" in cell for cells in rows.values() for cell in cells):
+    if None in cases.values() or any("not judged" in cell for holds in rows.values() for row in holds for cell in row):
         level = None
     lease = re.search(r", lease (\w+)", " ".join(head.split()))
     return Answer(level, (nanos(lease[1]) or None) if lease else None, margins, cases)
@@ -73,11 +73,17 @@ def _level(head: str) -> Level | None:
     raise Unreadable("the answer names no level")
 
 
-def _margin_rows(table: str) -> dict[str, list[str]]:
-    rows = {cells[0]: cells[1:] for cells in (re.split(r" {2,}", line) for line in table.splitlines())}
-    if missing := [fault for fault in SIZED_FAULTS if len(rows.get(fault, [])) < len(GOALS)]:
+def _least(cells: Iterable[str]) -> int | None:
+    return min((nanos(cell) for cell in cells if cell[0].isdigit()), default=None)
+
+
+def _margin_rows(table: str) -> dict[str, list[list[str]]]:
+    """A fault has a row for each length of the work, if their margins differ."""
+    lines = [cells for line in table.splitlines() if len(cells := re.split(r" {2,}", line)) > len(GOALS)]
+    rows = {fault: [it[1:] for it in lines if it[0].split(",")[0] == fault] for fault in SIZED_FAULTS}
+    if missing := [fault for fault, holds in rows.items() if not holds]:
         raise Unreadable(f"the answer lacks the margin `{missing[0]}`")
-    return {fault: rows[fault] for fault in SIZED_FAULTS}
+    return rows
 
 
 def _cases(table: str) -> dict[str, Level | None]:
