@@ -88,7 +88,8 @@ pub struct Seen {
 }
 
 impl Base {
-    pub fn of(facts: &Facts, calm: Shown, history: &History, place: usize) -> Self {
+    /// The sample has no moment before `from`.
+    pub fn of(facts: &Facts, calm: Shown, history: &History, place: usize, from: Duration) -> Self {
         let nodes: Vec<NodeId> = Clients::of(history).all().map(|it| it.0).collect();
         let (place, workload) = (place.min(nodes.len() - 1), &calm.experiment.workload);
         let starts =
@@ -128,6 +129,9 @@ impl Base {
         let first_hold = all.iter().filter(|it| own_grant.is_some_and(|at| it.at + lead / 2 > at));
         let first_hold =
             first_hold.take_while(|it| it.kind.state != State::Releasing).cloned().collect();
+        let later = &all[all.partition_point(|it| it.at < from)..];
+        let draw = |number| mixed(workload.seed, number).checked_rem(later.len() as u64);
+        let sample = (0..MORE_MOMENTS as u64).filter_map(draw).map(|it| later[it as usize].clone());
         let name = |node: &NodeId| history.name(*node).to_owned();
         Self {
             client: name(&nodes[place]),
@@ -137,11 +141,7 @@ impl Base {
             races: moments::races(&all, lead),
             master,
             moments: moments::first_and_last(&all, repeats_from),
-            sample: (0..MORE_MOMENTS as u64)
-                .map(|number| {
-                    all[(mixed(workload.seed, number) % all.len() as u64) as usize].clone()
-                })
-                .collect(),
+            sample: sample.collect(),
             timed_request: moments::timed_request(&all, repeats_from),
             lead,
             own_grant,

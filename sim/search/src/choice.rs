@@ -5,6 +5,7 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
+use std::ops::Range;
 use std::time::Duration;
 
 use fencepost_faults::{Action, Fault, Groups};
@@ -44,10 +45,10 @@ const SHORTEST_BUSY_WORK: Duration = Duration::from_millis(100);
 const SLOW_ORDER: Duration = Duration::from_secs(60);
 
 /// See [`Conditions::drawn`].
-pub const DRAWN_SEEDS: std::ops::Range<u64> = 1_000..3_000;
+pub const DRAWN_SEEDS: Range<u64> = 1_000..3_000;
 
 /// See [`Conditions::at_grant`].
-pub const GRANT_SEEDS: std::ops::Range<u64> = 3_000..3_032;
+pub const GRANT_SEEDS: Range<u64> = 3_000..3_032;
 
 /// What all base runs of a search have in common.
 #[derive(Clone, Copy)]
@@ -322,11 +323,22 @@ impl Conditions<'_> {
 
     /// Runs a workload until the client at this place has shown all kinds of messages.
     pub fn watch(&self, workload: Workload, place: usize, tally: &mut Tally) -> Option<Base> {
+        self.watch_during(Duration::ZERO..Duration::ZERO, workload, place, tally)
+    }
+
+    /// The same run, which lasts at least until the end of `times`. Its sample begins with them.
+    pub fn watch_during(
+        &self,
+        times: Range<Duration>,
+        workload: Workload,
+        place: usize,
+        tally: &mut Tally,
+    ) -> Option<Base> {
         let facts = self.subject.facts();
         let is_alone = workload.rivals_come == NEVER;
         let renews = facts.has(Need::Renewal) && (facts.is_role || facts.has_sessions && !is_alone);
         let renewals = if renews { facts.usual_lease() } else { Duration::ZERO };
-        let least = workload.opens
+        let least = workload.opens.max(times.end)
             + renewals.min(facts.stuck_after)
             + if is_alone { Duration::ZERO } else { 2 * facts.every };
         let turn = workload.work + workload.idle.unwrap_or_default().1 + facts.round + facts.every;
@@ -352,6 +364,6 @@ impl Conditions<'_> {
         let experiment =
             Experiment { workload, faults: self.faults.to_vec(), ..Experiment::default() };
         let ran = tally.count(self.subject.run(&experiment, &mut next))?;
-        Some(Base::of(facts, Shown::of(experiment, &ran), &ran.history, place))
+        Some(Base::of(facts, Shown::of(experiment, &ran), &ran.history, place, times.start))
     }
 }

@@ -195,30 +195,19 @@ impl Bases {
             if depth == Depth::Whole { (MOST_PAIRS, SEEDS_FOR_EACH) } else { (1, 1) };
         let (mut pairs, races) = conditions.pairs(count, seeds_each, tally)?;
         let mut extra = Vec::from_iter(conditions.ending_before_renewal(&pairs[0][0], tally));
-        if depth == Depth::Short {
+        let is_short = depth == Depth::Short;
+        if is_short {
             pairs.iter_mut().flatten().chain(&mut extra).for_each(Base::thin_out);
-        }
-        if depth != Depth::Short {
+        } else {
             extra.extend(conditions.waiting_for_renewal(&pairs[0][0], tally));
         }
-        tally.failure.is_none().then_some(Self {
-            pairs,
-            extra,
-            races,
-            hinted: Vec::new(),
-            is_short: depth == Depth::Short,
-        })
+        let bases = Self { pairs, extra, races, hinted: Vec::new(), is_short };
+        tally.failure.is_none().then_some(bases)
     }
 
     fn field<'f>(&'f self, subject: &'f dyn Subject) -> Field<'f> {
-        Field {
-            subject,
-            pairs: &self.pairs,
-            extra: &self.extra,
-            races: &self.races,
-            hinted: &self.hinted,
-            is_short: self.is_short,
-        }
+        let Self { pairs, extra, races, hinted, is_short } = self;
+        Field { subject, pairs, extra, races, hinted, is_short: *is_short }
     }
 }
 
@@ -301,8 +290,11 @@ impl Search<'_> {
                 let mut worst = case::worst(&self.field, rows, self.limits, slow);
                 if self.depth == Depth::Whole {
                     worst.repeat_near_misses(&self.field, &self.usual, self.limits, slow);
-                    if slow.is_none() {
-                        worst.at_more_grants(&self.field, rows, &self.usual, self.limits);
+                    match slow {
+                        Some(sum) => {
+                            sums::add_case(&mut worst, &self.field, &self.usual, rows, sum)
+                        }
+                        None => worst.at_more_grants(&self.field, rows, &self.usual, self.limits),
                     }
                 }
                 worst

@@ -134,7 +134,7 @@ impl Case {
                 format!("without any fault, {}", self.short_cause.as_deref().unwrap_or(effect))
             }
             name if name != self.name => {
-                format!("{}, with a slow holder, {effect}", shown.row.in_words)
+                format!("{}, with a slow or cut-off client, {effect}", shown.row.in_words)
             }
             name if name != table::KILLED.name => format!("{} {effect}", shown.row.in_words),
             _ if shown.targets > 1 => {
@@ -147,7 +147,7 @@ impl Case {
     /// Says how a run differs from the other runs of the case.
     fn detail(&self, shown: &Shown, servers: usize) -> String {
         if shown.row.name != self.name {
-            return format!("{}, while the holder is slow", shown.row.in_words);
+            return format!("{}, while a client is slow or cut off", shown.row.in_words);
         }
         let detail = shown.row.detail.replace("{size}", &about(millis(shown.size)));
         if shown.targets > 1 && detail.starts_with("down") {

@@ -156,40 +156,22 @@ pub fn worst(field: &Field<'_>, rows: &[Row], limits: &Limits, slow: Option<Sum>
                 return worst;
             }
             worst.tally.pairs = round + 1;
-            let make = |attempt: &mut Attempt<'_>| {
-                _ = attempt_at(
-                    attempt,
-                    field,
-                    row,
-                    size_at(&attempt.spot, row, *size, round),
-                    limits,
-                    slow,
-                );
-            };
-            worst.sweep(
-                field,
-                &field.spots(row, field.hinted(row).chain(field.pair(place, round))),
-                &make,
-            );
+            let spots = field.spots(row, field.hinted(row).chain(field.pair(place, round)));
+            worst.sweep(field, &spots, &|it| {
+                attempt_at(it, field, row, size_at(&it.spot, row, *size, round), limits, slow);
+            });
         }
     }
     worst
 }
 
 /// Returns each row with the place of each of its sizes.
-fn variants(rows: &[Row]) -> Vec<(&Row, usize)> {
+pub fn variants(rows: &[Row]) -> Vec<(&Row, usize)> {
+    let count = |row: &Row| if let Sizes::Each(all) = row.sizes { all.len() } else { 1 };
     rows.iter().flat_map(|row| (0..count(row)).map(move |size| (row, size))).collect()
 }
 
-/// Returns the number of attempts that a row has at each spot.
-const fn count(row: &Row) -> usize {
-    match row.sizes {
-        Sizes::Each(all) => all.len(),
-        _ => 1,
-    }
-}
-
-fn size_at(spot: &Spot<'_>, row: &Row, size: usize, round: usize) -> Option<Duration> {
+pub fn size_at(spot: &Spot<'_>, row: &Row, size: usize, round: usize) -> Option<Duration> {
     let length = |it| spot.facts.length(it, spot.base.workload().work);
     match row.sizes {
         Sizes::None | Sizes::Margin(_) => None,

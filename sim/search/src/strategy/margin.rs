@@ -216,11 +216,8 @@ impl<'s> Search<'s> {
     fn just_below(&mut self, rows: &[Row], most: Duration, bases: &'s [Base], pair: usize) {
         self.found.tally.pairs = self.found.tally.pairs.max(pair + 1);
         for base in bases {
-            let most = if base.is_alone() {
-                most
-            } else {
-                most.min(self.field.subject.facts().longest_busy_fault())
-            };
+            let busy = most.min(self.field.subject.facts().longest_busy_fault());
+            let most = if base.is_alone() { most } else { busy };
             // The largest faults cost most, and depend least on the seed.
             let is_spare = (pair > 0 || self.field.is_short) && base.is_alone() || self.is_fenced();
             for row in rows {
@@ -253,11 +250,8 @@ impl<'s> Search<'s> {
             if self.found.tally.events > since.1 + 3 * ENOUGH_EVENTS {
                 return;
             }
-            let Some(base) =
-                conditions.watch(conditions.busy(seed, seed), 0, &mut self.found.tally)
-            else {
-                return;
-            };
+            let base = conditions.watch(conditions.busy(seed, seed), 0, &mut self.found.tally);
+            let Some(base) = base else { return };
             let mut spots = self.field.spots(row, [&base]);
             spots.retain(|it| {
                 it.number % 5 == 0 || self.leads.iter().any(|lead| lead.kind == it.moment.kind)
@@ -267,12 +261,13 @@ impl<'s> Search<'s> {
         }
     }
 
-    /// The margins of a lock that renews depend on the phases of its timers. Each smaller margin renews the budget.
+    /// Renewals and sessions have timers, and margins depend on their phases. Each smaller margin renews the budget.
     fn with_drawn_times(&mut self, rows: &[Row], conditions: &Conditions<'_>) {
-        let renews = self.field.subject.facts().has(Need::Renewal);
+        let facts = self.field.subject.facts();
+        let has_timers = facts.has(Need::Renewal) || facts.has_sessions;
         let delay = rows.first().copied().filter(|it| matches!(it.act, Act::Pause | Act::Cut));
         let step = self.leads.first().map(|it| it.row).filter(|it| is_of_clock(it.act));
-        let Some(row) = &delay.or(step).filter(|_| renews) else { return };
+        let Some(row) = &delay.or(step).filter(|_| has_timers) else { return };
         let mut since = (None, self.found.tally.events);
         for seed in DRAWN_SEEDS {
             let margins = self.goals().iter().filter_map(|goal| self.found.least(*goal));
@@ -368,7 +363,7 @@ impl<'s> Search<'s> {
                 let mut shows =
                     |size| self.shown(row, &[*spot], size).iter().any(|it| it.0.contains(&goal));
                 if from == size || shows(from) {
-                    narrow_to(from, |size| tolerance(size) / 5, shows);
+                    bisect(None, from, |size| tolerance(size) / 5, shows);
                     self.leads.retain(|it| !it.has_shown_goal || it.goal != goal);
                     self.leads.insert(0, lead(goal, true));
                 }
@@ -404,10 +399,8 @@ impl<'s> Search<'s> {
             let shown = Goal::ALL
                 .into_iter()
                 .filter(|goal| open[*goal as usize] && runs.iter().any(|it| it.shows(*goal)));
-            (
-                shown.collect(),
-                wanted.lost_data && runs.iter().map(Shown::level).max() == Some(Level::Overlaps),
-            )
+            let is_near = runs.iter().map(Shown::level).max() == Some(Level::Overlaps);
+            (shown.collect(), wanted.lost_data && is_near)
         };
         let goals = all.iter().map(goals).collect();
         all.into_iter().flatten().for_each(|shown| self.found.keep(shown));
@@ -423,14 +416,6 @@ pub fn tolerance(size: Duration) -> Duration {
 /// Finds the least size that `shows` between a size that the lock survives and one that breaks it.
 pub fn narrow(survived: Option<Duration>, broke: Duration, shows: impl FnMut(Duration) -> bool) {
     bisect(survived, broke, tolerance, shows);
-}
-
-fn narrow_to(
-    broke: Duration,
-    exact_to: fn(Duration) -> Duration,
-    shows: impl FnMut(Duration) -> bool,
-) {
-    bisect(None, broke, exact_to, shows);
 }
 
 fn bisect(

@@ -71,12 +71,8 @@ impl<'f> Field<'f> {
         let facts = self.subject.facts();
         let spots = bases.into_iter().flat_map(|base| {
             let first = 2 * base.workload().seed + u64::from(!base.is_alone());
-            base.moments.iter().zip(first..).map(move |(moment, number)| Spot {
-                facts,
-                base,
-                moment,
-                number,
-            })
+            let spot = move |(moment, number)| Spot { facts, base, moment, number };
+            base.moments.iter().zip(first..).map(spot)
         });
         spots.filter(|spot| spot.moment.matters_to(row, facts)).collect()
     }
@@ -98,12 +94,8 @@ impl<'f> Field<'f> {
         'f: 's,
     {
         if tally.events > MOST_EVENTS {
-            tally.failure.get_or_insert_with(|| {
-                format!(
-                    "its runs have used up the budget of {} million events",
-                    MOST_EVENTS / 1_000_000
-                )
-            });
+            let budget = format!("the budget of {} million events", MOST_EVENTS / 1_000_000);
+            tally.failure.get_or_insert(format!("its runs have used up {budget}"));
         }
         if tally.failure.is_some() {
             return Vec::new();

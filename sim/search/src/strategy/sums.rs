@@ -5,12 +5,14 @@ use std::time::Duration;
 use fencepost_product::{Act, Row, Target};
 use fencepost_world::judge::Level;
 
-use super::case::Worst;
+use super::case::{Worst, size_at, variants};
 use super::{ENOUGH_EVENTS, Field, label, whole_millis};
 use crate::attempt::{Attempt, Sum};
-use crate::base::{Base, part};
+use crate::base::{Base, mixed, part};
 use crate::choice::{Conditions, DRAWN_SEEDS};
 use crate::moments::INSTANT;
+use crate::place::Placed;
+use crate::subject::Experiment;
 use crate::table::{ALL_LIMITS, CUT, PAUSE, SERVER_AHEAD};
 
 const SLOW_MESSAGE: Row = Row { act: Act::SlowMessage, ..CUT };
@@ -71,6 +73,51 @@ pub fn add_drawn(worst: &mut Worst, field: &Field<'_>, conditions: &Conditions<'
                 it.with_each_rival(&placed);
                 label(it, &ALL_LIMITS, Duration::ZERO);
             }
+        });
+    }
+}
+
+/// Adds runs with a case and a cut or a pause, in either order. The second fault comes while the clients recover, or
+/// while a server is still missing. Only a run with the first fault shows these moments.
+pub fn add_case(
+    worst: &mut Worst,
+    field: &Field<'_>,
+    usual: &Conditions<'_>,
+    rows: &[Row],
+    sum: Sum,
+) {
+    let (enough, mut all) = (worst.tally.events + ENOUGH_EVENTS * 3 / 2, variants(rows));
+    // These cases have used up a limit already.
+    all.retain(|it| !matches!(it.0.act, Act::Pause | Act::LateWrite));
+    for (seed, (case, size)) in DRAWN_SEEDS.zip(all.into_iter().cycle()) {
+        if worst.tally.events > enough || worst.level() == Level::LosesData {
+            return;
+        }
+        let Some(calm) = usual.drawn(seed, &mut worst.tally) else { return };
+        let Some(spot) = field.spots(case, [&calm]).pop() else { continue };
+        let size = size_at(&spot, case, size, 1).map(whole_millis);
+        let (delay, rest) = match mixed(seed, 0) % 4 {
+            1.. if !sum.cut.is_zero() => ((&CUT, Some(sum.cut)), sum),
+            _ => ((&PAUSE, Some(sum.pause)), Sum { pause: Duration::ZERO, ..sum }),
+        };
+        let mut both = [(case, size), delay];
+        both.rotate_left(usize::from(mixed(seed, 1).is_multiple_of(3)));
+        let [first, second] = both;
+        let fits = |size: Duration| !size.is_zero() && field.allows(&spot, size);
+        let first =
+            spot.place(first.0, first.1).filter(|_| both.iter().flat_map(|it| it.1).all(fits));
+        let Some(Placed { experiment, begins, over, .. }) = first else { continue };
+        let Experiment { workload, faults, .. } = &experiment;
+        let (troubled, times) = (Conditions { faults, ..*usual }, begins..over + workload.work);
+        let base = troubled.watch_during(times, *workload, calm.place, &mut worst.tally);
+        let base = base.map(|it| Base { moments: it.sample.clone(), ..it });
+        worst.sweep(field, &field.spots(second.0, &base), &|it| {
+            let Some(placed) = it.spot.place(second.0, second.1) else { return };
+            it.with_slow_write(&Placed { over: placed.over.max(over), ..placed }, rest);
+            // A hint would make the search of a cure begin the case twice.
+            it.runs
+                .iter_mut()
+                .for_each(|run| (run.row, run.size) = (*case, size.unwrap_or_default()));
         });
     }
 }

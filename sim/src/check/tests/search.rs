@@ -52,6 +52,24 @@ fn a_cut_also_meets_the_requests_for_a_stock_on_the_locks_server() {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_cut_also_meets_a_session_that_has_been_idle() {
+    let settings = "work=1s clients=3 backend.tcp_keepalives_idle=10s backend.tcp_keepalives_interval=1s backend.tcp_user_timeout=19s";
+    let found = lost_data("django-pglock", "", settings, SizedFault::Cut);
+    assert!(found <= 16_020, "{found}");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_cut_within_the_limit_also_comes_while_a_server_is_still_missing() {
+    let asked = question("curator-semaphore", "", "work=22500ms lease=15s clients=3").unwrap();
+    let found = searched(&asked, &["cut", "master-dies", "all-limits"], "cut=7120ms");
+    assert!(found.margins.iter().all(|it| it.level <= Level::NotJudged));
+    assert_eq!(level(&found.cases, "master-dies"), Level::Holds);
+    assert!(level(&found.cases, "all-limits") >= Level::Overlaps);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_reset_during_the_work_goes_unnoticed_if_the_locks_server_has_the_stock() {
     let settings = r#"work=200ms network.latency={min="1ms",max="5ms"}"#;
     for lock in ["django-select-for-update", "rails-with-lock"] {
