@@ -8,10 +8,9 @@ commands  Each `fencepost` command in a `sh` or `console` block ends with exit c
           (`# exit code 1`). It prints the lines that follow it, in their order. `…` stands for any text.
           `.ci/tries` runs those that the workflow in docs/ci.md has too.
 figures   A number in a sentence or a table is that of an output, if a comment of its page names it. figures.py has the form.
-report    The lock report has a row for each library on each of its servers. The rows of `report.SAMPLE` have the levels,
-          the lease, the margins and the cases of new answers. With --all, the page equals that of `fencepost check --all`.
+report    The lock report has a row for each library on each of its servers. Those of the README and of `report.SAMPLE` have
+          the levels, the lease, the margins and the cases of new answers. With --all, the page equals that of `fencepost check --all`.
 table     The README's table agrees with the lock report, and its other cells with new answers.
-          Only --all and --write compute the cells of `table.SLOW_WITH_TOKEN`.
 
 CI runs without --all. No part compares CPU times, measurements of real products, numbers that no comment names, or the
 outputs in examples/*/README.md. `.ci/own-lock` compares the Rust code and its traces.
@@ -48,7 +47,7 @@ def main():
         "commands": lambda: commands.problems(fencepost, options.page),
         "figures": lambda: figures.problems(fencepost),
         "report": lambda: report.problems(fencepost, options.all),
-        "table": lambda: table.problems(fencepost, options.all, options.write),
+        "table": lambda: table.problems(fencepost, options.write),
     }
     if unknown := set(options.parts) - set(parts):
         parser.error(f"there is no part {', '.join(unknown)} (there are: {', '.join(parts)})")

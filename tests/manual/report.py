@@ -8,8 +8,8 @@ from pages import read, rows
 
 PAGE = "docs/reference/lock-report.md"
 GROUPS = ["everyday", "outages", "long-delays"]
-# Cheap rows on four kinds of servers, with a fixed lease, a renewed one and none.
-SAMPLE = ["redislock@redis", "redis-leader@redis", "kazoo-election@zookeeper", "django-pglock@postgresql", "client-go@rows"]
+# Cheap rows on the kinds of servers that the README's table lacks.
+SAMPLE = ["django-pglock@postgresql", "client-go@rows"]
 
 
 def locks():
@@ -43,7 +43,7 @@ def sample(fencepost):
     known = {f"`{name}@{it.removeprefix('redis-')}` {version}" for name, version, servers in listed for it in servers.split(", ")}
     for lock in sorted(known ^ {row["lock"] for row in report.values()}):
         yield f"{lock} has no row" if lock in known else f"fencepost does not know {lock}"
-    for lock in SAMPLE:
+    for lock in SAMPLE + [it for it in report if f"(`{it}`)" in read("README.md")]:
         row, answer = report[lock], fencepost.answer(f"{lock} --full", until="Tried")
         yield from (f"{lock}: {column} is {cell}, not {row[column]}" for column, cell in cells(answer) if cell != row[column])
         cases = re.sub(r" \(.*?\)", "", re.sub(r"\n +", " ", answer.partition("blocked): cause")[2]))

@@ -19,7 +19,6 @@ LOCKS = {
     "conditional-update": "conditional `UPDATE`, no lock",
 }
 WITH_TOKEN = {"redisson@redis": "redisson-fenced@redis"}
-SLOW_WITH_TOKEN = {"redislock@sentinel", "redislock@cluster", "redisson@redis", "curator@zookeeper"}
 OUTAGES = {
     "planned-failover": "failover",
     "master-cut-off": "master cut off",
@@ -29,10 +28,7 @@ OUTAGES = {
 }
 
 
-def with_token(fencepost, lock, everything):
-    if lock in SLOW_WITH_TOKEN and not everything:
-        row = next((row for row in rows("README.md") if f"`{lock}`" in row.get("lock", "")), {})
-        return [cell.strip("*") for heading, cell in row.items() if "token" in heading]
+def with_token(fencepost, lock):
     text = fencepost.answer(f"{WITH_TOKEN.get(lock, lock)} --set shop.fencing=reads-and-writes", until=GROUPS[-1])
     if "gives no tokens" in text:
         return ["needs none" if "needs none" in text else "has none"] * 2
@@ -51,10 +47,10 @@ def without_token(fencepost, lock):
     return [lease, row["everyday"], f"{row['outages']}: {outages}", f"{row['long-delays']}: pause of {row['pause']}"]
 
 
-def problems(fencepost, everything, write):
+def problems(fencepost, write):
     table = HEAD
     for lock, title in LOCKS.items():
-        cells = " | ".join(without_token(fencepost, lock) + with_token(fencepost, lock, everything or write))
+        cells = " | ".join(without_token(fencepost, lock) + with_token(fencepost, lock))
         table += f"| {title} (`{lock}`) | {cells.replace('loses-data', '**loses-data**')} |\n"
     if write:
         readme = re.sub(r"(?<=-->\n)(\|.*\n)+", table, read("README.md"), count=1)
