@@ -67,8 +67,8 @@ def django(way, level, says="", limits=""):
     return partial(expect, level, f"{stock(1)} --copies 2 {limits} -- python3 django_worker.py {way}", says)
 
 
-def statements(level, says, *sql, faults=GATE, more=""):
-    line = f"{stock(200, more)} --copies 2 {faults} -- python3 statements.py {shlex.join(sql)}"
+def statements(level, says, *sql, faults=GATE, more="", rests=0.3):
+    line = f"{stock(200, more)} --copies 2 {faults} -- env BREAK={rests} python3 statements.py {shlex.join(sql)}"
     return partial(expect, level, line, says)
 
 
@@ -179,6 +179,7 @@ LONG = "everyday: holds"
 SALE = 'WITH o AS (INSERT INTO orders DEFAULT VALUES) UPDATE stock SET "left" = {} - 1'
 LAST_PIECE = """WITH s AS (UPDATE stock SET "left" = "left" - 1 WHERE (SELECT "left" FROM stock) > 0 RETURNING 1)
     INSERT INTO orders SELECT * FROM s"""
+FEW_LEFT = 'UPDATE stock SET "left" = {0}; INSERT INTO orders SELECT generate_series(1, 200 - {0})'
 CASES = {
     "statement-races": statements("loses-data", "", SALE.format('(SELECT "left" FROM stock)')),
     "statement-atomic": statements("holds", "", SALE.format('"left"')),
@@ -190,9 +191,8 @@ CASES = {
         SALE.format('(SELECT "left" FROM stock)'),
         more="ALTER USER postgres SET synchronous_commit = off",
     ),
-    "statement-last-piece": statements(
-        "loses-data", "at the same time as another copy", LAST_PIECE, more='UPDATE stock SET "left" = 20; INSERT INTO orders SELECT generate_series(1, 180)'
-    ),
+    "statement-last-piece": statements("loses-data", "at the same time as another copy", LAST_PIECE, more=FEW_LEFT.format(20)),
+    "statement-quick-worker": statements("loses-data", "", LAST_PIECE, more=FEW_LEFT.format(50), rests=0.004),
     "statement-fails": statements("not-judged", '"typo" does not exist', SALE.format("typo")),
     "statement-row-stays": statements(
         "not-judged",

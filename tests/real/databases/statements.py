@@ -13,4 +13,4 @@ for _ in range(40):
         all(database.execute(it).rowcount for it in sys.argv[1:])
     except psycopg.ProgrammingError as error:
         print(error)
-    time.sleep(0.3)
+    time.sleep(float(os.environ["BREAK"]))
