@@ -237,7 +237,8 @@ impl<'s> Search<'s> {
     }
 
     /// Tries sizes below the margins on busy clients with other work and other seeds. A message that comes late does harm
-    /// only if a certain client has the lock by then. Each smaller margin renews the budget.
+    /// only if a certain client has the lock by then. Each smaller margin renews the budget. Without a margin, the sizes
+    /// lie above that of a near miss.
     fn among_other_clients(&mut self, rows: &[Row], conditions: &Conditions<'_>) {
         let Some(row) = rows.first().filter(|it| it.act == Act::Cut) else { return };
         let mut since = (self.found.runs.len(), self.found.tally.events);
@@ -245,19 +246,21 @@ impl<'s> Search<'s> {
             if self.found.runs.len() > since.0 {
                 since = (self.found.runs.len(), self.found.tally.events);
             }
-            let margins = self.goals().iter().filter_map(|goal| self.found.least(*goal));
-            let Some(margin) = margins.map(|it| it.size).max() else { return };
+            let margin =
+                self.goals().iter().filter_map(|it| Some(self.found.least(*it)?.size)).max();
+            let further = |it| if seed % 3 == 2 { part(it / 3, seed) } else { Duration::ZERO };
+            let near = self.leads.first().map(|it| it.size + part(2 * it.size, seed));
+            let Some(size) = margin.map(|it| it * 9 / 10 - further(it)).or(near) else { return };
             if self.found.tally.events > since.1 + 3 * ENOUGH_EVENTS {
                 return;
             }
             let base = conditions.watch(conditions.busy(seed, seed), 0, &mut self.found.tally);
             let Some(base) = base else { return };
             let mut spots = self.field.spots(row, [&base]);
-            spots.retain(|it| {
-                it.number % 5 == 0 || self.leads.iter().any(|lead| lead.kind == it.moment.kind)
-            });
-            let further = if seed % 3 == 2 { part(margin / 3, seed) } else { Duration::ZERO };
-            self.try_size(row, &spots, margin * 9 / 10 - further);
+            let has_failed = |kind: &Kind| self.leads.iter().any(|lead| lead.kind == *kind);
+            spots
+                .retain(|it| it.number % 5 == 0 && margin.is_some() || has_failed(&it.moment.kind));
+            self.try_size(row, &spots, size.min(self.found.tried_up_to));
         }
     }
 
@@ -275,9 +278,8 @@ impl<'s> Search<'s> {
             if margin != since.0 {
                 since = (margin, self.found.tally.events);
             }
-            if self.found.tally.events
-                > since.1 + ENOUGH_EVENTS * if row.act == Act::Cut { 2 } else { 1 }
-            {
+            let enough = ENOUGH_EVENTS * if row.act == Act::Cut { 2 } else { 1 };
+            if self.found.tally.events > since.1 + enough {
                 return;
             }
             let Some(base) = conditions.drawn(seed, &mut self.found.tally) else { return };

@@ -35,6 +35,14 @@ fn a_margin_meets_a_waiting_client_a_new_session_and_a_release() {
         ),
         ("redisson", "sentinel", "work=25s", Cut, 25_500),
         ("shedlock-jdbc", "", "work=3s", Cut, 26_000),
+        // A rival has to poll within the short hold that a late release has ended.
+        (
+            "resque-scheduler",
+            "redis",
+            "work=600ms lease=30s backend.persistence=aof-always",
+            Cut,
+            52_000,
+        ),
     ] {
         let found = lost_data(lock, on, settings, fault);
         wrong.extend((found > most_ms).then(|| format!("{lock}: {found}, not {most_ms}")));
