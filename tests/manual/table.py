@@ -2,7 +2,7 @@
 
 import re
 
-from pages import CHECKOUT, read, rows
+from pages import CHECKOUT, read
 from report import GROUPS, levels, locks
 
 HEAD = """\
