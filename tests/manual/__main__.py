@@ -7,13 +7,21 @@ quotes    Python code and the counts of the drivers are those of their files.
 commands  Each `fencepost` command in a `sh` or `console` block ends with exit code 0, or as its comment says
           (`# exit code 1`). It prints the lines that follow it, in their order. `…` stands for any text.
           `.ci/tries` runs those that the workflow in docs/ci.md has too.
-figures   A number in a sentence or a table is that of an output, if a comment of its page names it. figures.py has the form.
+figures   A number in a sentence or a table is that of an output or a source file, if a comment of its page names it.
+          figures.py has the form.
 report    The lock report has a row for each library on each of its servers. Those of the README and of `report.SAMPLE` have
           the levels, the lease, the margins and the cases of new answers. With --all, the page equals that of `fencepost check --all`.
 table     The README's table agrees with the lock report, and its other cells with new answers.
 
-CI runs without --all. No part compares CPU times, measurements of real products, numbers that no comment names, or the
-outputs in examples/*/README.md. `.ci/own-lock` compares the Rust code and its traces.
+CI runs without --all. Other tests compare:
+
+.ci/own-lock                  the Rust code of the README and docs/rust.md, and its traces
+cargo test                    scenario-keys.md, the models' results in releases.md, and the answers in docs/class.md
+tests/real/databases          the report in examples/django-shop/README.md
+examples/bring-your-own-lock  the doctest and the failing claim in its README
+
+No test compares CPU times, measurements of real products, examples/hunt-at-scale/README.md, or other numbers that no
+comment names, such as advice and ratios in words ("half", "twice"). A comment that names a constant checks its value, not its use.
 """
 
 import argparse
