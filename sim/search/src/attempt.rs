@@ -159,10 +159,8 @@ impl Attempt<'_> {
             // A new client finds another server than the one that the first client has come back to.
             Some(back) => {
                 let number = self.spot.number;
-                let mut later = arriving(
-                    placed,
-                    back + JUST_BEFORE + part((placed.over.saturating_sub(back)) / 2, number / 4),
-                );
+                let after = part(placed.over.saturating_sub(back) / 2, number / 4);
+                let mut later = arriving(placed, back + JUST_BEFORE + after);
                 let idle = [
                     AT_ONCE.1,
                     Duration::from_secs(1),
@@ -310,11 +308,7 @@ impl Attempt<'_> {
         let mut shown = Shown {
             write_races_grant: conduct.with_slowest_write.is_some(),
             targets: placed.targets,
-            blocked: ending
-                .blocked
-                .filter(|it| has_waited(it.1))
-                .map(|it| it.0)
-                .unwrap_or_default(),
+            blocked: ending.blocked.filter(|it| has_waited(it.1)).unwrap_or_default().0,
             stays_blocked: ending.stays_blocked,
             ..Shown::of(placed.experiment.clone(), &ran)
         };

@@ -106,6 +106,13 @@ impl Conditions<'_> {
         }
     }
 
+    /// Returns a base run of a client that is alone, or of either kind of busy clients.
+    pub fn in_turn(&self, seed: u64, tally: &mut Tally) -> Option<Base> {
+        let workload =
+            if seed.is_multiple_of(3) { self.alone(seed) } else { self.busy(seed, seed) };
+        self.watch(workload, 0, tally)
+    }
+
     /// Returns a base run with drawn times and drawn moments. In the other base runs, the timers of all clients begin
     /// together, clients come back soon, and only the first and the last message of a kind count.
     pub fn drawn(&self, seed: u64, tally: &mut Tally) -> Option<Base> {
@@ -156,11 +163,8 @@ impl Conditions<'_> {
         let (mut known, mut races) = ([BTreeSet::new(), BTreeSet::new()], Vec::new());
         let mut choose = |pair: u64, side: usize| {
             let mut all = Vec::new();
-            for seed in (pair * seeds_each..).take(if pair < CHOSEN_PAIRS {
-                seeds_each as usize
-            } else {
-                1
-            }) {
+            let seeds = if pair < CHOSEN_PAIRS { seeds_each as usize } else { 1 };
+            for seed in (pair * seeds_each..).take(seeds) {
                 let workload = if side == 0 { self.alone(seed) } else { self.busy(pair, seed) };
                 // The last client has waited longest. The first one is the holder of the other pairs.
                 let place =
@@ -229,11 +233,8 @@ impl Conditions<'_> {
             let pause = stop
                 .map(|it| fault(writes, Some(it), Action::Pause { node: alone.client.clone() }));
             let faults: Vec<Fault> = self.faults.iter().cloned().chain(pause).collect();
-            Conditions { faults: &faults, ..*self }.watch(
-                Workload { rivals_come, ..workload },
-                1,
-                tally,
-            )
+            let workload = Workload { rivals_come, ..workload };
+            Conditions { faults: &faults, ..*self }.watch(workload, 1, tally)
         };
         // Each run shows by how much its wait has missed. `step` finds the time at which the renewal shall be due.
         let mut aligned = |step: fn(&Base) -> Option<Duration>| {
@@ -241,10 +242,8 @@ impl Conditions<'_> {
             let mut best: Option<(Duration, Base)> = None;
             for _ in 0..ALIGNMENTS {
                 let base = after_wait(wait, tally).filter(|it| it.calm.kinds.is_empty())?;
-                let (due, renewals) = (
-                    step(&base)?,
-                    base.timed.iter().filter(|it| it.kind.name == renewal.kind.name),
-                );
+                let due = step(&base)?;
+                let renewals = base.timed.iter().filter(|it| it.kind.name == renewal.kind.name);
                 // A client that renews with each request has sent none.
                 let near = renewals.map(|it| it.at).min_by_key(|at| at.abs_diff(due))?;
                 let miss = near.abs_diff(due);

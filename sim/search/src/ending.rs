@@ -143,10 +143,9 @@ impl<'e> Ending<'e> {
         }
         if step == Step::Granted && at > self.placed.begins && self.blocked.is_none() && !is_own {
             let is_free = clients.holding() <= usize::from(facts.permits);
-            self.blocked = Some((
-                if is_free { at.saturating_sub(self.free_since) } else { Duration::ZERO },
-                at,
-            ));
+            let free_for =
+                if is_free { at.saturating_sub(self.free_since) } else { Duration::ZERO };
+            self.blocked = Some((free_for, at));
         }
         if step == Step::Left {
             self.free_since = self.free_since.max(at);

@@ -7,6 +7,7 @@ use fencepost_product::{Act, Need, Row, Target, Then};
 
 use crate::moments::{INSTANT, Moment, Phase};
 use crate::subject::{Experiment, Facts};
+use crate::table::REPLACED;
 
 /// The servers need this long for an election, after they have noticed that the master is gone.
 pub const ELECTION: Duration = Duration::from_secs(3);
@@ -111,6 +112,8 @@ impl Scene<'_> {
         let is_cut = matches!(row.act, Act::Cut | Act::CutFromServers | Act::CutWithClient);
         if row.target == Target::Master && (is_cut || size.is_none()) {
             self.replace_master(placed, Start::At(at));
+        } else if self.facts.failover_race().zip(size).is_some_and(|it| it.0.contains(&it.1)) {
+            placed.over += REPLACED.fixed;
         }
         Some(())
     }

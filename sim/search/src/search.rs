@@ -129,14 +129,12 @@ pub fn search(
     };
     let mut tally = Tally::default();
     let Some(mut bases) = Bases::under(&usual, depth, &mut tally) else {
-        return Findings {
-            cases: vec![(NO_FAULT, Worst { tally, ..Worst::default() })],
-            ..Findings::default()
-        };
+        let cases = vec![(NO_FAULT, Worst { tally, ..Worst::default() })];
+        return Findings { cases, ..Findings::default() };
     };
     bases.hinted =
         hints.iter().filter_map(|it| Some((it.name, usual.hinted(it, &mut tally)?))).collect();
-    let field = bases.field(subject);
+    let field = bases.field(subject, limits);
     let mut calm = calm::worst(&field, &whole);
     calm.tally.add(&tally);
     calm.tally.failure = calm.tally.failure.take().or_else(|| unseen(&field));
@@ -155,14 +153,8 @@ pub fn search(
         found.margins.iter().map(|it| &it.1.tally).chain(found.cases.iter().map(|it| &it.1.tally));
     found.runs = tallies.clone().map(|it| it.runs).sum();
     let pairs = tallies.map(|it| it.pairs).max().unwrap_or_default();
-    let tried = || {
-        field.pairs[..pairs]
-            .iter()
-            .flatten()
-            .chain(field.extra)
-            .chain(field.races)
-            .filter(|it| pairs > 0 && !it.moments.is_empty())
-    };
+    let used = field.pairs[..pairs].iter().flatten().chain(field.extra).chain(field.races);
+    let tried = || used.clone().filter(|it| pairs > 0 && !it.moments.is_empty());
     (found.bases, found.moments) =
         (tried().count() as u64, tried().map(|base| base.moments.len() as u64).sum());
     found
@@ -205,9 +197,9 @@ impl Bases {
         tally.failure.is_none().then_some(bases)
     }
 
-    fn field<'f>(&'f self, subject: &'f dyn Subject) -> Field<'f> {
+    fn field<'f>(&'f self, subject: &'f dyn Subject, limits: &'f Limits) -> Field<'f> {
         let Self { pairs, extra, races, hinted, is_short } = self;
-        Field { subject, pairs, extra, races, hinted, is_short: *is_short }
+        Field { subject, limits, pairs, extra, races, hinted, is_short: *is_short }
     }
 }
 
@@ -265,12 +257,8 @@ impl Search<'_> {
         let matters = |row: &&Row| !is_of_clock(row.act) || clocks[usize::from(is_of_servers(row))];
         let rows: Vec<Row> = rows.iter().filter(matters).copied().collect();
         let more = Some(&self.usual).filter(|_| self.depth == Depth::Whole);
-        let mut found = margin::smallest(
-            self.field,
-            &rows,
-            self.most(name).min(self.facts().longest_run),
-            more,
-        );
+        let most = self.most(name).min(self.facts().longest_run);
+        let mut found = margin::smallest(self.field, &rows, most, more);
         found.needed = self.most(name);
         if found.largest.is_none() && found.runs.is_empty() {
             found.largest = Some(self.field.pairs[0][1].calm.clone());
@@ -285,32 +273,25 @@ impl Search<'_> {
             tally.failure = Some((*why).to_owned());
             return Worst { tally, ..Worst::default() };
         }
+        let Self { field, usual, .. } = self;
         let worst = match rows[0].settings {
+            [] if self.depth < Depth::Whole => case::worst(field, rows, slow),
             [] => {
-                let mut worst = case::worst(&self.field, rows, self.limits, slow);
-                if self.depth == Depth::Whole {
-                    worst.repeat_near_misses(&self.field, &self.usual, self.limits, slow);
-                    match slow {
-                        Some(sum) => {
-                            sums::add_case(&mut worst, &self.field, &self.usual, rows, sum)
-                        }
-                        None => worst.at_more_grants(&self.field, rows, &self.usual, self.limits),
-                    }
+                let mut worst = case::worst(field, rows, slow);
+                case::race_failover(&mut worst, field, usual, rows, slow);
+                worst.repeat_near_misses(field, usual, slow);
+                match slow {
+                    Some(sum) => sums::add_case(&mut worst, field, usual, rows, sum),
+                    None => worst.at_more_grants(field, rows, usual),
                 }
                 worst
             }
             settings => {
-                let (opens, work) =
-                    (self.usual.opens + SETTLED, self.usual.work.min(LONGEST_WORK_UNDER_SETTINGS));
-                let bases = Bases::under(
-                    &Conditions { settings, opens, work, ..self.usual },
-                    self.depth,
-                    &mut tally,
-                );
-                let field = bases.as_ref().map(|it| it.field(self.field.subject));
-                let mut worst = field
-                    .map(|field| case::worst(&field, rows, self.limits, slow))
-                    .unwrap_or_default();
+                let work = usual.work.min(LONGEST_WORK_UNDER_SETTINGS);
+                let own = Conditions { settings, opens: usual.opens + SETTLED, work, ..*usual };
+                let bases = Bases::under(&own, self.depth, &mut tally);
+                let field = bases.as_ref().map(|it| it.field(field.subject, self.limits));
+                let mut worst = field.map(|it| case::worst(&it, rows, slow)).unwrap_or_default();
                 tally.failure = tally.failure.or_else(|| unseen(&field?));
                 worst.tally.add(&tally);
                 worst
@@ -406,12 +387,11 @@ impl Search<'_> {
                 fault(Duration::ZERO, None, Action::ClockJump { node: node.clone(), by_nanos })
             };
             let faults: Vec<_> = first.rivals.iter().map(step).collect();
-            if let Some(bases) = Bases::under(
-                &Conditions { faults: &faults, ..self.usual },
-                self.depth.min(Depth::Pair),
-                &mut worst.tally,
-            ) {
-                sums::add_orders(&mut worst, &bases.field(self.field.subject), without_step);
+            let wrong = Conditions { faults: &faults, ..self.usual };
+            if let Some(bases) = Bases::under(&wrong, self.depth.min(Depth::Pair), &mut worst.tally)
+            {
+                let field = bases.field(self.field.subject, self.limits);
+                sums::add_orders(&mut worst, &field, without_step);
             }
         }
         self.report(worst.run.as_ref());

@@ -30,14 +30,8 @@ impl Spot<'_> {
     /// Returns the run without faults, in which a rival can come at this moment.
     pub fn calm(&self) -> Placed {
         let (experiment, at) = (self.base.calm.experiment.clone(), self.moment.at);
-        Placed {
-            experiment,
-            begins: at,
-            back: None,
-            over: at,
-            targets: 0,
-            aftermath: self.aftermath(),
-        }
+        let aftermath = self.aftermath();
+        Placed { experiment, begins: at, over: at, aftermath, ..Placed::default() }
     }
 
     /// A fault can stop the renewals of a session, which then ends within one lease. Busy clients that work briefly

@@ -1,11 +1,14 @@
 //! The thing under test, as the search sees it.
 
+use std::ops::Range;
 use std::time::Duration;
 
 use fencepost_faults::Fault;
 use fencepost_product::{Length, Need, Row, Target};
 use fencepost_world::history::History;
 use fencepost_world::judge::ViolationKind;
+
+use crate::place::ELECTION;
 
 /// A client that comes after this time takes no part in a run.
 pub const NEVER: Duration = Duration::from_secs(10_000 * 24 * 3600);
@@ -140,6 +143,12 @@ impl Facts {
     /// Returns the time after which the servers or an operator replace a silent master.
     pub(crate) fn failover_time(&self) -> Duration {
         self.replaces_after.unwrap_or(OPERATOR_ACTS_AFTER)
+    }
+
+    /// Returns the outages that end while the servers begin to replace their master. Without a quorum, both then grant locks.
+    pub(crate) fn failover_race(&self) -> Option<Range<Duration>> {
+        let after = self.replaces_after.filter(|_| self.has(Need::Replicas))?;
+        Some(after.saturating_sub(ELECTION / 3)..after + ELECTION / 2)
     }
 
     /// Returns the longest fault for busy clients. Their runs cost too much for longer ones.

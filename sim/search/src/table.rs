@@ -61,7 +61,7 @@ const fn of_master(name: &'static str, in_words: &'static str, act: Act) -> Row 
 }
 
 /// The others have replaced a master after this time, and clients have worked with both.
-const REPLACED: Length = Length { percent_of_failover: 150, ..Length::millis(13_000) };
+pub(crate) const REPLACED: Length = Length { percent_of_failover: 150, ..Length::millis(13_000) };
 /// A new leader gives each session its whole time-out again. Then a rival does its work.
 const SESSIONS_ENDED: Length = Length { percent_of_lease: 100, percent_of_turn: 100, ..REPLACED };
 

@@ -10,11 +10,10 @@ use crate::attempt::{Attempt, Shown, Sum, Tally, Wanted};
 use crate::base::part;
 use crate::choice::{Conditions, GRANT_SEEDS};
 use crate::moments::Kind;
-use crate::search::Limits;
 use crate::spot::Spot;
 use crate::table::{CUT, PAUSE};
 
-/// The seeds that repeat a near miss.
+/// The seeds that repeat a near miss or a race.
 const MORE_SEEDS: std::ops::Range<u64> = 200..800;
 
 /// The result of one case.
@@ -50,6 +49,11 @@ impl Worst {
         }
     }
 
+    /// Whether no result can be worse, or the runs have taken `enough` events.
+    pub(crate) fn is_done(&self, enough: u64) -> bool {
+        self.tally.events > enough || self.level() == Level::LosesData
+    }
+
     /// Makes an attempt at each spot, until one loses data.
     pub(crate) fn sweep<'s>(
         &mut self,
@@ -80,24 +84,20 @@ impl Worst {
         &mut self,
         field: &Field<'_>,
         rows: &[Row],
-        conditions: &Conditions<'_>,
-        limits: &Limits,
+        usual: &Conditions<'_>,
     ) {
         let (lease, enough) =
             (field.subject.facts().usual_lease(), self.tally.events + ENOUGH_EVENTS);
         for seed in GRANT_SEEDS {
-            if rows[0].target == Target::Client
-                || self.level() == Level::LosesData
-                || self.tally.events > enough
-            {
+            if rows[0].target == Target::Client || self.is_done(enough) {
                 return;
             }
-            let base = conditions.at_grant(seed, &mut self.tally);
+            let base = usual.at_grant(seed, &mut self.tally);
             for (row, size) in variants(rows) {
                 self.sweep(field, &field.spots(row, &base), &|it| {
                     let size = size_at(&it.spot, row, size, 1);
                     if size.is_none_or(|size| size >= lease / 2) {
-                        attempt_at(it, field, row, size, limits, None);
+                        attempt_at(it, field, row, size, None);
                     }
                 });
             }
@@ -108,28 +108,48 @@ impl Worst {
     pub(crate) fn repeat_near_misses(
         &mut self,
         field: &Field<'_>,
-        conditions: &Conditions<'_>,
-        limits: &Limits,
+        usual: &Conditions<'_>,
         slow: Option<Sum>,
     ) {
         let enough = self.tally.events + 3 * ENOUGH_EVENTS;
         for seed in MORE_SEEDS {
-            let is_open = !self.near_misses.is_empty() && self.level() < Level::LosesData;
-            if !is_open || self.tally.events > enough {
+            if self.near_misses.is_empty() || self.is_done(enough) {
                 return;
             }
             // Each near miss meets a client that is alone, and both kinds of busy clients.
             let (row, size, kind) =
                 self.near_misses[seed as usize / 3 % self.near_misses.len()].clone();
-            let workload =
-                if seed % 3 == 0 { conditions.alone(seed) } else { conditions.busy(seed, seed) };
-            let base = conditions.watch(workload, 0, &mut self.tally);
+            let base = usual.in_turn(seed, &mut self.tally);
             let mut spots = field.spots(&row, &base);
             spots.retain(|spot| spot.moment.kind == kind);
             let size = Some(size).filter(|it| !it.is_zero());
-            self.sweep(field, &spots, &|it| _ = attempt_at(it, field, &row, size, limits, slow));
+            self.sweep(field, &spots, &|it| _ = attempt_at(it, field, &row, size, slow));
         }
     }
+}
+
+/// Ends the outages of a case while a failover begins. Few of their sizes do so by chance, and few seeds win that race.
+pub fn race_failover(
+    worst: &mut Worst,
+    field: &Field<'_>,
+    usual: &Conditions<'_>,
+    rows: &[Row],
+    slow: Option<Sum>,
+) -> Option<()> {
+    let (facts, enough) = (field.subject.facts(), worst.tally.events + 6 * ENOUGH_EVENTS);
+    let (race, length) = (facts.failover_race()?, |it| facts.length(it, usual.work));
+    for seed in MORE_SEEDS {
+        let size = race.start + part(race.end - race.start, seed);
+        let has_size = |it: &&Row| matches!(it.sizes, Sizes::Between(a, b) if (length(a)..length(b)).contains(&size));
+        let Some(row) = rows.iter().find(has_size).filter(|_| !worst.is_done(enough)) else {
+            continue;
+        };
+        let base = usual.in_turn(seed, &mut worst.tally)?;
+        let spots = field.spots(row, [&base]);
+        let one = &spots[(seed as usize / 3).checked_rem(spots.len())?..][..1];
+        worst.sweep(field, one, &|it| _ = attempt_at(it, field, row, Some(size), slow));
+    }
+    Some(())
 }
 
 /// Whether only the timing has saved the data. A token saves it by design, unless a grant has an older one.
@@ -141,7 +161,7 @@ fn is_near_miss(spot: &Spot<'_>, shown: &Shown) -> bool {
 }
 
 /// Tries the rows of one case. With `slow`, the client is slow too.
-pub fn worst(field: &Field<'_>, rows: &[Row], limits: &Limits, slow: Option<Sum>) -> Worst {
+pub fn worst(field: &Field<'_>, rows: &[Row], slow: Option<Sum>) -> Worst {
     let mut worst = Worst::default();
     let facts = field.subject.facts();
     let variants = variants(rows);
@@ -158,7 +178,7 @@ pub fn worst(field: &Field<'_>, rows: &[Row], limits: &Limits, slow: Option<Sum>
             worst.tally.pairs = round + 1;
             let spots = field.spots(row, field.hinted(row).chain(field.pair(place, round)));
             worst.sweep(field, &spots, &|it| {
-                attempt_at(it, field, row, size_at(&it.spot, row, *size, round), limits, slow);
+                attempt_at(it, field, row, size_at(&it.spot, row, *size, round), slow);
             });
         }
     }
@@ -188,19 +208,18 @@ fn attempt_at(
     field: &Field<'_>,
     row: &Row,
     size: Option<Duration>,
-    limits: &Limits,
     mut slow: Option<Sum>,
 ) -> Option<()> {
-    let (mut row, mut size) = (*row, size.map(whole_millis));
+    let (mut row, mut size, limits) = (*row, size.map(whole_millis), field.limits.sizes);
     let allows = |limit: Option<Duration>| limit.is_none_or(|limit| size <= Some(limit));
     match row.act {
         // A client that may not pause for so long may be cut off.
-        Act::Pause if !allows(limits.sizes.pause) && allows(limits.sizes.cut) => {
+        Act::Pause if !allows(limits.pause) && allows(limits.cut) => {
             (row.act, row.detail) = (Act::Cut, "cut off for {size}");
         }
-        Act::Pause if !allows(limits.sizes.pause) => return None,
+        Act::Pause if !allows(limits.pause) => return None,
         Act::LateWrite => {
-            size = size.min(limits.sizes.late_write.or(size)).max(slow.take().map(|it| it.late))
+            size = size.min(limits.late_write.or(size)).max(slow.take().map(|it| it.late))
         }
         _ => {}
     }
@@ -223,8 +242,7 @@ fn attempt_at(
         }
     }
     if row.then.contains(&Then::ClientPauses) {
-        slow.get_or_insert_default().pause =
-            limits.sizes.pause.map_or(length, |limit| limit.min(length));
+        slow.get_or_insert_default().pause = limits.pause.map_or(length, |limit| limit.min(length));
     }
     match slow {
         Some(slow) => attempt.with_slow_write(&placed, slow),

@@ -14,6 +14,7 @@ use rayon::prelude::*;
 use crate::attempt::{Attempt, Shown, Tally, Wanted};
 use crate::base::Base;
 use crate::choice::CHOSEN_PAIRS;
+use crate::search::Limits;
 use crate::spot::Spot;
 use crate::subject::Subject;
 
@@ -31,6 +32,7 @@ pub const BATCH: usize = 2;
 #[derive(Clone, Copy)]
 pub struct Field<'f> {
     pub subject: &'f dyn Subject,
+    pub limits: &'f Limits,
     pub pairs: &'f [[Base; 2]],
     /// More base runs, in which a renewal meets the grant or the write. Only margins and their sum use them.
     pub extra: &'f [Base],

@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use fencepost_product::{Act, Row, Target};
-use fencepost_world::judge::Level;
 
 use super::case::{Worst, size_at, variants};
 use super::{ENOUGH_EVENTS, Field, label, whole_millis};
@@ -60,7 +59,7 @@ pub fn add_orders(worst: &mut Worst, field: &Field<'_>, sum: Sum) {
 pub fn add_drawn(worst: &mut Worst, field: &Field<'_>, conditions: &Conditions<'_>, sum: Sum) {
     let enough = worst.tally.events + 3 * ENOUGH_EVENTS;
     for seed in DRAWN_SEEDS {
-        if worst.tally.events > enough || worst.level() == Level::LosesData {
+        if worst.is_done(enough) {
             return;
         }
         // A cut also changes the order of messages, so it gets more of the runs.
@@ -90,7 +89,7 @@ pub fn add_case(
     // These cases have used up a limit already.
     all.retain(|it| !matches!(it.0.act, Act::Pause | Act::LateWrite));
     for (seed, (case, size)) in DRAWN_SEEDS.zip(all.into_iter().cycle()) {
-        if worst.tally.events > enough || worst.level() == Level::LosesData {
+        if worst.is_done(enough) || (sum.cut + sum.pause).is_zero() {
             return;
         }
         let Some(calm) = usual.drawn(seed, &mut worst.tally) else { return };

@@ -125,6 +125,15 @@ fn a_retry_with_random_waits_can_bring_a_grant_after_its_session() {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
+fn an_outage_can_end_while_the_sentinels_begin_a_failover() {
+    for settings in ["work=1500ms lease=15s", "work=200ms lease=4s backend.down_after=5s"] {
+        let found = case_on("redis-py", "sentinel", settings, "long-outage");
+        assert_eq!(found, Level::LosesData, "{settings}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_case_meets_every_kind_of_message_and_a_rival_that_comes_later() {
     let durable = "work=7s lease=10s backend.persistence=aof-always backend.down_after=5s";
     let mut wrong = Vec::new();
