@@ -12,6 +12,7 @@ use fencepost_product::protocol::{
     ClientProtocol, Codec, Decoded, LockRequest, NoEncoding, RequestForm, joined,
 };
 
+use crate::model;
 use crate::model::address::{REDIS_PORT, SENTINEL_PORT};
 use crate::model::resp::{CommandDecoder, Reply};
 use crate::model::sentinel::SentinelSettings;
@@ -101,7 +102,8 @@ impl ClientProtocol for Resp {
         }
         let is_script = ["EVAL", "EVALSHA", "FCALL"].iter().any(|name| is(command, name));
         let has_keys = rest.first().is_some_and(|count| !is(count, "0"));
-        let key = rest.get(1).filter(|_| is_script && has_keys)?;
+        let is_probe = is(command, "EVAL") && script_only_reads(first);
+        let key = rest.get(1).filter(|_| is_script && has_keys && !is_probe)?;
         let form = RequestForm::Script(words(request).len());
         Some(LockRequest { lock: key.clone().into(), form, lease: None })
     }
@@ -125,6 +127,16 @@ impl ClientProtocol for Resp {
             REFUSALS.iter().any(|part| text.contains(part)) && !text.contains(OPTIONAL);
         text.split(", with args").next().filter(|_| is_refusal).map(str::to_owned)
     }
+}
+
+/// Whether a script calls the server, and its text shows that each call only reads. Redisson probes for a cluster so.
+fn script_only_reads(script: &[u8]) -> bool {
+    let script = String::from_utf8_lossy(script);
+    let reads = |call: &str| {
+        let parts: Vec<&str> = call.splitn(3, ['\'', '"']).map(str::trim).collect();
+        matches!(parts[..], ["(", name, rest] if rest.starts_with([',', ')']) && model::only_reads(name))
+    };
+    script.contains("call") && script.split("call").skip(1).all(reads)
 }
 
 fn words(request: &Message) -> &[Bytes] {
@@ -232,6 +244,19 @@ mod tests {
         assert_eq!(ask("set l me px 5 nx"), Some(("l".to_owned(), RequestForm::SetNew)));
         assert_eq!(ask("SETNX l me"), Some(("l".to_owned(), RequestForm::SetNew)));
         assert_eq!(ask("EVALSHA abc 1 l me 5"), Some(("l".to_owned(), RequestForm::Script(6))));
+    }
+
+    #[test]
+    fn a_script_that_only_reads_is_no_lock() {
+        for (second, is_lock) in [
+            ("redis.pcall(\"PTTL\",KEYS[2])", false),
+            ("redis.call('hincrby',KEYS[1],1,1)", true),
+            ("redis.call(ARGV[1],'get',1)", true),
+            ("redis.call('get'..'set',KEYS[1],1)", true),
+        ] {
+            let command = format!("EVAL redis.call('get',KEYS[1]);{second} 2 test1 test2");
+            assert_eq!(ask(&command).is_some(), is_lock, "{second}");
+        }
     }
 
     #[test]

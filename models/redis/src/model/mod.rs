@@ -66,6 +66,12 @@ pub use self::installation::Installation;
 pub use self::persistence::SavePoints;
 pub use self::release::Release;
 
+/// Whether a server knows this command, and it changes no key.
+pub(crate) fn only_reads(name: &str) -> bool {
+    let command = commands::lookup(&[name.to_owned().into()]);
+    command.is_some_and(|it| !it.flags.any_of(commands::Flags::WRITE))
+}
+
 /// Returns the names of all commands that a server knows, in small letters.
 pub(crate) fn command_names() -> impl Iterator<Item = &'static str> {
     commands::COMMANDS.iter().map(|command| command.full_name)
