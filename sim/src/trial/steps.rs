@@ -75,6 +75,10 @@ impl Request {
         self.purpose().map_or(is_of_redis, |it| it == Purpose::Connection)
     }
 
+    pub fn loads_script(&self) -> bool {
+        self.statement.is_none() && self.name.eq_ignore_ascii_case("SCRIPT")
+    }
+
     pub fn is_order(&self) -> bool {
         self.is_of_shop && self.name != READ
     }
@@ -120,6 +124,9 @@ struct Latest {
     answered: SimTime,
     asked: SimTime,
     server: Option<String>,
+    /// Whether the last request was the loading of a script, and whether the last other one has followed a timer.
+    has_loaded: bool,
+    follows_timer: bool,
 }
 
 /// The steps of one run.
@@ -204,7 +211,14 @@ impl Steps {
         let grants = self.copies.values().map(|it| it.grants).sum();
         let (latest, state) = (self.copies.entry(copy).or_default(), beliefs.state(copy));
         let is_request = matches!(phase, Phase::BeforeSending | Phase::Sent);
-        let follows_timer = is_request && at.saturating_since(latest.answered) > AT_ONCE;
+        // A client repeats the request that has missed its script. A renewal is still a renewal then.
+        let repeats_timed = latest.has_loaded && latest.follows_timer;
+        let follows_timer =
+            is_request && (repeats_timed || at.saturating_since(latest.answered) > AT_ONCE);
+        if phase == Phase::Sent {
+            latest.has_loaded = request.loads_script();
+            latest.follows_timer = follows_timer || latest.has_loaded && latest.follows_timer;
+        }
         let is_holding = state == State::Holding;
         let since = |then| if is_holding { at.saturating_since(then) } else { Duration::ZERO };
         let is_renewal = is_holding

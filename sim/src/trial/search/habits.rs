@@ -263,7 +263,9 @@ impl Habits {
                 .iter()
                 .any(|it| it.kind.is_renewal && it.kind.phase == Phase::Sent && !it.is_release),
         );
-        (facts.is_role, facts.round) = (is_role, longest_rest(steps));
+        // A service may connect as it starts. Its wait for the load is no habit.
+        let start = steps.partition_point(|it| calm.settings.load.is_some() && it.grants == 0);
+        (facts.is_role, facts.round) = (is_role, longest_rest(&steps[start..]));
         facts.has_sessions |= facts.leader_event.is_some();
         facts.stuck_after =
             (calm.expiry.until_taken().min(3 * LONGEST_LEASE) + 2 * facts.round).max(LEAST_STUCK);
@@ -372,6 +374,9 @@ fn recurring<'s>(steps: &[&'s Step], writes: Option<&Writes>) -> Vec<&'s Step> {
             kept.insert(&kind.request);
         }
     }
+    // A library can load one script as it waits, and another one as it holds.
+    let loads_later = steps.iter().any(|it| it.kind.request.loads_script() && it.own_grants > 1);
+    kept.retain(|it| loads_later || !it.loads_script());
     let is_once = steps.iter().all(|it| it.own_grants <= 1);
     let is_late_wait = |it: &Step| it.kind.is_queued && it.follows_timer;
     steps
