@@ -29,6 +29,7 @@ BOOKKEEPER = f"python3 {REPOSITORY}/tests/real/gate/bookkeeper.py"
 ACCEPT = "--accept overlaps"
 OWN = f"{ACCEPT} --setup 'python3 database.py setup' --verify 'python3 database.py verify'"
 CELERY = f"--with redis-server --copies 2 {OWN} -- python3 celery_task.py"
+IMPATIENT = f"--copies 2 --assume everyday -- python3 -B -S {REPOSITORY}/tests/real/gate/impatient.py"
 LOST, CURED, OPEN = (1, "loses-data"), (0, "overlaps"), (4, "not-judged")
 
 # The name, the arguments of `try`, and the exit code with the level. The longest come first.
@@ -41,6 +42,8 @@ CASES = [
     ("search: curator recovers between resets", "--on zookeeper --copies 2 --faults connection-reset -- java -Xmx128m -XX:TieredStopAtLevel=1 Seller", (0, "holds")),
     ("search: a replica frees the lock late", f"--on sentinel --copies 2 --faults holder-killed -- {SELLER} replica", (0, "holds")),
     ("search: a new rival finds the new master", "--on sentinel --copies 2 --faults planned-failover -- python3 redis_py.py", LOST),
+    ("search: a late release with the same value", f"{IMPATIENT} same", OPEN),
+    ("search: a late release with a new value", IMPATIENT, (0, "holds")),
     ("gate: plain", f"{ACCEPT} -- {SELLER}", LOST),
     ("gate: looks before it writes", f"{ACCEPT} -- {SELLER} looks", LOST),
     ("gate: token on writes alone", f"{ACCEPT} -- {SELLER} token-on-writes", LOST),

@@ -11,6 +11,7 @@ use fencepost_search::{INSTANT, Phase, Placed, Scene, State, Sum, fault, is_of_c
 use super::attempt::{Arrival, Attempt, Until};
 use super::habits::Habits;
 use super::outdated::{has_old_place, has_old_vote, is_unconfirmed};
+use super::overtaken::can_overtake;
 use super::writes::Orders;
 use crate::trial::beliefs::Beliefs;
 use crate::trial::bounds::{Expiry, LONGEST_LEASE, RECOVERY};
@@ -21,7 +22,7 @@ use crate::trial::scheduler::{LONGEST_LAG, ORDER};
 use crate::trial::servers::statement::Purpose;
 use crate::trial::steps::Step;
 use crate::trial::supervised::TICK;
-use crate::world::history::{Event, FaultId, MessageId};
+use crate::world::history::{Envelope, Event, FaultId, History, MessageId};
 use crate::world::live::Live;
 use crate::world::{MAX_RETRANSMISSION_TIMEOUT, SimTime};
 
@@ -68,6 +69,8 @@ pub enum Luck {
     Unlagged,
     /// The write of a killed copy was late enough to outlast what a holder can have left of its lease.
     Outlasting,
+    /// A copy has asked for the lock while its release for the same owner was still on its way.
+    Overtaken,
 }
 
 /// An attempt that a run has made.
@@ -125,6 +128,7 @@ pub struct Active<'a> {
     has_rival_held: bool,
     unprotected_before: u32,
     is_outdated: bool,
+    is_overtaken: bool,
     orders: u32,
     /// The grants since `over`, and those of them since the last overlap. The orders of a leader count too.
     grants: u32,
@@ -164,6 +168,7 @@ impl<'a> Active<'a> {
             successors: BTreeSet::new(),
             unprotected_before: habits.unprotected(view.beliefs),
             is_outdated: false,
+            is_overtaken: false,
             // A rival may wait inside a real server.
             has_rival: view.running.iter().filter(|it| **it != step.copy).any(|copy| {
                 let last =
@@ -389,6 +394,12 @@ impl<'a> Active<'a> {
             .then(|| back.max(now) + COPY_RESTARTS_AFTER)?;
         (self.over, self.clean_grants) = (self.over.max(at), 0);
         Some(at)
+    }
+
+    /// Follows a request of a copy for the lock.
+    pub fn hear_request(&mut self, asks: &Envelope, lock: &[u8], history: &History) {
+        self.is_overtaken |=
+            self.delayed.iter().any(|it| can_overtake(asks, history.message(*it), lock));
     }
 
     /// Follows a message from or to a copy.
@@ -636,6 +647,8 @@ impl<'a> Active<'a> {
             && matches!(self.habits.expiry, Expiry::After(lease) if self.habits.silence + self.made.size >= lease)
         {
             Some(Luck::Outlasting)
+        } else if self.is_overtaken && !self.attempt.hits_servers() && !has_tokens {
+            Some(Luck::Overtaken)
         } else if self.is_outdated {
             Some(Luck::Outdated)
         } else {

@@ -289,6 +289,10 @@ fn doubt_of(made: &Made, sentence: &str, trial: &Trial) -> Option<Doubt> {
             "Such a write can arrive after the lease, and no other copy happened to have the lock.",
             "Give the program a longer lease, or check a fencing token.",
         ),
+        (Some(Luck::Overtaken), _) => (
+            "It then asked for the lock while an earlier request with the same value was still on its way. A late release can free the new grant.",
+            "Take a new value for each request, or check a fencing token. `fencepost check` tries many more orders of the two.",
+        ),
         (Some(Luck::Unrivalled), _) => ("No other copy came for the lock meanwhile.", contend),
         _ if made.has_finished => return None,
         (_, End::Limit) => {

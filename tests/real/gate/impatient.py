@@ -1,0 +1,23 @@
+"""Gives a request up after 250 ms. With the argument `same`, all its holds have one value."""
+
+import os
+import sys
+import time
+
+from minimal import Client, shop
+
+client = Client(os.environ["REDIS_URL"], 0.25)
+lock, left = client.lock("stock", 10), None
+while left != 0:
+    lock = lock if "same" in sys.argv else client.lock("stock", 10)
+    try:
+        lock.acquire()
+        print("fencepost: acquired")
+        if (left := int(shop("GET", "/stock"))) > 0:
+            time.sleep(0.2)
+            shop("POST", f"/order?left={left - 1}")
+        print("fencepost: released")
+        lock.release()
+    except OSError as error:
+        print(error)
+    time.sleep(0.1)
