@@ -12,6 +12,7 @@ use fencepost_search::State;
 
 use super::bounds::Expiry;
 use super::leftovers::Leftover;
+use super::overtaken::Commands;
 use super::protocol::Belief;
 use super::servers::statement::Purpose;
 use super::servers::wire::statement;
@@ -54,6 +55,9 @@ pub struct Beliefs {
     keys: BTreeSet<Name>,
     /// The forms of the commands that have brought a copy the lock.
     forms: BTreeSet<RequestForm>,
+    /// The commands at which a server has granted the lock, and those at which it has freed it.
+    pub granting: Commands,
+    pub freeing: Commands,
     /// Each key that a copy has asked for. A job queue has locks of its own.
     requested: BTreeMap<Name, Key>,
     /// The longest session timeout. Locks end with their session.
@@ -112,6 +116,8 @@ struct Client {
     holds: u32,
     /// The lock that it waits for, and since when.
     waits: Option<(Name, SimTime)>,
+    /// When it has last asked for the lock.
+    asked: SimTime,
     pending: Pending,
     /// Its requests since its last hold, the latest last.
     requests: Vec<LockRequest>,
@@ -131,6 +137,7 @@ impl Beliefs {
             hold: None,
             holds: 0,
             waits: None,
+            asked: SimTime::ZERO,
             pending: Pending::Nothing,
             requests: Vec::new(),
             is_looking: false,
@@ -314,7 +321,7 @@ impl Beliefs {
             context.note(Note::Acquiring { lock: request.lock.clone(), thread: 0 });
         }
         if is_for_lock {
-            copy.pending = Pending::Nothing;
+            (copy.pending, copy.asked) = (Pending::Nothing, self.now);
         }
         copy.requests.retain(|earlier| earlier.lock != request.lock);
         copy.requests.push(request);
@@ -508,7 +515,8 @@ impl Beliefs {
         }
         let (name, lock_change) = LockChange::of(note)?;
         let name = Name::from(bytes::Bytes::copy_from_slice(name));
-        let sender = history.brought_by(record).map(|message| history.message(message).from);
+        let request = history.brought_by(record).map(|message| history.message(message));
+        let sender = request.map(|it| it.from);
         // A real server does not say which client has deleted the key.
         let by = sender.map_or(self.last, |sender| self.copy(sender));
         let home = self.requested.get(&name).and_then(|key| key.home);
@@ -531,15 +539,24 @@ impl Beliefs {
                     .zip(unix_time)
                     .map(|(until, now)| Duration::from_millis(until).saturating_sub(now));
                 key.lease = key.lease.max(left);
+                if granted.is_some_and(|copy| !self.owns(copy)) {
+                    request.into_iter().for_each(|it| self.granting.add(it));
+                }
                 granted.into_iter().for_each(|copy| self.grant(copy, record.at));
                 None
             }
             LockChange::Freed { cause: Freed::Released, .. } => {
                 let is_lock = self.keys.contains(&name);
                 if is_lock || self.lock.is_none() {
+                    request.into_iter().for_each(|it| self.freeing.add(it));
                     self.free(None);
                 }
                 let client = &mut self.copies[by?];
+                // A late release of an earlier hold does not end the copy's belief in this one.
+                let is_late = request.is_some_and(|it| history.sent_at(it) < client.asked);
+                if is_late && client.hold.is_some() {
+                    return None;
+                }
                 // RedLock gives back the grants of a minority.
                 if client.pending == Pending::Grant {
                     client.pending = Pending::Nothing;

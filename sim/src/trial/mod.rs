@@ -61,6 +61,7 @@ mod lines;
 mod load;
 mod moments;
 mod observations;
+mod overtaken;
 mod ports;
 mod protocol;
 mod report;

@@ -106,12 +106,8 @@ impl Harness<'_> {
                         self.progress.statements.push((sent.from, statement.name.clone()));
                     }
                 }
-                if let Some(active) = self.series.as_mut().and_then(|it| it.active.as_mut())
-                    && let Some(request) = protocol.lock_request(&sent.message)
-                    && Some(request.form) == beliefs.form()
-                    && beliefs.state(copy) == State::Waiting
-                {
-                    active.hear_request(sent, request.lock.as_bytes(), history);
+                if let Some(active) = self.series.as_mut().and_then(|it| it.active.as_mut()) {
+                    active.hear_request(sent, beliefs, history);
                 }
                 if protocol.releases(&sent.message, &beliefs.lock()) {
                     self.steps.release(copy);

@@ -11,13 +11,13 @@ use fencepost_search::{INSTANT, Phase, Placed, Scene, State, Sum, fault, is_of_c
 use super::attempt::{Arrival, Attempt, Until};
 use super::habits::Habits;
 use super::outdated::{has_old_place, has_old_vote, is_unconfirmed};
-use super::overtaken::can_overtake;
 use super::writes::Orders;
 use crate::trial::beliefs::Beliefs;
 use crate::trial::bounds::{Expiry, LONGEST_LEASE, RECOVERY};
 use crate::trial::clocks::OPEN;
 use crate::trial::injection::COPY_RESTARTS_AFTER;
 use crate::trial::moments::Activity;
+use crate::trial::overtaken::can_overtake;
 use crate::trial::scheduler::{LONGEST_LAG, ORDER};
 use crate::trial::servers::statement::Purpose;
 use crate::trial::steps::Step;
@@ -396,10 +396,13 @@ impl<'a> Active<'a> {
         Some(at)
     }
 
-    /// Follows a request of a copy for the lock.
-    pub fn hear_request(&mut self, asks: &Envelope, lock: &[u8], history: &History) {
-        self.is_overtaken |=
-            self.delayed.iter().any(|it| can_overtake(asks, history.message(*it), lock));
+    /// Follows a request of a copy.
+    pub fn hear_request(&mut self, sent: &Envelope, beliefs: &Beliefs, history: &History) {
+        let mut late = self.delayed.iter().map(|it| history.message(*it));
+        self.is_overtaken |= beliefs.granting.has(sent)
+            && late.any(|it| {
+                beliefs.freeing.has(it) && can_overtake(sent, it, beliefs.lock().as_bytes())
+            });
     }
 
     /// Follows a message from or to a copy.

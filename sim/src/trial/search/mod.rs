@@ -12,7 +12,6 @@
 //! races     lets two copies send one statement together
 //! rivals    lets a rival that sleeps come at the fault
 //! outdated  finds a copy that has survived an outage by luck
-//! overtaken finds one that has survived its late release by luck
 //! verdict   the answer that shows one run     margins   the answer of `--margins`
 //! ```
 
@@ -23,7 +22,6 @@ pub(super) mod habits;
 mod margins;
 mod margins_text;
 mod outdated;
-mod overtaken;
 mod races;
 mod rivals;
 mod runs;

@@ -290,7 +290,7 @@ fn doubt_of(made: &Made, sentence: &str, trial: &Trial) -> Option<Doubt> {
             "Give the program a longer lease, or check a fencing token.",
         ),
         (Some(Luck::Overtaken), _) => (
-            "It then asked for the lock while an earlier request with the same value was still on its way. A late release can free the new grant.",
+            "It then asked for the lock while its release with the same value was still on its way. A late release can free the new grant.",
             "Take a new value for each request, or check a fencing token. `fencepost check` tries many more orders of the two.",
         ),
         (Some(Luck::Unrivalled), _) => ("No other copy came for the lock meanwhile.", contend),
