@@ -1,0 +1,3 @@
+CREATE TABLE stock (pieces int NOT NULL, token bigint NOT NULL DEFAULT 0);
+CREATE TABLE orders (id serial PRIMARY KEY);
+INSERT INTO stock (pieces) VALUES (100);

@@ -1,0 +1,44 @@
+package shop;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.stereotype.Service;
+import org.springframework.transaction.annotation.Transactional;
+
+@Service
+@Transactional
+class Stock {
+    private final JdbcTemplate jdbc;
+
+    Stock(JdbcTemplate jdbc) {
+        this.jdbc = jdbc;
+    }
+
+    String sell() {
+        int pieces = jdbc.queryForObject("SELECT pieces FROM stock", Integer.class);
+        if (pieces == 0) return "sold out\n";
+        jdbc.update("UPDATE stock SET pieces = ?", pieces - 1);
+        return order();
+    }
+
+    /** The mistake: Spring commits after this method, when the lock is free already. */
+    String lockAndSell(Lock lock) throws Exception {
+        return lock.around(token -> sell());
+    }
+
+    /** Shuts out all earlier holders. It has to come before the read. */
+    void claim(long token) {
+        jdbc.update("UPDATE stock SET token = ? WHERE token < ?", token, token);
+    }
+
+    String sellFenced(long token) {
+        int pieces = jdbc.queryForObject("SELECT pieces FROM stock", Integer.class);
+        if (pieces == 0) return "sold out\n";
+        if (jdbc.update("UPDATE stock SET pieces = ? WHERE token = ?", pieces - 1, token) == 0) return "try again\n";
+        return order();
+    }
+
+    private String order() {
+        jdbc.update("INSERT INTO orders DEFAULT VALUES");
+        return "sold\n";
+    }
+}
