@@ -8,7 +8,7 @@ from pages import blocks, files, manual, read
 
 def drivers():
     """Returns the row of the figures about real libraries."""
-    locks = files("sim/drivers/*/driver.toml")
+    locks = [it.replace("recorded.json", "driver.toml") for it in files("sim/drivers/*/recorded.json")]
     runs = [run for name in locks for run in tomllib.loads(read(name))["run"]]
     recorded = [run for name in files("sim/drivers/*/recorded.json") for run in json.loads(read(name)).values()]
     results = sum(len(run["margins"]) + len(run["cases"]) for run in recorded)

@@ -20,6 +20,7 @@ import time
 import tomllib
 from pathlib import Path
 
+import java
 import table
 
 REPOSITORY = Path(__file__).resolve().parents[3]
@@ -27,6 +28,7 @@ DRIVERS = REPOSITORY / "sim/drivers"
 TABLES = """CREATE TABLE stock (id serial PRIMARY KEY, pieces int); CREATE TABLE orders (id serial PRIMARY KEY);
 INSERT INTO stock (pieces) VALUES (100000)"""
 BOOKS = "SELECT pieces + (SELECT count(*) FROM orders) = 100000 FROM stock"
+REAL_SERVERS = {"rows": "postgres", "mysql": "mariadb", "etcd": "etcd", "consul": "consul"}
 KEPT = {
     "margins": ["fault", "two_holders_ms", "lost_data_ms", "tried_up_to_ms"],
     "cases": ["name", "level", "blocked_ms"],
@@ -66,19 +68,24 @@ def install(lock, driver):
     folder = REPOSITORY / "target/drivers" / lock
     environment = os.environ | {"PATH": f"{folder}/venv/bin:{os.environ['PATH']}"}
     done = folder / "installed"
-    if not done.exists() or done.read_text() != driver["install"]:
+    wanted = "\n".join([driver["install"], *driver.get("maven", [])])
+    if not done.exists() or done.read_text() != wanted:
         shutil.rmtree(folder, ignore_errors=True)
         folder.mkdir(parents=True)
         shutil.copy(DRIVERS / lock / driver["program"], folder)
+        if "maven" in driver:
+            (folder / "pom.xml").write_text(java.project((DRIVERS / "pom.xml").read_text(), driver["maven"]))
         if "pip " in driver["install"]:
             subprocess.run([sys.executable, "-m", "venv", folder / "venv"], check=True)
         subprocess.run(["sh", "-ec", driver["install"]], cwd=folder, env=environment, check=True, stdout=sys.stderr)
-        done.write_text(driver["install"])
+        done.write_text(wanted)
     return folder, environment
 
 
 def servers(run, text):
     """Returns the options for the servers. PostgreSQL gets the `backend.` settings of the run, and none of a cure."""
+    if run["on"] in REAL_SERVERS:
+        return ["--with", REAL_SERVERS[run["on"]]]
     if run["on"] != "postgresql":
         return ["--on", run["on"]]
     settings = [it.removeprefix("backend.").split("=") for it in run["set"] if it.startswith("backend.")]
@@ -90,9 +97,11 @@ def servers(run, text):
 
 def tried(fencepost, driver, run, text, folder, environment):
     """Returns the JSON of `try --margins`."""
-    options = shlex.split(run.get("options", ""))
-    command = [fencepost, "try", "--margins", *servers(run, text), *options, "--format", "json", "--"]
-    command += shlex.split(driver["command"])
+    start = [fencepost, "try", *servers(run, text), *shlex.split(run.get("options", ""))]
+    program = shlex.split(driver["command"])
+    if "maven" in driver:
+        environment = java.with_class_archive(start, program, folder, environment)
+    command = [*start, "--margins", "--format", "json", "--", *program]
     ended = subprocess.run(command, cwd=folder, env=environment, stdout=subprocess.PIPE, text=True)
     if not ended.stdout:
         sys.exit(f"in {folder}: {shlex.join(command)} gave no answer")

@@ -29,6 +29,8 @@ pub struct Driver {
     pub text: &'static str,
     pub version: String,
     pub program: String,
+    #[serde(default)]
+    maven: Vec<String>,
     pub install: String,
     pub build: Option<String>,
     pub command: String,
@@ -102,6 +104,17 @@ impl Driver {
             run.recorded = recorded.remove(&run.name).ok_or("a run has no recording")?;
         }
         Ok(Self { lock: folder.lock, text: folder.program, ..driver })
+    }
+
+    /// Returns the `pom.xml`, if the library comes from Maven.
+    pub fn maven_project(&self) -> Option<String> {
+        let template = include_str!("../../../drivers/pom.xml");
+        let line = template.split_inclusive('\n').find(|it| it.contains("{}"))?;
+        let dependency = |artifact: &String| {
+            artifact.split(':').fold(line.to_owned(), |line, part| line.replacen("{}", part, 1))
+        };
+        let all: String = self.maven.iter().map(dependency).collect();
+        (!all.is_empty()).then(|| template.replace(line, &all))
     }
 
     /// Returns the servers for the program as it is.

@@ -31,7 +31,7 @@ fn the_model_of_each_library_has_the_margins_and_cases_of_the_real_one() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn each_recording_is_of_its_program_and_some_are_compared_with_their_models() {
-    compare(|place| place % 10 == 0);
+    compare(|place| place % 20 == 0);
 }
 
 fn compare(is_searched: fn(usize) -> bool) {

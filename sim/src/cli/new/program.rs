@@ -34,18 +34,27 @@ pub fn main(library: &str, file: Option<&Path>) -> Result<Ending, Failed> {
             miette!(help = help, "{} would hide the module `{stem}`", file.display()).into()
         );
     }
-    if file.exists() {
-        let help = "name another file, or use an empty folder";
+    let project = driver.maven_project();
+    let mut files = vec![(file, driver.text)];
+    files.extend(project.as_deref().map(|text| (Path::new("pom.xml"), text)));
+    if let Some((file, _)) = files.iter().find(|it| it.0.exists()) {
+        let help = match driver.build {
+            Some(_) => "use an empty folder",
+            None => "name another file, or use an empty folder",
+        };
         return Err(miette!(help = help, "{} is there already", file.display()).into());
     }
-    super::write(file, driver.text)
-        .into_diagnostic()
-        .wrap_err_with(|| format!("cannot write {}", file.display()))?;
+    for (file, text) in files {
+        super::write(file, text)
+            .into_diagnostic()
+            .wrap_err_with(|| format!("cannot write {}", file.display()))?;
+    }
+    let beside = if project.is_some() { ", with a pom.xml" } else { "" };
     let (name, on) = (output::quoted(file), servers.as_str().trim_start_matches("redis-"));
     let tried =
         format!("fencepost try --on {on} -- {}", driver.command.replace(&driver.program, &name));
     output::to_stdout(|out| {
-        writeln!(out, "{name} is written. To install its library and to try it, run:")?;
+        writeln!(out, "{name} is written{beside}. To install its library and to try it, run:")?;
         let commands = driver.install.lines().chain(driver.build.iter().flat_map(|it| it.lines()));
         commands.chain([tried.as_str()]).try_for_each(|line| writeln!(out, "  {line}"))
     })?;
@@ -55,7 +64,7 @@ pub fn main(library: &str, file: Option<&Path>) -> Result<Ending, Failed> {
 /// Finds a driver by any name that `check` has for its lock.
 fn find(library: &str) -> Result<(&'static Driver, Backend), Report> {
     let for_try = |driver: &'static Driver| {
-        Some((driver, driver.servers().filter(|it| !matches!(it, Backend::PostgreSql(_)))?))
+        Some((driver, driver.servers().filter(|it| it.protocol().is_some())?))
     };
     let lock = Question::about(library, None, &[]).ok().and_then(|question| question.lock);
     lock.and_then(|lock| Driver::of(&lock.name)).and_then(for_try).ok_or_else(|| {

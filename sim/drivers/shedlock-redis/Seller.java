@@ -1,0 +1,37 @@
+import java.io.IOException;
+import java.net.*;
+import java.time.*;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.provider.redis.spring.RedisLockProvider;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+
+/** Sells the stock of a shop under ShedLock's RedisLockProvider, until nothing is left. */
+class Seller {
+    public static void main(String[] arguments) throws Exception {
+        var place = LettuceConnectionFactory.createRedisConfiguration(System.getenv("REDIS_URL"));
+        var connections = new LettuceConnectionFactory(place);
+        connections.start();
+        var locks = new RedisLockProvider(connections);
+        for (int left = -1; left != 0; Thread.sleep(100)) try {
+            var lock = locks.lock(new LockConfiguration(Instant.now(), "stock", Duration.ofSeconds(5), Duration.ZERO));
+            if (lock.isEmpty()) continue;
+            System.out.println("fencepost: acquired");
+            try {
+                if ((left = Integer.parseInt(shop("GET", "/stock"))) == 0) break;
+                Thread.sleep(1_000); // The work.
+                shop("POST", "/order?left=" + (left - 1));
+            } finally {
+                System.out.println("fencepost: released");
+                lock.get().unlock();
+            }
+        } catch (IOException | RuntimeException error) { System.out.println(error); }
+        System.exit(0);
+    }
+
+    static String shop(String method, String path) throws IOException {
+        var request = (HttpURLConnection) new URL(System.getenv("SHOP_URL") + path).openConnection();
+        request.setRequestMethod(method);
+        request.setReadTimeout(30_000);
+        return new String(request.getInputStream().readAllBytes());
+    }
+}
