@@ -20,7 +20,7 @@ cargo test                    scenario-keys.md, the models' results in releases.
 tests/real/databases          the report in examples/django-shop/README.md
 examples/bring-your-own-lock  the doctest and the failing claim in its README
 
-No test compares CPU times, measurements of real products, examples/hunt-at-scale/README.md, or other numbers that no
+No test compares CPU times, measurements of real products, the READMEs of hunt-at-scale and spring-shop, or other numbers that no
 comment names, such as advice and ratios in words ("half", "twice"). A comment that names a constant checks its value, not its use.
 """
 
