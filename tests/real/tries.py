@@ -126,7 +126,7 @@ def carry_out(fencepost, time, name, arguments, expected):
             environment["CLASSPATH"] = f".:{jars(*CURATOR)}"
             run("javac", "-d", ".", "CuratorWorker.java", f"{REPOSITORY}/sim/drivers/curator/Seller.java").check_returncode()
         # pairs.py and the workflow have the everyday faults, which would take most of the time here.
-        if "--faults" not in arguments and name != "gate: token":
+        if not re.search("--faults|--assume", arguments) and name != "gate: token":
             arguments = f"--faults pause,late-write {arguments}"
         done = run(fencepost, "try", "--time", time, "--repeat", "1", "--format", "json", *shlex.split(arguments))
     report = json.loads(done.stdout or "{}")
