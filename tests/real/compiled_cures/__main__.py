@@ -1,12 +1,17 @@
 """Compiles each cure that `check` prints in Java or Go, with the releases that the catalogue names.
+It also compiles the drivers in these languages, and replays one run of Redisson's.
 
     python3 tests/real/compiled_cures target/release/fencepost [--run]
+    python3 tests/real/compiled_cures target/release/fencepost --try [TEXT …]
 
-It needs Maven, Java 17 and Go. `--run` also runs the Java for tokens, and needs what `tests/real/cures` needs.
+It needs Maven, Java 17, Go and Debian's ZooKeeper. `--run` also runs the Java for tokens, and needs what `tests/real/cures` needs.
+`--try` instead runs each cure in its driver, as trials.py says, or those with a TEXT in `LOCK: CURE`. It needs PostgreSQL, Consul and unzip.
 """
 
 import functools
+import os
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -16,8 +21,7 @@ from pathlib import Path
 import in_go
 import in_java
 import tomllib
-
-REPOSITORY = Path(__file__).resolve().parents[3]
+from drivers import DRIVERS, REPOSITORY
 
 # All cures of these locks. N stands for a number or a time.
 KNOWN = """
@@ -89,7 +93,9 @@ def questions(lock):
 
 
 def main():
-    pieces, names = {"Java": set(), "Go": set()}, set()
+    sys.argv[1] = os.path.abspath(shutil.which(sys.argv[1]) or sys.argv[1])
+    sys.path += [str(REPOSITORY / "tests/real"), str(REPOSITORY / "tests/real/cures")]
+    pieces, names, with_driver = {"Java": set(), "Go": set()}, set(), set()
     catalogues = [tomllib.loads(it.read_text()) for it in sorted(REPOSITORY.glob("models/**/catalogue.toml"))]
     locks = [lock for it in catalogues for lock in it["lock"] if lock["language"] in pieces]
     for lock in locks:
@@ -98,21 +104,27 @@ def main():
                 names.add(re.sub(r"\d[\w.]*", "N", name))
                 if code := OTHER_LANGUAGE.sub("", text):
                     pieces[lock["language"]].add((lock["name"], lock["library"], code))
+                if lock["name"] in DRIVERS and (code or "org.quartz." in text):
+                    with_driver.add((lock["name"], name, (code or text).strip()))
+    if sys.argv[2:3] == ["--try"]:
+        import in_drivers
+
+        return list(in_drivers.failures(with_driver, sys.argv[3:]))
     wrong = [f"unknown cure: {it}" for it in sorted(names - set(KNOWN))]
     wrong += [f"never printed: {it}" for it in KNOWN if it not in names]
     releases = {lock["library"]: lock["version"] for lock in locks}
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         jars = in_java.download(folder, releases)
-        wrong += [] if in_java.compiles(folder, pieces["Java"], jars) else ["Java does not compile"]
+        wrong += in_java.replay(folder, jars) if in_java.compiles(folder, pieces["Java"], jars) else ["Java does not compile"]
         wrong += [] if in_go.compiles(folder, pieces["Go"], releases) else ["Go does not compile"]
         print(f"{len(locks)} locks, {len(names)} cures: {len(pieces['Java'])} pieces of Java, {len(pieces['Go'])} of Go")
         if "--run" in sys.argv[2:]:
-            sys.path += [str(REPOSITORY / "tests/real"), str(REPOSITORY / "tests/real/cures")]
             import experiments
 
             wrong += experiments.failures(folder, jars, printed)
-    sys.exit("\n".join(["wrong:", *wrong]) if wrong else 0)
+    return wrong
 
 
-main()
+if mistakes := main():
+    sys.exit("\n".join(["wrong:", *mistakes]))

@@ -1,8 +1,10 @@
-"""Checks the types of pieces of Go, each in a file of its own."""
+"""Checks the types of pieces of Go, each in a file of its own, and the drivers."""
 
 import os
 import subprocess
 from pathlib import Path
+
+from drivers import programs
 
 # Each module, and the packages of it that cures use. The blanks are libraries of the catalogue.
 MODULES = {
@@ -13,6 +15,12 @@ MODULES = {
     "github.com/hashicorp/consul/api@v1.4.0": [""],  # The module of Consul 1.7.3.
     "k8s.io/client-go@v{Kubernetes client-go}": ["/tools/leaderelection"],
     "github.com/benbjohnson/litestream@v{Litestream}": ["/s3"],
+}
+
+# The further packages that drivers use.
+OF_DRIVERS = {
+    "github.com/go-redsync/redsync/v4@v{redsync}": ["/redis", "/redis/goredis/v9"],
+    "github.com/redis/go-redis/v9@v9.22.0": [""],
 }
 
 # The variables of the user's program: for all locks, and by lock.
@@ -38,19 +46,20 @@ PLACES = {
 
 def compiles(folder, pieces, releases):
     how = {"cwd": folder, "env": os.environ | {"CGO_ENABLED": "0", "GOGC": "400"}, "text": True}
-    modules = [it.format_map(releases) for it in MODULES]
+    modules = [it.format_map(releases) for it in MODULES | OF_DRIVERS]
     subprocess.run(["go", "mod", "download", *modules], check=True, **how)
     cache = subprocess.check_output(["go", "env", "GOMODCACHE"], **how).strip()
-    sources = {
-        module.split("@")[0] + package: f"{cache}/{module}{package}"
-        for module, packages in zip(modules, MODULES.values(), strict=True)
-        for package in packages
-    }
+    sources, further = (
+        {module.split("@")[0] + package: f"{cache}/{module.format_map(releases)}{package}" for module in it for package in it[module]}
+        for it in (MODULES, OF_DRIVERS)
+    )
     imports = "; ".join(f'"{it}"' for it in ["bytes", "context", "fmt", "os", "time", *sources])
     for number, (lock, _, code) in enumerate(sorted(pieces)):
         place = next((it for start, it in PLACES.items() if code.startswith(start)), "%s")
         head = f"package cure; import ({imports}); var ({COMMON}; {VARIABLES.get(lock, '')})"
         (folder / f"{lock}-{number}.go").write_text(f"{head}\nfunc cure() error {{\n{place % code}\nreturn nil }}\n")
+    for lock, text in programs(".go").items():
+        (folder / f"{lock}-driver.go").write_text(text)
     checker = Path(__file__).resolve().with_name("types.go")
     command = ["go", "run", "-gcflags=all=-N -l -dwarf=false", checker]  # Its build takes much longer than its run.
-    return subprocess.run([*command, *map("=".join, sources.items())], **how).returncode == 0
+    return subprocess.run([*command, *map("=".join, (sources | further).items())], **how).returncode == 0

@@ -1,9 +1,13 @@
-"""Compiles pieces of Java, each in a class of its own."""
+"""Compiles pieces of Java, each in a class of its own, and the drivers."""
 
 import os
 import subprocess
 
+from drivers import DRIVERS, programs, tried
+
 QUICK_START = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
+# The driver of WriteLock takes its library from Debian.
+DEBIAN = "/usr/share/java/zookeeper-recipes-lock.jar:/usr/share/java/zookeeper.jar"
 
 # The blanks are libraries of the catalogue.
 ARTIFACTS = [
@@ -43,22 +47,36 @@ VARIABLES = {
 
 
 def download(folder, releases):
-    """Returns the class path."""
+    """Returns one class path for all cures and drivers."""
+    of_drivers = [it for driver in DRIVERS.values() for it in driver.get("maven", [])]
+    return class_path(folder, dict.fromkeys([*(it.format_map(releases) for it in ARTIFACTS), *of_drivers]))
+
+
+def class_path(folder, artifacts):
     name = "<groupId>{}</groupId><artifactId>{}</artifactId><version>{}</version>".format
-    needs = "".join(f"<dependency>{name(*it.format_map(releases).split(':'))}</dependency>" for it in ARTIFACTS)
+    needs = "".join(f"<dependency>{name(*it.split(':'))}</dependency>" for it in artifacts)
     project = f"<modelVersion>4.0.0</modelVersion>{name('fencepost', 'cures', 0)}<dependencies>{needs}</dependencies>"
     (folder / "pom.xml").write_text(f"<project>{project}</project>")
     goal = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath"
     env = os.environ | {"MAVEN_OPTS": " ".join([*QUICK_START, os.environ.get("MAVEN_OPTS", "")])}
-    subprocess.run(["mvn", "-B", "-q", goal, "-Dmdep.outputFile=jars"], cwd=folder, env=env, check=True)
+    subprocess.run(["mvn", "-B", "-q", goal, "-Dmdep.outputFile=jars", "-DexcludeGroupIds=ch.qos.logback"], cwd=folder, env=env, check=True)
     return (folder / "jars").read_text()
 
 
-def javac(folder, classes, jars):
-    for name, body in classes.items():
-        (folder / f"{name}.java").write_text(f"{IMPORTS}class {name} {{\n{body}\n}}\n")
-    command = ["javac", *(f"-J{it}" for it in QUICK_START), "-proc:none", "-cp", jars, *(f"{it}.java" for it in classes)]
+def compile_files(folder, files, jars):
+    for name, text in files.items():
+        (folder / name).parent.mkdir(exist_ok=True)
+        (folder / name).write_text(text)
+    command = ["javac", *(f"-J{it}" for it in QUICK_START), "-proc:none", "-cp", jars, *files]
     return subprocess.run(command, cwd=folder).returncode == 0
+
+
+def sources(classes):
+    return {f"{name}.java": f"{IMPORTS}class {name} {{\n{body}\n}}\n" for name, body in classes.items()}
+
+
+def javac(folder, classes, jars):
+    return compile_files(folder, sources(classes), jars)
 
 
 def compiles(folder, pieces, jars):
@@ -67,4 +85,20 @@ def compiles(folder, pieces, jars):
         method = f"{code} void job() {{}}" if code.startswith("@") else f"void cure() throws Exception {{\n{code};}}"
         variables = VARIABLES.get(lock, VARIABLES.get(library, ""))
         classes[f"{lock.replace('-', '_')}_{number}"] = f"{COMMON} {variables}\n{method}"
-    return javac(folder, classes, jars)
+    files = sources(classes)
+    for lock, text in programs(".java").items():
+        package = lock.replace("-", "_")
+        files[f"{package}/Seller.java"] = f"package {package}; {text}"
+    return compile_files(folder, files, f"{jars}:{DEBIAN}")
+
+
+def command(jars, main):
+    return ["java", *QUICK_START, "-Xmx128m", "-Xbatch", "-XX:CompileThresholdScaling=20", "-cp", f".:{jars}", main]
+
+
+def replay(folder, jars):
+    """Pauses the compiled driver of Redisson in two runs. Returns what is wrong."""
+    answers = [tried(folder, "--faults pause --stock 3", command(jars, "redisson.Seller")) for _ in range(2)]
+    first, second = ((it["level"], it["digest"]) for it in answers)
+    print(f"Redisson under a pause: {first}, {second}")
+    return [] if first == second and first[0] == "loses-data" else ["Redisson has to lose data twice, with one digest"]

@@ -55,15 +55,18 @@ func main() {
 		folders[path] = folder
 	}
 	status := 0
-	config := types.Config{Importer: libraries{}, DisableUnusedImportCheck: true, Error: func(err error) {
+	isDriver := false
+	config := types.Config{Importer: libraries{}, Error: func(err error) {
 		// A cure declares variables for the user's code.
-		if !strings.Contains(err.Error(), "declared and not used") {
+		if isDriver || !strings.Contains(err.Error(), "declared and not used") {
 			fmt.Println(err)
 			status = 1
 		}
 	}}
 	for _, name := range must(filepath.Glob("*.go")) {
 		file := must(parser.ParseFile(positions, name, nil, 0))
+		isDriver = file.Name.Name == "main"
+		config.DisableUnusedImportCheck = !isDriver
 		info := types.Info{Uses: map[*ast.Ident]types.Object{}}
 		config.Check("cure", positions, []*ast.File{file}, &info)
 		// The checker accepts every use of a type from a package that it has not read.
