@@ -73,6 +73,8 @@ pub struct LockRegistrySettings {
     pub idle_between_tries: Duration,
     /// How long the client waits for a connection or an answer.
     pub timeout: Duration,
+    /// Whether the client sends a command again after its connection has broken, as Lettuce does.
+    pub resends: bool,
     /// How long a buyer waits before it calls `lock()` again after an exception.
     pub retry: Duration,
     /// When a release frees the lock in memory.
@@ -91,6 +93,7 @@ impl Default for LockRegistrySettings {
             idle_between_tries: Duration::from_millis(100),
             // Jedis, `Protocol.DEFAULT_TIMEOUT = 2000`.
             timeout: Duration::from_secs(2),
+            resends: false,
             // An application's own business; as long as the other recipes wait between two tries.
             retry: Duration::from_millis(100),
             local_unlock: LocalUnlock::default(),
@@ -135,7 +138,8 @@ impl LockRegistry {
             checks_role: false,
         };
         RegistryLock {
-            client: Client::new(host.clone(), address.into(), settings),
+            client: Client::new(host.clone(), address.into(), settings)
+                .resending(self.settings.resends),
             id: self.id.get_or_init(|| random_value(&host)).clone(),
             expire_ms: Bytes::from(self.settings.expire_after.as_millis().to_string()),
             registry: self.clone(),

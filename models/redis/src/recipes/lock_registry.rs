@@ -5,7 +5,7 @@ use std::time::Duration;
 use fencepost_core::machine::Boot;
 use fencepost_core::note::Name;
 use fencepost_core::process::Process;
-use fencepost_faults::toml::{Keys, OneOf, Time};
+use fencepost_faults::toml::{Keys, OneOf, Switch, Time};
 use fencepost_product::keys::{INSTANT, KEY};
 use fencepost_product::{Buyers, Client, Method, Servers};
 
@@ -50,6 +50,8 @@ impl Method for Registry {
         keys.key("idle_between_tries", idle, Time::from(INSTANT), &mut it.idle_between_tries);
         let timeout = "how long the client waits for a connection or an answer";
         keys.key("timeout", timeout, Time::from(INSTANT), &mut it.timeout);
+        let resends = "whether the client sends a command again after its connection has broken, as Lettuce does";
+        keys.key("resends", resends, Switch, &mut it.resends);
         let retry = "how long a buyer waits before it calls `lock()` again after an exception";
         keys.key("retry", retry, Time::from(INSTANT), &mut it.retry);
         let unlock = "when a release frees the lock in memory: always, or only if Redis confirms that \

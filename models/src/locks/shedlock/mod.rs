@@ -54,6 +54,8 @@ pub struct ShedLockSettings {
     pub keep_alive: bool,
     /// On Redis: whether a release or a renewal checks whose lock it is (`safeUpdate`).
     pub safe_update: bool,
+    /// On Redis: whether the client sends a command again after its connection has broken, as Lettuce does.
+    pub resends: bool,
     /// In a database: whose clock decides about the lock.
     pub clock: Clock,
     /// How long the client waits for a connection or an answer.
@@ -77,6 +79,7 @@ impl Default for ShedLockSettings {
             keep_alive: false,
             // `RedisLockProvider.Builder`: `safeUpdate = false`.
             safe_update: false,
+            resends: false,
             // `SqlConfiguration.java`: `useDbTime = false`. The README recommends `usingDbTime()`.
             clock: Clock::Client,
             // Jedis, `Protocol.DEFAULT_TIMEOUT = 2000`.

@@ -55,6 +55,8 @@ impl Method for ShedLock {
         let safe =
             "on Redis: whether a release or a renewal checks whose lock it is (`safeUpdate`)";
         keys.key("safe_update", safe, Switch, &mut it.safe_update);
+        let resends = "on Redis: whether the client sends a command again after its connection has broken, as Lettuce does";
+        keys.key("resends", resends, Switch, &mut it.resends);
         let clock = "in a database: whose clock says whether the lock is over, the database's \
                      (`usingDbTime`) or the client's";
         keys.key("clock", clock, OneOf("clock", Clock::ALL), &mut it.clock);
@@ -100,6 +102,9 @@ impl Method for ShedLock {
                 "safe_update",
                 "has no effect in a database, which always checks",
             ));
+        }
+        if !is_redis && it.resends {
+            misplaced.push(Warning::new("resends", "has no effect in a database"));
         }
         misplaced
     }

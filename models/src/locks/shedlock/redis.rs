@@ -36,7 +36,7 @@ impl Redis {
             discovery: Discovery::OnConnect,
             checks_role: false,
         };
-        let client = Client::new(host.clone(), address, client);
+        let client = Client::new(host.clone(), address, client).resending(settings.resends);
         let lock = Renewed {
             key: settings.key.as_bytes().clone(),
             value: Bytes::new(),

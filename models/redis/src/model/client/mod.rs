@@ -14,6 +14,7 @@
 mod address;
 mod cluster;
 pub(crate) mod ioredis;
+mod resending;
 pub mod reshard;
 mod sentinels;
 mod subscription;
@@ -164,6 +165,7 @@ pub struct Client {
     settings: ClientSettings,
     finder: Finder,
     wire: Option<Wire>,
+    resends: bool,
 }
 
 enum Finder {
@@ -188,7 +190,14 @@ impl Client {
                 (Finder::Cluster(Cluster::new(host.clone(), nodes, timeout)), None)
             }
         };
-        Self { host, settings, finder, wire }
+        Self { host, settings, finder, wire, resends: false }
+    }
+
+    /// Lets the client keep a command through a broken connection, and send it on the next one. Lettuce does that.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn resending(self, resends: bool) -> Self {
+        Self { resends, ..self }
     }
 
     /// Returns another client of the same servers, with a connection of its own, like the next one
@@ -202,7 +211,7 @@ impl Client {
             Finder::Sentinels(sentinels) => (Finder::Sentinels(sentinels.sibling()), None),
             Finder::Cluster(cluster) => (Finder::Cluster(cluster.sibling()), None),
         };
-        Self { host: self.host.clone(), settings: self.settings, finder, wire }
+        Self { host: self.host.clone(), finder, wire, ..*self }
     }
 
     /// Returns the server that holds `key`, as far as this client knows.
@@ -249,6 +258,14 @@ impl Client {
     /// [`CallError::Refused`]. In a cluster, [`CallError::Refused`] also means that the cluster is
     /// down or that the client was redirected too often.
     pub async fn call(&mut self, command: Arc<[Bytes]>) -> Result<Reply, CallError> {
+        if self.resends {
+            Box::pin(self.call_until_answered(command)).await
+        } else {
+            self.call_once(command).await
+        }
+    }
+
+    async fn call_once(&mut self, command: Arc<[Bytes]>) -> Result<Reply, CallError> {
         if let Finder::Cluster(cluster) = &mut self.finder {
             return cluster.call(&command).await;
         }
