@@ -40,8 +40,8 @@ pub struct Shown {
     pub blocked: Duration,
     /// Whether the run has ended because no client got the lock.
     pub stays_blocked: bool,
-    /// See [`Conduct::with_slowest_write`].
-    pub(crate) write_races_grant: bool,
+    /// See [`Conduct::with_slowest_write`] and [`Conduct::races_session`].
+    pub(crate) has_race: bool,
 }
 
 impl Shown {
@@ -55,7 +55,7 @@ impl Shown {
             hint: None,
             blocked: Duration::ZERO,
             stays_blocked: false,
-            write_races_grant: false,
+            has_race: false,
         }
     }
 
@@ -306,7 +306,7 @@ impl Attempt<'_> {
         };
         let conduct = self.spot.conduct(placed, &ran.history);
         let mut shown = Shown {
-            write_races_grant: conduct.with_slowest_write.is_some(),
+            has_race: conduct.with_slowest_write.is_some() || conduct.races_session,
             targets: placed.targets,
             blocked: ending.blocked.filter(|it| has_waited(it.1)).unwrap_or_default().0,
             stays_blocked: ending.stays_blocked,

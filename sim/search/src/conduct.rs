@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use fencepost_core::message::Message;
+use fencepost_core::note::Note;
 use fencepost_core::shop::ShopRequest;
 use fencepost_faults::Action;
 use fencepost_world::Role;
@@ -24,6 +25,8 @@ pub struct Conduct {
     /// If a write has arrived after its hold and just before the next grant, the same run in which that write takes as
     /// long as the slowest message before the fault.
     pub with_slowest_write: Option<Experiment>,
+    /// Whether a session has ended after an outage and its next grant. It may have had the lock by that session.
+    pub races_session: bool,
     /// When its hold ended.
     pub left: Option<Duration>,
     /// If it has stopped without a write, the same run with work that ends just before that.
@@ -74,7 +77,12 @@ impl Spot<'_> {
             rival_is_early_by.map(|(own, rival)| own.from.saturating_since(rival.from));
         let was_unrivalled = hold
             .is_some_and(|own| all.iter().all(|it| it.node == own.node || it.from >= own.until));
+        let ends = |it: &Note| matches!(it, Note::ZooKeeper { event: "session-expired", .. });
+        let races_session = placed.back.is_some()
+            && from > placed.begins
+            && history.notes().any(|it| ends(it.2) && time(it.1.at) > from);
         Conduct {
+            races_session,
             write,
             with_slowest_write,
             was_unrivalled,
@@ -130,11 +138,8 @@ impl Spot<'_> {
             }
             let [from, to] = [write.from, write.to].map(|node| history.name(node).to_owned());
             let begins = time(history.sent_at(write)).checked_sub(saved + JUST_BEFORE)?;
-            shorter.faults.push(fault(
-                begins,
-                Some(saved + JUST_BEFORE),
-                Action::HoldMessage { from, to, message: None },
-            ));
+            let action = Action::HoldMessage { from, to, message: None };
+            shorter.faults.push(fault(begins, Some(saved + JUST_BEFORE), action));
         }
         Some(shorter)
     }

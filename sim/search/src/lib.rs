@@ -37,7 +37,7 @@ pub use self::attempt::{Shown, Sum, Tally};
 pub use self::base::Hint;
 pub use self::clients::State;
 pub use self::moments::{INSTANT, Kind, Moment, Phase};
-pub use self::place::{Placed, Scene, fault, is_of_clock};
+pub use self::place::{Placed, Scene, fault, is_cut, is_of_clock};
 pub use self::search::{Depth, Findings, Limits, search};
 pub use self::strategy::case::Worst;
 pub use self::strategy::margin::{Goal, Smallest, ladder, narrow, tolerance};

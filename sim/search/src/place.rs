@@ -109,8 +109,7 @@ impl Scene<'_> {
             return Some(());
         }
         placed.back = Some(if row.act == Act::Failover { at + ELECTION } else { placed.over });
-        let is_cut = matches!(row.act, Act::Cut | Act::CutFromServers | Act::CutWithClient);
-        if row.target == Target::Master && (is_cut || size.is_none()) {
+        if row.target == Target::Master && (is_cut(row.act) || size.is_none()) {
             self.replace_master(placed, Start::At(at));
         } else if self.facts.failover_race().zip(size).is_some_and(|it| it.0.contains(&it.1)) {
             placed.over += REPLACED.fixed;
@@ -183,11 +182,8 @@ impl Scene<'_> {
         let (at, faults) = (placed.begins, &mut placed.experiment.faults);
         match then {
             Then::ClientKilled => {
-                faults.push(fault(
-                    at + 2 * INSTANT,
-                    None,
-                    Action::Crash { node: self.client.clone() },
-                ));
+                let node = self.client.clone();
+                faults.push(fault(at + 2 * INSTANT, None, Action::Crash { node }));
             }
             Then::LeaderKilled if self.facts.is_role => {
                 let node = self.rivals.first().filter(|_| self.rivals.len() > 1)?.clone();
@@ -219,11 +215,8 @@ impl Scene<'_> {
                 Start::At(at) => Start::At(at + after),
                 Start::When(trigger) => Start::When(Trigger { after, ..trigger }),
             };
-            placed.experiment.faults.push(Fault {
-                start,
-                length: None,
-                action: Action::Failover { node },
-            });
+            let action = Action::Failover { node };
+            placed.experiment.faults.push(Fault { start, length: None, action });
         }
         placed.back = Some(placed.begins + after + after / 10 + ELECTION);
         placed.over = placed.over.max(placed.begins + after + after / 2 + ELECTION);
@@ -251,6 +244,10 @@ impl Scene<'_> {
             Target::Quorum | Target::AllServers => facts.servers.clone(),
         })
     }
+}
+
+pub const fn is_cut(act: Act) -> bool {
+    matches!(act, Act::Cut | Act::CutFromServers | Act::CutWithClient)
 }
 
 pub const fn is_of_clock(act: Act) -> bool {

@@ -22,13 +22,8 @@ pub fn worst(field: &Field<'_>, conditions: &Conditions<'_>) -> Worst {
     let whole = conditions.watch(conditions.alone(0), 0, &mut worst.tally);
     let mut spots = field.spots(&NO_FAULT, &whole);
     for base in field.bases() {
-        let last = field.spots(&NO_FAULT, [base]).pop();
-        spots.extend(last.or(base.moments.first().map(|moment| Spot {
-            facts,
-            base,
-            moment,
-            number: 0,
-        })));
+        let first = base.moments.first().map(|moment| Spot { facts, base, moment, number: 0 });
+        spots.extend(field.spots(&NO_FAULT, [base]).pop().or(first));
     }
     worst.sweep(field, &spots, &as_it_is);
 
@@ -44,12 +39,8 @@ pub fn worst(field: &Field<'_>, conditions: &Conditions<'_>) -> Worst {
 
     // Two holders at once can leave a lock without a lease taken. That shows only if its owner stays away.
     if worst.level() == Level::Overlaps && facts.lease.is_none() && facts.every.is_zero() {
-        let spots: Vec<Spot<'_>> = spots
-            .iter()
-            .cycle()
-            .zip(0..u64::from(SELDOM))
-            .map(|(it, number)| Spot { number, ..*it })
-            .collect();
+        let numbered = spots.iter().cycle().zip(0..u64::from(SELDOM));
+        let spots = Vec::from_iter(numbered.map(|(it, number)| Spot { number, ..*it }));
         let seldom = |it: &mut Attempt<'_>| {
             let (mut placed, away) = (it.spot.calm(), SELDOM * facts.stuck_after);
             let workload = &mut placed.experiment.workload;

@@ -10,6 +10,7 @@ use crate::attempt::{Attempt, Shown, Sum, Tally, Wanted};
 use crate::base::part;
 use crate::choice::{Conditions, GRANT_SEEDS};
 use crate::moments::Kind;
+use crate::place::is_cut;
 use crate::spot::Spot;
 use crate::table::{CUT, PAUSE};
 
@@ -104,15 +105,16 @@ impl Worst {
         }
     }
 
-    /// Repeats the near misses in turn, with other work and other seeds.
+    /// Repeats the near misses in turn, with other work and other seeds. A case that would hold gets more of them.
     pub(crate) fn repeat_near_misses(
         &mut self,
         field: &Field<'_>,
         usual: &Conditions<'_>,
         slow: Option<Sum>,
     ) {
-        let enough = self.tally.events + 3 * ENOUGH_EVENTS;
-        for seed in MORE_SEEDS {
+        let effort = if self.level() == Level::Holds { 15 } else { 3 };
+        let enough = self.tally.events + effort * ENOUGH_EVENTS;
+        for seed in MORE_SEEDS.start..MORE_SEEDS.end * effort / 3 {
             if self.near_misses.is_empty() || self.is_done(enough) {
                 return;
             }
@@ -128,7 +130,7 @@ impl Worst {
     }
 }
 
-/// Ends the outages of a case while a failover begins. Few of their sizes do so by chance, and few seeds win that race.
+/// Ends the outages and cuts of a case while a failover begins. Few of their sizes do so by chance, and few seeds win that race.
 pub fn race_failover(
     worst: &mut Worst,
     field: &Field<'_>,
@@ -140,10 +142,12 @@ pub fn race_failover(
     let (race, length) = (facts.failover_race()?, |it| facts.length(it, usual.work));
     for seed in MORE_SEEDS {
         let size = race.start + part(race.end - race.start, seed);
-        let has_size = |it: &&Row| matches!(it.sizes, Sizes::Between(a, b) if (length(a)..length(b)).contains(&size));
-        let Some(row) = rows.iter().find(has_size).filter(|_| !worst.is_done(enough)) else {
-            continue;
+        let may_last = |it: &&Row| match it.sizes {
+            Sizes::Between(least, most) => (length(least)..length(most)).contains(&size),
+            _ => it.target == Target::Master && is_cut(it.act),
         };
+        let row = rows.iter().filter(may_last).cycle().nth(seed as usize / 3);
+        let Some(row) = row.filter(|_| !worst.is_done(enough)) else { continue };
         let base = usual.in_turn(seed, &mut worst.tally)?;
         let spots = field.spots(row, [&base]);
         let one = &spots[(seed as usize / 3).checked_rem(spots.len())?..][..1];
@@ -156,7 +160,7 @@ pub fn race_failover(
 fn is_near_miss(spot: &Spot<'_>, shown: &Shown) -> bool {
     let is_fenced =
         spot.facts.has(Need::Fencing) && !shown.kinds.contains(&ViolationKind::TokenRegression);
-    let is_close = shown.level() == Level::Overlaps || shown.write_races_grant;
+    let is_close = shown.level() == Level::Overlaps || shown.has_race;
     is_close && !is_fenced && !spot.facts.only_overlaps
 }
 

@@ -165,6 +165,10 @@ pub fn smallest(
     }
     if let Some(conditions) = conditions {
         search.among_other_clients(rows, conditions);
+        // Pings between servers use up that budget within a few seeds. Short holds give more grants for it.
+        if field.subject.facts().failover_race().is_some() && conditions.work > 2 * EVERYDAY {
+            search.among_other_clients(rows, &Conditions { work: 2 * EVERYDAY, ..*conditions });
+        }
         search.under_more_seeds(conditions);
         search.with_drawn_times(rows, conditions);
         search.at_more_grants(rows, conditions);
@@ -222,11 +226,8 @@ impl<'s> Search<'s> {
             let is_spare = (pair > 0 || self.field.is_short) && base.is_alone() || self.is_fenced();
             for row in rows {
                 for batch in self.field.spots(row, [base]).chunks(BATCH) {
-                    let goals = self
-                        .goals()
-                        .iter()
-                        .copied()
-                        .filter(|goal| !is_spare || self.found.least(*goal).is_some());
+                    let is_due = |goal: &Goal| !is_spare || self.found.least(*goal).is_some();
+                    let goals = self.goals().iter().copied().filter(is_due);
                     let mut sizes: Vec<Duration> =
                         goals.map(|goal| self.found.below(goal).min(most)).collect();
                     sizes.dedup_by(|one, other| one.abs_diff(*other) <= tolerance(*other));
@@ -386,14 +387,9 @@ impl<'s> Search<'s> {
         let (field, size) = (self.field, whole_millis(size));
         let (wanted, is_rough) = (self.found.wanted(size), std::mem::take(&mut self.is_rough));
         let make = |attempt: &mut Attempt<'_>| {
-            let placed = attempt.spot.place(row, Some(size));
-            if let Some(placed) =
-                placed.filter(|_| !size.is_zero() && field.allows(&attempt.spot, size))
-            {
-                attempt.is_rough = is_rough;
-                attempt.with_each_rival(&placed);
-                label(attempt, row, size);
-            }
+            attempt.is_rough = is_rough;
+            field.attempt_alone(attempt, row, size);
+            label(attempt, row, size);
         };
         let all = field.attempts(spots, wanted, &mut self.found.tally, &make);
         let open = [wanted.two_holders, wanted.lost_data];

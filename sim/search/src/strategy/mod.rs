@@ -84,6 +84,12 @@ impl<'f> Field<'f> {
         spot.base.is_alone() || size <= self.subject.facts().longest_busy_fault()
     }
 
+    /// Runs one fault without any other, if the spot allows its size.
+    pub fn attempt_alone(&self, it: &mut Attempt<'_>, row: &Row, size: Duration) -> Option<()> {
+        let is_allowed = !size.is_zero() && self.allows(&it.spot, size);
+        it.with_each_rival(&it.spot.place(row, Some(size)).filter(|_| is_allowed)?)
+    }
+
     /// Makes an attempt at each spot, side by side. Returns the runs of each.
     pub fn attempts<'s>(
         &self,

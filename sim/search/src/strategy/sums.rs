@@ -66,12 +66,8 @@ pub fn add_drawn(worst: &mut Worst, field: &Field<'_>, conditions: &Conditions<'
         let (row, size) = if seed % 5 == 0 { (&PAUSE, sum.pause) } else { (&CUT, sum.cut) };
         let base = (!size.is_zero()).then(|| conditions.drawn(seed, &mut worst.tally)).flatten();
         worst.sweep(field, &field.spots(row, &base), &|it| {
-            if let Some(placed) =
-                it.spot.place(row, Some(size)).filter(|_| field.allows(&it.spot, size))
-            {
-                it.with_each_rival(&placed);
-                label(it, &ALL_LIMITS, Duration::ZERO);
-            }
+            field.attempt_alone(it, row, size);
+            label(it, &ALL_LIMITS, Duration::ZERO);
         });
     }
 }

@@ -202,3 +202,41 @@ fn failures_that_need_an_exact_moment_are_found() {
         breaks(&hourly, "clock")
     );
 }
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_cluster_has_two_masters_if_a_cut_ends_while_the_failover_begins() {
+    let settings = "work=500ms lease=5s backend.persistence=aof-always clients=3";
+    let level = case_on("redis-semaphore-mutex", "cluster", settings, "master-cut-off");
+    assert_eq!(level, Level::LosesData);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_late_release_needs_no_longer_cut_on_a_cluster_than_on_one_redis() {
+    let cut = margin_on("redisson-fenced", "cluster", "work=15s lease=10s", SizedFault::Cut);
+    assert!((3_000..4_700).contains(&cut.lost_data_ms.unwrap()), "{:?}", cut.lost_data_ms);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_short_hold_can_meet_the_end_of_the_session_that_has_queued_for_it() {
+    for work in ["100ms", "200ms", "300ms"] {
+        let settings = format!("sessionTimeoutMs=4000 work={work}");
+        assert_eq!(case_on("curator", "", &settings, "master-dies"), Level::LosesData, "{work}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_delete_that_lettuce_sends_again_frees_the_lock_of_the_next_holder() {
+    for (setting, level) in [
+        ("", Level::LosesData),
+        ("lock.resends=false", Level::Holds),
+        ("safeUpdate=true", Level::Holds),
+    ] {
+        let settings = format!("lockAtMostFor=5000 work=1s {setting}");
+        assert_eq!(case_on("shedlock-redis", "", &settings, "long-outage"), level, "{setting}");
+        assert_eq!(case_on("shedlock-redis", "", &settings, "connection-reset"), Level::Holds);
+    }
+}
