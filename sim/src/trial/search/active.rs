@@ -400,9 +400,7 @@ impl<'a> Active<'a> {
     pub fn hear_request(&mut self, sent: &Envelope, beliefs: &Beliefs, history: &History) {
         let mut late = self.delayed.iter().map(|it| history.message(*it));
         self.is_overtaken |= beliefs.granting.has(sent)
-            && late.any(|it| {
-                beliefs.freeing.has(it) && can_overtake(sent, it, beliefs.lock().as_bytes())
-            });
+            && late.any(|it| beliefs.freeing.has(it) && can_overtake(sent, it));
     }
 
     /// Follows a message from or to a copy.
@@ -615,11 +613,16 @@ impl<'a> Active<'a> {
     }
 
     fn relies_on_old_answer(&self, steps: &[Step]) -> bool {
-        let Expiry::After(lease) = self.habits.expiry else { return false };
+        let ((Expiry::After(lease), _) | (_, Some(lease))) =
+            (self.habits.expiry, self.habits.real_session)
+        else {
+            return false;
+        };
+        let has_sessions = self.habits.facts.has_sessions || self.habits.real_session.is_some();
         let has_votes = self.habits.facts.has(Need::IndependentServers);
         self.attempt.hits_servers()
             && (is_unconfirmed(steps, lease)
-                || self.habits.facts.has_sessions && has_old_place(steps, lease)
+                || has_sessions && has_old_place(steps, lease)
                 || has_votes && has_old_vote(steps, lease, self.begins))
     }
 

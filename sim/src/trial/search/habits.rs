@@ -203,6 +203,8 @@ pub struct Habits {
     /// The longest time for which a holder has sent nothing to the servers.
     pub silence: Duration,
     are_grants_seen: bool,
+    /// The lease of a session that the copies renew on a real server.
+    pub real_session: Option<Duration>,
 }
 
 impl Habits {
@@ -271,6 +273,7 @@ impl Habits {
             (calm.expiry.until_taken().min(3 * LONGEST_LEASE) + 2 * facts.round).max(LEAST_STUCK);
         Self {
             are_grants_seen: calm.are_grants_seen && !facts.has(Need::IndependentServers),
+            real_session: None,
             facts,
             moments,
             expiry: calm.expiry,
@@ -285,6 +288,20 @@ impl Habits {
             silence: steps.iter().map(|it| it.silent_for).max().unwrap_or_default(),
             steps_of_grant: steps.len() / steps.last().map_or(1, |it| it.grants.max(1) as usize),
         }
+    }
+
+    /// Adds the lease that a pause has shown on a real server.
+    pub fn with_lease(mut self, lease: Duration) -> Self {
+        let may_renew = |it: &Moment| {
+            matches!(it.kind.request.purpose(), Some(Purpose::Unknown | Purpose::Renewal))
+        };
+        self.facts.lease = Some(lease);
+        self.facts.has.push(Need::Lease);
+        if self.moments.iter().any(may_renew) {
+            self.facts.has.push(Need::Renewal);
+            self.real_session = Some(lease);
+        }
+        self
     }
 
     /// Returns the facts for a fault at a step with a real server. That fault hits no other server.

@@ -33,9 +33,9 @@ mod writes;
 use std::sync::Arc;
 use std::time::Duration;
 
-use fencepost_product::{Act, Group, Row};
-use fencepost_search::Limits;
+use fencepost_product::{Act, Group, Row, Sizes};
 use fencepost_search::table::{self, ALL_LIMITS, EVERYDAY, NO_FAULT, PAUSE};
+use fencepost_search::{Goal, Limits};
 
 use self::habits::Habits;
 pub use self::margins::{Margins, margins};
@@ -86,6 +86,7 @@ impl<'s> Search<'s> {
         if search.obstacle.is_some() || calm.has_failed() {
             return Ok(search);
         }
+        search.measure_lease()?;
         let mut rows = search.limits.rows(&search.habits.facts);
         rows.retain(can_try);
         let by_name: Vec<&[Row]> = rows.chunk_by(|one, next| one.name == next.name).collect();
@@ -131,6 +132,23 @@ impl<'s> Search<'s> {
         }
         search.add_sums(&by_name)?;
         Ok(search)
+    }
+
+    /// A real server does not show its lease, and the lengths of outages depend on it. A pause shows it.
+    fn measure_lease(&mut self) -> Result<(), TrialError> {
+        let habits = &self.habits;
+        let has_outages =
+            self.limits.rows(&habits.facts).iter().any(|it| matches!(it.sizes, Sizes::Between(..)));
+        if !has_outages || !habits.locks_on_real_server() {
+            return Ok(());
+        }
+        let mut runs = self.runs(PAUSE.name);
+        let pauses = sizes::until_rival(&PAUSE, sizes::reach(&PAUSE, habits), habits);
+        runs.make(pauses.into_iter().take(1).collect())?;
+        if let Some(pause) = runs.part.least(Goal::TwoHolders).map(|it| it.size) {
+            self.habits = Arc::new(Habits::of(self.calm).with_lease(pause + habits.silence));
+        }
+        Ok(())
     }
 
     /// Makes the attempts of the group `everyday` together, which saves runs. The pauses outside of a hold come

@@ -24,9 +24,14 @@ pub fn is_unconfirmed(steps: &[Step], lease: Duration) -> bool {
 pub fn has_old_place(steps: &[Step], lease: Duration) -> bool {
     let Some((last, earlier)) = of_last_copy(steps) else { return false };
     let mut later = last.at;
+    // fencepost does not see when a copy begins to wait on a real server.
+    let may_wait = |it: &&Step| match it.kind.state {
+        State::Idle => it.kind.request.statement.is_some(),
+        state => state == State::Waiting,
+    };
     last.kind.phase == Phase::Start
         && earlier
-            .take_while(|it| it.kind.state == State::Waiting)
+            .take_while(may_wait)
             .filter(|it| it.kind.phase == Phase::Coming)
             .any(|it| it.at + lease < std::mem::replace(&mut later, it.at))
 }

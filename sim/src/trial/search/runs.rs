@@ -115,6 +115,13 @@ impl Runs<'_> {
             if trial.made.is_empty() && times_rivals {
                 // The remaining moments need a rival that is awake.
                 times_rivals = false;
+            } else if trial.made.is_empty()
+                && !trial.has_failed()
+                && stock != usual
+                && left.iter().any(|it| it.moment != it.moment.at_first_step())
+            {
+                // The remaining moments may need a lock that is free, as it is at the start.
+                left.iter_mut().for_each(|it| it.moment = it.moment.at_first_step());
             } else if trial.made.is_empty() && !trial.has_failed() && stock != usual {
                 // The remaining moments come only when few pieces are left.
                 stock = usual;
@@ -170,6 +177,7 @@ impl Runs<'_> {
             attempts: attempts.to_vec(),
             most,
             times_rivals,
+            ends_at_loss: self.is_whole,
         };
         let settings = Settings {
             series: Some(plan),
@@ -213,7 +221,10 @@ impl Runs<'_> {
             // The first attempt of a run has all the work, and rivals that have started together.
             let is_first = trial.made[0].attempt == made.attempt;
             let is_spent = made.is_settled && made.luck.is_some_and(|it| it != Luck::Unrivalled);
-            if is_open && (is_repeated || done.contains(&made.attempt) || !is_first && !is_spent) {
+            // A further try in which the release comes first does not show that it always does.
+            let may_clear = is_open && made.luck != Some(Luck::Overtaken);
+            if may_clear && (is_repeated || done.contains(&made.attempt) || !is_first && !is_spent)
+            {
                 continue;
             }
             done.insert(made.attempt);
@@ -290,8 +301,8 @@ fn doubt_of(made: &Made, sentence: &str, trial: &Trial) -> Option<Doubt> {
             "Give the program a longer lease, or check a fencing token.",
         ),
         (Some(Luck::Overtaken), _) => (
-            "It then asked for the lock while its release with the same value was still on its way. A late release can free the new grant.",
-            "Take a new value for each request, or check a fencing token. `fencepost check` tries many more orders of the two.",
+            "It then asked for the lock while its release was still on its way. A late release can free the new grant.",
+            "Take a new value for each request and compare it in the release, or check a fencing token. `fencepost check` tries many more orders of the two.",
         ),
         (Some(Luck::Unrivalled), _) => ("No other copy came for the lock meanwhile.", contend),
         _ if made.has_finished => return None,

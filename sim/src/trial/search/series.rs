@@ -3,8 +3,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use fencepost_product::{Act, Need};
-use fencepost_search::Phase;
+use fencepost_models::note::Note;
+use fencepost_product::Need;
+use fencepost_search::{Phase, is_cut};
 
 use super::active::{Active, Made, View};
 use super::attempt::Attempt;
@@ -14,6 +15,7 @@ use crate::trial::bounds::{Bounds, LONGEST_LEASE};
 use crate::trial::moments::Activity;
 use crate::trial::steps::Step;
 use crate::world::SimTime;
+use crate::world::history::History;
 use crate::world::live::Live;
 
 /// An attempt that no rival has met is made up to this many times in one run.
@@ -38,6 +40,8 @@ pub struct Plan {
     pub most: Option<usize>,
     /// See [`Rivals`].
     pub times_rivals: bool,
+    /// Whether the run ends once the shop has sold a piece twice. The later attempts would not count.
+    pub ends_at_loss: bool,
 }
 
 struct Due {
@@ -107,7 +111,11 @@ impl<'p> Series<'p> {
         if let Some(active) = &mut self.active {
             has_changed = active.turn(activity, &view.steps[first..], view, world);
             if let Some(done) = self.active.take_if(|it| it.is_done) {
+                let has_lost = done.made.has_overlap
+                    && self.plan.ends_at_loss
+                    && has_sold_twice(world.history());
                 self.close(done.made, view, now);
+                self.due.retain(|_| !has_lost);
             }
         }
         // A line and the request that follows it come in one turn. So a line is never too old for a fault.
@@ -157,8 +165,7 @@ impl<'p> Series<'p> {
         }
         // A failover and a counter that has gone back would change the results of later attempts.
         // So would a server that is still away: TCP can need as long to recover as its cut has lasted.
-        let is_cut = matches!(attempt.row.act, Act::Cut | Act::CutFromServers | Act::CutWithClient);
-        let has_memory = is_cut
+        let has_memory = is_cut(attempt.row.act)
             || self.plan.habits.as_ref().is_some_and(|it| {
                 it.facts.has(Need::Replicas) || view.beliefs.has_tokens && !it.facts.has_sessions
             });
@@ -214,4 +221,10 @@ impl<'p> Series<'p> {
         self.made.extend(self.active.map(|it| it.break_off(have_all_ended, now)));
         self.made
     }
+}
+
+fn has_sold_twice(history: &History) -> bool {
+    history
+        .notes()
+        .any(|it| matches!(it.2, Note::WriteTaken { before, after, .. } if after >= before))
 }
