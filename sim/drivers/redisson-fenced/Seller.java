@@ -12,7 +12,7 @@ class Seller {
         var lock = Redisson.create(config).getFencedLock("stock");
         for (int left = -1; left != 0; Thread.sleep(100)) try {
             long token = lock.lockAndGetToken();
-            System.out.println("fencepost: acquired");
+            System.out.println("fencepost: acquired token=" + token);
             try {
                 if ((left = Integer.parseInt(shop("GET", "/stock"))) == 0) break;
                 Thread.sleep(3_000); // The work.

@@ -11,7 +11,9 @@ class Seller {
         var pool = new HikariDataSource();
         pool.setJdbcUrl("jdbc:postgresql://127.0.0.1/postgres?user=postgres&socketTimeout=10");
         pool.setMaximumPoolSize(1);
-        var locks = new JdbcTemplateLockProvider(pool);
+        var locks = new JdbcTemplateLockProvider(JdbcTemplateLockProvider.Configuration.builder()
+            .withLockedByValue("" + java.util.UUID.randomUUID()) // The default is the host's name, which copies share.
+            .withJdbcTemplate(new org.springframework.jdbc.core.JdbcTemplate(pool)).build());
         for (int left = -1; left != 0; Thread.sleep(100)) try {
             var lock = locks.lock(new LockConfiguration(Instant.now(), "stock", Duration.ofSeconds(5), Duration.ZERO));
             if (lock.isEmpty()) continue;

@@ -20,6 +20,7 @@ import time
 import tomllib
 from pathlib import Path
 
+import etcd
 import java
 import table
 
@@ -28,7 +29,7 @@ DRIVERS = REPOSITORY / "sim/drivers"
 TABLES = """CREATE TABLE stock (id serial PRIMARY KEY, pieces int); CREATE TABLE orders (id serial PRIMARY KEY);
 INSERT INTO stock (pieces) VALUES (100000)"""
 BOOKS = "SELECT pieces + (SELECT count(*) FROM orders) = 100000 FROM stock"
-REAL_SERVERS = {"rows": "postgres", "mysql": "mariadb", "etcd": "etcd", "consul": "consul"}
+REAL_SERVERS = {"rows": "postgres", "mysql": "mariadb", "consul": "consul"}
 KEPT = {
     "margins": ["fault", "two_holders_ms", "lost_data_ms", "tried_up_to_ms"],
     "cases": ["name", "level", "blocked_ms"],
@@ -82,8 +83,10 @@ def install(lock, driver):
     return folder, environment
 
 
-def servers(run, text):
+def servers(driver, run, text):
     """Returns the options for the servers. PostgreSQL gets the `backend.` settings of the run, and none of a cure."""
+    if run["on"] == "etcd":
+        return ["--with", etcd.server(REPOSITORY / "target/drivers", driver["version"])]
     if run["on"] in REAL_SERVERS:
         return ["--with", REAL_SERVERS[run["on"]]]
     if run["on"] != "postgresql":
@@ -97,7 +100,7 @@ def servers(run, text):
 
 def tried(fencepost, driver, run, text, folder, environment):
     """Returns the JSON of `try --margins`."""
-    start = [fencepost, "try", *servers(run, text), *shlex.split(run.get("options", ""))]
+    start = [fencepost, "try", *servers(driver, run, text), *shlex.split(run.get("options", ""))]
     program = shlex.split(driver["command"])
     if "maven" in driver:
         environment = java.with_class_archive(start, program, folder, environment)
