@@ -26,6 +26,8 @@ pub const PRODUCT: Product = Product {
 const ROWS: &[&str] = &[
     "update",
     "insert",
+    "lock-row",
+    "commit",
     "get",
     "put",
     "delete",

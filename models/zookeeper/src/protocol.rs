@@ -90,6 +90,11 @@ impl ClientProtocol for Jute {
         }
     }
 
+    fn deletes(&self, request: &Message) -> Option<Name> {
+        let Op::Delete { path, .. } = operation(request)? else { return None };
+        Some(Name::from(&**path))
+    }
+
     fn session(&self, reply: &Message) -> Option<u64> {
         let Message::ZooKeeper(packet) = reply else { return None };
         let Packet::Connected(connected) = &**packet else { return None };

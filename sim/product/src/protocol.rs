@@ -53,6 +53,11 @@ pub trait ClientProtocol {
         false
     }
 
+    /// Returns the node of a queue that a request deletes.
+    fn deletes(&self, _request: &Message) -> Option<Name> {
+        None
+    }
+
     /// Returns the id of the session that a reply grants.
     fn session(&self, _reply: &Message) -> Option<u64> {
         None

@@ -7,6 +7,7 @@ use fencepost_product::Row;
 use fencepost_world::judge::{Level, ViolationKind};
 
 use crate::base::{AT_ONCE, Hint, JUST_BEFORE, part};
+use crate::clients::State;
 use crate::conduct::Conduct;
 use crate::ending::Ending;
 use crate::moments::{INSTANT, Phase, time};
@@ -139,11 +140,19 @@ impl Attempt<'_> {
     pub fn with_each_rival(&mut self, placed: &Placed) -> Option<()> {
         let waiting = self.with_waiting_rival(placed);
         let conduct = self.run(&waiting, true)?;
-        if !self.spot.base.is_alone() || self.is_rough && conduct.was_unrivalled {
-            return Some(());
-        }
         let (facts, base) = (self.spot.facts, self.spot.base);
         let lead = base.lead + base.lead / 8 + JUST_BEFORE;
+        // A late release can free the client's next grant. So the client comes back just before it, and a rival just after.
+        if let Some((done, arrives)) = conduct.straggler.filter(|_| base.is_alone())
+            && let Some(idle) = arrives.checked_sub(done + 3 * lead)
+        {
+            let mut again = arriving(placed, arrives + JUST_BEFORE);
+            again.experiment.workload.idle = Some((idle, idle));
+            self.run(&again, false)?;
+        }
+        if !base.is_alone() || self.is_rough && conduct.was_unrivalled {
+            return Some(());
+        }
         let is_news = |at: Duration| at.abs_diff(waiting.experiment.workload.rivals_come) > lead;
         // The lock is most likely free at the last moment at which a rival can do harm.
         let arrives = conduct.write.as_ref().filter(|_| !facts.is_role).map(|it| it.1);
@@ -185,6 +194,22 @@ impl Attempt<'_> {
                 let is_long = placed.over - placed.begins > facts.usual_lease() / 8;
                 if is_long && is_news(at) && last.is_none_or(|last| at + lead < last) {
                     self.run(&arriving(placed, at), false)?;
+                }
+                // A rival can keep the client from a late grant with little of its lease left. So it stays away at first.
+                let is_cut = placed
+                    .experiment
+                    .faults
+                    .iter()
+                    .any(|it| matches!(it.action, Action::Partition(_)));
+                if is_long
+                    && is_cut
+                    && self.spot.moment.kind.state == State::Waiting
+                    && !facts.has_sessions
+                {
+                    let away = 2 * placed.over - placed.begins + base.workload().work;
+                    if let Some((_, writes, _)) = self.run(&arriving(placed, away), false)?.write {
+                        self.run(&arriving(placed, writes.saturating_sub(lead)), false)?;
+                    }
                 }
             }
         }

@@ -158,12 +158,15 @@ impl Base {
         &self.calm.experiment.workload
     }
 
-    /// Returns the first time after its grant at which a timer lets the client ask a server.
+    /// Returns the first time after its grant at which a timer lets the client ask a server. A new session may
+    /// have an early renewal, which says nothing about the period.
     pub fn first_renewal(&self) -> Option<&Moment> {
-        self.timed.iter().find(|it| {
-            it.kind.state == State::Holding
-                && self.own_grant.is_some_and(|at| it.at > at + JUST_BEFORE)
-        })
+        let grant = self.own_grant?;
+        let is_renewal =
+            |it: &&Moment| it.kind.state == State::Holding && it.at > grant + JUST_BEFORE;
+        let mut all = self.timed.iter().filter(is_renewal);
+        let first = all.next()?;
+        all.next().filter(|it| it.at - grant > 3 * (first.at - grant)).or(Some(first))
     }
 
     /// Keeps the renewals between the first and the last one. Each meets the other timers at another phase.

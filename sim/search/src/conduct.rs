@@ -27,6 +27,8 @@ pub struct Conduct {
     pub with_slowest_write: Option<Experiment>,
     /// Whether a session has ended after an outage and its next grant. It may have had the lock by that session.
     pub races_session: bool,
+    /// When it had finished its release, and when a message that it had given up arrived after that.
+    pub straggler: Option<(Duration, Duration)>,
     /// When its hold ended.
     pub left: Option<Duration>,
     /// If it has stopped without a write, the same run with work that ends just before that.
@@ -83,6 +85,7 @@ impl Spot<'_> {
             && history.notes().any(|it| ends(it.2) && time(it.1.at) > from);
         Conduct {
             races_session,
+            straggler: self.straggler(placed, history),
             write,
             with_slowest_write,
             was_unrivalled,
@@ -90,6 +93,21 @@ impl Spot<'_> {
             with_shorter_work,
             rival_is_early_by,
         }
+    }
+
+    fn straggler(&self, placed: &Placed, history: &History) -> Option<(Duration, Duration)> {
+        let (id, done, _) = history.notes().find(|(_, it, note)| {
+            matches!(note, Note::Released { .. })
+                && time(it.at) > placed.begins
+                && history.name(it.node) == self.base.client
+        })?;
+        let is_old = |it: &Envelope| {
+            it.from == done.node && it.sent < id && time(history.sent_at(it)) < placed.over
+        };
+        let mut later = history.records()[id.0 as usize..].iter();
+        let last = later
+            .rfind(|it| matches!(it.event, Event::Delivered(it) if is_old(history.message(it))))?;
+        Some((time(done.at), time(last.at)))
     }
 
     fn slowed(

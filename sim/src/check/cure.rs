@@ -124,7 +124,10 @@ pub fn cures(question: &Question, assumed: &Assumed) -> Vec<Cure> {
     };
     let entries = catalogue().cures.iter().enumerate().filter(|it| applies_to(it.1, question));
     let replaced: Vec<&String> = entries.clone().filter_map(|it| it.1.replaces.as_ref()).collect();
-    entries.filter(|it| !replaced.contains(&&it.1.change)).filter_map(cure).collect()
+    let stays = |it: &CureEntry| {
+        it.replaces.as_ref() == Some(&it.change) || !replaced.contains(&&it.change)
+    };
+    entries.filter(|it| stays(it.1)).filter_map(cure).collect()
 }
 
 /// Returns the values for the blanks in the catalogue's texts.

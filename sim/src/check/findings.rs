@@ -18,7 +18,7 @@ use super::question::{Question, changed};
 use super::random::{Known, RandomRuns, random_runs};
 use super::report::{Tried, is_all_judged};
 use super::runner::{Runner, Watch};
-use super::subject::Simulated;
+use super::subject::{Adjust, Simulated};
 use super::times::{self, about, millis};
 use crate::judge::{Level, ViolationKind};
 use crate::scenario::{Fencing, Scenario};
@@ -88,6 +88,7 @@ pub struct Search<'s> {
     holds: Vec<Duration>,
     is_alone: bool,
     pub seeks_lost_lock: bool,
+    pub adjusts: Option<Adjust<'s>>,
     /// The hints of the same lock before a change.
     pub hints: &'s [Vec<Hint>],
 }
@@ -114,6 +115,7 @@ impl<'s> Search<'s> {
             holds,
             is_alone: question.is_alone,
             seeks_lost_lock: is_renewed,
+            adjusts: None,
             hints: &[],
         }
     }
@@ -137,8 +139,9 @@ impl<'s> Search<'s> {
 
     pub fn run(&self, watch: &Watch) -> Findings {
         let runner = &Runner::new(watch, self.counts_tokens);
-        let (subject, mut all) =
+        let (mut subject, mut all) =
             (Simulated::new(&self.base, self.is_renewed, runner), self.untried());
+        subject.adjusts = self.adjusts;
         if let Some(why) = self.too_long(&subject) {
             all.cases.push(Case::new(&NO_FAULT, self.holds[0]).not_judged(Some(why.clone())));
             all.tried.left_out.push("every fault".to_owned());

@@ -7,7 +7,7 @@ use fencepost_faults::Start;
 use fencepost_models::machine::NodeId;
 use fencepost_models::shop::LockUse;
 use fencepost_product::Need;
-use fencepost_search::{Experiment, Facts, NEVER, Next, Ran, Subject};
+use fencepost_search::{Experiment, Facts, NEVER, Next, Ran, Subject, Workload};
 
 use super::question::changed;
 use super::rest;
@@ -21,6 +21,9 @@ const MOST_TRIES: u32 = 400;
 /// A client of a server that expires its locks has used up its retries after this time. More requests only cost time.
 const LONGEST_ASKING: Duration = Duration::from_secs(120);
 
+/// Changes the workload of each run. A comparison with a real program needs that program's workload.
+pub type Adjust<'a> = &'a (dyn Fn(Workload) -> Workload + Sync);
+
 pub struct Simulated<'s> {
     base: &'s Scenario,
     facts: Facts,
@@ -30,6 +33,7 @@ pub struct Simulated<'s> {
     is_rest_unnoticed: bool,
     /// The scenario under the settings of each of the product's rows.
     with_settings: Vec<OnceLock<Result<Scenario, String>>>,
+    pub adjusts: Option<Adjust<'s>>,
 }
 
 impl<'s> Simulated<'s> {
@@ -38,12 +42,13 @@ impl<'s> Simulated<'s> {
         let facts = Facts { longest_run: longest_run(base, runner), ..facts(base, is_renewed) };
         let is_rest_unnoticed = !watchers.is_empty() && rest::is_unnoticed(base, runner);
         let with_settings = facts.rows.iter().map(|_| OnceLock::new()).collect();
-        Self { base, facts, runner, watchers, is_rest_unnoticed, with_settings }
+        Self { base, facts, runner, watchers, is_rest_unnoticed, with_settings, adjusts: None }
     }
 
     /// Returns an experiment as a user can save it and run it.
     pub fn scenario(&self, experiment: &Experiment) -> Result<Scenario, String> {
         let Experiment { workload, faults, bounds_waits, duration } = experiment;
+        let workload = self.adjusts.map_or(*workload, |it| it(*workload));
         let row = self
             .facts
             .rows

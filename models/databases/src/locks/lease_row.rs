@@ -109,26 +109,41 @@ impl LeaseRow {
     #[doc(hidden)]
     pub fn sibling(&self) -> Self {
         let row = Self::new(self.host.clone(), self.server, self.settings.clone());
-        Self { knows_row: self.knows_row, ..row }
+        Self { knows_row: self.knows_row, ..row }.with_auto_commit(self.client.auto_commit)
+    }
+
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn with_auto_commit(mut self, is_on: bool) -> Self {
+        self.client.auto_commit = is_on;
+        self
+    }
+
+    #[doc(hidden)]
+    pub async fn wait_for_connection(&mut self) {
+        self.client.wait_for_connection().await;
     }
 
     /// A grant; `None` when the row is taken. Source: `StorageBasedLockProvider.doLock`.
     #[doc(hidden)]
-    pub async fn attempt(&mut self) -> Result<Option<Grant>, NoAnswer> {
+    pub async fn attempt(&mut self, lease: Duration) -> Result<Option<Grant>, NoAnswer> {
         if !self.knows_row
-            && let Some(grant) = self.take(Request::Insert).await?
+            && let Some(grant) = self.take(Request::Insert, lease).await?
         {
             self.knows_row = true;
             return Ok(Some(grant));
         }
-        let grant = self.take(Request::Update).await?;
+        let grant = self.take(Request::Update, lease).await?;
         self.knows_row = true;
         Ok(grant)
     }
 
     /// Takes the row if it is free.
-    async fn take(&mut self, by: fn(Change) -> Request) -> Result<Option<Grant>, NoAnswer> {
-        let lease = self.settings.lease;
+    async fn take(
+        &mut self,
+        by: fn(Change) -> Request,
+        lease: Duration,
+    ) -> Result<Option<Grant>, NoAnswer> {
         let asked_at = self.host.mono();
         let set = vec![Set::Owner(self.owner.clone()), Set::Until(lease), Set::NextVersion];
         let taken = self.client.ask(by(self.change(set, vec![Condition::IsOver]))).await?;
@@ -174,7 +189,7 @@ impl Lock for LeaseRow {
 
     async fn acquire(&mut self) -> Grant {
         loop {
-            if let Ok(Some(grant)) = self.attempt().await {
+            if let Ok(Some(grant)) = self.attempt(self.settings.lease).await {
                 return grant;
             }
             self.host.sleep(self.settings.poll).await;

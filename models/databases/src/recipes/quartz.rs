@@ -50,6 +50,9 @@ impl Method for Quartz {
         let retry =
             "how long a node waits after an error of the database (`dbFailureRetryInterval`)";
         keys.key("db_retry_interval", retry, time(), &mut it.db_retry_interval);
+        let commit =
+            "whether a transaction is one request; real Quartz locks a row of `QRTZ_LOCKS` first";
+        keys.key("auto_commit", commit, Switch, &mut it.auto_commit);
         let validates = "whether the pool tests a connection before it lends it, as HikariCP does";
         keys.key("pool_validates", validates, Switch, &mut it.pool_validates);
         keys.key("name", "the name of the job", LOCK_NAME, &mut it.name);

@@ -5,6 +5,7 @@ use std::time::Duration;
 use super::call::{Call, Operation, Reply};
 use super::client::{Client, NoAnswer};
 use super::items::Item;
+use super::{Change, Now, Request};
 use crate::machine::NodeId;
 use crate::note::Name;
 use crate::process::Host;
@@ -53,6 +54,24 @@ impl Caller {
             self.client.host.work(Duration::ZERO..=limit).await;
             (left, limit) = (left - 1, MAX_BACKOFF.min(limit * 2));
         }
+    }
+
+    /// Locks a row first, as `SELECT … FOR UPDATE` does. The operation commits.
+    pub(crate) async fn call_under(
+        &mut self,
+        row: Name,
+        operation: Operation,
+    ) -> Result<Reply, NoAnswer> {
+        let lock = Request::Insert(Change {
+            row,
+            now: Now::Server,
+            set: Vec::new(),
+            conditions: Vec::new(),
+        });
+        self.client
+            .transact(lock, Call { lock: self.lock.clone(), operation })
+            .await?
+            .ok_or(NoAnswer)
     }
 
     pub(crate) async fn get(&mut self) -> Result<Option<Item>, NoAnswer> {

@@ -2,11 +2,16 @@
 
 use std::time::Duration;
 
+use super::row_locks::{Begin, Commit};
 use super::{Answer, Request, Row};
 use crate::machine::NodeId;
 use crate::message::Message;
 use crate::payload::Protocol;
 use crate::process::{Connection, Host};
+
+/// A pool doubles its wait after each refused connection. Source: HikariCP 7.0.2, `HikariPool.PoolEntryCreator`.
+const FIRST_BACKOFF: Duration = Duration::from_millis(10);
+const LONGEST_BACKOFF: Duration = Duration::from_secs(5);
 
 /// There is no answer: the statement may have been carried out, or may yet be.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -18,6 +23,8 @@ pub(crate) struct Client {
     server: NodeId,
     timeout: Option<Duration>,
     connection: Option<Connection>,
+    /// Without this, the client commits each change with a second message.
+    pub(crate) auto_commit: bool,
 }
 
 impl Client {
@@ -27,16 +34,44 @@ impl Client {
     }
 
     pub(super) const fn waiting(host: Host, server: NodeId, timeout: Option<Duration>) -> Self {
-        Self { host, server, timeout, connection: None }
+        Self { host, server, timeout, connection: None, auto_commit: true }
     }
 
     pub(super) fn sibling(&self) -> Self {
-        Self::waiting(self.host.clone(), self.server, self.timeout)
+        Self { host: self.host.clone(), connection: None, ..*self }
     }
 
     /// Has the server carry out a statement. Gives the row that it has changed; `None` when it has changed none.
     pub(crate) async fn ask(&mut self, request: Request) -> Result<Option<Row>, NoAnswer> {
-        Ok(self.exchange::<Answer>(request).await?.row)
+        if self.auto_commit {
+            return Ok(self.exchange::<Answer>(request).await?.row);
+        }
+        Ok(self.transact::<Answer>(request, Commit).await?.and_then(|it| it.row))
+    }
+
+    /// Locks a row by a statement, and ends that transaction with `last`. `None` if the statement matches no row.
+    pub(super) async fn transact<A: Protocol + Clone>(
+        &mut self,
+        first: Request,
+        last: impl Protocol,
+    ) -> Result<Option<A>, NoAnswer> {
+        if self.exchange::<Answer>(Begin(first)).await?.row.is_none() {
+            return Ok(None);
+        }
+        let same = self.connection.take().ok_or(NoAnswer)?;
+        self.exchange_on(same, last).await.map(Some)
+    }
+
+    pub(crate) async fn wait_for_connection(&mut self) {
+        let mut backoff = FIRST_BACKOFF;
+        loop {
+            self.connection = self.connection().await;
+            if self.connection.is_some() {
+                return;
+            }
+            self.host.sleep(backoff).await;
+            backoff = LONGEST_BACKOFF.min(2 * backoff);
+        }
     }
 
     pub(super) async fn exchange<A: Protocol + Clone>(
@@ -44,6 +79,14 @@ impl Client {
         request: impl Protocol,
     ) -> Result<A, NoAnswer> {
         let connection = self.connection().await.ok_or(NoAnswer)?;
+        self.exchange_on(connection, request).await
+    }
+
+    async fn exchange_on<A: Protocol + Clone>(
+        &mut self,
+        connection: Connection,
+        request: impl Protocol,
+    ) -> Result<A, NoAnswer> {
         connection.send(Message::from(request));
         let received = self.in_time(connection.receive()).await;
         let message = received.and_then(Result::ok).ok_or(NoAnswer)?;

@@ -35,6 +35,7 @@ mod client;
 mod items;
 pub(crate) mod quartz;
 mod record;
+mod row_locks;
 mod server;
 pub(crate) mod solid_queue;
 mod statement;

@@ -10,6 +10,7 @@ use std::time::Duration;
 use super::call::Call;
 use super::items::{Items, Transaction};
 use super::record::{self, Table};
+use super::row_locks::{Begin, Commit, RowLocks, Uncommitted};
 use super::{Answer, Request, Row};
 use crate::machine::{
     Boot, ConnectionId, Context, DiskOperation, DiskToken, Input, InputId, Machine, TimerId,
@@ -45,6 +46,7 @@ const WAL_WRITER_DELAY: Duration = Duration::from_millis(200);
 pub struct Server {
     settings: RowsSettings,
     table: Table,
+    row_locks: RowLocks,
     /// The items of each lock.
     items: BTreeMap<Name, Items>,
     /// The noted owner of each lock.
@@ -88,6 +90,7 @@ impl Server {
             settings,
             table,
             items,
+            row_locks: RowLocks::default(),
             owners: BTreeMap::new(),
             unwritten: Vec::new(),
             waiting: Vec::new(),
@@ -122,7 +125,18 @@ impl Server {
         let (answer, notes) = if let Some(request) = message.get() {
             let (row, notes) = self.carry_out(request, context.clock.wall);
             (Message::from(Answer { row }), notes)
+        } else if let Some(Begin(request)) = message.get() {
+            let new =
+                Uncommitted { connection, request: request.clone(), began: context.clock.wall };
+            return self.row_locks.begin(new, &self.table, context);
+        } else if let Some(Commit) = message.get() {
+            let open = self.row_locks.end(connection);
+            let (row, notes) =
+                open.map(|it| self.carry_out(&it.request, it.began)).unwrap_or_default();
+            self.row_locks.wake(&self.table, context);
+            (Message::from(Answer { row }), notes)
         } else if let Some(Call { lock, operation }) = message.get() {
+            self.unlock_row(connection, context);
             let (items, log) = (self.items.entry(lock.clone()).or_default(), &mut self.unwritten);
             let mut transaction = Transaction { lock, items, log, notes: Vec::new() };
             (Message::from(operation.carry_out(&mut transaction)), transaction.notes)
@@ -139,6 +153,11 @@ impl Server {
         if was_written && !self.unwritten.is_empty() {
             context.set_timer_at(Self::WAL_WRITER, next_round(context.clock.mono));
         }
+    }
+
+    fn unlock_row(&mut self, connection: ConnectionId, context: &mut Context<'_>) {
+        self.row_locks.end(connection);
+        self.row_locks.wake(&self.table, context);
     }
 
     /// The row that a statement has changed, and what that makes of the lock.
@@ -234,6 +253,7 @@ impl Machine for Server {
         match input {
             Input::Started => self.recover(context),
             Input::Message { connection, message } => self.serve(connection, message, context),
+            Input::Closed { connection, .. } => self.unlock_row(connection, context),
             Input::DiskDone(Self::SYNCED) => self.synced(context),
             Input::Timer(Self::WAL_WRITER) => self.write(Vec::new(), context),
             _ => {}

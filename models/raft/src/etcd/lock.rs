@@ -45,6 +45,9 @@ pub struct EtcdLockSettings {
     pub dial_keep_alive_timeout: Duration,
     /// It limits the wait for a session's first renewal.
     pub dial_timeout: Option<Duration>,
+    /// The time from a new session until its first renewal. A client that has had a session before waits for the next
+    /// turn of its `sendKeepAliveLoop`, which takes up to 500 ms.
+    pub first_renewal: Duration,
 }
 
 impl Default for EtcdLockSettings {
@@ -58,6 +61,7 @@ impl Default for EtcdLockSettings {
             compares_key: false,
             serializable_reads: false,
             dial_timeout: None,
+            first_renewal: Duration::ZERO,
             dial_keep_alive_time: None,
             // `defaultClientKeepaliveTimeout` of grpc-go.
             dial_keep_alive_timeout: Duration::from_secs(20),
@@ -110,8 +114,9 @@ impl EtcdLock {
                     user.client.host.note(Note::LockLost { lock, hold: None, reason });
                 }
             };
-            let EtcdLockSettings { ttl, dial_timeout, .. } = self.user.settings;
-            self.session = Session::open(&self.user.client, ttl, dial_timeout, on_loss).await;
+            let EtcdLockSettings { ttl, dial_timeout, first_renewal, .. } = self.user.settings;
+            self.session =
+                Session::open(&self.user.client, ttl, dial_timeout, first_renewal, on_loss).await;
         }
         self.session.clone()
     }

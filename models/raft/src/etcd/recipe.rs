@@ -68,6 +68,8 @@ impl<const IS_ELECTION: bool> Method for Concurrency<IS_ELECTION> {
         keys.key("dial_keep_alive_timeout", patience, time, &mut it.dial_keep_alive_timeout);
         let first = "`DialTimeout`: the first renewal of a session may take 1 s more; without the key, it may take 5 s";
         keys.key("dial_timeout", first, Maybe(Time::from(MILLISECOND)), &mut it.dial_timeout);
+        let first = "the time from a new session until its first renewal; up to 500ms if the client has had a session before";
+        keys.key("first_renewal", first, Time::from(Duration::ZERO), &mut it.first_renewal);
         let name = Text {
             says: "a text in one line",
             read: |value| read_name(value, "the lock's name"),

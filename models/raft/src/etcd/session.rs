@@ -42,6 +42,7 @@ impl Session {
         client: &Rc<Client>,
         ttl: Duration,
         dial_timeout: Option<Duration>,
+        first_renewal: Duration,
         on_loss: impl FnOnce() + 'static,
     ) -> Option<Rc<Self>> {
         let grant = Request::Change(Change::Grant { ttl: ttl.as_secs() });
@@ -51,7 +52,12 @@ impl Session {
         let own = Rc::clone(&session);
         let first = dial_timeout.map_or(FIRST_DEADLINE, |it| it + BEYOND_DIAL_TIMEOUT);
         client.host.spawn_daemon(async move {
-            if own.client.unless(&|| own.is_done(), own.keep_alive(first)).await.is_some() {
+            if own
+                .client
+                .unless(&|| own.is_done(), own.keep_alive(first_renewal, first))
+                .await
+                .is_some()
+            {
                 own.end();
                 on_loss();
             }
@@ -80,12 +86,12 @@ impl Session {
 
     /// Returns when the lease is gone, or no renewal was answered for one TTL. The time counts from the last
     /// answer, so the server can revoke the lease before that.
-    async fn keep_alive(&self, first_deadline: Duration) {
+    async fn keep_alive(&self, first_renewal: Duration, first_deadline: Duration) {
         let host = &self.client.host;
         let began = host.mono();
         // The client sets this deadline just before it starts the loop that looks at it.
         let mut deadline = began + (first_deadline - Duration::from_nanos(1));
-        let (mut stream, mut due) = (None, began);
+        let (mut stream, mut due) = (None, began + first_renewal);
         loop {
             let left = next_turn(began, DEADLINE_LOOP, deadline).saturating_since(host.mono());
             if host.timeout(left, self.renew(&mut stream, due)).await != Ok(true) {

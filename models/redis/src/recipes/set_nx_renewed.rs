@@ -6,7 +6,7 @@ use fencepost_core::machine::Boot;
 use fencepost_core::note::Name;
 use fencepost_core::process::Process;
 use fencepost_faults::show;
-use fencepost_faults::toml::{Keys, Maybe, OneOf, Table, Time};
+use fencepost_faults::toml::{Keys, Maybe, OneOf, Switch, Table, Time};
 use fencepost_product::keys::MILLISECOND;
 use fencepost_product::{Client, Method, Servers, Topology, Warning};
 
@@ -45,6 +45,8 @@ impl Method for SetNxRenewed {
         keys.key("renew_every", every, Maybe(Time::from(MILLISECOND)), &mut it.renew_every);
         let lost = "what a holder does if a renewal finds the lock lost";
         keys.key("on_lost", lost, OneOf("reaction", OnLost::ALL), &mut it.on_lost);
+        let keeps = "whether a client has one value for all its holds, and takes a key that has this value, as RQ does";
+        keys.key("keeps_value", keeps, Switch, &mut it.keeps_value);
         let release = "how a holder removes its key";
         keys.key("release", release, OneOf("release", Release::ALL), &mut it.release);
         lock_keys(&mut it.lock, keys, Time::whole(&MILLISECONDS_OF_PX));

@@ -13,12 +13,16 @@ use crate::note::ReleaseOutcome;
 use crate::process::Host;
 use crate::rows::{Condition, Now, Set};
 
+/// A lease that is over already still changes the owner of the row.
+const LEAST_LEASE: Duration = Duration::from_nanos(1);
+
 pub(super) struct Jdbc {
     host: Host,
     row: LeaseRow,
     clock: Clock,
     at_most: Duration,
     at_least: Duration,
+    pool_wait: Duration,
 }
 
 impl Jdbc {
@@ -32,10 +36,11 @@ impl Jdbc {
         };
         Self {
             host: host.clone(),
-            row: LeaseRow::new(host.clone(), server, row),
+            row: LeaseRow::new(host.clone(), server, row).with_auto_commit(settings.auto_commit),
             clock: settings.clock,
             at_most: settings.lock_at_most_for,
             at_least: settings.lock_at_least_for,
+            pool_wait: settings.pool_wait,
         }
     }
 
@@ -44,19 +49,38 @@ impl Jdbc {
         Self { host: self.host.clone(), row: self.row.sibling(), ..*self }
     }
 
+    /// Waits for a connection of the pool, and returns what is left of a lease. `LockConfiguration` has fixed the end
+    /// of that lease before the wait.
+    async fn connect(&mut self) -> Option<Duration> {
+        let began = self.host.mono();
+        if !self.pool_wait.is_zero() {
+            self.host.timeout(self.pool_wait, self.row.wait_for_connection()).await.ok()?;
+        }
+        let waited = self.host.mono().saturating_since(began);
+        Some(match self.clock {
+            Clock::Client => self.at_most.saturating_sub(waited).max(LEAST_LEASE),
+            Clock::Server => self.at_most,
+        })
+    }
+
     pub(super) async fn lock(&mut self) -> bool {
-        matches!(self.row.attempt().await, Ok(Some(_)))
+        let Some(lease) = self.connect().await else { return false };
+        matches!(self.row.attempt(lease).await, Ok(Some(_)))
     }
 
     /// Source: `getExtendStatement`.
     pub(super) async fn extend(&mut self) -> bool {
-        let until = vec![Set::Until(self.at_most)];
+        let Some(lease) = self.connect().await else { return false };
+        let until = vec![Set::Until(lease)];
         let row = self.row.update(self.row.now(), until, vec![self.row.is_own(), Condition::Lasts]);
         matches!(row.await, Ok(true))
     }
 
     /// Source: `getUnlockStatement`.
     pub(super) async fn unlock(&mut self, held: Held) -> ReleaseOutcome {
+        if self.connect().await.is_none() {
+            return ReleaseOutcome::Unknown;
+        }
         let (now, until) = match self.clock {
             // `LockConfiguration.getUnlockTime`.
             Clock::Client => {

@@ -58,6 +58,10 @@ pub struct ShedLockSettings {
     pub resends: bool,
     /// In a database: whose clock decides about the lock.
     pub clock: Clock,
+    /// In a database: how long the pool tries to open a connection (HikariCP's `connectionTimeout`).
+    pub pool_wait: Duration,
+    /// In a database: whether a statement needs no `COMMIT`.
+    pub auto_commit: bool,
     /// How long the client waits for a connection or an answer.
     pub timeout: Duration,
 }
@@ -80,6 +84,8 @@ impl Default for ShedLockSettings {
             // `RedisLockProvider.Builder`: `safeUpdate = false`.
             safe_update: false,
             resends: false,
+            pool_wait: Duration::ZERO,
+            auto_commit: true,
             // `SqlConfiguration.java`: `useDbTime = false`. The README recommends `usingDbTime()`.
             clock: Clock::Client,
             // Jedis, `Protocol.DEFAULT_TIMEOUT = 2000`.

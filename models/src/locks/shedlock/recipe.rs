@@ -60,6 +60,10 @@ impl Method for ShedLock {
         let clock = "in a database: whose clock says whether the lock is over, the database's \
                      (`usingDbTime`) or the client's";
         keys.key("clock", clock, OneOf("clock", Clock::ALL), &mut it.clock);
+        let wait = "in a database: how long the pool tries to open a connection (`connectionTimeout` of HikariCP); with 0s it tries once";
+        keys.key("pool_wait", wait, Time::from(ZERO), &mut it.pool_wait);
+        let commit = "in a database: whether a statement needs no `COMMIT`; `JdbcTemplateLockProvider` sends one";
+        keys.key("auto_commit", commit, Switch, &mut it.auto_commit);
         let timeout = "how long a client waits for a connection or an answer";
         keys.key("timeout", timeout, Time::from(INSTANT), &mut it.timeout);
         keys.key("key", "the lock's key, or the name of its row", KEY, &mut it.key);
@@ -102,6 +106,12 @@ impl Method for ShedLock {
                 "safe_update",
                 "has no effect in a database, which always checks",
             ));
+        }
+        for (key, is_set) in
+            [("pool_wait", !it.pool_wait.is_zero()), ("auto_commit", !it.auto_commit)]
+        {
+            misplaced
+                .extend((is_redis && is_set).then(|| Warning::new(key, "has no effect on Redis")));
         }
         if !is_redis && it.resends {
             misplaced.push(Warning::new("resends", "has no effect in a database"));

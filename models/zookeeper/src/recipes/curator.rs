@@ -38,11 +38,10 @@ impl Method for Curator {
     const LEASE_KEY: &'static str = "session_timeout";
 
     fn options(keys: &mut Keys<'_, '_>, lock_use: &mut LockUse) {
-        let it = &mut lock_use.session_end;
-        let percent = "the time from `SUSPENDED` to `LOST`, in per cent of the session timeout \
-                       (`simulatedSessionExpirationPercent`)";
-        keys.key("session_expiration_percent", percent, 1..=100, &mut it.curator_percent);
-        session_keys(keys, it);
+        session_end_keys(keys, lock_use);
+        let interrupts =
+            "whether the listener that stops a holder also interrupts a client that waits";
+        keys.key("interrupts_wait", interrupts, Switch, &mut lock_use.session_end.interrupts_wait);
     }
 
     /// A session that is given up begins anew, and every try of a call waits for a connection, up to its timeout, and longer
@@ -75,6 +74,15 @@ impl Method for Curator {
             InterProcessMutex::with_session_end(host, &nodes, it, end)
         })
     }
+}
+
+/// Reads or writes the keys that say when Curator gives up its session.
+pub fn session_end_keys(keys: &mut Keys<'_, '_>, lock_use: &mut LockUse) {
+    let it = &mut lock_use.session_end;
+    let percent = "the time from `SUSPENDED` to `LOST`, in per cent of the session timeout \
+                   (`simulatedSessionExpirationPercent`)";
+    keys.key("session_expiration_percent", percent, 1..=100, &mut it.curator_percent);
+    session_keys(keys, it);
 }
 
 /// Reads or writes the keys of a client of Curator: its session timeout, its connection timeout, the base of its

@@ -10,7 +10,7 @@ use fencepost_faults::toml::{Keys, OneOf, Switch, Time};
 use fencepost_product::keys::MILLISECOND;
 use fencepost_product::{Client, Method, Servers};
 
-use super::curator::{Curator, client_keys};
+use super::curator::{Curator, client_keys, session_end_keys};
 use super::write_lock::{PATH, session_end};
 use crate::locks::curator::{
     CuratorSettings, LatchVersion, LeaderLatch, LeaderLatchSettings, LeaderSelector,
@@ -46,7 +46,7 @@ impl Method for Latch {
     const LEASE_KEY: &'static str = Curator::LEASE_KEY;
 
     fn options(keys: &mut Keys<'_, '_>, lock_use: &mut LockUse) {
-        Curator::options(keys, lock_use);
+        session_end_keys(keys, lock_use);
     }
 
     fn round(it: &LeaderLatchSettings) -> Duration {
@@ -92,7 +92,7 @@ impl Method for Selector {
     const LEASE_KEY: &'static str = Curator::LEASE_KEY;
 
     fn options(keys: &mut Keys<'_, '_>, lock_use: &mut LockUse) {
-        Curator::options(keys, lock_use);
+        session_end_keys(keys, lock_use);
     }
 
     fn round(it: &LeaderSelectorSettings) -> Duration {

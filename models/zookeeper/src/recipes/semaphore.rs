@@ -9,7 +9,7 @@ use fencepost_faults::toml::Keys;
 use fencepost_product::keys::permits;
 use fencepost_product::{Client, Method, Servers};
 
-use super::curator::{Curator, client_keys, reaction_keys};
+use super::curator::{Curator, client_keys, reaction_keys, session_end_keys};
 use super::write_lock::{path_key, session_end};
 use crate::locks::curator::{CuratorSemaphoreSettings, InterProcessSemaphoreV2};
 
@@ -34,7 +34,7 @@ impl Method for CuratorSemaphore {
     const LEASE_KEY: &'static str = Curator::LEASE_KEY;
 
     fn options(keys: &mut Keys<'_, '_>, lock_use: &mut LockUse) {
-        Curator::options(keys, lock_use);
+        session_end_keys(keys, lock_use);
     }
 
     fn permits(it: &CuratorSemaphoreSettings) -> u32 {

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use fencepost_product::Need;
 use fencepost_world::judge::Level;
 
 use super::Field;
@@ -37,18 +38,24 @@ pub fn worst(field: &Field<'_>, conditions: &Conditions<'_>) -> Worst {
     };
     worst.sweep(field, &spots, &all_clients);
 
+    let numbered = spots.iter().cycle().zip(0..u64::from(SELDOM));
+    let spots = Vec::from_iter(numbered.map(|(it, number)| Spot { number, ..*it }));
+    let seldom = |it: &mut Attempt<'_>, idle, over| {
+        let mut placed = it.spot.calm();
+        let workload = &mut placed.experiment.workload;
+        (workload.seed, workload.idle, placed.over) = (it.spot.number, Some(idle), over);
+        it.with_each_rival(&placed);
+    };
     // Two holders at once can leave a lock without a lease taken. That shows only if its owner stays away.
     if worst.level() == Level::Overlaps && facts.lease.is_none() && facts.every.is_zero() {
-        let numbered = spots.iter().cycle().zip(0..u64::from(SELDOM));
-        let spots = Vec::from_iter(numbered.map(|(it, number)| Spot { number, ..*it }));
-        let seldom = |it: &mut Attempt<'_>| {
-            let (mut placed, away) = (it.spot.calm(), SELDOM * facts.stuck_after);
-            let workload = &mut placed.experiment.workload;
-            (workload.seed, workload.idle) = (it.spot.number, Some((Duration::ZERO, away)));
-            placed.over = away;
-            it.with_each_rival(&placed);
-        };
-        worst.sweep(field, &spots, &seldom);
+        let away = SELDOM * facts.stuck_after;
+        worst.sweep(field, &spots, &|it| seldom(it, (Duration::ZERO, away), away));
+    }
+    // A server also ends the idle session of a client that has no lock.
+    let idle = (facts.longest_silence, facts.longest_silence + 2 * conditions.alone(0).work);
+    let ends_idle = facts.has_sessions && !facts.has(Need::Renewal) && !idle.0.is_zero();
+    if ends_idle && facts.every.is_zero() && 4 * idle.1 < facts.longest_run {
+        worst.sweep(field, &spots, &|it| seldom(it, idle, 2 * idle.1));
     }
     worst
 }

@@ -15,7 +15,7 @@ use crate::choice::{Conditions, DRAWN_SEEDS, GRANT_SEEDS};
 use crate::moments::Kind;
 use crate::place::is_of_clock;
 use crate::spot::Spot;
-use crate::table::EVERYDAY;
+use crate::table::{CUT, EVERYDAY};
 
 /// The worst kind of moment is tried under at most this many more seeds. Each meets the servers' ticks at another phase.
 const MORE_SEEDS: std::ops::Range<u64> = 100..140;
@@ -146,6 +146,12 @@ pub fn smallest(
             return search.found;
         }
         search.found.tried_up_to = *size;
+    }
+    // A client may give up in a longer cut, and then survive it. So this is the longest one that its lease allows.
+    let room =
+        field.subject.facts().lease.zip(conditions).and_then(|it| it.0.checked_sub(it.1.work));
+    if let Some(room) = room.filter(|it| rows == [CUT] && (EVERYDAY..most).contains(it)) {
+        search.climb(rows, room, field.pair(0, 0));
     }
     for (pair, bases) in field.chosen().iter().enumerate() {
         search.just_below(rows, most, bases, pair);

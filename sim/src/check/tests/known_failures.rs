@@ -34,7 +34,7 @@ fn a_holder_that_hears_of_a_cut_late_loses_data() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_power_loss_between_two_ticks_makes_all_nodes_skip_the_job() {
-    let settings = "job.every=10s work=2s lockAtLeastFor=8s lockAtMostFor=9s";
+    let settings = "job.every=10s work=2s lockAtLeastFor=8s lockAtMostFor=9s lock.pool_wait=0s";
     let report = answered("shedlock-jdbc", "", settings, "pause=1s,cut=1s,clock=1s,late-write=1s");
     assert_eq!(level(&report.cases, "server-power-loss"), Level::GetsStuck);
 }
@@ -238,5 +238,76 @@ fn a_delete_that_lettuce_sends_again_frees_the_lock_of_the_next_holder() {
         let settings = format!("lockAtMostFor=5000 work=1s {setting}");
         assert_eq!(case_on("shedlock-redis", "", &settings, "long-outage"), level, "{setting}");
         assert_eq!(case_on("shedlock-redis", "", &settings, "connection-reset"), Level::Holds);
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn shedlock_in_a_database_fails_by_its_pool_and_by_its_transaction() {
+    for (setting, case, level) in [
+        ("", "long-outage", Level::LosesData),
+        ("lock.pool_wait=0s", "long-outage", Level::Holds),
+        ("usingDbTime=true", "long-outage", Level::Holds),
+        ("", "holder-host-lost", Level::GetsStuck),
+        ("lock.auto_commit=true", "holder-host-lost", Level::Holds),
+        ("", "holder-killed", Level::Holds),
+    ] {
+        let settings = format!("lockAtMostFor=5000 work=1s {setting}");
+        assert_eq!(case_on("shedlock-jdbc", "", &settings, case), level, "{case} {setting}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_quartz_node_that_is_lost_inside_a_transaction_blocks_the_others() {
+    for (settings, level) in
+        [("work=1s", Level::GetsStuck), ("work=1s lock.auto_commit=true", Level::Holds)]
+    {
+        assert_eq!(case_on("quartz", "", settings, "holder-host-lost"), level, "{settings}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_late_release_of_rq_frees_its_next_hold() {
+    let cut = |setting| {
+        let settings = format!("work=5500ms lock.poll=1s lock.timeout=5s {setting}");
+        margin_on("rq", "redis", &settings, SizedFault::Cut).two_holders_ms
+    };
+    // TCP repeats a packet after 3 s, and then only after the client's time-out.
+    assert!(cut("").is_some_and(|it| it.abs_diff(3_000) < 100));
+    assert_eq!(cut("lock.keeps_value=false"), None);
+    // A rival that waits asks only every ten minutes, but a new one can come at any time.
+    let seldom = margin_on("rq", "redis", "work=5s socket_timeout=300ms", SizedFault::Cut);
+    assert!(seldom.lost_data_ms.is_some_and(|it| it.abs_diff(200) < 20));
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_waiter_that_curators_listener_interrupts_gives_up_its_old_node() {
+    for (interrupts, level) in [(false, Level::LosesData), (true, Level::Holds)] {
+        let settings = format!(
+            "sessionTimeoutMs=4000 work=10s lock.on_suspended=stops lock.interrupts_wait={interrupts}"
+        );
+        assert_eq!(case_on("curator", "", &settings, "long-outage"), level);
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_client_that_rests_for_longer_than_the_idle_timeout_needs_no_fault() {
+    for (setting, level) in [("", Level::LosesData), ("side_effect=Raise", Level::Holds)] {
+        let settings = format!("work=3s backend.idle_session_timeout=5s {setting}");
+        assert_eq!(case_on("django-pglock", "", &settings, "no-fault"), level, "{setting}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_pause_before_the_first_renewal_ends_a_session_on_a_single_etcd() {
+    for (setting, sizes) in [("", 4_400..5_000), ("lock.first_renewal=0s", 12_000..14_000)] {
+        let settings = format!("WithTTL=20 work=30s backend.servers=1 {setting}");
+        let pause = margin_on("etcd", "", &settings, SizedFault::Pause).lost_data_ms;
+        assert!(pause.is_some_and(|it| sizes.contains(&it)), "{setting}: {pause:?}");
     }
 }

@@ -166,7 +166,7 @@ fn symfony_sets_the_lease_of_its_user_in_a_second_step() {
 
 #[test]
 fn each_name_leads_to_the_release_that_it_means() {
-    let rq = "lock.renewal=retakes lock.release=compares lock.on_lost=stops";
+    let rq = "lock.renewal=retakes lock.release=compares lock.on_lost=stops lock.keeps_value=true";
     for (name, same, settings) in [
         ("rq", "rq-2.10", rq),
         ("aioredis", "redis-py", "socket_timeout=None retries=0"),

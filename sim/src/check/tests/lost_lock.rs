@@ -65,7 +65,7 @@ fn a_curator_session_lasts_as_long_as_its_timeout_allows() {
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_lease_of_etcd_ends_if_tcp_sends_the_renewal_too_late() {
     // The renewal is due with 6.5 s left. TCP sends it again after 3.3 s, and next after 6.7 s.
-    assert_within(&found("etcd", "WithTTL=10"), 3_300..=3_400);
+    assert_within(&found("etcd", "WithTTL=10 lock.first_renewal=0s"), 3_300..=3_400);
 }
 
 #[test]

@@ -39,13 +39,23 @@ fn searched(question: &Question, names: &[&str], assumed: &str) -> Findings {
 }
 
 fn searched_to(depth: Depth, question: &Question, names: &[&str], assumed: &str) -> Findings {
+    searched_with(None, depth, question, names, assumed)
+}
+
+fn searched_with(
+    adjusts: Option<crate::check::subject::Adjust<'_>>,
+    depth: Depth,
+    question: &Question,
+    names: &[&str],
+    assumed: &str,
+) -> Findings {
     let mut assumed: Assumed = assumed.parse().unwrap();
     let all =
         case::all().into_iter().map(|row| row.name).chain(SizedFault::ALL.map(SizedFault::as_str));
     assumed.never.extend(all.filter(|name| !names.contains(name)));
     let watch = Watch::default();
     let mut search = Search::new(question, &assumed, Some(0..0), depth, &watch);
-    search.seeks_lost_lock = false;
+    (search.seeks_lost_lock, search.adjusts) = (false, adjusts);
     search.run(&watch)
 }
 

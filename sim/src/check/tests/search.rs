@@ -34,6 +34,8 @@ fn a_margin_meets_a_waiting_client_a_new_session_and_a_release() {
             6_500,
         ),
         ("redisson", "sentinel", "work=25s", Cut, 25_500),
+        ("shedlock-jdbc", "", "work=3s lock.auto_commit=true lock.pool_wait=0s", Cut, 26_000),
+        // The pool connects after 27 s, and no rival has come until then.
         ("shedlock-jdbc", "", "work=3s", Cut, 26_000),
         // A rival has to poll within the short hold that a late release has ended.
         (

@@ -190,7 +190,7 @@ fn a_session_outlasts_a_reset_connection() {
 fn the_search_for_a_pause_outlasts_an_idle_timeout() {
     for (lock, setting) in [
         ("GET_LOCK", "backend.wait_timeout=1h"),
-        ("django-pglock", "backend.idle_session_timeout=1h"),
+        ("django-pglock", "backend.idle_session_timeout=1h side_effect=Raise"),
     ] {
         let lost = margins(lock, setting, 200, SizedFault::Pause)[1];
         assert!(lost.is_some_and(|it| it.abs_diff(3_600_000) <= 18_000), "{lock}: {lost:?}");

@@ -21,6 +21,8 @@ pub struct SessionEnd {
     pub is_ignored: bool,
     /// Whether a `WriteLock` that finds a node of its own session waits until that session is over.
     pub waits_for_itself: bool,
+    /// Whether the listener that stops a holder of Curator's mutex also interrupts a client that waits for it.
+    pub interrupts_wait: bool,
 }
 
 impl Default for SessionEnd {
@@ -31,6 +33,7 @@ impl Default for SessionEnd {
             max_reconnect_wait: None,
             is_ignored: false,
             waits_for_itself: false,
+            interrupts_wait: false,
         }
     }
 }

@@ -23,9 +23,12 @@ use crate::machine::NodeId;
 use crate::note::{Name, Note, ReleaseOutcome};
 use crate::process::Host;
 use crate::rows::quartz::Step;
-use crate::rows::{Caller, Id, Operation, Reply};
+use crate::rows::{Caller, Id, NoAnswer, Operation, Reply};
 use crate::shop::Schedule;
 use crate::time::Wall;
+
+/// Source: `JobStoreSupport.LOCK_TRIGGER_ACCESS`.
+const TRIGGER_ACCESS: Name = Name::from_static("TRIGGER_ACCESS");
 
 /// The wait before a check-in that is overdue. Source: `ClusterManager.run`.
 const OVERDUE: Duration = Duration::from_millis(100);
@@ -50,6 +53,8 @@ pub struct QuartzSettings {
     /// Whether the pool tests a connection before it lends it, as HikariCP does. A check-in then fails before its query.
     /// Quartz's default pool, c3p0, lends broken connections.
     pub pool_validates: bool,
+    /// Whether a transaction is one request. If not, the node locks a row of `QRTZ_LOCKS` first.
+    pub auto_commit: bool,
 }
 
 impl QuartzSettings {
@@ -69,6 +74,7 @@ impl Default for QuartzSettings {
             db_retry_interval: Duration::from_secs(15),
             requests_recovery: false,
             pool_validates: false,
+            auto_commit: true,
         }
     }
 }
@@ -169,9 +175,17 @@ impl Quartz {
         None
     }
 
+    /// `acquireNextTriggers` takes no lock for a single trigger.
+    async fn call(&mut self, step: Step) -> Result<Reply, NoAnswer> {
+        if self.node.settings.auto_commit || matches!(step, Step::Acquire { .. }) {
+            return self.database.call(Operation::Quartz(step)).await;
+        }
+        self.database.call_under(TRIGGER_ACCESS, Operation::Quartz(step)).await
+    }
+
     /// Source: `executeInNonManagedTXLock`, which asks at once what has become of a commit without an answer.
     async fn commit(&mut self, step: impl Fn() -> Step) -> Reply {
-        match self.database.call(Operation::Quartz(step())).await {
+        match self.call(step()).await {
             Ok(reply) => reply,
             Err(_) => self.insist(step).await,
         }
@@ -180,7 +194,7 @@ impl Quartz {
     /// Source: `retryExecuteInNonManagedTXLock`.
     async fn insist(&mut self, step: impl Fn() -> Step) -> Reply {
         loop {
-            if let Ok(reply) = self.database.call(Operation::Quartz(step())).await {
+            if let Ok(reply) = self.call(step()).await {
                 return reply;
             }
             self.node.host.sleep(self.node.settings.db_retry_interval).await;

@@ -42,6 +42,15 @@ if redis.call('SET', KEYS[1], ARGV[1], 'NX') then
 end
 return false";
 
+/// Also takes a key that has this value already. Source: RQ 3.1.0, `ACQUIRE_OR_REFRESH_LOCK_SCRIPT`.
+const ACQUIRE_OR_RECLAIM: &str = "\
+local value = redis.call('GET', KEYS[1])
+if not value or value == ARGV[1] then
+  redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2])
+  return redis.call('INCR', KEYS[2])
+end
+return false";
+
 /// One client's `SET NX` lock.
 #[doc(hidden)]
 pub struct SetNx {
@@ -51,6 +60,7 @@ pub struct SetNx {
     acquire: Script,
     /// The lease that a second step sets, if the first one sets another.
     final_ttl_ms: Option<Bytes>,
+    keeps_value: bool,
 }
 
 impl SetNx {
@@ -63,6 +73,7 @@ impl SetNx {
             contender: Contender::new(host, address.into(), settings),
             acquire: Script::new(acquire),
             final_ttl_ms: None,
+            keeps_value: false,
         }
     }
 
@@ -76,6 +87,11 @@ impl SetNx {
         self
     }
 
+    pub(super) fn with_one_value(mut self) -> Self {
+        self.contender.renew_value();
+        Self { keeps_value: true, acquire: Script::new(ACQUIRE_OR_RECLAIM), ..self }
+    }
+
     /// Takes the second step, if there is one. Returns whether the client may use its grant.
     async fn set_final_ttl(&mut self) -> bool {
         let Some(ttl_ms) = self.final_ttl_ms.clone() else { return true };
@@ -84,10 +100,12 @@ impl SetNx {
         matches!(renewed.renew(client, host, Renewal::Compares).await, Ok(true))
     }
 
-    /// The script that tries to acquire, with a new value.
+    /// The script that tries to acquire.
     pub(super) fn attempt(&mut self) -> ScriptCall {
         let contender = &mut self.contender;
-        contender.renew_value();
+        if !self.keeps_value {
+            contender.renew_value();
+        }
         let keys = [contender.key.clone(), contender.counter.clone()];
         let value = contender.value.clone();
         match &self.ttl_ms {

@@ -43,6 +43,8 @@ pub struct RenewedLockSettings {
     /// What the holder does if a renewal finds the lock lost.
     pub on_lost: OnLost,
     pub release: Release,
+    /// Whether a client has one value for all its holds, and takes a key that has this value.
+    pub keeps_value: bool,
 }
 
 /// What a holder does that has lost its lock.
@@ -80,8 +82,9 @@ pub struct SetNxRenewed {
 impl SetNxRenewed {
     /// Creates a lock on the Redis at `address`.
     pub fn new(host: Host, address: impl Into<Address>, settings: RenewedLockSettings) -> Self {
+        let lock = SetNx::new(host.clone(), address, settings.lock.clone());
         Self {
-            lock: SetNx::new(host.clone(), address, settings.lock.clone()),
+            lock: if settings.keeps_value { lock.with_one_value() } else { lock },
             host,
             settings,
             keeper: None,

@@ -31,6 +31,7 @@ pub struct InterProcessMutex {
     framework: Framework,
     watch: Rc<Watch>,
     lock_path: LockPath,
+    interrupts_wait: bool,
     /// The hold of this thread. Source: `InterProcessMutex.threadData`.
     held: Option<LockData>,
 }
@@ -97,6 +98,7 @@ impl InterProcessMutex {
             watch: Rc::new(Watch::new(&settings)),
             settings,
             lock_path: LockPath::default(),
+            interrupts_wait: false,
             held: None,
         }
     }
@@ -119,6 +121,7 @@ impl InterProcessMutex {
             framework: framework.clone(),
             watch,
             lock_path,
+            interrupts_wait: end.interrupts_wait,
             held: None,
         })
     }
@@ -150,6 +153,18 @@ impl InterProcessMutex {
         self.lock_path.take();
         self.watch.given_back();
         deletes::guaranteed(&self.framework, &path).await.map(Some)
+    }
+
+    /// An interrupted `acquire()` deletes its node and throws. Source: `LockInternals.internalLockLoop`.
+    async fn attempt_until_interrupted(
+        &self,
+        until: Option<Wall>,
+    ) -> Result<Option<First>, ErrorCode> {
+        let attempt = self.attempt_lock(until);
+        if !self.interrupts_wait {
+            return attempt.await;
+        }
+        self.watch.cancelled().cuts(attempt).await.unwrap_or(Err(ErrorCode::ConnectionLoss))
     }
 
     /// Queues up until it has a turn: again when its node is gone, for as long as the retry policy allows. `None` when
@@ -294,7 +309,7 @@ impl Lock for InterProcessMutex {
             return Grant { origin: Origin::Memory, reentered: true, shared, ..grant };
         }
         loop {
-            match self.attempt_lock(None).await {
+            match self.attempt_until_interrupted(None).await {
                 Ok(Some(first)) => return self.granted(first),
                 // Without a limit it never gives up.
                 Ok(None) => {}
@@ -310,7 +325,7 @@ impl Lock for InterProcessMutex {
         }
         let until = host.wall() + limit;
         loop {
-            match self.attempt_lock(Some(until)).await {
+            match self.attempt_until_interrupted(Some(until)).await {
                 Ok(first) => return first.map(|first| self.granted(first)),
                 Err(_) if host.wall() < until => host.sleep(AFTER_EXCEPTION).await,
                 Err(_) => return None,
