@@ -18,6 +18,7 @@ use fencepost_models::machine::{
     CloseReason, ConnectionId, Context, Input, Machine, NodeId, TimerId,
 };
 use fencepost_models::message::Message;
+use fencepost_models::time::Mono;
 
 use self::output::{ENOUGH_OUTPUT_BYTES, Output};
 use super::queue::Queue;
@@ -66,6 +67,9 @@ struct Client {
     name: Option<String>,
     /// The simulated connection. `None` until the gateway opens it.
     connection: Option<ConnectionId>,
+    /// When the gateway has asked for that connection.
+    asked_at: Mono,
+    has_hung_up: bool,
     is_open: bool,
     /// The client has closed its half of the connection.
     has_ended: bool,
@@ -123,6 +127,8 @@ impl Gateway {
             address,
             name: None,
             connection: None,
+            asked_at: Mono::default(),
+            has_hung_up: false,
             is_open: false,
             has_ended: false,
             in_flight_bytes: 0,
@@ -142,6 +148,14 @@ impl Gateway {
     pub fn feed(&mut self, id: ClientId, bytes: &[u8]) {
         if let Some(client) = self.clients.get_mut(&id) {
             client.codec.feed(bytes);
+            self.readable.push(id);
+        }
+    }
+
+    /// Records that the client has closed its socket. Its data may still be unread.
+    pub fn hang_up(&mut self, id: ClientId) {
+        if let Some(client) = self.clients.get_mut(&id).filter(|it| !it.is_open) {
+            client.has_hung_up = true;
             self.readable.push(id);
         }
     }
@@ -266,10 +280,16 @@ impl Gateway {
         }
         let Some(connection) = client.connection else {
             let connection = context.connect(client.server);
-            client.connection = Some(connection);
+            (client.connection, client.asked_at) = (Some(connection), context.clock.mono);
             self.by_connection.insert(connection, id);
             return;
         };
+        // The client has given up before the handshake. On a real network, it would have sent no request.
+        if !client.is_open && client.has_hung_up && context.clock.mono > client.asked_at + LINGER {
+            client.status = Status::Closing;
+            self.writable.insert(id);
+            return self.close(connection, context);
+        }
         while client.is_open && client.status == Status::Open && client.has_room() {
             let before = client.output.bytes.len();
             let next =

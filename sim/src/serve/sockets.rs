@@ -225,6 +225,9 @@ impl Sockets {
                     if let Some(connection) = self.connections.get_mut(&id) {
                         let is_closed = event.is_read_closed() || event.is_error();
                         connection.is_closed |= is_closed;
+                        if is_closed {
+                            gateway.hang_up(id);
+                        }
                         if event.is_readable() || is_closed {
                             self.ready.push(id);
                         }
