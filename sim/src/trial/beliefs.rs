@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use fencepost_models::machine::{Context, InputId, NodeId};
+use fencepost_models::machine::{ConnectionId, Context, InputId, NodeId};
 use fencepost_models::message::Message;
 use fencepost_models::note::{Freed, Name, Note};
 
@@ -16,10 +16,11 @@ use super::overtaken::Commands;
 use super::protocol::Belief;
 use super::servers::statement::Purpose;
 use super::servers::wire::statement;
+use super::znodes::Znodes;
 use crate::backends::protocol::{ClientProtocol, LockRequest, RequestForm};
 use crate::owners::LockChange;
 use crate::world::SimTime;
-use crate::world::history::{History, Record, RecordId};
+use crate::world::history::{Envelope, History, Record, RecordId};
 
 /// An older reply is not the cause of a line `acquired`.
 const RECENT: Duration = Duration::from_millis(100);
@@ -62,6 +63,7 @@ pub struct Beliefs {
     requested: BTreeMap<Name, Key>,
     /// The longest session timeout. Locks end with their session.
     session: Option<Duration>,
+    znodes: Znodes,
     /// The leader of the servers, if they elect one.
     leader: Option<NodeId>,
     /// The copies that have sent a message since the harness last took them.
@@ -78,6 +80,8 @@ pub struct Beliefs {
     pub unprotected: u32,
     /// How often a copy has said `acquired` without a grant that fencepost has seen.
     pub ungranted: u32,
+    /// How often a copy has needed a new session.
+    pub lost_sessions: u32,
     /// The copy that has the lock on the servers, and since when.
     owner: Option<(usize, SimTime)>,
     /// The locks that have stayed after the line `released`. Only the last one can still be there.
@@ -93,6 +97,8 @@ struct Key {
     lease: Option<Duration>,
     /// The server that has last granted it.
     home: Option<NodeId>,
+    /// The servers that have it. A request to one of them can only renew it.
+    taken_on: BTreeSet<NodeId>,
 }
 
 /// The events between a copy's last request for the lock and its line `acquired`.
@@ -127,6 +133,10 @@ struct Client {
     has_freed: bool,
     last_reply: Option<(RecordId, SimTime)>,
     session: Option<u64>,
+    /// The sessions that it has not used yet. A server also answers a connection that the copy has given up long ago.
+    offers: BTreeMap<ConnectionId, (u64, SimTime)>,
+    /// The server that has granted its request. An old master may have it for another copy at the same time.
+    granted_on: Option<NodeId>,
 }
 
 impl Beliefs {
@@ -144,6 +154,8 @@ impl Beliefs {
             has_freed: false,
             last_reply: None,
             session: None,
+            offers: BTreeMap::new(),
+            granted_on: None,
         };
         Self { copies: nodes.map(client).collect(), ..Self::default() }
     }
@@ -280,8 +292,16 @@ impl Beliefs {
             lease: None,
         });
         let (lock, request) = (self.lock(), protocol.lock_request(message).or(in_database));
+        let deleted = protocol.deletes(message).zip(self.copies[number].session);
+        let spare = deleted.filter(|(node, session)| {
+            !self.infers_holds && self.znodes.has_sibling(node, *session)
+        });
+        let stays = spare.is_some();
+        // The node of a rival could have been between the two.
+        self.unprotected +=
+            u32::from(self.holds(number) && spare.is_some_and(|it| self.znodes.is_first(&it.0)));
         let releases = |lock: &Name| {
-            protocol.releases(message, lock)
+            protocol.releases(message, lock) && !stays
                 || *lock == IN_DATABASE
                     && statement(message).is_some_and(|it| it.purpose == Purpose::Release)
         };
@@ -322,6 +342,7 @@ impl Beliefs {
         }
         if is_for_lock {
             (copy.pending, copy.asked) = (Pending::Nothing, self.now);
+            copy.granted_on = None;
         }
         copy.requests.retain(|earlier| earlier.lock != request.lock);
         copy.requests.push(request);
@@ -389,9 +410,9 @@ impl Beliefs {
         if self.requested.get(&lock).is_some_and(|key| key.home.is_none()) {
             self.grant(copy, self.now);
         }
-        self.ungranted += u32::from(!self.owns(copy));
+        self.ungranted += u32::from(!self.owns(copy) && self.copies[copy].granted_on.is_none());
         let client = &mut self.copies[copy];
-        client.has_freed = false;
+        (client.has_freed, client.granted_on) = (false, None);
         match std::mem::replace(&mut client.pending, Pending::Nothing) {
             Pending::Read => self.early_reader = self.early_reader.or(Some(copy)),
             Pending::GrantAndRead => self.granted_reader = self.granted_reader.or(Some(copy)),
@@ -484,16 +505,20 @@ impl Beliefs {
         copy: usize,
         record: RecordId,
         at: SimTime,
-        message: &Message,
+        Envelope { message, connection, .. }: &Envelope,
     ) -> bool {
         self.session = self.session.max(protocol.session_timeout(message));
         let client = &mut self.copies[copy];
         client.last_reply = Some((record, at));
-        if let Some(new) = protocol.session(message)
+        if let Some(offered) = protocol.session(message) {
+            client.offers.insert(*connection, (offered, at));
+        } else if let Some((new, since)) = client.offers.remove(connection)
             && client.session.replace(new).is_some_and(|old| old != new)
-            && client.waits.is_some()
         {
-            client.pending = Pending::Expiry;
+            self.lost_sessions += 1;
+            if client.waits.is_some() && client.asked < since {
+                client.pending = Pending::Expiry;
+            }
         }
         std::mem::take(&mut client.is_looking)
             && client.hold.is_some()
@@ -510,6 +535,10 @@ impl Beliefs {
         note: &Note,
         unix_time: Option<Duration>,
     ) -> Option<Change> {
+        if let Some(session) = self.znodes.follow(note, &self.lock()) {
+            let holds = |it: &Client| it.session == Some(session) && it.hold.is_some();
+            self.unprotected += u32::from(self.copies.iter().any(holds));
+        }
         if protocol.is_from_leader(note) {
             self.leader = Some(record.node);
         }
@@ -521,6 +550,17 @@ impl Beliefs {
         let by = sender.map_or(self.last, |sender| self.copy(sender));
         let home = self.requested.get(&name).and_then(|key| key.home);
         let is_of_replica = sender.is_some() && by.is_none() && home != Some(record.node);
+        if matches!(lock_change, LockChange::Freed { .. })
+            && self.lock.as_ref().is_none_or(|it| *it == name)
+        {
+            self.copies
+                .iter_mut()
+                .for_each(|it| _ = it.granted_on.take_if(|on| *on == record.node));
+        }
+        if let (LockChange::Freed { .. }, Some(key)) = (&lock_change, self.requested.get_mut(&name))
+        {
+            key.taken_on.remove(&record.node);
+        }
         match lock_change {
             // The master may have granted the lock again by now.
             LockChange::Freed { .. } if is_of_replica => None,
@@ -533,13 +573,14 @@ impl Beliefs {
                     let client = &mut self.copies[copy];
                     if client.waits.as_ref().is_some_and(|(lock, _)| *lock == name) {
                         (client.pending, granted) = (Pending::Grant, Some(copy));
+                        client.granted_on = Some(record.node);
                     }
                 }
                 let left = until_ms
                     .zip(unix_time)
                     .map(|(until, now)| Duration::from_millis(until).saturating_sub(now));
                 key.lease = key.lease.max(left);
-                if granted.is_some_and(|copy| !self.owns(copy)) {
+                if key.taken_on.insert(record.node) && granted.is_some() {
                     request.into_iter().for_each(|it| self.granting.add(it));
                 }
                 granted.into_iter().for_each(|copy| self.grant(copy, record.at));

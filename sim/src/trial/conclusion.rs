@@ -71,7 +71,7 @@ pub fn conclude(
     let mut scenario = settings.scenario().but(|s| {
         let has_tokens = beliefs.has_tokens || observations.has_token_on_order;
         s.lock = OwnRecipe::outside(beliefs.lock(), lease, has_tokens).into();
-        s.stuck_after = Some(stuck_after);
+        s.stuck_after = Some(Duration::from_millis(crate::check::parts::millis(stuck_after)));
         // A shorter run could not show such a wait, which goes without saying.
         s.max_wait = max_wait.filter(|most| now.elapsed() > *most);
         s.shop.fencing = match (observations.has_token_on_order, observations.has_token_on_read) {

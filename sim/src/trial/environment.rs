@@ -18,11 +18,13 @@ impl Environment {
         let unset = known.chain(settings.servers.iter().flat_map(|it| it.unset.clone()));
         let mut all = Self(unset.map(|name| (name, None)).collect());
         let (with_data, watchers) = simulated.split_at(settings.backend.server_names().len());
+        let mut with_data = with_data.to_vec();
+        with_data.rotate_left(settings.series.as_ref().map_or(0, |it| it.shift));
         for (name, value) in settings
             .backend
             .protocol()
             .into_iter()
-            .flat_map(|it| it.environment(with_data, watchers))
+            .flat_map(|it| it.environment(&with_data, watchers))
         {
             all.set(name, value);
         }

@@ -106,6 +106,7 @@ pub struct Progress {
     jobs: Vec<usize>,
     statements: Vec<(NodeId, String)>,
     last_grant: SimTime,
+    last_left: SimTime,
     /// The copies that start again, and when.
     restarts: Vec<(usize, SimTime)>,
     /// The number of copies that have started again after they had lost the lock.
@@ -243,6 +244,7 @@ impl Harness<'_> {
     }
 
     fn leave(&mut self, copy: usize) {
+        self.progress.last_left = self.beliefs.borrow().now;
         self.progress.activity.push(Activity::Left(copy));
         self.observations.computing.end_hold(copy, self.copies[copy].computed());
     }
@@ -499,18 +501,21 @@ impl Outside for Harness<'_> {
                     {
                         self.observations.computing.begin_hold(copy, self.copies[copy].computed());
                     }
-                    let message = &history.message(message).message;
+                    let reply = history.message(message);
                     if self.observations.refusal.is_none() {
                         self.observations.refusal =
-                            protocol.unsupported(message).as_deref().map(readable);
+                            protocol.unsupported(&reply.message).as_deref().map(readable);
                     }
-                    let is_look = beliefs.on_reply(protocol, copy, id, record.at, message);
+                    let is_look = beliefs.on_reply(protocol, copy, id, record.at, reply);
                     if is_look && !self.progress.freed.contains(&copy) {
                         self.progress.activity.push(Activity::Looks(copy));
                     }
                 }
                 Event::Paused => self.observations.pause(copy, self.clock.now()),
-                Event::Resumed => self.observations.resume(copy),
+                Event::Resumed => {
+                    self.observations.resume(copy);
+                    self.progress.parked.resumed.push(copy);
+                }
                 Event::Crashed | Event::PowerLost => {
                     self.copies[copy].kill(record.at);
                     self.gateway.borrow_mut().reset_all(record.node);

@@ -83,6 +83,7 @@ mod time;
 mod trouble;
 mod wiring;
 mod workers;
+mod znodes;
 
 use std::cell::{OnceCell, RefCell};
 use std::os::unix::net::UnixStream;

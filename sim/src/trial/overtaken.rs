@@ -3,12 +3,15 @@
 //! If both name the same owner, the late release frees the new grant. That needs a rival that leaves in between, which
 //! few runs have.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use bytes::Bytes;
+use fencepost_models::machine::{ConnectionId, NodeId};
 use fencepost_models::message::Message;
 
-use crate::world::history::Envelope;
+use super::beliefs::Beliefs;
+use crate::world::history::{Envelope, History, MessageId};
 
 /// Commands, each known by its name and its key or script.
 #[derive(Default)]
@@ -24,11 +27,70 @@ impl Commands {
     }
 }
 
-/// Whether a request for the lock can overtake a release that would free its grant.
-pub fn can_overtake(asks: &Envelope, release: &Envelope) -> bool {
-    (asks.from, asks.to) == (release.from, release.to)
-        && asks.connection != release.connection
-        && would_free(words(release), words(asks))
+/// How near a request for the lock has come to a late release of its copy.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Race {
+    /// The copy's pool has several connections, and has happened to lend the one of the release.
+    Behind,
+    /// The request takes another connection than this release.
+    Beside(MessageId),
+}
+
+/// The releases that the faults of one attempt delay.
+#[derive(Default)]
+pub struct LateReleases {
+    /// The connections on which each copy has sent commands for the lock to each server.
+    pools: BTreeMap<(NodeId, NodeId), BTreeSet<ConnectionId>>,
+    pub race: Option<Race>,
+}
+
+impl LateReleases {
+    /// A copy has closed the connection of a request that can still come within `left`. Chance decides whether the copy
+    /// asks in time in this run, so its habit counts.
+    pub fn abandon(&mut self, id: MessageId, left: Duration, beliefs: &Beliefs, history: &History) {
+        let late = history.message(id);
+        if self.race > Some(Race::Behind) || !beliefs.freeing.has(late) {
+            return;
+        }
+        let mut releases = BTreeMap::new();
+        for sent in history.messages().iter().filter(|it| it.to == late.to) {
+            if beliefs.freeing.has(sent) {
+                releases.insert(sent.from, sent);
+            } else if let Some(release) = releases.get(&sent.from)
+                && beliefs.granting.has(sent)
+                && would_free(words(release), words(sent))
+                && history.sent_at(sent) <= history.sent_at(release) + left
+            {
+                self.race = Some(Race::Beside(id));
+                return;
+            }
+        }
+    }
+
+    /// Follows a command that names the lock.
+    pub fn hear(
+        &mut self,
+        sent: &Envelope,
+        delayed: &BTreeSet<MessageId>,
+        beliefs: &Beliefs,
+        history: &History,
+    ) {
+        let pool = self.pools.entry((sent.from, sent.to)).or_default();
+        pool.insert(sent.connection);
+        if !beliefs.granting.has(sent) {
+            return;
+        }
+        for &id in delayed {
+            let late = history.message(id);
+            if (sent.from, sent.to) == (late.from, late.to)
+                && beliefs.freeing.has(late)
+                && would_free(words(late), words(sent))
+            {
+                let beside = (sent.connection != late.connection).then_some(Race::Beside(id));
+                self.race = self.race.max(beside.or((pool.len() > 1).then_some(Race::Behind)));
+            }
+        }
+    }
 }
 
 fn would_free(release: &[Bytes], asks: &[Bytes]) -> bool {

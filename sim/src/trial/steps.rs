@@ -75,6 +75,16 @@ impl Request {
         self.purpose().map_or(is_of_redis, |it| it == Purpose::Connection)
     }
 
+    /// A client asks for the master's address by a timer of its own. That neither renews nor confirms a lock.
+    fn asks_for_master(&self) -> bool {
+        self.statement.is_none()
+            && ["CLUSTER", "SENTINEL"].iter().any(|it| self.name.eq_ignore_ascii_case(it))
+    }
+
+    pub fn joins_queue(&self) -> bool {
+        self.form == Some(RequestForm::Queue)
+    }
+
     pub fn loads_script(&self) -> bool {
         self.statement.is_none() && self.name.eq_ignore_ascii_case("SCRIPT")
     }
@@ -94,6 +104,8 @@ pub struct Step {
     pub follows_timer: bool,
     /// Whether this request has freed the lock.
     pub is_release: bool,
+    /// Whether another copy has had the lock last, and has given it back.
+    pub is_next: bool,
     /// The number of grants so far: those of the copy, and those of all copies.
     pub own_grants: u32,
     pub grants: u32,
@@ -136,6 +148,7 @@ pub struct Steps {
     /// The real server that a copy has last asked for a lock, or else the first that it has used.
     pub real_server: Option<String>,
     writes: u32,
+    last_holder: Option<usize>,
     copies: BTreeMap<usize, Latest>,
     /// The place of the last request on each connection.
     requests: BTreeMap<ConnectionId, usize>,
@@ -145,6 +158,7 @@ impl Steps {
     /// A copy has got the lock, or says that it no longer has it.
     pub fn line(&mut self, copy: usize, phase: Phase, beliefs: &Beliefs) {
         if phase == Phase::Start {
+            self.last_holder = Some(copy);
             let latest = self.copies.entry(copy).or_default();
             (latest.grants, latest.granted) = (latest.grants + 1, beliefs.now);
         }
@@ -152,7 +166,9 @@ impl Steps {
     }
 
     pub fn before(&mut self, copy: usize, request: Request, beliefs: &Beliefs) {
-        self.add(copy, beliefs.now, Phase::BeforeSending, request, beliefs);
+        if !request.asks_for_master() {
+            self.add(copy, beliefs.now, Phase::BeforeSending, request, beliefs);
+        }
     }
 
     pub fn sent(
@@ -163,6 +179,10 @@ impl Steps {
         to: &str,
         beliefs: &Beliefs,
     ) {
+        if request.asks_for_master() {
+            self.requests.remove(&connection);
+            return;
+        }
         let is_of_shop = request.is_of_shop;
         self.writes += u32::from(request.purpose() == Some(Purpose::Write));
         if request.purpose().is_some_and(|it| it == Purpose::Lock || self.real_server.is_none()) {
@@ -239,6 +259,7 @@ impl Steps {
             server: latest.server.clone(),
             follows_timer,
             is_release: false,
+            is_next: !beliefs.is_held() && self.last_holder.is_some_and(|it| it != copy),
             own_grants: latest.grants,
             grants,
             writes: self.writes,

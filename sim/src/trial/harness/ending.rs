@@ -186,8 +186,11 @@ impl Harness<'_> {
         let most = self.bounds.max_wait(self.scheduler.kept(beliefs.lease(), now));
         let wait = beliefs.longest_wait();
         let is_waiting = wait > SHORT_WAIT && most.is_none_or(|most| wait <= most);
-        // If no copy has the lock, the others have waited long enough for a verdict.
-        (calm > enough && !is_alone && !(is_waiting && beliefs.is_held())).then_some(End::Calm)
+        // A lock can get stuck long after the last fault. The copies then have to wait long enough for a verdict.
+        let may_be_stuck =
+            !beliefs.is_held() && !wait.is_zero() && now <= self.progress.last_left + enough;
+        (calm > enough && !is_alone && !may_be_stuck && !(is_waiting && beliefs.is_held()))
+            .then_some(End::Calm)
     }
 
     fn reason_by(&self, fixed_faults: &FixedFaults, world: &Live<'_>) -> Option<End> {

@@ -43,6 +43,8 @@ pub enum Turn {
 pub struct Parked {
     commands: Vec<(NodeId, Vec<ClientId>)>,
     requests: Vec<HttpRequest>,
+    /// The copies that have not run since their pause. Their timers fire before any answer to a parked request comes.
+    pub resumed: Vec<usize>,
 }
 
 pub fn view<'v>(
@@ -81,6 +83,11 @@ impl Harness<'_> {
 
     /// Follows a message from or to a copy.
     pub(super) fn hear_step(&mut self, history: &History, record: &Record, beliefs: &Beliefs) {
+        if let Event::Closed(connection) = record.event
+            && let Some(active) = self.series.as_mut().and_then(|it| it.active.as_mut())
+        {
+            active.hear_close(connection, beliefs, history);
+        }
         let (Event::Sent(id)
         | Event::Blocked(id)
         | Event::Held(id)
@@ -106,7 +113,10 @@ impl Harness<'_> {
                         self.progress.statements.push((sent.from, statement.name.clone()));
                     }
                 }
-                if let Some(active) = self.series.as_mut().and_then(|it| it.active.as_mut()) {
+                if let Some(active) = self.series.as_mut().and_then(|it| it.active.as_mut())
+                    && (beliefs.granting.has(sent)
+                        || protocol.names_lock(&sent.message, &beliefs.lock()))
+                {
                     active.hear_request(sent, beliefs, history);
                 }
                 if protocol.releases(&sent.message, &beliefs.lock()) {
@@ -205,6 +215,8 @@ impl Harness<'_> {
 
     /// A copy that stops before a request has not sent it. A new fault begins only when this turn is over.
     fn must_wait(&self, copy: usize) -> bool {
-        self.progress.has_new_fault || self.observations.is_paused(copy)
+        self.progress.has_new_fault
+            || self.observations.is_paused(copy)
+            || self.progress.parked.resumed.contains(&copy)
     }
 }

@@ -68,7 +68,9 @@ impl Harness<'_> {
         let interval = if is_idle { SEARCH_INTERVAL } else { POLL_INTERVAL };
         let most =
             next.map_or(interval, |next| next.saturating_since(self.clock.now())).min(interval);
-        let most = self.run_programs(most)?;
+        let resumed = std::mem::take(&mut self.progress.parked.resumed);
+        let is_parked = self.series.is_some() && !resumed.is_empty();
+        let most = self.run_programs(if is_parked { TICK } else { most })?;
         let mut gateway = self.gateway.borrow_mut();
         let Some(events) = self.sockets.wait(Some(most), &mut gateway) else {
             self.progress.end = Some(End::Interrupted);

@@ -1,23 +1,26 @@
 //! One attempt while it lasts: from its first fault until the copies work as before.
 
+mod luck;
+
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use fencepost_faults::{Action, Fault, Start};
+use fencepost_models::machine::ConnectionId;
 use fencepost_product::{Act, Need, Row, Then};
 use fencepost_search::table::{CUT, EVERYDAY, PAUSE, SERVER_AHEAD};
 use fencepost_search::{INSTANT, Phase, Placed, Scene, State, Sum, fault, is_of_clock};
 
+pub use self::luck::Luck;
 use super::attempt::{Arrival, Attempt, Until};
 use super::habits::Habits;
-use super::outdated::{has_old_place, has_old_vote, is_unconfirmed};
 use super::writes::Orders;
 use crate::trial::beliefs::Beliefs;
-use crate::trial::bounds::{Expiry, LONGEST_LEASE, RECOVERY};
+use crate::trial::bounds::{LONGEST_LEASE, RECOVERY};
 use crate::trial::clocks::OPEN;
 use crate::trial::injection::COPY_RESTARTS_AFTER;
 use crate::trial::moments::Activity;
-use crate::trial::overtaken::can_overtake;
+use crate::trial::overtaken::LateReleases;
 use crate::trial::scheduler::{LONGEST_LAG, ORDER};
 use crate::trial::servers::statement::Purpose;
 use crate::trial::steps::Step;
@@ -54,23 +57,6 @@ pub struct View<'v> {
     /// The copies that have a process.
     pub running: Vec<usize>,
     pub is_half_full: bool,
-}
-
-/// Why an attempt may have done no harm only by chance.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Luck {
-    /// A copy has worked without the lock, and no rival had it.
-    Unprotected,
-    /// A copy has relied on an answer that was older than its lease, and no rival had the lock.
-    Outdated,
-    /// A copy has stopped, and no rival came meanwhile.
-    Unrivalled,
-    /// No copy got the lock while the replicas lagged, so the master died without a lag.
-    Unlagged,
-    /// The write of a killed copy was late enough to outlast what a holder can have left of its lease.
-    Outlasting,
-    /// A copy has asked for the lock while its release for the same owner was still on its way.
-    Overtaken,
 }
 
 /// An attempt that a run has made.
@@ -118,6 +104,8 @@ pub struct Active<'a> {
     awaiting: Option<FaultId>,
     /// The faults that end when the copies have got over them, such as a wrong clock.
     lasting: Vec<FaultId>,
+    /// The faults that keep the rivals away. See [`Arrival::AtRisk`].
+    absences: Vec<FaultId>,
     /// The messages of the copies that a fault keeps back.
     delayed: BTreeSet<MessageId>,
     /// The rivals that have got the lock while the first fault lasted.
@@ -128,7 +116,10 @@ pub struct Active<'a> {
     has_rival_held: bool,
     unprotected_before: u32,
     is_outdated: bool,
-    is_overtaken: bool,
+    releases: LateReleases,
+    lost_sessions_before: u32,
+    /// The copies that a server has answered soon after the outage.
+    reconnected: BTreeSet<usize>,
     orders: u32,
     /// The grants since `over`, and those of them since the last overlap. The orders of a leader count too.
     grants: u32,
@@ -164,11 +155,14 @@ impl<'a> Active<'a> {
             over: begins,
             awaiting: None,
             lasting: Vec::new(),
+            absences: Vec::new(),
             delayed: BTreeSet::new(),
             successors: BTreeSet::new(),
             unprotected_before: habits.unprotected(view.beliefs),
             is_outdated: false,
-            is_overtaken: false,
+            releases: LateReleases::default(),
+            lost_sessions_before: view.beliefs.lost_sessions,
+            reconnected: BTreeSet::new(),
             // A rival may wait inside a real server.
             has_rival: view.running.iter().filter(|it| **it != step.copy).any(|copy| {
                 let last =
@@ -199,6 +193,9 @@ impl<'a> Active<'a> {
                 active.awaiting = first.filter(|_| attempt.until != Until::Size);
                 active.made.has_target = true;
                 active.slow_down(step, view, world);
+                if attempt.new_rival == Some(Arrival::AtRisk) {
+                    active.remove_rivals(view, world);
+                }
             }
             None => (active.is_done, active.made.is_settled) = (true, true),
         }
@@ -224,8 +221,12 @@ impl<'a> Active<'a> {
             return None;
         }
         let own = real.as_ref().and_then(|it| it.servers.first().cloned());
-        let (facts, client) =
-            (real.as_ref().unwrap_or(&self.habits.facts), &view.copies[step.copy]);
+        let (mut facts, client) =
+            (real.unwrap_or_else(|| self.habits.facts.clone()), &view.copies[step.copy]);
+        // The outage of a quorum hits the first followers.
+        facts
+            .shard
+            .sort_by_key(|it| self.attempt.spares_own_server && Some(it) == step.server.as_ref());
         let rivals = &view.copies.iter().filter(|it| *it != client).cloned().collect();
         let home = view.beliefs.home().map(|node| world.history().name(node).to_owned());
         let master = &own
@@ -234,7 +235,7 @@ impl<'a> Active<'a> {
             .or_else(|| self.habits.home.clone())
             .or_else(|| facts.shard.first().cloned());
         let moment = &self.attempt.moment.for_search(own.or_else(|| step.server.clone()));
-        let scene = Scene { facts, moment, client, rivals, master, grants: &[] };
+        let scene = Scene { facts: &facts, moment, client, rivals, master, grants: &[] };
         scene.place(Placed { begins: at, over: at, ..Placed::default() }, row, size)
     }
 
@@ -253,11 +254,12 @@ impl<'a> Active<'a> {
             placed.experiment.faults.extend(next.experiment.faults);
             placed.over = next.over;
         }
-        if let Some(arrival) = new_rival {
-            let comes = match arrival {
-                Arrival::WhenBack => placed.back?,
-                Arrival::Halfway => (placed.back? + placed.over) / 2,
-            };
+        let comes = match new_rival {
+            Some(Arrival::WhenBack) => Some(placed.back?),
+            Some(Arrival::Halfway) => Some((placed.back? + placed.over) / 2),
+            Some(Arrival::AtRisk) | None => None,
+        };
+        if let Some(comes) = comes {
             let node = view.copies[*view.running.iter().find(|it| **it != step.copy)?].clone();
             placed.experiment.faults.push(fault(
                 moment.delay,
@@ -398,9 +400,20 @@ impl<'a> Active<'a> {
 
     /// Follows a request of a copy.
     pub fn hear_request(&mut self, sent: &Envelope, beliefs: &Beliefs, history: &History) {
-        let mut late = self.delayed.iter().map(|it| history.message(*it));
-        self.is_overtaken |= beliefs.granting.has(sent)
-            && late.any(|it| beliefs.freeing.has(it) && can_overtake(sent, it));
+        self.releases.hear(sent, &self.delayed, beliefs, history);
+    }
+
+    pub fn hear_close(&mut self, connection: ConnectionId, beliefs: &Beliefs, history: &History) {
+        let left = self.delays_until().saturating_since(beliefs.now);
+        for &id in self.delayed.iter().filter(|it| history.message(**it).connection == connection) {
+            self.releases.abandon(id, left, beliefs, history);
+        }
+    }
+
+    /// TCP waits for at most as long as a cut has lasted. A message that is not there by then has no receiver.
+    fn delays_until(&self) -> SimTime {
+        self.over
+            + (self.over.saturating_since(self.begins) + EVERYDAY).min(MAX_RETRANSMISSION_TIMEOUT)
     }
 
     /// Follows a message from or to a copy.
@@ -424,12 +437,7 @@ impl<'a> Active<'a> {
         if self.is_done || now < self.begins {
             return false;
         }
-        // TCP waits for at most as long as a cut has lasted. A message that is not there by then has no receiver.
-        if now
-            > self.over
-                + (self.over.saturating_since(self.begins) + EVERYDAY)
-                    .min(MAX_RETRANSMISSION_TIMEOUT)
-        {
+        if now > self.delays_until() {
             self.delayed.clear();
         }
         let is_rival = |copy: &usize| {
@@ -443,6 +451,12 @@ impl<'a> Active<'a> {
         self.made.has_overlap |= view.beliefs.holders().len() > 1;
         self.is_outdated |= (0..steps.len())
             .any(|later| self.relies_on_old_answer(&view.steps[..view.steps.len() - later]));
+        if now > self.back && now < self.back + self.habits.facts.lease.unwrap_or_default() / 3 {
+            let answers = steps
+                .iter()
+                .filter(|it| it.kind.phase == Phase::Coming && !it.kind.request.is_of_shop);
+            self.reconnected.extend(answers.map(|it| it.copy));
+        }
         let mut has_changed = steps.iter().any(|step| self.slow_down(step, view, world));
         has_changed |= self.meet(steps, world) || self.begin_pair(steps, view, world);
         let mut has_rival_worked = now >= self.begins + self.made.size;
@@ -453,7 +467,10 @@ impl<'a> Active<'a> {
             has_rival_worked |= self.follow(*one, view, now);
         }
         has_changed |= has_rival_worked && self.end_first_fault(world);
-        let is_settled = self.is_settled(view, now);
+        let is_unprotected = self.habits.unprotected(view.beliefs) > self.unprotected_before;
+        let has_expired = self.attempt.kills_copy() && activity.contains(&Activity::Expired);
+        has_changed |= self.restart_rivals(is_unprotected || has_expired, world);
+        let is_settled = self.absences.is_empty() && self.is_settled(view, now);
         if is_settled && !self.lasting.is_empty() {
             let lasting = std::mem::take(&mut self.lasting);
             self.end(lasting, world);
@@ -461,8 +478,7 @@ impl<'a> Active<'a> {
         }
         let recovery = if self.attempt.hits_servers() { RECOVERY } else { Duration::ZERO };
         let patience = self.habits.facts.stuck_after + recovery + 2 * (self.habits.hold + EVERYDAY);
-        let is_unprotected = self.habits.unprotected(view.beliefs) > self.unprotected_before;
-        self.made.luck = self.luck(is_unprotected, view.beliefs.has_tokens);
+        self.made.luck = self.luck(is_unprotected, view);
         let last_change = self.written.as_ref().map_or(self.last_change, Orders::last);
         if is_settled || now > self.over.max(last_change) + patience {
             self.made.has_finished =
@@ -598,6 +614,17 @@ impl<'a> Active<'a> {
         if self.wants_pair(now) || self.written.as_ref().is_some_and(|it| it.last() <= self.over) {
             return false;
         }
+        // No message shows when a client of a real server looks at its clock. It does so within a lease.
+        if is_of_clock(self.attempt.row.act)
+            && self.habits.locks_on_real_server()
+            && self
+                .habits
+                .facts
+                .lease
+                .is_some_and(|it| self.made.size > it / 3 && now < self.begins + it)
+        {
+            return false;
+        }
         if !self.habits.facts.is_role {
             // A queue serves each copy in turn. One that it has left out still repeats a request, and the next
             // fault would use up its retries.
@@ -612,61 +639,8 @@ impl<'a> Active<'a> {
             && (has_gone_on || !self.habits.uses_shop && view.beliefs.is_held())
     }
 
-    fn relies_on_old_answer(&self, steps: &[Step]) -> bool {
-        let ((Expiry::After(lease), _) | (_, Some(lease))) =
-            (self.habits.expiry, self.habits.real_session)
-        else {
-            return false;
-        };
-        let has_sessions = self.habits.facts.has_sessions || self.habits.real_session.is_some();
-        let has_votes = self.habits.facts.has(Need::IndependentServers);
-        self.attempt.hits_servers()
-            && (is_unconfirmed(steps, lease)
-                || has_sessions && has_old_place(steps, lease)
-                || has_votes && has_old_vote(steps, lease, self.begins))
-    }
-
     fn longest_lag(&self) -> Duration {
         LONGEST_LAG + 2 * self.habits.hold
-    }
-
-    fn luck(&self, is_unprotected: bool, has_tokens: bool) -> Option<Luck> {
-        let Attempt { row, moment, .. } = self.attempt;
-        // The other servers may still have the lock.
-        let is_sure = !self.habits.facts.has(Need::IndependentServers) || row.act == Act::Pause;
-        if self.made.has_overlap {
-            None
-        } else if self.attempt.pairs.is_some() {
-            // Only the last statement of a run may go alone.
-            (self.habits.has_rare_rivals() && self.later_waits > self.made.pairs)
-                .then_some(Luck::Unrivalled)
-        } else if is_unprotected && is_sure {
-            Some(Luck::Unprotected)
-        } else if row.act == Act::Lag
-            && self.made.first_grant.is_some_and(|at| at >= self.begins + self.longest_lag())
-        {
-            Some(Luck::Unlagged)
-        } else if row.act == Act::LateWrite
-            && self.attempt.kills_copy()
-            && moment.is_before_write()
-            && !has_tokens
-            && matches!(self.habits.expiry, Expiry::After(lease) if self.habits.silence + self.made.size >= lease)
-        {
-            Some(Luck::Outlasting)
-        } else if self.is_overtaken && !self.attempt.hits_servers() && !has_tokens {
-            Some(Luck::Overtaken)
-        } else if self.is_outdated {
-            Some(Luck::Outdated)
-        } else {
-            let is_alone = (self.habits.has_rare_rivals() || self.habits.writes.is_some())
-                && !self.has_rival
-                && !moment.is_before_last_write();
-            let is_untaken = self.habits.is_outside_hold(moment)
-                && !self.has_rival_held
-                && !moment.is_before_last_write();
-            (matches!(row.act, Act::Pause | Act::SlowDisk) && (is_alone || is_untaken))
-                .then_some(Luck::Unrivalled)
-        }
     }
 
     /// The run has ended before the attempt. Copies that have done all their work have got over the fault.

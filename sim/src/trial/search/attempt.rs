@@ -23,14 +23,18 @@ pub struct Attempt {
     pub slow: Sum,
     /// When a rival starts anew. One that has waited may sleep, or stay with an old master.
     pub new_rival: Option<Arrival>,
+    /// The copy is connected to a follower that survives. That follower answers pings until it misses its leader.
+    pub spares_own_server: bool,
 }
 
-/// The first and the last time at which `check` lets a rival come after an outage.
+/// `check` lets a rival come after an outage from `WhenBack` until `Halfway`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Arrival {
     WhenBack,
     /// Halfway from then until the fault is over. Not all servers name a new master at once.
     Halfway,
+    /// When the copy relies on a lock that it may have lost. All rivals stay away until then.
+    AtRisk,
 }
 
 /// The event that ends a fault before its size is reached.
@@ -55,6 +59,7 @@ impl Attempt {
             cut: Duration::ZERO,
             slow: Sum::default(),
             new_rival: None,
+            spares_own_server: false,
         }
     }
 
@@ -66,7 +71,7 @@ impl Attempt {
 
     /// The cut of a follower does nothing to a copy that is connected to the leader.
     pub fn needs_copy_at_follower(&self, habits: &Habits) -> bool {
-        self.row.target == Target::Follower && habits.facts.has_sessions
+        (self.row.target == Target::Follower || self.spares_own_server) && habits.facts.has_sessions
     }
 
     pub fn kills_copy(&self) -> bool {

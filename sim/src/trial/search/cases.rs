@@ -2,17 +2,22 @@
 
 use std::time::Duration;
 
-use fencepost_product::{Act, Need, Row, Sizes, Then};
+use fencepost_product::{Act, Need, Row, Sizes, Target, Then};
 use fencepost_search::table::{CUT, HOLDER_KILLED, KILLED_LATE_WRITE, PAUSE};
-use fencepost_search::{Limits, Sum};
+use fencepost_search::{Limits, Phase, Sum};
 
 use super::attempt::{Arrival, Attempt};
 use super::habits::Habits;
+use super::runs::Tried;
 use super::sizes::everywhere;
+use crate::judge::Level;
 use crate::trial::servers::statement::Purpose;
 
 /// One way through a network can take this much longer than another.
 const SLOWER_WAY: Duration = Duration::from_millis(5);
+
+/// So many faults of a case are moved to all moments.
+const MOST_OVERLAPS: usize = 3;
 
 /// A fault of a copy meets every moment. An outage takes long and has many rows and sizes. Each of them meets the central
 /// moments, and they take turns at the others.
@@ -35,6 +40,15 @@ pub fn attempts(rows: &[Row], limits: &Limits, habits: &Habits) -> Vec<Attempt> 
                 let arrivals = [Arrival::WhenBack].into_iter().chain(later);
                 all.extend(arrivals.map(|it| Attempt { new_rival: Some(it), ..attempt.clone() }));
             }
+            if moment.is_central()
+                && (row.act, row.target) == (Act::PowerLoss, Target::Quorum)
+                && habits.facts.has_sessions
+                && habits.facts.has(Need::Successor)
+            {
+                // The request of a rival would show that follower that its leader is gone.
+                let new_rival = (moment.kind.phase == Phase::Start).then_some(Arrival::AtRisk);
+                all.push(Attempt { spares_own_server: true, new_rival, ..attempt.clone() });
+            }
             if moment.is_central() || place % variants.len() == turn {
                 all.push(attempt);
             }
@@ -45,6 +59,24 @@ pub fn attempts(rows: &[Row], limits: &Limits, habits: &Habits) -> Vec<Attempt> 
         let row =
             Row { name: HOLDER_KILLED.name, in_words: HOLDER_KILLED.in_words, ..KILLED_LATE_WRITE };
         all.extend(habits.moments_of(&row).map(|it| Attempt::new(&row, Some(SLOWER_WAY), it)));
+    }
+    all
+}
+
+/// Returns the faults that have given only overlaps again, at every moment. Nothing protects the data, so some moment may lose it.
+pub fn around_overlap(tried: &[Tried], habits: &Habits) -> Vec<Attempt> {
+    let mut all = Vec::new();
+    if habits.has_unfenced_order && tried.iter().map(Tried::level).max() == Some(Level::Overlaps) {
+        for Tried { attempt, .. } in
+            tried.iter().filter(|it| it.level() == Level::Overlaps).take(MOST_OVERLAPS)
+        {
+            for moment in habits.moments_of(&attempt.row) {
+                let moved = Attempt { moment: moment.clone(), ..attempt.clone() };
+                if !all.contains(&moved) && tried.iter().all(|it| it.attempt != moved) {
+                    all.push(moved);
+                }
+            }
+        }
     }
     all
 }

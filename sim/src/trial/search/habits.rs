@@ -39,9 +39,12 @@ pub struct Moment {
     follows_timer: bool,
     /// Whether the step is the answer to a release.
     pub is_after_release: bool,
+    /// Whether a copy has this step only as it starts.
+    is_of_start: bool,
     /// The number of such steps in the run without faults.
     pub count: usize,
     /// The least values that a step must have.
+    is_next: bool,
     grants: u32,
     writes: u32,
     held_for: Duration,
@@ -53,6 +56,7 @@ pub struct Moment {
 impl Moment {
     pub fn is_at(&self, step: &Step) -> bool {
         step.kind == self.kind
+            && (step.is_next || !self.is_next)
             && step.grants >= self.grants
             && step.writes >= self.writes
             && step.held_for >= self.held_for
@@ -62,6 +66,7 @@ impl Moment {
     /// Whether the lock is about to be in most danger: a hold begins, or a renewal is on its way.
     pub fn is_central(&self) -> bool {
         self.kind.phase == Phase::Start && self.delay.is_zero()
+            || self.is_next
             || self.kind.is_renewal && self.kind.phase == Phase::Sent
     }
 
@@ -86,7 +91,7 @@ impl Moment {
     }
 
     pub fn at_first_step(&self) -> Self {
-        Self { grants: 0, ..self.clone() }
+        Self { grants: 0, is_next: false, ..self.clone() }
     }
 
     /// See [`Writes::last_reads`].
@@ -98,6 +103,7 @@ impl Moment {
     fn statement_matters_to(&self, row: &Row, purpose: Purpose) -> bool {
         let phase = self.kind.phase;
         match row.act {
+            _ if self.is_of_start => row.act == Act::Reset,
             _ if self.is_before_last_write() => row.act == Act::Pause,
             _ if row.target == Target::Waiter || search::is_of_clock(row.act) => false,
             Act::Pause => {
@@ -196,6 +202,7 @@ pub struct Habits {
     pub length: Duration,
     pub grants: u32,
     pub uses_shop: bool,
+    pub has_unfenced_order: bool,
     pub real_servers: Vec<String>,
     /// `None` unless the data is on a real server whose protocol fencepost reads.
     pub writes: Option<Writes>,
@@ -203,8 +210,8 @@ pub struct Habits {
     /// The longest time for which a holder has sent nothing to the servers.
     pub silence: Duration,
     are_grants_seen: bool,
-    /// The lease of a session that the copies renew on a real server.
-    pub real_session: Option<Duration>,
+    /// The lease on a real server. fencepost cannot see from when it counts.
+    pub real_lease: Option<Duration>,
 }
 
 impl Habits {
@@ -226,6 +233,8 @@ impl Habits {
         let alone_from = alone_from(calm);
         let own: Vec<&Step> = steps
             .iter()
+            // A leader resigns only when nothing is left to do.
+.take_while(|it| !is_role || it.kind.phase != Phase::Done)
             .filter(|it| !is_role || it.grants <= 1 && it.kind.state != State::Idle)
             .filter(|it| {
                 calm.settings.servers.is_empty()
@@ -243,6 +252,10 @@ impl Habits {
                 let first = moments.iter().find(|it| it.kind == read.kind).cloned();
                 moments.extend(first.map(|it| Moment { writes: read.writes, ..it }));
             }
+        }
+        if calm.home.is_none() && !calm.settings.infers_jobs {
+            moments.extend(before_grant(steps, &moments));
+            moments.extend(first_writes(&own, &moments));
         }
         let is_data_unseen = writes.is_none()
             || calm.settings.shares_data()
@@ -273,7 +286,7 @@ impl Habits {
             (calm.expiry.until_taken().min(3 * LONGEST_LEASE) + 2 * facts.round).max(LEAST_STUCK);
         Self {
             are_grants_seen: calm.are_grants_seen && !facts.has(Need::IndependentServers),
-            real_session: None,
+            real_lease: None,
             facts,
             moments,
             expiry: calm.expiry,
@@ -282,6 +295,7 @@ impl Habits {
             writes_after,
             length: calm.length,
             grants: steps.last().map_or(0, |it| it.grants),
+            has_unfenced_order: calm.has_unfenced_order,
             uses_shop: calm.has_used_shop,
             real_servers: calm.settings.servers.iter().map(|it| it.name.clone()).collect(),
             writes,
@@ -292,15 +306,10 @@ impl Habits {
 
     /// Adds the lease that a pause has shown on a real server.
     pub fn with_lease(mut self, lease: Duration) -> Self {
-        let may_renew = |it: &Moment| {
-            matches!(it.kind.request.purpose(), Some(Purpose::Unknown | Purpose::Renewal))
-        };
         self.facts.lease = Some(lease);
-        self.facts.has.push(Need::Lease);
-        if self.moments.iter().any(may_renew) {
-            self.facts.has.push(Need::Renewal);
-            self.real_session = Some(lease);
-        }
+        // Any statement may be a renewal.
+        self.facts.has.extend([Need::Lease, Need::Renewal]);
+        self.real_lease = Some(lease);
         self
     }
 
@@ -428,7 +437,9 @@ fn first_and_last(steps: &[&Step], is_role: bool) -> Vec<Moment> {
                 kind: first.kind.clone(),
                 follows_timer,
                 is_after_release,
+                is_of_start: false,
                 count: same.len(),
+                is_next: false,
                 grants: 0,
                 writes: 0,
                 held_for,
@@ -442,6 +453,33 @@ fn first_and_last(steps: &[&Step], is_role: bool) -> Vec<Moment> {
         }
     }
     moments
+}
+
+/// Returns the moments of the statement that brings a grant, if the same statement can be refused. fencepost does not
+/// read the answers of a real server, so it aims at the copy whose turn has come.
+fn before_grant(steps: &[Step], moments: &[Moment]) -> Vec<Moment> {
+    let grants = (0..steps.len()).filter(|it| steps[*it].kind.phase == Phase::Start);
+    let answers = grants.filter_map(|at| steps[..at].iter().rfind(|it| it.copy == steps[at].copy));
+    let granting: BTreeSet<&Kind> = answers
+        .filter(|it| {
+            it.is_next && it.kind.phase == Phase::Coming && it.kind.request.statement.is_some()
+        })
+        .map(|it| &it.kind)
+        .collect();
+    let grants = steps.last().map_or(0, |it| it.grants as usize);
+    let own = moments.iter().filter(|it| granting.contains(&it.kind) && it.count > grants + 1);
+    own.map(|it| Moment { is_next: true, ..it.clone() }).collect()
+}
+
+/// Returns the moments of the writes with which a copy registers itself. It may go on although one has failed.
+fn first_writes(steps: &[&Step], moments: &[Moment]) -> Vec<Moment> {
+    let is_new = |step: &&Step| {
+        step.is(Phase::Sent, Purpose::Write)
+            && step.grants == 0
+            && moments.iter().all(|it| it.kind != step.kind)
+    };
+    let all = first_and_last(&Vec::from_iter(steps.iter().copied().filter(is_new)), false);
+    all.into_iter().map(|it| Moment { is_of_start: true, ..it }).collect()
 }
 
 /// Returns the longest time for which a copy without the lock has sent nothing before its next request.

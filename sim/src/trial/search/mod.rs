@@ -35,7 +35,7 @@ use std::time::Duration;
 
 use fencepost_product::{Act, Group, Row, Sizes};
 use fencepost_search::table::{self, ALL_LIMITS, EVERYDAY, NO_FAULT, PAUSE};
-use fencepost_search::{Goal, Limits};
+use fencepost_search::{Goal, Limits, State, is_of_clock};
 
 use self::habits::Habits;
 pub use self::margins::{Margins, margins};
@@ -103,7 +103,12 @@ impl<'s> Search<'s> {
             };
             match table::has_margin(&rows[0]) {
                 true => sizes::search(&mut runs, rows, limits.of(rows[0].name))?,
-                false => runs.make(cases::attempts(rows, limits, habits))?,
+                false => {
+                    runs.make(cases::attempts(rows, limits, habits))?;
+                    if is_whole {
+                        runs.make(cases::around_overlap(&runs.part.tried, habits))?;
+                    }
+                }
             }
             Ok(runs.part)
         };
@@ -134,17 +139,24 @@ impl<'s> Search<'s> {
         Ok(search)
     }
 
-    /// A real server does not show its lease, and the lengths of outages depend on it. A pause shows it.
+    /// A real server does not show its lease, and the lengths of outages and of wrong clocks depend on it. A pause shows it.
     fn measure_lease(&mut self) -> Result<(), TrialError> {
         let habits = &self.habits;
-        let has_outages =
-            self.limits.rows(&habits.facts).iter().any(|it| matches!(it.sizes, Sizes::Between(..)));
-        if !has_outages || !habits.locks_on_real_server() {
+        let needs_lease = |row: &Row| {
+            matches!(row.sizes, Sizes::Between(..) | Sizes::Each(_)) && row.group == Group::Outages
+                || is_of_clock(row.act) && self.limits.of(row.name).is_none_or(|it| it > EVERYDAY)
+        };
+        if !self.limits.rows(&habits.facts).iter().any(needs_lease)
+            || !habits.locks_on_real_server()
+        {
             return Ok(());
         }
         let mut runs = self.runs(PAUSE.name);
         let pauses = sizes::until_rival(&PAUSE, sizes::reach(&PAUSE, habits), habits);
-        runs.make(pauses.into_iter().take(1).collect())?;
+        let of_holder = pauses.into_iter().min_by_key(|it| {
+            (it.moment.kind.state != State::Holding, !it.moment.kind.request.is_order())
+        });
+        runs.make(Vec::from_iter(of_holder))?;
         if let Some(pause) = runs.part.least(Goal::TwoHolders).map(|it| it.size) {
             self.habits = Arc::new(Habits::of(self.calm).with_lease(pause + habits.silence));
         }

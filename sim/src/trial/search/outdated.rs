@@ -19,8 +19,8 @@ pub fn is_unconfirmed(steps: &[Step], lease: Duration) -> bool {
         && earlier.find(|it| confirms(it)).is_some_and(|it| it.at + lease < last.at)
 }
 
-/// Whether the last step is a grant, and no server has answered the copy for a whole lease of its wait. Its place in the
-/// queue may then be that of a session which is about to end.
+/// Whether the last step is a grant, and no server has answered the copy for a whole lease since it has joined the
+/// queue. Its place may then be that of a session which is about to end.
 pub fn has_old_place(steps: &[Step], lease: Duration) -> bool {
     let Some((last, earlier)) = of_last_copy(steps) else { return false };
     let mut later = last.at;
@@ -29,10 +29,12 @@ pub fn has_old_place(steps: &[Step], lease: Duration) -> bool {
         State::Idle => it.kind.request.statement.is_some(),
         state => state == State::Waiting,
     };
+    let joins = |it: &Step| it.kind.phase == Phase::Sent && it.kind.request.joins_queue();
+    let mut has_joined = false;
     last.kind.phase == Phase::Start
         && earlier
-            .take_while(may_wait)
-            .filter(|it| it.kind.phase == Phase::Coming)
+            .take_while(|it| may_wait(it) && !std::mem::replace(&mut has_joined, joins(it)))
+            .filter(|it| it.kind.phase == Phase::Coming || joins(it))
             .any(|it| it.at + lease < std::mem::replace(&mut later, it.at))
 }
 
@@ -72,6 +74,7 @@ mod tests {
             server: Some(server.to_owned()),
             follows_timer: false,
             is_release: false,
+            is_next: false,
             own_grants: 0,
             grants: 0,
             writes: 0,

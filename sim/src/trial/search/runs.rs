@@ -8,7 +8,7 @@ use fencepost_product::Group;
 use fencepost_search::{Goal, is_of_clock};
 
 use super::active::{Luck, Made};
-use super::attempt::Attempt;
+use super::attempt::{Arrival, Attempt};
 use super::habits::Habits;
 use super::series::Plan;
 use crate::judge::{Level, ViolationKind};
@@ -24,11 +24,15 @@ const LARGE_STOCK: u64 = 1_000_000;
 /// A list of attempts ends after so many from which the copies have not recovered. Each costs a whole run.
 const MOST_UNSETTLED: usize = 3;
 
+/// So many attempts of a list are repeated with [`Arrival::AtRisk`]. Each starts a process.
+const MOST_AT_RISK: usize = 6;
+
 /// How a run differs from the one without faults.
 #[derive(Clone, Copy)]
 struct Setup {
     stock: u64,
     times_rivals: bool,
+    shift: usize,
 }
 
 /// The result of one attempt.
@@ -105,16 +109,22 @@ impl Runs<'_> {
         };
         // A rival that is stopped for long would lose its session.
         let mut times_rivals = self.habits.has_rare_rivals() && !self.habits.facts.has_sessions;
+        let (mut shift, mut repeated) = (0, Vec::new());
         while !left.is_empty() && !is_stopped(self.workers.stop) && !self.is_decided(before) {
             (self.workers.on_progress)(&format!(
                 "`{}`, {} faults left",
                 self.part.name,
                 left.len()
             ));
-            let trial = self.run_to_loss(&left, Setup { stock, times_rivals })?;
+            let trial = self.run_to_loss(&left, Setup { stock, times_rivals, shift })?;
             if trial.made.is_empty() && times_rivals {
                 // The remaining moments need a rival that is awake.
                 times_rivals = false;
+            } else if trial.made.is_empty()
+                && shift + 1 < self.habits.facts.shard.len()
+                && left.iter().any(|it| it.needs_copy_at_follower(self.habits))
+            {
+                shift += 1;
             } else if trial.made.is_empty()
                 && !trial.has_failed()
                 && stock != usual
@@ -129,6 +139,7 @@ impl Runs<'_> {
                 self.part.tried.push(unmade(left.swap_remove(0), trial, self.habits));
                 break;
             } else {
+                let sharper = self.with_rival_at_risk(&trial, &left);
                 let done = self.take(trial, &left);
                 left = left
                     .into_iter()
@@ -136,9 +147,28 @@ impl Runs<'_> {
                     .filter(|it| !done.contains(&it.1))
                     .map(|it| it.0)
                     .collect();
+                for attempt in sharper {
+                    if repeated.len() < MOST_AT_RISK && !repeated.contains(&attempt) {
+                        repeated.push(attempt.clone());
+                        left.insert(0, attempt);
+                    }
+                }
             }
         }
         Ok(())
+    }
+
+    /// Returns the attempts that were harmless by luck, each with a rival that comes at the worst time.
+    fn with_rival_at_risk(&self, trial: &Trial, attempts: &[Attempt]) -> Vec<Attempt> {
+        // The session of a killed rival would keep the lock from the new one.
+        let lucky = trial
+            .made
+            .iter()
+            .filter(|it| !self.habits.facts.has_sessions && it.luck.is_some_and(Luck::needs_rival));
+        lucky
+            .filter(|it| attempts[it.attempt].new_rival != Some(Arrival::AtRisk))
+            .map(|it| Attempt { new_rival: Some(Arrival::AtRisk), ..attempts[it.attempt].clone() })
+            .collect()
     }
 
     /// Makes one attempt in a run of its own, with the user's stock. Its rivals come as in `like`.
@@ -148,9 +178,10 @@ impl Runs<'_> {
         like: Option<&Trial>,
     ) -> Result<Option<Tried>, TrialError> {
         let (attempts, before) = ([attempt], self.part.tried.len());
+        let shift = like.and_then(|it| it.settings.series.as_ref()).map_or(0, |it| it.shift);
         let times_rivals = like.is_some_and(has_timed_rivals);
         let trial =
-            self.run(&attempts, None, Setup { stock: self.settings.stock, times_rivals })?;
+            self.run(&attempts, None, Setup { stock: self.settings.stock, times_rivals, shift })?;
         self.take(trial, &attempts);
         Ok(self.part.tried.drain(before..).rev().max_by_key(Tried::level))
     }
@@ -170,13 +201,14 @@ impl Runs<'_> {
         &mut self,
         attempts: &[Attempt],
         most: Option<usize>,
-        Setup { stock, times_rivals }: Setup,
+        Setup { stock, times_rivals, shift }: Setup,
     ) -> Result<Trial, TrialError> {
         let plan = Plan {
             habits: Some(self.habits.clone()),
             attempts: attempts.to_vec(),
             most,
             times_rivals,
+            shift,
             ends_at_loss: self.is_whole,
         };
         let settings = Settings {
@@ -221,8 +253,7 @@ impl Runs<'_> {
             // The first attempt of a run has all the work, and rivals that have started together.
             let is_first = trial.made[0].attempt == made.attempt;
             let is_spent = made.is_settled && made.luck.is_some_and(|it| it != Luck::Unrivalled);
-            // A further try in which the release comes first does not show that it always does.
-            let may_clear = is_open && made.luck != Some(Luck::Overtaken);
+            let may_clear = is_open && !made.luck.is_some_and(|it| it.is_lasting(self.habits));
             if may_clear && (is_repeated || done.contains(&made.attempt) || !is_first && !is_spent)
             {
                 continue;
@@ -263,6 +294,8 @@ fn result(trial: &Trial, place: usize, attempt: &Attempt) -> Tried {
             made.was_slow,
         ) + if has_timed_rivals(trial) {
             " The other copies woke up at that moment."
+        } else if attempt.new_rival == Some(Arrival::AtRisk) {
+            " The other copies started anew meanwhile."
         } else {
             ""
         },
@@ -300,8 +333,8 @@ fn doubt_of(made: &Made, sentence: &str, trial: &Trial) -> Option<Doubt> {
             "Such a write can arrive after the lease, and no other copy happened to have the lock.",
             "Give the program a longer lease, or check a fencing token.",
         ),
-        (Some(Luck::Overtaken), _) => (
-            "It then asked for the lock while its release was still on its way. A late release can free the new grant.",
+        (Some(Luck::Overtaken | Luck::Pooled), _) => (
+            "Its release was late, and it asks for the lock again with the same value. A late release can free the new grant.",
             "Take a new value for each request and compare it in the release, or check a fencing token. `fencepost check` tries many more orders of the two.",
         ),
         (Some(Luck::Unrivalled), _) => ("No other copy came for the lock meanwhile.", contend),

@@ -7,7 +7,7 @@ use fencepost_models::note::Note;
 use fencepost_product::Need;
 use fencepost_search::{Phase, is_cut};
 
-use super::active::{Active, Made, View};
+use super::active::{Active, Luck, Made, View};
 use super::attempt::Attempt;
 use super::habits::{Habits, ORDERS_OF_LEADER};
 use super::rivals::Rivals;
@@ -40,6 +40,8 @@ pub struct Plan {
     pub most: Option<usize>,
     /// See [`Rivals`].
     pub times_rivals: bool,
+    /// The copies get the list of servers shifted by so many places, and so connect to other ones.
+    pub shift: usize,
     /// Whether the run ends once the shop has sold a piece twice. The later attempts would not count.
     pub ends_at_loss: bool,
 }
@@ -160,7 +162,8 @@ impl<'p> Series<'p> {
 
     fn close(&mut self, made: Made, view: &View<'_>, now: SimTime) {
         let attempt = &self.plan.attempts[made.attempt];
-        if made.luck.is_some() && self.tries < MOST_TRIES {
+        // A pool would lend the same connection again.
+        if made.luck.is_some_and(|it| it != Luck::Pooled) && self.tries < MOST_TRIES {
             self.due.push(Due { attempt: made.attempt, tries: self.tries, skips: self.tries - 1 });
         }
         // A failover and a counter that has gone back would change the results of later attempts.

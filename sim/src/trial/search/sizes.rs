@@ -101,6 +101,8 @@ fn doubt_beyond_real_timeout(
         seconds(least),
         row.name
     );
+    // Half of a lease may be gone when a fault begins.
+    let least = runs.habits.real_lease.map_or(least, |it| least.min(it / 2));
     for tried in runs.part.tried.iter_mut().filter(|it| it.size >= least) {
         tried.doubt = Some(doubt(
             cause.clone(),
@@ -199,7 +201,8 @@ fn descend(runs: &mut Runs<'_>, rows: &[Row], goal: Goal) -> Result<(), TrialErr
         narrow(survived, size, |size| {
             let (size, before) = (Duration::from_millis(millis(size)), runs.part.tried.len());
             if failure.is_ok() && !size.is_zero() {
-                failure = runs.make(vec![sized(&attempt.row, size, &attempt.moment, habits)]);
+                let smaller = sized(&attempt.row, size, &attempt.moment, habits);
+                failure = runs.make(vec![Attempt { new_rival: attempt.new_rival, ..smaller }]);
             }
             runs.part.tried[before..].iter().any(|it| it.shows(goal))
         });

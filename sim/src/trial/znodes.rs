@@ -1,0 +1,60 @@
+//! The nodes that the sessions have on ZooKeeper.
+//!
+//! A client can have two nodes in one queue after a reconnect. To delete one of them is no release.
+
+use std::collections::BTreeMap;
+
+use fencepost_models::note::{Name, Note};
+
+#[derive(Default)]
+pub struct Znodes(BTreeMap<Name, u64>);
+
+impl Znodes {
+    /// Returns the session that has lost its last node in this queue.
+    pub fn follow(&mut self, note: &Note, lock: &Name) -> Option<u64> {
+        if let Note::ZnodeCreated { path, session, .. } = note {
+            self.0.insert(path.clone(), session.0);
+        }
+        let Note::ZnodeDeleted { path, .. } = note else { return None };
+        self.0
+            .remove(path)
+            .filter(|it| queue(path) == Some(lock.as_bytes()) && !self.has_sibling(path, *it))
+    }
+
+    /// Whether a node is the first of its queue. Source: ZooKeeper's guide, "Sequence Nodes": a name ends with ten digits.
+    pub fn is_first(&self, node: &Name) -> bool {
+        let same = self.0.keys().filter(|it| queue(it) == queue(node));
+        same.min_by_key(|it| it.as_bytes().last_chunk::<10>()) == Some(node)
+    }
+
+    /// Whether a session has another node in the queue of this one.
+    pub fn has_sibling(&self, node: &Name, session: u64) -> bool {
+        self.0.iter().any(|(it, owner)| *owner == session && it != node && queue(it) == queue(node))
+    }
+}
+
+fn queue(node: &Name) -> Option<&[u8]> {
+    node.as_bytes().rsplitn(2, |it| *it == b'/').nth(1)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_number_of_a_node_decides_its_place() {
+        let names = ["/q/b-0000000001", "/q/a-0000000002", "/r/a-0000000000"].map(Name::from);
+        let nodes = Znodes(names.iter().map(|it| (it.clone(), 1)).collect());
+        assert_eq!(names.map(|it| nodes.is_first(&it)), [true, false, true]);
+    }
+
+    #[test]
+    fn only_a_node_of_the_same_session_in_the_same_queue_is_a_sibling() {
+        for (other, owner, expected) in
+            [("/q/2", 1, true), ("/q/2", 2, false), ("/r/2", 1, false), ("/q", 1, false)]
+        {
+            let nodes = Znodes([(Name::from("/q/1"), 1), (Name::from(other), owner)].into());
+            assert_eq!(nodes.has_sibling(&Name::from("/q/1"), 1), expected, "{other} of {owner}");
+        }
+    }
+}
