@@ -514,7 +514,11 @@ impl Outside for Harness<'_> {
                 Event::Paused => self.observations.pause(copy, self.clock.now()),
                 Event::Resumed => {
                     self.observations.resume(copy);
-                    self.progress.parked.resumed.push(copy);
+                    let active = self.series.as_ref().and_then(|it| it.active.as_ref());
+                    self.progress
+                        .parked
+                        .resumed
+                        .extend(active.filter(|it| !it.is_race()).map(|_| copy));
                 }
                 Event::Crashed | Event::PowerLost => {
                     self.copies[copy].kill(record.at);

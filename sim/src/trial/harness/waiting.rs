@@ -69,8 +69,7 @@ impl Harness<'_> {
         let most =
             next.map_or(interval, |next| next.saturating_since(self.clock.now())).min(interval);
         let resumed = std::mem::take(&mut self.progress.parked.resumed);
-        let is_parked = self.series.is_some() && !resumed.is_empty();
-        let most = self.run_programs(if is_parked { TICK } else { most })?;
+        let most = self.run_programs(if resumed.is_empty() { most } else { TICK })?;
         let mut gateway = self.gateway.borrow_mut();
         let Some(events) = self.sockets.wait(Some(most), &mut gateway) else {
             self.progress.end = Some(End::Interrupted);

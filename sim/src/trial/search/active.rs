@@ -358,6 +358,11 @@ impl<'a> Active<'a> {
         (self.awaiting.is_some() && self.attempt.row.act == Act::LateWrite).then_some(self.copy)
     }
 
+    /// Whether two copies shall send their statement at the same instant.
+    pub fn is_race(&self) -> bool {
+        self.attempt.until == Until::RivalSendsIt
+    }
+
     /// Returns the real server that is stalled, and until when.
     pub fn stalled_server(&self) -> Option<(&str, SimTime)> {
         let (server, _) = self.attempt.moment.kind.request.statement.as_ref()?;
