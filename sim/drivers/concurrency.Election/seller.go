@@ -28,7 +28,9 @@ func sell() int {
 	if answer, err := shop.Get(url + "/stock"); err == nil { fmt.Fscan(answer.Body, &left); answer.Body.Close() }
 	if left > 0 {
 		time.Sleep(time.Second) // The work.
-		if answer, err := shop.Post(fmt.Sprint(url, "/order?left=", left-1), "", nil); err == nil { answer.Body.Close() }
+		answer, err := shop.Post(fmt.Sprint(url, "/order?left=", left-1), "", nil)
+		if err != nil { return -1 }
+		answer.Body.Close()
 	}
 	return left
 }

@@ -8,7 +8,7 @@ from pottery import Redlock
 from pottery.exceptions import PrimitiveError
 from redis import Redis, RedisError
 
-lease, work = 2, 1  # Seconds.
+lease, work = 2, 1.3  # Seconds.
 
 
 def shop(path: str, body: bytes | None = None) -> str:

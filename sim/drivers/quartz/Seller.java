@@ -7,12 +7,12 @@ import org.quartz.*;
 public class Seller implements Job {
     public static void main(String[] arguments) throws Exception {
         for (var setting : new String[] {
-            "scheduler.instanceId=AUTO", "scheduler.idleWaitTime=1000", "threadPool.threadCount=1",
+            "scheduler.instanceId=" + java.util.UUID.randomUUID(), // AUTO is the host and the time, which copies share.
+            "scheduler.idleWaitTime=1000", "threadPool.threadCount=1", "dataSource.db.maxConnections=3",
             "jobStore.class=org.quartz.impl.jdbcjobstore.JobStoreTX", "jobStore.isClustered=true",
             "jobStore.driverDelegateClass=org.quartz.impl.jdbcjobstore.PostgreSQLDelegate", "jobStore.dataSource=db",
             "dataSource.db.provider=hikaricp", "dataSource.db.driver=org.postgresql.Driver",
             "dataSource.db.URL=jdbc:postgresql:postgres", "dataSource.db.user=postgres",
-            "dataSource.db.maxConnections=3",
         }) System.setProperty("org.quartz." + setting.split("=")[0], setting.split("=")[1]);
         var scheduler = org.quartz.impl.StdSchedulerFactory.getDefaultScheduler();
         var often = TriggerBuilder.newTrigger().withSchedule(SimpleScheduleBuilder.repeatSecondlyForever(2)).build();

@@ -7,7 +7,7 @@ from urllib.request import urlopen
 from redis import Redis, RedisError
 from rq.scheduler import RQScheduler
 
-beats = 5  # The work takes this many heartbeats of 1 s. The lease is 61 s.
+beats = 5  # The work takes this many heartbeats of 1 s, and half of one more. The lease is 61 s.
 
 
 def shop(path: str, body: bytes | None = None) -> str:
@@ -28,6 +28,7 @@ while left != 0:
                         time.sleep(scheduler.interval)
                         scheduler.heartbeat()
                 if left > 0 and scheduler.acquired_locks:
+                    time.sleep(scheduler.interval / 2)
                     shop(f"/order?left={left - 1}", b"")
             finally:
                 print("fencepost: released")

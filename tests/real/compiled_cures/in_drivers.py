@@ -36,9 +36,7 @@ def run(trial, text, name, more=""):
         subprocess.run(["sh", "-ec", f"{driver['install']}\n{driver['build']}"], cwd=folder, env=environment, check=True)
         command = shlex.split(driver["command"])
     else:
-        # The cures are for the catalogue's Curator, and some of its drivers have Debian's.
-        library = DRIVERS["curator"] if trial.lock.startswith("curator") else driver
-        path = jars(*library.get("maven", []), *(it.format_map(driver) for it in trial.maven))
+        path = jars(*driver.get("maven", []), *(it.format_map(driver) for it in trial.maven))
         imports = "".join(f"import {it}.*; " for it in ["java.time", "java.util", "java.util.concurrent", *trial.imports.split()])
         assert in_java.compile_files(folder, {driver["program"]: imports + text}, path)
         command = in_java.command(path, "Seller")

@@ -32,7 +32,7 @@ BOOKS = "SELECT pieces + (SELECT count(*) FROM orders) = 100000 FROM stock"
 REAL_SERVERS = {"rows": "postgres", "mysql": "mariadb", "consul": "consul"}
 KEPT = {
     "margins": ["fault", "two_holders_ms", "lost_data_ms", "tried_up_to_ms"],
-    "cases": ["name", "level", "blocked_ms"],
+    "cases": ["name", "level", "blocked_ms", "stays_blocked"],
 }
 
 

@@ -82,6 +82,9 @@ pub struct RecordedCase {
     pub level: String,
     #[cfg(test)]
     pub blocked_ms: u64,
+    #[cfg(test)]
+    #[serde(default)]
+    pub stays_blocked: bool,
 }
 
 impl Driver {

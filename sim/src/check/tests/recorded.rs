@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_search::Workload;
+
 use super::*;
 use crate::check::catalogue::drivers::Run;
 
@@ -10,6 +12,13 @@ const NO_LEASE_MS: u64 = 10_000;
 
 /// ZooKeeper ends sessions at its ticks. `check` looks for the worst phase of a tick, and `try` meets one by chance.
 const TICK_MS: u64 = 2_000;
+
+/// `try` calls a lock stuck after this time, and `check` after ten minutes.
+const STUCK_MS: u64 = 60_000;
+
+/// A driver runs in so many copies, and each sleeps for this time between two holds.
+const COPIES: u16 = 2;
+const REST: Duration = Duration::from_millis(100);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Fit {
@@ -74,37 +83,25 @@ fn problems(driver: &Driver, run: &Run, is_searched: bool) -> Vec<String> {
         margins.chain(run.recorded.cases.iter().map(|it| it.name.as_str())).collect();
     let found = searched(&question, &recorded, "");
     assert_eq!(found.holds.len(), 1, "{}: `set` has to name the work", driver.lock);
-    let lease = question.scenario.granted_lease().map_or(NO_LEASE_MS, millis);
-    let is_zookeeper = matches!(question.scenario.backend, Some(Backend::ZooKeeper(_)));
-    let tolerance = (lease / 10, lease / 10 + if is_zookeeper { TICK_MS } else { 0 });
-    let mut results = BTreeMap::new();
-    for model in &found.margins {
-        let real = run.recorded.margins.iter().find(|it| it.fault == model.fault).unwrap();
-        let shown = format!("{:?}, {:?} / {real:?}", model.two_holders_ms, model.lost_data_ms);
-        let sizes =
-            [(model.two_holders_ms, real.two_holders_ms), (model.lost_data_ms, real.lost_data_ms)];
-        let fits = sizes.map(|sizes| fit(sizes, real.tried_up_to_ms, tolerance));
-        let holds = real.tried_up_to_ms > 0 && sizes.iter().all(|it| it.1.is_none());
-        let fit = match fits[0].max(fits[1]) {
-            Fit::Differs if holds => Fit::OnlyModelFails,
-            other => other,
+    let mut results = fits(&question, &found, run);
+    // `check` also tries shorter holds, longer rests, later rivals and a third client. A driver has none of them.
+    let is_harsher = |fit| matches!(fit, Fit::Differs | Fit::OnlyModelFails);
+    let mut harsher =
+        Vec::from_iter(results.iter().filter(|it| is_harsher(it.1.0)).map(|it| *it.0));
+    harsher.retain(|it| !run.differs.contains_key(*it));
+    if !harsher.is_empty() {
+        let as_driver = |it: Workload| Workload {
+            work: found.holds[0],
+            rivals_come: it.opens,
+            clients: it.clients.min(COPIES),
+            idle: Some(
+                it.idle.map_or((REST, REST), |(least, most)| (least.min(REST), most.min(REST))),
+            ),
+            ..it
         };
-        results.insert(model.fault, (fit, shown));
-    }
-    for model in &found.cases {
-        let real = run.recorded.cases.iter().find(|it| it.name == model.name);
-        // `try` calls a lock stuck after a minute, and `check` after ten.
-        let blocks_as_long = real.is_some_and(|it| it.blocked_ms <= model.blocked_ms);
-        let judged = [Level::Holds, Level::Overlaps, Level::GetsStuck, Level::LosesData];
-        let real = real.and_then(|real| judged.into_iter().find(|it| it.to_string() == real.level));
-        let fit = match real {
-            Some(real) if real == model.level => Fit::Agrees,
-            Some(Level::GetsStuck) if model.level == Level::Holds && blocks_as_long => Fit::Agrees,
-            Some(real) if real > model.level => Fit::ModelIsMilder,
-            Some(Level::Holds) if model.level > Level::NotJudged => Fit::OnlyModelFails,
-            _ => Fit::Differs,
-        };
-        results.insert(model.name, (fit, format!("{} / {real:?}", model.level)));
+        let alike = searched_with(Some(&as_driver), Depth::Whole, &question, &harsher, "");
+        let again = fits(&question, &alike, run).into_iter();
+        results.extend(again.filter(|(name, it)| harsher.contains(name) && it.0 == Fit::Agrees));
     }
 
     let explained: Vec<&str> =
@@ -120,6 +117,49 @@ fn problems(driver: &Driver, run: &Run, is_searched: bool) -> Vec<String> {
         }
     }
     problems
+}
+
+/// Returns how each margin and case fits the recording, with both results as a text.
+fn fits(question: &Question, found: &Findings, run: &Run) -> BTreeMap<&'static str, (Fit, String)> {
+    let lease = question.scenario.granted_lease().map_or(NO_LEASE_MS, millis);
+    let is_zookeeper = matches!(question.scenario.backend, Some(Backend::ZooKeeper(_)));
+    let tolerance = (lease / 10, lease / 10 + if is_zookeeper { TICK_MS } else { 0 });
+    let mut results = BTreeMap::new();
+    for model in &found.margins {
+        let real = run.recorded.margins.iter().find(|it| it.fault == model.fault).unwrap();
+        let shown = format!("{:?}, {:?} / {real:?}", model.two_holders_ms, model.lost_data_ms);
+        let sizes =
+            [(model.two_holders_ms, real.two_holders_ms), (model.lost_data_ms, real.lost_data_ms)];
+        let fits = sizes.map(|sizes| fit(sizes, real.tried_up_to_ms, tolerance));
+        let holds = real.tried_up_to_ms > 0 && sizes.iter().all(|it| it.1.is_none());
+        let fit = match fits[0].max(fits[1]) {
+            // `try` has tried all sizes, and does not vouch for the data since another fault loses it.
+            Fit::Differs if fits[0] == Fit::Agrees && sizes[1] == (None, None) => Fit::Agrees,
+            Fit::Differs if holds => Fit::OnlyModelFails,
+            other => other,
+        };
+        results.insert(model.fault, (fit, shown));
+    }
+    for model in &found.cases {
+        let real = run.recorded.cases.iter().find(|it| it.name == model.name);
+        let blocks_as_long = real.is_some_and(|it| it.blocked_ms <= model.blocked_ms);
+        // `try` cannot know whether a program asks again after an error. A driver does, so its lock is stuck.
+        let is_stuck = real.is_some_and(|it| it.stays_blocked && it.blocked_ms >= STUCK_MS);
+        let judged = [Level::Holds, Level::Overlaps, Level::GetsStuck, Level::LosesData];
+        let real = real.and_then(|real| judged.into_iter().find(|it| it.to_string() == real.level));
+        let fit = match real {
+            _ if is_stuck && model.level == Level::GetsStuck && real < Some(model.level) => {
+                Fit::Agrees
+            }
+            Some(real) if real == model.level => Fit::Agrees,
+            Some(Level::GetsStuck) if model.level == Level::Holds && blocks_as_long => Fit::Agrees,
+            Some(real) if real > model.level => Fit::ModelIsMilder,
+            Some(Level::Holds) if model.level > Level::NotJudged => Fit::OnlyModelFails,
+            _ => Fit::Differs,
+        };
+        results.insert(model.name, (fit, format!("{} / {real:?}", model.level)));
+    }
+    results
 }
 
 /// The library's size may lie `below` and `above` that of the model.
