@@ -44,6 +44,7 @@ fn get_del_leaves_a_key_that_it_finds_to_be_anothers() {
 /// A client that holds the lock for ten seconds and renews its lease of nine seconds every three.
 fn renewing(renewal: Renewal, on_lost: OnLost, release: Release) -> (Bench, String) {
     let settings = RenewedLockSettings {
+        keeps_value: false,
         lock: RedisLockSettings { ttl: Duration::from_secs(9), ..settings() },
         renewal,
         renew_every: None,
