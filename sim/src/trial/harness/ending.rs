@@ -189,8 +189,8 @@ impl Harness<'_> {
         // A lock can get stuck long after the last fault. The copies then have to wait long enough for a verdict.
         let may_be_stuck =
             !beliefs.is_held() && !wait.is_zero() && now <= self.progress.last_left + enough;
-        (calm > enough && !is_alone && !may_be_stuck && !(is_waiting && beliefs.is_held()))
-            .then_some(End::Calm)
+        let goes_on = is_alone || may_be_stuck || is_waiting && beliefs.is_held();
+        (calm > enough && !goes_on).then_some(End::Calm)
     }
 
     fn reason_by(&self, fixed_faults: &FixedFaults, world: &Live<'_>) -> Option<End> {
