@@ -21,6 +21,7 @@ use fencepost_core::process::Host;
 use fencepost_core::time::Mono;
 
 use super::agent::Agent;
+use super::http::Http;
 use super::members::Members;
 use super::protocol::{Answer, Call, Entry, Session, SessionId};
 
@@ -54,6 +55,8 @@ pub struct ConsulLockSettings {
     pub lock_delay: Duration,
     /// Whether the session depends on the check `serfHealth` of its host.
     pub health_check: bool,
+    /// Whether the client has an agent on its host. Otherwise its session belongs to the host of its server.
+    pub agent: bool,
     /// Whether the end of the session deletes the key: the `Behavior` `delete`.
     pub deletes: bool,
     pub monitor_retries: u32,
@@ -72,6 +75,7 @@ impl Default for ConsulLockSettings {
             ttl: Duration::from_secs(15),
             lock_delay: Duration::from_secs(15),
             health_check: true,
+            agent: true,
             deletes: false,
             monitor_retries: 0,
             monitor_retry_time: Duration::from_secs(2),
@@ -101,11 +105,23 @@ pub(super) struct ConsulLock {
 
 struct Client {
     host: Host,
-    agent: Rc<Agent>,
+    route: Route,
     settings: ConsulLockSettings,
 }
 
+enum Route {
+    Agent(Rc<Agent>),
+    Server(Http),
+}
+
 impl Client {
+    async fn call(&self, call: Call) -> Answer {
+        match &self.route {
+            Route::Agent(agent) => agent.call(call).await,
+            Route::Server(http) => http.call(call).await,
+        }
+    }
+
     fn key(&self) -> String {
         self.settings.key.to_string()
     }
@@ -117,7 +133,7 @@ impl Client {
         wait: Duration,
         is_consistent: bool,
     ) -> Option<(Option<SessionId>, u64)> {
-        match self.agent.call(Call::Get { key: self.key(), after, wait, is_consistent }).await {
+        match self.call(Call::Get { key: self.key(), after, wait, is_consistent }).await {
             Answer::Found { entry, index } => Some((entry.and_then(|it| it.session), index)),
             _ => None,
         }
@@ -125,9 +141,12 @@ impl Client {
 
     async fn create_session(self: &Rc<Self>) -> Option<Renewed> {
         let ConsulLockSettings { ttl, lock_delay, deletes, health_check, .. } = self.settings;
-        let checked_node = health_check.then(|| self.host.node().0);
+        let checked_node = health_check.then(|| match &self.route {
+            Route::Agent(_) => self.host.node().0,
+            Route::Server(http) => http.server.0,
+        });
         let create = Call::Create(Session { ttl, lock_delay, deletes, checked_node });
-        let Answer::Created(id) = self.agent.call(create).await else { return None };
+        let Answer::Created(id) = self.call(create).await else { return None };
         let is_wanted = Standing::default();
         is_wanted.grant();
         self.host.spawn(Rc::clone(self).renew(id, is_wanted.clone()));
@@ -140,10 +159,10 @@ impl Client {
         let (mut wait, mut renewed) = (ttl / 2, self.host.mono());
         while self.host.mono() <= renewed + ttl {
             if is_wanted.lost().cuts(self.host.sleep(wait)).await.is_none() {
-                self.agent.call(Call::Destroy(id)).await;
+                self.call(Call::Destroy(id)).await;
                 return;
             }
-            match self.agent.call(Call::Renew(id)).await {
+            match self.call(Call::Renew(id)).await {
                 Answer::Done(true) => (wait, renewed) = (ttl / 2, self.host.mono()),
                 Answer::Done(false) => return,
                 _ => wait = AFTER_ERROR,
@@ -158,7 +177,7 @@ impl Client {
             let wait = end.map_or(LOCK_WAIT_TIME, |end| end.saturating_since(self.host.mono()));
             let mut seen = self.holder(after, wait, false).await?;
             if seen.0.is_none() {
-                match self.agent.call(Call::Acquire(self.key(), session)).await {
+                match self.call(Call::Acquire(self.key(), session)).await {
                     Answer::Acquired(entry, input) => return Some(self.grant(entry, input)),
                     Answer::Refused => {}
                     _ => return None,
@@ -204,13 +223,18 @@ impl Client {
 
 impl ConsulLock {
     pub fn new(host: &Host, members: &Members, settings: ConsulLockSettings) -> Self {
-        let client = Client { host: host.clone(), agent: Agent::start(host, members), settings };
+        let route = match settings.agent {
+            true => Route::Agent(Agent::start(host, members)),
+            false => Route::Server(Http::new(host, members)),
+        };
+        let client = Client { host: host.clone(), route, settings };
         Self { client: Rc::new(client), session: None, standing: Standing::default() }
     }
 
     #[cfg(test)]
     pub(super) fn agent(&self) -> Rc<Agent> {
-        Rc::clone(&self.client.agent)
+        let Route::Agent(agent) = &self.client.route else { panic!("the client has no agent") };
+        Rc::clone(agent)
     }
 
     /// One call of `Lock()`.
@@ -268,7 +292,7 @@ impl Lock for ConsulLock {
     async fn release(&mut self, _: Grant) -> ReleaseOutcome {
         self.standing.give_back();
         let Some(session) = self.session.take() else { return ReleaseOutcome::NotHeld };
-        match self.client.agent.call(Call::Release(self.client.key(), session.id)).await {
+        match self.client.call(Call::Release(self.client.key(), session.id)).await {
             Answer::Done(was_held) => was_held.into(),
             _ => ReleaseOutcome::Unknown,
         }

@@ -4,6 +4,7 @@
 
 mod agent;
 pub mod backend;
+mod http;
 pub mod lock;
 mod members;
 mod protocol;

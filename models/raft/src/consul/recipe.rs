@@ -58,6 +58,8 @@ impl Method for ApiLock {
         keys.key("lock_delay", delay, LOCK_DELAY, &mut it.lock_delay);
         let check = "whether the session ends when its host fails the check `serfHealth`";
         keys.key("health_check", check, Switch, &mut it.health_check);
+        let agent = "whether the client calls an agent on its host; otherwise it calls one server, and `serfHealth` checks that server";
+        keys.key("agent", agent, Switch, &mut it.agent);
         let behavior = "what the end of the session does to the key (`Behavior`)";
         keys.key("behavior", behavior, OneOf("behavior", BEHAVIORS), &mut it.deletes);
         let retries =

@@ -122,6 +122,8 @@ struct Watch<'h> {
     lease: Option<Duration>,
     /// The mark of the earlier grant. Its client may have had the lock before, under another one.
     mark: Option<&'h [u8]>,
+    /// The server that has made it.
+    home: Option<Place>,
     /// The last time at which a client took or renewed the grant with a mark.
     asked: BTreeMap<&'h [u8], SimTime>,
     /// The same for each server. A replicated grant is as old as its original.
@@ -149,6 +151,7 @@ impl<'h> Watch<'h> {
             later,
             lease,
             mark: None,
+            home: None,
             asked: BTreeMap::new(),
             since: BTreeMap::new(),
             ended: BTreeMap::new(),
@@ -177,13 +180,19 @@ impl<'h> Watch<'h> {
                 self.ended.remove(&place);
                 if is_asked && id <= self.earlier.granted {
                     // Earlier grants and ends belong to another hold.
-                    self.mark = Some(mark);
+                    (self.mark, self.home) = (Some(mark), Some(place));
                     self.ended.clear();
                     self.granted.clear();
                 }
             }
             if is_asked && self.is_of(grant, self.later) {
-                self.granted.insert(place, self.ended.get(&place).copied());
+                // A later leader ends a session for all servers, and its followers note nothing.
+                let for_all = self
+                    .ended
+                    .iter()
+                    .find(|it| Some(*it.0) != self.home && *it.1 == Ending::SessionExpired);
+                self.granted
+                    .insert(place, self.ended.get(&place).or(for_all.map(|it| it.1)).copied());
             }
         }
     }

@@ -311,3 +311,25 @@ fn a_pause_before_the_first_renewal_ends_a_session_on_a_single_etcd() {
         assert!(pause.is_some_and(|it| sizes.contains(&it)), "{setting}: {pause:?}");
     }
 }
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_client_of_consul_without_an_agent_takes_a_grant_that_a_cut_has_delayed() {
+    let cut = |agent| {
+        let lock = "SessionTTL=10s on_lost=goes-on health_check=false work=3s backend.servers=1";
+        let margin = margin_on("consul", "", &format!("{lock} agent={agent}"), SizedFault::Cut);
+        margin.lost_data_ms.map(|it| it / 1_000)
+    };
+    assert_eq!([true, false].map(cut), [None, Some(26)]);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_session_of_consul_without_an_agent_ends_with_the_health_of_its_server() {
+    let level = |check| {
+        let lock = "SessionTTL=120s lock_delay=1s on_lost=goes-on work=20s agent=false";
+        case_on("consul", "", &format!("{lock} health_check={check}"), "master-dies")
+    };
+    assert_eq!(level(true), Level::LosesData);
+    assert!(level(false) < Level::LosesData);
+}

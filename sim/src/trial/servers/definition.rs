@@ -31,6 +31,7 @@ pub struct Definition {
     install: String,
     pub port: u16,
     refuses_root: bool,
+    pub loss_probes: bool,
     pub create: Option<String>,
     pub start: String,
     pub unset: Vec<String>,

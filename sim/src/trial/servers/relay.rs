@@ -48,6 +48,9 @@ pub struct Relay {
 
 impl Relay {
     pub fn new(definition: &Definition, world: &mut World) -> Self {
+        if definition.loss_probes {
+            world.send_loss_probes();
+        }
         let inbox = Inbox::default();
         let shared = inbox.clone();
         let node = world.add_server(&definition.name, move |_| Node(shared.clone()));

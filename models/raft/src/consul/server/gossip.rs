@@ -71,7 +71,14 @@ impl Server {
 
     /// Brings the list of the hosts in line with the sessions.
     pub(super) fn watch_hosts(&mut self, context: &mut Context<'_>) {
-        let nodes = || self.store.sessions.values().filter_map(|it| it.checked_node).map(NodeId);
+        let nodes = || {
+            self.store
+                .sessions
+                .values()
+                .filter_map(|it| it.checked_node)
+                .map(NodeId)
+                .filter(|it| *it != self.node)
+        };
         self.gossip.hosts.retain(|node, host| {
             let stays = nodes().any(|it| it == *node);
             if !stays {
@@ -171,6 +178,14 @@ impl Server {
 
     pub(super) fn forget_client(&mut self, closed: ConnectionId) {
         self.gossip.clients.retain(|_, connection| *connection != closed);
+    }
+
+    /// A server is its own agent, so its refusal is no sign of life.
+    pub(super) fn host_refuses(&mut self, probe: ConnectionId, context: &mut Context<'_>) {
+        let mut servers = self.peers.iter().filter_map(|it| self.gossip.hosts.get(it));
+        if !servers.any(|it| it.probes.contains(&probe)) {
+            self.host_answers(probe, context);
+        }
     }
 
     pub(super) fn host_answers(&mut self, probe: ConnectionId, context: &mut Context<'_>) {

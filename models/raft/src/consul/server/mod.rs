@@ -42,6 +42,7 @@ enum Command {
 
 pub struct Server {
     raft: Raft,
+    node: NodeId,
     random: Random,
     peers: Vec<NodeId>,
     store: Store,
@@ -67,6 +68,7 @@ impl Server {
         Self {
             raft: Raft::new(&mut boot, servers, settings),
             peers: servers.iter().copied().filter(|node| *node != boot.node).collect(),
+            node: boot.node,
             random: boot.random,
             store: Store::default(),
             gossip: Gossip::default(),
@@ -128,7 +130,7 @@ impl Server {
             Input::Closed { connection, .. } => {
                 self.upstream_closes(connection, context);
                 self.forget_client(connection);
-                self.host_answers(connection, context);
+                self.host_refuses(connection, context);
             }
             Input::Timer(timer) if timer <= gossip::LAST_TIMER => self.probe(timer, context),
             Input::Timer(timer) => {
