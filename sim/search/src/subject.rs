@@ -146,7 +146,7 @@ impl Facts {
     }
 
     /// Returns the outages that end while the servers begin to replace their master. Without a quorum, both then grant locks.
-    pub(crate) fn failover_race(&self) -> Option<Range<Duration>> {
+    pub fn failover_race(&self) -> Option<Range<Duration>> {
         let after = self.replaces_after.filter(|_| self.has(Need::Replicas))?;
         Some(after.saturating_sub(ELECTION / 3)..after + ELECTION / 2)
     }

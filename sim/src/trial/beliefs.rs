@@ -621,6 +621,11 @@ impl Beliefs {
         }
     }
 
+    /// Returns the number of servers that have the lock, for whichever copy.
+    pub fn servers_with_lock(&self) -> usize {
+        self.requested.get(&self.lock()).map_or(0, |it| it.taken_on.len())
+    }
+
     fn expire(&mut self, key: &Name) {
         for client in &mut self.copies {
             self.unprotected +=

@@ -66,11 +66,7 @@ impl Load {
                     Some(Logged::new(supervised.launcher("`--load`", Vec::new())(&self.command)?))
             }
             (None, Some(_)) => {}
-            (None, None) => match self
-                .ports
-                .iter()
-                .position(|port| supervised.supervisor().connections(*port).is_none())
-            {
+            (None, None) => match self.deaf_copy(supervised) {
                 None => self.due = Some(now + WARM_UP),
                 deaf => return Ok(deaf.filter(|_| now > began + SLOW_START)),
             },
@@ -88,6 +84,24 @@ impl Load {
             process.follow(Event::Paused);
             self.held_until = Some(now + TRICKLE);
         }
+    }
+
+    /// Stops the load until the next call of [`hold_back`](Self::hold_back).
+    pub fn stop(&mut self, now: SimTime) {
+        if let Some(Logged { process, .. }) = &self.process
+            && self.held_until.replace(now).is_none()
+        {
+            process.follow(Event::Paused);
+        }
+    }
+
+    /// Whether a copy has stopped listening since the load began.
+    pub fn misses_copy(&self, supervised: &Supervised) -> bool {
+        self.process.is_some() && self.deaf_copy(supervised).is_some()
+    }
+
+    fn deaf_copy(&self, supervised: &Supervised) -> Option<usize> {
+        self.ports.iter().position(|port| supervised.supervisor().connections(*port).is_none())
     }
 
     /// Kills the load. Returns an error if it had failed by itself.

@@ -26,7 +26,7 @@ const DELAY: Duration = Duration::from_secs(1);
 const LAG: Duration = Duration::from_secs(2);
 
 /// The lag ends if it keeps the lock from all copies for this long: they may wait for a replica.
-pub const LONGEST_LAG: Duration = Duration::from_secs(7);
+const LONGEST_LAG: Duration = Duration::from_secs(7);
 
 /// A run repeats at most this many faults that came at the wrong moment.
 const MOST_RETRIES: usize = 5;

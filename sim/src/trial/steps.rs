@@ -42,6 +42,8 @@ pub struct Request {
     form: Option<RequestForm>,
     pub is_of_shop: bool,
     pub is_ping: bool,
+    /// Whether a Redis client only asks how its servers are. That neither renews nor confirms a lock.
+    watches_servers: bool,
     /// The server and the statement, if the server is a real one.
     pub statement: Option<(String, Statement)>,
 }
@@ -55,11 +57,15 @@ impl Request {
             other => readable(&other.name()),
         };
         let statement = message.get::<Chunk>().and_then(|it| it.request.clone());
+        let watches_servers = matches!(message, Message::Redis(_))
+            && ["CLUSTER", "PING", "SENTINEL"].iter().any(|it| name.eq_ignore_ascii_case(it));
         Self {
+            watches_servers,
             name,
             form: protocol.lock_request(message).map(|it| it.form),
             is_of_shop: matches!(message, Message::Shop(_)),
-            is_ping: message.sort() == Sort::Chatter
+            is_ping: watches_servers
+                || message.sort() == Sort::Chatter
                 || statement.as_ref().is_some_and(|it| it.1.purpose == Purpose::Connection),
             statement,
         }
@@ -73,12 +79,6 @@ impl Request {
         let is_of_redis =
             ["AUTH", "CLIENT", "HELLO"].iter().any(|it| self.name.eq_ignore_ascii_case(it));
         self.purpose().map_or(is_of_redis, |it| it == Purpose::Connection)
-    }
-
-    /// A client asks for the master's address by a timer of its own. That neither renews nor confirms a lock.
-    fn asks_for_master(&self) -> bool {
-        self.statement.is_none()
-            && ["CLUSTER", "SENTINEL"].iter().any(|it| self.name.eq_ignore_ascii_case(it))
     }
 
     pub fn joins_queue(&self) -> bool {
@@ -112,6 +112,8 @@ pub struct Step {
     /// For a holder, the time since its grant and since its last request to a server.
     pub held_for: Duration,
     pub silent_for: Duration,
+    /// How many other servers the copy has asked the same, one after the other. Their grants are older.
+    pub servers_before: usize,
     /// The number of writes to real servers so far.
     pub writes: u32,
 }
@@ -139,6 +141,19 @@ struct Latest {
     /// Whether the last request was the loading of a script, and whether the last other one has followed a timer.
     has_loaded: bool,
     follows_timer: bool,
+    /// For each request, the servers that have got it in turn.
+    turns: BTreeMap<Request, Vec<String>>,
+}
+
+impl Latest {
+    fn ask(&mut self, request: &Request, server: &str, now: SimTime) {
+        let asked = self.turns.entry(request.clone()).or_default();
+        let is_in_turn = self.asked < now && now.saturating_since(self.answered) <= AT_ONCE;
+        if !is_in_turn || asked.iter().any(|it| it == server) {
+            asked.clear();
+        }
+        asked.push(server.to_owned());
+    }
 }
 
 /// The steps of one run.
@@ -166,7 +181,7 @@ impl Steps {
     }
 
     pub fn before(&mut self, copy: usize, request: Request, beliefs: &Beliefs) {
-        if !request.asks_for_master() {
+        if !request.watches_servers {
             self.add(copy, beliefs.now, Phase::BeforeSending, request, beliefs);
         }
     }
@@ -179,8 +194,12 @@ impl Steps {
         to: &str,
         beliefs: &Beliefs,
     ) {
-        if request.asks_for_master() {
+        if request.watches_servers {
             self.requests.remove(&connection);
+            // A holder may wait for the answer while its lease runs out.
+            if beliefs.holds(copy) || beliefs.owns(copy) {
+                self.add(copy, beliefs.now, Phase::Sent, request, beliefs).kind.is_renewal = false;
+            }
             return;
         }
         let is_of_shop = request.is_of_shop;
@@ -189,6 +208,7 @@ impl Steps {
             self.real_server = Some(to.to_owned());
         }
         self.requests.insert(connection, self.all.len());
+        self.copies.entry(copy).or_default().ask(&request, to, beliefs.now);
         self.add(copy, beliefs.now, Phase::Sent, request, beliefs);
         if !is_of_shop {
             let latest = self.copies.entry(copy).or_default();
@@ -252,6 +272,8 @@ impl Steps {
             && request.statement.is_none()
             && (phase == Phase::BeforeSending || beliefs.is_taken_from(copy));
         let place = self.all.len();
+        let turn = latest.turns.get(&request).filter(|_| phase != Phase::BeforeSending);
+        let servers_before = turn.map_or(0, |it| it.len() - 1);
         self.all.push(Step {
             copy,
             at,
@@ -262,6 +284,7 @@ impl Steps {
             is_next: !beliefs.is_held() && self.last_holder.is_some_and(|it| it != copy),
             own_grants: latest.grants,
             grants,
+            servers_before,
             writes: self.writes,
             held_for: since(latest.granted),
             silent_for: since(latest.asked.max(latest.granted)),
@@ -275,7 +298,8 @@ impl Steps {
 pub fn whereabouts(steps: &[Step], copy: usize, place: usize) -> String {
     let (past, future) = steps.split_at(place.min(steps.len()));
     let words = |step: &Step| match step.kind.phase {
-        _ if step.copy != copy || step.kind.request.is_ping => None,
+        _ if step.copy != copy => None,
+        _ if step.kind.request.is_ping && !step.kind.request.watches_servers => None,
         Phase::Start if step.kind.state != State::Idle => Some("its grant".to_owned()),
         Phase::Sent if step.is_release => Some("its release".to_owned()),
         Phase::Sent => Some(format!("`{}`", step.kind.request.name)),

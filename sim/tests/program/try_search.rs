@@ -25,7 +25,7 @@ fn mistake(options: &str, words: &[&str]) -> Output {
 /// Tries some lines of Python that have `client`, `shop` and `sell`.
 fn code(options: &str, lines: &str) -> Value {
     let head = "import os, time, minimal\nfrom minimal import shop\n\
-        client = minimal.from_url(os.environ['REDIS_URL'], 5)\n\
+        client = 'REDIS_URL' in os.environ and minimal.from_url(os.environ['REDIS_URL'], 5)\n\
         def sell(work):\n left = int(shop('GET', '/stock')); time.sleep(work)\n return left and shop('POST', f'/order?left={left - 1}')\n";
     json(&python(&format!("--format json {options}"), &["-c", &format!("{head}{lines}")]))
 }
@@ -180,4 +180,53 @@ fn thousands_of_clock_reads_take_only_milliseconds() {
     let lines = "began = time.monotonic()\nfor _ in range(2000): time.monotonic()\n\
         print(time.monotonic() - began < 0.01); shop('POST', '/take')";
     assert_eq!(code("--faults none", lines)["copies"][0]["output"][0]["text"], "True");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_cut_at_an_inner_renewal_loses_the_data_of_a_holder_that_stops_when_it_notices() {
+    // TCP sends the second renewal again after 3 s if the cut outlasts 1.4 s. The work has ended by then.
+    let lines = "import threading\n\
+        renew = \"if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('PEXPIRE', KEYS[1], 2000) end\"\n\
+        def keep():\n while not over.wait(1.6):\n  if not client.eval(renew, 1, 'a', lock.me): over.set()\n\
+        while True:\n lock, over = client.lock('a', 2), threading.Event(); lock.acquire(); print('fencepost: acquired')\n \
+        keeper = threading.Thread(target=keep); keeper.start(); left = int(shop('GET', '/stock'))\n \
+        if not over.wait(5): shop('POST', f'/order?left={left - 1}')\n \
+        print('fencepost: released'); over.set(); keeper.join(); lock.release(); time.sleep(0.2)";
+    let levels = ["1s", "2s"].map(|it| under_cuts("", it, lines));
+    assert_eq!(levels, ["overlaps", "loses-data"]);
+}
+
+/// Returns the level of a program under cuts alone.
+fn under_cuts(options: &str, limit: &str, lines: &str) -> Value {
+    let only = format!("everyday,pause=0s,clock=0s,late-write=0s,cut={limit}");
+    let never = "holder-killed=never,holder-killed-late-write=never,connection-reset=never";
+    code(&format!("{options} --stock 1000 --assume {only},{never}"), lines)["level"].take()
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_cut_hits_a_ping_for_which_the_holder_waits() {
+    let lines = "while True:\n lock, asked = client.lock('a', 5), time.monotonic()\n \
+        if not client.command('SET', 'a', lock.me, 'NX', 'PX', 5000) or time.monotonic() > asked + 1: time.sleep(0.1); continue\n \
+        print('fencepost: acquired'); left = int(shop('GET', '/stock')); time.sleep(2.5); client.command('PING')\n \
+        shop('POST', f'/order?left={left - 1}'); print('fencepost: released'); lock.release(); time.sleep(0.2)";
+    assert_eq!(["1s", "2s"].map(|it| under_cuts("", it, lines)), ["holds", "loses-data"]);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_cut_hits_the_last_server_of_a_client_that_asks_them_in_turn() {
+    let level = |valid_for| {
+        let lines = format!(
+            "all = [minimal.from_url(it, None) for it in os.environ['REDIS_URLS'].split(',')]\n\
+             free = \"if redis.call('GET', KEYS[1]) == ARGV[1] then redis.call('DEL', KEYS[1]) end\"\n\
+             while True:\n me, asked = os.urandom(8).hex(), time.monotonic()\n \
+             if sum(bool(it.command('SET', 'a', me, 'NX', 'PX', 3000)) for it in all) > 1 and time.monotonic() < asked + {valid_for}:\n  \
+             print('fencepost: acquired'); sell(1); print('fencepost: released')\n \
+             for it in all: it.eval(free, 1, 'a', me)\n time.sleep(0.2 + os.urandom(1)[0] / 2000)"
+        );
+        under_cuts("--on independent --set backend.servers=3", "2s", &lines)
+    };
+    assert_eq!([1, 60].map(level), ["holds", "loses-data"]);
 }

@@ -7,6 +7,7 @@ use super::{Harness, RunClock};
 use crate::trial::TrialError;
 use crate::trial::moments::Activity;
 use crate::trial::ports::port_of_copy;
+use crate::trial::search::series::Series;
 use crate::world::live::Live;
 
 impl Harness<'_> {
@@ -17,6 +18,10 @@ impl Harness<'_> {
         world: &mut Live<'_>,
     ) -> Result<bool, TrialError> {
         let RunClock::Virtual(supervised) = &self.clock else { return Ok(false) };
+        if let (Some(series), Some(load)) = (&mut self.series, &self.load) {
+            series.has_starting_copy =
+                self.copies.iter().all(|it| it.runs()) && load.misses_copy(supervised);
+        }
         let active = self.series.as_ref().and_then(|it| it.active.as_ref());
         if let Some(load) = &mut self.load {
             if has_run && let Some(copy) = load.turn(supervised, world.now())? {
@@ -32,7 +37,12 @@ impl Harness<'_> {
                 Some(active) => active.has_enough_load(self.steps.all.len(), world.now()),
                 None => self.scheduler.current().is_some(),
             };
-            load.hold_back(is_ahead, self.steps.all.len(), world.now());
+            // The load would use itself up on refusals.
+            if self.series.as_ref().is_some_and(Series::awaits_copy) {
+                load.stop(world.now());
+            } else {
+                load.hold_back(is_ahead, self.steps.all.len(), world.now());
+            }
         }
         let Some(servers) = &mut self.databases else { return Ok(false) };
         if let Some((name, until)) = active.and_then(|it| it.stalled_server()) {

@@ -21,7 +21,7 @@ use crate::trial::clocks::OPEN;
 use crate::trial::injection::COPY_RESTARTS_AFTER;
 use crate::trial::moments::Activity;
 use crate::trial::overtaken::LateReleases;
-use crate::trial::scheduler::{LONGEST_LAG, ORDER};
+use crate::trial::scheduler::ORDER;
 use crate::trial::servers::statement::Purpose;
 use crate::trial::steps::Step;
 use crate::trial::supervised::TICK;
@@ -57,6 +57,14 @@ pub struct View<'v> {
     /// The copies that have a process.
     pub running: Vec<usize>,
     pub is_half_full: bool,
+}
+
+impl View<'_> {
+    /// Whether a real server has not answered the copy's last statement, and so may grant it the lock at any time.
+    pub fn waits_in_server(&self, copy: usize) -> bool {
+        let last = self.steps.iter().rfind(|it| it.copy == copy && !it.kind.request.is_ping);
+        last.is_some_and(|it| it.kind.phase == Phase::Sent && it.kind.request.statement.is_some())
+    }
 }
 
 /// An attempt that a run has made.
@@ -115,6 +123,7 @@ pub struct Active<'a> {
     /// Whether one has had it while the first fault lasted.
     has_rival_held: bool,
     unprotected_before: u32,
+    is_unprotected: bool,
     is_outdated: bool,
     releases: LateReleases,
     lost_sessions_before: u32,
@@ -159,18 +168,12 @@ impl<'a> Active<'a> {
             delayed: BTreeSet::new(),
             successors: BTreeSet::new(),
             unprotected_before: habits.unprotected(view.beliefs),
+            is_unprotected: false,
             is_outdated: false,
             releases: LateReleases::default(),
             lost_sessions_before: view.beliefs.lost_sessions,
             reconnected: BTreeSet::new(),
-            // A rival may wait inside a real server.
-            has_rival: view.running.iter().filter(|it| **it != step.copy).any(|copy| {
-                let last =
-                    view.steps.iter().rfind(|it| it.copy == *copy && !it.kind.request.is_ping);
-                last.is_some_and(|it| {
-                    it.kind.phase == Phase::Sent && it.kind.request.statement.is_some()
-                })
-            }),
+            has_rival: view.running.iter().any(|it| *it != step.copy && view.waits_in_server(*it)),
             has_rival_held: false,
             orders: 0,
             grants: 0,
@@ -255,12 +258,17 @@ impl<'a> Active<'a> {
             placed.over = next.over;
         }
         let comes = match new_rival {
+            Some(Arrival::OutOfStep) => {
+                let lease = self.habits.facts.lease?;
+                Some(lease - self.habits.hold.min(lease) / 2)
+            }
             Some(Arrival::WhenBack) => Some(placed.back?),
             Some(Arrival::Halfway) => Some((placed.back? + placed.over) / 2),
             Some(Arrival::AtRisk) | None => None,
         };
         if let Some(comes) = comes {
             let node = view.copies[*view.running.iter().find(|it| **it != step.copy)?].clone();
+            placed.over = placed.over.max(comes);
             placed.experiment.faults.push(fault(
                 moment.delay,
                 Some(comes + 2 * TICK),
@@ -280,12 +288,10 @@ impl<'a> Active<'a> {
                     length = Some(COPY_RESTARTS_AFTER);
                     self.over = self.over.max(self.begins + COPY_RESTARTS_AFTER + TICK);
                 }
-                (Action::Delay { .. }, None) => length = Some(self.longest_lag()),
-                (Action::PowerLoss { .. } | Action::ClockJump { .. }, None)
-                    if matches!(start, Start::At(_)) =>
-                {
-                    length = Some(OPEN)
-                }
+                (
+                    Action::PowerLoss { .. } | Action::ClockJump { .. } | Action::Delay { .. },
+                    None,
+                ) if matches!(start, Start::At(_)) => length = Some(OPEN),
                 (Action::HoldMessage { message, .. }, _) if self.attempt.until != Until::Size => {
                     *message = Some(ORDER.to_owned())
                 }
@@ -472,9 +478,9 @@ impl<'a> Active<'a> {
             has_rival_worked |= self.follow(*one, view, now);
         }
         has_changed |= has_rival_worked && self.end_first_fault(world);
-        let is_unprotected = self.habits.unprotected(view.beliefs) > self.unprotected_before;
+        self.is_unprotected |= self.has_lost_lock(view);
         let has_expired = self.attempt.kills_copy() && activity.contains(&Activity::Expired);
-        has_changed |= self.restart_rivals(is_unprotected || has_expired, world);
+        has_changed |= self.restart_rivals(self.is_unprotected || has_expired, world);
         let is_settled = self.absences.is_empty() && self.is_settled(view, now);
         if is_settled && !self.lasting.is_empty() {
             let lasting = std::mem::take(&mut self.lasting);
@@ -483,7 +489,7 @@ impl<'a> Active<'a> {
         }
         let recovery = if self.attempt.hits_servers() { RECOVERY } else { Duration::ZERO };
         let patience = self.habits.facts.stuck_after + recovery + 2 * (self.habits.hold + EVERYDAY);
-        self.made.luck = self.luck(is_unprotected, view);
+        self.made.luck = self.luck(view);
         let last_change = self.written.as_ref().map_or(self.last_change, Orders::last);
         if is_settled || now > self.over.max(last_change) + patience {
             self.made.has_finished =
@@ -642,10 +648,6 @@ impl<'a> Active<'a> {
         let aftermath = self.habits.expiry.until_renewed().min(LONGEST_LEASE);
         now > self.over + aftermath
             && (has_gone_on || !self.habits.uses_shop && view.beliefs.is_held())
-    }
-
-    fn longest_lag(&self) -> Duration {
-        LONGEST_LAG + 2 * self.habits.hold
     }
 
     /// The run has ended before the attempt. Copies that have done all their work have got over the fault.

@@ -6,7 +6,8 @@ use fencepost_product::{Act, Group, Row, Target, Then};
 use fencepost_search::table::{self, EVERYDAY};
 use fencepost_search::{Sum, is_of_clock};
 
-use super::habits::{Habits, Moment};
+use super::habits::Habits;
+use super::moment::Moment;
 use super::races::Pairs;
 use crate::check::parts::{about, millis};
 
@@ -33,6 +34,9 @@ pub enum Arrival {
     WhenBack,
     /// Halfway from then until the fault is over. Not all servers name a new master at once.
     Halfway,
+    /// Half a hold after the lease of a copy that is about to release. A waiting rival works in step with the end of
+    /// that lease, so a late release can always fall between two of its holds.
+    OutOfStep,
     /// When the copy relies on a lock that it may have lost. All rivals stay away until then.
     AtRisk,
 }

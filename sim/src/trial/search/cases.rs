@@ -8,16 +8,11 @@ use fencepost_search::{Limits, Phase, Sum};
 
 use super::attempt::{Arrival, Attempt};
 use super::habits::Habits;
-use super::runs::Tried;
 use super::sizes::everywhere;
-use crate::judge::Level;
 use crate::trial::servers::statement::Purpose;
 
 /// One way through a network can take this much longer than another.
 const SLOWER_WAY: Duration = Duration::from_millis(5);
-
-/// So many faults of a case are moved to all moments.
-const MOST_OVERLAPS: usize = 3;
 
 /// A fault of a copy meets every moment. An outage takes long and has many rows and sizes. Each of them meets the central
 /// moments, and they take turns at the others.
@@ -54,29 +49,18 @@ pub fn attempts(rows: &[Row], limits: &Limits, habits: &Habits) -> Vec<Attempt> 
             }
         }
     }
+    // A master that is back in time stays, and gets the requests that its cut has delayed.
+    if let Some(race) = habits.facts.failover_race() {
+        for row in rows.iter().filter(|it| (it.act, it.target) == (Act::Cut, Target::Master)) {
+            let moments = habits.moments_of(row).filter(|it| it.is_central() || it.is_release);
+            all.extend(moments.map(|it| Attempt::new(row, Some(race.start), it)));
+        }
+    }
     // A database frees a lock as soon as its connection ends. That end can overtake a write to another server.
     if rows.contains(&HOLDER_KILLED) && habits.locks_on_real_server() {
         let row =
             Row { name: HOLDER_KILLED.name, in_words: HOLDER_KILLED.in_words, ..KILLED_LATE_WRITE };
         all.extend(habits.moments_of(&row).map(|it| Attempt::new(&row, Some(SLOWER_WAY), it)));
-    }
-    all
-}
-
-/// Returns the faults that have given only overlaps again, at every moment. Nothing protects the data, so some moment may lose it.
-pub fn around_overlap(tried: &[Tried], habits: &Habits) -> Vec<Attempt> {
-    let mut all = Vec::new();
-    if habits.has_unfenced_order && tried.iter().map(Tried::level).max() == Some(Level::Overlaps) {
-        for Tried { attempt, .. } in
-            tried.iter().filter(|it| it.level() == Level::Overlaps).take(MOST_OVERLAPS)
-        {
-            for moment in habits.moments_of(&attempt.row) {
-                let moved = Attempt { moment: moment.clone(), ..attempt.clone() };
-                if !all.contains(&moved) && tried.iter().all(|it| it.attempt != moved) {
-                    all.push(moved);
-                }
-            }
-        }
     }
     all
 }

@@ -3,7 +3,7 @@
 //! A simulated run costs a millisecond, and the start of real copies a second. So one run has many attempts here.
 //!
 //! ```text
-//! habits    the moments and times of a run without faults
+//! habits    the times of a run without faults  moment    its moments
 //! writes    its writes to real servers
 //! attempt   one fault at one moment
 //! sizes     the attempts of a margin          cases     those of a case, and of the sum of the limits
@@ -12,6 +12,7 @@
 //! races     lets two copies send one statement together
 //! rivals    lets a rival that sleeps come at the fault
 //! outdated  finds a copy that has survived an outage by luck
+//! near_misses  varies the attempts that have nearly done harm
 //! verdict   the answer that shows one run     margins   the answer of `--margins`
 //! ```
 
@@ -21,6 +22,8 @@ mod cases;
 pub(super) mod habits;
 mod margins;
 mod margins_text;
+mod moment;
+mod near_misses;
 mod outdated;
 mod races;
 mod rivals;
@@ -106,7 +109,7 @@ impl<'s> Search<'s> {
                 false => {
                     runs.make(cases::attempts(rows, limits, habits))?;
                     if is_whole {
-                        runs.make(cases::around_overlap(&runs.part.tried, habits))?;
+                        runs.make(near_misses::attempts(&runs.part.tried, habits))?;
                     }
                 }
             }
@@ -294,7 +297,9 @@ impl<'s> Search<'s> {
             .parts
             .iter()
             .filter_map(|part| self.within_of(part).find_map(|it| it.doubt.clone()));
-        let mut all = Vec::from_iter(self.general_doubts().into_iter().chain(of_parts));
+        let mut all = Vec::from_iter(
+            self.general_doubts().into_iter().chain(self.lucky_overlap()).chain(of_parts),
+        );
         all.dedup();
         all
     }
@@ -307,10 +312,7 @@ impl<'s> Search<'s> {
                 format!("Ask `fencepost check`, and add `--assume {}=never`.", row.name),
             )
         });
-        [self.obstacle.clone(), untried, self.lucky_overlap(), self.close_limits()]
-            .into_iter()
-            .flatten()
-            .collect()
+        [self.obstacle.clone(), untried, self.close_limits()].into_iter().flatten().collect()
     }
 
     /// Whether two holders lose data can depend on a millisecond.

@@ -77,6 +77,7 @@ mod tests {
             is_next: false,
             own_grants: 0,
             grants: 0,
+            servers_before: 0,
             writes: 0,
             held_for: Duration::ZERO,
             silent_for: Duration::ZERO,

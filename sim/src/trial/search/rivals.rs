@@ -39,6 +39,7 @@ impl Rivals {
                 && !view.beliefs.holds(copy)
                 && !view.beliefs.owns(copy)
                 && !self.stopped.contains_key(&copy)
+                && !view.waits_in_server(copy)
             {
                 let pause = fault(
                     Duration::ZERO,

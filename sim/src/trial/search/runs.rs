@@ -49,6 +49,8 @@ pub struct Tried {
     /// How long the other copies were blocked, and whether they stayed so.
     pub blocked: (Duration, bool),
     pub doubt: Option<Doubt>,
+    /// See [`Luck::needs_rival`].
+    pub lacked_rival: bool,
     /// The run, if a report may show it.
     pub trial: Option<Arc<Trial>>,
 }
@@ -108,7 +110,9 @@ impl Runs<'_> {
             usual
         };
         // A rival that is stopped for long would lose its session.
-        let mut times_rivals = self.habits.has_rare_rivals() && !self.habits.facts.has_sessions;
+        let mut times_rivals = self.habits.has_rare_rivals()
+            && !self.habits.facts.has_sessions
+            && !self.habits.has_unseen_queue;
         let (mut shift, mut repeated) = (0, Vec::new());
         while !left.is_empty() && !is_stopped(self.workers.stop) && !self.is_decided(before) {
             (self.workers.on_progress)(&format!(
@@ -302,6 +306,7 @@ fn result(trial: &Trial, place: usize, attempt: &Attempt) -> Tried {
         detail: own.rev().max_by_key(|it| Level::of([it.kind])).map(|it| it.detail.clone()),
         blocked: (made.blocked, !made.is_settled && !made.has_finished),
         doubt: None,
+        lacked_rival: made.luck.is_some_and(Luck::needs_rival),
         trial: None,
     }
 }
@@ -324,10 +329,6 @@ fn doubt_of(made: &Made, sentence: &str, trial: &Trial) -> Option<Doubt> {
         (Some(Luck::Outdated), _) => (
             "A copy then relied on an answer that was older than its lease, and no other copy happened to have the lock.",
             "Ask `fencepost check`, which tries many more orders of the reconnects.",
-        ),
-        (Some(Luck::Unlagged), _) => (
-            "No copy got the lock until the lag was over.",
-            "Ask `fencepost check`, which lets the lag last.",
         ),
         (Some(Luck::Outlasting), _) => (
             "Such a write can arrive after the lease, and no other copy happened to have the lock.",
@@ -386,6 +387,7 @@ fn unmade(attempt: Attempt, trial: Trial, habits: &Habits) -> Tried {
         detail: trial.outcome.verdict.violations.first().map(|it| it.detail.clone()),
         blocked: (Duration::ZERO, false),
         doubt: Some(doubt),
+        lacked_rival: false,
         trial: Some(Arc::new(trial)),
     }
 }

@@ -60,6 +60,8 @@ pub struct Series<'p> {
     due: Vec<Due>,
     rivals: Rivals,
     pub active: Option<Active<'p>>,
+    /// A service that does not listen yet is no rival, so no attempt begins.
+    pub has_starting_copy: bool,
     tries: u32,
     made: Vec<Made>,
     /// The number of steps that it has seen.
@@ -83,6 +85,7 @@ impl<'p> Series<'p> {
             due,
             rivals: Rivals::default(),
             active: None,
+            has_starting_copy: false,
             tries: 0,
             made: Vec::new(),
             seen: 0,
@@ -95,6 +98,10 @@ impl<'p> Series<'p> {
 
     pub const fn has_habits(&self) -> bool {
         self.plan.habits.is_some()
+    }
+
+    pub const fn awaits_copy(&self) -> bool {
+        self.has_starting_copy && self.active.is_none() && !self.due.is_empty()
     }
 
     /// Follows the events, and begins or ends an attempt. Returns whether a fault has begun or ended.
@@ -123,7 +130,7 @@ impl<'p> Series<'p> {
         // A line and the request that follows it come in one turn. So a line is never too old for a fault.
         let is_current = |it: &Step| it.at == now || it.kind.phase == Phase::Start;
         for place in (first..view.steps.len()).filter(|it| is_current(&view.steps[*it])) {
-            if self.active.is_none() && view.running.len() > 1 {
+            if self.active.is_none() && view.running.len() > 1 && !self.has_starting_copy {
                 has_changed |= self.begin(place, view, world).is_some();
             }
         }

@@ -6,8 +6,9 @@ use fencepost_product::{Act, Row, Target};
 use fencepost_search::table::{EVERYDAY, PAUSE};
 use fencepost_search::{Goal, Phase, State, is_of_clock, ladder, narrow, tolerance};
 
-use super::attempt::{Attempt, Until, seconds};
-use super::habits::{Habits, Moment};
+use super::attempt::{Arrival, Attempt, Until, seconds};
+use super::habits::Habits;
+use super::moment::Moment;
 use super::races;
 use super::runs::{Part, Runs, Tried};
 use crate::check::parts::millis;
@@ -56,6 +57,11 @@ pub fn search(
             break;
         }
         runs.make(everywhere(rows, size, habits))?;
+        let has_only_overlaps =
+            runs.part.tried.iter().map(Tried::level).max() == Some(Level::Overlaps);
+        if has_only_overlaps && habits.has_unfenced_order {
+            runs.make(at_other_renewals(rows, size, habits))?;
+        }
         if size == EVERYDAY.min(most)
             && (most > EVERYDAY || runs.part.least(Goal::TwoHolders).is_some())
         {
@@ -156,6 +162,15 @@ pub fn everywhere(rows: &[Row], size: Duration, habits: &Habits) -> Vec<Attempt>
                 || it.kind.phase == Phase::Start && it.delay == habits.writes_after
         });
         all.extend(moments.map(|moment| sized(row, size, moment, habits)));
+        // TCP can delay a request for twice as long as the cut lasts.
+        let outlasts =
+            matches!(habits.expiry, Expiry::After(lease) if 2 * size + habits.hold > lease);
+        if row.act == Act::Cut && outlasts && !habits.facts.has_sessions {
+            all.extend(habits.moments_of(row).filter(|it| it.is_release).map(|it| Attempt {
+                new_rival: Some(Arrival::OutOfStep),
+                ..Attempt::new(row, Some(size), it)
+            }));
+        }
         // A statement takes no virtual time. Two of them overlap inside the server only while it is stalled.
         if row.act == Act::LateWrite && size <= EVERYDAY && habits.writes.is_some() {
             let slow = Row { act: Act::SlowDisk, target: Target::Master, ..*row };
@@ -165,6 +180,11 @@ pub fn everywhere(rows: &[Row], size: Duration, habits: &Habits) -> Vec<Attempt>
         }
     }
     all
+}
+
+fn at_other_renewals(rows: &[Row], size: Duration, habits: &Habits) -> Vec<Attempt> {
+    let of_row = |row| habits.other_renewals_of(row).map(move |it| sized(row, size, it, habits));
+    rows.iter().flat_map(of_row).collect()
 }
 
 pub fn sized(row: &Row, size: Duration, moment: &Moment, habits: &Habits) -> Attempt {
@@ -185,36 +205,63 @@ fn clock_step(mut attempt: Attempt, size: Duration, habits: &Habits) -> Attempt 
 /// Bisects at the moment with the smallest fault, and then tries a smaller size at all moments.
 fn descend(runs: &mut Runs<'_>, rows: &[Row], goal: Goal) -> Result<(), TrialError> {
     let habits = &**runs.habits;
-    for _ in 0..MOST_DESCENTS {
-        let Some(Tried { attempt, size, .. }) = runs.part.least(goal).cloned() else { break };
+    let at_all_moments = |size| {
+        let mut all = everywhere(rows, size, habits);
+        if goal == Goal::LostData {
+            all.extend(at_other_renewals(rows, size, habits));
+        }
+        all
+    };
+    let mut bisected = Vec::new();
+    loop {
+        // A moment that fails only in some holds can pass in a run of its own. Another one then has its turn.
+        let failed = runs.part.tried.iter().filter(|it| it.shows(goal));
+        let least = failed.min_by_key(|it| (it.size, bisected.contains(&it.attempt.moment)));
+        let Some(Tried { attempt, size, .. }) = least.cloned() else { return Ok(()) };
         let two = runs.part.least(Goal::TwoHolders).map(|it| it.size);
         if goal == Goal::LostData
             && two.is_some_and(|two| two.abs_diff(size) <= 2 * tolerance(size))
         {
-            break;
+            return Ok(());
         }
-        let mut failure = Ok(());
+        // The margin still falls, so the failure needs the attempts before it.
+        if bisected.len() == MOST_DESCENTS {
+            return bisect(runs, goal, None, size, at_all_moments);
+        }
+        bisected.push(attempt.moment.clone());
         let survived = runs.part.tried.iter().filter(|it| {
             it.size < size && it.attempt.moment == attempt.moment && it.attempt.row == attempt.row
         });
         let survived = survived.map(|it| it.size).max().filter(|_| attempt.until == Until::Size);
-        narrow(survived, size, |size| {
-            let (size, before) = (Duration::from_millis(millis(size)), runs.part.tried.len());
-            if failure.is_ok() && !size.is_zero() {
-                let smaller = sized(&attempt.row, size, &attempt.moment, habits);
-                failure = runs.make(vec![Attempt { new_rival: attempt.new_rival, ..smaller }]);
-            }
-            runs.part.tried[before..].iter().any(|it| it.shows(goal))
-        });
-        failure?;
+        bisect(runs, goal, survived, size, |size| {
+            let smaller = sized(&attempt.row, size, &attempt.moment, habits);
+            vec![Attempt { new_rival: attempt.new_rival, ..smaller }]
+        })?;
         let least = runs.part.least(goal).map_or(size, |it| it.size);
         let below = Duration::from_millis(millis(least - least / 20));
         if below > tolerance(below) {
-            runs.make(everywhere(rows, below, habits))?;
+            runs.make(at_all_moments(below))?;
         }
         if runs.part.least(goal).is_none_or(|it| it.size == least) {
-            break;
+            return Ok(());
         }
     }
-    Ok(())
+}
+
+fn bisect(
+    runs: &mut Runs<'_>,
+    goal: Goal,
+    survived: Option<Duration>,
+    broke: Duration,
+    attempts: impl Fn(Duration) -> Vec<Attempt>,
+) -> Result<(), TrialError> {
+    let mut failure = Ok(());
+    narrow(survived, broke, |size| {
+        let (size, before) = (Duration::from_millis(millis(size)), runs.part.tried.len());
+        if failure.is_ok() && !size.is_zero() {
+            failure = runs.make(attempts(size));
+        }
+        runs.part.tried[before..].iter().any(|it| it.shows(goal))
+    });
+    failure
 }

@@ -23,8 +23,6 @@ pub enum Luck {
     Outdated,
     /// A copy has stopped, and no rival came meanwhile.
     Unrivalled,
-    /// No copy got the lock while the replicas lagged, so the master died without a lag.
-    Unlagged,
     /// The write of a killed copy was late enough to outlast what a holder can have left of its lease.
     Outlasting,
     /// A copy has asked for the lock while its release for the same owner was still on its way.
@@ -36,7 +34,7 @@ pub enum Luck {
 impl Luck {
     /// Whether the lock was in danger, and only a rival was missing.
     pub const fn needs_rival(self) -> bool {
-        !matches!(self, Self::Unrivalled | Self::Unlagged | Self::Pooled)
+        !matches!(self, Self::Unrivalled | Self::Pooled)
     }
 
     /// A further try in which the release or the reconnect comes in time does not show that it always does.
@@ -69,23 +67,34 @@ impl Active<'_> {
             && view.running.iter().all(|it| self.reconnected.contains(it))
     }
 
-    pub(super) fn luck(&self, is_unprotected: bool, view: &View<'_>) -> Option<Luck> {
+    /// Whether a delayed request may find its server restarted or replaced.
+    fn may_replace_master(&self) -> bool {
+        let is_short =
+            self.habits.facts.failover_race().is_some_and(|it| self.made.size <= it.start);
+        self.attempt.hits_servers() && !(self.attempt.row.act == Act::Cut && is_short)
+    }
+
+    /// Whether a copy believes in a lock that a rival could get.
+    pub(super) fn has_lost_lock(&self, view: &View<'_>) -> bool {
+        let facts = &self.habits.facts;
+        let others_keep_it = facts.has(Need::IndependentServers)
+            && self.attempt.row.act != Act::Pause
+            && (!view.beliefs.is_held()
+                || 2 * view.beliefs.servers_with_lock() >= facts.servers.len());
+        self.habits.unprotected(view.beliefs) > self.unprotected_before && !others_keep_it
+    }
+
+    pub(super) fn luck(&self, view: &View<'_>) -> Option<Luck> {
         let has_tokens = view.beliefs.has_tokens && !self.habits.has_unfenced_order;
         let Attempt { row, moment, .. } = self.attempt;
-        // The other servers may still have the lock.
-        let is_sure = !self.habits.facts.has(Need::IndependentServers) || row.act == Act::Pause;
         if self.made.has_overlap {
             None
         } else if self.attempt.pairs.is_some() {
             // Only the last statement of a run may go alone.
             (self.habits.has_rare_rivals() && self.later_waits > self.made.pairs)
                 .then_some(Luck::Unrivalled)
-        } else if is_unprotected && is_sure {
+        } else if self.is_unprotected {
             Some(Luck::Unprotected)
-        } else if row.act == Act::Lag
-            && self.made.first_grant.is_some_and(|at| at >= self.begins + self.longest_lag())
-        {
-            Some(Luck::Unlagged)
         } else if row.act == Act::LateWrite
             && self.attempt.kills_copy()
             && moment.is_before_write()
@@ -94,7 +103,7 @@ impl Active<'_> {
         {
             Some(Luck::Outlasting)
         } else if let Some(race) = self.releases.race
-            && !self.attempt.hits_servers()
+            && !self.may_replace_master()
             && !has_tokens
         {
             Some(if race == Race::Behind { Luck::Pooled } else { Luck::Overtaken })
