@@ -106,6 +106,8 @@ pub struct Step {
     pub is_release: bool,
     /// Whether another copy has had the lock last, and has given it back.
     pub is_next: bool,
+    /// The number of answers since then that fencepost cannot tell apart.
+    pub unread_answers: usize,
     /// The number of grants so far: those of the copy, and those of all copies.
     pub own_grants: u32,
     pub grants: u32,
@@ -141,6 +143,7 @@ struct Latest {
     /// Whether the last request was the loading of a script, and whether the last other one has followed a timer.
     has_loaded: bool,
     follows_timer: bool,
+    unread_answers: usize,
     /// For each request, the servers that have got it in turn.
     turns: BTreeMap<Request, Vec<String>>,
 }
@@ -174,6 +177,7 @@ impl Steps {
     pub fn line(&mut self, copy: usize, phase: Phase, beliefs: &Beliefs) {
         if phase == Phase::Start {
             self.last_holder = Some(copy);
+            self.copies.values_mut().for_each(|it| it.unread_answers = 0);
             let latest = self.copies.entry(copy).or_default();
             (latest.grants, latest.granted) = (latest.grants + 1, beliefs.now);
         }
@@ -271,6 +275,10 @@ impl Steps {
         let is_queued = state == State::Waiting
             && request.statement.is_none()
             && (phase == Phase::BeforeSending || beliefs.is_taken_from(copy));
+        let is_next = !beliefs.is_held() && self.last_holder.is_some_and(|it| it != copy);
+        latest.unread_answers += usize::from(
+            is_next && phase == Phase::Coming && request.purpose() == Some(Purpose::Unknown),
+        );
         let place = self.all.len();
         let turn = latest.turns.get(&request).filter(|_| phase != Phase::BeforeSending);
         let servers_before = turn.map_or(0, |it| it.len() - 1);
@@ -281,7 +289,8 @@ impl Steps {
             server: latest.server.clone(),
             follows_timer,
             is_release: false,
-            is_next: !beliefs.is_held() && self.last_holder.is_some_and(|it| it != copy),
+            is_next,
+            unread_answers: latest.unread_answers,
             own_grants: latest.grants,
             grants,
             servers_before,

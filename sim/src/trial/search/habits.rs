@@ -51,7 +51,7 @@ pub struct Habits {
     pub silence: Duration,
     are_grants_seen: bool,
     /// Whether a silent copy may be waiting under a session of a real server.
-    pub has_unseen_queue: bool,
+    has_unseen_queue: bool,
     /// The lease on a real server. fencepost cannot see from when it counts.
     pub real_lease: Option<Duration>,
 }
@@ -143,6 +143,10 @@ impl Habits {
 
     pub const fn locks_on_real_server(&self) -> bool {
         self.home.is_none() && !self.real_servers.is_empty()
+    }
+
+    pub const fn may_have_sessions(&self) -> bool {
+        self.facts.has_sessions || self.has_unseen_queue
     }
 
     /// Whether a rival may sleep through a whole everyday fault.

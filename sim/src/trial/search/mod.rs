@@ -37,7 +37,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use fencepost_product::{Act, Group, Row, Sizes};
-use fencepost_search::table::{self, ALL_LIMITS, EVERYDAY, NO_FAULT, PAUSE};
+use fencepost_search::table::{self, ALL_LIMITS, CUT, EVERYDAY, NO_FAULT, PAUSE};
 use fencepost_search::{Goal, Limits, State, is_of_clock};
 
 use self::habits::Habits;
@@ -142,12 +142,13 @@ impl<'s> Search<'s> {
         Ok(search)
     }
 
-    /// A real server does not show its lease, and the lengths of outages and of wrong clocks depend on it. A pause shows it.
+    /// A real server does not show its lease, and outages, wrong clocks and long cuts depend on it. A pause shows it.
     fn measure_lease(&mut self) -> Result<(), TrialError> {
         let habits = &self.habits;
         let needs_lease = |row: &Row| {
             matches!(row.sizes, Sizes::Between(..) | Sizes::Each(_)) && row.group == Group::Outages
-                || is_of_clock(row.act) && self.limits.of(row.name).is_none_or(|it| it > EVERYDAY)
+                || (is_of_clock(row.act) || *row == CUT)
+                    && self.limits.of(row.name).is_none_or(|it| it > EVERYDAY)
         };
         if !self.limits.rows(&habits.facts).iter().any(needs_lease)
             || !habits.locks_on_real_server()

@@ -30,6 +30,7 @@ pub struct Moment {
     pub count: usize,
     /// The least values that a step must have.
     is_next: bool,
+    unread_answers: usize,
     grants: u32,
     writes: u32,
     servers_before: usize,
@@ -43,6 +44,7 @@ impl Moment {
     pub fn is_at(&self, step: &Step) -> bool {
         step.kind == self.kind
             && (step.is_next || !self.is_next)
+            && step.unread_answers >= self.unread_answers
             && step.grants >= self.grants
             && step.writes >= self.writes
             && step.servers_before >= self.servers_before
@@ -130,7 +132,9 @@ impl Moment {
         }
         let stops_copy = row.target == Target::Client && matches!(row.act, Act::Pause | Act::Kill);
         match self.kind.phase {
-            _ if self.is_before_keepalive => row.act == Act::Cut && row.target == Target::Client,
+            _ if self.is_before_keepalive || self.unread_answers > 0 => {
+                row.act == Act::Cut && row.target == Target::Client
+            }
             // No copy has read its clock before it starts.
             _ if matches!(row.act, Act::WasAhead | Act::WasBehind) => false,
             // A wrong clock stays for some holds, so it meets each later wait and release.

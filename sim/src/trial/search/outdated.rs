@@ -49,6 +49,17 @@ pub fn has_old_vote(steps: &[Step], lease: Duration, since: SimTime) -> bool {
             .any(|it| it.at + lease < last.at)
 }
 
+/// Whether the last step is a grant that was on its way for longer than `most`, since a fault that began at `since`.
+pub fn is_late_grant(steps: &[Step], most: Duration, since: SimTime) -> bool {
+    let Some((last, earlier)) = of_last_copy(steps) else { return false };
+    let mut meanwhile = earlier.take_while(|it| it.at > since);
+    last.kind.phase == Phase::Start
+        && since + most < last.at
+        && !meanwhile.any(|it| {
+            it.kind.phase == Phase::Start || it.kind.phase == Phase::Coming && it.at > since + most
+        })
+}
+
 /// Returns the last step, and the earlier ones of its copy with the lock's servers. The latest comes first.
 fn of_last_copy(steps: &[Step]) -> Option<(&Step, impl Iterator<Item = &Step>)> {
     let (last, earlier) = steps.split_last()?;
@@ -75,6 +86,7 @@ mod tests {
             follows_timer: false,
             is_release: false,
             is_next: false,
+            unread_answers: 0,
             own_grants: 0,
             grants: 0,
             servers_before: 0,

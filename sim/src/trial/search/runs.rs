@@ -110,9 +110,7 @@ impl Runs<'_> {
             usual
         };
         // A rival that is stopped for long would lose its session.
-        let mut times_rivals = self.habits.has_rare_rivals()
-            && !self.habits.facts.has_sessions
-            && !self.habits.has_unseen_queue;
+        let mut times_rivals = self.habits.has_rare_rivals() && !self.habits.may_have_sessions();
         let (mut shift, mut repeated) = (0, Vec::new());
         while !left.is_empty() && !is_stopped(self.workers.stop) && !self.is_decided(before) {
             (self.workers.on_progress)(&format!(
@@ -165,10 +163,9 @@ impl Runs<'_> {
     /// Returns the attempts that were harmless by luck, each with a rival that comes at the worst time.
     fn with_rival_at_risk(&self, trial: &Trial, attempts: &[Attempt]) -> Vec<Attempt> {
         // The session of a killed rival would keep the lock from the new one.
-        let lucky = trial
-            .made
-            .iter()
-            .filter(|it| !self.habits.facts.has_sessions && it.luck.is_some_and(Luck::needs_rival));
+        let lucky = trial.made.iter().filter(|it| {
+            !self.habits.may_have_sessions() && it.luck.is_some_and(Luck::needs_rival)
+        });
         lucky
             .filter(|it| attempts[it.attempt].new_rival != Some(Arrival::AtRisk))
             .map(|it| Attempt { new_rival: Some(Arrival::AtRisk), ..attempts[it.attempt].clone() })

@@ -243,7 +243,15 @@ fn descend(runs: &mut Runs<'_>, rows: &[Row], goal: Goal) -> Result<(), TrialErr
             runs.make(at_all_moments(below))?;
         }
         if runs.part.least(goal).is_none_or(|it| it.size == least) {
-            return Ok(());
+            // A failure that does not come alone has not been bisected yet.
+            let is_rough = least == size
+                && attempt.until == Until::Size
+                && !runs.alone(attempt, None)?.is_some_and(|it| it.shows(goal));
+            return if is_rough {
+                bisect(runs, goal, Some(below), size, at_all_moments)
+            } else {
+                Ok(())
+            };
         }
     }
 }

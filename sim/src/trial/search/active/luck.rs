@@ -5,12 +5,13 @@ use std::time::Duration;
 use fencepost_faults::Action;
 use fencepost_product::{Act, Need};
 use fencepost_search::fault;
+use fencepost_search::table::CUT;
 
 use super::{Active, Attempt, Habits, View};
 use crate::trial::bounds::{Expiry, RECOVERY};
 use crate::trial::clocks::OPEN;
 use crate::trial::overtaken::Race;
-use crate::trial::search::outdated::{has_old_place, has_old_vote, is_unconfirmed};
+use crate::trial::search::outdated::{has_old_place, has_old_vote, is_late_grant, is_unconfirmed};
 use crate::trial::steps::Step;
 use crate::world::live::Live;
 
@@ -51,6 +52,12 @@ impl Active<'_> {
         else {
             return false;
         };
+        // fencepost does not see whether a real server has kept the lock meanwhile.
+        if self.habits.real_lease.is_some() && self.attempt.row == CUT {
+            let most = lease - self.habits.hold.min(lease / 3);
+            return steps.last().is_some_and(|it| it.copy == self.copy)
+                && is_late_grant(steps, most, self.begins);
+        }
         let has_sessions = self.habits.facts.has_sessions || self.habits.real_lease.is_some();
         let has_votes = self.habits.facts.has(Need::IndependentServers);
         self.attempt.hits_servers()

@@ -26,6 +26,9 @@ const ALIKE: Duration = Duration::from_millis(20);
 /// The other renewals lie up to so many quarters of a lease before the last one.
 const QUARTERS: u32 = 6;
 
+/// A cut hits so many of the last answers before a grant.
+const MOST_ANSWERS: usize = 6;
+
 pub struct Found {
     pub moments: Vec<Moment>,
     pub other_renewals: Vec<Moment>,
@@ -71,6 +74,7 @@ impl Found {
         }
         if calm.home.is_none() && !calm.settings.infers_jobs {
             moments.extend(before_grant(steps, &moments));
+            moments.extend(later_answers(&own, &moments));
             moments.extend(first_writes(&own, &moments));
         }
         let is_data_unseen = writes.is_none()
@@ -190,6 +194,7 @@ fn first_and_last(steps: &[&Step], is_role: bool) -> Vec<Moment> {
                 is_before_keepalive: false,
                 count: same.len(),
                 is_next: false,
+                unread_answers: 0,
                 grants: 0,
                 writes: 0,
                 servers_before,
@@ -255,6 +260,23 @@ fn before_grant(steps: &[Step], moments: &[Moment]) -> Vec<Moment> {
     let grants = steps.last().map_or(0, |it| it.grants as usize);
     let own = moments.iter().filter(|it| granting.contains(&it.kind) && it.count > grants + 1);
     own.map(|it| Moment { is_next: true, ..it.clone() }).collect()
+}
+
+/// Returns the further answers to the copy whose turn has come. In a protocol that fencepost does not read, any of
+/// them may be the last look at the lock.
+fn later_answers(steps: &[&Step], moments: &[Moment]) -> Vec<Moment> {
+    let mut all = Vec::new();
+    for first in moments.iter().filter(|it| it.kind.phase == Phase::Coming && !it.is_next) {
+        let mut own =
+            Vec::from_iter(steps.iter().filter(|it| {
+                it.is_next && first.is_at(it) && it.is(Phase::Coming, Purpose::Unknown)
+            }));
+        own.dedup_by_key(|it| (it.copy, it.at));
+        let places = BTreeSet::from_iter(own.iter().map(|it| it.unread_answers));
+        let latest = places.into_iter().rev().take(MOST_ANSWERS);
+        all.extend(latest.map(|unread_answers| Moment { unread_answers, ..first.clone() }));
+    }
+    all
 }
 
 /// Returns the moments of the writes with which a copy registers itself. It may go on although one has failed.
