@@ -154,7 +154,11 @@ impl Core {
         let is_close = matches!(proposal.txn, Txn::CloseSession { .. });
         match waiting {
             Some((request, behind)) => {
-                self.answer_write(&request, outcome, context);
+                if !request.is_remote {
+                    self.answer_write(&request, outcome, context);
+                } else if is_close {
+                    self.clients.close_session(proposal.session, context);
+                }
                 behind.iter().for_each(|request| self.answer_read(request, context));
             }
             None if is_close => self.clients.close_session(proposal.session, context),

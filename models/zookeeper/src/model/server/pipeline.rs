@@ -14,7 +14,7 @@ use crate::model::protocol::extra::ExtraOp;
 use crate::model::protocol::{ErrorCode, Forwarded, Op, SessionId};
 use crate::time::Mono;
 
-/// A request of a client that is connected to this server.
+/// A request of a client that is connected to this server, or a write that a follower has forwarded.
 #[derive(Debug)]
 pub(in crate::model) struct ClientRequest {
     pub(in crate::model) connection: ConnectionId,
@@ -28,6 +28,8 @@ pub(in crate::model) struct ClientRequest {
     /// The request that `what` stands for. See [`ExtraOp::queued_as`].
     pub(super) extra: Option<Box<ExtraOp>>,
     pub(super) arrived: Mono,
+    /// A follower has forwarded it, and answers it.
+    pub(in crate::model) is_remote: bool,
 }
 
 impl ClientRequest {
@@ -39,7 +41,8 @@ impl ClientRequest {
         context: &Context<'_>,
     ) -> Self {
         let (input, arrived) = (context.input, context.clock.mono);
-        Self { connection, session, cxid, what, refused: None, input, extra: None, arrived }
+        let (refused, extra, is_remote) = (None, None, false);
+        Self { connection, session, cxid, what, refused, input, extra, arrived, is_remote }
     }
 }
 
@@ -58,7 +61,7 @@ impl Pipeline {
     }
 
     pub(super) fn outstanding(&self) -> usize {
-        self.pending.values().map(VecDeque::len).sum()
+        self.pending.values().flatten().filter(|request| !request.is_remote).count()
     }
 
     fn needs_commit(&self, request: &ClientRequest) -> bool {
@@ -125,6 +128,7 @@ mod tests {
             input: None,
             extra: None,
             arrived: Mono::from_nanos(0),
+            is_remote: false,
         }
     }
 

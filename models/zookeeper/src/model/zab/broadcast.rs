@@ -106,6 +106,12 @@ impl Leader {
                 self.sync(connection, context);
             }
             Quorum::Request { session, cxid, request } => {
+                // If the client moves to the leader, its reads wait for this write.
+                // Source: `ProposalRequestProcessor.java`, `shouldForwardToNextProcessor`.
+                let mut write =
+                    ClientRequest::new(connection, *session, *cxid, request.clone(), context);
+                write.is_remote = true;
+                core.submit(write, context);
                 let owner = Some(Owner::Learner(connection));
                 return self.propose(*session, *cxid, request, owner, core, context);
             }
