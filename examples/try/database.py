@@ -5,7 +5,7 @@
         -- python3 database.py token
 
 `plain` writes what it has computed, and `looks` asks first whether it still has the lock. Both lose data. `token` checks
-a fencing token in the read and in the write, and loses none.
+a fencing token in the read and in the write, and loses none. `claim` does the same with a token that the database issues.
 """
 
 import os
@@ -40,20 +40,38 @@ def verify(db: Any) -> None:
     sys.exit(0 if sold > 0 and pieces + sold == STOCK else 1)
 
 
+def read_with_token(db: Any, token: int) -> list[tuple[int]]:
+    """Returns no row if the database refuses. Redis can give a token twice, and only its first holder changes the row."""
+    if db.execute(f"UPDATE try_stock SET token = {token} WHERE token < {token}").rowcount == 0:
+        return []
+    return db.execute(f"SELECT pieces FROM try_stock WHERE token = {token}").fetchall()
+
+
+def claim(db: Any) -> tuple[int, list[tuple[int]]]:
+    """Returns a new token and the stock. Without the transaction, two holders could read the same token."""
+    db.execute("BEGIN")
+    db.execute("UPDATE try_stock SET token = token + 1")
+    [(token, pieces)] = db.execute("SELECT token, pieces FROM try_stock").fetchall()
+    db.execute("COMMIT")
+    return token, [(pieces,)]
+
+
 def sell_one(db: Any, client: redis.Redis, way: str) -> bool:
     """Returns whether to go on."""
     lock = client.lock("lock:stock", timeout=LEASE_SECONDS)
     lock.acquire()
-    token = client.incr("token")
+    token = 0 if way == "claim" else client.incr("token")
     print("fencepost: acquired")
     if way == "token":
-        rows = db.execute(f"UPDATE try_stock SET token = {token} WHERE token <= {token} RETURNING pieces").fetchall()
+        rows = read_with_token(db, token)
+    elif way == "claim":
+        token, rows = claim(db)
     else:
         rows = db.execute("SELECT pieces FROM try_stock").fetchall()
     if rows and rows[0][0] > 0:
         time.sleep(0.2)  # The work between the read and the write.
         if way != "looks" or lock.owned():
-            condition = f"WHERE token = {token}" if way == "token" else ""
+            condition = f"WHERE token = {token}" if way in ("token", "claim") else ""
             db.execute(f"UPDATE try_stock SET pieces = {rows[0][0] - 1}, sold = sold + 1 {condition}")
     print("fencepost: released")
     try:
@@ -74,7 +92,7 @@ if __name__ == "__main__":
         setup(connect())
     elif sys.argv[1:] == ["verify"]:
         verify(connect())
-    elif sys.argv[1:] in (["plain"], ["looks"], ["token"]):
+    elif sys.argv[1:] in (["plain"], ["looks"], ["token"], ["claim"]):
         sell(sys.argv[1])
     else:
         sys.exit(__doc__)

@@ -64,7 +64,7 @@ impl Machine for Counter {
     fn handle(&mut self, input: Input<'_>, context: &mut Context<'_>) {
         match input {
             Input::Message { connection, message: Message::Number(token) } => {
-                let is_old = self.checks && *token < self.highest_token;
+                let is_old = self.checks && *token <= self.highest_token;
                 self.highest_token = self.highest_token.max(*token);
                 self.writing.insert(connection.0, if is_old { u64::MAX } else { *token });
                 let answer = if is_old { u64::MAX } else { self.value };

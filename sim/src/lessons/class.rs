@@ -28,9 +28,9 @@ const WRITE: Check = Check {
 };
 
 const READ: Check = Check {
-    what: "This read stores the token, commits, and checks it. If it returns no row, the store has refused it:",
+    what: "This read stores the token, commits, and checks it. If a statement finds no row, the store has refused it:",
     sql: "UPDATE stock SET token = :token\n\
-          WHERE item = :item AND token < :token; COMMIT;\n\
+          WHERE item = :item AND token < :token; COMMIT; -- 0 rows: stop\n\
           SELECT pieces FROM stock WHERE item = :item AND token = :token;",
 };
 

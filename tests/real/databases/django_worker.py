@@ -68,7 +68,7 @@ def fenced(on_read):
     with lock:
         token = cache.incr("token")
         mine = Stock.objects.filter(token__lte=token)
-        if on_read and not mine.update(token=token):
+        if on_read and not mine.filter(token__lt=token).update(token=token):
             return
         left = Stock.objects.get().left
         with transaction.atomic():

@@ -29,10 +29,7 @@ public class Shop {
     String buy() throws Exception {
         return switch (way) {
             case "redisson-in-transaction" -> stock.lockAndSell(lock);
-            case "curator-token" -> lock.around(token -> {
-                stock.claim(token);
-                return stock.sellFenced(token);
-            });
+            case "curator-token" -> lock.around(token -> stock.claim(token) ? stock.sellFenced(token) : "try again\n");
             default -> lock.around(token -> stock.sell());
         };
     }

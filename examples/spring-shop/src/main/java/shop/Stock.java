@@ -25,13 +25,15 @@ class Stock {
         return lock.around(token -> sell());
     }
 
-    /** Shuts out all earlier holders. It has to come before the read. */
-    void claim(long token) {
-        jdbc.update("UPDATE stock SET token = ? WHERE token < ?", token, token);
+    /** Shuts out all earlier holders. It has to come before the read. It fails if a holder had this token or a higher one. */
+    boolean claim(long token) {
+        return jdbc.update("UPDATE stock SET token = ? WHERE token < ?", token, token) > 0;
     }
 
     String sellFenced(long token) {
-        int pieces = jdbc.queryForObject("SELECT pieces FROM stock", Integer.class);
+        var rows = jdbc.queryForList("SELECT pieces FROM stock WHERE token = ?", Integer.class, token);
+        if (rows.isEmpty()) return "try again\n";
+        int pieces = rows.get(0);
         if (pieces == 0) return "sold out\n";
         if (jdbc.update("UPDATE stock SET pieces = ? WHERE token = ?", pieces - 1, token) == 0) return "try again\n";
         return order();
