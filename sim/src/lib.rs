@@ -138,7 +138,7 @@ pub mod prelude {
         judge::ViolationKind,
         own::{self, Node, OwnLock, ReleaseOutcome},
         report,
-        scenario::{FaultKind, Fencing, Recipe, Scenario},
+        scenario::{FaultKind, Fencing, Recipe, Scenario, TokenFrom},
     };
 }
 

@@ -53,7 +53,8 @@ fn each_cure_fails_without_its_change() {
                 false => !broken.verdict.kinds().is_subset(&cured.verdict.kinds()),
             };
             assert!(is_cured, "{name} has all that is wrong in {named}");
-            if ![Fencing::Off, failure.shop.fencing].contains(&cure.shop.fencing) {
+            let checks = |it: &Scenario| (it.fencing(), it.store_issues_tokens());
+            if cure.fencing() != Fencing::Off && checks(cure) != checks(failure) {
                 assert!(cured.verdict.books.fenced_off > 0, "{name} refuses no request");
             }
         }

@@ -185,6 +185,7 @@ fn every_kind_of_violation_has_a_fault_that_brings_it_about() {
             "torn-read" => of_corpus("redisson-read-write"),
             "job-ran-twice" | "job-missed" => of_corpus("scheduled-job"),
             "too-many-holders" => of_corpus("redis-permits"),
+            "no-progress" => of_corpus("every-order-refused"),
             new => panic!("name a scenario that shows {new}"),
         };
         scenario.sweep(0..2_000).must_find(kind);

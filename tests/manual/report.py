@@ -47,7 +47,7 @@ def sample(fencepost):
         row, answer = report[lock], fencepost.answer(f"{lock} --full", until="Tried")
         yield from (f"{lock}: {column} is {cell}, not {row[column]}" for column, cell in cells(answer) if cell != row[column])
         cases = re.sub(r" \(.*?\)|, with [^:\n]* work", "", re.sub(r"\n +", " ", answer.partition("blocked): cause")[2]))
-        new, old = failures(r"\n(\S+)  +([^:\n]+)", cases), failures(r"\*\*(\S+):\*\* ([^;]+)", row["cases that fail"])
+        new, old = failures(r"\n(\S+)  +([^:\n]+)", cases), failures(r"\*\*(\S+):\*\* ([^;]+)", re.sub(r" \(.*?\)", "", row["cases that fail"]))
         yield from (f"{lock}: only the {'answer' if it in new else 'report'} has {it}" for it in sorted(new ^ old))
 
 

@@ -2,56 +2,71 @@
 
 import re
 
+from figures import value
 from pages import CHECKOUT, read
-from report import GROUPS, levels, locks
+from report import GROUPS, locks
 
 HEAD = """\
-| lock | lease | everyday faults | outages | long delays | outages, with a token | long delays, with a token |
-|---|---|---|---|---|---|---|
+| lock | lease | what makes two holders | no token | the lock's token | the store's token |
+|---|---|---|---|---|---|
 """
 LOCKS = {
     "redislock@redis": "`SET NX` on one Redis",
     "redislock@sentinel": "`SET NX` on Sentinel",
     "redislock@cluster": "`SET NX` on Cluster",
     "redlock-5@independent": "RedLock",
-    "redisson@redis": "Redisson; `RFencedLock` has the token",
+    "redisson@redis": "Redisson on one Redis",
+    "redisson@sentinel": "Redisson on Sentinel",
     "curator@zookeeper": "ZooKeeper with Curator",
-    "conditional-update": "conditional `UPDATE`, no lock",
 }
-WITH_TOKEN = {"redisson@redis": "redisson-fenced@redis"}
+WITH_TOKEN = {"redisson@redis": "redisson-fenced@redis", "redisson@sentinel": "redisson-fenced@sentinel"}
 OUTAGES = {
-    "planned-failover": "failover",
+    "planned-failover": "planned failover",
+    "master-dies": "failover",
+    "master-dies-replica-behind": "failover",
     "master-cut-off": "master cut off",
     "server-killed": "restart",
     "server-power-loss": "restart",
     "long-outage": "long outage",
 }
+# The worst level comes first.
+DATA = {"loses-data": "**oversold**", "gets-stuck": "safe, but can get stuck", "not-judged": "not judged", "overlaps": "safe", "holds": "safe"}
 
 
-def with_token(fencepost, lock):
-    text = fencepost.answer(f"{WITH_TOKEN.get(lock, lock)} --set shop.fencing=reads-and-writes", until=GROUPS[-1])
+def with_token(fencepost, lock, setting):
+    text = fencepost.run(f"fencepost check {lock} --set {setting}", until=("level: loses-data", "This judges")).stdout
     if "gives no tokens" in text:
-        return ["needs none" if "needs none" in text else "has none"] * 2
-    return levels(text)[1:]
+        return "has none"
+    return DATA["not-judged" if "not judged" in text else re.search(r"^level: (\S+)", text, re.MULTILINE)[1]]
 
 
-def without_token(fencepost, lock):
-    """Returns the lease, and the level of each group with its cause."""
-    row = locks().get(lock)
-    if row is None:
-        # The report has only libraries.
-        return ["", *levels(fencepost.answer(lock, until=GROUPS[-1]))]
-    worst = re.search(rf"{row['outages']}:\*\* ([^;]+)", row["cases that fail"])[1].split(", ")
-    outages = ", ".join(dict.fromkeys(OUTAGES.get(case, case) for case in worst))
-    lease = re.sub(r" \(.*\)|, not renewed", "", row["lease"])
-    return [lease, row["everyday"], f"{row['outages']}: {outages}", f"{row['long-delays']}: pause of {row['pause']}"]
+def causes(row):
+    """Names the pause, a cut that is far shorter, and the outages. The work stands there if all cases of that name need it."""
+    delays = [f"pause of {row['pause']}"]
+    if row["cut"] != "none" and 2 * value(row["cut"]) < value(row["pause"]):
+        delays.append(f"network cut of {row['cut']}")
+    outages = {}
+    for case in re.search(r"loses-data:\*\* ([^;]+)", row["cases that fail"])[1].split(", "):
+        name, _, work = case.partition(" ")
+        outages.setdefault(OUTAGES.get(name, name), []).append(work)
+    return ", ".join(delays + [f"{name} {min(work)}".strip() for name, work in outages.items()])
 
 
 def problems(fencepost, write):
     table = HEAD
     for lock, title in LOCKS.items():
-        cells = " | ".join(without_token(fencepost, lock) + with_token(fencepost, lock))
-        table += f"| {title} (`{lock}`) | {cells.replace('loses-data', '**loses-data**')} |\n"
+        row = locks()[lock]
+        if row["everyday"] != "holds":
+            yield f"README.md says that all its locks hold under everyday faults, and {lock} does not"
+        cells = [
+            f"{title} (`{lock}`)",
+            re.sub(r" \(.*\)|, not renewed", "", row["lease"]),
+            causes(row),
+            next(DATA[level] for level in DATA if level in (row[group] for group in GROUPS)),
+            with_token(fencepost, WITH_TOKEN.get(lock, lock), "shop.fencing=reads-and-writes"),
+            with_token(fencepost, lock, "shop.token_from=store"),
+        ]
+        table += f"| {' | '.join(cells)} |\n"
     if write:
         readme = re.sub(r"(?<=-->\n)(\|.*\n)+", table, read("README.md"), count=1)
         (CHECKOUT / "README.md").write_text(readme, encoding="utf-8")

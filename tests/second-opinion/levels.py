@@ -26,7 +26,7 @@ GOALS = {
 # `token-regression` is missing, because `check` does not count it for a library without tokens.
 VIOLATIONS = (
     dict.fromkeys([*GOALS["two holders"], "stale-write", "foreign-release"], Level.OVERLAPS)
-    | dict.fromkeys(["stuck-lock", "deadlock"], Level.GETS_STUCK)
+    | dict.fromkeys(["stuck-lock", "deadlock", "no-progress"], Level.GETS_STUCK)
     | dict.fromkeys(GOALS["lost data"], Level.LOSES_DATA)
 )
 

@@ -183,7 +183,7 @@ impl Type for Group<'_> {
 pub(super) struct MessageName;
 
 /// Some of the names that messages have. There are too many for a list.
-const MESSAGES: &str = "`read`, `write`, `take` or `record` for the store, `reply` for any answer, or a \
+const MESSAGES: &str = "`read`, `claim`, `write`, `take` or `record` for the store, `reply` for any answer, or a \
                         request to the lock's servers, such as `evalsha`, `create` or `update`";
 
 impl Type for MessageName {

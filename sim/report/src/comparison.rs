@@ -67,7 +67,7 @@ pub fn fenced(scenario: &Scenario, outcome: &Outcome) -> Option<Beside> {
     // Somebody's own lock may say that it gives tokens, and give none: a store that checks refuses everything then.
     let gives = |note: &Note| matches!(note, Note::Acquired { token: Some(_), .. });
     let has_tokens = outcome.run.history.notes().any(|(_, _, note)| gives(note));
-    if scenario.shop.fencing != Fencing::Off || !has_tokens {
+    if scenario.fencing() != Fencing::Off || !has_tokens {
         return None;
     }
     let changed =

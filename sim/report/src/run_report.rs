@@ -159,7 +159,7 @@ impl<'a> RunReport<'a> {
             digest: run.history.digest(),
             backend: scenario.backend.as_ref().map(Backend::as_str),
             recipe: scenario.lock.as_str(),
-            fencing: scenario.shop.fencing,
+            fencing: scenario.fencing(),
             simulated_ms: SimTime::after(run.simulated).as_millis(),
             events: run.events,
             messages: run.history.delivered(),

@@ -150,6 +150,9 @@ impl Attempt<'_> {
             again.experiment.workload.idle = Some((idle, idle));
             self.run(&again, false)?;
         }
+        if facts.repeats_requests && base.is_alone() {
+            self.with_late_answer(placed)?;
+        }
         if !base.is_alone() || self.is_rough && conduct.was_unrivalled {
             return Some(());
         }
@@ -212,6 +215,25 @@ impl Attempt<'_> {
                     }
                 }
             }
+        }
+        Some(())
+    }
+
+    /// Delays the store's answer in the place of a write, so that the client sends the write again. The rivals stay
+    /// away, since their tokens would make the store refuse the second copy.
+    fn with_late_answer(&mut self, placed: &Placed) -> Option<()> {
+        let mut alone = arriving(placed, placed.over + self.spot.base.lead);
+        for it in &mut alone.experiment.faults {
+            if let Action::HoldMessage { from, to, message } = &mut it.action
+                && *from == self.spot.base.client
+                && it.length >= Some(self.spot.facts.store_timeout)
+            {
+                std::mem::swap(from, to);
+                *message = None;
+            }
+        }
+        if alone.experiment.faults != placed.experiment.faults {
+            self.run(&alone, false)?;
         }
         Some(())
     }

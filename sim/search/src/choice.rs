@@ -152,6 +152,22 @@ impl Conditions<'_> {
         Some(Base { moments: vec![base.moments.iter().rfind(is_request)?.clone()], ..base })
     }
 
+    /// Returns a base run whose moments lie between the requests of a waiting client and their answers. An ensemble
+    /// replicates a request in that time, so a fault can leave it in some logs without a commit. `None` for other servers.
+    pub fn in_replication(&self, seed: u64, tally: &mut Tally) -> Option<Base> {
+        self.subject.facts().leader_event.filter(|_| tally.failure.is_none())?;
+        let base = self.watch(self.alone(seed), 0, tally)?;
+        let is_waiting = |it: &&Moment| it.kind.state == State::Waiting && !it.is_connect();
+        let waiting = Vec::from_iter(base.moments.iter().filter(is_waiting));
+        let between = |two: &[&Moment]| {
+            let [request, answer] = [two[0], two[1]];
+            let at = request.at + part(answer.at - request.at, seed);
+            (request.kind.phase == Phase::Sent && answer.kind.phase == Phase::Coming)
+                .then(|| Moment { at, unread_until: at, ..request.clone() })
+        };
+        Some(Base { moments: waiting.windows(2).filter_map(between).collect(), ..base })
+    }
+
     /// Returns pairs of base runs, and more runs for their races. Each run of a pair is the one of several seeds that
     /// differs most from the runs before it.
     pub fn pairs(

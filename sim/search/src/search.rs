@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use fencepost_faults::{Action, FaultLimits};
 use fencepost_product::{Act, Need, Row, Target, Then};
-use fencepost_world::judge::Level;
+use fencepost_world::judge::{Level, ViolationKind};
 use rayon::prelude::*;
 
 use crate::attempt::{Shown, Sum, Tally};
@@ -89,7 +89,7 @@ pub struct Findings {
     pub margins: Vec<(&'static str, Smallest)>,
     /// The first case is `no-fault`. If it is the only one, no fault was tried.
     pub cases: Vec<(Row, Worst)>,
-    /// Whether the store has taken an order.
+    /// Whether the store takes orders, also while all clients contend.
     pub finishes_work: bool,
     pub bases: u64,
     pub moments: u64,
@@ -138,12 +138,13 @@ pub fn search(
     let mut calm = calm::worst(&field, &whole);
     calm.tally.add(&tally);
     calm.tally.failure = calm.tally.failure.take().or_else(|| unseen(&field));
+    let sells = calm.run.iter().all(|it| !it.kinds.contains(&ViolationKind::NoProgress));
     let mut found = Findings {
-        finishes_work: field.bases().any(|base| base.is_alone() && base.seen.write),
+        finishes_work: sells && field.bases().any(|base| base.is_alone() && base.seen.write),
         ..Findings::default()
     };
     // A lock that fails without a fault would fail under every fault, and no fault would be the cause.
-    let is_worth = calm.tally.failure.is_none() && calm.level() != Level::LosesData;
+    let is_worth = sells && calm.tally.failure.is_none() && calm.level() != Level::LosesData;
     calm.blocked = (Duration::ZERO, false);
     found.cases.push((NO_FAULT, calm));
     if is_worth {
@@ -282,7 +283,10 @@ impl Search<'_> {
                 worst.repeat_near_misses(field, usual, slow);
                 match slow {
                     Some(sum) => sums::add_case(&mut worst, field, usual, rows, sum),
-                    None => worst.at_more_grants(field, rows, usual),
+                    None => {
+                        worst.at_more_grants(field, rows, usual);
+                        worst.in_replication(field, rows, usual);
+                    }
                 }
                 worst
             }

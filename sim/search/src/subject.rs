@@ -112,6 +112,8 @@ pub struct Facts {
     pub only_overlaps: bool,
     /// How long a client waits for an answer of the store.
     pub store_timeout: Duration,
+    /// Whether it then sends its request again.
+    pub repeats_requests: bool,
     /// The time between two ticks of a job. It is zero without a schedule.
     pub every: Duration,
 

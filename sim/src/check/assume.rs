@@ -54,6 +54,15 @@ impl Assumed {
         *fault.limit_in(&mut limits)
     }
 
+    /// Returns these limits without the margins and cases that a search does not need.
+    pub(super) fn only(&self, is_needed: impl Fn(&'static str) -> bool) -> Self {
+        let cases = case::all().into_iter().chain(lost_lock::ROWS).map(|row| row.name);
+        let all = cases.chain(SizedFault::ALL.map(SizedFault::as_str));
+        let mut assumed = self.clone();
+        assumed.never.extend(all.filter(|name| !is_needed(name)));
+        assumed
+    }
+
     pub(crate) fn for_search(&self) -> Limits {
         Limits { sizes: self.limits, never: self.never.clone() }
     }

@@ -62,6 +62,9 @@ pub struct Case {
     /// For a sum of long delays, the violations of the same sum with everyday sizes.
     #[serde(skip)]
     pub(super) everyday: Vec<ViolationKind>,
+    /// Whether it has this level only from `hold_ms` on, which is longer than the usual holds.
+    #[serde(skip)]
+    pub(super) needs_long_work: bool,
     #[serde(skip)]
     pub(super) run: Option<Box<Scenario>>,
 }
@@ -82,6 +85,7 @@ impl Case {
             sentence: (row.in_words, result(&[])),
             kinds: Vec::new(),
             everyday: Vec::new(),
+            needs_long_work: false,
             run: None,
         }
     }
@@ -155,6 +159,12 @@ impl Case {
         } else {
             detail
         }
+    }
+
+    /// Says that shorter work has had a better result.
+    pub(super) fn with_long_work(self) -> Self {
+        let summary = format!("from {} of work, {}", about(self.hold_ms), self.summary);
+        Self { summary, needs_long_work: true, ..self }
     }
 
     /// Says that the runs could not have shown a failure, unless one did.

@@ -66,6 +66,9 @@ pub fn cause(scenario: &Scenario, outcome: &Outcome, kinds: &[Kind]) -> Option<S
             let waited = about(millis(times::stuck_after(scenario)));
             Some(format!("no grant within {waited}{why}"))
         }
+        (Kind::NoProgress, Some(twice)) => {
+            Some(format!("{}, and every order fails", two_holders(scenario, outcome, twice)))
+        }
         (_, Some(twice)) if !row.is_late && !row.needs_jobs => {
             Some(two_holders(scenario, outcome, twice))
         }

@@ -20,6 +20,8 @@ const USUAL_LEASE: Duration = Duration::from_secs(30);
 pub struct Cure {
     pub change: String,
     pub is_own: bool,
+    /// Whether it keeps the data right even with two holders.
+    pub protects: bool,
     pub settings: Vec<String>,
     pub catch: String,
     pub code: String,
@@ -95,7 +97,8 @@ fn applies_to(entry: &CureEntry, question: &Question) -> bool {
 
 /// Returns the changes that are possible for a lock, in the order of the catalogue.
 pub fn cures(question: &Question, assumed: &Assumed) -> Vec<Cure> {
-    let blanks = blanks(question, assumed);
+    let announced = times::announced_hold(question);
+    let blanks = blanks(question, assumed, announced);
     let filled = |text: &String| {
         blanks
             .iter()
@@ -106,17 +109,27 @@ pub fn cures(question: &Question, assumed: &Assumed) -> Vec<Cure> {
         let settings: Vec<String> =
             entry.settings.iter().map(|it| filled(&with_snippets(question, it))).collect();
         // A lock that has no such key, or for which the key does nothing, cannot be cured by it.
-        let cured = question.with(&settings).ok()?;
+        let mut cured = question.with(&settings).ok()?;
+        cured.announced = Some(announced);
         let changed = &cured.scenario;
         let is_possible = changed.warnings().iter().all(|it| known.contains(it));
+        // The lock's token means nothing to a store that issues its own.
+        let is_possible = is_possible
+            && !(changed.store_issues_tokens()
+                && changed.shop.fencing != question.scenario.shop.fencing);
+        let code = filled(&code_for(question, &entry.code));
+        // A model can have a token that the user has no way to get from the library.
+        let lacks_token =
+            !question.has_token() && code.contains(&catalogue().snippets["token"]["any"]);
         let is_other_lease = changed.lock.lease() != question.scenario.lock.lease();
         let is_granted = !is_other_lease || changed.granted_lease() == changed.lock.lease();
         (*changed != question.scenario && is_possible && is_granted).then(|| Cure {
             change: filled(&entry.change),
             is_own: entry.is_own,
+            protects: entry.protects && !lacks_token,
             settings,
             catch: entry.catch.clone(),
-            code: filled(&code_for(question, &entry.code)),
+            code,
             number,
             changes_lease: is_other_lease,
             question: cured,
@@ -131,11 +144,13 @@ pub fn cures(question: &Question, assumed: &Assumed) -> Vec<Cure> {
 }
 
 /// Returns the values for the blanks in the catalogue's texts.
-fn blanks(question: &Question, assumed: &Assumed) -> Vec<(String, String)> {
+fn blanks(question: &Question, assumed: &Assumed, announced: Duration) -> Vec<(String, String)> {
     let scenario = &question.scenario;
     let (lease, key) = (scenario.granted_lease(), scenario.lock.lease_key());
+    // The check derives its own holds from a lease. A first lease has to outlast them.
+    let hold = question.hold().or(lease.is_none().then_some(announced)).unwrap_or_default();
     // TCP can deliver a renewal twice as late as a cut ends.
-    let needed = 2 * (question.hold().unwrap_or_default() + assumed.sum());
+    let needed = 2 * (hold + assumed.sum());
     let wanted = lease.map_or(USUAL_LEASE, |lease| 3 * lease).max(needed);
     // Some libraries take only whole seconds.
     let wanted = Duration::from_secs(times::millis(wanted).div_ceil(1_000));
@@ -211,7 +226,7 @@ mod tests {
             assert!(offered.iter().any(is_it), "{}", entry.change);
         }
         for cure in offered {
-            let has_blank = blanks(&cure.question, &Assumed::default())
+            let has_blank = blanks(&cure.question, &Assumed::default(), Duration::ZERO)
                 .iter()
                 .any(|(name, _)| cure.code.contains(&format!("{{{name}}}")));
             assert!(!cure.code.is_empty() && !has_blank && cure.catch.ends_with('.'), "{cure:?}");

@@ -1,5 +1,7 @@
 //! Searches one lock with each of its holds, and puts the margins, the cases and the random faults together.
 
+mod long_work;
+
 use std::ops::Range;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -14,6 +16,7 @@ use super::case::{self, Case};
 use super::cause::is_two_holders;
 use super::lost_lock::{LostLock, lost_lock};
 use super::margin::{Margin, SizedFault};
+use super::protection::Protection;
 use super::question::{Question, changed};
 use super::random::{Known, RandomRuns, random_runs};
 use super::report::{Tried, is_all_judged};
@@ -38,12 +41,13 @@ pub struct Findings {
     pub hints: Vec<Vec<Hint>>,
     /// The runs that break the lock within the limits.
     pub failing: Vec<Experiment>,
-    /// Whether an order was finished with every hold.
+    /// Whether the shop sells with every hold, also while all clients contend.
     pub finishes_work: bool,
     /// Why the lock as a whole has no verdict.
     pub failure: Option<String>,
     /// The kinds of violations that are known to happen within the user's limits.
-    kinds: Vec<ViolationKind>,
+    pub kinds: Vec<ViolationKind>,
+    pub protection: Protection,
 }
 
 impl Findings {
@@ -77,6 +81,7 @@ impl Findings {
 }
 
 /// The search of one lock, before it has begun.
+#[derive(Clone)]
 pub struct Search<'s> {
     base: Scenario,
     assumed: &'s Assumed,
@@ -88,6 +93,7 @@ pub struct Search<'s> {
     holds: Vec<Duration>,
     is_alone: bool,
     pub seeks_lost_lock: bool,
+    pub tries_long_work: bool,
     pub adjusts: Option<Adjust<'s>>,
     /// The hints of the same lock before a change.
     pub hints: &'s [Vec<Hint>],
@@ -115,6 +121,7 @@ impl<'s> Search<'s> {
             holds,
             is_alone: question.is_alone,
             seeks_lost_lock: is_renewed,
+            tries_long_work: !is_renewed && question.hold().is_none(),
             adjusts: None,
             hints: &[],
         }
@@ -158,13 +165,17 @@ impl<'s> Search<'s> {
                 .then(|| "one client can only lose its lock: add `--assume outage=10s`".to_owned());
             return all;
         }
-        let at = |place| self.at(place, &subject, (runner, watch));
+        let at = |place: usize| {
+            let hints = self.hints.get(place).or(self.hints.last()).map_or(&[][..], Vec::as_slice);
+            self.at(self.holds[place], hints, &subject, (runner, watch))
+        };
         let (parts, lost_lock): (Vec<Findings>, _) = rayon::join(
             || (0..self.holds.len()).into_par_iter().map(at).collect(),
             || self.seeks_lost_lock.then(|| lost_lock(&self.base, self.holds[0], runner)),
         );
         (all.margins, all.lost_lock) = (Vec::new(), lost_lock);
         parts.into_iter().for_each(|part| all.add(part));
+        self.add_long_work(&mut all, &subject, (runner, watch));
         all.margins.sort_by_key(|it| {
             (SizedFault::ALL.iter().position(|kind| kind.as_str() == it.fault), it.hold_ms)
         });
@@ -184,6 +195,7 @@ impl<'s> Search<'s> {
                 .left_out
                 .extend(all.failure.iter().map(|why| format!("the random faults: {why}")));
         }
+        all.protection = Protection::of(&self.base, &all.kinds, runner.has_refused());
         all
     }
 
@@ -227,16 +239,16 @@ impl<'s> Search<'s> {
         })
     }
 
-    /// Searches with the hold at this place.
+    /// Searches with one hold.
     fn at(
         &self,
-        place: usize,
+        hold: Duration,
+        hints: &[Hint],
         subject: &Simulated<'_>,
         (runner, watch): (&Runner<'_>, &Watch),
     ) -> Findings {
         let on_failure = || watch.has_lost_data.store(true, Ordering::Relaxed);
-        let (hold, limits) = (self.holds[place], self.assumed.for_search());
-        let hints = self.hints.get(place).or(self.hints.last()).map_or(&[][..], Vec::as_slice);
+        let limits = self.assumed.for_search();
         let found =
             fencepost_search::search(subject, hold, &limits, self.depth, hints, &on_failure);
         let cases = found

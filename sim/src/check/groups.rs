@@ -9,7 +9,7 @@ use super::assume::Assumed;
 use super::cause::result;
 use super::report::{CheckReport, GroupReport};
 use super::times::millis;
-use crate::judge::Level;
+use crate::judge::{Level, ViolationKind};
 
 /// A margin, a case or a random run.
 pub struct Item {
@@ -21,11 +21,17 @@ pub struct Item {
 
 pub fn of(report: &CheckReport) -> Vec<GroupReport> {
     let calm = report.cases.iter().filter(|it| it.name == NO_FAULT.name);
-    let fails_alone = calm.map(|it| it.level).max() == Some(Level::LosesData);
+    let fails_alone = if calm.clone().any(|it| it.level == Level::LosesData) {
+        Some("the lock loses data without any fault")
+    } else {
+        let sells_nothing =
+            calm.flat_map(|it| &it.kinds).any(|it| *it == ViolationKind::NoProgress);
+        sells_nothing.then_some("the shop sells nothing without any fault")
+    };
     let group = |group: Group| {
         let (level, cause) = match items(report, group).into_iter().next() {
-            _ if fails_alone && group != Group::Everyday => {
-                (Level::NotJudged, Some("the lock loses data without any fault".to_owned()))
+            _ if fails_alone.is_some() && group != Group::Everyday => {
+                (Level::NotJudged, fails_alone.map(str::to_owned))
             }
             Some(worst) if worst.level > Level::NotJudged => (worst.level, Some(worst.summary)),
             _ if report.failure.is_some() => (Level::NotJudged, report.failure.clone()),

@@ -31,6 +31,7 @@ mod lost_lock;
 mod margin;
 pub(super) mod parts;
 mod probe;
+mod protection;
 mod question;
 mod random;
 mod rates;
@@ -267,6 +268,8 @@ impl Check {
             is_advised: false,
             hints: found.hints,
             failing: found.failing,
+            kinds: found.kinds,
+            protection: found.protection,
             failure: found.failure,
             worst: None,
             troubles: Vec::new(),
@@ -399,6 +402,7 @@ impl Check {
             is_renewed: found.is_renewed,
             hold_ms: found.holds.first().copied().map_or(0, millis),
             is_role: scenario.lock.is_role(),
+            data: self.question.place_of_data(),
             run_version: self.question.run_version().map(str::to_owned),
             partly_run: known.and_then(|lock| lock.partly_run.clone()),
             differs: self.question.differences(),

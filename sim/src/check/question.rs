@@ -32,6 +32,8 @@ pub struct Question {
     origin: Origin,
     /// Whether the user has set `shop.work`, even to the check's own value.
     has_own_work: bool,
+    /// The longest hold of the question that a cure has turned into this one. The cure has to cope with that work.
+    pub(super) announced: Option<Duration>,
     /// Whether the user's file has faults, which a check does not use.
     pub(super) has_faults: bool,
     /// Whether the user has only one client. It can lose its lock, and nothing else can go wrong.
@@ -102,10 +104,10 @@ const LEAST_DURATION: Duration = Duration::from_secs(60);
 /// A long lease makes it at most this long: an hour of a busy shop takes seconds to simulate.
 const LONGEST_DURATION: Duration = Duration::from_secs(600);
 
-/// The value of `[lock] version`, for recipes that model several releases of their library.
-fn lock_version(scenario: &Scenario) -> Option<String> {
+/// The value of a key of `[lock]`, if the recipe has that key.
+fn lock_key(scenario: &Scenario, key: &str) -> Option<String> {
     let rows = Row::list(|keys| scenario.lock.clone().keys(keys));
-    let written = rows.into_iter().find(|row| row.name == "version")?.value?;
+    let written = rows.into_iter().find(|row| row.name == key)?.value?;
     Some(written.trim_matches('"').to_owned())
 }
 
@@ -113,9 +115,19 @@ impl Question {
     /// The release in the catalogue, or the one that the user has set in its place.
     pub(super) fn library_version(&self) -> Option<String> {
         let lock = self.lock.as_ref()?;
-        let usual = || lock_version(&Self::about(&lock.name, None, &[]).ok()?.scenario);
-        let chosen = lock_version(&self.scenario).filter(|it| Some(it) != usual().as_ref());
+        let usual = || lock_key(&Self::about(&lock.name, None, &[]).ok()?.scenario, "version");
+        let chosen = lock_key(&self.scenario, "version").filter(|it| Some(it) != usual().as_ref());
         Some(chosen.map_or_else(|| lock.version.clone(), |chosen| format!("({chosen})")))
+    }
+
+    /// Says where the data is, if the recipe leaves a choice.
+    pub(super) fn place_of_data(&self) -> Option<&'static str> {
+        lock_key(&self.scenario, "stock_in")?;
+        Some(match &self.scenario.lock {
+            lock if !lock.has_stock() => "data in another store (stock_in=store)",
+            Recipe::PgRow(_) => "data in the lock's transaction (stock_in=database)",
+            _ => "data on the lock's own connection (stock_in=database)",
+        })
     }
 
     /// Returns the driver of the library, and the name of the servers.
@@ -201,8 +213,9 @@ impl Question {
         let version = other.map(|it| format!("version={}", it.0.as_str()));
         let settings: &Vec<String> = &version.into_iter().chain(settings.iter().cloned()).collect();
         let title = format!("{} {} on {}", lock.library, lock.lock, backend.as_str());
+        // With a second store, a writer that dies between its two writes would lose data under any lock.
         let text = format!(
-            "title = {}\n\n{}\n[lock]\nrecipe = \"{}\"\n{}\n[shop]\nbuyers = {CLIENTS}\n",
+            "title = {}\n\n{}\n[lock]\nrecipe = \"{}\"\n{}\n[shop]\nbuyers = {CLIENTS}\norders = \"with-stock\"\n",
             toml_edit::Value::from(title),
             backend.new_section(),
             recipe.as_str(),
@@ -285,6 +298,7 @@ impl Question {
             asked,
             origin,
             has_own_work,
+            announced: None,
             has_faults: false,
             is_alone,
             warnings,

@@ -1,21 +1,25 @@
 //! Finds the smallest set of changes that reaches the accepted level, or else the best level.
 //!
+//! If a lost lock loses data, a set that protects the data comes first, although it leaves two holders. Other sets hold only
+//! while no fault exceeds the user's limits.
+//!
 //! A search can only raise the level of a set. So the set that looks best gets the next and dearer search, until the
 //! whole search has confirmed one. Most sets drop out at a run that has broken another set.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_search::table::{ALL_LIMITS, NO_FAULT};
+use fencepost_search::table::{self, ALL_LIMITS, NO_FAULT};
 use fencepost_search::{Depth, Hint};
 use serde::Serialize;
 
 use super::cure::{Cure, cures};
 use super::findings::{Findings, Search};
-use super::margin::SizedFault;
+use super::margin::Margin;
 use super::report::{CheckReport, GroupReport};
 use super::runner::Watch;
-use super::{Check, Question, case, groups, lost_lock};
-use crate::judge::Level;
+use super::times::about;
+use super::{Assumed, Check, Question, case, groups, lost_lock};
+use crate::judge::{Level, ViolationKind};
 
 const MOST_CHANGES: usize = 4;
 
@@ -40,6 +44,9 @@ pub struct Recommendation {
     pub(super) replaces_lock: bool,
     #[serde(skip)]
     pub(super) after: Box<CheckReport>,
+    /// A longer lease in the place of a token, with the faults that still lose data.
+    #[serde(skip)]
+    pub(super) second_choice: Option<String>,
 }
 
 struct Candidate {
@@ -57,6 +64,11 @@ struct Candidate {
 }
 
 impl Candidate {
+    /// Returns the place of its protecting cure among those that come first.
+    fn place_in(&self, protecting: &[usize]) -> Option<usize> {
+        protecting.iter().position(|number| self.cures.iter().any(|it| it.number == *number))
+    }
+
     fn replaces_lock(&self) -> bool {
         self.cures.iter().any(Cure::replaces_lock)
     }
@@ -68,7 +80,17 @@ impl Check {
         report: &CheckReport,
         watch: &Watch,
     ) -> Option<Recommendation> {
-        let mut open = self.candidates();
+        let (mut open, single) = (self.candidates(), cures(&self.question, &self.assumed));
+        let is_lost = |kind: &ViolationKind| {
+            matches!(kind, ViolationKind::Oversell | ViolationKind::TornRead)
+        };
+        let protecting = single.iter().filter(|it| it.protects && report.kinds.iter().any(is_lost));
+        let protecting: Vec<usize> = protecting
+            .filter(|it| !can_repeat_token(&it.question, watch))
+            .map(|it| it.number)
+            .collect();
+        let goal =
+            |it: &Candidate| it.place_in(&protecting).map_or(self.accepted, |_| Level::Overlaps);
         let (mut failures, mut hints) = (failures(report), report.hints.clone());
         // The work and the sizes of a run fit only locks with the same lease and servers.
         let alike = |it: &Question| (it.scenario.lock.lease(), it.scenario.node_names());
@@ -78,14 +100,21 @@ impl Check {
             open.retain(|it| it.whole.is_some() || searches < MOST_WHOLE_SEARCHES);
             open.retain(|it| it.level < report.level && !watch.is_stopped());
             let rank = |it: &&mut Candidate| {
-                (it.level.max(self.accepted), it.replaces_lock(), it.fails_alone, it.cures.len())
+                let place = it.place_in(&protecting).unwrap_or(usize::MAX);
+                let first = (!protecting.is_empty())
+                    .then(|| (it.replaces_lock(), it.level.max(Level::Overlaps), place));
+                (first, it.level.max(goal(it)), it.replaces_lock(), it.fails_alone, it.cures.len())
             };
             let best = open.iter_mut().min_by_key(rank)?;
             if let Some(found) = best.whole.take() {
-                return Some(self.recommended(best, found));
+                let lease = best
+                    .place_in(&protecting)
+                    .and(single.iter().find(|it| it.changes_lease && !it.replaces_lock()));
+                let second_choice = lease.and_then(|it| self.second_choice(it, report, watch));
+                return Some(Recommendation { second_choice, ..self.recommended(best, found) });
             }
             let (failing, known) =
-                (failing.entry(alike(&best.question)).or_default(), best.level.max(self.accepted));
+                (failing.entry(alike(&best.question)).or_default(), best.level.max(goal(best)));
             if best.replayed < failing.len() {
                 match self.search(&best.question, Depth::Short, watch).replay(
                     &failing[best.replayed..],
@@ -161,6 +190,7 @@ impl Check {
                 cure.question.scenario.lock.is_lock()
                     && !set.replaces_lock()
                     && is_in_order
+                    && !(cure.protects && set.cures.iter().any(|it| it.protects))
                     && !cure.keys().any(is_set)
             };
             // A client that doubles its waits needs a lease of several times the user's limits.
@@ -198,13 +228,9 @@ impl Check {
         hints: &[Vec<Hint>],
         watch: &Watch,
     ) -> (Level, Findings) {
-        let mut assumed = self.assumed.clone();
-        let cases = case::all().into_iter().chain(lost_lock::ROWS).map(|row| row.name);
         // A sum needs all its parts, and a case needs the faults that come with it.
         let is_needed = |it: &&str| name == ALL_LIMITS.name || name.starts_with(it);
-        assumed.never.extend(
-            cases.chain(SizedFault::ALL.map(SizedFault::as_str)).filter(|it| !is_needed(it)),
-        );
+        let assumed = self.assumed.only(|it| is_needed(&it));
         let own = |all: &Vec<Hint>| all.iter().filter(|it| is_needed(&it.name)).cloned().collect();
         let hints: Vec<_> = hints.iter().map(own).collect();
         let mut search = Search::new(question, &assumed, Some(0..0), Depth::Short, watch);
@@ -219,12 +245,41 @@ impl Check {
         (level, found)
     }
 
+    /// Says what still loses data under a longer lease.
+    fn second_choice(&self, lease: &Cure, report: &CheckReport, watch: &Watch) -> Option<String> {
+        let search = |assumed: &Assumed, depth, hints: &[Vec<Hint>]| {
+            let mut search = Search::new(&lease.question, assumed, Some(0..0), depth, watch);
+            (search.hints, search.seeks_lost_lock, search.tries_long_work) = (hints, false, false);
+            search.run(watch)
+        };
+        let found = search(&self.assumed, Depth::Short, &report.hints);
+        let sized = |it: &Margin| {
+            let row = [table::PAUSE, table::CUT].into_iter().find(|row| row.name == it.fault)?;
+            Some((it.lost_data_ms.filter(|size| *size > 0)?, row.name, row.in_words))
+        };
+        let least = |found: &Findings| found.margins.iter().filter_map(sized).min();
+        // Readers take the size for a margin, so it needs the whole search.
+        let margin = least(&found).map(|short @ (_, name, fault)| {
+            let whole = least(&search(&self.assumed.only(|it| it == name), Depth::Whole, &[]));
+            format!("{fault} {}", about(whole.unwrap_or(short).min(short).0))
+        });
+        let case = found
+            .cases
+            .iter()
+            .find(|it| it.level == Level::LosesData)
+            .map(|it| it.sentence.0.to_owned());
+        let faults = Vec::from_iter(margin.into_iter().chain(case));
+        (!faults.is_empty())
+            .then(|| format!("{}, but {} still loses data", lease.change, faults.join(" or ")))
+    }
+
     fn recommended(&self, best: &Candidate, found: Findings) -> Recommendation {
         let mut after =
             Self { question: best.question.clone(), ..self.clone() }.report(found, best.level);
         after.groups = groups::of(&after);
-        let each =
-            |part: fn(&Cure) -> &String| best.cures.iter().map(part).cloned().collect::<Vec<_>>();
+        let mut cures = best.cures.clone();
+        cures.sort_by_key(|it| !it.protects);
+        let each = |part: fn(&Cure) -> &String| cures.iter().map(part).cloned().collect::<Vec<_>>();
         Recommendation {
             changes: each(|it| &it.change),
             settings: best.cures.iter().flat_map(|it| it.settings.clone()).collect(),
@@ -234,8 +289,27 @@ impl Check {
             catch: each(|it| &it.catch).join(" "),
             replaces_lock: best.replaces_lock(),
             after: Box::new(after),
+            second_choice: None,
         }
     }
+}
+
+/// Whether a case makes the lock's servers give a token again. The user's limits do not count, because a token is
+/// there for the faults beyond them.
+fn can_repeat_token(fenced: &Question, watch: &Watch) -> bool {
+    let cases = case::all();
+    let assumed = Assumed::default().only(|name| cases.iter().any(|row| row.name == name));
+    let shows_it = |depth| {
+        let mut search = Search::new(fenced, &assumed, Some(0..0), depth, watch);
+        (search.seeks_lost_lock, search.tries_long_work) = (false, false);
+        search
+            .run(watch)
+            .kinds
+            .iter()
+            .any(|it| matches!(it, ViolationKind::TokenRegression | ViolationKind::Oversell))
+    };
+    let is_of_lock = !fenced.scenario.store_issues_tokens() && !fenced.scenario.lock.has_stock();
+    is_of_lock && (shows_it(Depth::Short) || shows_it(Depth::Pair))
 }
 
 /// Returns the margins and cases that have failed. If the lock fails without a fault, any of them may.

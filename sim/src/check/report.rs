@@ -12,10 +12,11 @@ use super::case::Case;
 use super::groups;
 use super::lost_lock::LostLock;
 use super::margin::Margin;
+use super::protection::Protection;
 use super::random::RandomRuns;
 use super::rates::{MOST_FAULTS, Trouble, TroubleReport, Worst};
 use super::recommend::Recommendation;
-use crate::judge::Level;
+use crate::judge::{Level, ViolationKind};
 use crate::scenario::Scenario;
 use crate::seeds::show_range;
 use fencepost_search::table::NO_FAULT;
@@ -60,6 +61,11 @@ pub struct CheckReport {
     pub(super) hints: Vec<Vec<fencepost_search::Hint>>,
     #[serde(skip)]
     pub(super) failing: Vec<fencepost_search::Experiment>,
+    /// The kinds of violations within the user's limits.
+    #[serde(skip)]
+    pub(super) kinds: Vec<ViolationKind>,
+    #[serde(skip)]
+    pub(super) protection: Protection,
     /// Why a run has no verdict.
     #[serde(skip)]
     pub(super) failure: Option<String>,
@@ -137,6 +143,9 @@ pub struct LockReport {
     /// Whether a client holds the lock across its orders.
     #[serde(skip)]
     pub(super) is_role: bool,
+    /// Where the check assumes the data, if the lock's servers could keep it.
+    #[serde(skip)]
+    pub(super) data: Option<&'static str>,
     /// The release of the real library that has run on such servers, for a comparison with the model. `None` if the
     /// model only follows the library's source.
     pub run_version: Option<String>,

@@ -105,11 +105,17 @@ pub struct Runner<'w> {
     watch: &'w Watch,
     /// Without tokens from the library, the recipe's own tokens mean nothing to the user.
     counts_tokens: bool,
+    has_refused: AtomicBool,
 }
 
 impl<'w> Runner<'w> {
     pub const fn new(watch: &'w Watch, counts_tokens: bool) -> Self {
-        Self { watch, counts_tokens }
+        Self { watch, counts_tokens, has_refused: AtomicBool::new(false) }
+    }
+
+    /// Whether the store has refused a request in any run with two holders.
+    pub fn has_refused(&self) -> bool {
+        self.has_refused.load(Ordering::Relaxed)
     }
 
     /// Runs a scenario under its own seed.
@@ -170,6 +176,9 @@ impl<'w> Runner<'w> {
             }
             other => other.to_string(),
         })?;
+        if outcome.verdict.max_holders > 1 && outcome.verdict.books.fenced_off > 0 {
+            self.has_refused.store(true, Ordering::Relaxed);
+        }
         if !self.counts_tokens {
             outcome.verdict.violations.retain(|one| one.kind != ViolationKind::TokenRegression);
         }

@@ -154,7 +154,7 @@ pub fn facts(scenario: &Scenario, is_renewed: bool) -> Facts {
         (Need::IndependentServers, is(Backend::is_majority)),
         (Need::Successor, is(Backend::can_replace_master)),
         (Need::Stock, lock.has_stock()),
-        (Need::Fencing, scenario.shop.fencing != Fencing::Off),
+        (Need::Fencing, scenario.fencing() != Fencing::Off),
     ];
     let shard = backend.map(|it| shard(it, scenario)).unwrap_or_default();
     let place = stage.servers.iter().position(|it| Some(it) == shard.first()).unwrap_or_default();
@@ -178,6 +178,7 @@ pub fn facts(scenario: &Scenario, is_renewed: bool) -> Facts {
         is_role: lock.is_role(),
         only_overlaps: only_overlaps(scenario),
         store_timeout: scenario.shop.buyer.store_timeout,
+        repeats_requests: scenario.shop.buyer.retries > 0,
         every,
         lease,
         longest_silence: silences.into_iter().flatten().max().unwrap_or_default(),
@@ -196,7 +197,7 @@ pub fn facts(scenario: &Scenario, is_renewed: bool) -> Facts {
 }
 
 /// The holders of a semaphore lose data only if they repeat a request, or if an order has two writes.
-fn only_overlaps(scenario: &Scenario) -> bool {
+pub fn only_overlaps(scenario: &Scenario) -> bool {
     let mut lock_use = scenario.shop.lock_use.clone();
     lock_use.hold = None;
     scenario.lock.permits() > 1

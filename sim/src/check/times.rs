@@ -7,7 +7,7 @@ use fencepost_product::Behaviour;
 use super::catalogue::UsedFor;
 use super::probe::Probe;
 use super::question::Question;
-use super::runner::Runner;
+use super::runner::{Runner, Watch};
 use crate::scenario::{Backend, Scenario, Shop};
 
 /// The hold of a request.
@@ -127,7 +127,7 @@ pub fn holds(question: &Question, is_renewed: bool) -> Vec<Duration> {
     if !every(scenario).is_zero() {
         long = long.min(every(scenario) / 2);
     }
-    let long = long.min(TEN_MINUTES);
+    let long = long.min(TEN_MINUTES).max(question.announced.unwrap_or_default());
     match question.lock.as_ref().map(|lock| lock.used_for).unwrap_or_default() {
         _ if long <= SHORT_HOLD => vec![long],
         _ if !scenario.lock.is_lock() => vec![SHORT_HOLD],
@@ -135,6 +135,14 @@ pub fn holds(question: &Question, is_renewed: bool) -> Vec<Duration> {
         UsedFor::Job => vec![long, SHORT_HOLD],
         UsedFor::Role => vec![long],
     }
+}
+
+/// Returns the longest hold that the answer names.
+pub fn announced_hold(question: &Question) -> Duration {
+    question.hold().or(question.announced).unwrap_or_else(|| {
+        let is_renewed = is_renewed(&question.scenario, &Runner::new(&Watch::default(), false));
+        holds(question, is_renewed).into_iter().max().unwrap_or_default()
+    })
 }
 
 pub fn millis(duration: Duration) -> u64 {

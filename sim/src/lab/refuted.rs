@@ -118,7 +118,7 @@ fn death_at_grant(began: &Scenario, answer: &Scenario) -> Option<Scenario> {
 
 /// A store that checks tokens without an order refuses true holders.
 fn many_turns(_: &Scenario, answer: &Scenario) -> Option<Scenario> {
-    (answer.shop.fencing != Fencing::Off)
+    (answer.fencing() != Fencing::Off)
         .then(|| answer.clone().but(|s| (s.faults, s.shop.stock) = (Vec::new(), TURNS)))
 }
 
@@ -126,7 +126,7 @@ fn many_turns(_: &Scenario, answer: &Scenario) -> Option<Scenario> {
 fn long_pause(began: &Scenario, answer: &Scenario) -> Option<Scenario> {
     began.tasks.iter().find(|it| it.avoids.contains(&ViolationKind::Oversell))?;
     began.faults.iter().find(|it| it.kind() == FaultKind::Pause)?;
-    (answer.shop.fencing == Fencing::Off).then(|| {
+    (answer.fencing() == Fencing::Off).then(|| {
         answer.clone().but(|s| {
             s.faults = vec![after_read(
                 1,
@@ -142,7 +142,7 @@ fn two_pauses(_: &Scenario, answer: &Scenario) -> Option<Scenario> {
     answer
         .faults
         .iter()
-        .find(|it| it.kind() == FaultKind::Pause && answer.shop.fencing == Fencing::Writes)?;
+        .find(|it| it.kind() == FaultKind::Pause && answer.fencing() == Fencing::Writes)?;
     let length = STUCK_AFTER;
     let pause = |nth| after_read(nth, Some(length), Action::Pause { node: REQUESTER.to_owned() });
     Some(answer.clone().but(|s| {

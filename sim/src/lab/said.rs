@@ -113,6 +113,7 @@ fn cause(change: &str, edited: &Edited) -> String {
         "shop.buyers" => format!("with {value} {}", if value == "1" { "buyer" } else { "buyers" }),
         "shop.stock" => format!("with {value} {}", if value == "1" { "piece" } else { "pieces" }),
         "shop.work" => format!("if the work of a buyer takes {}", with_space(value)),
+        "shop.token_from" => format!("if the {value} issues the tokens"),
         "shop.fencing" => match value {
             "off" => "without fencing".to_owned(),
             "writes" => "if the store checks the token of each write".to_owned(),

@@ -211,7 +211,7 @@ impl Trial {
 
     /// Returns whether the run has a violation that [`Settings::accept`] does not name.
     pub fn has_failed(&self) -> bool {
-        !self.scenario.is_met_by(&self.outcome.verdict)
+        self.outcome.verdict.kinds() != self.scenario.expect.clone().unwrap_or_default()
     }
 
     fn is_data_judged(&self) -> bool {

@@ -47,6 +47,8 @@ fn a_group_is_listed_with_each_cure_below_its_failure() {
         assert_eq!(code, Some(0), "{name}: {error}");
         let mut from = listed.lines().skip_while(|it| !it.starts_with("  sentinel-lost-lock "));
         let cure = from.nth(1).unwrap_or_default();
+        assert!(cure.starts_with("    sentinel-lost-lock-store-token "), "{name}: {listed}");
+        let cure = from.next().unwrap_or_default();
         assert!(cure.starts_with("    sentinel-lost-lock-wait "), "{name}: {listed}");
         assert!(!listed.contains("basics/"), "{name}: {listed}");
         assert_eq!(listed.contains("redis/redlock/"), name == "redis", "{name}: {listed}");

@@ -223,6 +223,7 @@ pub struct History {
     pub faults: Vec<FaultKind>,
     /// The role of each node, if the world has roles.
     roles: Vec<Role>,
+    pub(crate) store_issues_tokens: bool,
     /// The end of the run, which can be after the last record.
     ended: SimTime,
     /// For each fault, when the last operation that it slowed is done.
@@ -315,6 +316,23 @@ impl History {
     #[doc(hidden)]
     pub fn set_roles(&mut self, roles: Vec<Role>) {
         self.roles = roles;
+    }
+
+    /// Returns the token of a grant, unless the clients ignore it because they claim theirs from the store.
+    #[doc(hidden)]
+    pub fn lock_token(&self, token: Option<u64>) -> Option<u64> {
+        token.filter(|_| !self.store_issues_tokens)
+    }
+
+    /// Returns the client and its new token, if the note is the store's answer to a claim.
+    #[doc(hidden)]
+    pub const fn claim_in(&self, note: &Note) -> Option<(NodeId, u64)> {
+        match note {
+            Note::StockServed { to, token: Some(token), .. } if self.store_issues_tokens => {
+                Some((*to, *token))
+            }
+            _ => None,
+        }
     }
 
     /// Returns the role of a node, or `None` if the world was built without roles.

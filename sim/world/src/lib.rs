@@ -132,6 +132,7 @@ pub struct World {
     has_loss_probes: bool,
     names: Vec<String>,
     roles: Vec<Role>,
+    store_issues_tokens: bool,
     first_master: Option<NodeId>,
     nodes: Vec<Node>,
     plan: Plan,
@@ -158,6 +159,7 @@ impl World {
             has_loss_probes: false,
             names: Vec::new(),
             roles: Vec::new(),
+            store_issues_tokens: false,
             first_master: None,
             nodes: Vec::new(),
             plan: Plan::new(),
@@ -174,6 +176,12 @@ impl World {
     #[doc(hidden)]
     pub fn set_roles(&mut self, roles: Vec<Role>) {
         self.roles = roles;
+    }
+
+    /// Says whether the clients claim their fencing tokens from the store.
+    #[doc(hidden)]
+    pub const fn set_store_issues_tokens(&mut self, issues_tokens: bool) {
+        self.store_issues_tokens = issues_tokens;
     }
 
     /// Names the server that has the lock when the run begins. Without one, a fault on `master` never
@@ -384,6 +392,7 @@ impl World {
         let faults = self.plan.iter().map(|fault| fault.kind()).collect();
         let mut kernel = Kernel::new(self.names, faults);
         kernel.history.set_roles(self.roles);
+        kernel.history.store_issues_tokens = self.store_issues_tokens;
         for place in 0..self.nodes.len() {
             let node = NodeId(place as u16);
             kernel.queue.push(SimTime::ZERO, Upcoming::Start { node });

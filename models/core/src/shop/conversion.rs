@@ -11,7 +11,6 @@ use super::buyer::order::{Outcome, Shop};
 use super::buyer::section::hold;
 use super::buyer::{BuyerSettings, ShopAddress, order_under};
 use super::lock_use::{Conversion, LockUse};
-use super::protocol::{ShopReply, ShopRequest};
 use super::reader;
 use crate::locks::{Guarded, Lock, ReadWrite};
 use crate::process::Host;
@@ -58,14 +57,10 @@ impl<L: Lock> Both<L> {
             return Outcome::NoLock;
         };
         shop.work().await;
-        let outcome = match shop.store.ask(ShopRequest::Read { token: reading.grant().token }).await
-        {
-            Some(ShopReply::Stock { stock: 0 }) => Outcome::SoldOut,
-            Some(ShopReply::Stock { .. }) => {
-                order_under(shop, order, &mut self.write, &self.lock_use, || ()).await
-            }
-            Some(ShopReply::Fenced { mark }) => Outcome::Refused { mark },
-            _ => Outcome::Unknown,
+        let outcome = match shop.read(reading.grant().token).await {
+            Ok((0, _)) => Outcome::SoldOut,
+            Ok(_) => order_under(shop, order, &mut self.write, &self.lock_use, || ()).await,
+            Err(outcome) => outcome,
         };
         self.read.release(reading).await;
         outcome
@@ -95,7 +90,7 @@ mod tests {
     use crate::machine::NodeId;
     use crate::message::Message;
     use crate::note::{Name, Note, ReleaseOutcome};
-    use crate::shop::protocol::OrderCount;
+    use crate::shop::protocol::{OrderCount, ShopReply};
 
     const STORE: NodeId = NodeId(7);
 

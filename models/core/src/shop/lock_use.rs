@@ -43,6 +43,21 @@ pub struct LockUse {
     pub hold: Option<(Duration, Duration)>,
     /// How much later than the first buyer the others start. Under a semaphore, one buyer for each permit is first.
     pub rivals_after: Duration,
+    /// Where a holder gets its fencing token.
+    pub token_from: TokenFrom,
+}
+
+/// Where a holder gets its fencing token.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum TokenFrom {
+    /// The token comes with the grant. It repeats if the lock's servers forget their counter.
+    #[default]
+    Lock,
+    /// The holder claims a token when it reads the stock, and the store takes only writes with its newest
+    /// token. This needs nothing from the lock. But a stale holder can claim too, and the store then refuses
+    /// the rightful one.
+    Store,
 }
 
 /// What a buyer does after it has waited for the lock for too long.
@@ -94,6 +109,7 @@ pub enum Conversion {
 }
 
 named!(WithoutLock: "leaves" => Leaves, "goes-on" => GoesOn);
+named!(TokenFrom: "lock" => Lock, "store" => Store);
 named!(Commit: "under-lock" => UnderLock, "after-release" => AfterRelease);
 named!(SecondLock: "none" => None, "same-order" => SameOrder, "opposite-order" => OppositeOrder);
 named!(Conversion: "none" => None, "upgrade" => Upgrade, "downgrade" => Downgrade);

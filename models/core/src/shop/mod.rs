@@ -2,7 +2,8 @@
 //!
 //! An order reads the stock and writes one less, if any is left. Without a lock, two buyers can
 //! read the same stock, and the shop then sells more than it has. Fencing tokens prevent this if
-//! the store checks them on reads and on writes, and if the tokens never decrease.
+//! the store checks them on reads and on writes, and if the tokens never repeat. A lock's
+//! server can forget its counter, so the store can also issue the tokens itself ([`TokenFrom`]).
 //!
 //! Under a lock, buyers order one after the other. Under a role, one of them leads and places all
 //! orders ([`leader`]).
@@ -38,10 +39,11 @@ pub mod store;
 
 #[doc(hidden)]
 pub use self::database::{Answered, Database, Statements};
-pub use self::lock_use::{Commit, Conversion, LockUse, SecondLock, WithoutLock};
+pub use self::lock_use::{Commit, Conversion, LockUse, SecondLock, TokenFrom, WithoutLock};
 pub use self::protocol::{Fencing, Orders, ShopReply, ShopRequest};
 pub use self::schedule::{Schedule, Scheduler};
 
 /// The messages of the shop's servers. An answer of any server is a `reply`.
 #[doc(hidden)]
-pub const MESSAGES: &[&str] = &["read", "write", "take", "record", "count-orders", "reply"];
+pub const MESSAGES: &[&str] =
+    &["read", "write", "take", "record", "count-orders", "claim", "reply"];

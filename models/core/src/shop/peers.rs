@@ -1,6 +1,6 @@
 //! The clients of a shop's server, by their connections.
 
-use super::protocol::{CountOrders, ShopRequest};
+use super::protocol::{Claim, CountOrders, ShopRequest};
 use crate::machine::{ConnectionId, Input, NodeId};
 use crate::message::Message;
 
@@ -13,6 +13,7 @@ pub(super) struct Asked {
 pub(super) enum Request {
     Shop(ShopRequest),
     CountOrders(CountOrders),
+    Claim,
 }
 
 #[derive(Default)]
@@ -29,6 +30,7 @@ impl Peers {
             Input::Message { connection, message } => {
                 let request = match message {
                     Message::Shop(request) => Request::Shop(*request),
+                    message if message.get::<Claim>().is_some() => Request::Claim,
                     message => Request::CountOrders(*message.get()?),
                 };
                 let (_, from) = *self.open.iter().find(|(id, _)| *id == connection)?;

@@ -127,3 +127,40 @@ impl Protocol for OrderCount {
         Sort::Answer
     }
 }
+
+/// A read that also asks the store for a new fencing token: `UPDATE SET token = token + 1 RETURNING token, stock`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(tag = "request", rename = "claim")]
+pub(super) struct Claim {}
+
+impl Claim {
+    pub const NAME: &'static str = "claim";
+}
+
+impl Protocol for Claim {
+    fn name(&self) -> Cow<'_, str> {
+        Self::NAME.into()
+    }
+
+    fn shop_request(&self) -> Option<ShopRequest> {
+        Some(ShopRequest::Read { token: None })
+    }
+}
+
+/// The answer to a [`Claim`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(tag = "reply", rename = "claimed")]
+pub(super) struct Claimed {
+    pub stock: u64,
+    pub token: u64,
+}
+
+impl Protocol for Claimed {
+    fn name(&self) -> Cow<'_, str> {
+        "reply".into()
+    }
+
+    fn sort(&self) -> Sort {
+        Sort::Answer
+    }
+}

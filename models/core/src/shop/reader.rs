@@ -11,7 +11,6 @@ use super::buyer::order::{Outcome, Shop};
 use super::buyer::section::{Stop, until_end};
 use super::buyer::{BuyerSettings, LeaseCheck, ShopAddress};
 use super::lock_use::{LockUse, WithoutLock};
-use super::protocol::{ShopReply, ShopRequest};
 use crate::locks::{Guarded, Held, Lock};
 use crate::note::Note;
 use crate::process::Host;
@@ -81,11 +80,7 @@ impl Seen {
         let host = shop.host.clone();
         let thread = host.thread();
         shop.work().await;
-        let stock = match shop.store.ask(ShopRequest::Read { token }).await {
-            Some(ShopReply::Stock { stock }) => stock,
-            Some(ShopReply::Fenced { mark }) => return Err(Outcome::Refused { mark }),
-            _ => return Err(Outcome::Unknown),
-        };
+        let (stock, token) = shop.read(token).await?;
         let stock_by = host.last_taken();
         host.note(Note::StockSeen { thread, stock });
         shop.hold().await;

@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use super::ids::OrderIds;
 use super::peers::{Peers, Request};
-use super::protocol::{Fencing, OrderCount, Orders, ShopReply, ShopRequest};
+use super::protocol::{Claimed, Fencing, OrderCount, Orders, ShopReply, ShopRequest};
 use crate::machine::{Context, Input, Machine, NodeId};
 use crate::message::Message;
 use crate::note::Note;
@@ -91,6 +91,14 @@ impl Store {
         }
         let stock = self.books().stock;
         (ShopReply::Stock { stock }, Some(Note::StockServed { to, stock, token }))
+    }
+
+    /// Raises the token and reads the stock in one transaction. The store cannot know who holds the lock.
+    fn claim(&self, to: NodeId) -> (Message, Option<Note>) {
+        let mut books = self.books();
+        books.mark += 1;
+        let (stock, token) = (books.stock, books.mark);
+        (Claimed { stock, token }.into(), Some(Note::StockServed { to, stock, token: Some(token) }))
     }
 
     /// Returns the number of orders, if the token allows a read.
@@ -189,6 +197,7 @@ impl Machine for Store {
                 .serve(asked.from, request)
                 .map(|(reply, note)| (Message::ShopReply(reply), note)),
             Request::CountOrders(count) => Some(self.count_orders(asked.from, count.token)),
+            Request::Claim => Some(self.claim(asked.from)),
         };
         match served {
             Some((reply, note)) => {

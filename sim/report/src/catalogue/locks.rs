@@ -245,7 +245,7 @@ fn recipe(name: &str, on: Option<&Backend>) -> Option<Result<Found, UnknownLock>
         source: "the recipe of that name".to_owned(),
         on: known.iter().map(|backend| backend.as_str().to_owned()).collect(),
         recipe: Some(recipe.as_str().to_owned()),
-        keys: String::new(),
+        keys: catalogue().recipe_keys.get(recipe.as_str()).cloned().unwrap_or_default(),
         options: BTreeMap::new(),
         fixed: Vec::new(),
         follows: BTreeMap::new(),

@@ -41,6 +41,7 @@ pub struct Catalogue {
     pub server_hints: BTreeMap<String, String>,
     first_releases: BTreeMap<String, String>,
     recipe_aliases: BTreeMap<String, String>,
+    recipe_keys: BTreeMap<String, String>,
     backend_fallbacks: BTreeMap<String, String>,
 }
 
@@ -62,6 +63,7 @@ pub fn catalogue() -> &'static Catalogue {
             all.server_hints.extend(file.server_hints);
             all.first_releases.extend(file.first_releases);
             all.recipe_aliases.extend(file.recipe_aliases);
+            all.recipe_keys.extend(file.recipe_keys);
             all.backend_fallbacks.extend(file.backend_fallbacks);
         }
         all.cures.sort_by_key(|cure| cure.order);
@@ -87,6 +89,8 @@ pub struct CureEntry {
     order: u32,
     #[serde(default)]
     pub is_own: bool,
+    #[serde(default)]
+    pub protects: bool,
     pub settings: Vec<String>,
     pub recipes: Option<Vec<String>>,
     pub locks: Option<Vec<String>>,

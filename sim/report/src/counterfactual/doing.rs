@@ -70,7 +70,9 @@ fn noted(history: &History, note: &Note) -> String {
     let with = |token: &Option<u64>| token.map(|it| format!(", token {it}")).unwrap_or_default();
     match note {
         Note::Acquiring { lock, .. } => format!("waits for {lock}"),
-        Note::Acquired { lock, token, .. } => format!("gets {lock}{}", with(token)),
+        Note::Acquired { lock, token, .. } => {
+            format!("gets {lock}{}", with(&history.lock_token(*token)))
+        }
         Note::Releasing { lock, .. } => format!("gives {lock} back"),
         Note::StockServed { to, stock, token } => {
             format!("tells {} that the stock is {stock}{}", history.name(*to), with(token))

@@ -286,8 +286,8 @@ impl HuntReport {
     /// Whether the hunt found exactly the kinds that the scenario expects and no seed failed. If
     /// the scenario has no expectation or expects no violation, the hunt must have no findings.
     pub fn is_as_expected(&self) -> bool {
-        let expected = self.expected.iter().flatten();
-        self.failed_seeds == 0 && self.violations_by_kind.keys().eq(expected)
+        let found = self.violations_by_kind.keys().copied().collect();
+        self.failed_seeds == 0 && ViolationKind::are_expected(found, self.expected.as_ref())
     }
 }
 

@@ -12,13 +12,14 @@ use crate::scenario::{Outcome, Scenario};
 type Progress<'p> = &'p mut dyn FnMut(&HuntReport) -> ControlFlow<()>;
 
 /// The violations that harm the user, the worst first.
-pub const HARM: [ViolationKind; 6] = [
+pub const HARM: [ViolationKind; 7] = [
     ViolationKind::Oversell,
     ViolationKind::JobRanTwice,
     ViolationKind::TornRead,
     ViolationKind::StuckLock,
     ViolationKind::Deadlock,
     ViolationKind::JobMissed,
+    ViolationKind::NoProgress,
 ];
 
 /// Hunts that run one after the other. Their progress has the sums of all of them.

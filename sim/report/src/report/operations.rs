@@ -170,12 +170,24 @@ impl<W: io::Write + ?Sized> Operations<'_, W> {
                 self.invoke(at, own, Open { f: "acquire", value, releases: None, connection: None })
             }
             Note::Acquired { hold, token, reentered, .. } => {
-                self.holds.insert((node, *hold), (own, *token));
+                let token = self.run.history.lock_token(*token);
+                self.holds.insert((node, *hold), (own, token));
                 let remark = reentered.then_some("reentered");
                 let learned = Some(("token", json!(token)));
                 self.complete(at, own, End { learned, remark, ..End::OK })
             }
-            // The answer of a store has ended its read already, but not that of a database.
+            Note::StockServed { .. } => {
+                let history = &self.run.history;
+                if let Some((_, token)) = history.claim_in(note)
+                    && let Some(claim) = history.brought_by(record).map(|it| history.message(it))
+                    && let Some(open) = self.open.get_mut(&self.threads.of_request(claim))
+                    && open.connection == Some(claim.connection)
+                {
+                    open.value["token"] = json!(token);
+                }
+                Ok(())
+            }
+            // The answer of a store has ended its read already, but not that of a database or to a claim.
             Note::StockSeen { stock, .. }
                 if self.open.get(&own).is_some_and(|it| it.f == "read") =>
             {

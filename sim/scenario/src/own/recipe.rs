@@ -8,7 +8,8 @@ use std::time::Duration;
 
 use fencepost_models::locks::own::{Own, OwnLock, work_under};
 use fencepost_models::note::Name;
-use fencepost_models::shop::buyer::{BuyerSettings, ShopAddress, buy_under};
+use fencepost_models::shop::LockUse;
+use fencepost_models::shop::buyer::{BuyerSettings, ShopAddress, buy_with};
 
 use super::Node;
 use crate::recipes::Recipe;
@@ -22,7 +23,9 @@ pub struct OwnRecipe {
     pub(crate) name: Name,
     pub(crate) lease: Option<Duration>,
     pub(crate) gives_tokens: bool,
-    start: Arc<dyn Fn(Node, ShopAddress, BuyerSettings) -> Client + Send + Sync>,
+    /// Whether the shop's buyers work under the lock, and not your own code.
+    pub(crate) buys: bool,
+    start: Arc<dyn Fn(Node, ShopAddress, BuyerSettings, LockUse) -> Client + Send + Sync>,
 }
 
 /// Makes a recipe of a lock and of the work that clients do under it.
@@ -88,7 +91,7 @@ where
     let lock_name = Name::from(name);
     let start = {
         let name = lock_name.clone();
-        move |node: Node, _: ShopAddress, settings: BuyerSettings| -> Client {
+        move |node: Node, _: ShopAddress, settings: BuyerSettings, _: LockUse| -> Client {
             let (name, make, work) = (name.clone(), make.clone(), work.clone());
             Box::pin(async move {
                 let host = node.host().clone();
@@ -98,7 +101,13 @@ where
             })
         }
     };
-    OwnRecipe { name: lock_name, lease: None, gives_tokens: true, start: Arc::new(start) }
+    OwnRecipe {
+        name: lock_name,
+        lease: None,
+        gives_tokens: true,
+        buys: false,
+        start: Arc::new(start),
+    }
 }
 
 /// Makes a recipe of a lock. Each client calls `make` when it starts, and again after each restart.
@@ -115,24 +124,32 @@ where
     let lock_name = Name::from(name);
     let start = {
         let name = lock_name.clone();
-        move |node: Node, shop: ShopAddress, settings: BuyerSettings| -> Client {
+        move |node: Node, shop: ShopAddress, settings: BuyerSettings, lock_use: LockUse| -> Client {
             let (name, make) = (name.clone(), make.clone());
             Box::pin(async move {
                 let host = node.host().clone();
                 let lock = make(node).await;
-                buy_under(host.clone(), Own::new(host, name, lock), shop, settings).await;
+                buy_with(host.clone(), Own::new(host, name, lock), shop, settings, lock_use).await;
             })
         }
     };
-    OwnRecipe { name: lock_name, lease: None, gives_tokens: true, start: Arc::new(start) }
+    OwnRecipe {
+        name: lock_name,
+        lease: None,
+        gives_tokens: true,
+        buys: true,
+        start: Arc::new(start),
+    }
 }
 
 impl OwnRecipe {
     /// Describes the lock of a program outside the simulation. Clients with this recipe do nothing.
     #[doc(hidden)]
     pub fn outside(name: Name, lease: Option<Duration>, gives_tokens: bool) -> Self {
-        let start = |_: Node, _: ShopAddress, _: BuyerSettings| -> Client { Box::pin(async {}) };
-        Self { name, lease, gives_tokens, start: Arc::new(start) }
+        let start = |_: Node, _: ShopAddress, _: BuyerSettings, _: LockUse| -> Client {
+            Box::pin(async {})
+        };
+        Self { name, lease, gives_tokens, buys: false, start: Arc::new(start) }
     }
 
     /// Sets how long a grant lasts unless the client extends it.
@@ -151,8 +168,14 @@ impl OwnRecipe {
         self
     }
 
-    pub(crate) fn start(&self, node: Node, shop: ShopAddress, settings: BuyerSettings) -> Client {
-        (self.start)(node, shop, settings)
+    pub(crate) fn start(
+        &self,
+        node: Node,
+        shop: ShopAddress,
+        settings: BuyerSettings,
+        lock_use: LockUse,
+    ) -> Client {
+        (self.start)(node, shop, settings, lock_use)
     }
 }
 
@@ -164,7 +187,7 @@ impl From<OwnRecipe> for Recipe {
 
 impl fmt::Debug for OwnRecipe {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { name, lease, gives_tokens, start: _ } = self;
+        let Self { name, lease, gives_tokens, .. } = self;
         let mut shown = f.debug_struct("OwnRecipe");
         shown.field("name", name).field("lease", lease).field("gives_tokens", gives_tokens);
         shown.finish_non_exhaustive()

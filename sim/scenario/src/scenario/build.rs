@@ -18,8 +18,8 @@ use fencepost_models::shop::orders::OrderStore;
 use fencepost_models::shop::store::{Books, Store, StoreSettings};
 use fencepost_product::{Buyers, Client, Servers, Setup};
 
-use super::{Backend, LinkSettings, Recipe, Scenario, Shop, Version};
-use crate::judge::{Verdict, judge};
+use super::{Backend, LinkSettings, Recipe, Scenario, Shop, TokenFrom, Version};
+use crate::judge::{Verdict, ViolationKind, judge};
 use crate::own::{Node, OwnRecipe};
 use crate::quiet;
 use crate::world::history::{History, RecordId};
@@ -270,12 +270,9 @@ impl Scenario {
     }
 
     /// Whether a run shows exactly the violations that the scenario expects. A scenario without an
-    /// expectation expects none.
+    /// expectation expects none. An expectation may leave out [`NoProgress`](ViolationKind::NoProgress).
     pub fn is_met_by(&self, verdict: &Verdict) -> bool {
-        match &self.expect {
-            Some(kinds) => verdict.kinds() == *kinds,
-            None => verdict.violations.is_empty(),
-        }
+        ViolationKind::are_expected(verdict.kinds(), self.expect.as_ref())
     }
 
     /// The world of this scenario under a seed, and the plan that it will carry out.
@@ -329,6 +326,10 @@ impl Scenario {
     fn clients(&self, shop: ShopAddress) -> Vec<(String, Client)> {
         let processes = self.backend.as_ref().and_then(Backend::processes);
         let writers = self.shop.buyers - self.readers();
+        let mut lock_use = self.shop.lock_use.clone();
+        if !self.store_issues_tokens() {
+            lock_use.token_from = TokenFrom::Lock;
+        }
         let client = |place: u16| Client {
             place,
             only_reads: processes.is_none() && place >= writers,
@@ -341,7 +342,7 @@ impl Scenario {
                 false => self.opens_after().saturating_add(self.shop.lock_use.rivals_after),
             },
             buyer: self.shop.buyer.clone(),
-            lock_use: self.shop.lock_use.clone(),
+            lock_use: lock_use.clone(),
             shop,
         };
         self.client_names().into_iter().zip((0..).map(client)).collect()
@@ -358,6 +359,7 @@ impl Scenario {
     ) {
         let names: Rc<[String]> = self.node_names().into();
         let (opens_after, settings) = (self.opens_after(), self.shop.buyer.clone());
+        let lock_use = self.lock_use_of_own_code();
         let deployment = Rc::new(self.deployment.clone());
         world.add_foreign(name, move |host| {
             let node = Node::new(
@@ -366,7 +368,7 @@ impl Scenario {
                 Rc::clone(&servers),
                 Rc::clone(&deployment),
             );
-            let buys = own.start(node, shop, settings.clone());
+            let buys = own.start(node, shop, settings.clone(), lock_use.clone());
             async move {
                 if !opens_after.is_zero() && host.incarnation() == 0 {
                     host.sleep(opens_after).await;
@@ -386,9 +388,10 @@ impl Scenario {
     }
 
     fn add_shop(&self, world: &mut World) -> ShopAddress {
+        world.set_store_issues_tokens(self.store_issues_tokens());
         let ids = OrderIds::new(self.shop.order_id);
         let books = Books::opened_with(self.shop.stock, ids.clone());
-        let settings = StoreSettings { fencing: self.shop.fencing, orders: self.shop.buyer.orders };
+        let settings = StoreSettings { fencing: self.fencing(), orders: self.shop.buyer.orders };
         // The node is there in any case, so that a seed draws the same faults wherever the stock is.
         let is_unused = self.lock.has_stock();
         let store = world.add_server("store", move |boot| {

@@ -50,7 +50,7 @@ use fencepost_models::shop::{Conversion, LockUse, Orders};
 use fencepost_product::Operator;
 
 pub use fencepost_faults::{FaultKind, FaultLimits, FaultTargets, RandomFaults};
-pub use fencepost_models::shop::Fencing;
+pub use fencepost_models::shop::{Fencing, TokenFrom};
 
 pub use self::build::{Failure, Outcome};
 pub use self::diagnostic::{InvalidScenario, Located, ScenarioError};
@@ -150,7 +150,7 @@ pub struct Shop {
     pub opens: Option<Duration>,
     /// The behaviour of the buyers.
     pub buyer: BuyerSettings,
-    /// How the code of the buyers uses the lock. It has no effect on a recipe that is your own code.
+    /// How the code of the buyers uses the lock. Only its `token_from` has an effect on a recipe that is your own code.
     pub lock_use: LockUse,
 }
 
@@ -262,6 +262,42 @@ impl Scenario {
     #[doc(hidden)]
     pub fn has_readers(&self) -> bool {
         self.readers() > 0 || self.shop.lock_use.conversion == Conversion::Downgrade
+    }
+
+    /// Whether the buyers claim their fencing tokens from the store.
+    #[doc(hidden)]
+    pub fn store_issues_tokens(&self) -> bool {
+        self.shop.lock_use.token_from == TokenFrom::Store && self.why_no_claims().is_none()
+    }
+
+    /// Returns the requests on which the store checks tokens. A store that issues tokens also checks them.
+    #[doc(hidden)]
+    pub fn fencing(&self) -> Fencing {
+        match self.shop.fencing {
+            Fencing::Off if self.store_issues_tokens() => Fencing::ReadsAndWrites,
+            fencing => fencing,
+        }
+    }
+
+    /// Says why no buyer of this scenario can claim a token.
+    fn why_no_claims(&self) -> Option<&'static str> {
+        match &self.lock {
+            Recipe::Own(own) if !own.buys => Some("your own code does the work under the lock"),
+            lock if lock.has_stock() => {
+                Some("the database with the stock and the lock issues no tokens")
+            }
+            lock if lock.permits() > 1 || *lock == Recipe::ConditionalUpdate => {
+                Some("an order is one conditional update here, which needs no token")
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns the settings that apply to a user's own lock.
+    fn lock_use_of_own_code(&self) -> LockUse {
+        let mut lock_use = LockUse::default();
+        lock_use.token_from = self.shop.lock_use.token_from;
+        lock_use
     }
 
     /// Returns the judge's settings for runs of this scenario.

@@ -6,7 +6,7 @@ use fencepost_models::shop::buyer::LeaseCheck;
 use fencepost_models::shop::{Commit, Conversion, LockUse, Schedule, SecondLock, WithoutLock};
 use fencepost_product::Warning;
 
-use super::{Fencing, Recipe, Scenario};
+use super::{Fencing, Recipe, Scenario, TokenFrom};
 
 impl Scenario {
     /// Describes the settings that have no effect or cannot work in this scenario, for example
@@ -34,6 +34,7 @@ impl Scenario {
         let recipe = self.lock.as_str();
         let mut misplaced = Vec::new();
         if self.shop.fencing != Fencing::Off
+            && !self.store_issues_tokens()
             && !self.lock.sends_tokens()
             && !self.lock.gives_tokens()
         {
@@ -79,6 +80,7 @@ impl Scenario {
         if self.lock.has_stock() && self.shop.buyer.retries > 0 && !self.shop.has_order_store() {
             misplaced.push(Warning::new("retries", "a buyer repeats no statement to the database"));
         }
+        misplaced.extend(self.misplaced_token());
         misplaced.extend(self.misplaced_lock_use());
         misplaced.extend(self.misplaced_readers());
         let backend = self.backend.as_ref();
@@ -99,6 +101,14 @@ impl Scenario {
             misplaced.push(Warning::new("faults", format!("`{MASTER}`: {why}")));
         }
         misplaced
+    }
+
+    /// Returns a warning if the store shall issue tokens, and the lock has no single holder that could claim one.
+    fn misplaced_token(&self) -> Option<Warning> {
+        let shared = (self.lock.is_read_write() && self.readers() > 1)
+            .then_some("readers share the lock, and the store refuses all but the last one that claims a token");
+        let why = self.why_no_claims().or(shared)?;
+        (self.shop.lock_use.token_from == TokenFrom::Store).then(|| Warning::new("token_from", why))
     }
 
     /// A lease that the user has chosen, and that the servers do not grant.
@@ -137,7 +147,8 @@ impl Scenario {
             ..
         } = &self.shop.lock_use;
         let (recipe, mut misplaced) = (self.lock.as_str(), Vec::new());
-        if matches!(self.lock, Recipe::Own(_)) && self.shop.lock_use != LockUse::default() {
+        if matches!(self.lock, Recipe::Own(_)) && self.shop.lock_use != self.lock_use_of_own_code()
+        {
             let why = "your own code decides when it runs, how long it tries and when it commits";
             return vec![Warning::new(
                 "try_for, without_lock, commit, job, hold, rivals_after",

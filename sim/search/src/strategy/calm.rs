@@ -16,6 +16,9 @@ use crate::table::NO_FAULT;
 /// Clients come seldom under this number of seeds. They stay away for up to this many times the bound of a stuck lock.
 const SELDOM: u32 = 8;
 
+/// The judge needs several failed orders before it says that a shop sells nothing.
+const TURNS: u32 = 8;
+
 /// Lets a rival come at each moment of the user's whole work, and lets all of the user's clients contend.
 pub fn worst(field: &Field<'_>, conditions: &Conditions<'_>) -> Worst {
     let (mut worst, facts) = (Worst::default(), field.subject.facts());
@@ -29,14 +32,26 @@ pub fn worst(field: &Field<'_>, conditions: &Conditions<'_>) -> Worst {
     worst.sweep(field, &spots, &as_it_is);
 
     spots.retain(|spot| !spot.base.is_alone());
-    let all_clients = |it: &mut Attempt<'_>| {
+    let contending = |it: &Attempt<'_>| {
         let mut placed = it.spot.calm();
         let workload = &mut placed.experiment.workload;
         (workload.clients, workload.rivals_come, workload.idle) =
             (facts.clients, workload.opens, Some(AT_ONCE));
-        it.with_each_rival(&placed);
+        placed
     };
-    worst.sweep(field, &spots, &all_clients);
+    worst.sweep(field, &spots, &|it| _ = it.with_each_rival(&contending(it)));
+
+    // If holders overlap by themselves, the store may refuse every order. The judge says so only after a long time.
+    if worst.level() == Level::Overlaps && facts.has(Need::Fencing) {
+        let work = conditions.work;
+        let lasts = facts.stuck_after + TURNS * (work + facts.every);
+        worst.sweep(field, &spots[..spots.len().min(1)], &|it| {
+            let mut placed = contending(it);
+            placed.experiment.workload.work = work;
+            placed.over += lasts;
+            it.with_each_rival(&placed);
+        });
+    }
 
     let numbered = spots.iter().cycle().zip(0..u64::from(SELDOM));
     let spots = Vec::from_iter(numbered.map(|(it, number)| Spot { number, ..*it }));

@@ -105,6 +105,29 @@ impl Worst {
         }
     }
 
+    /// Cuts the leader off while it replicates a request. The client then tries again on a server that it picks by chance,
+    /// and only a client that reaches both sides can pick the old leader.
+    pub(crate) fn in_replication(
+        &mut self,
+        field: &Field<'_>,
+        rows: &[Row],
+        usual: &Conditions<'_>,
+    ) -> Option<()> {
+        let row =
+            rows.iter().find(|it| it.target == Target::Master && it.act == Act::CutFromServers)?;
+        let enough = self.tally.events + 2 * ENOUGH_EVENTS;
+        for seed in MORE_SEEDS {
+            if self.is_done(enough) {
+                break;
+            }
+            let base = usual.in_replication(seed, &mut self.tally)?;
+            self.sweep(field, &field.spots(row, [&base]), &|it| {
+                attempt_at(it, field, row, size_at(&it.spot, row, 0, 1), None);
+            });
+        }
+        Some(())
+    }
+
     /// Repeats the near misses in turn, with other work and other seeds. A case that would hold gets more of them.
     pub(crate) fn repeat_near_misses(
         &mut self,

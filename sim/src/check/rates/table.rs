@@ -8,8 +8,8 @@ use super::TroubleReport;
 use crate::check::report::CheckReport;
 use crate::check::times::about;
 use crate::judge::ViolationKind::{
-    ForeignRelease, JobMissed, JobRanTwice, Oversell, StuckLock, TokenRegression, TooManyHolders,
-    TornRead, TwoHolders,
+    ForeignRelease, JobMissed, JobRanTwice, NoProgress, Oversell, StuckLock, TokenRegression,
+    TooManyHolders, TornRead, TwoHolders,
 };
 use crate::seeds::show_range;
 
@@ -70,7 +70,7 @@ pub fn cells(report: &CheckReport, trouble: &TroubleReport) -> Vec<String> {
     // No run was long enough to show one.
     let stuck = match trouble.stuck_judged {
         0 if trouble.count(JobMissed) == 0 => "?".to_owned(),
-        _ => share(trouble.most(&[StuckLock, JobMissed])),
+        _ => share(trouble.most(&[StuckLock, JobMissed, NoProgress])),
     };
     let counts = [trouble.violating, two_holders, sold_wrong].map(share);
     let shares = counts.into_iter().chain([stuck]).chain(token.map(share));

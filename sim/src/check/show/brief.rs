@@ -1,12 +1,16 @@
 //! The short answer: what breaks the lock, what to change, and the next command.
 
+use std::cmp::Reverse;
+
 use anstyle::Style;
 use fencepost_product::Group;
 use unicode_width::UnicodeWidthStr as _;
 
 use super::effect::worse;
 use super::text::{DIM, TextOptions, head_text, painted};
+use crate::check::question::shown;
 use crate::check::report::{CheckReport, Tried};
+use crate::check::times::about;
 use crate::check::{Assumed, groups};
 use crate::judge::Level;
 use crate::writing::paint::{PAGE_WIDTH, Styled as _, printable};
@@ -36,6 +40,7 @@ pub fn brief_text(report: &CheckReport, options: &TextOptions<'_>) -> String {
                     &cause,
                 )?;
             }
+            remarks(report).iter().try_for_each(|it| screen.paragraph("", Style::new(), it))?;
             screen.paragraph("", DIM, &tried(report))?;
             screen.paragraph("", DIM, SCOPE)
         })
@@ -61,6 +66,26 @@ pub fn causes(report: &CheckReport) -> Vec<(&'static str, Level, String)> {
         (it.name, it.level, longer.into_iter().find(fits).unwrap_or(cause))
     };
     Group::ALL.into_iter().zip(&report.groups).map(cause).collect()
+}
+
+/// Returns what the groups do not say: which outage needs longer work, and why an overlap loses no data.
+pub fn remarks(report: &CheckReport) -> Vec<String> {
+    let long = report.cases.iter().filter(|it| it.needs_long_work && it.level > Level::Overlaps);
+    let long = long.min_by_key(|it| (Reverse(it.level), it.hold_ms));
+    let long = long
+        .filter(|it| report.groups.iter().all(|group| group.cause.as_ref() != Some(&it.summary)));
+    let long = long.map(|it| {
+        format!("From {} of work, {} {}.", about(it.hold_ms), it.sentence.0, it.sentence.1)
+    });
+    let is_kept = report.level == Level::Overlaps && report.is_all_judged();
+    long.into_iter()
+        .chain(is_kept.then(|| format!("No data is lost{}", report.protection.in_words())))
+        .collect()
+}
+
+/// Whether the lock needs no change, if the user accepts overlaps.
+fn is_protected(report: &CheckReport) -> bool {
+    report.level == Level::Overlaps && report.protection.is_by_design() && report.is_all_judged()
 }
 
 fn tried(report: &CheckReport) -> String {
@@ -90,7 +115,11 @@ pub fn advice(report: &CheckReport) -> Option<Advice<'_>> {
     let Some(it) = &report.recommendation else {
         let change =
             "The check has found no change that gives this lock a better level.".to_owned();
-        return report.is_advised.then_some(Advice { change, code: "", after: no_lock });
+        return (report.is_advised && !is_protected(report)).then_some(Advice {
+            change,
+            code: "",
+            after: no_lock,
+        });
     };
     let why = if it.replaces_lock { " No tried change of your lock is as good." } else { "" };
     let mut result = match it
@@ -99,18 +128,21 @@ pub fn advice(report: &CheckReport) -> Option<Advice<'_>> {
         .find(|group| group.level == it.level)
         .and_then(|it| it.cause.as_ref())
     {
-        Some(cause) if it.level == Level::Overlaps => {
-            format!("Then it loses no data, but overlaps: {cause}.")
+        _ if it.level == Level::Overlaps => {
+            format!("Then it loses no data{}", it.after.protection.in_words())
         }
         Some(cause) => format!("That repairs only a part, and leaves {}: {cause}.", it.level),
         None => "Then it holds.".to_owned(),
     };
     result += &worse(report, &it.after.margins, &it.after.cases);
-    let change = format!("Change: {}.{why}", it.changes.join(" + "));
+    let second = it.second_choice.iter().map(|it| format!("Second choice: {it}.")).collect();
+    let label =
+        if is_protected(report) { "Only if the work itself must not overlap" } else { "Change" };
+    let change = format!("{label}: {}.{why}", it.changes.join(" + "));
     Some(Advice {
         change,
         code: &it.code,
-        after: [vec![format!("{result} {}", it.catch)], no_lock].concat(),
+        after: [vec![format!("{result} {}", it.catch)], second, no_lock].concat(),
     })
 }
 
@@ -149,14 +181,36 @@ pub fn with_code(
     })
 }
 
+/// Returns the further arguments with which the check passes.
+pub fn passing(report: &CheckReport) -> Option<String> {
+    let (after, settings) = match &report.recommendation {
+        _ if report.passes() => return None,
+        Some(it) if !is_protected(report) => (&*it.after, shown(&it.settings)),
+        _ => (report, String::new()),
+    };
+    match after.level {
+        Level::Holds => Some(settings),
+        _ => (is_protected(after) || after.passes()).then(|| settings + " --accept overlaps"),
+    }
+}
+
 fn next(report: &CheckReport, command: &str) -> String {
+    let passing = passing(report).map(|more| wrapped("This passes:", &format!("{command}{more}")));
     let (label, command) = match report.worst_run() {
         _ if report.passes() => {
             ("Next, your code:", "fencepost try --assume everyday -- YOUR-PROGRAM".to_owned())
         }
+        Some(name) if is_protected(report) => {
+            ("See it overlap:", format!("{command} --run {name}"))
+        }
         Some(name) => ("See it fail:", format!("{command} --run {name}")),
         None => ("Next:", format!("{command} --full")),
     };
+    passing.unwrap_or_default() + &wrapped(label, &command)
+}
+
+/// Breaks a long command in a way that a shell accepts.
+fn wrapped(label: &str, command: &str) -> String {
     let mut text = label.to_owned();
     for (place, part) in command.split(" --").enumerate() {
         let part = if place == 0 { format!(" {part}") } else { format!(" --{part}") };

@@ -84,7 +84,7 @@ impl Overview {
              leases, whichever is longer. A time in brackets is only the client's time-out for the store.\n\
              * `lost-lock` is the shortest outage of the servers that costs a healthy holder its lock. `restart` means that \
              the servers also forget the lock at any restart. A lock that does not renew has `–`.\n\
-             * Each cell has the worse result of a short and a long hold. A case that no cell names holds.\n\
+             * Each cell has the worse result of a short and a long hold. Under a fixed lease, outages also meet longer work. A case that no cell names holds.\n\
              * `?` means not judged.\n\
              * `run` means that the real library ran on such servers under the same faults, and that a test compares \
              it with the model. `read` means that the model follows the library's source. [The evidence](check.md#run-or-read) has more.\n\
@@ -172,9 +172,12 @@ fn cases(check: &CheckReport) -> String {
     let worst = check.cases.chunk_by(|one, next| one.name == next.name);
     let worst: Vec<&Case> =
         worst.filter_map(|group| group.iter().max_by_key(|it| it.level)).collect();
+    let name = |it: &&Case| match it.needs_long_work {
+        true => format!("{} (from {} of work)", it.name, about(it.hold_ms)),
+        false => it.name.to_owned(),
+    };
     let of_level = |level: Level| {
-        let names: Vec<&str> =
-            worst.iter().filter(|it| it.level == level).map(|it| it.name).collect();
+        let names: Vec<String> = worst.iter().filter(|it| it.level == level).map(name).collect();
         (!names.is_empty()).then(|| format!("**{level}:** {}", names.join(", ")))
     };
     let levels = [Level::LosesData, Level::GetsStuck, Level::Overlaps, Level::NotJudged];

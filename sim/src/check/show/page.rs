@@ -44,6 +44,7 @@ pub fn page_body(
         @for warning in &report.warnings { p class="open" { "Warning: " (prose(warning)) } }
         p class={ "answer " (verdict) } { (headline(report)) }
         (table(&rows::GROUP_COLUMNS, brief::causes(report).into_iter().map(|(name, level, cause)| (vec![name.to_owned(), level.to_string(), cause], is_bad(level), None))))
+        @for remark in brief::remarks(report) { p { (remark) } }
         p class="dim" {
             "Everyday: delays of up to 1 s, a killed client, a reset connection. Outages: a server or a machine fails. "
             "Long delays: pauses, network cuts, clock steps and late writes above 1 s. " (prose(brief::SCOPE))

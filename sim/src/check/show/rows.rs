@@ -47,7 +47,12 @@ pub fn title(report: &CheckReport) -> String {
             None => "; library not run".to_owned(),
         },
     };
-    format!("{library}, on {}{server}, {}; {work} {holds}{evidence}", report.servers, lease(report))
+    let data = lock.data.map(|it| format!("; {it}")).unwrap_or_default();
+    format!(
+        "{library}, on {}{server}, {}; {work} {holds}{data}{evidence}",
+        report.servers,
+        lease(report)
+    )
 }
 
 /// Names the lease that the servers grant.

@@ -130,6 +130,7 @@ pub fn table(screen: &mut Screen<'_>, head: &[&str], rows: Vec<Row>) -> fmt::Res
 
 fn results(screen: &mut Screen<'_>, report: &CheckReport) -> fmt::Result {
     group_table(screen, &report.groups)?;
+    brief::remarks(report).iter().try_for_each(|it| screen.paragraph("", Style::new(), it))?;
     let columns = rows::margin_columns(&report.margins);
     let margin = |(name, it): (String, &Margin)| {
         row((rows::margin_cells(&name, it)[..columns.len()].to_vec(), it.level))
@@ -222,9 +223,11 @@ fn commands(
     let Some(command) = command else { return Ok(()) };
     let mut lines = Vec::new();
     lines.extend(report.worst_run().map(|name| format!("--run {name}")));
-    lines.extend(cure.map(|settings| shown(settings).trim_start().to_owned()));
+    let passing = brief::passing(report).map(|it| (it, ", and the check that passes"));
+    let next = passing.or_else(|| Some((shown(cure?), ", and the check with that cure")));
+    lines.extend(next.iter().map(|it| it.0.trim_start().to_owned()));
     if !lines.is_empty() {
-        let more = if cure.is_some() { ", and the check with that cure" } else { "" };
+        let more = next.map_or("", |it| it.1);
         let gap = if cure.is_some() { "" } else { "\n" };
         screen.plain(&format!("{gap}A run as a timeline (--format html gives a page){more}:\n"))?;
     }

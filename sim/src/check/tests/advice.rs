@@ -29,25 +29,34 @@ fn a_recommendation_combines_cures_and_needs_each_of_them() {
     );
     assert_eq!(page(&report).matches("<img").count(), 5, "three margins and two cases fail");
     let Recommendation { settings, level, .. } = report.recommendation.unwrap();
-    assert_eq!(settings, ["shop.fencing=reads-and-writes", "backend.persistence=aof-always"]);
-    let with = |more: &String| answered("redis-py", "", &format!("{asked} {more}"), "").level;
+    assert_eq!(settings, ["shop.token_from=store"]);
+    assert_eq!(level, Level::Overlaps);
+
+    // The lease has to outlast the work of 60 s that the answer announces.
+    let Recommendation { settings, level, .. } =
+        advised(&check_of("redis-py", "", "", "")).recommendation.unwrap();
+    assert_eq!(settings, ["lock.ttl=120s", "shop.token_from=store"]);
+    let with = |more: &String| answered("redis-py", "", &format!("work=60s {more}"), "").level;
     assert_eq!((level, with(&settings.join(" "))), (Level::Overlaps, Level::Overlaps));
-    assert!(settings.iter().all(|alone| with(alone) == Level::LosesData));
+    assert_eq!(Vec::from_iter(settings.iter().map(with)), [Level::LosesData, Level::GetsStuck]);
 }
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
-fn the_lease_follows_the_limits_and_a_lock_that_needs_no_change_is_taken() {
+fn a_token_comes_before_a_lease_and_a_lock_that_needs_no_change_is_taken() {
     let [short, long] = ["timeout=2 work=1s", "timeout=30 work=1s"]
         .map(|it| advised(&check_of("redis-py", "", it, LIMITS)));
     let change = short.recommendation.as_ref().unwrap();
-    assert_eq!((change.code.as_str(), change.level), ("timeout = 42", Level::Holds));
+    // Redis can forget its counter, although these limits leave that out.
+    assert_eq!(
+        (change.settings.concat().as_str(), change.level),
+        ("shop.token_from=store", Level::Overlaps)
+    );
+    let second = change.second_choice.as_deref();
+    assert_eq!(second, Some("lease of 42s, but a process pause of 41 s still loses data"));
     assert_eq!((long.level, &long.recommendation), (Level::Holds, &None));
     let choice = Choice::new(vec!["short".to_owned(), "long".to_owned()], vec![short, long]);
-    assert_eq!(
-        choice.why,
-        "Take long. As it is, it holds. The next best, short, needs a change for that."
-    );
+    assert_eq!(choice.why, "Take long. As it is, it holds. The next best, short, still overlaps.");
 }
 
 #[test]
@@ -75,4 +84,96 @@ fn the_dial_timeout_of_etcd_limits_the_first_renewal() {
 fn a_pool_shares_an_advisory_lock_of_postgresql() {
     let calm = |settings| case_on("django-pglock", "", settings, "no-fault");
     assert_eq!(["work=1s", "work=1s pool=true"].map(calm), [Level::Holds, Level::LosesData]);
+}
+
+fn said(report: &CheckReport) -> String {
+    let options = TextOptions { colour: false, command: Some("check") };
+    (brief_text(report, &options) + &advice_text(report, &options)).replace('\n', " ")
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn the_token_of_the_lock_is_taken_where_it_cannot_repeat() {
+    let report =
+        advised(&check_of("redisson", "", "work=1s lease=3s persistence=aof-always", LIMITS));
+    assert_eq!(report.recommendation.unwrap().changes, ["RFencedLock, and store checks its token"]);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn only_a_protected_overlap_gets_the_command_that_accepts_it() {
+    let fenced = answered("redis-py", "", "timeout=2 work=1s token_from=store", LIMITS);
+    let text = said(&fenced);
+    assert!(text.contains("two holders, and the store refuses the late one"), "{text}");
+    assert!(text.contains("This passes: check --accept overlaps"), "{text}");
+    let unfenced = question("redis-py", "", "timeout=2").unwrap().scenario;
+    let protection = protection::Protection::of(&unfenced, &fenced.kinds, false);
+    let text = said(&CheckReport { protection, ..fenced });
+    assert!(text.contains("only by luck") && !text.contains("This passes"), "{text}");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_token_under_too_short_a_lease_sells_nothing_and_is_no_cure() {
+    for token in ["token_from=store", "fencing=reads-and-writes"] {
+        let found = searched(
+            &question("redis-py", "", &format!("timeout=30 work=60s {token}")).unwrap(),
+            &[],
+            "",
+        );
+        assert_eq!(
+            (level(&found.cases, "no-fault"), found.finishes_work),
+            (Level::GetsStuck, false)
+        );
+    }
+    for cure in cures(&question("redis-py", "", "").unwrap(), &Assumed::default()) {
+        let longest = times::holds(&cure.question, false).into_iter().max();
+        assert!(
+            longest >= Some(Duration::from_secs(60)) || cure.replaces_lock(),
+            "{}",
+            cure.change
+        );
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_row_lock_gets_one_transaction_keepalives_and_a_time_out() {
+    let report = advised(&check_of("pg-row", "", "work=2s stock_in=store", ""));
+    assert!(said(&report).contains("data in another store"), "{}", said(&report));
+    let advice = report.recommendation.unwrap();
+    assert_eq!(
+        advice.changes,
+        [
+            "lock and data in one transaction",
+            "keepalives after 10s, then each second",
+            "client time-out of 30s"
+        ]
+    );
+    assert!(question("pg-row", "", "").unwrap().scenario.lock.has_stock());
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn no_token_stops_a_write_that_is_sent_twice() {
+    for token in ["token_from=store", "fencing=reads-and-writes"] {
+        let lost = |id| {
+            let settings = format!("timeout=3 work=1s shop.retries=1 {token} order_id={id}");
+            margin_on("redis-py", "", &settings, SizedFault::LateWrite)
+                .lost_data_ms
+                .map(|it| (it + 500) / 1_000)
+        };
+        assert_eq!([false, true].map(lost), [Some(30), None], "{token}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_library_without_a_way_to_a_token_gets_that_of_the_store() {
+    for lock in ["laravel", "redisson-read-write", "redlock-5"] {
+        let all = cures(&question(lock, "", "work=1s").unwrap(), &Assumed::default());
+        let protecting =
+            Vec::from_iter(all.into_iter().filter(|it| it.protects).map(|it| it.change));
+        assert_eq!(protecting, ["store issues a fencing token"], "{lock}");
+    }
 }

@@ -141,19 +141,18 @@ fn the_short_search_of_a_cure_has_the_level_that_the_user_gets_after_applying_it
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
-fn a_change_that_finishes_no_work_is_no_cure_and_a_token_is_one() {
+fn a_change_that_finishes_no_work_is_no_cure() {
     let report = check_of("redis-py", "", "timeout=10s work=15s", "").run().unwrap();
-    let idle = report.cures.last().unwrap();
+    let idle = cure(&report, "client checks");
+    assert!(!idle.finishes_work && idle.level != Level::Holds);
+    assert!(!report.cures.last().unwrap().finishes_work);
+    let text = cures_text(&report, &TextOptions::default()).replace('\n', " ");
+    let (_, useless) = text.split_once("No cure, since no order is finished:").unwrap();
     assert!(
-        idle.change.starts_with("client checks")
-            && !idle.finishes_work
-            && idle.level != Level::Holds
+        ["store checks", "store issues", "client checks"].iter().all(|it| useless.contains(it)),
+        "{text}"
     );
-    assert!(
-        cures_text(&report, &TextOptions::default())
-            .contains("No cure, since no order is finished: client")
-    );
-    assert_eq!(level(&cure(&report, "store checks").cases, "no-fault"), Level::Overlaps);
+    assert_eq!(level(&cure(&report, "store checks").cases, "no-fault"), Level::GetsStuck);
     assert_eq!(cure(&report, "ZooKeeper's lock").level, Level::Overlaps);
 }
 

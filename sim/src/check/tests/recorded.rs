@@ -65,7 +65,7 @@ fn problems(driver: &Driver, run: &Run, is_searched: bool) -> Vec<String> {
             .into_iter()
             .find(|it| it.change == *change)
             .expect(change);
-        (question, code) = (cure.question, cure.code);
+        (question, code) = (cure.question, without_place(&cure.code));
     }
     let edit = |text: String, (old, new): &(String, String)| {
         text.replace(old, &new.replace("{code}", &code))
@@ -117,6 +117,17 @@ fn problems(driver: &Driver, run: &Run, is_searched: bool) -> Vec<String> {
         }
     }
     problems
+}
+
+/// A driver has the code without the comment that says where it goes, as in `tests/real/places.py`.
+fn without_place(code: &str) -> String {
+    let marks = ["# app: ", "// app: ", "-- app: ", "# quartz.properties"];
+    let lines = code.lines().filter_map(|line| match marks.iter().find_map(|it| line.find(it)) {
+        Some(0) => None,
+        Some(at) => Some(line[..at].trim_end()),
+        None => Some(line),
+    });
+    lines.collect::<Vec<_>>().join("\n")
 }
 
 /// Returns how each margin and case fits the recording, with both results as a text.

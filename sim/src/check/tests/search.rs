@@ -291,3 +291,24 @@ fn the_level_comes_before_the_answer_and_with_the_same_words() {
         check.troubles_with_level(go_on, &mut |it| early = Some(head_text(it, &options))).unwrap();
     assert!(text(&report, &options).starts_with(&early.unwrap()));
 }
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_failover_that_outlasts_the_usual_work_is_found_with_the_work_that_it_needs() {
+    let case = "master-dies-replica-behind";
+    let found = searched(&question("redislock", "cluster", "").unwrap(), &[case], "");
+    let own = Vec::from_iter(
+        found.cases.iter().filter(|it| it.name == case).map(|it| (it.hold_ms, it.level)),
+    );
+    assert_eq!(own[1..], [(15_000, Level::Holds), (19_000, Level::LosesData)]);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_read_write_lock_is_blamed_for_half_an_order_only_if_the_user_has_two_stores() {
+    let killed = |settings| case_on("kazoo-read-write", "", settings, "holder-killed");
+    assert_eq!(
+        ["work=1s", "work=1s orders=after-stock"].map(killed),
+        [Level::Holds, Level::LosesData]
+    );
+}

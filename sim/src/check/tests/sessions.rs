@@ -231,3 +231,10 @@ fn the_cases_of_all_products_have_names_of_their_own() {
         assert!(format!("{name}=never").parse::<Assumed>().is_ok(), "{name}");
     }
 }
+
+/// Real Curator recovers too, see the product's `FIDELITY.md`.
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn curator_finds_its_node_after_a_leader_is_cut_off_during_the_creation() {
+    assert_eq!(case_on("curator", "", "work=2s", "master-cut-off"), Level::Holds);
+}

@@ -25,9 +25,10 @@ pub fn say(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence> 
     let (weight, text) = match note {
         Note::Acquiring { .. } => (Weight::Quiet, format!("{name} stands for {lock}")),
         Note::GaveUp { .. } => (Weight::Ordinary, format!("{name} stands for {lock} no longer")),
-        Note::Acquired { token, .. } => {
-            (Weight::Ordinary, format!("{name} leads{}", with_token(*token)))
-        }
+        Note::Acquired { token, .. } => (
+            Weight::Ordinary,
+            format!("{name} leads{}", with_token(state.history().lock_token(*token))),
+        ),
         Note::Releasing { hold, .. } => {
             let holder = state.holder(record.node, *hold);
             (Weight::Ordinary, format!("{holder} gives its role back"))

@@ -96,7 +96,8 @@ fn say_note(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence>
         Note::Acquired { lock, token, .. } => {
             let to_read = if state.shares_next(record.node) { " to read" } else { "" };
             let permit = if state.gets_permit_next(record.node) { "a permit of " } else { "" };
-            (Ordinary, None, format!("{name} gets {permit}{lock}{to_read}{}", with_token(*token)))
+            let token = with_token(state.history().lock_token(*token));
+            (Ordinary, None, format!("{name} gets {permit}{lock}{to_read}{token}"))
         }
         Note::Releasing { lock, hold } => {
             let holder = state.holder(record.node, *hold);
@@ -229,7 +230,18 @@ fn say_note(state: &State<'_>, record: &Record, note: &Note) -> Option<Sentence>
         }
         Note::Remark { text } => (Notable, None, format!("{name}: {text}")),
         // The sentence about the grant says so.
-        Note::Sharing { .. } | Note::Permitted { .. } | Note::StockServed { .. } => return None,
+        Note::Sharing { .. } | Note::Permitted { .. } => return None,
+        Note::StockServed { .. } => {
+            let (to, token) = state.history().claim_in(note)?;
+            // Under two holders, the order of the claims decides whom the store refuses.
+            let has_rival =
+                state.roles.clients.iter().any(|it| *it != to && state.held_by(*it).is_some());
+            (
+                if has_rival { Notable } else { Ordinary },
+                None,
+                format!("{name} issues token {token} to {}", state.name(to)),
+            )
+        }
         note => {
             let sign =
                 |cause| if cause == Freed::Evicted { Glyph::Evicted } else { Glyph::Expired };

@@ -41,7 +41,7 @@ pub struct Hold {
     pub lock: Name,
     /// The number of the hold, unique within its process.
     pub number: u32,
-    /// The fencing token of the grant.
+    /// The fencing token of the grant. `None` if the store issues the tokens.
     pub token: Option<u64>,
     /// Whether the client already held the lock and entered it again.
     pub reentered: bool,
@@ -178,7 +178,7 @@ impl<'h> Beliefs<'h> {
             thread: *thread,
             lock: lock.clone(),
             number: *hold,
-            token: *token,
+            token: self.history.lock_token(*token),
             reentered: *reentered,
             shared: permits.is_some() || self.shared_next.take() == Some(own),
             permits,

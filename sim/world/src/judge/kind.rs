@@ -1,5 +1,6 @@
 //! The kinds of violations. Each kind is one row with its name, letter, level and sentences.
 
+use std::collections::BTreeSet;
 use std::fmt;
 
 use serde::{Serialize, Serializer};
@@ -186,6 +187,16 @@ kinds! {
         goal: "No holder loses its lock",
         result: "costs the holder its lock",
     }
+    /// Clients got the lock, but each order failed until the end of the run, and for longer than the bound of a
+    /// stuck lock. The store refused it, or its client found the lease over.
+    NoProgress("no-progress", 'P', GetsStuck) {
+        title: "a shop that sells nothing",
+        clause: "every order fails",
+        goal: "The shop keeps selling",
+        result: "makes every order fail",
+        cause: Some("every order fails, so the shop sells nothing"),
+        is_late: true,
+    }
 }
 
 impl ViolationKind {
@@ -201,6 +212,16 @@ impl ViolationKind {
     /// Returns the name that scenario files and reports use.
     pub const fn as_str(self) -> &'static str {
         self.row().name
+    }
+
+    /// Whether a run or a hunt has found exactly the expected kinds. No expectation accepts no violation.
+    ///
+    /// Released scenario files could not name `no-progress`, so an expectation may leave it out.
+    #[doc(hidden)]
+    pub fn are_expected(mut found: BTreeSet<Self>, expected: Option<&BTreeSet<Self>>) -> bool {
+        let Some(expected) = expected else { return found.is_empty() };
+        found.retain(|kind| *kind != Self::NoProgress || expected.contains(kind));
+        found == *expected
     }
 
     /// Returns a sentence of the row. An invariant's sentence begins with its name.

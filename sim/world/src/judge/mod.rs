@@ -17,6 +17,7 @@ mod kind;
 mod level;
 mod listen;
 mod lost_lock;
+mod no_progress;
 mod oversell;
 mod stale_write;
 mod stuck_lock;
@@ -43,6 +44,7 @@ use self::jobs::Jobs;
 pub use self::kind::ViolationKind;
 pub use self::level::Level;
 use self::listen::{Listener, replay};
+use self::no_progress::NoProgress;
 use self::oversell::Oversell;
 use self::stale_write::StaleWrite;
 use self::stuck_lock::StuckLock;
@@ -96,6 +98,7 @@ struct Checks<'h> {
     two_holders: TwoHolders,
     too_many_holders: TooManyHolders,
     oversell: Oversell,
+    no_progress: NoProgress,
     stale_write: StaleWrite,
     stuck_lock: StuckLock<'h>,
     waiting: Waiting<'h>,
@@ -113,9 +116,9 @@ impl<'h> Listener<'h> for Checks<'h> {
         match note {
             Note::Acquiring { lock, thread } => self.wait(record, lock, *thread),
             Note::GaveUp { lock, thread } => self.give_up(record, lock, *thread),
-            Note::Acquired { lock, .. } => {
+            Note::Acquired { lock, token, .. } => {
                 self.beliefs.noted(id, record, note);
-                self.begin(record, lock);
+                self.begin(record, lock, *token);
             }
             Note::Sharing { .. } | Note::Permitted { .. } => self.beliefs.noted(id, record, note),
             Note::Releasing { .. } | Note::Abandoned { .. } | Note::LockLost { .. } => {
@@ -126,6 +129,10 @@ impl<'h> Listener<'h> for Checks<'h> {
             Note::StockServed { to, stock, .. } => self.oversell.read(*to, *stock),
             Note::WriteTaken { .. } | Note::StockWritten { .. } | Note::OrderRecorded { .. } => {
                 self.write(id, record, note);
+            }
+            // A store that has never seen a token is set up wrongly. Such a run is not judged, and has a warning.
+            Note::OrderRefused { mark: 1.., .. } | Note::LeaseOver { .. } => {
+                self.no_progress.fail(id, record)
             }
             Note::BooksSeen { .. } => self.reads.push(id),
             Note::StockInitial { .. } | Note::Fenced { .. } => self.oversell.enter(id, note),
@@ -157,6 +164,7 @@ impl<'h> Checks<'h> {
             two_holders: TwoHolders::default(),
             too_many_holders: TooManyHolders::default(),
             oversell: Oversell::default(),
+            no_progress: NoProgress::default(),
             stale_write: StaleWrite::default(),
             stuck_lock: StuckLock::new(history, settings),
             waiting: Waiting::new(history, settings),
@@ -191,7 +199,7 @@ impl<'h> Checks<'h> {
     }
 
     /// A hold has begun.
-    fn begin(&mut self, record: &Record, name: &'h Name) {
+    fn begin(&mut self, record: &Record, name: &'h Name, token: Option<u64>) {
         let lock = self.owners.locks.number(name);
         self.owners.take_part(record.node);
         let newest = self.beliefs.holds.last();
@@ -199,7 +207,6 @@ impl<'h> Checks<'h> {
         if let Some(hold) = newest {
             self.waiting.succeed(lock, record, hold.thread, hold.reentered);
         }
-        let token = newest.and_then(|hold| hold.token);
         if let Some(completed) = self.owners.take_completed(lock, record.node, token) {
             self.beliefs.go_back_to(completed);
         }
@@ -220,6 +227,7 @@ impl<'h> Checks<'h> {
 
     /// A store has taken a write, or an order.
     fn write(&mut self, id: RecordId, record: &Record, note: &Note) {
+        self.no_progress.write(note);
         let (history, holds) = (self.history, &self.beliefs.holds);
         self.violations.extend(self.oversell.write(history, id, record, note));
         self.violations.extend(self.stale_write.write(history, holds, id, record, note));
@@ -253,6 +261,10 @@ impl<'h> Checks<'h> {
         let (never_whole, books) = self.oversell.close(self.history, &left);
         violations.extend(never_whole);
         let mut unjudged = Vec::new();
+        match self.no_progress.close(&books, &self.stuck_lock) {
+            Ok(found) => violations.extend(found),
+            Err(reason) => unjudged.push(Unjudged { kind: ViolationKind::NoProgress, reason }),
+        }
         let idle = self.stuck_lock.longest_idle();
         violations.extend(self.deadlock.close(&self.stuck_lock));
         // One lock alone makes no deadlock.

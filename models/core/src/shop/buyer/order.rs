@@ -7,7 +7,7 @@ use crate::note::{Note, ReleaseOutcome};
 use crate::process::Host;
 use crate::shop::Database;
 use crate::shop::client::Client;
-use crate::shop::lock_use::{Commit, LockUse};
+use crate::shop::lock_use::{Commit, LockUse, TokenFrom};
 use crate::shop::protocol::{Orders, ShopReply, ShopRequest};
 use crate::time::Mono;
 
@@ -43,6 +43,7 @@ pub struct Shop {
     pub host: Host,
     pub settings: BuyerSettings,
     commit: Commit,
+    token_from: TokenFrom,
     hold: Option<(Duration, Duration)>,
     pub store: Client,
     pub orders: Client,
@@ -68,6 +69,7 @@ impl Shop {
             host,
             settings,
             commit: lock_use.commit,
+            token_from: lock_use.token_from,
             hold: lock_use.hold,
             store,
             orders,
@@ -126,6 +128,24 @@ impl Shop {
     pub async fn hold(&self) {
         let (least, most) = self.hold.unwrap_or(self.settings.work);
         self.host.work(least..=most).await;
+    }
+
+    /// Whether the buyer gets its tokens from the store. A database that has the lock too issues none.
+    pub fn claims_tokens(&self) -> bool {
+        self.token_from == TokenFrom::Store && self.store.database.is_none()
+    }
+
+    /// Reads the stock under a grant with this token. Returns it with the token for the next requests.
+    pub async fn read(&mut self, token: Option<u64>) -> Result<(u64, Option<u64>), Outcome> {
+        if self.claims_tokens() {
+            let claimed = self.store.claim().await.ok_or(Outcome::Unknown)?;
+            return Ok((claimed.stock, Some(claimed.token)));
+        }
+        match self.store.ask(ShopRequest::Read { token }).await {
+            Some(ShopReply::Stock { stock }) => Ok((stock, token)),
+            Some(ShopReply::Fenced { mark }) => Err(Outcome::Refused { mark }),
+            _ => Err(Outcome::Unknown),
+        }
     }
 
     /// The look at the clock, where a buyer takes one.

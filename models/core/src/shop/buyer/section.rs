@@ -9,7 +9,7 @@ use super::order::{Outcome, Shop};
 use crate::locks::{Guarded, Held, Lock, Lost};
 use crate::note::Note;
 use crate::process::Host;
-use crate::shop::protocol::{ShopReply, ShopRequest};
+use crate::shop::protocol::ShopRequest;
 use crate::time::Mono;
 
 /// Does a buyer's work under the lock. It stops when the recipe knows that the lock is lost, or
@@ -137,10 +137,9 @@ async fn read_and_write<L: Lock>(
     lock: Option<&mut Guarded<L>>,
 ) -> Outcome {
     shop.work().await;
-    let stock = match shop.store.ask(ShopRequest::Read { token }).await {
-        Some(ShopReply::Stock { stock }) => stock,
-        Some(ShopReply::Fenced { mark }) => return Outcome::Refused { mark },
-        _ => return Outcome::Unknown,
+    let (stock, token) = match shop.read(token).await {
+        Ok(read) => read,
+        Err(outcome) => return outcome,
     };
     shop.host.note(Note::StockSeen { thread: shop.host.thread(), stock });
     shop.hold().await;
@@ -155,7 +154,7 @@ async fn read_and_write<L: Lock>(
     };
     let held = lock.acquire().await;
     shop.work().await;
-    let token = held.grant().token;
+    let token = if shop.claims_tokens() { token } else { held.grant().token };
     let outcome = shop.write(order, ShopRequest::Write { order, stock, token }).await;
     lock.release(held).await;
     outcome

@@ -9,7 +9,7 @@ use crate::locks::{Grant, Lost};
 use crate::machine::{InputId, NodeId};
 use crate::message::Message;
 use crate::note::{Name, ReleaseOutcome};
-use crate::shop::protocol::{CountOrders, OrderCount};
+use crate::shop::protocol::{CountOrders, OrderCount, ShopReply};
 
 const ADDRESS: ShopAddress = ShopAddress { store: NodeId(7), orders: NodeId(8) };
 const MS: Duration = Duration::from_millis(1);

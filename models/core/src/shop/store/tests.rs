@@ -172,3 +172,16 @@ fn the_orders_are_counted_for_whoever_may_read() {
     let refused = Message::ShopReply(ShopReply::Fenced { mark: 2 });
     assert_eq!(store.count_orders(BOB, Some(1)).0, refused);
 }
+
+#[test]
+fn only_the_last_claim_may_write_also_after_a_restart() {
+    let claim = |store: &Store, from| store.claim(from).0.get::<Claimed>().copied();
+    let store = open_store(5, Fencing::ReadsAndWrites);
+    assert_eq!(claim(&store, ALICE), Some(Claimed { stock: 5, token: 1 }));
+    let mut store = Store::new(store.books.clone(), store.settings, 1);
+    assert_eq!(claim(&store, BOB), Some(Claimed { stock: 5, token: 2 }));
+    assert!(!taken(&mut store, ALICE, write(1, 4, Some(1))));
+    assert!(!taken(&mut store, ALICE, write(1, 4, None)));
+    assert!(taken(&mut store, BOB, write(2, 4, Some(2))));
+    assert_eq!(claim(&store, ALICE), Some(Claimed { stock: 4, token: 3 }));
+}

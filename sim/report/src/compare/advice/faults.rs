@@ -136,7 +136,7 @@ pub fn no_tokens(report: &CompareReport) -> Option<Sentence> {
     });
     let first = *cells.first()?;
     let text = format!(
-        "If two holders can do harm, avoid locks without fencing tokens: under mixed faults, the shop oversold \
+        "If a lock has no fencing token, let the store issue one: under mixed faults, the shop oversold \
          with {} of {}.",
         counted(&cells, Oversell),
         count(first.seeds, "seed", "seeds"),

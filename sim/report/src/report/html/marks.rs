@@ -36,8 +36,12 @@ pub fn mark(state: &State<'_>, tokens: &Tokens, id: RecordId, record: &Record) -
 fn of_note(state: &State<'_>, tokens: &Tokens, note: &Note) -> Option<(&'static str, String)> {
     let token = |token: &Option<u64>| token.map(|token| format!("token {}", tokens.short(token)));
     Some(match note {
-        Note::Acquired { token: with, .. } => {
-            ("granted", token(with).unwrap_or_else(|| "gets the lock".to_owned()))
+        Note::Acquired { token: with, .. } => (
+            "granted",
+            token(&state.history().lock_token(*with)).unwrap_or_else(|| "gets the lock".to_owned()),
+        ),
+        Note::StockServed { .. } => {
+            ("granted", format!("issues token {}", tokens.short(state.history().claim_in(note)?.1)))
         }
         Note::StockSeen { stock, .. } => ("read", format!("reads {stock}")),
         Note::LockLost { .. } => ("lost", "has lost the lock".to_owned()),

@@ -89,13 +89,13 @@ impl<'a> SectionData<'a> {
     /// Collects the data of one run, and says which part of the run they are about.
     pub fn alone(scenario: &Scenario, outcome: &'a Outcome) -> (Self, Part) {
         let (run, part) = run_data(outcome, Part::of(outcome), claim(outcome));
-        (Self::of(run, Picture::of(outcome, scenario.shop.fencing)), part)
+        (Self::of(run, Picture::of(outcome, scenario.fencing())), part)
     }
 
     /// Collects the same without what servers say among themselves, which is far less.
     pub fn brief(scenario: &Scenario, outcome: &'a Outcome) -> (Self, Part) {
         let part = Part::of(outcome);
-        let picture = Picture::of(outcome, scenario.shop.fencing);
+        let picture = Picture::of(outcome, scenario.fencing());
         let steps: Vec<RecordId> = picture.steps.iter().map(|it| it.record).collect();
         let run = RunData::brief(outcome, part, &steps, claim(outcome), summary(outcome));
         (Self::of(run, picture), part)
@@ -167,7 +167,7 @@ pub fn section(number: usize, shown: &Shown<'_>) -> Markup {
         let parting = beside.parting.as_ref();
         data.parting = parting.and_then(|it| Divergence::of(it, &second, second_part));
         data.runs.push(second);
-        let fencing = fencing_in(&beside.outcome, scenario.shop.fencing);
+        let fencing = fencing_in(&beside.outcome, scenario.fencing());
         data.pictures.push(Picture::of(&beside.outcome, fencing));
     }
     data.curve = shown.curve.map(|curve| CurveData::of(curve, part));

@@ -201,9 +201,9 @@ impl<'l, 'h> Spans<'l, 'h> {
             }
             Event::Noted(note) => {
                 if let Note::Acquired { token, .. } = state.history().note(note) {
-                    match token {
+                    match state.history().lock_token(*token) {
                         Some(token) => {
-                            self.tokens.insert(record.node, self.all_tokens.short(*token).into())
+                            self.tokens.insert(record.node, self.all_tokens.short(token).into())
                         }
                         None => self.tokens.remove(&record.node),
                     };

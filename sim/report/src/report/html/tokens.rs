@@ -13,8 +13,8 @@ pub struct Tokens(Vec<u64>);
 impl Tokens {
     pub fn of(history: &History) -> Self {
         let all = history.notes().filter_map(|(.., note)| match note {
-            Note::Acquired { token, .. }
-            | Note::StockServed { token, .. }
+            Note::Acquired { token, .. } => history.lock_token(*token),
+            Note::StockServed { token, .. }
             | Note::WriteTaken { token, .. }
             | Note::StockWritten { token, .. }
             | Note::Fenced { token, .. } => *token,

@@ -3,7 +3,7 @@
 use fencepost_faults::toml::{Keys, Maybe, OneOf, Row, Switch, Table, Time, Times, written};
 use fencepost_models::shop::buyer::{BuyerSettings, LeaseCheck};
 use fencepost_models::shop::{
-    Commit, Conversion, Fencing, LockUse, Orders, SecondLock, WithoutLock,
+    Commit, Conversion, Fencing, LockUse, Orders, SecondLock, TokenFrom, WithoutLock,
 };
 
 use crate::keys::{INSTANT, ZERO};
@@ -42,6 +42,14 @@ pub(super) fn shop(keys: &mut Keys<'_, '_>, it: &mut Shop) {
     let fencing = "the requests on which the store checks tokens; it refuses a token that is older \
                    than the newest it has seen";
     keys.shown("fencing", fencing, OneOf("fencing mode", &FENCING_MODES), &mut it.fencing);
+    let from = "who issues the fencing token; with `store`, a holder claims one when it reads the stock, and \
+                the store checks it even if `fencing` is off";
+    keys.key(
+        "token_from",
+        from,
+        OneOf("source of tokens", TokenFrom::ALL),
+        &mut it.lock_use.token_from,
+    );
     let id = "whether orders carry an id, so that the store recognizes a repeated order";
     keys.key("order_id", id, Switch, &mut it.order_id);
     let opens = "when the buyers start; without this key, when the lock's servers are ready";

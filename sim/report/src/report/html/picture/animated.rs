@@ -23,7 +23,7 @@ const LETTERS_IN_A_LINE: usize = 52;
 
 /// Returns the picture of a run. A failure has the same run with fencing beside it, if its lock has tokens.
 pub fn animated(scenario: &Scenario, outcome: &Outcome) -> String {
-    let own = Picture::of(outcome, scenario.shop.fencing);
+    let own = Picture::of(outcome, scenario.fencing());
     let pictures = match outcome.verdict.violations.first().and_then(|_| fenced(scenario, outcome))
     {
         Some(cured) => {
@@ -41,7 +41,7 @@ pub fn animated_alone(
     scenario: &Scenario,
     outcome: &Outcome,
 ) -> (String, Vec<String>) {
-    let picture = Picture::of(outcome, scenario.shop.fencing);
+    let picture = Picture::of(outcome, scenario.fencing());
     let sentences = picture.steps.iter().map(|it| it.text.clone()).collect();
     (svg(&headline(scenario, outcome), &[(title, picture)]), sentences)
 }

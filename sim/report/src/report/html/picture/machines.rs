@@ -150,9 +150,13 @@ impl<'o> Machines<'o> {
                 self.followed.remove(master);
             }
         }
+        if let Some((client, token)) = self.state.history().claim_in(note) {
+            self.granted.insert(client, Some(token));
+            self.highest = Some(token);
+        }
         match note {
             Note::Acquired { token, reentered: false, .. } => {
-                self.granted.insert(node, *token);
+                self.granted.insert(node, self.state.history().lock_token(*token));
                 self.read.remove(&node);
             }
             Note::StockSeen { stock, .. } => _ = self.read.insert(node, *stock),

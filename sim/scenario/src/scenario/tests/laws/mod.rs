@@ -263,8 +263,7 @@ prop_compose! {
         if stuck_after.unwrap_or_else(|| lock.stuck_after() + recovery) >= duration
             && let Some(kinds) = &mut expect
         {
-            kinds.remove(&ViolationKind::StuckLock);
-            kinds.remove(&ViolationKind::Deadlock);
+            kinds.retain(|kind| !kind.row().is_late);
         }
         if max_wait.is_none_or(|bound| bound >= duration) && let Some(kinds) = &mut expect {
             kinds.remove(&ViolationKind::LongWait);

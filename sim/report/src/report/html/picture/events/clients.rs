@@ -67,7 +67,10 @@ impl Teller<'_, '_> {
                     _ => lock.to_string(),
                 };
                 let share = if self.is_shared { "a share of " } else { "" };
-                self.grant(format!("{name} gets {share}{what}"), *token);
+                self.grant(
+                    format!("{name} gets {share}{what}"),
+                    self.machines.state.history().lock_token(*token),
+                );
             }
             Note::Acquiring { lock, .. }
                 if self.believes(client) && turn.began.is_some_and(|it| it < id) =>
@@ -181,6 +184,24 @@ impl Teller<'_, '_> {
         self.restarted.clear();
     }
 
+    /// The store has issued a token. Of the claims in other turns, only the last one matters.
+    fn claim(&mut self, client: NodeId, token: u64) {
+        let own = self.focus.turn(client, self.id).map(|turn| ("claim", turn.asked));
+        let Some(topic) = own.or_else(|| self.holder.is_some().then_some(("highest", self.first)))
+        else {
+            return;
+        };
+        let text = format!("the store issues token {token} to {}", self.name(client));
+        let step = self.add(Need::Cause, &text);
+        step.arrows.push(arrow(
+            Spot::Store,
+            Spot::Node(client),
+            &format!("token {token}"),
+            Fate::Arrives,
+        ));
+        step.topic = Some(topic);
+    }
+
     /// `highest` is the store's highest token before the note.
     pub(super) fn of_store(&mut self, note: &Note, highest: Option<u64>) {
         let (history, machines) = (self.machines.state.history(), &self.machines);
@@ -192,6 +213,9 @@ impl Teller<'_, '_> {
             },
         };
         let name = self.name(from);
+        if let Some((_, token)) = history.claim_in(note) {
+            return self.claim(from, token);
+        }
         let Some(turn) = self.focus.turn(from, sent) else {
             let is_news = machines.highest > highest && machines.fencing != Fencing::Off;
             let token =

@@ -1,0 +1,60 @@
+//! Says what has kept the data right under a lock that overlaps.
+
+use super::cause::is_two_holders;
+use super::subject::only_overlaps;
+use crate::judge::ViolationKind;
+use crate::scenario::{Fencing, Scenario};
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Protection {
+    /// Only the timing of the runs.
+    #[default]
+    None,
+    /// The store checks tokens, but they have gone backwards.
+    FallingToken,
+    /// The store checks tokens, and has not had to refuse one of two holders.
+    Token,
+    Refusal,
+    /// The lock's own server takes the write.
+    SameServer,
+    ConditionalUpdate,
+}
+
+impl Protection {
+    /// `kinds` are the violations within the user's limits.
+    pub fn of(scenario: &Scenario, kinds: &[ViolationKind], has_refused: bool) -> Self {
+        match scenario.fencing() {
+            _ if only_overlaps(scenario) => Self::ConditionalUpdate,
+            _ if scenario.lock.has_stock() && kinds.contains(&ViolationKind::StaleWrite) => {
+                Self::None
+            }
+            _ if scenario.lock.has_stock() => Self::SameServer,
+            // A check of writes alone refuses a stale holder only if its successor has written first.
+            Fencing::Off | Fencing::Writes if !scenario.store_issues_tokens() => Self::None,
+            _ if kinds.contains(&ViolationKind::TokenRegression) => Self::FallingToken,
+            _ if has_refused && kinds.iter().copied().any(is_two_holders) => Self::Refusal,
+            _ => Self::Token,
+        }
+    }
+
+    /// Whether a user can accept the overlaps.
+    pub const fn is_by_design(self) -> bool {
+        !matches!(self, Self::None | Self::FallingToken)
+    }
+
+    /// Returns the end of the sentence "No data is lost…".
+    pub const fn in_words(self) -> &'static str {
+        match self {
+            Self::None => ", but only by luck: the store would take a late write.",
+            Self::FallingToken => {
+                ", but the tokens go backwards, so the store may refuse the wrong client."
+            }
+            Self::Token => ": the store checks the token of each write.",
+            Self::Refusal => ": two holders, and the store refuses the late one.",
+            Self::SameServer => {
+                ": the lock's server refuses the write of a client that has lost the lock."
+            }
+            Self::ConditionalUpdate => ": each order is one conditional update.",
+        }
+    }
+}
