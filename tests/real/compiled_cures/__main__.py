@@ -23,6 +23,10 @@ import in_java
 import tomllib
 from drivers import DRIVERS, REPOSITORY
 
+sys.path += [str(REPOSITORY / "tests/real"), str(REPOSITORY / "tests/real/cures")]
+
+from places import without_place  # noqa: E402
+
 # All cures of these locks. N stands for a number or a time.
 KNOWN = """
 Curator N or later
@@ -56,6 +60,7 @@ no lock: store checks and writes in one step
 stop on session.Done()
 store checks ModifyIndex
 store checks a fencing token
+store issues a fencing token
 the watchdog in the place of leaseTime
 usingDbTime
 """.strip().splitlines()
@@ -73,7 +78,7 @@ SETTINGS = {
 
 # Lines of SQL, Redis commands, shell commands and configuration. All other lines have to compile.
 OTHER_LANGUAGE = re.compile(
-    r"^((--|#|ALTER|SELECT|UPDATE|EVAL|SET|WAIT|redis-server|go get) |<artifactId>|org\.quartz\.[\w.]+ = )(.*\\\n)?.*\n", re.M
+    r"^((--|#|ALTER|BEGIN;|SELECT|UPDATE|EVAL|SET|WAIT|redis-server|go get) |<artifactId>|org\.quartz\.[\w.]+ = )(.*\\\n)?.*\n", re.M
 )
 
 
@@ -94,7 +99,6 @@ def questions(lock):
 
 def main():
     sys.argv[1] = os.path.abspath(shutil.which(sys.argv[1]) or sys.argv[1])
-    sys.path += [str(REPOSITORY / "tests/real"), str(REPOSITORY / "tests/real/cures")]
     pieces, names, with_driver = {"Java": set(), "Go": set()}, set(), set()
     catalogues = [tomllib.loads(it.read_text()) for it in sorted(REPOSITORY.glob("models/**/catalogue.toml"))]
     locks = [lock for it in catalogues for lock in it["lock"] if lock["language"] in pieces]
@@ -105,7 +109,7 @@ def main():
                 if code := OTHER_LANGUAGE.sub("", text):
                     pieces[lock["language"]].add((lock["name"], lock["library"], code))
                 if lock["name"] in DRIVERS and (code or "org.quartz." in text):
-                    with_driver.add((lock["name"], name, (code or text).strip()))
+                    with_driver.add((lock["name"], name, without_place(code or text).strip()))
     if sys.argv[2:3] == ["--try"]:
         import in_drivers
 

@@ -1,6 +1,7 @@
 """Checks the types of pieces of Go, each in a file of its own, and the drivers."""
 
 import os
+import re
 import subprocess
 from pathlib import Path
 
@@ -55,7 +56,7 @@ def compiles(folder, pieces, releases):
     )
     imports = "; ".join(f'"{it}"' for it in ["bytes", "context", "fmt", "os", "time", *sources])
     for number, (lock, _, code) in enumerate(sorted(pieces)):
-        place = next((it for start, it in PLACES.items() if code.startswith(start)), "%s")
+        place = next((it for start, it in PLACES.items() if re.sub(r"\A//.*\n", "", code).startswith(start)), "%s")
         head = f"package cure; import ({imports}); var ({COMMON}; {VARIABLES.get(lock, '')})"
         (folder / f"{lock}-{number}.go").write_text(f"{head}\nfunc cure() error {{\n{place % code}\nreturn nil }}\n")
     for lock, text in programs(".go").items():

@@ -3,29 +3,37 @@
     python3 tests/real/cures target/release/fencepost [PART OF A NAME]
 
 The failure has to show without the printed code, and not with it. All servers are on 127.0.0.1.
+The SQL that protects the stock also runs in every order of its statements. The name `every order` selects only that.
 """
 
+import multiprocessing
 import re
 import subprocess
 import sys
 import textwrap
+from concurrent.futures import ProcessPoolExecutor
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 import in_python  # noqa: E402
 import in_sql  # noqa: E402
+import interleavings  # noqa: E402
+from places import unplaced  # noqa: E402
 from servers import Servers  # noqa: E402
 
 TOKEN, ZOOKEEPER = "store checks a fencing token", "ZooKeeper's lock, and store checks its czxid"
 OWN_CONNECTION, ONE_CONNECTION = "data on the lock's own connection", "one connection from lock to release"
 WAIT, NO_LOCK = "a replica confirms each grant (WAIT)", "no lock: store checks and writes in one step"
-REDIS_PY = "redis-py --set timeout=1"
+CLAIM, ONE_TRANSACTION = "store issues a fencing token", "lock and data in one transaction"
+REDIS_PY, ROW_LOCK = "redis-py --set timeout=1", "django-select-for-update --set stock_in=store"
 
 # The arguments of `check`, the cure, its experiment, and the further arguments of that.
 EXPERIMENTS = [
     (REDIS_PY, TOKEN, in_python.paused_holder, "redis-py", "postgresql"),
     (REDIS_PY, TOKEN, in_python.paused_holder, "redis-py", "mariadb"),
+    (REDIS_PY, CLAIM, in_python.paused_holder, "redis-py", "postgresql"),
+    (REDIS_PY, CLAIM, in_python.paused_holder, "redis-py", "mariadb"),
     ("python-redis-lock --set expire=1", TOKEN, in_python.paused_holder, "python-redis-lock", "postgresql"),
     ("kazoo", TOKEN, in_python.paused_holder, "kazoo", "mariadb"),
     (REDIS_PY, ZOOKEEPER, in_python.paused_holder, "zookeeper", "postgresql"),
@@ -44,15 +52,24 @@ EXPERIMENTS = [
     ("django-pglock", TOKEN, in_sql.lost_session, "postgresql"),
     ("GET_LOCK", "store checks a token from a counter", in_sql.lost_session, "mariadb"),
     ("django-pglock", OWN_CONNECTION, in_sql.own_connection, "postgresql"),
-    ("django-select-for-update --set stock_in=store", OWN_CONNECTION, in_sql.own_connection, "postgresql"),
+    (ROW_LOCK, ONE_TRANSACTION, in_sql.own_connection, "postgresql"),
     ("GET_LOCK", "data on the connection of GET_LOCK", in_sql.own_connection, "mariadb"),
     ("django-pglock", NO_LOCK, in_sql.race, "postgresql"),
     ("GET_LOCK", NO_LOCK, in_sql.race, "mariadb"),
     ("django-pglock", "pg_advisory_xact_lock", in_sql.kept_by_session),
     ("django-pglock", "keepalives after 10s, then each second", in_sql.silent_host),
+    (ROW_LOCK, "client time-out of 30s", in_sql.lost_server),
     ("GET_LOCK", "read_timeout of 10 s", in_python.silent_server),
     ("GET_LOCK", "wait_timeout of 5 min", in_sql.idle_holder),
     ("django-pglock --set replicas=1", "commits wait for a standby", in_sql.unreplicated_commit),
+]
+
+# The arguments of `check`, the cure, its cases, and its guards.
+EVERY_ORDER = [
+    (REDIS_PY, TOKEN, *interleavings.FENCE),
+    (REDIS_PY, CLAIM, *interleavings.CLAIM),
+    (REDIS_PY, NO_LOCK, *interleavings.ONE_STATEMENT),
+    (ROW_LOCK, ONE_TRANSACTION, *interleavings.ROW_LOCK),
 ]
 
 
@@ -63,13 +80,31 @@ def printed(question):
     return {name: textwrap.dedent(code) for name, code in re.findall(r"^Cure: (.*)\n((?:  .*\n)+)", about, re.M)}
 
 
+def is_chosen(name):
+    return all(part in name for part in sys.argv[2:])
+
+
+def in_every_order(store):
+    wrong = []
+    with Servers() as servers:
+        for question, name, cases, guards in EVERY_ORDER:
+            if is_chosen(title := f"every order on {store}: {name}"):
+                # The cases have their own tokens, in the place of the Python before the SQL.
+                sql = re.sub(r"(?s)\A.*?(?=ALTER)", "", printed(question)[name])
+                wrong += interleavings.failures(getattr(servers, store), title, sql, cases, guards)
+    return wrong
+
+
 def main():
     cures = {question: printed(question) for question, *_ in EXPERIMENTS}
     offered = {name for each in cures.values() for name in each if not name.startswith("lease of")}
     wrong = [f"no experiment: {name}" for name in offered - {it[1] for it in EXPERIMENTS}]
+    wrong += [f"no comment says where this goes: {it}" for it in unplaced()]
+    with ProcessPoolExecutor(2, multiprocessing.get_context("fork")) as processes:
+        wrong += sum(processes.map(in_every_order, ["postgresql", "mariadb"]), [])
     with Servers() as servers:
         for question, name, experiment, *more in EXPERIMENTS:
-            if all(part in name for part in sys.argv[2:]):
+            if is_chosen(name):
                 fails = [experiment(servers, code, *more) for code in (None, cures[question][name])]
                 line = f"{question}: {name} {more}: fails without it: {fails[0]}, with it: {fails[1]}"
                 print(line, flush=True)

@@ -8,6 +8,9 @@ import struct
 import time
 from concurrent.futures import ThreadPoolExecutor, wait
 
+from fixtures import until
+from places import without_place
+from psycopg.conninfo import conninfo_to_dict
 from servers import ERRORS
 
 PLAIN = "SELECT pieces FROM stock WHERE id = :id; UPDATE stock SET pieces = :pieces WHERE id = :id; COMMIT;"
@@ -28,9 +31,18 @@ def run(connection, code):
     return value
 
 
+def execute(cursor, text, values):
+    """Returns the number of rows. A read of the stock puts its token, and the pieces after a sale, into `values`."""
+    cursor.execute(re.sub(r":(\w+)", r"%(\1)s", text), values)
+    if "FROM stock" in text and cursor.rowcount:
+        values.update(zip((it[0] for it in cursor.description), cursor.fetchone()))
+        values["pieces"] -= 1
+    return cursor.rowcount
+
+
 def set_up(database, code):
-    """Runs the lines that say `once`, and returns the others."""
-    once = re.compile("^.*-- once.*\n", re.M)
+    """Runs the lines that say `migration`, and returns the others."""
+    once = re.compile("^.*-- migration.*\n", re.M)
     run(database.connect(), "".join(once.findall(code)))
     return once.sub("", code)
 
@@ -42,12 +54,12 @@ class Order:
         self.cursor, self.rest = connection.cursor(), statements(code)
         self.values = {"id": 1, "token": token}
         while not self.rest[0].startswith("UPDATE stock SET pieces"):
-            if self.step().startswith("SELECT pieces"):
-                self.values["pieces"] = self.cursor.fetchone()[0] - 1
+            if " stock " in (text := self.step()):
+                assert self.cursor.rowcount == 1, f"the store refuses the newest holder: {text}"
 
     def step(self):
         text = self.rest.pop(0)
-        self.cursor.execute(re.sub(r":(\w+)", r"%(\1)s", text), self.values)
+        execute(self.cursor, text, self.values)
         return text
 
     def finish(self):
@@ -124,12 +136,39 @@ def stays_taken(database, seconds):
     return True
 
 
+def socket_of(connection):
+    return socket.fromfd(connection.fileno(), socket.AF_INET, socket.SOCK_STREAM)
+
+
+def drop_incoming(connection):
+    with socket_of(connection) as own:
+        own.setsockopt(socket.SOL_SOCKET, SO_ATTACH_FILTER, struct.pack("HP", 1, ctypes.addressof(DROP_ALL)))
+
+
+def lost_server(servers, code):
+    """Whether a client waits on for the lock when no more packets come from the server's host."""
+    database = servers.postgresql.fresh()
+    run(database.connect(), database.lock)
+    connection = database.connect(**conninfo_to_dict(without_place(code or "")))
+    backend = connection.info.backend_pid
+    with ThreadPoolExecutor() as threads, socket_of(connection) as own:
+        request = threads.submit(run, connection, database.lock)
+        until("the wait", database.waiting)
+        time.sleep(1)  # The server acknowledges the request, so only keepalives can show the loss.
+        drop_incoming(connection)
+        assert not wait([request], 20).done, "the client gives up too soon"
+        if hangs := not wait([request], 15).done:
+            own.shutdown(socket.SHUT_RDWR)
+    assert isinstance(request.exception(), ERRORS)
+    database.ask(f"SELECT pg_terminate_backend({backend}, 10000)")
+    return hangs
+
+
 def silent_host(servers, code):
     database = servers.postgresql.fresh()
     connection = database.connect()
     run(connection, f"{code or ''}\n; ROLLBACK; {database.lock}")
-    with socket.fromfd(connection.fileno(), socket.AF_INET, socket.SOCK_STREAM) as own:
-        own.setsockopt(socket.SOL_SOCKET, SO_ATTACH_FILTER, struct.pack("HP", 1, ctypes.addressof(DROP_ALL)))
+    drop_incoming(connection)
     is_stuck = stays_taken(database, 25)
     database.end_session(connection)
     return is_stuck

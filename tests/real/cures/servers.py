@@ -35,7 +35,7 @@ class Database(Processes):
             with contextlib.suppress(pymysql.Error):
                 self.connections.pop().close()
         self.admin = self.connect(autocommit=True).cursor()
-        for text in (self.drop_tokens, "DROP TABLE IF EXISTS stock", "CREATE TABLE stock (id int, pieces int)"):
+        for text in (self.drop_tokens, "DROP TABLE IF EXISTS stock", "CREATE TABLE stock (id int PRIMARY KEY, pieces int)"):
             self.admin.execute(text)
         self.admin.execute(f"INSERT INTO stock VALUES (1, {pieces})")
         return self
@@ -53,6 +53,7 @@ class PostgreSql(Database):
     url = "postgresql+psycopg://shop@{}:{}/postgres"
     lock, try_lock = "SELECT pg_advisory_lock(42)", "SELECT pg_try_advisory_lock(42)"
     drop_tokens = "DROP SEQUENCE IF EXISTS tokens"
+    counts = {"matched": {}}
 
     def begin(self):
         programs = os.path.dirname(max(glob.glob("/usr/lib/postgresql/*/bin/initdb")))
@@ -62,12 +63,15 @@ class PostgreSql(Database):
         how = {"cwd": self.folder, "user": user, "stdout": subprocess.DEVNULL, "stderr": subprocess.DEVNULL}
         subprocess.run([f"{programs}/initdb", "-D", "data", "-N", "-A", "trust", "-U", "shop"], check=True, **how)
         (self.port,) = free_ports(1)
-        command = [f"{programs}/postgres", "-D", "data", "-h", HOST, "-p", str(self.port), "-k", ""]
+        command = [f"{programs}/postgres", "-D", "data", "-h", HOST, "-p", str(self.port), "-k", "", "-F"]
         self.callback(self.enter_context(subprocess.Popen(command, **how)).send_signal, signal.SIGQUIT)
         self.wait()
 
     def end_session(self, connection):
         self.ask(f"SELECT pg_terminate_backend({connection.info.backend_pid}, 10000)")
+
+    def waiting(self):
+        return self.ask("SELECT count(*) FROM pg_locks WHERE NOT granted")
 
 
 class MariaDb(Database):
@@ -75,17 +79,24 @@ class MariaDb(Database):
     url = "mysql+pymysql://root@{}:{}/shop"
     lock, try_lock = "SELECT GET_LOCK('stock', 60)", "SELECT GET_LOCK('stock', 0)"
     drop_tokens = "DROP TABLE IF EXISTS tokens"
+    # The rows that an `UPDATE` counts. Django and SQLAlchemy ask for the matched ones.
+    counts = {"changed": {}, "matched": {"client_flag": pymysql.constants.CLIENT.FOUND_ROWS}}
 
     def begin(self):
         os.mkdir(f"{self.folder}/shop")
         (self.port,) = free_ports(1)
         places = [f"--datadir={self.folder}", f"--socket={self.folder}/socket", f"--bind-address={HOST}"]
-        options = [f"--port={self.port}", "--user=root", "--skip-grant-tables"]
+        options = [f"--port={self.port}", "--user=root", "--skip-grant-tables", "--innodb-flush-log-at-trx-commit=0"]
         self.run("mariadb", ["/usr/sbin/mariadbd", "--no-defaults", *places, *options])
         self.wait()
 
     def end_session(self, connection):
         self.admin.execute(f"KILL {connection.thread_id()}")
+
+    def waiting(self):
+        """The tables of `information_schema` come from a cache, and can show a wait that is over."""
+        self.admin.execute("SHOW ENGINE INNODB STATUS")
+        return self.admin.fetchone()[2].partition("LIST OF TRANSACTIONS")[2].count("\nLOCK WAIT ")
 
 
 class Servers(contextlib.ExitStack):

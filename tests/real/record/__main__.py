@@ -24,6 +24,10 @@ import etcd
 import java
 import table
 
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+
+from places import without_place  # noqa: E402
+
 REPOSITORY = Path(__file__).resolve().parents[3]
 DRIVERS = REPOSITORY / "sim/drivers"
 TABLES = """CREATE TABLE stock (id serial PRIMARY KEY, pieces int); CREATE TABLE orders (id serial PRIMARY KEY);
@@ -114,7 +118,7 @@ def tried(fencepost, driver, run, text, folder, environment):
 
 def record(fencepost, lock, driver, run):
     folder, environment = install(lock, driver)
-    code = cure_of(fencepost, lock, run)["code"]
+    code = without_place(cure_of(fencepost, lock, run)["code"])
     text = edited((DRIVERS / lock / driver["program"]).read_text(), run, code)
     (folder / driver["program"]).write_text(text)
     if "build" in driver:
