@@ -86,10 +86,10 @@ pub struct Arguments {
     /// Violations of these kinds are no failure, separated by commas. `overlaps` names all kinds of that level.
     #[arg(long, value_name = "KINDS", value_delimiter = ',', value_parser = read_accepted)]
     accept: Vec<Accepted>,
-    /// A shell command that prepares your own database before each run. For the servers of --with, it runs once.
+    /// A shell command that prepares the data from which each run starts. It has the variables and the servers of the copies.
     #[arg(long, value_name = "COMMAND", value_parser = read_command)]
     setup: Option<OsString>,
-    /// A shell command that checks your own database after each run. If it fails, the program has lost data.
+    /// A shell command that checks the data after each run. If it fails, the program has lost data.
     #[arg(long, value_name = "COMMAND", value_parser = read_command)]
     verify: Option<OsString>,
     /// A plan that fails runs this many times in all. The default is 3, or 2 if the second run is the same as the first.
@@ -505,7 +505,7 @@ fn replay(arguments: &Arguments, seed: u64, faults: Option<&Faults>, stock: u64)
     // The result of a hunt is not to be written over.
     let is_single = arguments.seeds.is_none();
     let time = arguments.time.to_possible_value().filter(|_| arguments.time != Clock::Auto);
-    let text = |value: &OsString| value.to_string_lossy().into_owned();
+    let text = |value: &OsString| trial::hidden_words(std::slice::from_ref(value)).concat();
     let accept: Vec<&str> = arguments.accept.iter().map(|one| one.name).collect();
     let format = arguments
         .format
@@ -550,7 +550,7 @@ fn replay(arguments: &Arguments, seed: u64, faults: Option<&Faults>, stock: u64)
     words.extend(arguments.set.iter().flat_map(|key| ["--set".to_owned(), key.clone()]));
     words.extend(arguments.with.iter().flat_map(|it| ["--with".to_owned(), text(it)]));
     words.push("--".to_owned());
-    words.extend(arguments.command.iter().map(text));
+    words.extend(trial::hidden_words(&arguments.command));
     let line = shlex::try_join(words.iter().map(String::as_str));
     line.unwrap_or_else(|_| words.join(" "))
 }

@@ -54,7 +54,17 @@ pub fn conclude(
     verification: Option<Verification>,
 ) -> Trial {
     let Ended {
-        copies, scheduler, observations, steps, made, end, closed, time, unrepeatable, ..
+        copies,
+        scheduler,
+        observations,
+        steps,
+        made,
+        end,
+        began,
+        closed,
+        time,
+        unrepeatable,
+        ..
     } = ended;
     scheduler.complete(&mut run);
     let (bounds, now) = (Bounds::of(settings, time), run.history.end());
@@ -135,7 +145,7 @@ pub fn conclude(
         is_silent: !observations.has_lines && observations.misspelt.is_empty(),
         form: beliefs.form(),
         injections: scheduler.describe(&run),
-        length: now.elapsed().saturating_sub(scenario.opens_after()),
+        length: now.saturating_since(began),
         refusal: observations.refusal.clone(),
         has_grants: observations.first_grant.is_some(),
         has_used_shop: observations.has_used_shop,

@@ -9,6 +9,7 @@ use std::time::Duration;
 use serde::Serialize;
 
 use super::environment::Environment;
+use super::passwords;
 use crate::processes::{Control, Launcher, Process};
 use crate::world::SimTime;
 use crate::world::history::Event;
@@ -92,7 +93,7 @@ impl CopyProcess {
 
     /// Returns the name of the program.
     pub fn program(&self) -> String {
-        self.command.first().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default()
+        self.command.first().map(|name| readable(&name.to_string_lossy())).unwrap_or_default()
     }
 
     /// Starts the process. Returns it, so that its terminal can be watched.
@@ -129,6 +130,14 @@ impl CopyProcess {
 
     pub fn last_lines(&self) -> Vec<&str> {
         self.report.last_lines()
+    }
+
+    pub fn shows_password(&self) -> bool {
+        self.report
+            .output
+            .iter()
+            .chain(&self.report.last_output)
+            .any(|it| passwords::has_known(&it.text))
     }
 
     /// Returns the CPU time of a process in virtual time.
@@ -191,12 +200,13 @@ impl CopyProcess {
     }
 }
 
-/// Returns a line without colours and control characters, and not too long.
+/// Returns a line without colours, control characters and passwords, and not too long.
 pub fn readable(line: &str) -> String {
     // These change the direction of the text that follows them.
     let is_direction = |c: &char| matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
     let plain = without_colours(line).replace('\t', "    ");
-    plain.chars().filter(|c| !c.is_control() && !is_direction(c)).take(MOST_CHARACTERS).collect()
+    let plain: String = plain.chars().filter(|c| !c.is_control() && !is_direction(c)).collect();
+    passwords::hidden(&plain).chars().take(MOST_CHARACTERS).collect()
 }
 
 /// Removes the codes for a terminal. Source: ECMA-48, 5.4 for `ESC [`, and 5.6 for `ESC ]`, which xterm also ends with BEL.

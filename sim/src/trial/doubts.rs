@@ -9,6 +9,7 @@ use serde::Serialize;
 use super::beliefs::Beliefs;
 use super::bounds::Expiry;
 use super::copies::readable;
+use super::environment::own_servers;
 use super::moments::Trigger;
 use super::observations::Observations;
 use super::scheduler::FaultScheduler;
@@ -45,12 +46,12 @@ pub fn doubt(cause: impl Into<String>, next_step: impl Into<String>) -> Doubt {
 
 impl Trial {
     /// Returns why the result of this run in virtual time may come from its clock, if it may.
-    pub(super) fn needs_real_time(&self, settings: &Settings) -> Option<String> {
+    pub(super) fn needs_real_time(&self) -> Option<String> {
         let has_death = self.copies.iter().any(|copy| copy.failed);
         match self.end {
             End::Interrupted => None,
-            // The program may need a system call that the supervisor refuses, or the date that `--setup` has seen.
-            _ if !self.has_grants && (has_death || settings.setup.is_some()) => {
+            // The program may need a system call that the supervisor refuses.
+            _ if !self.has_grants && has_death => {
                 Some("no copy got the lock in virtual time".to_owned())
             }
             _ if self.level() == Level::LosesData => None,
@@ -309,6 +310,11 @@ impl Evidence<'_> {
                     format!("The model refused a command ({error}). {USE_REAL_REDIS}")
                 }),
             );
+        }
+        if trial.time == Time::Real {
+            warnings.extend(own_servers().iter().map(|variable| {
+                format!("In real time, the run can reach your own server: it has `{variable}`.")
+            }));
         }
         let stock_is_set = settings.stock != settings.usual_stock();
         let has_points =

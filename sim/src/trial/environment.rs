@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::process::Command;
 
+use super::copies::readable;
+use super::servers::definition::presets;
 use super::{Settings, ports};
 use crate::serve::protocols;
 
@@ -15,7 +17,9 @@ impl Environment {
     pub fn new(settings: &Settings, simulated: &[SocketAddr]) -> Self {
         // These may have the addresses of the user's real servers.
         let known = protocols().flat_map(|it| it.variables()).map(|it| (*it).to_owned());
-        let unset = known.chain(settings.servers.iter().flat_map(|it| it.unset.clone()));
+        let unset = known
+            .chain(["SHOP_URL".to_owned()])
+            .chain(settings.servers.iter().flat_map(|it| it.unset.clone()));
         let mut all = Self(unset.map(|name| (name, None)).collect());
         let (with_data, watchers) = simulated.split_at(settings.backend.server_names().len());
         let mut with_data = with_data.to_vec();
@@ -45,10 +49,14 @@ impl Environment {
         all
     }
 
-    /// Returns the variables in virtual time, where the addresses are fixed.
-    pub fn inside(settings: &Settings) -> Self {
-        let count = settings.backend.server_names().len() + settings.backend.watcher_names().len();
-        Self::new(settings, &ports::fixed(count))
+    /// Returns the variables of `--setup`, `--load` and `--verify`.
+    pub fn of_hooks(settings: &Settings, simulated: &[SocketAddr]) -> Self {
+        let mut all = Self::new(settings, simulated);
+        if settings.load.is_some() {
+            let url = |copy| format!("http://127.0.0.1:{}", ports::port_of_copy(copy));
+            all.set("FENCEPOST_URLS", (0..settings.copies).map(url).collect::<Vec<_>>().join(" "));
+        }
+        all
     }
 
     pub fn set(&mut self, name: &str, value: impl ToString) {
@@ -63,4 +71,13 @@ impl Environment {
             };
         }
     }
+}
+
+/// Returns the user's own variables that lead to a database, each with its value. A run in real time passes them on.
+pub fn own_servers() -> Vec<String> {
+    let variables: BTreeMap<_, _> = presets().into_iter().flat_map(|it| it.variables).collect();
+    let addresses = variables.into_iter().filter(|(_, value)| value.contains("127.0.0.1"));
+    addresses
+        .filter_map(|(name, _)| Some(readable(&format!("{name}={}", std::env::var(&name).ok()?))))
+        .collect()
 }

@@ -3,6 +3,7 @@
 
 mod ending;
 mod serving;
+mod stages;
 mod stepping;
 mod waiting;
 
@@ -16,6 +17,7 @@ use fencepost_models::shop::ShopRequest;
 use fencepost_search::{Phase, State};
 
 use self::ending::Closing;
+pub use self::stages::Stages;
 pub use self::stepping::LATENCY;
 use self::stepping::{Parked, Turn};
 pub use self::waiting::RunClock;
@@ -59,6 +61,8 @@ pub struct Harness<'t> {
     pub ports: Ports,
     pub servers: Vec<NodeId>,
     pub nodes: Vec<NodeId>,
+    /// The node of the user's commands, if there are any.
+    pub hooks_node: Option<NodeId>,
     pub copies: Vec<CopyProcess>,
     pub beliefs: Rc<RefCell<Beliefs>>,
     pub shop_clients: Rc<RefCell<Vec<ShopClient>>>,
@@ -85,7 +89,8 @@ pub struct Ended {
     pub observations: Observations,
     pub steps: Vec<Step>,
     pub made: Vec<Made>,
-    /// The result of `--verify`, if it has run with the real servers.
+    /// When the copies started.
+    pub began: SimTime,
     pub verification: Option<Verification>,
     pub end: Option<End>,
     /// When the run began to wait for its last holder.
@@ -97,6 +102,8 @@ pub struct Ended {
 
 #[derive(Default)]
 pub struct Progress {
+    /// When the servers were ready, and when the copies started. The setup lies between the two.
+    opened: Option<SimTime>,
     began: Option<SimTime>,
     /// The events since the last turn.
     activity: Vec<Activity>,
@@ -405,8 +412,21 @@ impl Harness<'_> {
         }
     }
 
-    /// Ends all processes.
-    pub fn close(mut self, run: &Run) -> Result<Ended, TrialError> {
+    /// Applies the faults of the servers' nodes to their processes.
+    fn hear_servers(&mut self, history: &History, records: &[Record]) {
+        self.gateway.borrow_mut().on_records(history, records);
+        if let Some(Err(error)) = self.real.as_mut().map(|real| real.on_records(records)) {
+            self.fail(TrialError::System(error));
+        }
+        if let (Some(servers), RunClock::Virtual(supervised)) = (&mut self.databases, &self.clock)
+            && let Err(error) = servers.hear(records, supervised)
+        {
+            self.fail(error);
+        }
+    }
+
+    /// Ends the copies and the load.
+    fn stop_work(&mut self, run: &Run) -> Result<(), TrialError> {
         let now = run.history.end();
         for copy in (0..self.copies.len()).filter(|copy| self.beliefs.borrow().holds(*copy)) {
             self.observations.computing.end_hold(copy, self.copies[copy].computed());
@@ -415,27 +435,22 @@ impl Harness<'_> {
         // A load may fail because of a fault.
         let failure =
             self.load.take().and_then(|it| it.finish().err()).filter(|_| run.faults.is_empty());
-        if let Some(error) = self.progress.error.take().or(failure) {
-            return Err(error);
-        }
-        let verification = match (&mut self.databases, &mut self.clock) {
-            (Some(servers), RunClock::Virtual(supervised))
-                if self.progress.end != Some(End::Interrupted) =>
-            {
-                servers.verify(supervised)?
-            }
-            _ => None,
-        };
+        self.progress.error.take().or(failure).map_or(Ok(()), Err)
+    }
+
+    /// Ends all processes.
+    fn close(self, now: SimTime, verification: Option<Verification>) -> Ended {
         let (time, unrepeatable) = match &self.clock {
             RunClock::Real(_) => (Time::Real, Vec::new()),
             RunClock::Virtual(supervised) => (Time::Virtual, supervised.unrepeatable()),
         };
         let Self { copies, mut scheduler, observations, steps, series, progress, .. } = self;
-        let Progress { end, closing, .. } = progress;
+        let Progress { began, end, closing, .. } = progress;
         let made = series.map(|it| it.finish(end == Some(End::AllEnded), now)).unwrap_or_default();
         scheduler.ends.extend(made.iter().flat_map(|it| &it.ends));
         let closed = closing.map_or(now, |it| it.since);
-        Ok(Ended {
+        Ended {
+            began: began.unwrap_or(now),
             verification,
             copies,
             scheduler,
@@ -446,7 +461,7 @@ impl Harness<'_> {
             closed,
             time,
             unrepeatable,
-        })
+        }
     }
 }
 
@@ -456,15 +471,7 @@ impl Outside for Harness<'_> {
     }
 
     fn hear(&mut self, history: &History, records: &[Record]) {
-        self.gateway.borrow_mut().on_records(history, records);
-        if let Some(Err(error)) = self.real.as_mut().map(|real| real.on_records(records)) {
-            self.fail(TrialError::System(error));
-        }
-        if let (Some(servers), RunClock::Virtual(supervised)) = (&mut self.databases, &self.clock)
-            && let Err(error) = servers.hear(records, supervised)
-        {
-            self.fail(error);
-        }
+        self.hear_servers(history, records);
         let protocol = self.gateway.borrow().protocol;
         let beliefs = self.beliefs.clone();
         let mut beliefs = beliefs.borrow_mut();
@@ -475,7 +482,7 @@ impl Outside for Harness<'_> {
                 matches!(record.event, Event::ClockJumped { .. } | Event::ClockDrifts { .. });
             self.progress.has_wrong_clock |= is_of_clock;
             let Some(copy) = beliefs.copy(record.node) else {
-                let age = record.at.saturating_since(self.progress.began.unwrap_or(record.at));
+                let age = record.at.saturating_since(self.progress.opened.unwrap_or(record.at));
                 let unix_time = (!self.progress.has_wrong_clock).then(|| self.clock.unix_time(age));
                 match history
                     .note_of(record)

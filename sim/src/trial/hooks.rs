@@ -1,26 +1,23 @@
-//! The user's commands before and after a run, which prepare and check a database of the user's own.
+//! The user's commands `--setup`, `--load` and `--verify`.
 
-use std::cell::RefCell;
 use std::ffi::OsStr;
-use std::os::unix::net::UnixStream;
+
 use std::process::{Command, ExitStatus};
-use std::rc::Rc;
+
 use std::time::Duration;
 
 use serde::Serialize;
 
-use super::bounds::is_stopped;
+use super::TrialError;
 use super::copies::{describe, readable};
 use super::environment::Environment;
-use super::{Settings, TrialError};
-use crate::processes::Process;
-use crate::processes::reaper::Reaper;
-use crate::serve::clock::Clock;
+use crate::processes::{Launcher, Process};
+
+/// The node from which the commands reach the servers of `--on`. No fault hits it.
+pub const NODE: &str = "commands";
 
 /// A command may take this long.
 pub const PATIENCE: Duration = Duration::from_secs(600);
-
-const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 /// The number of lines that are kept, up to the last.
 const LAST_LINES: usize = 50;
@@ -40,78 +37,41 @@ pub struct Verification {
     pub output: Vec<String>,
 }
 
-/// Runs commands until the user breaks the trial off.
-pub struct Hooks<'h> {
-    pub reaper: &'h Rc<RefCell<Reaper>>,
-    pub stop: &'h UnixStream,
+/// One of the user's commands, with the variables and the servers of the copies.
+pub struct Hook {
+    command: Command,
+    launcher: Launcher,
 }
 
-impl Hooks<'_> {
-    pub fn setup(&self, script: &OsStr) -> Result<(), TrialError> {
-        self.run(script)?.map_or(Ok(()), |it| it.succeeded("setup"))
+impl Hook {
+    pub fn new(script: &OsStr, variables: &Environment, launcher: Launcher) -> Self {
+        let mut command = Command::new("/bin/sh");
+        // The output goes to a terminal, at which `psql` and others would wait in a pager.
+        command.arg("-c").arg(script).envs([("PAGER", "cat"), ("PSQL_PAGER", "cat")]);
+        variables.apply(&mut command);
+        Self { command, launcher }
     }
 
-    /// Returns `None` if the user has broken the trial off.
-    pub fn verify(&self, script: &OsStr) -> Result<Option<Verification>, TrialError> {
-        self.run(script)?.map(Logged::verification).transpose()
+    pub fn start(&self) -> Result<Logged, TrialError> {
+        Ok(Logged::new((self.launcher)(&self.command)?))
     }
-
-    #[expect(
-        clippy::disallowed_methods,
-        reason = "the command is a real process, and no world runs meanwhile"
-    )]
-    fn run(&self, script: &OsStr) -> Result<Option<Logged>, TrialError> {
-        let mut process = Logged::new(Process::start(&shell(script), self.reaper)?);
-        let mut clock = Clock::new(Duration::ZERO);
-        clock.start();
-        while !is_stopped(self.stop) {
-            if process.poll().is_some() || clock.now().elapsed() > PATIENCE {
-                return Ok(Some(process));
-            }
-            if !process.has_printed {
-                std::thread::sleep(POLL_INTERVAL);
-            }
-        }
-        Ok(None)
-    }
-}
-
-fn shell(script: &OsStr) -> Command {
-    let mut shell = Command::new("/bin/sh");
-    // The output goes to a terminal, at which `psql` and others would wait in a pager.
-    shell.arg("-c").arg(script).envs([
-        ("TERM", "dumb"),
-        ("NO_COLOR", "1"),
-        ("PAGER", "cat"),
-        ("PSQL_PAGER", "cat"),
-    ]);
-    shell
-}
-
-/// Returns a command that runs in virtual time, with the variables of the copies.
-pub fn inside(script: &OsStr, settings: &Settings) -> Command {
-    let mut shell = shell(script);
-    Environment::inside(settings).apply(&mut shell);
-    shell
 }
 
 /// A process and the last lines that it has printed.
 pub struct Logged {
     pub process: Process,
     output: Vec<String>,
-    /// Whether the last poll has brought a line.
-    has_printed: bool,
 }
 
 impl Logged {
     pub const fn new(process: Process) -> Self {
-        Self { process, output: Vec::new(), has_printed: false }
+        Self { process, output: Vec::new() }
     }
 
     /// Reads the new lines. Returns how the process has ended, if it has.
     pub fn poll(&mut self) -> Option<ExitStatus> {
         let (status, lines) = (self.process.ended(), self.process.lines());
-        self.has_printed = !lines.is_empty();
+
         self.output.extend(lines.iter().map(|line| readable(line)));
         self.output.drain(..self.output.len().saturating_sub(LAST_LINES));
         status

@@ -1,9 +1,8 @@
 //! The user's command that sends requests to the copies of a service.
 
-use std::process::Command;
 use std::time::Duration;
 
-use super::hooks::{self, Logged};
+use super::hooks::{Hook, Logged};
 use super::ports::port_of_copy;
 use super::supervised::Supervised;
 use super::{Settings, TrialError};
@@ -20,7 +19,7 @@ const SLOW_START: Duration = Duration::from_secs(120);
 const TRICKLE: Duration = Duration::from_millis(500);
 
 pub struct Load {
-    command: Command,
+    hook: Hook,
     ports: Vec<u16>,
     /// The start of the copies, and when the load begins.
     began: Option<SimTime>,
@@ -32,16 +31,15 @@ pub struct Load {
 }
 
 impl Load {
-    pub fn of(settings: &Settings, supervised: &Supervised) -> Result<Option<Self>, TrialError> {
-        let Some(script) = &settings.load else { return Ok(None) };
+    pub fn new(
+        hook: Hook,
+        settings: &Settings,
+        supervised: &Supervised,
+    ) -> Result<Self, TrialError> {
         let ports: Vec<u16> = (0..settings.copies).map(port_of_copy).collect();
         ports.iter().try_for_each(|port| supervised.supervisor().reserve_port(*port))?;
-        let urls: Vec<String> =
-            ports.iter().map(|port| format!("http://127.0.0.1:{port}")).collect();
-        let mut command = hooks::inside(script, settings);
-        command.env("FENCEPOST_URLS", urls.join(" "));
-        Ok(Some(Self {
-            command,
+        Ok(Self {
+            hook,
             ports,
             began: None,
             due: None,
@@ -49,7 +47,7 @@ impl Load {
             held_until: None,
             steps: 0,
             ended: None,
-        }))
+        })
     }
 
     /// Starts the load when it is due, and notices its end. Returns a copy that does not listen in time.
@@ -61,10 +59,7 @@ impl Load {
         let began = *self.began.get_or_insert(now);
         match (&mut self.process, self.due) {
             (Some(process), _) => self.ended = self.ended.or_else(|| process.poll().map(|_| now)),
-            (None, Some(due)) if now >= due => {
-                self.process =
-                    Some(Logged::new(supervised.launcher("`--load`", Vec::new())(&self.command)?))
-            }
+            (None, Some(due)) if now >= due => self.process = Some(self.hook.start()?),
             (None, Some(_)) => {}
             (None, None) => match self.deaf_copy(supervised) {
                 None => self.due = Some(now + WARM_UP),

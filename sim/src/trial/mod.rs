@@ -39,6 +39,7 @@
 //! text, report  the result in each format    hooks         the user's commands around a run
 //! servers       real databases as nodes      jobs          the statements that copies send to them
 //! load          the requests to a service    environment   the variables of the user's programs
+//! passwords     keeps them out of reports
 //! ```
 
 mod beliefs;
@@ -62,6 +63,7 @@ mod load;
 mod moments;
 mod observations;
 mod overtaken;
+mod passwords;
 mod ports;
 mod protocol;
 mod report;
@@ -99,9 +101,11 @@ use self::conclusion::conclude;
 pub use self::copies::{CopyReport, OutputLine};
 pub use self::doubts::Doubt;
 pub use self::error::TrialError;
-use self::hooks::Hooks;
+
 pub use self::hooks::Verification;
 pub use self::injection::Inconclusive;
+#[doc(hidden)]
+pub use self::passwords::hidden_words;
 pub use self::report::{Repeats, TrialReport, json, page};
 use self::search::active::Made;
 pub use self::settings::Settings;
@@ -280,6 +284,7 @@ impl Trials {
         {
             return Err(TrialError::NeedsVirtualTime(setting));
         }
+        passwords::learn_from(&settings);
         serve::raise_descriptor_limit();
         let _turn = supervised::take_turn();
         let reaper = Rc::new(RefCell::new(Reaper::start(fencepost)?));
@@ -316,7 +321,7 @@ impl Trials {
             Some(reason) => reason,
             None => {
                 let reason = match self.run_in(Time::Virtual, settings, stop, on_progress) {
-                    Ok(trial) => match trial.needs_real_time(settings) {
+                    Ok(trial) => match trial.needs_real_time() {
                         Some(reason) => reason,
                         None => return Ok(trial),
                     },
@@ -339,24 +344,18 @@ impl Trials {
         stop: &UnixStream,
         on_progress: &mut dyn FnMut(&str),
     ) -> Result<Trial, TrialError> {
-        let hooks = Hooks { reaper: &self.reaper, stop };
-        let are_outside = settings.servers.is_empty();
-        if !are_outside && settings.prepared.get().is_none() {
+        if !settings.servers.is_empty() && settings.prepared.get().is_none() {
             on_progress("the servers create their data");
             let prepared = servers::running::prepare(settings, &self.reaper, stop)?;
             settings.prepared.get_or_init(|| prepared);
         }
-        if let Some(command) = settings.setup.as_ref().filter(|_| are_outside) {
-            on_progress("the command of `--setup` runs");
-            hooks.setup(command)?;
+        let mut ran = self.run_copies(settings, time, stop, on_progress)?;
+        // A copy can print its password before a login shows that it is one.
+        if ran.2.copies.iter().any(|it| it.shows_password()) {
+            ran = self.run_copies(settings, time, stop, on_progress)?;
         }
-        let (run, beliefs, mut ended) = self.run_copies(settings, time, stop, on_progress)?;
-        let mut verification = ended.verification.take();
-        if let Some(command) = settings.verify.as_ref().filter(|_| are_outside) {
-            on_progress("the command of `--verify` runs");
-            verification = hooks.verify(command)?;
-            ended.end = ended.end.filter(|_| verification.is_some());
-        }
+        let (run, beliefs, mut ended) = ran;
+        let verification = ended.verification.take();
         // Only the first run of a search may learn. Later ones have to repeat its steps.
         let is_first = settings.series.as_ref().is_some_and(|it| it.habits.is_none());
         let hidden_writes = match is_first && settings.hidden_writes.is_empty() {

@@ -34,11 +34,11 @@ pub const fn port_of_copy(copy: u16) -> u16 {
 }
 
 /// Returns the addresses of so many simulated servers in virtual time.
-pub fn fixed(count: usize) -> Vec<SocketAddr> {
+fn fixed(count: usize) -> Vec<SocketAddr> {
     (FIRST_FIXED_PORT + 1..).take(count).map(local).collect()
 }
 
-/// The ports of all servers, copy by copy.
+/// The ports of all servers, copy by copy. The user's commands count as one more copy.
 pub struct Ports {
     addresses: Vec<SocketAddr>,
     servers: usize,
@@ -98,11 +98,19 @@ impl Ports {
 
     /// Returns the fixed ports of a copy, each with the real one.
     pub fn routes(&self, copy: usize, shop: SocketAddr) -> Vec<(u16, u16)> {
-        let real = [&shop].into_iter().chain(self.of_copy(copy));
-        let simulated = (FIRST_FIXED_PORT..).take(1 + self.servers - self.real.len());
-        real.zip(simulated.chain(self.real.iter().map(|it| it.port)))
-            .map(|(real, fixed)| (fixed, real.port()))
+        let listeners = &self.of_copy(copy)[self.servers - self.real.len()..];
+        let real = self.real.iter().zip(listeners).map(|(it, listener)| (it.port, listener.port()));
+        self.simulated_routes(copy)
+            .into_iter()
+            .chain(real)
+            .chain([(FIRST_FIXED_PORT, shop.port())])
             .collect()
+    }
+
+    /// The same for the servers of `--on` alone. The user's commands need no route to the other servers.
+    pub fn simulated_routes(&self, copy: usize) -> Vec<(u16, u16)> {
+        let seen = self.seen_by(copy).into_iter().zip(self.of_copy(copy));
+        seen.map(|(seen, real)| (seen.port(), real.port())).collect()
     }
 
     /// Returns the codec for a connection to this server, if it is a real one.

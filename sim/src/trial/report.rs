@@ -6,6 +6,7 @@ use std::io;
 use maud::{Markup, html};
 use serde::Serialize;
 
+use super::passwords::hidden_in_urls;
 use super::text::{closing, ending, headline, replayed};
 use super::{CopyReport, Doubt, End, Inconclusive, OutputLine, Time, Trial, Verification};
 use crate::check::GroupReport;
@@ -89,8 +90,8 @@ pub fn json(
         simulated: simulated.map(Scenario::to_toml),
     };
     // A value has each key once: the trial's own keys take the place of those of its run.
-    serde_json::to_writer_pretty(&mut *out, &serde_json::to_value(report)?)?;
-    out.write_all(b"\n")
+    let text = serde_json::to_string_pretty(&serde_json::to_value(report)?)?;
+    writeln!(out, "{}", hidden_in_urls(&text))
 }
 
 /// Returns a page for a browser: the page of a run, with the output of the program.
@@ -122,7 +123,7 @@ pub fn page(
             pre { (simulated.to_toml()) }
         }
     };
-    html::document(&format!("{claim} · {}", trial.scenario.title), &body)
+    hidden_in_urls(&html::document(&format!("{claim} · {}", trial.scenario.title), &body))
 }
 
 fn output(copy: &CopyReport) -> Markup {

@@ -1,6 +1,7 @@
 //! Builds the world of one run, and runs the copies in it.
 
 use std::cell::RefCell;
+use std::ffi::OsString;
 use std::os::unix::net::UnixStream;
 use std::rc::Rc;
 use std::time::Duration;
@@ -14,7 +15,8 @@ use super::beliefs::Beliefs;
 use super::bounds::Bounds;
 use super::copies::CopyProcess;
 use super::environment::Environment;
-use super::harness::{Ended, Harness, LATENCY, Progress, RunClock};
+use super::harness::{Ended, Harness, LATENCY, Progress, RunClock, Stages};
+use super::hooks::{self, Hook};
 use super::load::Load;
 use super::observations::Observations;
 use super::ports::{self, Ports};
@@ -30,6 +32,7 @@ use super::{Settings, Time, TrialError, Trials};
 use crate::processes::Process;
 use crate::serve;
 use crate::serve::clock::Clock;
+use crate::serve::gateway::GatewayNode;
 use crate::serve::sockets::Sockets;
 use crate::world::{Latency, LinkId, Role, Run, World};
 
@@ -55,22 +58,11 @@ impl Trials {
                 prepared.map(|it| it.age).unwrap_or_default(),
             )?),
         };
-        let (mut databases, mut load) = (None, None);
-        if let RunClock::Virtual(supervised) = &mut clock {
-            if let Some(prepared) = prepared {
-                let servers = databases.insert(Servers::new(
-                    settings,
-                    Some(&prepared.data),
-                    &self.reaper,
-                    stop,
-                )?);
-                servers.start(supervised)?;
-                if prepared.is_elsewhere {
-                    servers.setup(supervised)?;
-                }
-                supervised.begin();
-            }
-            load = Load::of(settings, supervised)?;
+        let mut databases = None;
+        if let (RunClock::Virtual(supervised), Some(prepared)) = (&mut clock, &prepared) {
+            let servers = Servers::new(settings, Some(&prepared.data), &self.reaper, stop)?;
+            databases.insert(servers).start(supervised)?;
+            supervised.begin();
         }
         let launcher = |name: &str, routes| match &clock {
             RunClock::Real(_) => Process::launcher(&self.reaper),
@@ -103,12 +95,17 @@ impl Trials {
             let wiring = wiring.clone();
             world.add_client(&names[usize::from(node.0)], move |_| wiring.copy_node(copy));
         }
+        let hooks_node = settings.hooks().next().map(|_| {
+            let gateway = wiring.gateway.clone();
+            world.add_client(hooks::NODE, move |_| GatewayNode(gateway.clone()))
+        });
         servers.extend(databases.iter_mut().flat_map(|it| it.join(&mut world)));
         wiring.beliefs.borrow_mut().infers_jobs = settings.infers_jobs;
         wiring.beliefs.borrow_mut().infers_holds = settings.infers_holds;
         let plan = settings.series.as_ref().filter(|_| time == Time::Virtual);
         let latency = if plan.is_some() { LATENCY } else { Duration::ZERO };
-        for copy in &nodes {
+        for copy in nodes.iter().chain(&hooks_node) {
+            let latency = if nodes.contains(copy) { latency } else { Duration::ZERO };
             for other in servers.iter().copied().chain([store_node]) {
                 for (from, to) in [(*copy, other), (other, *copy)] {
                     world.set_latency(LinkId { from, to }, Latency::Fixed(latency));
@@ -116,20 +113,40 @@ impl Trials {
             }
         }
         let roles = scenario.nodes().into_iter().map(|(_, role)| role);
-        world.set_roles(roles.chain(settings.servers.iter().map(|_| Role::Other)).collect());
+        world.set_roles(
+            roles.chain(std::iter::repeat(Role::Other)).take(world.next_node().0.into()).collect(),
+        );
         world.set_wall_clocks(settled, clock.unix_time(Duration::ZERO));
         if let Some(fixed_faults) = &settings.fixed_faults {
             world.inject(fixed_faults.faults.clone());
         }
 
-        let listeners = vec![ports::ANY; count * servers.len()];
+        let listeners = vec![ports::ANY; (count + hooks_node.iter().len()) * servers.len()];
         let mut sockets = Sockets::bind(&listeners, None, stop.try_clone()?)
             .map_err(|(_, error)| TrialError::System(error))?;
         shop.listeners().try_for_each(|listener| sockets.watch(listener))?;
         let ports = Ports::new(sockets.addresses(), servers.len(), settings, time);
-        let others =
-            [store_node].into_iter().chain(nodes.iter().copied()).map(|node| (node, ports::ANY));
+        let others = [store_node]
+            .into_iter()
+            .chain(nodes.iter().copied())
+            .chain(hooks_node)
+            .map(|node| (node, ports::ANY));
         let _book = AddressBook::open(servers.iter().copied().zip(ports.seen_by(0)).chain(others));
+
+        let hook = |name, script: &Option<OsString>| {
+            let script = script.as_ref()?;
+            let variables = Environment::of_hooks(settings, &ports.seen_by(count));
+            Some(Hook::new(script, &variables, launcher(name, ports.simulated_routes(count))))
+        };
+        let setup = hook("`--setup`", &settings.setup)
+            .filter(|_| prepared.is_none_or(|it| it.repeats_setup));
+        let verify = hook("`--verify`", &settings.verify);
+        let load = match (hook("`--load`", &settings.load), &clock) {
+            (Some(hook), RunClock::Virtual(supervised)) => {
+                Some(Load::new(hook, settings, supervised)?)
+            }
+            _ => None,
+        };
 
         let mut targets = Targets::of(&settings.backend, &names[usize::from(nodes[0].0)..]);
         targets.servers.extend(settings.servers.iter().map(|it| it.name.clone()));
@@ -145,7 +162,7 @@ impl Trials {
             Ok(CopyProcess::new(name.clone(), settings.command.clone(), variables, launcher))
         });
         let copies = copies.collect::<Result<_, TrialError>>()?;
-        let mut harness = Harness {
+        let harness = Harness {
             bounds: Bounds::of(settings, time),
             is_verified: settings.verify.is_some(),
             series: plan.map(|plan| Series::new(plan, settings.verify.is_some())),
@@ -156,6 +173,7 @@ impl Trials {
             ports,
             servers,
             nodes: nodes.clone(),
+            hooks_node,
             copies,
             beliefs: wiring.beliefs.clone(),
             shop_clients: wiring.shop_clients,
@@ -171,8 +189,7 @@ impl Trials {
             on_progress,
             clock,
         };
-        let run = world.run_recorded(nodes[0], &mut harness)?;
-        let ended = harness.close(&run)?;
+        let (run, ended) = Stages::new(harness, setup, verify, settings.seed).run(world)?;
         Ok((run, wiring.beliefs.take(), ended))
     }
 }

@@ -10,6 +10,7 @@ use fencepost_search::fault;
 
 use super::copies::readable;
 use super::fixed_faults::FixedFaults;
+use super::passwords;
 use super::ports::TAKEN;
 use super::search::series::Plan;
 use super::servers::data::Prepared;
@@ -160,6 +161,7 @@ impl Settings {
         };
         let Definition { name, port, .. } = &server;
         if self.scenario().node_names().contains(name)
+            || name == super::hooks::NODE
             || self.servers.iter().any(|it| it.name == *name)
         {
             return Err(format!(
@@ -175,12 +177,17 @@ impl Settings {
         Ok(())
     }
 
+    /// Returns the commands of `--setup`, `--load` and `--verify`.
+    pub(super) fn hooks(&self) -> impl Iterator<Item = &OsString> {
+        [&self.setup, &self.load, &self.verify].into_iter().flatten()
+    }
+
     /// Whether all runs use the same data, so that only one can run at a time.
     #[doc(hidden)]
     pub fn shares_data(&self) -> bool {
         match self.servers.is_empty() {
             true => self.setup.is_some() || self.verify.is_some(),
-            false => self.prepared.get().is_some_and(|it| it.is_elsewhere),
+            false => self.prepared.get().is_some_and(|it| it.repeats_setup),
         }
     }
 
@@ -204,7 +211,7 @@ impl Settings {
 
     /// The scenario of which this trial is a run, without its lock.
     pub(super) fn scenario(&self) -> Scenario {
-        let words: Vec<_> = self.command.iter().map(|word| word.to_string_lossy()).collect();
+        let words = passwords::hidden_words(&self.command);
         Scenario::default().but(|s| {
             s.title = readable(&words.join(" "));
             s.seed = self.seed;

@@ -120,7 +120,7 @@ pub fn written(
     let mut text = String::new();
     // Writing to a string cannot fail.
     let _ = write(&mut Painter { out: &mut text, colour, width });
-    text
+    super::passwords::hidden_in_urls(&text)
 }
 
 /// `3 copies on redis, lease 2s; seed 0`.

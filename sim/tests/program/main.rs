@@ -17,6 +17,7 @@ mod new;
 mod released;
 mod settings;
 mod shrink;
+mod try_application;
 mod try_program;
 mod try_search;
 mod virtual_time;

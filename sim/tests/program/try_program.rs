@@ -33,7 +33,13 @@ pub fn has_python() -> bool {
 
 /// Runs fencepost for a program that starts `python3`.
 pub fn with_python(arguments: &[&str]) -> Output {
-    command(arguments).envs(PATH.iter().map(|path| ("PATH", path))).output().expect("starts")
+    python_command(arguments).output().expect("starts")
+}
+
+pub fn python_command(arguments: &[&str]) -> Command {
+    let mut command = command(arguments);
+    command.envs(PATH.iter().map(|path| ("PATH", path)));
+    command
 }
 
 pub fn worker_path() -> PathBuf {

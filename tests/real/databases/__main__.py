@@ -11,6 +11,7 @@ import argparse
 import json
 import os
 import re
+import select
 import shlex
 import shutil
 import signal
@@ -28,6 +29,7 @@ sys.path.append(str(REPOSITORY / "tests/manual"))
 from commands import first_missing  # noqa: E402
 from pages import blocks  # noqa: E402
 
+SERVICE = shlex.quote(str(REPOSITORY / "sim/tests/program/service.py"))
 GATE = "--assume everyday"
 ALONE = "--copies 1 --faults none --"
 HOLD = "echo fencepost: acquired; echo fencepost: released"
@@ -153,6 +155,20 @@ def outside():
         raise AssertionError("a copy has reached the user's database")
 
 
+def own_servers():
+    """The user has exported the variables of own servers. Each process of the run uses them, and counts itself in both."""
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        port = str(listener.getsockname()[1])
+        own = {"REDIS_URL": f"redis://127.0.0.1:{port}", "DATABASE_URL": f"postgresql://me@127.0.0.1:{port}/mine"}
+        count = "redis-cli --raw -u $REDIS_URL INCR n; psql $DATABASE_URL -qAtc 'UPDATE t SET n = n + 1 RETURNING n'"
+        hooks = [f"--setup=psql -c 'CREATE TABLE t AS SELECT 0 n' && {count}", f"--load={count}", f"--verify={count}"]
+        copy = shlex.quote(f"{count}; {HOLD}; exec python3 -S {SERVICE} serve")
+        line = f"--with postgres,redis-server {shlex.join(hooks)} {ALONE} sh -c {copy}"
+        report = answer(line, PGHOST="127.0.0.1", PGPORT=port, **own)
+        assert report["verification"]["output"] == ["4", "4"], report["verification"]
+        assert not select.select([listener], [], [], 0)[0], "a process has reached the user's server"
+
+
 def leftovers():
     def servers(folder):
         return [it.parent.name for it in Path("/proc").glob("[0-9]*/cwd") if folder in os.path.realpath(it)]
@@ -251,6 +267,7 @@ CASES = {
     "one-date": one_date,
     "environment": environment,
     "outside": outside,
+    "own-servers": own_servers,
     "leftovers": leftovers,
 }
 

@@ -112,9 +112,10 @@ impl Harness<'_> {
         let is_calm =
             active.is_none_or(|it| now > it.over + QUIET) && self.scheduler.current().is_none();
         let is_stuck = self.series.as_ref().is_some_and(|it| it.is_stuck());
+        let began = self.progress.began?;
         let is_busy = !is_stuck
-            && now < self.progress.last_grant + IDLE_LOAD
-            && now.elapsed() < LONGEST_LEASE;
+            && now < self.progress.last_grant.max(began) + IDLE_LOAD
+            && now < began + LONGEST_LEASE;
         // A service can work on after its answer.
         let is_quiet = |ended: SimTime| {
             now > ended + SHORT_WAIT

@@ -5,11 +5,11 @@ use std::time::Duration;
 use super::{Harness, SimTime};
 use crate::serve::clock::{Clock, unix_time};
 use crate::serve::sockets::SocketEvent;
-use crate::trial::End;
 use crate::trial::supervised::{Supervised, TICK};
+use crate::trial::{End, passwords};
 
 /// The longest time between two polls of the processes.
-const POLL_INTERVAL: Duration = Duration::from_millis(50);
+pub const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The same in a search. In virtual time, a copy that does something ends the wait anyway.
 const SEARCH_INTERVAL: Duration = Duration::from_millis(400);
@@ -27,7 +27,7 @@ impl RunClock {
         }
     }
 
-    /// Returns the time since 1970 on a right clock. The copies have started `age` ago.
+    /// Returns the time since 1970 on a right clock. The servers were ready `age` ago.
     pub fn unix_time(&self, age: Duration) -> Duration {
         match self {
             Self::Real(_) => unix_time(),
@@ -69,7 +69,12 @@ impl Harness<'_> {
         let most =
             next.map_or(interval, |next| next.saturating_since(self.clock.now())).min(interval);
         let resumed = std::mem::take(&mut self.progress.parked.resumed);
-        let most = self.run_programs(if resumed.is_empty() { most } else { TICK })?;
+        self.exchange(if resumed.is_empty() { most } else { TICK })
+    }
+
+    /// Gives the programs their answers, lets them run for `most` at most, and reads their requests.
+    pub(super) fn exchange(&mut self, most: Duration) -> Option<SimTime> {
+        let most = self.run_programs(most)?;
         let mut gateway = self.gateway.borrow_mut();
         let Some(events) = self.sockets.wait(Some(most), &mut gateway) else {
             self.progress.end = Some(End::Interrupted);
@@ -79,11 +84,11 @@ impl Harness<'_> {
             if let SocketEvent::Accepted(id, address, listener) = event {
                 let (copy, server) = self.ports.of(listener);
                 self.observations.note_activity(copy, self.progress.polled);
-                let codec = self
-                    .ports
-                    .wire(server)
-                    .unwrap_or_else(|| self.ports.translated(copy, gateway.protocol.codec()));
-                gateway.accept(id, address, [self.nodes[copy], self.servers[server]], codec);
+                let codec = self.ports.wire(server).unwrap_or_else(|| {
+                    self.ports.translated(copy, passwords::guarded(gateway.protocol.codec()))
+                });
+                let node = self.nodes.get(copy).copied().or(self.hooks_node)?;
+                gateway.accept(id, address, [node, self.servers[server]], codec);
             }
         }
         Some(self.clock.now())
@@ -98,7 +103,10 @@ impl Harness<'_> {
         let most = if active.is_empty() { most } else { TICK };
         let served = active.into_iter().map(|listener| self.ports.of(listener).0);
         for copy in served.chain(self.shop.take_answered()) {
-            self.copies[copy].wake();
+            match self.copies.get(copy) {
+                Some(copy) => copy.wake(),
+                None => supervised.supervisor().notify(None),
+            }
         }
         self.real.iter().for_each(|real| real.wake());
         if let Err(error) = supervised.pass(most, self.stop) {

@@ -17,8 +17,8 @@ pub struct Prepared {
     pub data: Data,
     /// The virtual time that the setup has taken. The clocks of a run go on from there.
     pub age: Duration,
-    /// Whether `--setup` has used no server. Its data is then somewhere else, and it runs before each run.
-    pub is_elsewhere: bool,
+    /// Whether `--setup` runs before each run, because it fills the servers of `--on` or uses no server at all.
+    pub repeats_setup: bool,
 }
 
 /// A temporary folder with one folder for each server.

@@ -41,7 +41,7 @@ pub struct Definition {
     found: Option<PathBuf>,
 }
 
-fn presets() -> Vec<Definition> {
+pub fn presets() -> Vec<Definition> {
     let file: BTreeMap<String, Vec<Definition>> =
         toml::from_str(include_str!("presets.toml")).expect("a test reads the presets");
     file.into_values().flatten().collect()

@@ -1,7 +1,8 @@
-//! The processes of the servers in one run, and the user's commands that use them.
+//! The processes of the servers in one run, and the making of their data.
 
 use std::cell::RefCell;
 use std::ffi::OsStr;
+use std::net::TcpListener;
 use std::os::unix::net::UnixStream;
 use std::time::Duration;
 
@@ -11,9 +12,11 @@ use super::data::{Data, Prepared};
 use super::definition::Definition;
 use super::relay::Relay;
 use crate::processes::reaper::Reaper;
-use crate::trial::hooks::{self, Logged, PATIENCE};
+use crate::trial::environment::Environment;
+use crate::trial::hooks::{self, Hook, Logged, PATIENCE};
+use crate::trial::ports::{self, Ports};
 use crate::trial::supervised::Supervised;
-use crate::trial::{Settings, TrialError, Verification, is_stopped};
+use crate::trial::{Settings, Time, TrialError, is_stopped};
 use crate::world::World;
 use crate::world::history::{Event, Record};
 use crate::world::live::Live;
@@ -57,10 +60,21 @@ pub fn prepare(
             return Err(failure(definition, "could not create its data", &process));
         }
     }
+    let age =
+        |supervised: &Supervised| Duration::from_secs(supervised.now().elapsed().as_secs() + 1);
+    let untouched = settings
+        .setup
+        .as_ref()
+        .map(|_| Data::new(&settings.servers, Some(&servers.data), reaper))
+        .transpose()?;
     servers.start(supervised)?;
     let before = servers.connections(supervised);
-    servers.setup(supervised)?;
-    let is_elsewhere = settings.setup.is_some() && servers.connections(supervised) == before;
+    if let Some((script, data)) = settings.setup.as_ref().zip(untouched)
+        && !servers.setup(script, supervised)?
+    {
+        return Ok(Prepared { data, age: age(supervised), repeats_setup: true });
+    }
+    let repeats_setup = settings.setup.is_some() && servers.connections(supervised) == before;
     let mut processes: Vec<Logged> =
         servers.all.iter_mut().filter_map(|it| it.process.take()).collect();
     processes.iter().filter_map(|it| it.process.control()).for_each(|it| it.terminate());
@@ -68,8 +82,7 @@ pub fn prepare(
         processes.retain_mut(|it| it.poll().is_none());
         processes.is_empty()
     })?;
-    let age = Duration::from_secs(supervised.now().elapsed().as_secs() + 1);
-    Ok(Prepared { data: servers.data, age, is_elsewhere })
+    Ok(Prepared { data: servers.data, age: age(supervised), repeats_setup })
 }
 
 fn failure(definition: &Definition, problem: &str, process: &Logged) -> TrialError {
@@ -140,37 +153,33 @@ impl<'s> Servers<'s> {
         Ok(())
     }
 
-    fn run(
-        &mut self,
-        option: &'static str,
-        script: &OsStr,
-        supervised: &mut Supervised,
-    ) -> Result<Logged, TrialError> {
-        let command = hooks::inside(script, self.settings);
-        let mut process =
-            Logged::new(supervised.launcher(&format!("`--{option}`"), Vec::new())(&command)?);
-        self.wait(supervised, PATIENCE, &mut |_, _| process.poll().is_some())?;
-        Ok(process)
+    /// Runs `--setup`. Returns `false` as soon as it connects to a server of `--on`, which exists only in a run.
+    fn setup(&mut self, script: &OsStr, supervised: &mut Supervised) -> Result<bool, TrialError> {
+        let listener = TcpListener::bind(ports::ANY)?;
+        listener.set_nonblocking(true)?;
+        let backend = &self.settings.backend;
+        let count = backend.server_names().len() + backend.watcher_names().len() + self.all.len();
+        let ports =
+            Ports::new(vec![listener.local_addr()?; count], count, self.settings, Time::Virtual);
+        let variables = Environment::of_hooks(self.settings, &ports.seen_by(0));
+        let launcher = supervised.launcher("`--setup`", ports.simulated_routes(0));
+        let mut process = Hook::new(script, &variables, launcher).start()?;
+        let mut needs_run = false;
+        self.wait(supervised, PATIENCE, &mut |_, _| {
+            needs_run = listener.accept().is_ok();
+            needs_run || process.poll().is_some()
+        })?;
+        if needs_run { Ok(false) } else { process.succeeded("setup").map(|()| true) }
     }
 
-    pub fn setup(&mut self, supervised: &mut Supervised) -> Result<(), TrialError> {
-        let Some(script) = &self.settings.setup else { return Ok(()) };
-        self.run("setup", script, supervised)?.succeeded("setup")
-    }
-
-    /// Ends the faults and the connections of the run, and runs `--verify`.
-    pub fn verify(
-        &mut self,
-        supervised: &mut Supervised,
-    ) -> Result<Option<Verification>, TrialError> {
-        let Some(script) = &self.settings.verify else { return Ok(None) };
+    /// Ends the faults and the connections of the run.
+    pub fn leave_world(&mut self, supervised: &mut Supervised) -> Result<(), TrialError> {
         for server in &mut self.all {
             server.relay = None;
             server.process.iter().for_each(|it| it.process.follow(Event::Resumed));
         }
         supervised.supervisor().notify(None);
-        self.start(supervised)?;
-        self.run("verify", script, supervised)?.verification().map(Some)
+        self.start(supervised)
     }
 
     /// Makes each server a node.

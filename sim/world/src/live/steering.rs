@@ -5,6 +5,7 @@ use fencepost_core::machine::{ConnectionId, Context, NodeId};
 use fencepost_faults::{Fault, Start};
 
 use super::{Live, is_pending};
+use crate::Run;
 use crate::history::{Event, FaultId, History};
 use crate::injector::{Injector, UnknownNode};
 use crate::network::{Keepalive, LinkId};
@@ -28,6 +29,16 @@ impl Live<'_> {
     #[doc(hidden)]
     pub fn history(&self) -> &History {
         &self.running.kernel.history
+    }
+
+    /// Returns the run as if it ended now. The world can go on.
+    #[doc(hidden)]
+    pub fn run_so_far(&self, seed: u64) -> Run {
+        let Running { kernel, injector, events, .. } = &*self.running;
+        let mut history = kernel.history.clone();
+        history.close(kernel.now);
+        let faults = injector.outcomes(&kernel.hits);
+        Run { seed, faults, history, simulated: kernel.now.elapsed(), events: *events }
     }
 
     /// Returns whether a node has a process, running or paused.

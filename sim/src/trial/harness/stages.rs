@@ -1,0 +1,203 @@
+//! Runs `--setup` before the copies and `--verify` after them, in the same world and on the same clock.
+//!
+//! So both commands have the servers of the copies, and nothing else. The history of the run ends before `--verify`.
+
+use std::time::Duration;
+
+use super::waiting::POLL_INTERVAL;
+use super::{Ended, Harness, RunClock};
+use crate::trial::copies::readable;
+use crate::trial::doubts::USE_REAL_REDIS;
+use crate::trial::hooks::{Hook, Logged, PATIENCE};
+use crate::trial::{End, TrialError, Verification};
+use crate::world::history::{Event, History, Record};
+use crate::world::live::{Live, Outside};
+use crate::world::{Run, SimTime, World};
+
+/// The last requests of the setup have reached the servers and their replicas within this time.
+const ARRIVAL: Duration = Duration::from_millis(10);
+
+/// `redis-cli` asks for its help texts with this command, and goes on without them.
+const ONLY_FOR_HELP: &str = "'COMMAND'";
+
+enum Stage {
+    New,
+    /// Each command has its deadline.
+    Setup(Logged, SimTime),
+    /// The copies start at this time.
+    SetUp(SimTime),
+    Work,
+    Worked,
+    Verify(Logged, SimTime),
+    Over,
+}
+
+pub struct Stages<'t> {
+    stage: Stage,
+    setup: Option<Hook>,
+    verify: Option<Hook>,
+    seed: u64,
+    /// The run, once the world has gone on for `--verify`.
+    run: Option<Run>,
+    verification: Option<Verification>,
+    harness: Harness<'t>,
+}
+
+impl<'t> Stages<'t> {
+    pub const fn new(
+        harness: Harness<'t>,
+        setup: Option<Hook>,
+        verify: Option<Hook>,
+        seed: u64,
+    ) -> Self {
+        Self { stage: Stage::New, setup, verify, seed, run: None, verification: None, harness }
+    }
+
+    pub fn run(mut self, world: World) -> Result<(Run, Ended), TrialError> {
+        let whole = world.run_recorded(self.harness.nodes[0], &mut self)?;
+        // These keep the supervisor alive, which has to end with the harness.
+        drop((self.stage, self.setup, self.verify));
+        let run = self.run.unwrap_or(whole);
+        self.harness.stop_work(&run)?;
+        let ended = self.harness.close(run.history.end(), self.verification);
+        Ok((run, ended))
+    }
+
+    const fn option(&self) -> &'static str {
+        match self.stage {
+            Stage::New | Stage::Setup(..) | Stage::SetUp(_) => "setup",
+            Stage::Work => "load",
+            _ => "verify",
+        }
+    }
+
+    /// Goes on to the next stage if this one is over.
+    fn advance(&mut self, world: &mut Live<'_>) -> Result<(), TrialError> {
+        let (harness, now) = (&mut self.harness, world.now());
+        let is_due = match &mut self.stage {
+            Stage::New | Stage::Worked => true,
+            Stage::Setup(process, until) | Stage::Verify(process, until) => {
+                process.poll().is_some() || now >= *until
+            }
+            Stage::SetUp(at) => now >= *at,
+            Stage::Work | Stage::Over => false,
+        };
+        if !is_due || harness.is_broken_off() {
+            return Ok(());
+        }
+        harness.progress.opened.get_or_insert(now);
+        self.stage =
+            match (std::mem::replace(&mut self.stage, Stage::Over), &self.setup, &self.verify) {
+                (Stage::New, Some(hook), _) => {
+                    Stage::Setup(harness.start_hook(hook)?, now + PATIENCE)
+                }
+                (Stage::Setup(process, _), ..) => {
+                    process.succeeded("setup")?;
+                    Stage::SetUp(now + ARRIVAL)
+                }
+                (Stage::New | Stage::SetUp(_), ..) => Stage::Work,
+                (Stage::Worked, _, Some(hook)) => {
+                    harness.stop_work(self.run.insert(world.run_so_far(self.seed)))?;
+                    harness.recover(world)?;
+                    Stage::Verify(harness.start_hook(hook)?, now + PATIENCE)
+                }
+                (Stage::Verify(process, _), ..) => {
+                    self.verification = Some(process.verification()?);
+                    Stage::Over
+                }
+                _ => Stage::Over,
+            };
+        Ok(())
+    }
+
+    /// Returns the error with which the model has refused a command of the user. `redis-cli` would still succeed.
+    fn refusal(&self, history: &History, records: &[Record]) -> Option<String> {
+        let (node, protocol) = (self.harness.hooks_node?, self.harness.gateway.borrow().protocol);
+        let errors = records.iter().filter_map(|record| match record.event {
+            Event::Delivered(id) if record.node == node => {
+                protocol.unsupported(&history.message(id).message)
+            }
+            _ => None,
+        });
+        errors.map(|it| readable(&it)).find(|it| !it.contains(ONLY_FOR_HELP))
+    }
+}
+
+impl Outside for Stages<'_> {
+    fn wait(&mut self, next: Option<SimTime>) -> Option<SimTime> {
+        match self.stage {
+            _ if self.harness.is_broken_off() => None,
+            Stage::Over => None,
+            Stage::Work if self.harness.progress.end.is_some() && self.verify.is_some() => {
+                self.stage = Stage::Worked;
+                // The world takes an earlier time for its own.
+                Some(SimTime::ZERO)
+            }
+            Stage::New | Stage::Work => self.harness.wait(next),
+            _ => {
+                let status = format!("the command of `--{}` runs", self.option());
+                (self.harness.on_progress)(&status);
+                let left = next.map(|it| it.saturating_since(self.harness.clock.now()));
+                self.harness.exchange(left.unwrap_or(POLL_INTERVAL).min(POLL_INTERVAL))
+            }
+        }
+    }
+
+    fn hear(&mut self, history: &History, records: &[Record]) {
+        match self.run {
+            None => self.harness.hear(history, records),
+            Some(_) => self.harness.hear_servers(history, records),
+        }
+        if let Some(error) = self.refusal(history, records) {
+            let problem = format!("needs more than the model has ({error}). {USE_REAL_REDIS}");
+            self.harness.fail(TrialError::Command { option: self.option(), problem });
+        }
+    }
+
+    fn take_turn(&mut self, world: &mut Live<'_>) -> bool {
+        let acted = self.advance(world).and_then(|()| match self.stage {
+            Stage::Work => Ok(self.harness.take_turn(world)),
+            Stage::Over => Ok(false),
+            _ => self.harness.serve_hook(world),
+        });
+        acted.map_err(|error| self.harness.fail(error)).unwrap_or(false)
+    }
+}
+
+impl Harness<'_> {
+    const fn is_broken_off(&self) -> bool {
+        matches!(self.progress.end, Some(End::Interrupted | End::Failed))
+    }
+
+    fn start_hook(&mut self, hook: &Hook) -> Result<Logged, TrialError> {
+        let started = hook.start()?;
+        self.sockets.watch(started.process.terminal())?;
+        Ok(started)
+    }
+
+    /// Ends the faults, and the connections of the copies.
+    fn recover(&mut self, world: &mut Live<'_>) -> Result<(), TrialError> {
+        self.nodes.iter().for_each(|node| self.gateway.borrow_mut().reset_all(*node));
+        world.heal();
+        match (&mut self.databases, &mut self.clock) {
+            (Some(servers), RunClock::Virtual(supervised)) => servers.leave_world(supervised),
+            _ => Ok(()),
+        }
+    }
+
+    /// Passes requests and answers on, and judges nothing. Returns whether a node has acted.
+    fn serve_hook(&mut self, world: &mut Live<'_>) -> Result<bool, TrialError> {
+        let senders = self.gateway.borrow_mut().take_senders();
+        for (node, ids) in &senders {
+            world.speak_as(*node, |context| self.gateway.borrow_mut().forward(ids, context));
+        }
+        let mut acted = !senders.is_empty();
+        if let Some(real) = &mut self.real {
+            acted |= real.turn(&mut self.sockets, world).map_err(TrialError::Ended)?;
+        }
+        if let (Some(servers), RunClock::Virtual(supervised)) = (&mut self.databases, &self.clock) {
+            acted |= servers.turn(true, supervised, world)?;
+        }
+        Ok(acted)
+    }
+}

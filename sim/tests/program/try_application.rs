@@ -1,0 +1,123 @@
+//! `fencepost try` with an application: all its processes see the servers of the run, and nothing else.
+
+use std::net::TcpListener;
+use std::process::Output;
+
+use serde_json::Value;
+
+use super::try_program::{has_python, python_command, worker_path};
+use super::{json, stderr, stdout};
+
+const SERVICE: &str = "--faults none --format json --setup '$APP fill' --load '$APP buy'";
+const HOLD: &str = "echo fencepost: acquired; echo fencepost: released";
+
+/// Tries two copies of a shell command. `$APP` runs `service.py`.
+fn tried(options: &str, program: &str, variables: &[(&str, &str)]) -> Output {
+    python_command(&["try", "--copies", "2"])
+        .args(shlex::split(options).expect("whole quotes"))
+        .args(["--", "sh", "-c", program])
+        .current_dir(worker_path().parent().expect("a folder"))
+        .env("APP", "python3 -S service.py")
+        .envs(variables.iter().copied())
+        .output()
+        .expect("starts")
+}
+
+/// Returns the message of an error on one line.
+fn error(output: &Output) -> String {
+    assert_eq!(output.status.code(), Some(2), "{}", stdout(output));
+    stderr(output).split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+#[track_caller]
+fn assert_sold(report: &Value, level: &str, books: &str) {
+    let found = (&report["level"], &report["verification"]["output"][0]);
+    assert_eq!(found, (&level.into(), &books.into()), "{report:#}");
+}
+
+/// Returns a listener that stands for a server of the user, and its address.
+fn own_server() -> (TcpListener, String) {
+    let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
+    listener.set_nonblocking(true).expect("a socket");
+    let address = listener.local_addr().expect("an address").to_string();
+    (listener, address)
+}
+
+#[test]
+fn setup_and_verify_have_the_redis_of_the_run_and_not_the_users() {
+    if !has_python() {
+        return;
+    }
+    let (own, address) = own_server();
+    for time in ["virtual", "real"] {
+        let options = format!(
+            "--time {time} --faults none --repeat 1 --format json --setup '$APP send SET n 40' --verify '$APP send GET n'"
+        );
+        let program = format!("$APP send INCR n; {HOLD}");
+        let report =
+            json(&tried(&options, &program, &[("REDIS_URL", &format!("redis://{address}"))]));
+        assert_eq!(report["verification"]["output"][0], "42", "{report:#}");
+    }
+    assert!(own.accept().is_err());
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_stock_in_redis_is_judged() {
+    let options = format!("{SERVICE} --verify '$APP books'");
+    assert_sold(&json(&tried(&options, "$APP serve", &[])), "holds", "6 sold: right");
+    let broken = json(&tried(&options, "$APP serve early", &[]));
+    assert_sold(&broken, "loses-data", "6 sold: wrong");
+    assert_eq!(broken["replays"], true);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn each_command_is_stopped_before_it_leaves_the_run_and_learns_what_the_model_lacks() {
+    let (own, address) = own_server();
+    for option in ["--setup", "--load", "--verify"] {
+        let program = if option == "--load" { "$APP serve" } else { HOLD };
+        let said = |command: &str| {
+            error(&tried(
+                &format!("--time virtual --faults none {option} '{command}'"),
+                program,
+                &[],
+            ))
+        };
+        let outside = said(&format!("ADDRESS={address} $APP send PING"));
+        assert!(outside.contains(&format!("`{option}` talks to {address}")), "{outside}");
+        let lacking = said("$APP send PFADD a b; true");
+        assert!(lacking.contains(option) && lacking.contains("--with redis-server"), "{lacking}");
+    }
+    assert!(own.accept().is_err());
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_run_in_real_time_names_the_server_of_the_user() {
+    let (own, address) = own_server();
+    let setup = format!("--setup 'bash -c \": > /dev/tcp/{}\"'", address.replace(':', "/"));
+    let url = format!("postgresql://me:made-up@{address}/mine");
+    for (time, key) in [("auto", "time_reason"), ("real", "warnings")] {
+        let options = format!("--faults none --format json --time {time} {setup}");
+        let report = json(&tried(&options, HOLD, &[("DATABASE_URL", &url)]));
+        assert!(report[key].to_string().contains(&address), "{report:#}");
+        assert!(own.accept().is_ok() && !report.to_string().contains("made-up"));
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn no_report_has_a_password() {
+    let program = format!(
+        "echo $LOGIN $DB_PASSWORD; $APP send SET url amqp://me:made-up-1@queue || exit; {HOLD}; : --password made-up-2"
+    );
+    let variables = [("LOGIN", "app made-up-3"), ("DB_PASSWORD", "made-up-4")];
+    for format in ["--full", "--format json", "--format html", "--seeds 1"] {
+        let options = format!("--faults none {format} --verify 'echo mysql -pmade-up-5; false'");
+        let output = tried(&options, &program, &variables);
+        assert_eq!(output.status.code(), Some(1), "{}", stderr(&output));
+        assert!(stdout(&output).contains("REDACTED"), "{format}");
+        assert_eq!(stdout(&output).lines().find(|it| it.contains("made-up")), None, "{format}");
+    }
+}
