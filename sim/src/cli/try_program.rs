@@ -96,7 +96,7 @@ pub struct Arguments {
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000))]
     repeat: Option<u32>,
     /// Runs a real server from your installation: postgres, mariadb, mysql, etcd, consul, or any other as NAME:PORT=COMMAND.
-    /// redis-server takes the place of the simulated Redis. The option can be repeated.
+    /// redis-server takes the place of the simulated Redis. postgres:5435 sets the port. The option can be repeated.
     #[arg(long, value_name = "SERVER")]
     with: Vec<OsString>,
     /// A shell command that sends requests to the copies, once each listens on its PORT. FENCEPOST_URLS has their addresses.
@@ -406,6 +406,7 @@ fn settings(arguments: &Arguments) -> Result<Settings, Report> {
         ));
     }
     let has_limits = !arguments.assume.is_empty();
+    settings.has_limits = has_limits;
     let searches = [
         (arguments.margins, "`--margins`"),
         (has_limits, "`--assume`"),

@@ -45,6 +45,9 @@ pub(super) trait Control {
     /// Asks the program to shut down.
     fn terminate(&self) {}
     fn stall(&self, _length: Duration) {}
+    fn take_first_answers(&self) -> Vec<Vec<u8>> {
+        Vec::new()
+    }
     fn take_synced_answers(&self) -> Vec<u16> {
         Vec::new()
     }

@@ -147,6 +147,7 @@ pub fn conclude(
         injections: scheduler.describe(&run),
         length: now.saturating_since(began),
         refusal: observations.refusal.clone(),
+        closed_ports: observations.closed_ports.clone(),
         has_grants: observations.first_grant.is_some(),
         has_used_shop: observations.has_used_shop,
         scenario,

@@ -311,7 +311,13 @@ impl Evidence<'_> {
                 }),
             );
         }
+        warnings.extend(observations.closed_ports.iter().cloned());
         if trial.time == Time::Real {
+            warnings.extend(settings.usual_port().map(|port| {
+                format!(
+                    "In real time, port {port} is not the Redis of the run, and may be your own."
+                )
+            }));
             warnings.extend(own_servers().iter().map(|variable| {
                 format!("In real time, the run can reach your own server: it has `{variable}`.")
             }));

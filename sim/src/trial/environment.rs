@@ -33,18 +33,20 @@ impl Environment {
             all.set(name, value);
         }
         // `DATABASE_URL` is that of the first server.
-        settings
-            .servers
-            .iter()
-            .rev()
-            .flat_map(|it| &it.variables)
-            .for_each(|(name, value)| all.set(name, value));
+        for server in settings.servers.iter().rev() {
+            let admissions = settings.admissions(server);
+            let database =
+                admissions.iter().find_map(|it| it.database()).unwrap_or(&server.database);
+            for (name, value) in &server.variables {
+                all.set(name, value.replace("{database}", database));
+            }
+        }
         // There is no person at the terminal.
         all.set("TERM", "dumb");
         all.set("NO_COLOR", 1);
         for name in ["no_proxy", "NO_PROXY"] {
             let others = std::env::var(name).map(|others| format!("{others},")).unwrap_or_default();
-            all.set(name, format!("{others}127.0.0.1"));
+            all.set(name, format!("{others}127.0.0.1,localhost"));
         }
         all
     }

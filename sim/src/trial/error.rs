@@ -47,3 +47,13 @@ pub enum TrialError {
     #[error(transparent)]
     Run(#[from] RunError),
 }
+
+impl TrialError {
+    /// Adds the refused connections to the failure of a command, since they may be its cause.
+    pub(super) fn after(mut self, refusals: &[String]) -> Self {
+        if let Self::Command { problem, .. } = &mut self {
+            problem.extend(refusals.iter().flat_map(|it| ["\n", it]));
+        }
+        self
+    }
+}

@@ -39,7 +39,7 @@
 //! text, report  the result in each format    hooks         the user's commands around a run
 //! servers       real databases as nodes      jobs          the statements that copies send to them
 //! load          the requests to a service    environment   the variables of the user's programs
-//! passwords     keeps them out of reports
+//! passwords     keeps them out of reports    needs         what earlier runs have shown
 //! ```
 
 mod beliefs;
@@ -61,6 +61,7 @@ mod leftovers;
 mod lines;
 mod load;
 mod moments;
+mod needs;
 mod observations;
 mod overtaken;
 mod passwords;
@@ -202,6 +203,7 @@ pub struct Trial {
     length: Duration,
     /// The error with which the model has refused a command that it does not have.
     refusal: Option<String>,
+    closed_ports: Vec<String>,
     has_grants: bool,
     has_used_shop: bool,
 }
@@ -317,15 +319,28 @@ impl Trials {
         if let Some(time) = settings.time.or(settings.needs_virtual_time().map(|_| Time::Virtual)) {
             return self.run_in(time, settings, stop, on_progress);
         }
+        let mut closed_ports = Vec::new();
         let reason = match self.needs_real_time.get() {
             Some(reason) => reason,
             None => {
-                let reason = match self.run_in(Time::Virtual, settings, stop, on_progress) {
-                    Ok(trial) => match trial.needs_real_time() {
-                        Some(reason) => reason,
+                let result = self.run_in(Time::Virtual, settings, stop, on_progress);
+                let usual_port = settings.needs.get().usual_port;
+                let reason = match result {
+                    Ok(trial) => match trial.needs_real_time().filter(|_| usual_port.is_none()) {
+                        Some(reason) => {
+                            closed_ports = trial.closed_ports;
+                            reason
+                        }
                         None => return Ok(trial),
                     },
-                    Err(TrialError::NoVirtualTime(reason)) => reason,
+                    Err(TrialError::NoVirtualTime(reason)) => match usual_port {
+                        None => reason,
+                        Some(port) => {
+                            return Err(TrialError::NoVirtualTime(format!(
+                                "{reason}. In real time, it would use your own Redis on port {port}: `--time real` allows that"
+                            )));
+                        }
+                    },
                     Err(error) => return Err(error),
                 };
                 self.needs_real_time.get_or_init(|| reason)
@@ -334,7 +349,7 @@ impl Trials {
         let mut on_progress =
             |status: &str| on_progress(&format!("{status}; in real time, because {reason}"));
         let trial = self.run_in(Time::Real, settings, stop, &mut on_progress)?;
-        Ok(Trial { time_reason: Some(reason.clone()), ..trial })
+        Ok(Trial { time_reason: Some(reason.clone()), closed_ports, ..trial })
     }
 
     fn run_in(
@@ -344,11 +359,6 @@ impl Trials {
         stop: &UnixStream,
         on_progress: &mut dyn FnMut(&str),
     ) -> Result<Trial, TrialError> {
-        if !settings.servers.is_empty() && settings.prepared.get().is_none() {
-            on_progress("the servers create their data");
-            let prepared = servers::running::prepare(settings, &self.reaper, stop)?;
-            settings.prepared.get_or_init(|| prepared);
-        }
         let mut ran = self.run_copies(settings, time, stop, on_progress)?;
         // A copy can print its password before a login shows that it is one.
         if ran.2.copies.iter().any(|it| it.shows_password()) {

@@ -33,6 +33,8 @@ pub struct Observations {
     pub escaped: Option<usize>,
     /// The first error with which the model has refused a command that it does not have.
     pub refusal: Option<String>,
+    /// The sentences about the ports at which a process has found no server.
+    pub closed_ports: Vec<String>,
     /// Lines that look like the protocol, and are none.
     pub misspelt: Vec<String>,
     pub computing: Computing,

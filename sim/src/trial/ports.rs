@@ -44,6 +44,7 @@ pub struct Ports {
     servers: usize,
     /// The real servers, which follow the simulated ones and keep their usual ports.
     real: Vec<Definition>,
+    usual_port: Option<u16>,
     hidden_writes: BTreeSet<Statement>,
     time: Time,
     /// The sockets that keep the ports of dead servers, by the numbers of their listeners.
@@ -59,7 +60,15 @@ impl Ports {
         time: Time,
     ) -> Self {
         let (real, hidden_writes) = (settings.servers.clone(), settings.hidden_writes.clone());
-        Self { addresses, servers, real, hidden_writes, time, reserved: BTreeMap::new() }
+        Self {
+            addresses,
+            servers,
+            real,
+            usual_port: settings.usual_port(),
+            hidden_writes,
+            time,
+            reserved: BTreeMap::new(),
+        }
     }
 
     /// Keeps the port of a listener that is closed, so that no other program gets it.
@@ -110,7 +119,8 @@ impl Ports {
     /// The same for the servers of `--on` alone. The user's commands need no route to the other servers.
     pub fn simulated_routes(&self, copy: usize) -> Vec<(u16, u16)> {
         let seen = self.seen_by(copy).into_iter().zip(self.of_copy(copy));
-        seen.map(|(seen, real)| (seen.port(), real.port())).collect()
+        let usual = self.usual_port.zip(self.of_copy(copy).first().map(SocketAddr::port));
+        seen.map(|(seen, real)| (seen.port(), real.port())).chain(usual).collect()
     }
 
     /// Returns the codec for a connection to this server, if it is a real one.

@@ -4,6 +4,7 @@ use std::cell::RefCell;
 use std::ffi::OsString;
 use std::os::unix::net::UnixStream;
 use std::rc::Rc;
+use std::sync::Arc;
 use std::time::Duration;
 
 use fencepost_models::machine::NodeId;
@@ -22,7 +23,8 @@ use super::observations::Observations;
 use super::ports::{self, Ports};
 use super::scheduler::{FaultScheduler, Targets};
 use super::search::series::Series;
-use super::servers::running::Servers;
+use super::servers::data::Prepared;
+use super::servers::running::{Servers, prepare};
 use super::shop::Shop;
 use super::steps::Steps;
 use super::store::{ShopStore, StoreNode};
@@ -37,7 +39,40 @@ use crate::serve::sockets::Sockets;
 use crate::world::{Latency, LinkId, Role, Run, World};
 
 impl Trials {
+    /// Runs the copies, and starts again whenever that shows a new need of the application.
     pub(super) fn run_copies(
+        &self,
+        settings: &Settings,
+        time: Time,
+        stop: &UnixStream,
+        on_progress: &mut dyn FnMut(&str),
+    ) -> Result<(Run, Beliefs, Ended), TrialError> {
+        loop {
+            let before = settings.needs.get().changes;
+            let result = self.run_once(settings, time, stop, on_progress);
+            if settings.needs.get().changes == before {
+                return result;
+            }
+        }
+    }
+
+    fn prepared(
+        &self,
+        settings: &Settings,
+        stop: &UnixStream,
+        on_progress: &mut dyn FnMut(&str),
+    ) -> Result<Option<Arc<Prepared>>, TrialError> {
+        let known = settings.needs.get().prepared.clone();
+        if known.is_some() || settings.servers.is_empty() {
+            return Ok(known);
+        }
+        on_progress("the servers create their data");
+        let prepared = Some(Arc::new(prepare(settings, &self.reaper, stop)?));
+        settings.needs.get().prepared.clone_from(&prepared);
+        Ok(prepared)
+    }
+
+    fn run_once(
         &self,
         settings: &Settings,
         time: Time,
@@ -48,14 +83,14 @@ impl Trials {
         let protocol = protocol.ok_or(TrialError::NoServers(settings.backend.as_str()))?;
         let scenario = settings.scenario();
         let settled = scenario.opens_after();
-        let prepared = settings.prepared.get();
+        let prepared = self.prepared(settings, stop, on_progress)?;
         let mut clock = match time {
             Time::Real => RunClock::Real(Clock::new(settled)),
             Time::Virtual => RunClock::Virtual(Supervised::new(
                 settings.seed,
                 self.core,
                 settled,
-                prepared.map(|it| it.age).unwrap_or_default(),
+                prepared.as_ref().map(|it| it.age).unwrap_or_default(),
             )?),
         };
         let mut databases = None;
@@ -189,7 +224,7 @@ impl Trials {
             on_progress,
             clock,
         };
-        let (run, ended) = Stages::new(harness, setup, verify, settings.seed).run(world)?;
+        let (run, ended) = Stages::new(harness, setup, verify, settings).run(world)?;
         Ok((run, wiring.beliefs.take(), ended))
     }
 }

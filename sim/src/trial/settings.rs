@@ -2,19 +2,21 @@
 
 use std::collections::BTreeSet;
 use std::ffi::OsString;
-use std::sync::{Arc, OnceLock};
+
 use std::time::Duration;
 
 use fencepost_faults::Action;
+use fencepost_models::redis::address::REDIS_PORT;
 use fencepost_search::fault;
 
 use super::copies::readable;
 use super::fixed_faults::FixedFaults;
+use super::needs::SharedNeeds;
 use super::passwords;
 use super::ports::TAKEN;
 use super::search::series::Plan;
-use super::servers::data::Prepared;
-use super::servers::definition::Definition;
+use super::servers::definition::{Choice, Definition};
+use super::servers::logins::Admission;
 use super::servers::statement::Statement;
 use super::time::Time;
 use super::trouble::Trouble;
@@ -71,9 +73,14 @@ pub struct Settings {
     pub(super) infers_jobs: bool,
     /// See [`Jobs::hidden_writes`](super::jobs::Jobs::hidden_writes).
     pub(super) hidden_writes: BTreeSet<Statement>,
-    /// The real servers beside the simulated ones, and their data after the setup. They need virtual time.
+    /// The real servers beside the simulated ones. They need virtual time.
     pub(super) servers: Vec<Definition>,
-    pub(super) prepared: Arc<OnceLock<Prepared>>,
+    pub(super) needs: SharedNeeds,
+    /// The port that `--with` gives the real Redis.
+    pub(super) redis_port: Option<u16>,
+    /// Whether the user has given `--assume`.
+    #[doc(hidden)]
+    pub has_limits: bool,
     /// A shell command that sends requests to the copies. It needs virtual time.
     #[doc(hidden)]
     pub load: Option<OsString>,
@@ -107,7 +114,9 @@ impl Settings {
             infers_jobs: false,
             hidden_writes: BTreeSet::new(),
             servers: Vec::new(),
-            prepared: Arc::default(),
+            needs: SharedNeeds::default(),
+            redis_port: None,
+            has_limits: false,
             load: None,
         }
     }
@@ -155,9 +164,18 @@ impl Settings {
         if text.contains(',') && !text.contains('=') && !std::path::Path::new(value).is_file() {
             return text.split(',').try_for_each(|one| self.add_servers(&one.trim().into()));
         }
-        let Some(server) = Definition::read(&text)? else {
-            let first = self.with.replace(value.clone());
-            return first.map_or(Ok(()), |_| Err("accepted is one Redis program".to_owned()));
+        let server = match Choice::read(&text)? {
+            Choice::Server(server) => *server,
+            Choice::Redis(..) if self.with.is_some() => {
+                return Err("accepted is one Redis program".to_owned());
+            }
+            Choice::Redis(program, port) => {
+                port.map_or(Ok(()), |port| self.check_free(port, &program))?;
+                // A path need not be UTF-8.
+                self.with = Some(if program == text { value.clone() } else { program.into() });
+                self.redis_port = port;
+                return Ok(());
+            }
         };
         let Definition { name, port, .. } = &server;
         if self.scenario().node_names().contains(name)
@@ -168,13 +186,38 @@ impl Settings {
                 "the run has a node `{name}` already: each server needs a name of its own"
             ));
         }
-        if TAKEN.contains(port) || self.servers.iter().any(|it| it.port == *port) {
+        self.check_free(*port, name)?;
+        self.servers.push(server);
+        Ok(())
+    }
+
+    fn check_free(&self, port: u16, name: &str) -> Result<(), String> {
+        if TAKEN.contains(&port)
+            || self.redis_port == Some(port)
+            || self.servers.iter().any(|it| it.port == port)
+        {
             return Err(format!(
                 "port {port} of `{name}` is taken: each server needs its own, outside of {TAKEN:?}"
             ));
         }
-        self.servers.push(server);
         Ok(())
+    }
+
+    /// Returns the port at which an application finds the first Redis of the run, in virtual time.
+    pub(super) fn usual_port(&self) -> Option<u16> {
+        // Other commands may use a Redis of the user there, in real time.
+        let is_application = self.has_limits
+            || self.load.is_some()
+            || self.with.is_some()
+            || !self.servers.is_empty();
+        let is_redis = self.backend.protocol()?.port(false) == REDIS_PORT;
+        let port = self.redis_port.unwrap_or(REDIS_PORT);
+        (is_application && is_redis && self.servers.iter().all(|it| it.port != port))
+            .then_some(port)
+    }
+
+    pub(super) fn admissions(&self, server: &Definition) -> Vec<Admission> {
+        self.needs.get().admissions.iter().filter(|it| it.server == server.name).cloned().collect()
     }
 
     /// Returns the commands of `--setup`, `--load` and `--verify`.
@@ -187,7 +230,7 @@ impl Settings {
     pub fn shares_data(&self) -> bool {
         match self.servers.is_empty() {
             true => self.setup.is_some() || self.verify.is_some(),
-            false => self.prepared.get().is_some_and(|it| it.repeats_setup),
+            false => self.needs.get().prepared.as_ref().is_some_and(|it| it.repeats_setup),
         }
     }
 
@@ -197,6 +240,7 @@ impl Settings {
             (self.troubles.contains(&Trouble::Clock), "the fault `clock`"),
             (!self.servers.is_empty(), "a real server other than Redis"),
             (self.load.is_some(), "`--load`"),
+            (self.redis_port.is_some(), "a port for Redis"),
         ];
         all.into_iter().find(|it| it.0).map(|it| it.1)
     }

@@ -17,13 +17,16 @@ use fencepost_supervisor::{Error, ProgramId, Supervisor, TcpTimers};
 use super::TrialError;
 use super::bounds::is_stopped;
 use super::copies::readable;
-use super::servers::definition::Definition;
+use super::servers::definition::{Definition, option_for};
 use crate::processes::{Control, Launcher, Process};
 use crate::world::SimTime;
 
 /// The world takes its turns at multiples of this time. So a request and its answer take that long, as in a data centre,
 /// and time goes on for a program that never sleeps.
 pub const TICK: Duration = Duration::from_micros(500);
+
+/// A report names so many ports that have refused a connection.
+const MOST_REFUSALS: usize = 5;
 
 /// The wall clocks begin at 2025-01-01. The date is fixed, so that runs repeat. It lies in the past, so that no program
 /// takes the user's files for old and removes them.
@@ -135,6 +138,16 @@ impl Supervised {
         ran.map_err(|error| explained(error, names))
     }
 
+    /// Returns two sentences about each port that has refused a program.
+    pub fn refusals(&self) -> Vec<String> {
+        let Shared { supervisor, names } = &*self.shared.borrow();
+        let sentences = |(port, program)| {
+            let name = names.get(&program).map_or("A program", String::as_str);
+            format!("{name} found no server on port {port}. {}", option_for(port))
+        };
+        supervisor.refused_ports().into_iter().take(MOST_REFUSALS).map(sentences).collect()
+    }
+
     /// Returns the reasons why the run may not repeat.
     pub fn unrepeatable(&self) -> Vec<String> {
         self.shared.borrow().supervisor.unrepeatable()
@@ -192,6 +205,10 @@ impl Control for Program {
 
     fn take_synced_answers(&self) -> Vec<u16> {
         self.shared.borrow_mut().supervisor.take_synced_answers(self.id)
+    }
+
+    fn take_first_answers(&self) -> Vec<Vec<u8>> {
+        self.shared.borrow_mut().supervisor.take_first_answers(self.id)
     }
 
     fn terminate(&self) {

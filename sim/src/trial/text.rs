@@ -106,7 +106,8 @@ pub fn complaint(trial: &Trial) -> Option<(String, String)> {
         false => format!("{} printed:\n{}", copy.name, lines.join("\n")),
     };
     let hint = "Print that line, or let the shop or `--verify` judge the data. A test runner may hide the output: pytest needs `-s`.";
-    let refusal = refusal.chain(failed.is_none().then(|| hint.to_owned()));
+    let hint = (failed.is_none() && trial.closed_ports.is_empty()).then(|| hint.to_owned());
+    let refusal = refusal.chain(trial.closed_ports.clone()).chain(hint);
     let reason =
         trial.time_reason.iter().map(|reason| format!("The run took real time, because {reason}."));
     Some((message, reason.chain(refusal).chain([printed]).collect::<Vec<_>>().join("\n")))

@@ -67,6 +67,18 @@ impl Supervisor {
         match self.0 {}
     }
 
+    pub fn take_first_answers(&mut self, _: ProgramId) -> Vec<Vec<u8>> {
+        match self.0 {}
+    }
+
+    pub fn has_used_route(&self, _: u16) -> bool {
+        match self.0 {}
+    }
+
+    pub fn refused_ports(&self) -> Vec<(u16, ProgramId)> {
+        match self.0 {}
+    }
+
     pub fn stall(&mut self, _: ProgramId, _: Duration) {}
 
     pub fn terminate(&mut self, _: ProgramId) {}

@@ -121,3 +121,49 @@ fn no_report_has_a_password() {
         assert_eq!(stdout(&output).lines().find(|it| it.contains("made-up")), None, "{format}");
     }
 }
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn an_application_finds_redis_at_its_usual_port_with_its_own_login() {
+    let options = format!("{SERVICE} --verify '$APP books'");
+    let has_ipv6 = TcpListener::bind("[::1]:0").is_ok();
+    let others = [("localhost:6379", "made-up"), ("127.0.0.1:6379", "app made-up")];
+    for (address, login) in others.into_iter().chain(has_ipv6.then_some(("::1:6379", "x"))) {
+        let output = tried(&options, "$APP serve", &[("ADDRESS", address), ("LOGIN", login)]);
+        assert_sold(&json(&output), "holds", "6 sold: right");
+    }
+}
+
+#[test]
+fn a_program_that_has_used_the_usual_port_does_not_go_on_in_real_time() {
+    if !has_python() {
+        return;
+    }
+    let (own, address) = own_server();
+    let setup =
+        format!("ADDRESS=127.0.0.1:6379 $APP send PING && ADDRESS={address} $APP send PING");
+    let said = error(&tried(&format!("--assume everyday --setup '{setup}'"), HOLD, &[]));
+    assert!(said.contains("your own Redis on port 6379") && said.contains(&address), "{said}");
+    assert!(own.accept().is_err());
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_refused_connection_is_named_with_the_option_that_serves_it() {
+    // The port of a client has no listener, and no other test can take it.
+    let (_own, address) = own_server();
+    let client = std::net::TcpStream::connect(address).expect("a connection");
+    let port = client.local_addr().expect("an address").port();
+    let variables = [("ADDRESS", &*format!("127.0.0.1:{port}"))];
+    let hint = format!(
+        "found no server on port {port}. `--with postgres:{port}` or `--with redis:{port}`"
+    );
+    for (options, program) in [("--setup '$APP fill'", HOLD), ("--faults none", "$APP fill")] {
+        let said = error(&tried(options, program, &variables));
+        assert!(said.contains(&hint), "{said}");
+    }
+    let options = format!(
+        "--faults none --format json --with redis:{port} --setup '$APP fill' --verify '$APP books'"
+    );
+    assert_eq!(json(&tried(&options, HOLD, &variables))["verification"]["passed"], true);
+}

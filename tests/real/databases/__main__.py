@@ -169,6 +169,14 @@ def own_servers():
         assert not select.select([listener], [], [], 0)[0], "a process has reached the user's server"
 
 
+def logins(server, setup, client, verify):
+    """The copy has a user, a password, a database and a port that nobody has told the server."""
+    hooks = [f"--setup={setup} 'CREATE TABLE t (s text)'", f"--verify={verify} 'SELECT s FROM t'"]
+    copy = shlex.quote(f"""{client} "INSERT INTO t VALUES ('订单')" && {HOLD}""")
+    report = answer(f"--with {server} {shlex.join(hooks)} {ALONE} sh -c {copy}")
+    assert report["verification"]["output"] == ["订单"] and "made-up" not in json.dumps(report), report
+
+
 def leftovers():
     def servers(folder):
         return [it.parent.name for it in Path("/proc").glob("[0-9]*/cwd") if folder in os.path.realpath(it)]
@@ -196,6 +204,7 @@ SALE = 'WITH o AS (INSERT INTO orders DEFAULT VALUES) UPDATE stock SET "left" = 
 LAST_PIECE = """WITH s AS (UPDATE stock SET "left" = "left" - 1 WHERE (SELECT "left" FROM stock) > 0 RETURNING 1)
     INSERT INTO orders SELECT * FROM s"""
 FEW_LEFT = 'UPDATE stock SET "left" = {0}; INSERT INTO orders SELECT generate_series(1, 200 - {0})'
+MARIADB = "mariadb --no-defaults --host=127.0.0.1 --port=3307 --skip-ssl --default-character-set=utf8mb4 -BN {} -e"
 CASES = {
     "statement-races": statements("loses-data", "", SALE.format('(SELECT "left" FROM stock)')),
     "statement-atomic": statements("holds", "", SALE.format('"left"')),
@@ -266,6 +275,14 @@ CASES = {
     "seeds": seeds,
     "one-date": one_date,
     "environment": environment,
+    "logins-postgres": partial(logins, "pg:5435", "psql -c", "psql postgresql://app:made-up@localhost:5435/shop -c", "psql -Atc"),
+    "logins-mariadb": partial(
+        logins,
+        "mariadb:3307",
+        MARIADB.format("-uroot -pmade-up test"),
+        MARIADB.format("-uapp -pmade-up shop --init-command='USE test'"),
+        MARIADB.format("-uroot test"),
+    ),
     "outside": outside,
     "own-servers": own_servers,
     "leftovers": leftovers,

@@ -45,6 +45,7 @@ impl Harness<'_> {
             }
         }
         let Some(servers) = &mut self.databases else { return Ok(false) };
+        servers.check_logins()?;
         if let Some((name, until)) = active.and_then(|it| it.stalled_server()) {
             servers.stall(name, until.saturating_since(supervised.now()));
         }

@@ -9,7 +9,7 @@ use super::{Ended, Harness, RunClock};
 use crate::trial::copies::readable;
 use crate::trial::doubts::USE_REAL_REDIS;
 use crate::trial::hooks::{Hook, Logged, PATIENCE};
-use crate::trial::{End, TrialError, Verification};
+use crate::trial::{End, Settings, TrialError, Verification};
 use crate::world::history::{Event, History, Record};
 use crate::world::live::{Live, Outside};
 use crate::world::{Run, SimTime, World};
@@ -36,7 +36,7 @@ pub struct Stages<'t> {
     stage: Stage,
     setup: Option<Hook>,
     verify: Option<Hook>,
-    seed: u64,
+    settings: &'t Settings,
     /// The run, once the world has gone on for `--verify`.
     run: Option<Run>,
     verification: Option<Verification>,
@@ -48,9 +48,9 @@ impl<'t> Stages<'t> {
         harness: Harness<'t>,
         setup: Option<Hook>,
         verify: Option<Hook>,
-        seed: u64,
+        settings: &'t Settings,
     ) -> Self {
-        Self { stage: Stage::New, setup, verify, seed, run: None, verification: None, harness }
+        Self { stage: Stage::New, setup, verify, settings, run: None, verification: None, harness }
     }
 
     pub fn run(mut self, world: World) -> Result<(Run, Ended), TrialError> {
@@ -58,7 +58,17 @@ impl<'t> Stages<'t> {
         // These keep the supervisor alive, which has to end with the harness.
         drop((self.stage, self.setup, self.verify));
         let run = self.run.unwrap_or(whole);
-        self.harness.stop_work(&run)?;
+        if let RunClock::Virtual(supervised) = &self.harness.clock {
+            self.harness.observations.closed_ports = supervised.refusals();
+            if let Some(port) =
+                self.settings.usual_port().filter(|it| supervised.supervisor().has_used_route(*it))
+            {
+                self.settings.needs.get().usual_port = Some(port);
+            }
+        }
+        self.harness
+            .stop_work(&run)
+            .map_err(|it| it.after(&self.harness.observations.closed_ports))?;
         let ended = self.harness.close(run.history.end(), self.verification);
         Ok((run, ended))
     }
@@ -92,16 +102,20 @@ impl<'t> Stages<'t> {
                     Stage::Setup(harness.start_hook(hook)?, now + PATIENCE)
                 }
                 (Stage::Setup(process, _), ..) => {
-                    process.succeeded("setup")?;
+                    match &harness.databases {
+                        Some(servers) => servers.end_setup(process)?,
+                        None => process.succeeded("setup")?,
+                    }
                     Stage::SetUp(now + ARRIVAL)
                 }
                 (Stage::New | Stage::SetUp(_), ..) => Stage::Work,
                 (Stage::Worked, _, Some(hook)) => {
-                    harness.stop_work(self.run.insert(world.run_so_far(self.seed)))?;
+                    harness.stop_work(self.run.insert(world.run_so_far(self.settings.seed)))?;
                     harness.recover(world)?;
                     Stage::Verify(harness.start_hook(hook)?, now + PATIENCE)
                 }
                 (Stage::Verify(process, _), ..) => {
+                    harness.databases.iter().try_for_each(|it| it.check_logins())?;
                     self.verification = Some(process.verification()?);
                     Stage::Over
                 }

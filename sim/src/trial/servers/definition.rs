@@ -7,8 +7,11 @@ use std::process::Command;
 use std::{env, fs};
 
 use fencepost_faults::toml::same_name;
+use fencepost_models::redis::address::REDIS_PORT;
 use serde::Deserialize;
 
+use super::logins::Admission;
+use crate::scenario::Backend;
 use crate::trial::copies::readable;
 
 /// The user and the group `nobody`. Source: Debian's `base-passwd`.
@@ -20,6 +23,17 @@ const BREW: &str = "/home/linuxbrew/.linuxbrew";
 const FORM: &str =
     "another server is NAME:PORT=COMMAND, such as 'mongo:27017=mongod --dbpath {data}'";
 
+/// A lower number after a server's name is a release, as in Docker's `postgres:16`.
+const FIRST_PORT: u16 = 1024;
+
+/// A value of `--with`.
+#[derive(Debug)]
+pub enum Choice {
+    Server(Box<Definition>),
+    /// A program that takes the place of the simulated Redis, and the port that the user gives it.
+    Redis(String, Option<u16>),
+}
+
 /// `presets.toml` explains the fields.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -27,9 +41,12 @@ pub struct Definition {
     pub name: String,
     aliases: Vec<String>,
     program: String,
+    tools: Vec<String>,
     folders: Vec<String>,
     install: String,
     pub port: u16,
+    pub database: String,
+    pub admissions: Vec<Admission>,
     refuses_root: bool,
     pub loss_probes: bool,
     pub create: Option<String>,
@@ -47,42 +64,95 @@ pub fn presets() -> Vec<Definition> {
     file.into_values().flatten().collect()
 }
 
+/// Names the option that puts a server on this port.
+pub fn option_for(port: u16) -> String {
+    let mut names: Vec<String> =
+        presets().into_iter().filter(|it| it.port == port).map(|it| it.name).collect();
+    names.extend((port == REDIS_PORT).then(|| "redis-server".to_owned()));
+    if names.is_empty() {
+        names = vec![
+            format!("postgres:{port}"),
+            format!("redis:{port}"),
+            format!("'NAME:{port}=COMMAND'"),
+        ];
+    }
+    format!("`--with {}` starts one there.", names.join("` or `--with "))
+}
+
+impl Choice {
+    pub fn read(text: &str) -> Result<Self, String> {
+        let (text, is_file) = (text.trim(), Path::new(text.trim()).is_file());
+        let shown = readable(text);
+        if let Some((head, command)) = text.split_once('=').filter(|_| !is_file) {
+            let own = Definition::own(head, command.trim()).map(|it| Self::Server(it.into()));
+            return own.ok_or_else(|| format!("`{shown}`: {FORM}"));
+        }
+        let (name, port) = match text
+            .rsplit_once([':', '@'])
+            .filter(|it| !is_file && !it.1.contains('/'))
+        {
+            None => (text, None),
+            Some((name, number)) => match number.parse() {
+                Ok(port @ FIRST_PORT..) => (name, Some(port)),
+                _ => {
+                    return Err(format!(
+                        "`{shown}`: accepted after the name is a port from {FIRST_PORT} to 65535. A path picks a release, such as /usr/lib/postgresql/15/bin/postgres"
+                    ));
+                }
+            },
+        };
+        let file = Path::new(name).file_name().unwrap_or_default().to_string_lossy();
+        for preset in presets() {
+            if same_name(
+                &file,
+                preset.aliases.iter().chain([&preset.name, &preset.program]).map(String::as_str),
+            )
+            .is_some()
+            {
+                return preset.installed(name, port).map(|it| Self::Server(it.into()));
+            }
+            if preset.tools.iter().any(|it| *it == file) {
+                return Err(format!("`{shown}` is no server: use `--with {}`", preset.name));
+            }
+        }
+        if let Some(product @ ("redis" | "valkey")) = file.strip_suffix("-cli") {
+            return Err(format!("`{shown}` is no server: use `--with {product}`"));
+        }
+        let exists =
+            |name: &str| name.contains('/') || search_path().any(|it| it.join(name).is_file());
+        let product = same_name(name, ["redis", "valkey"]).filter(|_| !exists(name));
+        let program = product.map_or_else(|| name.to_owned(), |it| format!("{it}-server"));
+        if exists(&program) {
+            return Ok(Self::Redis(program, port));
+        }
+        if product.is_none() && Backend::named(name).is_some_and(|it| it.is_served()) {
+            return Err(format!("fencepost simulates `{shown}`: use `--on {name}`; {FORM}"));
+        }
+        let names: Vec<String> = presets().into_iter().map(|it| it.name).collect();
+        Err(format!(
+            "cannot start `{}`: there is no such program. Accepted are {}, or a Redis program (`apt install redis-server`); {FORM}",
+            readable(&program),
+            names.join(", ")
+        ))
+    }
+}
+
 impl Definition {
-    /// Returns `None` if the text names a program that takes the place of the simulated Redis.
-    pub fn read(text: &str) -> Result<Option<Self>, String> {
-        let (text, path) = (text.trim(), Path::new(text.trim()));
-        if let Some((head, command)) = text.split_once('=').filter(|_| !path.is_file()) {
-            return Self::own(head, command.trim())
-                .map(Some)
-                .ok_or_else(|| format!("`{}`: {FORM}", readable(text)));
+    /// Finds the program of a preset. `name` may be its path.
+    fn installed(mut self, name: &str, port: Option<u16>) -> Result<Self, String> {
+        let folders: Vec<PathBuf> = match name.contains('/') {
+            true => Path::new(name).parent().map(Path::to_owned).into_iter().collect(),
+            false => search_path().chain(self.folders.iter().flat_map(|it| expanded(it))).collect(),
+        };
+        self.found = folders.iter().find_map(|it| self.real_folder(it));
+        if self.found.is_none() {
+            return Err(format!("`{}` is not installed: run {}", readable(name), self.install));
         }
-        let file = path.file_name().unwrap_or_default().to_string_lossy();
-        let is_named = |it: &Self| {
-            same_name(&file, it.aliases.iter().chain([&it.name, &it.program]).map(String::as_str))
-                .is_some()
-        };
-        let Some(mut preset) = presets().into_iter().find(is_named) else {
-            if text.contains('/') || search_path().any(|it| it.join(text).is_file()) {
-                return Ok(None);
-            }
-            let names: Vec<String> = presets().into_iter().map(|it| it.name).collect();
-            return Err(format!(
-                "cannot start `{}`: there is no such program. Accepted are {}, or a Redis program (`apt install redis-server`); {FORM}",
-                readable(text),
-                names.join(", ")
-            ));
-        };
-        let folders: Vec<PathBuf> = match text.contains('/') {
-            true => path.parent().map(Path::to_owned).into_iter().collect(),
-            false => {
-                search_path().chain(preset.folders.iter().flat_map(|it| expanded(it))).collect()
-            }
-        };
-        preset.found = folders.iter().find_map(|it| preset.real_folder(it));
-        if preset.found.is_none() {
-            return Err(format!("`{}` is not installed: run {}", readable(text), preset.install));
+        self.port = port.unwrap_or(self.port);
+        for text in self.variables.values_mut().chain([&mut self.start]) {
+            *text = text.replace("{port}", &self.port.to_string());
         }
-        Ok(Some(preset))
+        Ok(self)
     }
 
     fn own(head: &str, command: &str) -> Option<Self> {
@@ -111,10 +181,14 @@ impl Definition {
     }
 
     /// Returns the command that starts the server. A preset's shell gives way to it, so that it gets the signals.
-    pub fn start_command(&self, data: &Path) -> Command {
+    pub fn start_command(&self, data: &Path, admissions: &[Admission]) -> Command {
         let is_simple = !self.start.contains([';', '&', '|', '\n', '('])
             && self.start.split(' ').next().is_some_and(|it| !it.contains('='));
-        self.command(&format!("{}{}", if is_simple { "exec " } else { "" }, self.start), data)
+        let options: String = admissions.iter().flat_map(|it| [" ", &it.option]).collect();
+        self.command(
+            &format!("{}{}{options}", if is_simple { "exec " } else { "" }, self.start),
+            data,
+        )
     }
 
     /// The environment is fixed, because its size changes the run of a Go server.
@@ -168,20 +242,37 @@ mod tests {
     #[test]
     fn a_missing_server_names_its_package() {
         for preset in presets() {
-            let error = Definition::read(&format!("/nowhere/{}", preset.program)).unwrap_err();
+            let error = Choice::read(&format!("/nowhere/{}", preset.program)).unwrap_err();
             assert!(error.contains("not installed") && error.contains("brew install"), "{error}");
-            assert!(preset.variables.values().any(|it| it.contains(&format!(":{}", preset.port))));
+            assert!(preset.variables.values().any(|it| it.contains(":{port}")));
+        }
+    }
+
+    #[test]
+    fn a_name_that_starts_no_server_leads_to_one_that_does() {
+        for (text, hint) in [
+            ("postgres:16", "A path picks a release"),
+            ("postgres@15", "A path picks a release"),
+            ("/nowhere/pg:5435", "apt install postgresql"),
+            ("/nowhere/mysql", "`--with mariadb`"),
+            ("psql", "`--with postgres`"),
+            ("redis-cli", "`--with redis`"),
+            ("ZooKeeper", "`--on ZooKeeper`"),
+        ] {
+            assert!(Choice::read(text).unwrap_err().contains(hint), "{text}");
         }
     }
 
     #[test]
     fn another_server_needs_a_name_a_port_and_a_command() {
-        let own = Definition::read(" cache:11211 = memcached -o a=b").unwrap().unwrap();
+        let Ok(Choice::Server(own)) = Choice::read(" cache:11211 = memcached -o a=b") else {
+            panic!("no server")
+        };
         assert_eq!((&*own.name, own.port, &*own.start), ("cache", 11211, "memcached -o a=b"));
         for text in
             ["cache=x", ":1=x", "cache:0=x", "cache:70000=x", "cache:1=", "../a:1=x", "postgress"]
         {
-            assert!(Definition::read(text).unwrap_err().contains("NAME:PORT=COMMAND"), "{text}");
+            assert!(Choice::read(text).unwrap_err().contains("NAME:PORT=COMMAND"), "{text}");
         }
     }
 }

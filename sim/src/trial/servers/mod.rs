@@ -7,10 +7,12 @@
 //! data        the data after the setup, and its copy for each run
 //! running     the processes of one run        relay      passes bytes between a node and its process
 //! wire        finds the requests in the bytes   statement  names a request, and says what it is for
+//! logins      the users and databases that an application asks for
 //! ```
 
 pub mod data;
 pub mod definition;
+pub mod logins;
 mod relay;
 pub mod running;
 pub mod statement;

@@ -10,6 +10,7 @@ use fencepost_models::machine::NodeId;
 
 use super::data::{Data, Prepared};
 use super::definition::Definition;
+use super::logins::Admission;
 use super::relay::Relay;
 use crate::processes::reaper::Reaper;
 use crate::trial::environment::Environment;
@@ -27,8 +28,12 @@ const SETTLES: Duration = Duration::from_secs(3);
 /// A server may take this long until it listens, or until it has shut down.
 const SLOW_SERVER: Duration = Duration::from_secs(120);
 
+/// Each admission repeats the setup, and a program may ask for ever new names.
+const MOST_ADMISSIONS: usize = 12;
+
 struct Server<'s> {
     definition: &'s Definition,
+    admissions: Vec<Admission>,
     process: Option<Logged>,
     /// The faults of the host's clock so far. They outlast a crash.
     clock: Vec<Event>,
@@ -52,7 +57,12 @@ pub fn prepare(
     let supervised = &mut Supervised::new(0, None, Duration::ZERO, Duration::ZERO)?;
     let mut servers = Servers::new(settings, None, reaper, stop)?;
     for definition in &settings.servers {
-        let Some(script) = &definition.create else { continue };
+        let admitting = settings.admissions(definition).into_iter().filter_map(|it| it.create);
+        let script =
+            &definition.create.iter().cloned().chain(admitting).collect::<Vec<_>>().join(" && ");
+        if script.is_empty() {
+            continue;
+        }
         let command = definition.command(script, &servers.data.of(definition));
         let mut process = Logged::new(supervised.start_server(definition, &command)?);
         servers.wait(supervised, PATIENCE, &mut |_, _| process.poll().is_some())?;
@@ -101,8 +111,13 @@ impl<'s> Servers<'s> {
         reaper: &RefCell<Reaper>,
         stop: &'s UnixStream,
     ) -> Result<Self, TrialError> {
-        let server =
-            |definition| Server { definition, process: None, clock: Vec::new(), relay: None };
+        let server = |definition| Server {
+            definition,
+            admissions: settings.admissions(definition),
+            process: None,
+            clock: Vec::new(),
+            relay: None,
+        };
         let data = Data::new(&settings.servers, from, reaper)?;
         Ok(Self { all: settings.servers.iter().map(server).collect(), settings, stop, data })
     }
@@ -169,7 +184,48 @@ impl<'s> Servers<'s> {
             needs_run = listener.accept().is_ok();
             needs_run || process.poll().is_some()
         })?;
-        if needs_run { Ok(false) } else { process.succeeded("setup").map(|()| true) }
+        if !needs_run {
+            self.end_setup(process).map_err(|it| it.after(&supervised.refusals()))?;
+        }
+        Ok(!needs_run)
+    }
+
+    /// A setup that succeeds may have tried a login only to see what it has to create.
+    pub fn end_setup(&self, process: Logged) -> Result<(), TrialError> {
+        let result = process.succeeded("setup");
+        self.take_refused_login().filter(|_| result.is_err()).map_or(result, |it| self.admit(it))
+    }
+
+    /// Fails if a server has refused a login that it will accept in the next run.
+    pub fn check_logins(&self) -> Result<(), TrialError> {
+        self.take_refused_login().map_or(Ok(()), |it| self.admit(it))
+    }
+
+    /// Returns only the first one, since it may be the cause of the others.
+    fn take_refused_login(&self) -> Option<Admission> {
+        let mut first = None;
+        for Server { definition, admissions, process, .. } in &self.all {
+            let answers = process
+                .iter()
+                .filter_map(|it| it.process.control())
+                .flat_map(|it| it.take_first_answers());
+            let mut lacking = answers.filter_map(|it| Admission::after(it.into(), definition));
+            first = first.or(lacking.find(|it| !admissions.contains(it)));
+        }
+        first
+    }
+
+    fn admit(&self, admission: Admission) -> Result<(), TrialError> {
+        let problem = format!(
+            "the server `{}` refuses more than {MOST_ADMISSIONS} users and databases: create them in `--setup`",
+            admission.server
+        );
+        let mut needs = self.settings.needs.get();
+        if needs.admissions.len() < MOST_ADMISSIONS && !needs.admissions.contains(&admission) {
+            needs.admissions.push(admission);
+            (needs.prepared, needs.changes) = (None, needs.changes + 1);
+        }
+        Err(TrialError::Ended(problem))
     }
 
     /// Ends the faults and the connections of the run.
@@ -259,7 +315,7 @@ impl Server<'_> {
         supervised.supervisor().reserve_port(self.definition.port)?;
         let process = supervised.start_server(
             self.definition,
-            &self.definition.start_command(&data.of(self.definition)),
+            &self.definition.start_command(&data.of(self.definition), &self.admissions),
         )?;
         self.clock.iter().for_each(|event| process.follow(*event));
         self.process = Some(Logged::new(process));

@@ -172,6 +172,7 @@ impl Supervisor {
             is_server: role != Role::Client,
             stalled_until: 0,
             synced_answers: Vec::new(),
+            first_answers: Vec::new(),
             tcp_timers: BTreeMap::new(),
             output: printed,
             failure: None,
@@ -235,6 +236,11 @@ impl Supervisor {
     /// between the request and the answer.
     pub fn take_synced_answers(&mut self, program: ProgramId) -> Vec<u16> {
         std::mem::take(&mut self.programs[program.0].synced_answers)
+    }
+
+    /// Returns the beginnings of the first few writes of a server on each connection, since the last call.
+    pub fn take_first_answers(&mut self, program: ProgramId) -> Vec<Vec<u8>> {
+        std::mem::take(&mut self.programs[program.0].first_answers)
     }
 
     /// Returns the timers that a program has changed on its connections with the caller since the last call. The

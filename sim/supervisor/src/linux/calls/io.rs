@@ -11,6 +11,10 @@ pub const MOST_BUFFERS: u64 = 1024;
 /// A smaller read cannot be the one for which a writer on a full socket waits.
 const LARGE_READ: i64 = 4096;
 
+/// A login takes no more writes of the server than this, and its error no more bytes.
+const FIRST_ANSWERS: u8 = 5;
+const ANSWER_BYTES: u64 = 512;
+
 /// The addresses and lengths of a call's buffers, without the first `skip` bytes.
 pub fn buffers(call: &Call, mut skip: u64) -> Option<Vec<(u64, u64)>> {
     let [_, second, third, ..] = call.arguments;
@@ -147,6 +151,9 @@ impl Supervisor {
 
     fn after_transfer(&mut self, call: &Call, transfer: Transfer, result: i64) {
         if let Kind::Socket(inode) = transfer.descriptor.kind {
+            if transfer.sends {
+                self.keep_first_answer(call, inode);
+            }
             if matches!(call.number, libc::SYS_accept | libc::SYS_accept4) {
                 self.accepted(call, inode, result as u64);
                 // The caller itself connects to a program that listens on a Unix socket.
@@ -166,6 +173,20 @@ impl Supervisor {
         }
         // A read makes room for a writer.
         self.touch(call, transfer.descriptor);
+    }
+
+    fn keep_first_answer(&mut self, call: &Call, inode: u64) {
+        let (program, socket) = (&mut self.programs[call.program.0], self.network.socket(inode));
+        if program.is_server
+            && socket.is_tcp
+            && socket.answers < FIRST_ANSWERS
+            && let Some(&[(address, length), ..]) = buffers(call, 0).as_deref()
+        {
+            socket.answers += 1;
+            program
+                .first_answers
+                .push(call.tracee.read_some(address, length.min(ANSWER_BYTES) as usize));
+        }
     }
 
     pub(super) fn await_disk(&mut self, call: &Call) -> Step {

@@ -1,7 +1,7 @@
 //! Sockets: their options, their addresses, and the routed ports.
 
-use std::collections::BTreeMap;
-use std::net::{IpAddr, Ipv4Addr};
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::{Ipv4Addr, Ipv6Addr};
 use std::time::Duration;
 
 use super::peers::{Address, Bound, is_closed};
@@ -11,7 +11,7 @@ use crate::linux::Supervisor;
 use crate::linux::clock::{MICROSECOND, Nanos};
 use crate::linux::descriptors::Kind;
 use crate::linux::table::Awaited;
-use crate::{Error, TcpTimers};
+use crate::{Error, ProgramId, TcpTimers};
 
 /// The place of the port in the addresses of IPv4 and IPv6.
 const PORT: usize = 2;
@@ -35,6 +35,8 @@ pub struct Socket {
     local_port: Option<u16>,
     pub peer_port: Option<u16>,
     timers: TcpTimers,
+    /// The number of writes of a server, up to the last one that the caller sees.
+    pub answers: u8,
     /// The peer of a datagram socket. The `connect` alone sends nothing.
     pub peer: Option<Address>,
     pub receive_timeout: Option<Nanos>,
@@ -48,6 +50,10 @@ pub struct Network {
     pub(super) bound: Bound,
     pub(super) ports: BTreeMap<u16, Port>,
     pub(super) is_private: bool,
+    /// The routed ports that programs have connected to.
+    pub(super) used_routes: BTreeSet<u16>,
+    /// The ports at which nothing has listened, each with the first program that it has refused.
+    pub(super) refused: BTreeMap<u16, ProgramId>,
     /// The connections that programs have opened to each other, less those that they have accepted.
     pub(super) unaccepted: i64,
 }
@@ -75,6 +81,15 @@ fn at_port(call: &Call, port: u16) -> Vec<u8> {
     bytes[PORT..PORT + 2].copy_from_slice(&port.to_be_bytes());
     if i32::from(bytes[0]) == libc::AF_INET && bytes[4..8] == [0; 4] {
         bytes[4..8].copy_from_slice(&Ipv4Addr::LOCALHOST.octets());
+    }
+    bytes
+}
+
+/// The same for a listener on 127.0.0.1. `localhost` also names ::1, so that address leads there too.
+fn at_ipv4_port(call: &Call, port: u16) -> Vec<u8> {
+    let mut bytes = at_port(call, port);
+    if i32::from(bytes[0]) == libc::AF_INET6 {
+        bytes[8..24].copy_from_slice(&Ipv4Addr::LOCALHOST.to_ipv6_mapped().octets());
     }
     bytes
 }
@@ -263,12 +278,17 @@ impl Supervisor {
             && let Some(&(_, real)) =
                 self.programs[call.program.0].ports.iter().find(|(port, _)| *port == seen.port())
             && (seen.ip().is_loopback() || seen.ip().is_unspecified())
+        // A program may start a server of its own at a usual port.
+&& self.network.ports.get(&seen.port()).is_none_or(|it| it.listener.is_none_or(|it| self.programs[it.0].is_server))
         {
-            // The caller listens on 127.0.0.1 alone, but `localhost` may also name ::1.
-            if seen.ip() != IpAddr::V4(Ipv4Addr::LOCALHOST) && seen.ip() != Ipv4Addr::UNSPECIFIED {
+            if seen.ip() != Ipv4Addr::LOCALHOST
+                && seen.ip() != Ipv6Addr::LOCALHOST
+                && !seen.ip().is_unspecified()
+            {
                 return Step::fail(libc::ECONNREFUSED);
             }
-            run = run.with_data(1, at_port(call, real));
+            self.network.used_routes.insert(seen.port());
+            run = run.with_data(1, at_ipv4_port(call, real));
             let (count, socket) =
                 (&mut self.programs[call.program.0].connections, self.network.socket(inode));
             if !std::mem::replace(&mut socket.is_routed, true) {
@@ -285,16 +305,21 @@ impl Supervisor {
                 _ => None,
             };
             match local.and_then(|it| self.network.real_port(it.port())) {
-                Some(_)
+                Some(real)
                     if local.is_some_and(|it| {
                         it.is_ipv6() && !self.network.ports[&it.port()].has_ipv6
                     }) =>
                 {
-                    return Step::fail(libc::ECONNREFUSED);
+                    run = run.with_data(1, at_ipv4_port(call, real));
                 }
                 Some(real) => run = run.with_data(1, at_port(call, real)),
                 None if self.network.is_inside(call, &address, false) => {}
-                None if local.is_some_and(is_closed) => return Step::fail(libc::ECONNREFUSED),
+                None if local.is_some_and(is_closed) => {
+                    if let Some(local) = local {
+                        self.network.refused.entry(local.port()).or_insert(call.program);
+                    }
+                    return Step::fail(libc::ECONNREFUSED);
+                }
                 None => return self.refuse(call, address),
             }
             if let Some(seen) = local.map(|it| it.port())

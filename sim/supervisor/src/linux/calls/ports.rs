@@ -80,6 +80,17 @@ impl Supervisor {
         self.status(port.listener?).is_none().then_some(port.connections)
     }
 
+    /// Whether a program has connected to this routed port.
+    pub fn has_used_route(&self, port: u16) -> bool {
+        self.network.used_routes.contains(&port)
+    }
+
+    /// Returns the ports that have refused a program, and at which no program has listened since.
+    pub fn refused_ports(&self) -> Vec<(u16, ProgramId)> {
+        let all = self.network.refused.iter().map(|(port, program)| (*port, *program));
+        all.filter(|it| !self.network.ports.contains_key(&it.0)).collect()
+    }
+
     /// Connects the caller to a private port. Returns the stream, and its port as the program sees it.
     pub fn dial(&mut self, port: u16) -> io::Result<(TcpStream, u16)> {
         let real = self.network.real_port(port).ok_or(io::ErrorKind::ConnectionRefused)?;

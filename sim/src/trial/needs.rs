@@ -1,0 +1,27 @@
+//! What the runs so far have shown an application to need. All runs of one program share it.
+
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use super::servers::data::Prepared;
+use super::servers::logins::Admission;
+
+#[derive(Debug, Default)]
+pub struct Needs {
+    /// The data of the real servers.
+    pub prepared: Option<Arc<Prepared>>,
+    /// What these servers need to accept the application's logins.
+    pub admissions: Vec<Admission>,
+    /// The usual port of the run's Redis, if a process has used it. In real time, that port would be the user's own.
+    pub usual_port: Option<u16>,
+    /// Counts the needs that make a run start again.
+    pub changes: u32,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct SharedNeeds(Arc<Mutex<Needs>>);
+
+impl SharedNeeds {
+    pub fn get(&self) -> MutexGuard<'_, Needs> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
