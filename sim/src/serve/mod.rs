@@ -65,7 +65,7 @@
 //! console        console connections; control: their commands
 //! named_clients  the clients that faults name
 //! addresses      the addresses of the nodes
-//! real           a real Redis in place of the simulated one; monitor: its events
+//! real           a real Redis in place of the simulated one; monitor: its events; leases: its grants
 //! queue          the order in which clients are served
 //! clock          the real clock
 //! ```
@@ -77,6 +77,7 @@ mod console;
 mod control;
 mod error;
 pub(super) mod gateway;
+mod leases;
 mod monitor;
 mod named_clients;
 mod queue;

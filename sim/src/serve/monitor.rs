@@ -1,11 +1,13 @@
-//! Learns from a real server which keys are deleted and which expire.
+//! Learns from a real server which keys are deleted, expire or get a lease.
 
 use std::path::Path;
 
 use bytes::Bytes;
+use fencepost_models::machine::InputId;
 use fencepost_models::note::Note;
 use fencepost_models::redis::resp::{Reply, ReplyDecoder, encode_command};
 
+use super::leases::{self, Leases};
 use super::real::Upstream;
 use super::sockets::Sockets;
 
@@ -20,15 +22,19 @@ const CHANNELS: &str = "__keyevent@*__:*";
 pub struct Monitor {
     upstream: Option<Upstream>,
     decoder: ReplyDecoder,
+    leases: Leases,
 }
 
 impl Monitor {
-    /// Returns the events since the last call.
-    pub fn notes(&mut self, socket: &Path, sockets: &mut Sockets) -> Vec<Note> {
+    /// Returns the events since the last call, each with its request if that is known.
+    pub fn notes(&mut self, socket: &Path, sockets: &mut Sockets) -> Vec<(Option<InputId>, Note)> {
         let upstream = self.upstream.get_or_insert_with(|| {
             let mut upstream = Upstream::default();
-            let subscribe =
-                ["PSUBSCRIBE", CHANNELS].map(|word| Bytes::from_static(word.as_bytes()));
+            let subscribe = [
+                "PSUBSCRIBE".into(),
+                CHANNELS.into(),
+                Bytes::from(format!("{}*", leases::CHANNEL)),
+            ];
             encode_command(&subscribe, &mut upstream.output);
             upstream
         });
@@ -36,7 +42,7 @@ impl Monitor {
         self.decoder.feed(&data);
         let mut notes = Vec::new();
         while let Ok(Some(reply)) = self.decoder.next_reply() {
-            notes.extend(note(&reply));
+            notes.extend(note(&reply, &mut self.leases));
         }
         if !is_open {
             *self = Self::default();
@@ -45,13 +51,18 @@ impl Monitor {
     }
 }
 
-fn note(reply: &Reply) -> Option<Note> {
+fn note(reply: &Reply, leases: &mut Leases) -> Option<(Option<InputId>, Note)> {
     let Reply::Array(items) = reply else { return None };
-    let [_, _, Reply::Bulk(channel), Reply::Bulk(key)] = &items[..] else { return None };
-    let key = key.clone().into();
+    let [_, _, Reply::Bulk(channel), Reply::Bulk(message)] = &items[..] else { return None };
+    if let Some(key) = channel.strip_prefix(leases::CHANNEL.as_bytes()) {
+        return leases
+            .read(channel.slice_ref(key), message)
+            .map(|(request, note)| (Some(request), note));
+    }
+    let key = message.clone().into();
     match channel.rsplit(|byte| *byte == b':').next()? {
-        b"del" => Some(Note::KeyDeleted { key }),
-        b"expired" => Some(Note::KeyExpired { key }),
+        b"del" => Some((None, Note::KeyDeleted { key })),
+        b"expired" => Some((None, Note::KeyExpired { key })),
         _ => None,
     }
 }

@@ -21,6 +21,7 @@ use fencepost_models::machine::{ConnectionId, Context, Input, Machine, NodeId};
 use fencepost_models::message::Message;
 use fencepost_models::redis::resp::encode_command;
 
+use super::leases::Probes;
 use super::monitor::{Monitor, NOTIFIED};
 use super::sockets::Sockets;
 use crate::processes::folder::Folder;
@@ -51,7 +52,11 @@ pub struct RealServer {
 
 /// The items that the simulated node has received for the real server.
 #[derive(Default)]
-struct Inbox(Vec<(ConnectionId, Item)>);
+struct Inbox {
+    items: Vec<(ConnectionId, Item)>,
+    /// `None` if nobody needs the grants.
+    probes: Option<Probes>,
+}
 
 enum Item {
     Opened,
@@ -122,13 +127,18 @@ impl RealServer {
                     self.process = None;
                     self.connections.clear();
                     self.monitor = Monitor::default();
-                    self.inbox.borrow_mut().0.clear();
+                    self.inbox.borrow_mut().items.clear();
                 }
                 Event::Started { incarnation: 1.. } => self.run()?,
                 other => self.process.iter().for_each(|process| process.follow(other)),
             }
         }
         Ok(())
+    }
+
+    /// Lets the node note each lease, as the model does.
+    pub fn show_grants(&self) {
+        self.inbox.borrow_mut().probes = Some(Probes::default());
     }
 
     /// Lets a server in virtual time look at its sockets.
@@ -143,7 +153,7 @@ impl RealServer {
     /// Returns the last output of a server that has ended by itself.
     pub fn turn(&mut self, sockets: &mut Sockets, world: &mut Live<'_>) -> Result<bool, String> {
         self.check_running()?;
-        let inbox = std::mem::take(&mut self.inbox.borrow_mut().0);
+        let inbox = std::mem::take(&mut self.inbox.borrow_mut().items);
         let mut acted = !inbox.is_empty();
         for (connection, item) in inbox {
             match item {
@@ -169,9 +179,13 @@ impl RealServer {
         }
         acted |= !answers.is_empty();
         // The notes come first, because an answer may follow from the deletion of a key.
-        let notes = self.monitor.notes(&socket, sockets);
+        for (request, note) in self.monitor.notes(&socket, sockets) {
+            world.speak_as(self.node, |context| {
+                context.because(request);
+                context.note(note);
+            });
+        }
         world.speak_as(self.node, |context| {
-            notes.into_iter().for_each(|note| context.note(note));
             answers.into_iter().for_each(|(connection, data)| context.send(connection, data));
         });
         for connection in &ended {
@@ -233,9 +247,17 @@ impl Machine for Relay {
         let (connection, item) = match input {
             Input::Accepted { connection, .. } => (connection, Item::Opened),
             Input::Closed { connection, .. } => (connection, Item::Closed),
-            Input::Message { connection, message: Message::Redis(words) } => {
-                let mut data = Vec::new();
+            Input::Message { connection, message: request @ Message::Redis(words) } => {
+                let mut inbox = self.0.borrow_mut();
+                let probe = inbox
+                    .probes
+                    .as_mut()
+                    .zip(context.input)
+                    .map(|(probes, id)| probes.around(connection, request, id))
+                    .unwrap_or_default();
+                let mut data = probe.clone();
                 encode_command(words, &mut data);
+                data.extend(probe);
                 (connection, Item::Data(data))
             }
             Input::Message { connection, message: Message::Bytes(error) } => {
@@ -247,7 +269,7 @@ impl Machine for Relay {
             }
             _ => return,
         };
-        self.0.borrow_mut().0.push((connection, item));
+        self.0.borrow_mut().items.push((connection, item));
     }
 }
 

@@ -53,6 +53,8 @@ pub struct Harness<'t> {
     pub bounds: Bounds,
     /// Whether the user checks a database after the run.
     pub is_verified: bool,
+    /// Whether the copies run on during that check.
+    pub keeps_copies: bool,
     pub series: Option<Series<'t>>,
     pub steps: Steps,
     pub fixed_faults: Option<&'t FixedFaults>,
@@ -425,21 +427,24 @@ impl Harness<'_> {
         }
     }
 
-    /// Ends the copies and the load.
+    /// Ends the load, and the copies unless `--verify` needs them.
     fn stop_work(&mut self, run: &Run) -> Result<(), TrialError> {
         let now = run.history.end();
         for copy in (0..self.copies.len()).filter(|copy| self.beliefs.borrow().holds(*copy)) {
             self.observations.computing.end_hold(copy, self.copies[copy].computed());
         }
-        self.copies.iter_mut().for_each(|copy| copy.kill(now));
+        if !self.keeps_copies {
+            self.copies.iter_mut().for_each(|copy| copy.kill(now));
+        }
         // A load may fail because of a fault.
         let failure =
-            self.load.take().and_then(|it| it.finish().err()).filter(|_| run.faults.is_empty());
+            self.load.as_mut().and_then(|it| it.finish().err()).filter(|_| run.faults.is_empty());
         self.progress.error.take().or(failure).map_or(Ok(()), Err)
     }
 
     /// Ends all processes.
-    fn close(self, now: SimTime, verification: Option<Verification>) -> Ended {
+    fn close(mut self, now: SimTime, verification: Option<Verification>) -> Ended {
+        self.copies.iter_mut().for_each(|copy| copy.kill(now));
         let (time, unrepeatable) = match &self.clock {
             RunClock::Real(_) => (Time::Real, Vec::new()),
             RunClock::Virtual(supervised) => (Time::Virtual, supervised.unrepeatable()),

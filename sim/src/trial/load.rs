@@ -95,12 +95,15 @@ impl Load {
         self.process.is_some() && self.deaf_copy(supervised).is_some()
     }
 
-    fn deaf_copy(&self, supervised: &Supervised) -> Option<usize> {
+    pub fn deaf_copy(&self, supervised: &Supervised) -> Option<usize> {
         self.ports.iter().position(|port| supervised.supervisor().connections(*port).is_none())
     }
 
     /// Kills the load. Returns an error if it had failed by itself.
-    pub fn finish(self) -> Result<(), TrialError> {
-        self.process.filter(|_| self.ended.is_some()).map_or(Ok(()), |it| it.succeeded("load"))
+    pub fn finish(&mut self) -> Result<(), TrialError> {
+        self.process
+            .take()
+            .filter(|_| self.ended.is_some())
+            .map_or(Ok(()), |it| it.succeeded("load"))
     }
 }

@@ -387,6 +387,14 @@ impl Trials {
         if is_blind && has_data && (!settings.infers_holds || infers_jobs && !settings.infers_jobs)
         {
             (learnt.infers_holds, learnt.infers_jobs) = (true, infers_jobs);
+            learnt.probes_leases = settings.with.is_some() && !trial.has_used_shop && !infers_jobs;
+        } else if settings.probes_leases
+            && has_statements
+            && trial.made.is_empty()
+            && beliefs.keys().count() > 1
+        {
+            // A job queue or a rate limit has many keys with a lease. The statements then say more.
+            (learnt.probes_leases, learnt.infers_jobs) = (false, true);
         } else if learnt.hidden_writes == settings.hidden_writes || trial.end == End::Interrupted {
             return Ok(trial);
         }

@@ -118,6 +118,7 @@ impl Trials {
                 None
             }
         };
+        real.iter().filter(|_| settings.probes_leases).for_each(|it| it.show_grants());
         let mut servers: Vec<NodeId> =
             (store_node.0 + 1..world.next_node().0).map(NodeId).collect();
 
@@ -200,6 +201,7 @@ impl Trials {
         let harness = Harness {
             bounds: Bounds::of(settings, time),
             is_verified: settings.verify.is_some(),
+            keeps_copies: settings.needs.get().verify_asks_copy,
             series: plan.map(|plan| Series::new(plan, settings.verify.is_some())),
             steps: Steps::default(),
             fixed_faults: settings.fixed_faults.as_ref(),

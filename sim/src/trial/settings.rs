@@ -71,6 +71,8 @@ pub struct Settings {
     pub(super) infers_holds: bool,
     /// Whether fencepost sees no lock either, so that [`jobs`](super::jobs) take the place of the holds.
     pub(super) infers_jobs: bool,
+    /// Whether the holds follow from the leases of a real Redis.
+    pub(super) probes_leases: bool,
     /// See [`Jobs::hidden_writes`](super::jobs::Jobs::hidden_writes).
     pub(super) hidden_writes: BTreeSet<Statement>,
     /// The real servers beside the simulated ones. They need virtual time.
@@ -112,6 +114,7 @@ impl Settings {
             series: None,
             infers_holds: false,
             infers_jobs: false,
+            probes_leases: false,
             hidden_writes: BTreeSet::new(),
             servers: Vec::new(),
             needs: SharedNeeds::default(),

@@ -79,6 +79,10 @@ impl Supervisor {
         match self.0 {}
     }
 
+    pub fn take_missed_listener(&mut self) -> bool {
+        match self.0 {}
+    }
+
     pub fn stall(&mut self, _: ProgramId, _: Duration) {}
 
     pub fn terminate(&mut self, _: ProgramId) {}

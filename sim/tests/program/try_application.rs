@@ -63,12 +63,26 @@ fn setup_and_verify_have_the_redis_of_the_run_and_not_the_users() {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
-fn a_stock_in_redis_is_judged() {
-    let options = format!("{SERVICE} --verify '$APP books'");
-    assert_sold(&json(&tried(&options, "$APP serve", &[])), "holds", "6 sold: right");
-    let broken = json(&tried(&options, "$APP serve early", &[]));
-    assert_sold(&broken, "loses-data", "6 sold: wrong");
-    assert_eq!(broken["replays"], true);
+fn a_stock_in_redis_is_judged_directly_and_through_a_copy() {
+    for more in
+        ["--verify '$APP books'", "--verify '$APP books' --with redis", "--verify '$APP ask'"]
+    {
+        let options = format!("{SERVICE} {more}");
+        assert_sold(&json(&tried(&options, "$APP serve", &[])), "holds", "6 sold: right");
+        let broken = json(&tried(&options, "$APP serve early", &[]));
+        assert_sold(&broken, "loses-data", "6 sold: wrong");
+        assert_eq!(broken["replays"], true, "{more}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_real_redis_shows_its_grants_and_their_lease() {
+    let options = "--with redis --faults none --setup '$APP fill' --load '$APP buy' --verify true";
+    let output = tried(options, "$APP serve", &[]);
+    for part in ["lease 10s", "; 6 grants", "that buyer's on the server"] {
+        assert!(stdout(&output).contains(part), "{part}: {}{}", stdout(&output), stderr(&output));
+    }
 }
 
 #[test]

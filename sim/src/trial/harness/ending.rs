@@ -82,7 +82,7 @@ impl Harness<'_> {
             closing.last_held = now;
         }
         // The other copies get their answers until then. They might take a long silence for an outage.
-        closing.is_last |= self.is_verified && closing.holders.is_empty();
+        closing.is_last |= self.is_verified && !self.keeps_copies && closing.holders.is_empty();
         let is_finished = match self.is_verified {
             true => now.saturating_since(closing.last_held) >= QUIET,
             false => closing.holders.is_empty(),

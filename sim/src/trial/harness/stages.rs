@@ -9,6 +9,7 @@ use super::{Ended, Harness, RunClock};
 use crate::trial::copies::readable;
 use crate::trial::doubts::USE_REAL_REDIS;
 use crate::trial::hooks::{Hook, Logged, PATIENCE};
+use crate::trial::servers::running::SETTLES;
 use crate::trial::{End, Settings, TrialError, Verification};
 use crate::world::history::{Event, History, Record};
 use crate::world::live::{Live, Outside};
@@ -28,6 +29,8 @@ enum Stage {
     SetUp(SimTime),
     Work,
     Worked,
+    /// The copies run on for `--verify`. One was last seen not to listen at this time.
+    Recovery(SimTime),
     Verify(Logged, SimTime),
     Over,
 }
@@ -84,11 +87,27 @@ impl<'t> Stages<'t> {
     /// Goes on to the next stage if this one is over.
     fn advance(&mut self, world: &mut Live<'_>) -> Result<(), TrialError> {
         let (harness, now) = (&mut self.harness, world.now());
+        if matches!(self.stage, Stage::Verify(..))
+            && !harness.keeps_copies
+            && harness.take_missed_copy()
+        {
+            let mut needs = self.settings.needs.get();
+            (needs.verify_asks_copy, needs.changes) = (true, needs.changes + 1);
+            return Err(no_copy());
+        }
         let is_due = match &mut self.stage {
             Stage::New | Stage::Worked => true,
             Stage::Setup(process, until) | Stage::Verify(process, until) => {
                 process.poll().is_some() || now >= *until
             }
+            Stage::Recovery(since) if harness.has_deaf_copy() => {
+                *since = now;
+                if self.run.as_ref().is_some_and(|it| now > it.history.end() + PATIENCE) {
+                    return Err(no_copy());
+                }
+                false
+            }
+            Stage::Recovery(since) => now >= *since + SETTLES,
             Stage::SetUp(at) => now >= *at,
             Stage::Work | Stage::Over => false,
         };
@@ -111,7 +130,16 @@ impl<'t> Stages<'t> {
                 (Stage::New | Stage::SetUp(_), ..) => Stage::Work,
                 (Stage::Worked, _, Some(hook)) => {
                     harness.stop_work(self.run.insert(world.run_so_far(self.settings.seed)))?;
-                    harness.recover(world)?;
+                    world.heal();
+                    if harness.keeps_copies {
+                        harness.revive_copies();
+                        Stage::Recovery(now)
+                    } else {
+                        harness.disconnect_copies()?;
+                        Stage::Verify(harness.start_hook(hook)?, now + PATIENCE)
+                    }
+                }
+                (Stage::Recovery(_), _, Some(hook)) => {
                     Stage::Verify(harness.start_hook(hook)?, now + PATIENCE)
                 }
                 (Stage::Verify(process, _), ..) => {
@@ -135,6 +163,11 @@ impl<'t> Stages<'t> {
         });
         errors.map(|it| readable(&it)).find(|it| !it.contains(ONLY_FOR_HELP))
     }
+}
+
+fn no_copy() -> TrialError {
+    let problem = "asks the copies, and one does not listen after the run".to_owned();
+    TrialError::Command { option: "verify", problem }
 }
 
 impl Outside for Stages<'_> {
@@ -189,10 +222,29 @@ impl Harness<'_> {
         Ok(started)
     }
 
-    /// Ends the faults, and the connections of the copies.
-    fn recover(&mut self, world: &mut Live<'_>) -> Result<(), TrialError> {
+    fn has_deaf_copy(&self) -> bool {
+        matches!((&self.load, &self.clock), (Some(load), RunClock::Virtual(it)) if load.deaf_copy(it).is_some())
+    }
+
+    /// Whether a process has asked a service that has ended, since the last call.
+    fn take_missed_copy(&self) -> bool {
+        matches!((&self.load, &self.clock), (Some(_), RunClock::Virtual(it)) if it.supervisor().take_missed_listener())
+    }
+
+    fn revive_copies(&mut self) {
+        for copy in 0..self.copies.len() {
+            match self.copies[copy].runs() {
+                true => self.copies[copy].follow(Event::Resumed),
+                false => self.start(copy),
+            }
+        }
+    }
+
+    fn disconnect_copies(&mut self) -> Result<(), TrialError> {
+        // The load may have missed a copy during a fault.
+        self.take_missed_copy();
+        self.progress.parked.commands.clear();
         self.nodes.iter().for_each(|node| self.gateway.borrow_mut().reset_all(*node));
-        world.heal();
         match (&mut self.databases, &mut self.clock) {
             (Some(servers), RunClock::Virtual(supervised)) => servers.leave_world(supervised),
             _ => Ok(()),
@@ -201,7 +253,11 @@ impl Harness<'_> {
 
     /// Passes requests and answers on, and judges nothing. Returns whether a node has acted.
     fn serve_hook(&mut self, world: &mut Live<'_>) -> Result<bool, TrialError> {
-        let senders = self.gateway.borrow_mut().take_senders();
+        // A copy whose output nobody reads would stop.
+        self.copies.iter_mut().for_each(|copy| drop(copy.poll(world.now())));
+        self.update_listeners(world);
+        let mut senders = std::mem::take(&mut self.progress.parked.commands);
+        senders.extend(self.gateway.borrow_mut().take_senders());
         for (node, ids) in &senders {
             world.speak_as(*node, |context| self.gateway.borrow_mut().forward(ids, context));
         }

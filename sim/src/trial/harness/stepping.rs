@@ -41,7 +41,7 @@ pub enum Turn {
 /// The requests that wait until a fault has begun, or until their copy's pause is over.
 #[derive(Default)]
 pub struct Parked {
-    commands: Vec<(NodeId, Vec<ClientId>)>,
+    pub commands: Vec<(NodeId, Vec<ClientId>)>,
     requests: Vec<HttpRequest>,
     /// The copies that have not run since their pause. Their timers fire before any answer to a parked request comes.
     pub resumed: Vec<usize>,

@@ -164,6 +164,7 @@ impl Search<'_> {
                 troubles: troubles.to_vec(),
                 infers_holds: self.calm.settings.infers_holds,
                 infers_jobs: self.calm.settings.infers_jobs,
+                probes_leases: self.calm.settings.probes_leases,
                 hidden_writes: self.calm.settings.hidden_writes.clone(),
                 ..(*settings).clone()
             };

@@ -23,7 +23,7 @@ use crate::world::history::{Event, Record};
 use crate::world::live::Live;
 
 /// A server that listens has recovered its data and elected itself within this time.
-const SETTLES: Duration = Duration::from_secs(3);
+pub const SETTLES: Duration = Duration::from_secs(3);
 
 /// A server may take this long until it listens, or until it has shut down.
 const SLOW_SERVER: Duration = Duration::from_secs(120);

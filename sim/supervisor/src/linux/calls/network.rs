@@ -50,6 +50,7 @@ pub struct Network {
     pub(super) bound: Bound,
     pub(super) ports: BTreeMap<u16, Port>,
     pub(super) is_private: bool,
+    pub(super) has_missed_listener: bool,
     /// The routed ports that programs have connected to.
     pub(super) used_routes: BTreeSet<u16>,
     /// The ports at which nothing has listened, each with the first program that it has refused.
@@ -326,6 +327,8 @@ impl Supervisor {
                 && self.network.socket(inode).peer_port.is_none()
                 && let Some(port) = self.network.ports.get_mut(&seen)
             {
+                self.network.has_missed_listener |=
+                    port.listener.is_some_and(|it| self.programs[it.0].status.is_some());
                 let (own, socket) = (port.add_client(false), self.network.socket(inode));
                 (socket.peer_port, socket.local_port) =
                     (Some(seen), socket.local_port.or(Some(own)));

@@ -91,6 +91,11 @@ impl Supervisor {
         all.filter(|it| !self.network.ports.contains_key(&it.0)).collect()
     }
 
+    /// Whether a program has connected to the port of one that has ended, since the last call.
+    pub fn take_missed_listener(&mut self) -> bool {
+        std::mem::take(&mut self.network.has_missed_listener)
+    }
+
     /// Connects the caller to a private port. Returns the stream, and its port as the program sees it.
     pub fn dial(&mut self, port: u16) -> io::Result<(TcpStream, u16)> {
         let real = self.network.real_port(port).ok_or(io::ErrorKind::ConnectionRefused)?;
