@@ -35,7 +35,7 @@ const UNKNOWN_LEASE: Duration = Duration::from_secs(45);
 pub const SLOW_RIVAL: Duration = Duration::from_secs(60);
 
 /// A program may take this long until its first request, unless the user has set a limit.
-const SLOW_START: Duration = Duration::from_secs(300);
+pub const SLOW_START: Duration = Duration::from_secs(300);
 
 /// A lease that has not ended this long after its time was renewed.
 const RENEWED: Duration = Duration::from_secs(3);

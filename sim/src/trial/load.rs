@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use super::bounds::SLOW_START;
 use super::hooks::{Hook, Logged};
 use super::ports::port_of_copy;
 use super::supervised::Supervised;
@@ -11,9 +12,6 @@ use crate::world::history::Event;
 
 /// The load begins this long after the copies listen. Many servers start their workers only then.
 const WARM_UP: Duration = Duration::from_secs(1);
-
-/// The copies may take this long until they listen.
-const SLOW_START: Duration = Duration::from_secs(120);
 
 /// A load that is held back goes on at this interval, until the next step of a copy.
 const TRICKLE: Duration = Duration::from_millis(500);
@@ -63,7 +61,7 @@ impl Load {
             (None, Some(_)) => {}
             (None, None) => match self.deaf_copy(supervised) {
                 None => self.due = Some(now + WARM_UP),
-                deaf => return Ok(deaf.filter(|_| now > began + SLOW_START)),
+                deaf => return Ok(deaf.filter(|_| now >= began + SLOW_START)),
             },
         }
         Ok(None)

@@ -129,10 +129,18 @@ impl Supervised {
         let Shared { supervisor, names } = &mut *self.shared.borrow_mut();
         let earliest = supervisor.now() + TICK;
         self.turn = None;
-        let mut ran = supervisor.run(at_tick(supervisor.now() + most.max(TICK)));
+        // The world must get no turn whose time depends on the speed of the machine.
+        let run = |supervisor: &mut Supervisor, until| loop {
+            supervisor.run(until)?;
+            if !supervisor.is_overdue() || is_stopped(stop) {
+                return Ok(());
+            }
+        };
+        let until = at_tick(supervisor.now() + most.max(TICK));
+        let mut ran = run(supervisor, until);
         let tick = at_tick(supervisor.now()).max(earliest);
         while ran.is_ok() && supervisor.now() < tick && !is_stopped(stop) {
-            ran = supervisor.run(tick);
+            ran = run(supervisor, tick);
         }
         self.turn = Some(take_turn());
         ran.map_err(|error| explained(error, names))

@@ -83,6 +83,10 @@ impl Supervisor {
         match self.0 {}
     }
 
+    pub fn is_overdue(&self) -> bool {
+        match self.0 {}
+    }
+
     pub fn stall(&mut self, _: ProgramId, _: Duration) {}
 
     pub fn terminate(&mut self, _: ProgramId) {}

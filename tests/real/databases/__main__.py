@@ -177,6 +177,14 @@ def logins(server, setup, client, verify):
     assert report["verification"]["output"] == ["订单"] and "made-up" not in json.dumps(report), report
 
 
+def batch():
+    """The server reads its clock for each row, and never waits meanwhile."""
+    rows = "CREATE TABLE t AS SELECT clock_timestamp() at, gen_random_uuid() FROM generate_series(1, 30000)"
+    verify = "--verify=psql -Atc 'SELECT extract(epoch FROM max(at) - min(at)) FROM t'"
+    report = answer(f"--with postgres {shlex.quote(verify)} {ALONE} sh -c 'psql -c \"{rows}\"; {HOLD}'")
+    assert float(report["verification"]["output"][0]) < 1, report["verification"]
+
+
 def leftovers():
     def servers(folder):
         return [it.parent.name for it in Path("/proc").glob("[0-9]*/cwd") if folder in os.path.realpath(it)]
@@ -283,6 +291,7 @@ CASES = {
         MARIADB.format("-uapp -pmade-up shop --init-command='USE test'"),
         MARIADB.format("-uroot test"),
     ),
+    "batch": batch,
     "outside": outside,
     "own-servers": own_servers,
     "leftovers": leftovers,

@@ -5,6 +5,7 @@ use std::os::unix::fs::MetadataExt;
 
 use super::Supervisor;
 use super::calls::{Call, path_index};
+use super::work::STREAMING;
 use crate::Error;
 
 /// The kernel's numbers of `/dev/random` and `/dev/urandom`. A program may use other paths.
@@ -32,6 +33,8 @@ pub struct Descriptor {
     pub kind: Kind,
     /// It is the program's output.
     pub output: bool,
+    /// The reads and writes of a file so far.
+    uses: u8,
 }
 
 impl Supervisor {
@@ -43,7 +46,7 @@ impl Supervisor {
         }
         let path = format!("/proc/{}/fd/{number}", call.tracee.0);
         let Ok(file) = fs::metadata(&path) else {
-            return Descriptor { kind: Kind::File, output: false };
+            return Descriptor { kind: Kind::File, output: false, uses: 0 };
         };
         let target = || fs::read_link(&path).unwrap_or_default().to_string_lossy().into_owned();
         let kind = match file.mode() & libc::S_IFMT {
@@ -64,10 +67,25 @@ impl Supervisor {
             let error = Error::Outside { program: call.program, peer: target() };
             self.programs[call.program.0].failure = Some(error);
         }
+        // The files of `/proc` are empty, and have other inodes in each run.
+        if kind == Kind::File && file.size() > 0 {
+            self.programs[call.program.0].work.open((file.dev(), file.ino()));
+        }
         let descriptor =
-            Descriptor { kind, output: self.programs[call.program.0].output.is(&file) };
+            Descriptor { kind, uses: 0, output: self.programs[call.program.0].output.is(&file) };
         self.process(call).descriptors.insert(number, descriptor);
         descriptor
+    }
+
+    /// Counts a read or a write of a file.
+    pub(super) fn use_file(&mut self, call: &Call) {
+        let Some(file) = self.process(call).descriptors.get_mut(&(call.arguments[0] as i32)) else {
+            return;
+        };
+        file.uses = file.uses.saturating_add(1);
+        if file.uses >= STREAMING {
+            self.programs[call.program.0].work.progress();
+        }
     }
 
     /// A program has changed the state of a descriptor. This tells those who may wait for that.

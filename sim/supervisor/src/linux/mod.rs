@@ -20,6 +20,7 @@ mod table;
 mod tests;
 mod tracee;
 mod watchdog;
+mod work;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -163,6 +164,7 @@ impl Supervisor {
             paused: false,
             stale: false,
             effort: 0,
+            work: work::Work::default(),
             computed: Duration::ZERO,
             clock: Clock::new(self.wall_clock),
             random,
@@ -195,6 +197,12 @@ impl Supervisor {
     /// run too. Further calls with an earlier `until` do not change the history.
     pub fn run(&mut self, until: Duration) -> Result<(), Error> {
         self.schedule(nanos(until))
+    }
+
+    /// Whether real time has ended the last [`run`](Self::run). A run repeats only if the caller then does nothing but
+    /// call it again.
+    pub fn is_overdue(&self) -> bool {
+        self.round.overdue
     }
 
     /// Lets the threads that wait for I/O try once more: those of one program, or of all.

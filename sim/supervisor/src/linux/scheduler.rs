@@ -9,7 +9,8 @@ use super::Supervisor;
 use super::clock::Nanos;
 use super::spinning::spelled;
 use super::table::{Awaited, Next, State, Thread, ThreadId};
-use crate::Error;
+use super::tracee::own_cpu_time;
+use crate::{Error, ProgramId};
 
 /// `run` returns after this many calls, even if threads are still ready.
 const CALLS_IN_A_RUN: u32 = 20_000;
@@ -30,9 +31,11 @@ pub struct Round {
     /// The caller has resumed a program or stepped its clock, so a deadline may have passed.
     pub disturbed: bool,
     /// Real time has forced the last return.
-    overdue: bool,
+    pub overdue: bool,
     /// The real time that earlier calls of `run` have spent since the last jump.
-    stood_still: Duration,
+    pub stood_still: Duration,
+    /// The CPU time early in that standstill.
+    cpu_before: Option<Duration>,
 }
 
 impl Round {
@@ -69,11 +72,7 @@ impl Supervisor {
             }
             if self.watchdog.overdue() {
                 self.round.overdue = true;
-                if self.round.visible {
-                    self.note(
-                        "A program has computed for seconds between a write and its next wait.",
-                    );
-                }
+
                 break;
             }
             if let Some(thread) = self.pick() {
@@ -91,17 +90,28 @@ impl Supervisor {
             }
         }
         if self.now > began {
-            self.round.stood_still = Duration::ZERO;
+            (self.round.stood_still, self.round.cpu_before) = (Duration::ZERO, None);
         } else if let Some(program) = last {
             self.round.stood_still += self.watchdog.run_time();
-            if self.round.stood_still > self.patience.standstill {
-                self.round.stood_still = Duration::ZERO;
+            if self.cpu_in_standstill() > self.patience.standstill {
+                self.round.cpu_before = None;
                 let limit = spelled(self.patience.standstill);
                 let cause = format!("has computed for {limit} without letting time pass");
                 return Err(Error::Stuck { program, cause });
             }
         }
         Ok(())
+    }
+
+    /// A busy machine stretches real time, and must give the same answer.
+    fn cpu_in_standstill(&mut self) -> Duration {
+        // Most standstills are too short to be worth a look into `/proc`.
+        if self.round.stood_still < self.patience.standstill / 100 {
+            return Duration::ZERO;
+        }
+        let of_programs = (0..self.programs.len()).map(|it| self.computed(ProgramId(it)));
+        let cpu = of_programs.fold(own_cpu_time(), Duration::saturating_add);
+        cpu.saturating_sub(*self.round.cpu_before.get_or_insert(cpu))
     }
 
     pub(super) fn note(&mut self, sentence: &str) {

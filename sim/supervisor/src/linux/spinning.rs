@@ -33,7 +33,7 @@ const WITHOUT_TIMEOUT: [i64; 6] = [
 /// The effort of a call. A call on a file counts as 1, because a large program makes very many of
 /// them while it starts.
 const CALL: i64 = 8;
-/// A program that makes more calls without idle time is spinning.
+/// A program that makes more calls without idle time is spinning, unless it [works](super::work).
 const FREE_EFFORT: i64 = 30_000 * CALL;
 /// The delay doubles with each such amount of further effort.
 const DOUBLING: i64 = 2_000 * CALL;
@@ -49,7 +49,7 @@ const SPIN_QUOTA: Duration = Duration::from_millis(10);
 /// The instruction `pause`, which takes nearly all the time of a loop that waits for another thread.
 const PAUSE: [u8; 2] = [0xf3, 0x90];
 
-/// The limits in real time.
+/// The limits in CPU time.
 pub struct Patience {
     /// A thread that uses more CPU time without a call starts to take virtual time.
     pub free: Duration,
@@ -98,6 +98,14 @@ impl Supervisor {
         let effort = if on_file { 1 } else { CALL };
         let program = &mut self.programs[call.program.0];
         program.effort = (program.effort + effort).min(FREE_EFFORT + (DOUBLINGS + 1) * DOUBLING);
+        if program.is_server || call.number == libc::SYS_getrandom {
+            program.work.progress();
+        }
+        let is_work = program.work.count();
+        let mut ends_batch = false;
+        if is_work && program.effort > FREE_EFFORT {
+            (program.effort, ends_batch) = (FREE_EFFORT, program.work.ends_batch());
+        }
         let thread = &mut self.threads[call.thread];
         (thread.computed, thread.spins) = (Duration::ZERO, 0);
         match call.number {
@@ -109,7 +117,10 @@ impl Supervisor {
         }
         let doublings = [
             (call.number == libc::SYS_sched_yield).then(|| i64::from(thread.yields / 8)),
-            doublings_after(thread.reads),
+            ends_batch.then_some(DOUBLINGS),
+            // A database reads the clock for each row.
+            doublings_after(thread.reads)
+                .map(|it| if is_work && program.is_server { 0 } else { it }),
             (self.now < program.stalled_until && !on_file).then_some(STALLED_DOUBLINGS),
             (program.effort > FREE_EFFORT).then(|| (program.effort - FREE_EFFORT) / DOUBLING),
         ];
@@ -165,6 +176,7 @@ impl Supervisor {
                 });
             if !spins || program.paused {
                 program.effort = (program.effort - recovered).max(0);
+                program.work.rest(self.now, until);
             }
         }
     }

@@ -203,6 +203,11 @@ impl Tracee {
     }
 }
 
+/// The CPU time of the supervisor's thread.
+pub fn own_cpu_time() -> Duration {
+    read_stat("/proc/thread-self/stat").map_or(Duration::ZERO, |(_, user, system)| user + system)
+}
+
 /// Returns the state, and the CPU times outside and inside the kernel.
 fn read_stat(path: &str) -> Option<(char, Duration, Duration)> {
     let bytes = fs::read(path).ok()?;

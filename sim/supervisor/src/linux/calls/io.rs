@@ -70,7 +70,10 @@ impl Supervisor {
     pub(super) fn receive(&mut self, call: &Call) -> Option<Step> {
         let descriptor = self.descriptor(call, call.arguments[0]);
         let (timeout, stream) = match descriptor.kind {
-            Kind::File => return Some(Step::Pass),
+            Kind::File => {
+                self.use_file(call);
+                return Some(Step::Pass);
+            }
             Kind::Random => return self.read_random(call),
             Kind::Uuid => return Some(Self::read_uuid(call)),
             Kind::Socket(inode) => {
@@ -93,6 +96,7 @@ impl Supervisor {
             Kind::Terminal if descriptor.output => return self.print(call),
             // A write to a terminal does nothing at all if it may not sleep.
             Kind::File | Kind::Random | Kind::Uuid | Kind::Terminal => {
+                self.use_file(call);
                 self.touch(call, descriptor);
                 return Some(Step::Pass);
             }
@@ -150,6 +154,12 @@ impl Supervisor {
     }
 
     fn after_transfer(&mut self, call: &Call, transfer: Transfer, result: i64) {
+        // Threads wake each other with small writes, but not over TCP.
+        let is_tcp = matches!(transfer.descriptor.kind, Kind::Socket(inode) if self.network.socket(inode).is_tcp && !self.network.is_routed(inode));
+        if result >= LARGE_READ || is_tcp && result > 0 {
+            self.programs[call.program.0].work.progress();
+        }
+
         if let Kind::Socket(inode) = transfer.descriptor.kind {
             if transfer.sends {
                 self.keep_first_answer(call, inode);

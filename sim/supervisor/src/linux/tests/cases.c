@@ -173,6 +173,22 @@ static void spin_on_memory(void) {
     report("done", 1);
 }
 
+static void read_much(void) {
+    int file = open(arguments[0], O_RDONLY);
+    for (int round = 0; round < 50000; round++) lseek(file, 0, SEEK_SET), read(file, large, 1), time(NULL);
+    report("done", 1);
+}
+
+static void spin_on_file(void) {
+    start(set_flag_later, 1000);
+    long rounds = 0;
+    for (; !flag; rounds++) {
+        int file = open(arguments[0], O_RDONLY);
+        read(file, large, 1), close(file), time(NULL);
+    }
+    report("few", rounds < 50000);
+}
+
 static void chatter(void) {
     for (long line = 0;; line++) printf("%063ld\n", line);
 }
@@ -399,6 +415,6 @@ int main(int count, char **values) {
     CASE(randomness) CASE(identity) CASE(race) CASE(alarms) CASE(pending_signal) CASE(children)
     CASE(thread_ends) CASE(shared_semaphore) CASE(timer_descriptor) CASE(file_lock) CASE(full_pipe)
     CASE(inheriting_mutex) CASE(named_pipe) CASE(wall_clock) CASE(trace) CASE(posix_timer)
-    CASE(spin_on_start)
+    CASE(spin_on_start) CASE(read_much) CASE(spin_on_file)
     return 2;
 }

@@ -75,3 +75,21 @@ fn a_program_that_uses_ptrace_is_refused() {
     let program = bench.start(&case(&["trace"]));
     assert_eq!(cause(bench.finish(program)), "uses ptrace itself");
 }
+
+#[test]
+fn reading_a_file_is_work_and_waiting_for_its_content_is_a_spin() {
+    assert_eq!(output(&case(&["read_much"])), "done=1@1");
+    assert_eq!(output(&case(&["spin_on_file"])), "few=1@10");
+}
+
+#[test]
+fn real_time_without_computing_is_no_standstill() {
+    let mut bench = Bench::new(1);
+    bench.start(&case(&["chatter"]));
+    // Other processes have had the machine for an hour.
+    bench.supervisor.round.stood_still = seconds(3600);
+    for _ in 0..3 {
+        bench.run_once(seconds(1)).unwrap();
+    }
+    assert_eq!(bench.supervisor.now(), Duration::ZERO);
+}
