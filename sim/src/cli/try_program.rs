@@ -99,9 +99,16 @@ pub struct Arguments {
     /// redis-server takes the place of the simulated Redis. postgres:5435 sets the port. The option can be repeated.
     #[arg(long, value_name = "SERVER")]
     with: Vec<OsString>,
-    /// A shell command that sends requests to the copies, once each listens on its PORT. FENCEPOST_URLS has their addresses.
+    /// A shell command that sends requests to the copies, once each listens on PORT or on a fixed port. FENCEPOST_URLS has their addresses.
     #[arg(long, value_name = "COMMAND", value_parser = read_command)]
     load: Option<OsString>,
+    /// A shell command for a further kind of process, such as a queue worker. It has as many copies as the program, and gets
+    /// faults too. The option can be repeated.
+    #[arg(long, value_name = "COMMAND", value_parser = read_command)]
+    worker: Vec<OsString>,
+    /// The date at which the clocks begin in virtual time: 2026-03-01, 2026-03-01T10:30:00Z or now. The default is 2025-01-01.
+    #[arg(long, value_name = "DATE")]
+    date: Option<trial::Date>,
     /// Shows the long timeline, the measures of the run, and the same failure as a scenario file.
     #[arg(long, conflicts_with_all = ["seeds", "margins"])]
     full: bool,
@@ -382,6 +389,8 @@ fn settings(arguments: &Arguments) -> Result<Settings, Report> {
     settings.max_wait = Some(arguments.max_wait.0);
     (settings.setup, settings.verify) = (arguments.setup.clone(), arguments.verify.clone());
     settings.load.clone_from(&arguments.load);
+    settings.workers.clone_from(&arguments.worker);
+    settings.date = arguments.date;
     arguments
         .with
         .iter()
@@ -524,6 +533,7 @@ fn replay(arguments: &Arguments, seed: u64, faults: Option<&Faults>, stock: u64)
         ),
         ("--seed", Some(seed.to_string())),
         ("--time", time.map(|time| time.get_name().to_owned())),
+        ("--date", arguments.date.map(|date| date.to_string())),
         ("--limit", arguments.limit.map(|limit| limit.to_string())),
         (
             "--max-wait",
@@ -550,6 +560,7 @@ fn replay(arguments: &Arguments, seed: u64, faults: Option<&Faults>, stock: u64)
     );
     words.extend(arguments.set.iter().flat_map(|key| ["--set".to_owned(), key.clone()]));
     words.extend(arguments.with.iter().flat_map(|it| ["--with".to_owned(), text(it)]));
+    words.extend(arguments.worker.iter().flat_map(|it| ["--worker".to_owned(), text(it)]));
     words.push("--".to_owned());
     words.extend(trial::hidden_words(&arguments.command));
     let line = shlex::try_join(words.iter().map(String::as_str));

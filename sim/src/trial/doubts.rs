@@ -92,6 +92,7 @@ impl Evidence<'_> {
     /// Returns the doubts. Those about the program come first, since they cause those about the faults.
     pub fn doubts(&self) -> Vec<Doubt> {
         let of_program = [
+            self.dead_kind(),
             self.failing_write(),
             self.unseen(),
             self.keys(),
@@ -143,6 +144,20 @@ impl Evidence<'_> {
             is_elsewhere
                 .then(|| doubt("No copy asked the servers of the run for a lock.", USE_SERVERS))
         }
+    }
+
+    /// The copies of one command can pass for a whole application.
+    fn dead_kind(&self) -> Option<Doubt> {
+        let mut kinds = self
+            .trial
+            .copies
+            .chunks(self.settings.copies.into())
+            .filter(|_| !self.settings.workers.is_empty());
+        let dead = kinds.find(|copies| copies.iter().all(|it| it.failed))?.first()?;
+        Some(doubt(
+            format!("{} and each other copy of its command ended with an error.", dead.name),
+            "Read its output, and correct that command.",
+        ))
     }
 
     fn failing_write(&self) -> Option<Doubt> {

@@ -40,7 +40,7 @@ use super::shop::{HttpRequest, Shop};
 use super::shop_client::ShopClient;
 use super::steps::{Step, Steps};
 use super::store::ShopStore;
-use super::{End, Time, TrialError, Verification};
+use super::{Date, End, Time, TrialError, Verification};
 use crate::serve::gateway::Gateway;
 use crate::serve::real::RealServer;
 use crate::serve::sockets::Sockets;
@@ -93,6 +93,7 @@ pub struct Ended {
     pub made: Vec<Made>,
     /// When the copies started.
     pub began: SimTime,
+    pub date: Date,
     pub verification: Option<Verification>,
     pub end: Option<End>,
     /// When the run began to wait for its last holder.
@@ -106,6 +107,7 @@ pub struct Ended {
 pub struct Progress {
     /// When the servers were ready, and when the copies started. The setup lies between the two.
     opened: Option<SimTime>,
+    date: Date,
     began: Option<SimTime>,
     /// The events since the last turn.
     activity: Vec<Activity>,
@@ -450,12 +452,13 @@ impl Harness<'_> {
             RunClock::Virtual(supervised) => (Time::Virtual, supervised.unrepeatable()),
         };
         let Self { copies, mut scheduler, observations, steps, series, progress, .. } = self;
-        let Progress { began, end, closing, .. } = progress;
+        let Progress { began, date, end, closing, .. } = progress;
         let made = series.map(|it| it.finish(end == Some(End::AllEnded), now)).unwrap_or_default();
         scheduler.ends.extend(made.iter().flat_map(|it| &it.ends));
         let closed = closing.map_or(now, |it| it.since);
         Ended {
             began: began.unwrap_or(now),
+            date,
             verification,
             copies,
             scheduler,
@@ -571,6 +574,8 @@ impl Outside for Harness<'_> {
     fn take_turn(&mut self, world: &mut Live<'_>) -> bool {
         if self.progress.began.is_none() {
             self.progress.began = Some(world.now());
+            let age = world.now().saturating_since(self.progress.opened.unwrap_or(world.now()));
+            self.progress.date = Date::at(self.clock.unix_time(age));
             (0..self.copies.len()).for_each(|copy| self.start(copy));
         }
         let now = world.now();

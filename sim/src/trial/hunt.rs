@@ -26,6 +26,7 @@ pub struct Hunt {
     pub seeds: u64,
     pub level: Level,
     pub time: Time,
+    pub date: super::Date,
     pub time_reason: Option<String>,
     pub violating_seeds: u64,
     pub violations_by_kind: BTreeMap<ViolationKind, u64>,
@@ -102,6 +103,7 @@ pub fn hunt(
         seeds: 0,
         level: Level::Holds,
         time: first.time,
+        date: first.date,
         time_reason: None,
         violating_seeds: 0,
         violations_by_kind: BTreeMap::new(),
@@ -230,6 +232,7 @@ impl Hunt {
             }
             painter.warnings(&self.warnings)?;
             list(painter, "time", &[time(self.time, self.time_reason.as_deref())])?;
+            list(painter, "date", &[self.date.to_string()])?;
             list(
                 painter,
                 "total",

@@ -13,6 +13,9 @@ use crate::world::history::Event;
 /// The load begins this long after the copies listen. Many servers start their workers only then.
 const WARM_UP: Duration = Duration::from_secs(1);
 
+/// A copy may open a port for its metrics first. Another port than `PORT` counts only after this time.
+const OTHER_PORT: Duration = Duration::from_secs(10);
+
 /// A load that is held back goes on at this interval, until the next step of a copy.
 const TRICKLE: Duration = Duration::from_millis(500);
 
@@ -22,6 +25,8 @@ pub struct Load {
     /// The start of the copies, and when the load begins.
     began: Option<SimTime>,
     due: Option<SimTime>,
+    /// Since when each copy listens on some port.
+    listening: Option<SimTime>,
     process: Option<Logged>,
     held_until: Option<SimTime>,
     steps: usize,
@@ -41,6 +46,7 @@ impl Load {
             ports,
             began: None,
             due: None,
+            listening: None,
             process: None,
             held_until: None,
             steps: 0,
@@ -55,6 +61,9 @@ impl Load {
         now: SimTime,
     ) -> Result<Option<usize>, TrialError> {
         let began = *self.began.get_or_insert(now);
+        if self.due.is_none() {
+            self.follow_fixed_ports(supervised, now);
+        }
         match (&mut self.process, self.due) {
             (Some(process), _) => self.ended = self.ended.or_else(|| process.poll().map(|_| now)),
             (None, Some(due)) if now >= due => self.process = Some(self.hook.start()?),
@@ -65,6 +74,24 @@ impl Load {
             },
         }
         Ok(None)
+    }
+
+    /// Leads the address of each copy that ignores `PORT` to its own port. The user's `PORT` picks one of several.
+    fn follow_fixed_ports(&mut self, supervised: &Supervised, now: SimTime) {
+        let mut supervisor = supervised.supervisor();
+        let deaf = self.ports.iter().filter(|port| supervisor.connections(**port).is_none());
+        let deaf: Vec<_> = deaf.map(|host| (*host, supervisor.ports_of(*host))).collect();
+        if deaf.iter().any(|it| it.1.is_empty())
+            || now < *self.listening.get_or_insert(now) + OTHER_PORT
+        {
+            return;
+        }
+        let picked = std::env::var("PORT").ok().and_then(|it| it.parse().ok());
+        for (host, ports) in deaf {
+            if let Some(port) = ports.iter().find(|it| ports.len() == 1 || Some(**it) == picked) {
+                supervisor.forward(host, *port);
+            }
+        }
     }
 
     /// Lets the load go on slowly, so that one fault does not use it up. `steps` counts the steps of the copies.

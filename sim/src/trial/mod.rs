@@ -40,6 +40,7 @@
 //! servers       real databases as nodes      jobs          the statements that copies send to them
 //! load          the requests to a service    environment   the variables of the user's programs
 //! passwords     keeps them out of reports    needs         what earlier runs have shown
+//! date          when the clocks begin
 //! ```
 
 mod beliefs;
@@ -47,6 +48,7 @@ mod bounds;
 mod clocks;
 mod conclusion;
 mod copies;
+mod date;
 mod doubts;
 mod environment;
 mod error;
@@ -100,6 +102,8 @@ use self::bounds::Expiry;
 pub use self::bounds::is_stopped;
 use self::conclusion::conclude;
 pub use self::copies::{CopyReport, OutputLine};
+#[doc(hidden)]
+pub use self::date::Date;
 pub use self::doubts::Doubt;
 pub use self::error::TrialError;
 
@@ -204,6 +208,8 @@ pub struct Trial {
     /// The error with which the model has refused a command that it does not have.
     refusal: Option<String>,
     closed_ports: Vec<String>,
+    /// The date at which the copies started.
+    date: Date,
     has_grants: bool,
     has_used_shop: bool,
 }
@@ -268,8 +274,8 @@ impl Trials {
     ///
     /// The settings do not fit together, or the operating system refuses something.
     pub fn open(settings: Settings, fencepost: &Path) -> Result<Self, TrialError> {
-        if !(1..=Settings::MOST_COPIES).contains(&settings.copies) {
-            return Err(TrialError::Copies(settings.copies));
+        if !(1..=Settings::MOST_COPIES).contains(&settings.all_copies()) {
+            return Err(TrialError::Copies(settings.all_copies()));
         }
         let backend = settings.backend.as_str();
         if !settings.backend.is_served() {

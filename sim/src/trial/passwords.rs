@@ -41,7 +41,9 @@ fn learn(password: &str) {
 /// Learns the passwords of the environment and of the user's commands.
 pub fn learn_from(settings: &Settings) {
     let mut texts = vec![joined(&settings.command)];
-    texts.extend(settings.hooks().map(|it| it.to_string_lossy().into_owned()));
+    texts.extend(
+        settings.hooks().chain(&settings.workers).map(|it| it.to_string_lossy().into_owned()),
+    );
     texts.extend(settings.servers.iter().map(|it| it.start.clone()));
     for (name, value) in std::env::vars_os() {
         match places::names_password(&name.to_string_lossy()) {

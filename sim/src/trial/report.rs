@@ -45,6 +45,8 @@ pub struct TrialReport<'a> {
     /// The result of `--verify`. `null` without that option.
     pub verification: Option<&'a Verification>,
     pub time: Time,
+    /// The date at which the copies started, such as `2025-01-01T00:00:00Z`.
+    pub date: String,
     /// Why the run took real time, if the user has not asked for that.
     pub time_reason: Option<&'a str>,
     /// Whether a second run in virtual time had the same digest. `null` without such a run.
@@ -80,6 +82,7 @@ pub fn json(
         doubts: &trial.doubts,
         verification: trial.verification.as_ref(),
         time: trial.time,
+        date: trial.date.to_string(),
         time_reason: trial.time_reason.as_deref(),
         replays: trial.replays,
         repeats,

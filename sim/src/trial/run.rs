@@ -90,7 +90,8 @@ impl Trials {
                 settings.seed,
                 self.core,
                 settled,
-                prepared.as_ref().map(|it| it.age).unwrap_or_default(),
+                settings.date.unwrap_or_default().unix_time()
+                    + prepared.as_ref().map(|it| it.age).unwrap_or_default(),
             )?),
         };
         let mut databases = None;
@@ -99,9 +100,9 @@ impl Trials {
             databases.insert(servers).start(supervised)?;
             supervised.begin();
         }
-        let launcher = |name: &str, routes| match &clock {
+        let launcher = |name: &str, routes, host| match &clock {
             RunClock::Real(_) => Process::launcher(&self.reaper),
-            RunClock::Virtual(supervised) => supervised.launcher(name, routes),
+            RunClock::Virtual(supervised) => supervised.launcher(name, routes, host),
         };
         let mut world = World::new(settings.seed, scenario.network.latency);
         let books = Books::opened_with(settings.stock, OrderIds::new(false));
@@ -110,7 +111,7 @@ impl Trials {
         let store_node = world.add_server("store", move |_| StoreNode(shared.clone()));
         let real = match &settings.with {
             Some(program) => {
-                let launcher = launcher(&program.to_string_lossy(), Vec::new());
+                let launcher = launcher(&program.to_string_lossy(), Vec::new(), None);
                 Some(serve::add_real(&mut world, program, &self.reaper, launcher)?)
             }
             None => {
@@ -122,7 +123,7 @@ impl Trials {
         let mut servers: Vec<NodeId> =
             (store_node.0 + 1..world.next_node().0).map(NodeId).collect();
 
-        let count = usize::from(settings.copies);
+        let count = usize::from(settings.all_copies());
         let shop = Shop::open(count)?;
         let nodes: Vec<NodeId> = (world.next_node().0..).map(NodeId).take(count).collect();
         let names = scenario.node_names();
@@ -172,7 +173,7 @@ impl Trials {
         let hook = |name, script: &Option<OsString>| {
             let script = script.as_ref()?;
             let variables = Environment::of_hooks(settings, &ports.seen_by(count));
-            Some(Hook::new(script, &variables, launcher(name, ports.simulated_routes(count))))
+            Some(Hook::new(script, &variables, launcher(name, ports.simulated_routes(count), None)))
         };
         let setup = hook("`--setup`", &settings.setup)
             .filter(|_| prepared.is_none_or(|it| it.repeats_setup));
@@ -191,11 +192,14 @@ impl Trials {
             let shop_address = shop.address(number)?;
             variables.set("SHOP_URL", format!("http://{}", ports.shop_as_seen(shop_address)));
             variables.set("FENCEPOST_COPY", number + 1);
-            if load.is_some() {
-                variables.set("PORT", ports::port_of_copy(number as u16));
-            }
-            let launcher = launcher(name, ports.routes(number, shop_address));
-            Ok(CopyProcess::new(name.clone(), settings.command.clone(), variables, launcher))
+            let host = load.as_ref().map(|_| ports::port_of_copy(number as u16));
+            host.into_iter().for_each(|port| variables.set("PORT", port));
+            let launcher = launcher(name, ports.routes(number, shop_address), host);
+            let command = match settings.worker(number) {
+                Some(script) => vec!["/bin/sh".into(), "-c".into(), script.clone()],
+                None => settings.command.clone(),
+            };
+            Ok(CopyProcess::new(name.clone(), command, variables, launcher))
         });
         let copies = copies.collect::<Result<_, TrialError>>()?;
         let harness = Harness {

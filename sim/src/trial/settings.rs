@@ -10,6 +10,7 @@ use fencepost_models::redis::address::REDIS_PORT;
 use fencepost_search::fault;
 
 use super::copies::readable;
+use super::date::Date;
 use super::fixed_faults::FixedFaults;
 use super::needs::SharedNeeds;
 use super::passwords;
@@ -86,6 +87,12 @@ pub struct Settings {
     /// A shell command that sends requests to the copies. It needs virtual time.
     #[doc(hidden)]
     pub load: Option<OsString>,
+    /// The shell commands of further kinds of processes. Each has as many copies as the program.
+    #[doc(hidden)]
+    pub workers: Vec<OsString>,
+    /// The date at which the clocks begin. It needs virtual time.
+    #[doc(hidden)]
+    pub date: Option<Date>,
 }
 
 impl Settings {
@@ -121,6 +128,8 @@ impl Settings {
             redis_port: None,
             has_limits: false,
             load: None,
+            workers: Vec::new(),
+            date: None,
         }
     }
 
@@ -223,6 +232,16 @@ impl Settings {
         self.needs.get().admissions.iter().filter(|it| it.server == server.name).cloned().collect()
     }
 
+    /// Returns the number of copies, with those of the workers.
+    pub(super) fn all_copies(&self) -> u16 {
+        self.copies.saturating_mul(u16::try_from(self.workers.len() + 1).unwrap_or(u16::MAX))
+    }
+
+    /// Returns the command of a copy, if it is a worker. The workers follow the copies of the program.
+    pub(super) fn worker(&self, copy: usize) -> Option<&OsString> {
+        self.workers.get(copy.checked_div(self.copies.into())?.checked_sub(1)?)
+    }
+
     /// Returns the commands of `--setup`, `--load` and `--verify`.
     pub(super) fn hooks(&self) -> impl Iterator<Item = &OsString> {
         [&self.setup, &self.load, &self.verify].into_iter().flatten()
@@ -243,6 +262,7 @@ impl Settings {
             (self.troubles.contains(&Trouble::Clock), "the fault `clock`"),
             (!self.servers.is_empty(), "a real server other than Redis"),
             (self.load.is_some(), "`--load`"),
+            (self.date.is_some(), "`--date`"),
             (self.redis_port.is_some(), "a port for Redis"),
         ];
         all.into_iter().find(|it| it.0).map(|it| it.1)
@@ -265,7 +285,7 @@ impl Settings {
             s.duration = self.limit;
             s.backend = Some(self.backend.clone());
             s.deployment = self.deployment.clone();
-            (s.shop.stock, s.shop.buyers) = (self.stock, self.copies);
+            (s.shop.stock, s.shop.buyers) = (self.stock, self.all_copies());
             s.max_wait = self.max_wait;
         })
     }

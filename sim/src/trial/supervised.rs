@@ -28,10 +28,6 @@ pub const TICK: Duration = Duration::from_micros(500);
 /// A report names so many ports that have refused a connection.
 const MOST_REFUSALS: usize = 5;
 
-/// The wall clocks begin at 2025-01-01. The date is fixed, so that runs repeat. It lies in the past, so that no program
-/// takes the user's files for old and removes them.
-const EPOCH: Duration = Duration::from_secs(1_735_689_600);
-
 /// A new process has all descriptors of fencepost for a moment. A socket that another trial closes in that moment would
 /// stay open. So only one trial at a time does anything but let its programs run.
 static TURN: Mutex<()> = Mutex::new(());
@@ -57,24 +53,24 @@ struct Shared {
 }
 
 impl Supervised {
-    /// `age` is the virtual time that the setup has taken.
+    /// `epoch` is the time since 1970 at which the wall clocks begin.
     pub fn new(
         seed: u64,
         core: Option<usize>,
         settled: Duration,
-        age: Duration,
+        epoch: Duration,
     ) -> Result<Self, TrialError> {
         let turn = Some(take_turn());
         let names = BTreeMap::new();
         let mut supervisor = fencepost_supervisor::probe()
-            .and_then(|()| Supervisor::new(seed, EPOCH + age, core))
+            .and_then(|()| Supervisor::new(seed, epoch, core))
             .map_err(|error| explained(error, &names))?;
         if core.is_some() {
             supervisor.keep_ports_private();
         }
         Ok(Self {
             origin: Duration::ZERO,
-            epoch: EPOCH + age,
+            epoch,
             shared: Rc::new(RefCell::new(Shared { supervisor, names })),
             settled,
             turn,
@@ -82,11 +78,15 @@ impl Supervised {
     }
 
     /// Returns the function that starts a program. `ports` has the ports that it sees, each with the real one.
-    pub fn launcher(&self, name: &str, ports: Vec<(u16, u16)>) -> Launcher {
+    /// A program with a `host` has its own ports.
+    pub fn launcher(&self, name: &str, ports: Vec<(u16, u16)>, host: Option<u16>) -> Launcher {
         let (shared, name) = (self.shared.clone(), name.to_owned());
         Rc::new(move |command| {
             Process::with(|output| {
                 let id = shared.borrow_mut().supervisor.start(command, output.as_fd(), &ports)?;
+                if let Some(host) = host {
+                    shared.borrow_mut().supervisor.set_host(id, host);
+                }
                 shared.borrow_mut().names.insert(id, name.clone());
                 Ok(Box::new(Program { shared: shared.clone(), id }))
             })

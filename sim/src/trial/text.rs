@@ -239,8 +239,16 @@ fn measures<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Resul
 
 fn remarks<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result {
     list(painter, "time", &[time(trial.time, trial.time_reason.as_deref())])?;
+    list(painter, "date", &[trial.date.to_string()])?;
     let ended: Vec<String> = trial.copies.iter().map(ending).collect();
     list(painter, "copies", &[ended.join("; ")])?;
+    let kinds =
+        trial.copies.chunks(trial.settings.copies.into()).skip(1).zip(&trial.settings.workers);
+    let workers = kinds.map(|(copies, script)| {
+        let names: Vec<&str> = copies.iter().map(|it| it.name.as_str()).collect();
+        format!("{}: {}", names.join(", "), readable(&script.to_string_lossy()))
+    });
+    list(painter, "workers", &workers.collect::<Vec<_>>())?;
     let kept = never_released(trial).into_iter().map(|hold| {
         let (name, lock) =
             (trial.outcome.run.history.name(hold.node), readable(&hold.lock.to_string()));

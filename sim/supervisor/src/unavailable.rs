@@ -87,6 +87,14 @@ impl Supervisor {
         match self.0 {}
     }
 
+    pub fn set_host(&mut self, _: ProgramId, _: u16) {}
+
+    pub fn ports_of(&self, _: u16) -> Vec<u16> {
+        match self.0 {}
+    }
+
+    pub fn forward(&mut self, _: u16, _: u16) {}
+
     pub fn stall(&mut self, _: ProgramId, _: Duration) {}
 
     pub fn terminate(&mut self, _: ProgramId) {}

@@ -1,6 +1,6 @@
 """A service whose stock is in Redis, with its setup, load and verify. It needs no library.
 
-    service.py serve [early] | fill | buy | books | ask | send WORD...
+    service.py serve [early] | serve queues | work [early] | fill | buy | books | ask | send WORD...
 
 `early` releases the lock before the write. ADDRESS and LOGIN stand for the configuration file of an application.
 """
@@ -63,7 +63,10 @@ def serve() -> None:
     while True:
         with listener.accept()[0] as guest:
             try:
-                answer = books() if b"/books" in guest.recv(999) else sell()
+                if b"/books" in guest.recv(999):
+                    answer = books()
+                else:
+                    answer = redis("RPUSH", "jobs", 1) if "queues" in sys.argv else sell()
             except OSError:
                 answer = "failed"
             guest.sendall(f"HTTP/1.0 200 OK\r\n\r\n{answer}".encode())
@@ -72,6 +75,9 @@ def serve() -> None:
 task = sys.argv[1]
 if task == "serve":
     serve()
+elif task == "work":
+    while redis("BLPOP", "jobs", 0):
+        sell()
 elif task == "fill":
     # A setup that ran twice on the same data would show in the books.
     redis("INCRBY", "left", STOCK)

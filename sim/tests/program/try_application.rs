@@ -181,3 +181,39 @@ fn a_refused_connection_is_named_with_the_option_that_serves_it() {
     );
     assert_eq!(json(&tried(&options, HOLD, &variables))["verification"]["passed"], true);
 }
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn each_copy_listens_on_the_same_fixed_port_although_the_user_has_it() {
+    let (own, address) = own_server();
+    let port = address.trim_start_matches("127.0.0.1:");
+    let options = format!("{SERVICE} --verify '$APP ask'");
+    // The race needs both copies.
+    let program = format!("PORT={port} $APP serve early");
+    assert_sold(&json(&tried(&options, &program, &[])), "loses-data", "6 sold: wrong");
+    let two = format!("PORT=9090 $APP serve queues & PORT={port} $APP serve");
+    assert_sold(&json(&tried(&options, &two, &[("PORT", port)])), "holds", "6 sold: right");
+    assert!(error(&tried(&options, &two, &[("PORT", "")])).contains(&format!("[9090, {port}]")));
+    assert!(own.accept().is_err());
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_worker_runs_beside_the_service_and_gets_faults() {
+    let options = format!("{SERVICE} --repeat 1 --verify '$APP books' --worker '$APP work'");
+    assert_sold(&json(&tried(&options, "$APP serve queues", &[])), "holds", "6 sold: right");
+    let paused = options.replace("none", "pause").replace("$APP buy", "$APP buy; $APP buy");
+    assert_sold(&json(&tried(&paused, "$APP serve queues", &[])), "loses-data", "12 sold: wrong");
+    let dead = options.replace("$APP work", "sleep 1; false");
+    let report = json(&tried(&dead, &format!("sleep $FENCEPOST_COPY; {HOLD}; $APP serve"), &[]));
+    assert!(report["doubts"][0]["cause"].to_string().contains("buyer-3 and each"), "{report:#}");
+}
+
+#[test]
+fn the_user_sets_the_date_and_the_report_names_it() {
+    let options = "--faults none --date 2031-03-01T10:30 --verify 'date -u +seen:%FT%R'";
+    let output = tried(options, HOLD, &[]);
+    for part in ["seen:2031-03-01T10:30", "\ndate      2031-03-01T10:30:00Z", "--date 2031-03-01"] {
+        assert!(stdout(&output).contains(part), "{part}: {}", stdout(&output));
+    }
+}

@@ -27,8 +27,14 @@ impl Harness<'_> {
             if has_run && let Some(copy) = load.turn(supervised, world.now())? {
                 let (port, lines) =
                     (port_of_copy(copy as u16), self.copies[copy].last_lines().join("\n"));
+                let others = match &supervised.supervisor().ports_of(port)[..] {
+                    [] => ", nor on another fixed port".to_owned(),
+                    all @ [first, ..] => {
+                        format!(", but on {all:?}: pick one, as in `PORT={first} fencepost try`")
+                    }
+                };
                 let problem = format!(
-                    "cannot begin: copy {} does not listen on the port in `PORT` ({port}). It printed:\n{lines}",
+                    "cannot begin: copy {} does not listen on the port in `PORT` ({port}){others}. It printed:\n{lines}",
                     copy + 1
                 );
                 return Err(TrialError::Command { option: "load", problem });

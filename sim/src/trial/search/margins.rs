@@ -12,7 +12,7 @@ use super::{NOTICED, Search};
 use crate::check::parts::{SizedFault, is_two_holders, millis, result};
 use crate::check::{Assumed, Case, GroupReport, Margin};
 use crate::judge::{Level, ViolationKind};
-use crate::trial::{Doubt, Time, Trial, TrialError, Trials, Workers};
+use crate::trial::{Date, Doubt, Time, Trial, TrialError, Trials, Workers};
 use crate::writing::words;
 
 /// A real job mostly takes longer than this. Several cases do harm only to a hold that outlasts them.
@@ -32,6 +32,7 @@ pub struct Margins {
     pub doubts: Vec<Doubt>,
     pub warnings: Vec<String>,
     pub time: Time,
+    pub date: Date,
     /// The violations within the user's limits.
     #[serde(skip)]
     pub kinds: BTreeSet<ViolationKind>,
@@ -91,6 +92,7 @@ pub fn margins(
         doubts,
         warnings: search.warnings().into_iter().chain(search.warnings_of_margins()).collect(),
         time: calm.time,
+        date: calm.date,
         kinds,
         has_limits: *assumed != Assumed::default(),
         judges_data: calm.is_data_judged(),

@@ -34,6 +34,7 @@ impl Margins {
                 list(painter, "untested", std::slice::from_ref(&doubt.cause))?;
                 list(painter, "next step", std::slice::from_ref(&doubt.next_step))?;
             }
+            list(painter, "date", &[self.date.to_string()])?;
             painter.warnings(&self.warnings)
         })
     }

@@ -54,7 +54,12 @@ pub fn prepare(
     reaper: &RefCell<Reaper>,
     stop: &UnixStream,
 ) -> Result<Prepared, TrialError> {
-    let supervised = &mut Supervised::new(0, None, Duration::ZERO, Duration::ZERO)?;
+    let supervised = &mut Supervised::new(
+        0,
+        None,
+        Duration::ZERO,
+        settings.date.unwrap_or_default().unix_time(),
+    )?;
     let mut servers = Servers::new(settings, None, reaper, stop)?;
     for definition in &settings.servers {
         let admitting = settings.admissions(definition).into_iter().filter_map(|it| it.create);
@@ -177,7 +182,7 @@ impl<'s> Servers<'s> {
         let ports =
             Ports::new(vec![listener.local_addr()?; count], count, self.settings, Time::Virtual);
         let variables = Environment::of_hooks(self.settings, &ports.seen_by(0));
-        let launcher = supervised.launcher("`--setup`", ports.simulated_routes(0));
+        let launcher = supervised.launcher("`--setup`", ports.simulated_routes(0), None);
         let mut process = Hook::new(script, &variables, launcher).start()?;
         let mut needs_run = false;
         self.wait(supervised, PATIENCE, &mut |_, _| {

@@ -164,6 +164,7 @@ impl Supervisor {
             paused: false,
             stale: false,
             effort: 0,
+            host: None,
             work: work::Work::default(),
             computed: Duration::ZERO,
             clock: Clock::new(self.wall_clock),

@@ -26,6 +26,7 @@ pub struct Program {
     pub stale: bool,
     /// Grows with each call and shrinks with idle time. See `spinning`.
     pub effort: i64,
+    pub host: Option<u16>,
     pub work: super::work::Work,
     /// The real CPU time of its processes that have ended.
     pub computed: Duration,

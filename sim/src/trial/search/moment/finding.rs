@@ -64,7 +64,7 @@ impl Found {
         if let Some(writes) = writes {
             let has_run_out = calm.end == End::AllEnded
                 || steps.last().is_some_and(|it| it.grants > writes.grants + 1);
-            if has_run_out && writes.grants <= 2 * WARM + u32::from(calm.settings.copies) {
+            if has_run_out && writes.grants <= 2 * WARM + u32::from(calm.settings.all_copies()) {
                 moments.iter_mut().for_each(|it| it.grants = 0);
             }
             for read in writes.last_reads.iter().filter(|_| has_run_out) {

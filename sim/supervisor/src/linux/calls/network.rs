@@ -5,7 +5,7 @@ use std::net::{Ipv4Addr, Ipv6Addr};
 use std::time::Duration;
 
 use super::peers::{Address, Bound, is_closed};
-use super::ports::{LOCAL_PORTS, Port};
+use super::ports::{LOCAL_PORTS, Place, Port};
 use super::{Call, Outcome, Repeat, Run, Step, would_sleep};
 use crate::linux::Supervisor;
 use crate::linux::clock::{MICROSECOND, Nanos};
@@ -34,6 +34,8 @@ pub struct Socket {
     /// Its ports as the program sees them, if they are not the real ones.
     local_port: Option<u16>,
     pub peer_port: Option<u16>,
+    /// The fixed port that it is bound to.
+    place: Option<Place>,
     timers: TcpTimers,
     /// The number of writes of a server, up to the last one that the caller sees.
     pub answers: u8,
@@ -48,7 +50,9 @@ pub struct Network {
     /// The sockets of all programs, by inode.
     pub(super) sockets: BTreeMap<u64, Socket>,
     pub(super) bound: Bound,
-    pub(super) ports: BTreeMap<u16, Port>,
+    pub(super) ports: BTreeMap<Place, Port>,
+    /// The port to which the name of each host leads.
+    pub(super) forwards: BTreeMap<u16, u16>,
     pub(super) is_private: bool,
     pub(super) has_missed_listener: bool,
     /// The routed ports that programs have connected to.
@@ -124,7 +128,7 @@ impl Supervisor {
     pub(super) fn accepted(&mut self, call: &Call, listener: u64, descriptor: u64) {
         let Some(inode) = self.inode(call, descriptor) else { return };
         let mut socket = self.network.socket(listener).clone();
-        if let Some(port) = socket.local_port.and_then(|it| self.network.ports.get_mut(&it)) {
+        if let Some(port) = socket.place.and_then(|it| self.network.ports.get_mut(&it)) {
             let program = &mut self.programs[call.program.0];
             if let Some((peer, is_caller)) = port.waiting.pop_front() {
                 (socket.peer_port, socket.is_routed) = (Some(peer), is_caller);
@@ -222,12 +226,17 @@ impl Supervisor {
             Address::Internet(it) => Some(it.port()).filter(|port| *port != 0),
             _ => None,
         };
-        if let Some(port) = port.filter(|_| is_tcp && reuses_address && self.network.is_private)
-            && self.reserve_port(port).is_err()
+        let is_local = matches!(address, Address::Internet(it) if it.ip().is_loopback() || it.ip().is_unspecified());
+        let host = self.programs[call.program.0].host.filter(|_| is_tcp && is_local);
+        let place = port
+            .map(|port| (host.filter(|_| self.network.real_port((None, port)).is_none()), port));
+        if let Some(place) =
+            place.filter(|_| host.is_some() || is_tcp && reuses_address && self.network.is_private)
+            && self.reserve(place).is_err()
         {
             return Step::fail(libc::EADDRINUSE);
         }
-        let (mut run, real) = (Run::of(call), port.and_then(|port| self.network.real_port(port)));
+        let (mut run, real) = (Run::of(call), place.and_then(|it| self.network.real_port(it)));
         if let Some(real) = real {
             if !std::mem::replace(&mut self.network.socket(inode).reuses_address, true) {
                 return switch_on(call, libc::SOL_SOCKET, libc::SO_REUSEADDR);
@@ -238,9 +247,10 @@ impl Supervisor {
             if result == 0 {
                 it.programs[call.program.0].listens |= matches!(address, Address::Unix(_));
                 it.network.socket(inode).local_port = port;
-                match (real, &address) {
-                    (Some(_), Address::Internet(seen)) => {
-                        it.network.ports.entry(seen.port()).or_default().has_ipv6 |= seen.is_ipv6()
+                it.network.socket(inode).place = place;
+                match (real.and(place), &address) {
+                    (Some(place), Address::Internet(seen)) => {
+                        it.network.ports.entry(place).or_default().has_ipv6 |= seen.is_ipv6()
                     }
                     _ => it.network.bound.add(call, &address, datagrams),
                 }
@@ -251,8 +261,7 @@ impl Supervisor {
     }
 
     pub(super) fn listen(&mut self, call: &Call) -> Step {
-        let port =
-            self.inode(call, call.arguments[0]).and_then(|it| self.network.socket(it).local_port);
+        let port = self.inode(call, call.arguments[0]).and_then(|it| self.network.socket(it).place);
         let Some(port) = port else { return Step::Pass };
         Run::of(call).then(move |it, call, result| {
             let port = it.network.ports.entry(port).or_default();
@@ -275,12 +284,22 @@ impl Supervisor {
         }
         let timeout = socket.send_timeout;
         let mut run = Run::of(call).keeping_awake(true);
-        if let Some(Address::Internet(seen)) = address
+        let local = match address {
+            Some(Address::Internet(it)) if it.ip().is_loopback() || it.ip().is_unspecified() => {
+                Some(it)
+            }
+            _ => None,
+        };
+        let place =
+            local.and_then(|it| self.network.find(self.programs[call.program.0].host, it.port()));
+        let port = place.and_then(|it| self.network.ports.get(&it));
+        let has_ipv6 = port.is_some_and(|it| it.has_ipv6);
+        // A program may start a server of its own at a usual port.
+        let is_taken =
+            port.and_then(|it| it.listener).is_some_and(|it| !self.programs[it.0].is_server);
+        if let Some(seen) = local.filter(|_| !is_taken)
             && let Some(&(_, real)) =
                 self.programs[call.program.0].ports.iter().find(|(port, _)| *port == seen.port())
-            && (seen.ip().is_loopback() || seen.ip().is_unspecified())
-        // A program may start a server of its own at a usual port.
-&& self.network.ports.get(&seen.port()).is_none_or(|it| it.listener.is_none_or(|it| self.programs[it.0].is_server))
         {
             if seen.ip() != Ipv4Addr::LOCALHOST
                 && seen.ip() != Ipv6Addr::LOCALHOST
@@ -299,18 +318,8 @@ impl Supervisor {
                 self.tell_timers(call, inode);
             }
         } else if let Some(address) = address {
-            let local = match address {
-                Address::Internet(it) if it.ip().is_loopback() || it.ip().is_unspecified() => {
-                    Some(it)
-                }
-                _ => None,
-            };
-            match local.and_then(|it| self.network.real_port(it.port())) {
-                Some(real)
-                    if local.is_some_and(|it| {
-                        it.is_ipv6() && !self.network.ports[&it.port()].has_ipv6
-                    }) =>
-                {
+            match place.and_then(|it| self.network.real_port(it)) {
+                Some(real) if !has_ipv6 => {
                     run = run.with_data(1, at_ipv4_port(call, real));
                 }
                 Some(real) => run = run.with_data(1, at_port(call, real)),
@@ -325,7 +334,7 @@ impl Supervisor {
             }
             if let Some(seen) = local.map(|it| it.port())
                 && self.network.socket(inode).peer_port.is_none()
-                && let Some(port) = self.network.ports.get_mut(&seen)
+                && let Some(port) = place.and_then(|it| self.network.ports.get_mut(&it))
             {
                 self.network.has_missed_listener |=
                     port.listener.is_some_and(|it| self.programs[it.0].status.is_some());

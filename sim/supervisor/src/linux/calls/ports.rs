@@ -1,7 +1,8 @@
 //! The TCP ports on which programs listen.
 //!
 //! A private port exists only inside the run: the kernel has a free port in its place. So parallel runs do not
-//! collide, and a server of the user with the same port is out of reach.
+//! collide, and a server of the user with the same port is out of reach. A program with a host of its own has
+//! private ports of its own, so that several programs can listen on the same one.
 
 use std::collections::VecDeque;
 use std::io;
@@ -19,6 +20,9 @@ pub const LOCAL_PORTS: (u16, u16) = (32_768, 28_232);
 
 /// Linux refuses more connections that wait for `accept` (`somaxconn`).
 const MOST_WAITING: usize = 4096;
+
+/// A host and a port. `None` is the host that all programs share.
+pub type Place = (Option<u16>, u16);
 
 #[derive(Default)]
 pub struct Port {
@@ -45,15 +49,30 @@ impl Port {
 }
 
 impl Network {
-    pub(super) fn real_port(&self, port: u16) -> Option<u16> {
-        Some(self.ports.get(&port)?.real.as_ref()?.0)
+    pub(super) fn real_port(&self, place: Place) -> Option<u16> {
+        Some(self.ports.get(&place)?.real.as_ref()?.0)
+    }
+
+    /// Returns where a connection from this host to this port leads.
+    pub(super) fn find(&self, host: Option<u16>, port: u16) -> Option<Place> {
+        let is_unused = self.ports.get(&(None, port)).is_none_or(|it| it.listener.is_none());
+        let forwarded = self.forwards.get(&port).filter(|_| is_unused).map(|to| (Some(port), *to));
+        let near = forwarded
+            .into_iter()
+            .chain([(host, port), (None, port)])
+            .find(|it| self.ports.contains_key(it));
+        near.or_else(|| self.ports.keys().copied().find(|it| it.1 == port))
     }
 }
 
 impl Supervisor {
     /// Makes a port private. A connection to it is refused until a program listens there.
     pub fn reserve_port(&mut self, port: u16) -> io::Result<()> {
-        let port = self.network.ports.entry(port).or_default();
+        self.reserve((None, port))
+    }
+
+    pub(super) fn reserve(&mut self, place: Place) -> io::Result<()> {
+        let port = self.network.ports.entry(place).or_default();
         if port.real.is_none() {
             let keeper = socket::socket(
                 AddressFamily::Inet,
@@ -69,6 +88,24 @@ impl Supervisor {
         Ok(())
     }
 
+    /// Gives a program a host of its own for its TCP ports. The host is named after a port that all programs share.
+    pub fn set_host(&mut self, program: ProgramId, host: u16) {
+        self.programs[program.0].host = Some(host);
+    }
+
+    /// Returns the ports of a host on which a running program has listened.
+    pub fn ports_of(&self, host: u16) -> Vec<u16> {
+        let own = self.network.ports.range((Some(host), 0)..=(Some(host), u16::MAX));
+        own.filter(|it| it.1.listener.is_some_and(|it| self.status(it).is_none()))
+            .map(|it| it.0.1)
+            .collect()
+    }
+
+    /// Leads the port that names a host to a port of that host.
+    pub fn forward(&mut self, host: u16, port: u16) {
+        self.network.forwards.insert(host, port);
+    }
+
     /// Makes each port private that a program binds with `SO_REUSEADDR`, as servers do.
     pub fn keep_ports_private(&mut self) {
         self.network.is_private = true;
@@ -76,7 +113,7 @@ impl Supervisor {
 
     /// Returns the number of connections to a port so far, if a program that still runs has listened there.
     pub fn connections(&self, port: u16) -> Option<u64> {
-        let port = self.network.ports.get(&port)?;
+        let port = self.network.ports.get(&self.network.find(None, port)?)?;
         self.status(port.listener?).is_none().then_some(port.connections)
     }
 
@@ -88,7 +125,7 @@ impl Supervisor {
     /// Returns the ports that have refused a program, and at which no program has listened since.
     pub fn refused_ports(&self) -> Vec<(u16, ProgramId)> {
         let all = self.network.refused.iter().map(|(port, program)| (*port, *program));
-        all.filter(|it| !self.network.ports.contains_key(&it.0)).collect()
+        all.filter(|it| self.network.find(None, it.0).is_none()).collect()
     }
 
     /// Whether a program has connected to the port of one that has ended, since the last call.
@@ -98,13 +135,13 @@ impl Supervisor {
 
     /// Connects the caller to a private port. Returns the stream, and its port as the program sees it.
     pub fn dial(&mut self, port: u16) -> io::Result<(TcpStream, u16)> {
-        let real = self.network.real_port(port).ok_or(io::ErrorKind::ConnectionRefused)?;
+        let real = self.network.real_port((None, port)).ok_or(io::ErrorKind::ConnectionRefused)?;
         // The kernel answers at once, unless the listener's queue is full.
         let patience = std::time::Duration::from_millis(200);
         let stream = TcpStream::connect_timeout(&(Ipv4Addr::LOCALHOST, real).into(), patience)?;
         stream.set_nodelay(true)?;
         stream.set_nonblocking(true)?;
         self.network.unaccepted += 1;
-        Ok((stream, self.network.ports.entry(port).or_default().add_client(true)))
+        Ok((stream, self.network.ports.entry((None, port)).or_default().add_client(true)))
     }
 }
