@@ -117,6 +117,8 @@ impl Supervisor {
             libc::SYS_mmap
             | libc::SYS_mremap
             | libc::SYS_brk
+            | libc::SYS_mkdir
+            | libc::SYS_mkdirat
             | libc::SYS_fsync
             | libc::SYS_fdatasync => true,
             number => path_index(number).is_some(),

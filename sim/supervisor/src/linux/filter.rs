@@ -39,7 +39,7 @@ const ALWAYS: &[c_long] = &[
     SYS_wait4, SYS_waitid, SYS_exit, SYS_exit_group, SYS_ptrace,
     SYS_open, SYS_openat, SYS_stat, SYS_lstat, SYS_newfstatat, SYS_statx,
     SYS_access, SYS_faccessat, SYS_faccessat2, SYS_readlink, SYS_readlinkat,
-    SYS_fsync, SYS_fdatasync, SYS_shmat,
+    SYS_fsync, SYS_fdatasync, SYS_shmat, SYS_mkdir, SYS_mkdirat,
     SYS_getrandom, SYS_brk, SYS_mremap,
     SYS_io_uring_setup, SYS_futex_waitv, SYS_rseq,
 ];

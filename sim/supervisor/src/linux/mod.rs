@@ -32,7 +32,7 @@ use std::time::{Duration, SystemTime};
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::SeedableRng;
 
-use self::calls::{Network, Output};
+use self::calls::{Folders, Network, Output};
 use self::clock::{Clock, Nanos, nanos};
 use self::cores::Pinned;
 use self::ids::Ids;
@@ -66,6 +66,7 @@ pub struct Supervisor {
     newborn: BTreeSet<Pid>,
     ids: Ids,
     network: Network,
+    folders: Folders,
     round: Round,
     /// A program may have released a file lock or another lock of the kernel.
     unlocked: bool,
@@ -103,6 +104,7 @@ impl Supervisor {
             newborn: BTreeSet::new(),
             ids: Ids::new(),
             network: Network::default(),
+            folders: Folders::default(),
             round: Round::default(),
             unlocked: false,
             futex_waits: 0,

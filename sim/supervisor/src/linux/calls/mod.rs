@@ -7,6 +7,7 @@
 //! by its usual rules.
 
 mod addresses;
+mod folders;
 mod futex;
 mod io;
 mod locks;
@@ -25,6 +26,7 @@ mod timers;
 
 use libc::*;
 
+pub use self::folders::Folders;
 pub use self::futex::FutexWait;
 pub use self::network::Network;
 pub use self::output::Output;
@@ -78,6 +80,7 @@ impl Supervisor {
             }
             SYS_close | SYS_close_range | SYS_dup2 | SYS_dup3 | SYS_shutdown => self.close(call),
             SYS_socket => Self::create_socket(call),
+            SYS_mkdir | SYS_mkdirat => self.make_folder(call),
             SYS_bind => self.bind(call),
             SYS_listen => self.listen(call),
             SYS_fsync | SYS_fdatasync if self.programs[call.program.0].is_server => {

@@ -55,3 +55,22 @@ fn a_jvm_gets_the_users_options_and_no_sampler() {
     assert_eq!(output(command.env("JAVA_TOOL_OPTIONS", "-Xmx1g")), "-Xmx1g -XX:-UsePerfData");
     assert_eq!(output(command.env_remove("JAVA_TOOL_OPTIONS")), "-XX:-UsePerfData");
 }
+
+#[test]
+fn a_service_gets_the_same_temporary_folder_again_unless_it_has_left_a_file() {
+    let parent = Scratch::new("folders");
+    fs::create_dir(&parent.0).unwrap();
+    let made = |command: &str| {
+        let mut bench = Bench::new(1);
+        let program = bench.start(&shell(&format!(
+            "it=$(mktemp -d -p {}); {command} $it/work; echo $it",
+            parent.0
+        )));
+        bench.supervisor.set_host(program, 1);
+        bench.finish(program).unwrap()
+    };
+    let (first, second) = (made("mkdir"), made("touch"));
+    assert_eq!(first, second);
+    assert!(PathBuf::from(second).join("work").exists());
+    fs::remove_dir_all(&parent.0).unwrap();
+}
