@@ -14,8 +14,13 @@ use super::{Ending, Failed, Format, RunArguments, output, source};
 
 pub fn main(arguments: &RunArguments) -> Result<Ending, Failed> {
     let scenario = source::scenario_with(&arguments.scenario, &arguments.set)?;
-    let is_page = arguments.out.as_deref().is_some_and(output::is_page);
-    let format = arguments.format.unwrap_or(if is_page { Format::Html } else { Format::Text });
+    let format = arguments.format.unwrap_or(match arguments.out.as_deref() {
+        Some(path) if output::is_page(path) => Format::Html,
+        Some(path) if path.extension().is_some_and(|it| it.eq_ignore_ascii_case("svg")) => {
+            Format::Svg
+        }
+        _ => Format::Text,
+    });
     if !matches!(format, Format::Text | Format::Json | Format::Jsonl) {
         output::warn(&scenario);
     }

@@ -43,7 +43,7 @@ pub struct Arguments {
     /// The number of copies that run at the same time.
     #[arg(long, value_name = "N", default_value_t = usual().copies, value_parser = read_copies())]
     copies: u16,
-    #[arg(long, value_name = "SERVERS", default_value = usual().backend.as_str(), value_parser = serve::read_backend, help = format!("The servers: {}", serve::backends()))]
+    #[arg(long, value_name = "SERVERS", default_value = usual().backend.as_str(), value_parser = read_servers, help = format!("The servers: {}", serve::backends()))]
     on: Backend,
     /// The release that the simulated servers run, such as redis-8.4, valkey-9 or zookeeper-3.9.
     #[arg(long, value_name = "VERSION")]
@@ -74,8 +74,8 @@ pub struct Arguments {
     /// Tries all faults within these limits, as `fencepost check` takes them: everyday, or pause=4s,clock=1s,long-outage=never.
     #[arg(long, value_name = "LIMITS", conflicts_with_all = ["seeds", "faults", "max_wait"])]
     assume: Vec<String>,
-    /// The number of runs at the same time, for --seeds and --margins. The default is the number of cores.
-    #[arg(long, value_name = "N", value_parser = hunt::read_jobs, allow_hyphen_values = true, requires = "search")]
+    /// The number of runs at the same time, in a search or with --seeds. The default is the number of cores.
+    #[arg(long, value_name = "N", value_parser = hunt::read_jobs, allow_hyphen_values = true)]
     jobs: Option<NonZeroUsize>,
     /// A run ends after this time at the latest. Without it, the limit follows the program's start and its lease.
     #[arg(long, value_name = "TIME", value_parser = read_limit)]
@@ -193,6 +193,19 @@ fn read_accepted(text: &str) -> Result<Accepted, String> {
     }
     let kind = shrink::read_kind(text).map_err(|kinds| format!("{kinds}, or {overlaps}"))?;
     Ok(Accepted { name: kind.as_str(), kinds: vec![kind] })
+}
+
+fn read_servers(name: &str) -> Result<Backend, String> {
+    serve::read_backend(name)
+        .map_err(|why| format!("{why}. A real server needs `--with`, as in `--with postgres`"))
+}
+
+/// Whether a bare number is far from all releases of the simulated servers.
+fn is_foreign_release(name: &str, backend: &Backend) -> bool {
+    let major = name.trim().split('.').next().and_then(|it| it.parse::<u32>().ok());
+    major.is_some_and(|major| {
+        backend.versions().iter().all(|it| !it.as_str().contains(&format!("-{major}")))
+    })
 }
 
 fn read_copies() -> clap::builder::RangedI64ValueParser<u16> {
@@ -369,6 +382,11 @@ fn settings(arguments: &Arguments) -> Result<Settings, Report> {
     settings.copies = arguments.copies;
     settings.backend = arguments.on.clone();
     if let Some(name) = &arguments.release {
+        if !arguments.with.is_empty() && is_foreign_release(name, &arguments.on) {
+            return Err(miette!(
+                "--release: the simulated servers have no release {name}. A path picks that of a real server: `--with /usr/lib/postgresql/15/bin/postgres`"
+            ));
+        }
         settings.deployment.version = Some(super::serve::read_release(name, &arguments.on)?);
     }
     if !arguments.set.is_empty() {
@@ -412,6 +430,15 @@ fn settings(arguments: &Arguments) -> Result<Settings, Report> {
     if let Some(case) = case.filter(|_| arguments.seeds.is_some()) {
         return Err(miette!(
             "the case `{case}` is tried at all moments of one seed: use `--seed`, and not `--seeds`"
+        ));
+    }
+    if arguments.jobs.is_some()
+        && arguments.faults.is_some()
+        && case.is_none()
+        && arguments.seeds.is_none()
+    {
+        return Err(miette!(
+            "these faults take one run: `--jobs` needs `--seeds`, `--assume`, `--margins` or a case"
         ));
     }
     let has_limits = !arguments.assume.is_empty();

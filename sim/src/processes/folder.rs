@@ -22,7 +22,14 @@ impl Folder {
             let path = std::path::absolute(std::env::temp_dir().join(name))?;
             match DirBuilder::new().mode(0o700).create(&path) {
                 Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
-                made => break made.map(|()| Self(path))?,
+                Err(error) => {
+                    let problem = format!(
+                        "cannot make a folder in {} (`TMPDIR`): {error}",
+                        std::env::temp_dir().display()
+                    );
+                    return Err(io::Error::new(error.kind(), problem));
+                }
+                Ok(()) => break Self(path),
             }
         };
         reaper.borrow_mut().add_folder(&folder.0)?;

@@ -146,9 +146,15 @@ impl Settings {
         Self { troubles: Vec::new(), max_wait: None, series: Some(Plan::default()), ..self.clone() }
     }
 
-    /// Sets keys of the simulated servers, each as `backend.KEY=VALUE`.
+    /// Sets keys of the simulated servers, each as `backend.KEY=VALUE` or `KEY=VALUE`.
     #[doc(hidden)]
     pub fn set_up_servers(&mut self, keys: &[String]) -> Result<(), String> {
+        let in_section =
+            |key: &String| match key.split('=').next().is_some_and(|it| it.contains('.')) {
+                true => key.clone(),
+                false => format!("backend.{}", key.trim()),
+            };
+        let keys = &keys.iter().map(in_section).collect::<Vec<_>>();
         let is_of_servers = |key: &&String| key.trim().to_ascii_lowercase().starts_with("backend.");
         if let Some(other) = keys.iter().find(|key| !is_of_servers(key)) {
             return Err(format!(

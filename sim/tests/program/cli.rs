@@ -308,3 +308,10 @@ fn a_run_is_written_as_a_page_with_the_command_that_replays_it() {
     assert!(page.starts_with("<!DOCTYPE html>") && page.ends_with("</html>"));
     assert!(page.contains("fencepost run seeds/basics/race.toml --seed"));
 }
+
+#[test]
+fn a_file_that_is_named_as_an_image_gets_one() {
+    let file = folder("image").join("run.SVG");
+    super::with_file("run paused-holder --out FILE", path(&file));
+    assert!(fs::read_to_string(file).expect("a file").contains("<svg"));
+}

@@ -217,3 +217,16 @@ fn the_user_sets_the_date_and_the_report_names_it() {
         assert!(stdout(&output).contains(part), "{part}: {}", stdout(&output));
     }
 }
+
+#[test]
+fn a_value_is_taken_as_people_type_it_or_leads_to_the_right_one() {
+    for (options, told) in [
+        ("--jobs 1 --assume everyday --set persistence=aof-always --setup 'exit 7'", "status 7"),
+        ("--on postgres", "`--with postgres`"),
+        ("--with postgres --release 16", "A path picks"),
+        ("--with cache:11211=true", "/no/such/folder (`TMPDIR`)"),
+    ] {
+        let said = error(&tried(options, HOLD, &[("TMPDIR", "/no/such/folder")]));
+        assert!(said.contains(told), "{options}: {said}");
+    }
+}

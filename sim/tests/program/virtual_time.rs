@@ -258,7 +258,7 @@ fn what_needs_virtual_time_is_refused_without_it() {
         ("--margins --assume pause=3h", "limits of up to"),
         ("--seeds 5 --format html", "text and json"),
         ("--seeds 100001", "up to 100000 seeds"),
-        ("--jobs 2", "--seeds"),
+        ("--jobs 2 --faults pause", "--seeds"),
     ] {
         let output = tried(options, "");
         assert_eq!(output.status.code(), Some(2), "{options}");

@@ -8,6 +8,7 @@ The servers have to be installed, and Python needs examples/django-shop/requirem
 """
 
 import argparse
+import contextlib
 import json
 import os
 import re
@@ -173,7 +174,9 @@ def logins(server, setup, client, verify):
     """The copy has a user, a password, a database and a port that nobody has told the server."""
     hooks = [f"--setup={setup} 'CREATE TABLE t (s text)'", f"--verify={verify} 'SELECT s FROM t'"]
     copy = shlex.quote(f"""{client} "INSERT INTO t VALUES ('订单')" && {HOLD}""")
-    report = answer(f"--with {server} {shlex.join(hooks)} {ALONE} sh -c {copy}")
+    with tempfile.TemporaryDirectory(" with a blank") as folder:
+        os.chmod(folder, 0o755)
+        report = answer(f"--with {server} {shlex.join(hooks)} {ALONE} sh -c {copy}", TMPDIR=folder)
     assert report["verification"]["output"] == ["订单"] and "made-up" not in json.dumps(report), report
 
 
@@ -183,6 +186,22 @@ def batch():
     verify = "--verify=psql -Atc 'SELECT extract(epoch FROM max(at) - min(at)) FROM t'"
     report = answer(f"--with postgres {shlex.quote(verify)} {ALONE} sh -c 'psql -c \"{rows}\"; {HOLD}'")
     assert float(report["verification"]["output"][0]) < 1, report["verification"]
+
+
+def interrupted():
+    """Ctrl-C comes while `initdb` has shared memory."""
+
+    def shared(pid):
+        with contextlib.suppress(OSError):
+            yield from re.findall(r"/dev/shm/\S+", Path(f"/proc/{pid}/maps").read_text())
+        for child in subprocess.getoutput(f"ps -o pid= --ppid {pid}").split():
+            yield from shared(child)
+
+    with subprocess.Popen(command("--with postgres -- true")) as process:
+        while not (files := set(shared(process.pid))):
+            assert process.poll() is None
+        process.send_signal(signal.SIGINT)
+    assert not any(map(os.path.exists, files)), files
 
 
 def leftovers():
@@ -292,6 +311,7 @@ CASES = {
         MARIADB.format("-uroot test"),
     ),
     "batch": batch,
+    "interrupted": interrupted,
     "outside": outside,
     "own-servers": own_servers,
     "leftovers": leftovers,

@@ -70,7 +70,11 @@ pub fn prepare(
         }
         let command = definition.command(script, &servers.data.of(definition));
         let mut process = Logged::new(supervised.start_server(definition, &command)?);
-        servers.wait(supervised, PATIENCE, &mut |_, _| process.poll().is_some())?;
+        // Ctrl-C waits for the end, because a killed `initdb` leaves files in /dev/shm.
+        let until = supervised.now() + PATIENCE;
+        while process.poll().is_none() && supervised.now() < until {
+            supervised.pass(until.saturating_since(supervised.now()), stop)?;
+        }
         if !process.poll().is_some_and(|it| it.success()) {
             return Err(failure(definition, "could not create its data", &process));
         }

@@ -194,7 +194,15 @@ fn obstacle(call: &Call) -> Option<String> {
         return Some(format!("runs the 32-bit program {}", name()));
     }
     let (Ok(file), Ok(own)) = (fs::metadata(&link), fs::metadata("/proc/self")) else {
-        return Some("runs a program that the user may not read".to_owned());
+        // Root reads every file, but needs a capability for the process of another user.
+        let is_root = fs::metadata("/proc/self").is_ok_and(|it| it.uid() == 0);
+        let cause = match is_root {
+            true => {
+                "runs as another user, whom root may not trace here: give the container `--cap-add SYS_PTRACE`, or run fencepost as another user than root"
+            }
+            false => "runs a program that the user may not read",
+        };
+        return Some(cause.to_owned());
     };
     // The filter takes the effect of these bits away.
     let changes_user = file.mode() & libc::S_ISUID != 0 && file.uid() != own.uid();
