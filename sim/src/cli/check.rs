@@ -96,6 +96,16 @@ pub enum Wanted {
 }
 
 impl Arguments {
+    /// The locks. Commas separate them too, except in the name of a file.
+    fn locks(&self) -> Vec<PathBuf> {
+        let split =
+            |lock: &PathBuf| match lock.to_str().filter(|it| it.contains(',') && !lock.exists()) {
+                Some(names) => names.split_terminator(',').map(|it| it.trim().into()).collect(),
+                None => vec![lock.clone()],
+            };
+        self.lock.iter().flat_map(split).collect()
+    }
+
     /// The file for the result. Other files get the scenario.
     fn result_file(&self) -> Option<&Path> {
         let ending = match self.format {
@@ -147,7 +157,8 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
     }
     let assumed: Assumed =
         arguments.assume.join(",").parse().map_err(|why| miette!("--assume: {why}"))?;
-    let lock = match arguments.lock.as_slice() {
+    let locks = arguments.locks();
+    let lock = match locks.as_slice() {
         [] => return Ok(output::to_stdout(list).map(|()| Ending::AsExpected)?),
         [one] => one,
         _ => return side_by_side(arguments, &assumed),
@@ -223,11 +234,11 @@ fn side_by_side(arguments: &Arguments, assumed: &Assumed) -> Result<Ending, Fail
     ];
     if let Some((option, _)) = of_one.into_iter().find(|it| it.1) {
         return Err(
-            miette!("{option} takes one lock, and there are {}", arguments.lock.len()).into()
+            miette!("{option} takes one lock, and there are {}", arguments.locks().len()).into()
         );
     }
     let questions = arguments
-        .lock
+        .locks()
         .iter()
         .map(|lock| question(lock, arguments))
         .collect::<Result<Vec<_>, _>>()?;
@@ -243,7 +254,7 @@ fn side_by_side(arguments: &Arguments, assumed: &Assumed) -> Result<Ending, Fail
         checks.push(report);
     }
     let choice = Choice::new(
-        arguments.lock.iter().map(|it| it.to_string_lossy().into_owned()).collect(),
+        arguments.locks().iter().map(|it| it.to_string_lossy().into_owned()).collect(),
         checks,
     );
     let options = TextOptions { colour: output::wants_colour(&io::stdout()), command: None };
@@ -372,6 +383,7 @@ fn show_run(
     check: Check,
     wanted: &Wanted,
 ) -> Result<Ending, Failed> {
+    question.warnings.iter().for_each(|it| eprintln!("warning: {it}"));
     let (scenario, name) = match wanted {
         Wanted::Rate(trouble, seed) => {
             (scenario(question, *trouble)?.but(|s| s.seed = *seed), format!("{trouble}:{seed}"))

@@ -160,3 +160,13 @@ fn shells_and_man_know_every_command() {
     assert_eq!(fencepost(&here, &["man", "--out", "pages"]).0, Some(0));
     assert!(here.join("pages/fencepost-hunt.1").is_file());
 }
+
+#[test]
+fn check_takes_a_list_with_commas_and_the_options_of_a_pool() {
+    let both = super::line("check redisson,etcd --about");
+    assert!(stderr(&both).contains("there are 2"), "{}", stderr(&both));
+    let pool =
+        super::line("check shedlock --set connectionTimeout=5000 --set autoCommit=true --about");
+    let (out, error) = super::said(&pool);
+    assert!(format!("{out}{error}").contains("the model's key `auto_commit`"), "{out}{error}");
+}

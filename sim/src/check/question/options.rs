@@ -127,6 +127,20 @@ impl Options<'_> {
         if let Some(row) = self.row(&key).filter(|_| same_name(name, [option.as_str()]).is_none()) {
             warnings.push(Warning::new(name, format!("read as `{option}`: {}", row.meaning)));
         }
+        // A name in camel case comes from a library, such as `autoCommit` of a pool.
+        let is_foreign = name.contains(char::is_uppercase)
+            && self.lock.is_some_and(|it| !it.is_recipe() && !it.options.contains_key(&option));
+        if let Some(row) =
+            self.row(&key).filter(|it| is_foreign && it.name.contains('_') && option == name)
+        {
+            warnings.push(Warning::new(
+                name,
+                format!(
+                    "read as the model's key `{}`, and not as an option of a library: {}",
+                    row.name, row.meaning
+                ),
+            ));
+        }
         let value = match key.as_str() {
             VERSION => match self.version(value, warnings).map_err(refused)? {
                 None => return Ok(Vec::new()),
