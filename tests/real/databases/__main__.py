@@ -4,7 +4,8 @@
     python3 tests/real/databases pool etcd            these alone
     python3 tests/real/databases --times 20 replays   the cases whose names begin so
 
-The servers have to be installed, and Python needs examples/django-shop/requirements.txt, psycopg-pool and pymysql.
+The servers have to be installed, and Python needs examples/django-shop/requirements.txt, psycopg-pool, pymysql
+and django-oscar[sorl-thumbnail].
 """
 
 import argparse
@@ -204,6 +205,25 @@ def interrupted():
     assert not any(map(os.path.exists, files)), files
 
 
+def oscar():
+    """Two guests check out at the same time, and both get the last piece."""
+    pages = [
+        "-d quantity=1 $url/basket/add/1/",
+        "-d 'username=a@example.com&options=anonymous' $url/checkout/",
+        "$url/checkout/shipping-method/",
+        "-d action=place_order $url/checkout/preview/",
+    ]
+    guest = " --next ".join(f"-s -o /dev/null -b /dev/null {page}" for page in pages)
+    hooks = [
+        "--setup=python3 oscar_site.py setup",
+        f"--load=for url in $FENCEPOST_URLS; do curl {guest} & done; wait",
+        "--verify=sold=$(psql -Atc 'SELECT count(*) FROM order_line'); echo $sold sold; [ $sold = 1 ]",
+    ]
+    report = answer(f"--with postgres --copies 2 --faults none {shlex.join(hooks)} -- python3 oscar_site.py")
+    found = report["level"], report["verification"]["output"], report["replays"]
+    assert found == ("loses-data", ["2 sold"], True), (found, report["copies"])
+
+
 def leftovers():
     def servers(folder):
         return [it.parent.name for it in Path("/proc").glob("[0-9]*/cwd") if folder in os.path.realpath(it)]
@@ -312,6 +332,7 @@ CASES = {
     ),
     "batch": batch,
     "interrupted": interrupted,
+    "oscar": oscar,
     "outside": outside,
     "own-servers": own_servers,
     "leftovers": leftovers,
