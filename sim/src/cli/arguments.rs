@@ -141,7 +141,7 @@ pub enum Command {
     #[command(
         after_help = "Examples:\n  fencepost try --assume everyday -- python3 my_worker.py\n  fencepost try --on sentinel --faults pause,failover -- python3 my_worker.py"
     )]
-    Try(try_program::Arguments),
+    Try(Box<try_program::Arguments>),
     /// Prints the script that completes this command line in your shell.
     #[command(
         after_help = "Example: fencepost completions bash > ~/.local/share/bash-completion/completions/fencepost"
@@ -181,7 +181,7 @@ pub struct RunArguments {
     /// The number of that continuation, as `fencepost likelihood` prints it.
     #[arg(long, value_name = "N", requires = "from", alias = "future")]
     pub continuation: Option<NonZeroU64>,
-    /// The format of the result. The default is text, or html if the name in --out ends with .html.
+    /// The format of the result. The default is text, or html or svg if the name in --out ends so.
     #[arg(long, value_enum)]
     pub format: Option<Format>,
     /// Writes the result to this file instead of standard output.

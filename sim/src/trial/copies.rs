@@ -158,6 +158,11 @@ impl CopyProcess {
         self.report.failed
     }
 
+    /// Whether its last process has ended by itself.
+    pub const fn has_ended(&self) -> bool {
+        self.report.ended.is_some()
+    }
+
     pub const fn runs(&self) -> bool {
         self.process.is_some()
     }

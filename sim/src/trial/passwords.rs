@@ -58,15 +58,15 @@ pub fn learn_from(settings: &Settings) {
 
 fn places_of_known(text: &str) -> Vec<Range<usize>> {
     let is_of_word = |c: char| c.is_alphanumeric() || c == '_';
+    // A password for development is often the name of the project, as in `shop.wsgi`.
+    let goes_on =
+        |rest: &str| rest.strip_prefix(['.', '/']).unwrap_or(rest).starts_with(is_of_word);
     let known = known();
     let all = known
         .iter()
         .flat_map(|it| text.match_indices(it.as_str()))
         .map(|(at, it)| at..at + it.len());
-    all.filter(|it| {
-        !text[..it.start].ends_with(is_of_word) && !text[it.end..].starts_with(is_of_word)
-    })
-    .collect()
+    all.filter(|it| !text[..it.start].ends_with(is_of_word) && !goes_on(&text[it.end..])).collect()
 }
 
 pub fn has_known(text: &str) -> bool {
@@ -124,6 +124,12 @@ mod tests {
         ] {
             assert_eq!(hidden(&text.replace('%', "sé@1")), text.replace('%', HIDDEN));
         }
+    }
+
+    #[test]
+    fn a_known_password_is_hidden_as_a_word() {
+        learn("kiosk");
+        assert_eq!(hidden("kiosks kiosk.wsgi with kiosk."), "kiosks kiosk.wsgi with REDACTED.");
     }
 
     #[test]

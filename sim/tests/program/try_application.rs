@@ -204,7 +204,7 @@ fn a_worker_runs_beside_the_service_and_gets_faults() {
     assert_sold(&json(&tried(&options, "$APP serve queues", &[])), "holds", "6 sold: right");
     let paused = options.replace("none", "pause").replace("$APP buy", "$APP buy; $APP buy");
     assert_sold(&json(&tried(&paused, "$APP serve queues", &[])), "loses-data", "12 sold: wrong");
-    let dead = options.replace("$APP work", "sleep 1; false");
+    let dead = options.replace("$APP work", "sleep 1; false").replace("books", "ask");
     let report = json(&tried(&dead, &format!("sleep $FENCEPOST_COPY; {HOLD}; $APP serve"), &[]));
     assert!(report["doubts"][0]["cause"].to_string().contains("buyer-3 and each"), "{report:#}");
 }

@@ -231,10 +231,12 @@ impl Harness<'_> {
         matches!((&self.load, &self.clock), (Some(_), RunClock::Virtual(it)) if it.supervisor().take_missed_listener())
     }
 
+    /// A copy that has ended by itself stays so, because a new start would hide that.
     fn revive_copies(&mut self) {
         for copy in 0..self.copies.len() {
             match self.copies[copy].runs() {
                 true => self.copies[copy].follow(Event::Resumed),
+                false if self.copies[copy].has_ended() && !self.is_alive(copy) => {}
                 false => self.start(copy),
             }
         }
