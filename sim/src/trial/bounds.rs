@@ -90,7 +90,7 @@ pub struct Bounds {
     /// How long the servers need to replace a master, if one dies in this trial.
     replacement: Duration,
     /// How long the servers may need after the faults of this trial.
-    recovery: Duration,
+    pub recovery: Duration,
     max_wait: Option<Duration>,
     /// How long a pause waits for a rival if fencepost cannot see the lease.
     unseen_lease: Duration,

@@ -230,3 +230,13 @@ fn a_value_is_taken_as_people_type_it_or_leads_to_the_right_one() {
         assert!(said.contains(told), "{options}: {said}");
     }
 }
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn verify_waits_until_a_cluster_has_recovered() {
+    let options = "--on cluster --faults restart --repeat 1 --format json --verify 'redis-cli --raw -c -u ${REDIS_URLS%%,*} INCR a'";
+    let program =
+        "sleep $FENCEPOST_COPY; echo fencepost: acquired; sleep 0.3; echo fencepost: released";
+    let verification = &json(&tried(options, program, &[]))["verification"];
+    assert_eq!(verification["output"].as_array().and_then(|it| it.last()), Some(&"1".into()));
+}

@@ -29,7 +29,7 @@ enum Stage {
     SetUp(SimTime),
     Work,
     Worked,
-    /// The copies run on for `--verify`. One was last seen not to listen at this time.
+    /// The servers and the copies get ready for `--verify`, which starts at this time.
     Recovery(SimTime),
     Verify(Logged, SimTime),
     Over,
@@ -100,15 +100,14 @@ impl<'t> Stages<'t> {
             Stage::Setup(process, until) | Stage::Verify(process, until) => {
                 process.poll().is_some() || now >= *until
             }
-            Stage::Recovery(since) if harness.has_deaf_copy() => {
-                *since = now;
+            Stage::Recovery(at) if harness.keeps_copies && harness.has_deaf_copy() => {
+                *at = (*at).max(now + SETTLES);
                 if self.run.as_ref().is_some_and(|it| now > it.history.end() + PATIENCE) {
                     return Err(no_copy());
                 }
                 false
             }
-            Stage::Recovery(since) => now >= *since + SETTLES,
-            Stage::SetUp(at) => now >= *at,
+            Stage::SetUp(at) | Stage::Recovery(at) => now >= *at,
             Stage::Work | Stage::Over => false,
         };
         if !is_due || harness.is_broken_off() {
@@ -128,15 +127,15 @@ impl<'t> Stages<'t> {
                     Stage::SetUp(now + ARRIVAL)
                 }
                 (Stage::New | Stage::SetUp(_), ..) => Stage::Work,
-                (Stage::Worked, _, Some(hook)) => {
+                (Stage::Worked, ..) => {
                     harness.stop_work(self.run.insert(world.run_so_far(self.settings.seed)))?;
                     world.heal();
                     if harness.keeps_copies {
                         harness.revive_copies();
-                        Stage::Recovery(now)
+                        Stage::Recovery(now + harness.bounds.recovery.max(SETTLES))
                     } else {
                         harness.disconnect_copies()?;
-                        Stage::Verify(harness.start_hook(hook)?, now + PATIENCE)
+                        Stage::Recovery(now + harness.bounds.recovery)
                     }
                 }
                 (Stage::Recovery(_), _, Some(hook)) => {
