@@ -226,7 +226,13 @@ def oscar():
 
 def leftovers():
     def servers(folder):
-        return [it.parent.name for it in Path("/proc").glob("[0-9]*/cwd") if folder in os.path.realpath(it)]
+        pids = []
+        for pid in filter(str.isdigit, os.listdir("/proc")):
+            # Any process of the machine can end meanwhile.
+            with contextlib.suppress(OSError):
+                if folder in os.readlink(f"/proc/{pid}/cwd"):
+                    pids.append(pid)
+        return pids
 
     for sign in (signal.SIGKILL, signal.SIGINT):
         with tempfile.TemporaryDirectory() as folder:
