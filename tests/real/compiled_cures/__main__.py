@@ -42,6 +42,7 @@ ZooKeeper's lock, and store checks its czxid
 a replica confirms each grant (WAIT)
 a session monitor stops the holder
 a session without serfHealth
+checkLockSyncedSlaves off
 client checks its lease before it writes
 client pings the servers
 data in etcd, write compares the lock's key
