@@ -71,6 +71,9 @@ pub struct Arguments {
     /// Finds the smallest faults that break the program, and runs the cases of `fencepost check`.
     #[arg(long, conflicts_with_all = ["faults", "limit", "max_wait", "repeat"])]
     margins: bool,
+    /// The recorder of the drivers renews single margins and cases.
+    #[arg(long, hide = true, requires = "margins")]
+    only: Vec<String>,
     /// Tries all faults within these limits, as `fencepost check` takes them: everyday, or pause=4s,clock=1s,long-outage=never.
     #[arg(long, value_name = "LIMITS", conflicts_with_all = ["seeds", "faults", "max_wait"])]
     assume: Vec<String>,
@@ -308,7 +311,7 @@ fn judge(arguments: &Arguments, fencepost: &Path, stop: &UnixStream) -> Result<E
         return Ok(search.hunt((&trials, first), seeds)?);
     }
     if arguments.margins {
-        return Ok(search.margins(&trials, &first, &assumed)?);
+        return Ok(search.margins(&trials, &first, &assumed, &arguments.only)?);
     }
     if let Some(scope) = scope.filter(|_| !trial::is_stopped(stop)) {
         first = search.verdict(&trials, &first, &scope)?;

@@ -11,6 +11,7 @@ use fencepost_models::machine::{ConnectionId, NodeId};
 use fencepost_models::message::Message;
 
 use super::beliefs::Beliefs;
+use crate::world::SimTime;
 use crate::world::history::{Envelope, History, MessageId};
 
 /// Commands, each known by its name and its key or script.
@@ -42,6 +43,8 @@ pub struct LateReleases {
     /// The connections on which each copy has sent commands for the lock to each server.
     pools: BTreeMap<(NodeId, NodeId), BTreeSet<ConnectionId>>,
     pub race: Option<Race>,
+    /// When a copy has sent a late release, and when it has first asked again behind it.
+    pub behind: Option<[SimTime; 2]>,
 }
 
 impl LateReleases {
@@ -80,6 +83,14 @@ impl LateReleases {
         if !beliefs.granting.has(sent) {
             return;
         }
+        let key = Bytes::copy_from_slice(beliefs.lock().as_bytes());
+        // The request at which the fault began was sent before this attempt.
+        let waiting = delayed.iter().map(|id| history.message(*id));
+        pool.extend(
+            waiting
+                .filter(|it| (it.from, it.to) == (sent.from, sent.to) && words(it).contains(&key))
+                .map(|it| it.connection),
+        );
         for &id in delayed {
             let late = history.message(id);
             if (sent.from, sent.to) == (late.from, late.to)
@@ -88,6 +99,7 @@ impl LateReleases {
             {
                 let beside = (sent.connection != late.connection).then_some(Race::Beside(id));
                 self.race = self.race.max(beside.or((pool.len() > 1).then_some(Race::Behind)));
+                self.behind.get_or_insert([history.sent_at(late), history.sent_at(sent)]);
             }
         }
     }

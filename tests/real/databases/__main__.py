@@ -252,6 +252,7 @@ def leftovers():
             assert not left, left
 
 
+CLOCK = "--assume everyday,clock=9s,pause=0s,cut=0s,late-write=0s,holder-*=never,connection-reset=never"
 LONG = "everyday: holds"
 SALE = 'WITH o AS (INSERT INTO orders DEFAULT VALUES) UPDATE stock SET "left" = {} - 1'
 LAST_PIECE = """WITH s AS (UPDATE stock SET "left" = "left" - 1 WHERE (SELECT "left" FROM stock) > 0 RETURNING 1)
@@ -293,10 +294,8 @@ CASES = {
     ),
     "clock-beyond-timeout": partial(
         expect,
-        "not-judged",
-        "--with mariadb --copies 2 --assume everyday,clock=9s,pause=0s,cut=0s,late-write=0s,holder-*=never,connection-reset=never"
-        " -- python3 seller.py get_lock 5",
-        "timers of a real server",
+        "holds",
+        f"--with mariadb --copies 2 {CLOCK} -- python3 seller.py get_lock 5",
     ),
     "etcd": partial(expect, "loses-data", "--with etcd --faults pause -- python3 seller.py etcd", "stopped for 10"),
     "consul": partial(
@@ -348,7 +347,12 @@ parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.R
 parser.add_argument("cases", nargs="*", default=list(CASES))
 parser.add_argument("--fencepost", default=f"{REPOSITORY}/target/long/fencepost", metavar="FILE")
 parser.add_argument("--times", type=int, default=2, metavar="N", help="the runs of each replay")
+parser.add_argument("--levels", action="store_true", help="prints the level that each program must get, for tests/real/known")
 options = parser.parse_args()
+if options.levels:
+    levels = {name: it.args[0] for name, it in CASES.items() if getattr(it, "func", None) in (expect, example)}
+    print(json.dumps(levels | {"oscar": "loses-data"}))
+    sys.exit()
 os.environ["PATH"] = f"{Path(sys.executable).parent}:{os.environ['PATH']}"
 names = [
     name for it in options.cases for name in ([it] if it in CASES else [n for n in CASES if n.startswith(it)] or [it])

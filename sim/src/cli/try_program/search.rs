@@ -54,9 +54,10 @@ impl Search<'_> {
         trials: &Trials,
         calm: &Trial,
         assumed: &Assumed,
+        only: &[String],
     ) -> Result<Ending, Report> {
         let answer = self
-            .watched(|workers| trial::search::margins(workers, trials, calm, assumed))?
+            .watched(|workers| trial::search::margins(workers, trials, calm, assumed, only))?
             .into_diagnostic()?;
         // A part of the search would show margins that are too large.
         if trial::is_stopped(self.stop) {

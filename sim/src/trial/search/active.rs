@@ -5,14 +5,15 @@ mod luck;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use fencepost_faults::{Action, Fault, Start};
+use fencepost_faults::{Action, Fault, Groups, Start};
 use fencepost_models::machine::ConnectionId;
 use fencepost_product::{Act, Need, Row, Then};
 use fencepost_search::table::{CUT, EVERYDAY, PAUSE, SERVER_AHEAD};
 use fencepost_search::{INSTANT, Phase, Placed, Scene, State, Sum, fault, is_of_clock};
 
 pub use self::luck::Luck;
-use super::attempt::{Arrival, Attempt, Until};
+use super::attempt::{Arrival, Attempt, STALL, Until};
+use super::cases::SLOWER_WAY;
 use super::habits::Habits;
 use super::writes::Orders;
 use crate::trial::beliefs::Beliefs;
@@ -83,6 +84,8 @@ pub struct Made {
     /// Whether they have done all their work before that.
     pub has_finished: bool,
     pub luck: Option<Luck>,
+    /// How long after the fault's beginning the copy has sent a late release, and has asked again behind it.
+    pub behind: Option<[Duration; 2]>,
     /// The time from the fault, or from the end of a hold, until the next grant or the end of the attempt.
     pub blocked: Duration,
     pub first_grant: Option<SimTime>,
@@ -257,6 +260,7 @@ impl<'a> Active<'a> {
             placed.experiment.faults.extend(next.experiment.faults);
             placed.over = next.over;
         }
+        placed.experiment.faults.extend(self.beside_first_fault(step, view));
         let comes = match new_rival {
             Some(Arrival::OutOfStep) => {
                 let lease = self.habits.facts.lease?;
@@ -264,7 +268,7 @@ impl<'a> Active<'a> {
             }
             Some(Arrival::WhenBack) => Some(placed.back?),
             Some(Arrival::Halfway) => Some((placed.back? + placed.over) / 2),
-            Some(Arrival::AtRisk) | None => None,
+            Some(Arrival::AtRisk | Arrival::AtFault) | None => None,
         };
         if let Some(comes) = comes {
             let node = view.copies[*view.running.iter().find(|it| **it != step.copy)?].clone();
@@ -276,6 +280,33 @@ impl<'a> Active<'a> {
             ));
         }
         Some(placed)
+    }
+
+    /// Returns the small faults that arrange the order of events in which the first one does harm.
+    fn beside_first_fault(&self, step: &Step, view: &View<'_>) -> Vec<Fault> {
+        let Attempt { row, size, moment, stalls_after, new_rival, .. } = self.attempt;
+        let node = |copy: usize| view.copies[copy].clone();
+        let mut all = Vec::from_iter(stalls_after.map(|after| {
+            fault(moment.delay + after, Some(STALL), Action::Pause { node: node(step.copy) })
+        }));
+        let rivals = view.running.iter().filter(|it| **it != step.copy);
+        for &rival in rivals.filter(|_| *new_rival == Some(Arrival::AtFault)) {
+            all.push(fault(
+                Duration::ZERO,
+                Some(moment.delay),
+                Action::Crash { node: node(rival) },
+            ));
+        }
+        // A server ends a silent session and grants its lock at the same moment. The holder need not hear first.
+        if let Some((server, _)) = &moment.kind.request.statement
+            && row.act == Act::LateWrite
+            && self.habits.real_lease.is_some()
+            && *size > Some(EVERYDAY)
+        {
+            let groups = Groups { one: vec![node(step.copy)], other: vec![server.clone()] };
+            all.push(fault(moment.delay + TICK, *size, Action::Delay { groups, by: SLOWER_WAY }));
+        }
+        all
     }
 
     /// Adds faults to the run, and returns the first one. The run goes on after the attempt, so no fault lasts for ever.
@@ -490,6 +521,8 @@ impl<'a> Active<'a> {
         let recovery = if self.attempt.hits_servers() { RECOVERY } else { Duration::ZERO };
         let patience = self.habits.facts.stuck_after + recovery + 2 * (self.habits.hold + EVERYDAY);
         self.made.luck = self.luck(view);
+        self.made.behind =
+            self.releases.behind.map(|it| it.map(|at| at.saturating_since(self.begins)));
         let last_change = self.written.as_ref().map_or(self.last_change, Orders::last);
         if is_settled || now > self.over.max(last_change) + patience {
             self.made.has_finished =

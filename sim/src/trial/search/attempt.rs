@@ -11,6 +11,8 @@ use super::moment::Moment;
 use super::races::Pairs;
 use crate::check::parts::{about, millis};
 
+pub const STALL: Duration = EVERYDAY;
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Attempt {
     pub row: Row,
@@ -22,6 +24,9 @@ pub struct Attempt {
     pub cut: Duration,
     /// The faults at the copy's next write. If the copy is killed or done, they hit the next write of any copy.
     pub slow: Sum,
+    /// This long after the fault has begun, the copy stops for [`STALL`]. It is between its release and its next request.
+    /// Its time-outs and retries then come later, so its pool lends the connections in another order.
+    pub stalls_after: Option<Duration>,
     /// When a rival starts anew. One that has waited may sleep, or stay with an old master.
     pub new_rival: Option<Arrival>,
     /// The copy is connected to a follower that survives. That follower answers pings until it misses its leader.
@@ -39,6 +44,8 @@ pub enum Arrival {
     OutOfStep,
     /// When the copy relies on a lock that it may have lost. All rivals stay away until then.
     AtRisk,
+    /// When the fault begins. All rivals stay away during the delay of its moment, so one copy has the lock again and again.
+    AtFault,
 }
 
 /// The event that ends a fault before its size is reached.
@@ -62,6 +69,7 @@ impl Attempt {
             pairs: None,
             cut: Duration::ZERO,
             slow: Sum::default(),
+            stalls_after: None,
             new_rival: None,
             spares_own_server: false,
         }
@@ -141,6 +149,10 @@ impl Attempt {
         let slow = if was_slow { self.slow } else { Sum::default() };
         let more = [
             (self.cut, "it was cut off for"),
+            (
+                self.stalls_after.map_or(Duration::ZERO, |_| STALL),
+                "it stopped after its release for",
+            ),
             (slow.clock, "the server's clock stepped by"),
             (slow.pause, "the next writer stopped before its write for"),
             (slow.late, "the write was late by"),

@@ -12,7 +12,7 @@ use super::sizes::everywhere;
 use crate::trial::servers::statement::Purpose;
 
 /// One way through a network can take this much longer than another.
-const SLOWER_WAY: Duration = Duration::from_millis(5);
+pub const SLOWER_WAY: Duration = Duration::from_millis(5);
 
 /// A fault of a copy meets every moment. An outage takes long and has many rows and sizes. Each of them meets the central
 /// moments, and they take turns at the others.

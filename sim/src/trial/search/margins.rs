@@ -56,6 +56,7 @@ pub struct Lock {
 }
 
 /// Finds the margins and runs the cases. `calm` is a run of `trials` without faults, in virtual time.
+/// If `only` has names, the other margins and cases are not tried.
 ///
 /// # Errors
 ///
@@ -65,8 +66,9 @@ pub fn margins(
     trials: &Trials,
     calm: &Trial,
     assumed: &Assumed,
+    only: &[String],
 ) -> Result<Margins, TrialError> {
-    let search = Search::run(workers, trials, calm, assumed.for_search(), true)?;
+    let search = Search::run(workers, trials, calm, assumed.for_search(), Some(only))?;
     let first = search.without_fault();
     let margins = SizedFault::ALL.map(|fault| search.margin(fault, &first)).to_vec();
     let cases =

@@ -12,6 +12,7 @@
 //! races     lets two copies send one statement together
 //! rivals    lets a rival that sleeps come at the fault
 //! outdated  finds a copy that has survived an outage by luck
+//! timers    aims a fault at the timers of a real server
 //! near_misses  varies the attempts that have nearly done harm
 //! verdict   the answer that shows one run     margins   the answer of `--margins`
 //! ```
@@ -30,6 +31,7 @@ mod rivals;
 mod runs;
 pub(super) mod series;
 mod sizes;
+mod timers;
 mod verdict;
 mod writes;
 
@@ -74,13 +76,15 @@ struct Search<'s> {
 
 impl<'s> Search<'s> {
     /// Tries the faults within the limits. `calm` is a run of `trials` with [`Settings::calm`](super::Settings::calm).
+    /// `whole` asks for the whole result of these margins and cases, or of all if it is empty.
     fn run(
         workers: &'s Workers<'s>,
         trials: &'s Trials,
         calm: &'s Trial,
         limits: Limits,
-        is_whole: bool,
+        whole: Option<&[String]>,
     ) -> Result<Self, TrialError> {
+        let (is_whole, only) = (whole.is_some(), whole.unwrap_or_default());
         let habits = Arc::new(Habits::of(calm));
         let obstacle = obstacle(calm, &habits);
         let mut search =
@@ -91,7 +95,9 @@ impl<'s> Search<'s> {
         }
         search.measure_lease()?;
         let mut rows = search.limits.rows(&search.habits.facts);
-        rows.retain(can_try);
+        rows.retain(|row| {
+            can_try(row) && (only.is_empty() || only.iter().any(|it| it == row.name))
+        });
         let by_name: Vec<&[Row]> = rows.chunk_by(|one, next| one.name == next.name).collect();
         let (habits, limits) = (&search.habits.clone(), &search.limits.clone());
         let settings = &calm.settings;
@@ -102,6 +108,7 @@ impl<'s> Search<'s> {
                 settings,
                 habits,
                 is_whole,
+                may_stall: may_stall(limits),
                 part: Part { name: rows[0].name, tried, ..Part::default() },
             };
             match table::has_margin(&rows[0]) {
@@ -197,6 +204,7 @@ impl<'s> Search<'s> {
             settings: &calm.settings,
             habits,
             is_whole: *is_whole,
+            may_stall: may_stall(&self.limits),
             part: Part { name, ..Part::default() },
         }
     }
@@ -379,6 +387,10 @@ impl<'s> Search<'s> {
             words::count(runs, "run", "runs")
         )
     }
+}
+
+fn may_stall(limits: &Limits) -> bool {
+    limits.sizes.pause.is_none_or(|it| it >= attempt::STALL)
 }
 
 /// Such a row needs clients that only a scenario has.

@@ -1,9 +1,12 @@
 //! Varies the attempts of a case that have nearly done harm. One run has only one order of the copies' timers.
 
+use std::iter::successors;
+
 use fencepost_product::{Need, Sizes};
 use fencepost_search::Phase;
 
-use super::attempt::Attempt;
+use super::active::{Luck, Made};
+use super::attempt::{Attempt, STALL};
 use super::habits::Habits;
 use super::runs::Tried;
 use crate::judge::Level;
@@ -36,6 +39,21 @@ pub fn attempts(tried: &[Tried], habits: &Habits) -> Vec<Attempt> {
         }
     }
     new
+}
+
+/// Returns the attempts that only the order of a pool has kept harmless, with stops that cover the time from the release
+/// until the next request.
+pub fn stalled<'a>(
+    made: &'a [Made],
+    attempts: &'a [Attempt],
+) -> impl Iterator<Item = Attempt> + 'a {
+    let pooled = made.iter().filter(|it| it.luck == Some(Luck::Pooled));
+    let pooled = pooled.filter_map(|it| Some((&attempts[it.attempt], it.behind?)));
+    pooled.filter(|it| it.0.stalls_after.is_none()).flat_map(|(attempt, [released, asked])| {
+        successors(asked.checked_sub(STALL / 4), |it| it.checked_sub(STALL / 4))
+            .take_while(move |it| *it > released)
+            .map(|it| Attempt { stalls_after: Some(it), ..attempt.clone() })
+    })
 }
 
 /// Returns the first attempts that differ in more than their moment.

@@ -10,6 +10,7 @@ use fencepost_search::{Goal, is_of_clock};
 use super::active::{Luck, Made};
 use super::attempt::{Arrival, Attempt};
 use super::habits::Habits;
+use super::near_misses;
 use super::series::Plan;
 use crate::judge::{Level, ViolationKind};
 use crate::trial::bounds::LONGEST_LEASE;
@@ -26,6 +27,9 @@ const MOST_UNSETTLED: usize = 3;
 
 /// So many attempts of a list are repeated with [`Arrival::AtRisk`]. Each starts a process.
 const MOST_AT_RISK: usize = 6;
+
+/// A list gets so many attempts with [`Attempt::stalls_after`].
+const MOST_STALLS: usize = 24;
 
 /// How a run differs from the one without faults.
 #[derive(Clone, Copy)]
@@ -95,6 +99,8 @@ pub struct Runs<'r> {
     pub habits: &'r Arc<Habits>,
     /// Whether the answer has each margin and case. Otherwise one failure is enough, and a report shows its run.
     pub is_whole: bool,
+    /// Whether the user's limits allow [`Attempt::stalls_after`].
+    pub may_stall: bool,
     pub part: Part,
 }
 
@@ -111,7 +117,7 @@ impl Runs<'_> {
         };
         // A rival that is stopped for long would lose its session.
         let mut times_rivals = self.habits.has_rare_rivals() && !self.habits.may_have_sessions();
-        let (mut shift, mut repeated) = (0, Vec::new());
+        let (mut shift, mut repeated, mut stalls) = (0, Vec::new(), 0);
         while !left.is_empty() && !is_stopped(self.workers.stop) && !self.is_decided(before) {
             (self.workers.on_progress)(&format!(
                 "`{}`, {} faults left",
@@ -142,6 +148,9 @@ impl Runs<'_> {
                 break;
             } else {
                 let sharper = self.with_rival_at_risk(&trial, &left);
+                let room = if self.may_stall { MOST_STALLS - stalls } else { 0 };
+                let stalled = Vec::from_iter(near_misses::stalled(&trial.made, &left).take(room));
+                stalls += stalled.len();
                 let done = self.take(trial, &left);
                 left = left
                     .into_iter()
@@ -149,6 +158,7 @@ impl Runs<'_> {
                     .filter(|it| !done.contains(&it.1))
                     .map(|it| it.0)
                     .collect();
+                left.splice(..0, stalled);
                 for attempt in sharper {
                     if repeated.len() < MOST_AT_RISK && !repeated.contains(&attempt) {
                         repeated.push(attempt.clone());
@@ -295,7 +305,7 @@ fn result(trial: &Trial, place: usize, attempt: &Attempt) -> Tried {
             made.was_slow,
         ) + if has_timed_rivals(trial) {
             " The other copies woke up at that moment."
-        } else if attempt.new_rival == Some(Arrival::AtRisk) {
+        } else if matches!(attempt.new_rival, Some(Arrival::AtRisk | Arrival::AtFault)) {
             " The other copies started anew meanwhile."
         } else {
             ""

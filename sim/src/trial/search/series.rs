@@ -169,7 +169,7 @@ impl<'p> Series<'p> {
 
     fn close(&mut self, made: Made, view: &View<'_>, now: SimTime) {
         let attempt = &self.plan.attempts[made.attempt];
-        // A pool would lend the same connection again.
+        // A pool would mostly lend the same connection again. `Attempt::stalls_after` changes that.
         if made.luck.is_some_and(|it| it != Luck::Pooled) && self.tries < MOST_TRIES {
             self.due.push(Due { attempt: made.attempt, tries: self.tries, skips: self.tries - 1 });
         }

@@ -3,18 +3,17 @@
 use std::time::Duration;
 
 use fencepost_product::{Act, Row, Target};
-use fencepost_search::table::{EVERYDAY, PAUSE};
+use fencepost_search::table::EVERYDAY;
 use fencepost_search::{Goal, Phase, State, is_of_clock, ladder, narrow, tolerance};
 
-use super::attempt::{Arrival, Attempt, Until, seconds};
+use super::attempt::{Arrival, Attempt, Until};
 use super::habits::Habits;
 use super::moment::Moment;
-use super::races;
 use super::runs::{Part, Runs, Tried};
+use super::{races, timers};
 use crate::check::parts::millis;
 use crate::judge::Level;
 use crate::trial::bounds::{Expiry, LONGEST_LEASE};
-use crate::trial::doubts::doubt;
 use crate::trial::{TrialError, clocks};
 
 /// Clients of HTTP and of databases mostly give up within this time.
@@ -71,49 +70,12 @@ pub fn search(
         }
     }
     runs.part.reach = most;
-    doubt_beyond_real_timeout(runs, &rows[0], &sizes)?;
+    timers::doubt_beyond_real_timeout(runs, rows, &sizes)?;
     if runs.is_whole {
+        // A smaller size keeps the stop of the attempt that has failed.
+        runs.may_stall = false;
         descend(runs, rows, Goal::TwoHolders)?;
         descend(runs, rows, Goal::LostData)?;
-    }
-    Ok(())
-}
-
-/// A real server can end a lock by a timer of its own, and no message shows when that timer fires. So any fault may have
-/// had luck if a pause of the same size breaks the lock.
-fn doubt_beyond_real_timeout(
-    runs: &mut Runs<'_>,
-    row: &Row,
-    sizes: &[Duration],
-) -> Result<(), TrialError> {
-    let has_passed = runs.part.tried.iter().all(|it| it.kinds.is_empty());
-    if !(has_passed && runs.habits.locks_on_real_server()) || row.act == Act::Pause {
-        return Ok(());
-    }
-    let mut pauses =
-        Runs { part: Part { name: row.name, ..Part::default() }, is_whole: false, ..*runs };
-    let mut least = None;
-    for &size in sizes.iter().rev().filter(|it| **it > EVERYDAY) {
-        pauses.make(until_rival(&PAUSE, size, runs.habits))?;
-        if !pauses.part.tried.drain(..).any(|it| it.fails(runs.settings)) {
-            break;
-        }
-        least = Some(size);
-    }
-    runs.part.runs += pauses.part.runs;
-    let Some(least) = least else { return Ok(()) };
-    let cause = format!(
-        "A pause of {} breaks the lock, and fencepost cannot aim `{}` at the timers of a real server.",
-        seconds(least),
-        row.name
-    );
-    // Half of a lease may be gone when a fault begins.
-    let least = runs.habits.real_lease.map_or(least, |it| least.min(it / 2));
-    for tried in runs.part.tried.iter_mut().filter(|it| it.size >= least) {
-        tried.doubt = Some(doubt(
-            cause.clone(),
-            "Ask `fencepost check`, or give the lock a longer time-out.",
-        ));
     }
     Ok(())
 }
@@ -162,6 +124,7 @@ pub fn everywhere(rows: &[Row], size: Duration, habits: &Habits) -> Vec<Attempt>
                 || it.kind.phase == Phase::Start && it.delay == habits.writes_after
         });
         all.extend(moments.map(|moment| sized(row, size, moment, habits)));
+        all.extend(timers::at_earlier_timer(row, size, habits));
         // TCP can delay a request for twice as long as the cut lasts.
         let outlasts =
             matches!(habits.expiry, Expiry::After(lease) if 2 * size + habits.hold > lease);
@@ -235,7 +198,11 @@ fn descend(runs: &mut Runs<'_>, rows: &[Row], goal: Goal) -> Result<(), TrialErr
         let survived = survived.map(|it| it.size).max().filter(|_| attempt.until == Until::Size);
         bisect(runs, goal, survived, size, |size| {
             let smaller = sized(&attempt.row, size, &attempt.moment, habits);
-            vec![Attempt { new_rival: attempt.new_rival, ..smaller }]
+            vec![Attempt {
+                new_rival: attempt.new_rival,
+                stalls_after: attempt.stalls_after,
+                ..smaller
+            }]
         })?;
         let least = runs.part.least(goal).map_or(size, |it| it.size);
         let below = Duration::from_millis(millis(least - least / 20));

@@ -69,7 +69,7 @@ pub fn verdict(
     calm: &Trial,
     scope: &Scope,
 ) -> Result<Trial, TrialError> {
-    let search = Search::run(workers, trials, calm, scope.limits(), false)?;
+    let search = Search::run(workers, trials, calm, scope.limits(), None)?;
     let (mut groups, mut doubts) = (search.groups(), search.doubts());
     let is_plain = matches!(scope, Scope::Plain);
     // The runs that a report could show, from the least fault to the largest.
