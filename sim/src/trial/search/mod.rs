@@ -389,8 +389,10 @@ impl<'s> Search<'s> {
     }
 }
 
+/// The stop is a pause, and adds to another fault.
 fn may_stall(limits: &Limits) -> bool {
     limits.sizes.pause.is_none_or(|it| it >= attempt::STALL)
+        && !limits.never.contains(ALL_LIMITS.name)
 }
 
 /// Such a row needs clients that only a scenario has.
