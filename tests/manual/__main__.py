@@ -3,17 +3,17 @@
 links     Each link, anchor and path of a page exists, also those in the code and on the site.
 sizes     The guide and the changelog stay short.
 names     Each command in a sentence has only options that exist, and each scenario in a table exists.
-quotes    Python code and the counts of the drivers are those of their files.
+quotes    Python code is that of its example.
 commands  Each `fencepost` command in a `sh` or `console` block ends with exit code 0, or as its comment says
           (`# exit code 1`). It prints the lines that follow it, in their order. `…` stands for any text.
           `.ci/tries` runs those that the workflow in docs/ci.md has too.
 figures   A number in a sentence or a table is that of an output or a source file, if a comment of its page names it.
           figures.py has the form.
-report    The lock report has a row for each library on each of its servers. Those of the README and of `report.SAMPLE` have
-          the levels, the lease, the margins and the cases of new answers. With --all, the page equals that of `fencepost check --all`.
+report    The lock report equals that of `fencepost check --all`, in the rows of the README and in two that --sample chooses.
 table     The README's table agrees with the lock report, and its other cells with new answers.
+tokens    The table of the store's token equals new hunts and searches. Only --all and --row run them.
 
-CI runs without --all. Other tests compare:
+The last three parts write their tables with --write. --row names single rows, and --all takes all. Other tests compare:
 
 .ci/own-lock                  the Rust code of the README and docs/rust.md, and its traces
 cargo test                    scenario-keys.md, the models' results in releases.md, and the answers in docs/class.md
@@ -34,6 +34,8 @@ import links
 import quotes
 import report
 import table
+import tokens
+from choice import Choice, read_part
 from pages import CHECKOUT, sizes
 from program import Program, cpu_seconds
 
@@ -44,8 +46,14 @@ def main():
     parser.add_argument("--fencepost", type=Path, default=CHECKOUT / "target/long/fencepost", metavar="FILE")
     parser.add_argument("--page", default="", metavar="PATH", help="runs only the commands of the pages whose paths begin so")
     parser.add_argument("--all", action="store_true", help="also computes the results that are too slow for CI")
-    parser.add_argument("--write", action="store_true", help="writes the table into the README")
+    parser.add_argument("--row", action="append", default=[], metavar="NAME", help="such as redisson@sentinel; it can be repeated")
+    parser.add_argument("--part", type=read_part, default=slice(None), metavar="K/N", help="computes only a part of the rows")
+    parser.add_argument("--sample", default="", metavar="TEXT", help="chooses the rows of the lock report")
+    parser.add_argument("--write", action="store_true", help="writes the rows of a table: all, or those of --row")
     options = parser.parse_args()
+    if (options.write or options.row) and options.parts not in (["report"], ["table"], ["tokens"]):
+        parser.error("--write and --row need one of the parts report, table and tokens")
+    choice = Choice(options.row, options.all, options.part, options.sample, options.write)
     fencepost = Program(options.fencepost.resolve())
     parts = {
         "links": links.problems,
@@ -54,8 +62,9 @@ def main():
         "quotes": quotes.problems,
         "commands": lambda: commands.problems(fencepost, options.page),
         "figures": lambda: figures.problems(fencepost),
-        "report": lambda: report.problems(fencepost, options.all),
-        "table": lambda: table.problems(fencepost, options.write),
+        "report": lambda: report.problems(fencepost, choice),
+        "table": lambda: table.problems(fencepost, choice),
+        "tokens": lambda: tokens.problems(fencepost, choice),
     }
     if unknown := set(options.parts) - set(parts):
         parser.error(f"there is no part {', '.join(unknown)} (there are: {', '.join(parts)})")

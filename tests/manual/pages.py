@@ -39,6 +39,18 @@ def rows(name):
         yield from (dict(zip(head, cells)) for cells in body)
 
 
+def table_problems(name, head, keys, new, write):
+    """Compares some rows of the table below `head` with new ones, or writes them. `keys` are the first cells of all rows."""
+    before, old, after = re.match(rf"(.*?{re.escape(head)})((?:\|[^\n]*\n)*)(.*)", read(name), re.DOTALL).groups()
+    lines = {line.split(" | ")[0][2:]: line for line in old.splitlines(keepends=True)}
+    lines |= {cells[0]: f"| {' | '.join(cells)} |\n" for cells in new}
+    table = "".join(lines.get(key, f"| {key} | |\n") for key in keys)
+    if write:
+        (CHECKOUT / name).write_text(before + table + after, encoding="utf-8")
+    elif table != old:
+        yield f"{name} needs this table, which --write writes:\n{head}{table}"
+
+
 def sizes():
     guide = files(":(glob)docs/*.md")
     for what, size, most in [

@@ -28,13 +28,6 @@ class Program:
                 print(f"{spent:4.0f} s of CPU time: {command}", flush=True)
         return self.results[command, until]
 
-    def answer(self, arguments, until):
-        """Returns the answer of `check` up to a line. The cures after it would take several more searches."""
-        done = self.run(f"fencepost check {arguments}", until=until)
-        if f"\n{until}" not in done.stdout:
-            raise RuntimeError(f"check {arguments} printed no line `{until}`:\n{done.stdout}{done.stderr}")
-        return done.stdout
-
     def _run(self, command, folder, until, timeout):
         words = [self.path, *shlex.split(command)[1:]]
         environment = {**os.environ, "PATH": os.path.dirname(sys.executable) + os.pathsep + os.environ["PATH"]}

@@ -3,7 +3,7 @@
 import re
 
 from figures import value
-from pages import CHECKOUT, read
+from pages import table_problems
 from report import GROUPS, locks
 
 HEAD = """\
@@ -52,10 +52,10 @@ def causes(row):
     return ", ".join(delays + [f"{name} {min(work)}".strip() for name, work in outages.items()])
 
 
-def problems(fencepost, write):
-    table = HEAD
-    for lock, title in LOCKS.items():
-        row = locks()[lock]
+def problems(fencepost, choice):
+    lines = []
+    for lock in choice.rows(LOCKS, LOCKS):
+        row, title = locks()[lock], LOCKS[lock]
         if row["everyday"] != "holds":
             yield f"README.md says that all its locks hold under everyday faults, and {lock} does not"
         cells = [
@@ -66,9 +66,5 @@ def problems(fencepost, write):
             with_token(fencepost, WITH_TOKEN.get(lock, lock), "shop.fencing=reads-and-writes"),
             with_token(fencepost, lock, "shop.token_from=store"),
         ]
-        table += f"| {' | '.join(cells)} |\n"
-    if write:
-        readme = re.sub(r"(?<=-->\n)(\|.*\n)+", table, read("README.md"), count=1)
-        (CHECKOUT / "README.md").write_text(readme, encoding="utf-8")
-    if table not in read("README.md"):
-        yield f"README.md needs this table, which `.ci/manual table --write` writes:\n{table}"
+        lines.append(cells)
+    yield from table_problems("README.md", HEAD, [f"{title} (`{lock}`)" for lock, title in LOCKS.items()], lines, choice.writes)

@@ -71,6 +71,8 @@ pub use self::report::{Base, CheckReport, Cost, CureReport, GroupReport, LockRep
 use self::runner::{Watch, pool, threads};
 #[cfg(test)]
 use self::show::questions;
+#[doc(hidden)]
+pub use self::show::renewed_overview;
 pub use self::show::{Overview, TextOptions, cures_text, overview, page, text};
 #[doc(hidden)]
 pub use self::show::{

@@ -72,6 +72,9 @@ pub struct Arguments {
     /// Checks all known locks on all their servers, and writes a page with the results.
     #[arg(long, conflicts_with_all = ["lock", "on", "set", "assume", "accept", "full", "rates", "run", "about"])]
     all: bool,
+    /// The writer of the lock report renews single rows. The others stay as they are in the file of --out.
+    #[arg(long, hide = true, requires_all = ["all", "out"], conflicts_with = "format")]
+    only: Vec<String>,
     /// The format of the answer.
     #[arg(long, value_enum, default_value_t = CheckFormat::Text)]
     format: CheckFormat,
@@ -427,6 +430,16 @@ fn all(arguments: &Arguments) -> Result<Ending, Failed> {
         return Err(miette!("--all writes Markdown or JSON: leave out `--format html`").into());
     }
     let prepare = |check| prepared(arguments, check).rates(arguments.format == CheckFormat::Json);
+    if let Some(path) = arguments.out.as_deref().filter(|_| !arguments.only.is_empty()) {
+        let old =
+            std::fs::read_to_string(path).map_err(|why| miette!("{}: {why}", path.display()))?;
+        let page = watched(|progress, _| {
+            check::renewed_overview(&old, &arguments.only, prepare, progress)
+        })?;
+        let Some((page, _)) = page else { return Ok(Ending::Interrupted) };
+        output::text(Some(path), &page)?;
+        return Ok(Ending::AsExpected);
+    }
     let overview = watched(|progress, _| check::overview(prepare, progress))?;
     let Some((overview, _)) = overview else { return Ok(Ending::Interrupted) };
     let text = match arguments.format {

@@ -13,7 +13,7 @@ mod text;
 pub use self::brief::{advice_text, brief_text};
 #[cfg(test)]
 pub(super) use self::overview::questions;
-pub use self::overview::{Overview, overview};
+pub use self::overview::{Overview, overview, renewed_overview};
 pub use self::page::{PAGE_STYLE, page, page_body};
 pub use self::side_by_side::{choice_body, choice_page, choice_text};
 pub use self::text::{TextOptions, cures_text, group_table, head_text, tables, text};

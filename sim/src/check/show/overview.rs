@@ -36,6 +36,43 @@ pub fn overview(
     prepare: impl Fn(Check) -> Check,
     progress: Progress<'_>,
 ) -> Result<Overview, CheckError> {
+    overview_of(|_| true, prepare, progress)
+}
+
+/// Returns the page `old` with new results in the rows that `only` names as `LOCK@SERVERS`, and in those that it lacks.
+///
+/// # Errors
+///
+/// Those of [`overview`].
+pub fn renewed_overview(
+    old: &str,
+    only: &[String],
+    prepare: impl Fn(Check) -> Check,
+    progress: Progress<'_>,
+) -> Result<String, CheckError> {
+    let kept = |name: &str| {
+        let line = old.lines().find(|it| it.starts_with(&format!("| `{name}`")));
+        line.filter(|_| only.iter().all(|it| it != name))
+    };
+    let overview = overview_of(|name| kept(name).is_none(), prepare, progress)?;
+    let (mut new, mut rows) = (overview.checks.iter().map(Row::of), Vec::new());
+    for lock in known_locks().iter().filter(|it| it.missing.is_none()) {
+        rows.extend(questions(lock).filter_map(|question| {
+            let servers = servers_of(&question);
+            let Some(line) = kept(&name(&lock.name, servers)) else { return new.next() };
+            let (language, lock) = (Some(lock.language.clone()), lock.name.clone());
+            Some(Row { language, lock, servers, line: line.to_owned() })
+        }));
+    }
+    Ok(overview.page(&rows))
+}
+
+/// Checks the locks that `is_wanted` takes by their [`name`].
+fn overview_of(
+    is_wanted: impl Fn(&str) -> bool,
+    prepare: impl Fn(Check) -> Check,
+    progress: Progress<'_>,
+) -> Result<Overview, CheckError> {
     let mut overview =
         Overview { version: env!("CARGO_PKG_VERSION"), checks: Vec::new(), missing: Vec::new() };
     let mut runs = 0;
@@ -44,7 +81,7 @@ pub fn overview(
             overview.missing.push((lock.name, missing));
             continue;
         }
-        for question in questions(&lock) {
+        for question in questions(&lock).filter(|it| is_wanted(&name(&lock.name, servers_of(it)))) {
             let mut last = runs;
             let mut all = |so_far: &HuntReport| -> ControlFlow<()> {
                 let mut all = so_far.clone();
@@ -67,14 +104,49 @@ pub fn questions(lock: &KnownLock) -> impl Iterator<Item = Question> {
         .filter_map(|on| Question::about(&lock.name, Backend::named(on).as_ref(), &[]).ok())
 }
 
-/// Drops the product from a name such as `PRODUCT-cluster`.
-fn short_name(servers: &str) -> &str {
-    servers.split_once('-').map_or(servers, |(_, rest)| rest)
+fn servers_of(question: &Question) -> &'static str {
+    question.scenario.backend.as_ref().map_or("none", Backend::as_str)
+}
+
+/// Returns the name of a row. It drops the product from servers such as `PRODUCT-cluster`.
+fn name(lock: &str, servers: &str) -> String {
+    format!("{lock}@{}", servers.split_once('-').map_or(servers, |(_, rest)| rest))
+}
+
+/// One lock on one kind of servers.
+struct Row {
+    language: Option<String>,
+    lock: String,
+    servers: &'static str,
+    line: String,
+}
+
+impl Row {
+    fn of(check: &CheckReport) -> Self {
+        let (lock, servers) = (&check.lock, check.servers);
+        let groups: Vec<&str> = check.groups.iter().map(|it| it.level.as_str()).collect();
+        let line = format!(
+            "| `{}` {} | {} | {} | {} | {} | {} | {} |",
+            name(&lock.name, servers),
+            lock.version.as_deref().unwrap_or_default(),
+            groups.join(" | "),
+            evidence(lock),
+            rows::lease(check).trim_start_matches("lease "),
+            SizedFault::ALL.map(|fault| margin(check, fault)).join(" | "),
+            lost_lock(check),
+            cases(check)
+        );
+        Self { language: lock.language.clone(), lock: lock.name.clone(), servers, line }
+    }
 }
 
 impl Overview {
     /// Returns the report as a page in Markdown.
     pub fn to_markdown(&self) -> String {
+        self.page(&Vec::from_iter(self.checks.iter().map(Row::of)))
+    }
+
+    fn page(&self, rows: &[Row]) -> String {
         let mut page = format!(
             "<!-- Written by `fencepost check --all`. -->\n# The lock report\n\n\
              Each lock has its library's defaults, once it is set up for these servers: Quartz, for example, needs \
@@ -92,30 +164,16 @@ impl Overview {
             self.version,
         );
         // Writing into a string cannot fail.
-        for checks in self.checks.chunk_by(|one, next| one.lock.language == next.lock.language) {
-            let language = checks[0].lock.language.as_deref().unwrap_or_default();
+        for rows in rows.chunk_by(|one, next| one.language == next.language) {
+            let language = rows[0].language.as_deref().unwrap_or_default();
             let faults = SizedFault::ALL.map(SizedFault::as_str).join(" | ");
             let _ = write!(
                 page,
                 "\n## {language}\n\n| lock | everyday | outages | long-delays | evidence | lease | {faults} | lost-lock | cases that fail |\n|---|---|---|---|---|---|--:|--:|--:|--:|--:|---|\n"
             );
-            for check in checks {
-                let version = check.lock.version.as_deref().unwrap_or_default();
-                let margins = SizedFault::ALL.map(|fault| margin(check, fault)).join(" | ");
-                let (name, servers, lease) = (&check.lock.name, check.servers, rows::lease(check));
-                let (servers, lease) = (short_name(servers), lease.trim_start_matches("lease "));
-                let groups: Vec<&str> = check.groups.iter().map(|it| it.level.as_str()).collect();
-                let _ = writeln!(
-                    page,
-                    "| `{name}@{servers}` {version} | {} | {} | {lease} | {margins} | {} | {} |",
-                    groups.join(" | "),
-                    evidence(&check.lock),
-                    lost_lock(check),
-                    cases(check)
-                );
-            }
+            page.extend(rows.iter().map(|it| it.line.clone() + "\n"));
         }
-        let differences: String = self.checks.iter().flat_map(differences).collect();
+        let differences: String = rows.iter().flat_map(differences).collect();
         if !differences.is_empty() {
             page += "\n## Where the real library differs from its model\n\n";
             page += &differences;
@@ -141,8 +199,8 @@ fn evidence(lock: &LockReport) -> String {
 }
 
 /// Returns an item of a list for each difference that a run of the real library has shown.
-fn differences(check: &CheckReport) -> Vec<String> {
-    let (name, servers) = (&check.lock.name, check.servers);
+fn differences(row: &Row) -> Vec<String> {
+    let (name, servers) = (&row.lock, row.servers);
     let all = Driver::of(name).into_iter().flat_map(|driver| driver.differences(servers));
     all.map(|difference| format!("* `{name}` on {servers}: {difference}\n")).collect()
 }
