@@ -195,7 +195,10 @@ def main() -> int:
     with ThreadPoolExecutor(max(arguments.jobs, 1)) as many, ThreadPoolExecutor(1) as one:
         futures = [(one if it.product == "ZooKeeper" else many).submit(compare, it) for it in servers]
     results = [future.result() for future in futures]
-    text = tables(results, [package for package, server in installed.items() if not server])
+    missing = [package for package, server in installed.items() if not server]
+    for package in missing:
+        print(f"{package} is skipped, since it does not install: see the logs in {folder}")
+    text = tables(results, missing)
     arguments.page.write_text(f"{page.partition(BEGIN)[0]}{BEGIN}\n\n{text}\n\n{END}{page.partition(END)[2]}")
     return 0 if all(result.passes for result in results) else 1
 

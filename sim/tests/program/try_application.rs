@@ -5,7 +5,7 @@ use std::process::Output;
 
 use serde_json::Value;
 
-use super::try_program::{has_python, python_command, worker_path};
+use super::try_program::{python_command, worker_path};
 use super::{json, stderr, stdout};
 
 const SERVICE: &str = "--faults none --format json --setup '$APP fill' --load '$APP buy'";
@@ -45,9 +45,6 @@ fn own_server() -> (TcpListener, String) {
 
 #[test]
 fn setup_and_verify_have_the_redis_of_the_run_and_not_the_users() {
-    if !has_python() {
-        return;
-    }
     let (own, address) = own_server();
     for time in ["virtual", "real"] {
         let options = format!(
@@ -150,9 +147,6 @@ fn an_application_finds_redis_at_its_usual_port_with_its_own_login() {
 
 #[test]
 fn a_program_that_has_used_the_usual_port_does_not_go_on_in_real_time() {
-    if !has_python() {
-        return;
-    }
     let (own, address) = own_server();
     let setup =
         format!("ADDRESS=127.0.0.1:6379 $APP send PING && ADDRESS={address} $APP send PING");

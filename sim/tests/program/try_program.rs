@@ -15,21 +15,15 @@ use super::{FENCEPOST, command, fencepost, folder, json, path, stderr, stdout};
 /// The time after which a test stops waiting for a process.
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// The `PATH` with the interpreter's own folder first, or `None` without Python. A version manager
-/// puts a shell script in front of Python, which would start a dozen processes for each copy.
-static PATH: LazyLock<Option<OsString>> = LazyLock::new(|| {
+/// The `PATH` with the interpreter's own folder first. A version manager puts a shell script in
+/// front of Python, which would start a dozen processes for each copy.
+static PATH: LazyLock<OsString> = LazyLock::new(|| {
     let ask = ["-c", "import sys; print(sys.executable)"];
-    let python = Command::new("python3").args(ask).output().ok()?;
-    let folder = Path::new(stdout(&python).trim()).parent()?.to_owned();
-    env::join_paths([folder].into_iter().chain(env::split_paths(&env::var_os("PATH")?))).ok()
+    let python = Command::new("python3").args(ask).output().expect("this test needs python3");
+    let folder = Path::new(stdout(&python).trim()).parent().expect("Python's folder").to_owned();
+    let others = env::var_os("PATH").unwrap_or_default();
+    env::join_paths([folder].into_iter().chain(env::split_paths(&others))).expect("a PATH")
 });
-
-pub fn has_python() -> bool {
-    if PATH.is_none() {
-        eprintln!("no python3 here: its programs are not tried");
-    }
-    PATH.is_some()
-}
 
 /// Runs fencepost for a program that starts `python3`.
 pub fn with_python(arguments: &[&str]) -> Output {
@@ -38,7 +32,7 @@ pub fn with_python(arguments: &[&str]) -> Output {
 
 pub fn python_command(arguments: &[&str]) -> Command {
     let mut command = command(arguments);
-    command.envs(PATH.iter().map(|path| ("PATH", path)));
+    command.env("PATH", &*PATH);
     command
 }
 
@@ -61,9 +55,6 @@ fn kinds(report: &Value) -> BTreeSet<&str> {
 
 #[test]
 fn a_paused_holder_oversells_unless_its_token_is_checked() {
-    if !has_python() {
-        return;
-    }
     for time in ["virtual", "real"] {
         a_paused_holder_oversells(time);
     }
@@ -101,9 +92,6 @@ fn a_paused_holder_oversells(time: &str) {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_wait_for_a_paused_holder_is_no_violation() {
-    if !has_python() {
-        return;
-    }
     let options = ["--max-wait", "4s", "--accept", "two-holders", "--faults", "pause"];
     let output = worker(&options, &["token", "lease=6000"]);
     assert_eq!(output.status.code(), Some(0), "{}", stdout(&output));
@@ -115,9 +103,6 @@ fn a_wait_for_a_paused_holder_is_no_violation() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_fault_that_shows_nothing_is_named() {
-    if !has_python() {
-        return;
-    }
     for (options, own, reason) in [
         (
             ["--limit=6s", "--faults=pause,late-write"],
@@ -136,9 +121,6 @@ fn a_fault_that_shows_nothing_is_named() {
 
 #[test]
 fn without_a_fault_nothing_is_wrong_though_copies_say_late_that_they_have_released() {
-    if !has_python() {
-        return;
-    }
     // On a busy machine, a copy can stop for longer than a second.
     let output = worker(&["--faults", "none", "--stock", "40"], &["lease=30000"]);
     assert_eq!(output.status.code(), Some(0), "{}", stdout(&output));
@@ -148,9 +130,6 @@ fn without_a_fault_nothing_is_wrong_though_copies_say_late_that_they_have_releas
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_program_that_never_releases_is_named() {
-    if !has_python() {
-        return;
-    }
     let output = worker(&["--faults", "none", "--max-wait", "6s", "--limit", "20s"], &["keep"]);
     assert!(stdout(&output).contains("seed 0; 20.0"), "{}", stdout(&output));
     assert_eq!(output.status.code(), Some(1));
@@ -167,9 +146,6 @@ pub fn script(options: &[&str], script: &str) -> Output {
 
 #[test]
 fn a_run_that_could_not_have_failed_is_not_judged() {
-    if !has_python() {
-        return;
-    }
     let sells = "python3 -S \"$0\" lease=30000";
     for (options, program, cause) in [
         (&["--copies", "1"][..], sells, "No second copy asked"),

@@ -5,7 +5,7 @@ use std::process::Output;
 
 use serde_json::Value;
 
-use super::try_program::{has_python, with_python};
+use super::try_program::with_python;
 use super::{folder, json, path, stdout};
 
 /// Tries two copies of Python with the gate's small client.
@@ -41,9 +41,6 @@ fn levels(report: &Value) -> Vec<&str> {
 
 #[test]
 fn the_gate_names_a_release_before_the_commit_in_its_first_lines() {
-    if !has_python() {
-        return;
-    }
     let output = mistake("--assume everyday", &["release-before-commit"]);
     let text = stdout(&output);
     assert_eq!(output.status.code(), Some(1), "{text}");
@@ -84,9 +81,6 @@ fn rivals_that_never_meet_by_themselves_come_at_the_fault() {
 
 #[test]
 fn a_lock_that_stays_after_the_line_released_is_named() {
-    if !has_python() {
-        return;
-    }
     let warnings = |words| {
         json(&mistake("--faults none --stock 3 --format json", words))["warnings"].to_string()
     };
@@ -99,9 +93,6 @@ fn a_lock_that_stays_after_the_line_released_is_named() {
 
 #[test]
 fn without_the_two_lines_only_the_data_is_judged() {
-    if !has_python() {
-        return;
-    }
     let lines = "more = 1\nwhile more:\n lock = client.lock('a', 1); lock.acquire(); more = sell(0.2); lock.release()";
     let report = code("--faults pause", lines);
     assert_eq!(report["level"], "loses-data", "{report:#}");
@@ -112,9 +103,6 @@ fn without_the_two_lines_only_the_data_is_judged() {
 
 #[test]
 fn the_lines_of_one_instant_keep_their_order_and_an_unseen_lock_is_not_judged() {
-    if !has_python() {
-        return;
-    }
     let lines = format!(
         "import fcntl\nfile = open({:?}, 'w')\nfor _ in range(20):\n fcntl.flock(file, fcntl.LOCK_EX); print('fencepost: acquired')\n \
          time.sleep(0.01); print('fencepost: released'); fcntl.flock(file, fcntl.LOCK_UN); time.sleep(0.005)",
@@ -174,9 +162,6 @@ fn a_sleep_that_the_supervisor_does_not_know_leads_to_real_time() {
 
 #[test]
 fn thousands_of_clock_reads_take_only_milliseconds() {
-    if !has_python() {
-        return;
-    }
     let lines = "began = time.monotonic()\nfor _ in range(2000): time.monotonic()\n\
         print(time.monotonic() - began < 0.01); shop('POST', '/take')";
     assert_eq!(code("--faults none", lines)["copies"][0]["output"][0]["text"], "True");

@@ -5,7 +5,7 @@ use std::process::{Command, Output};
 
 use serde_json::Value;
 
-use super::try_program::{has_python, script, with_python, worker_path};
+use super::try_program::{script, with_python, worker_path};
 use super::{FENCEPOST, fencepost, folder, json, path, stderr, stdout};
 
 /// Tries two copies of the worker. The options and the worker's own are separated by blanks.
@@ -24,9 +24,6 @@ fn named<'r>(report: &'r Value, list: &str, name: &str) -> &'r Value {
 
 #[test]
 fn a_seed_gives_one_digest_and_a_failure_is_run_a_second_time() {
-    if !has_python() {
-        return;
-    }
     let report = json(&tried("--faults pause --format json", ""));
     assert_eq!(
         (&report["time"], &report["replays"]),
@@ -55,9 +52,6 @@ fn a_run_that_differs_is_not_said_to_replay() {
 
 #[test]
 fn a_program_with_a_server_of_its_own_runs_in_real_time() {
-    if !has_python() {
-        return;
-    }
     let database = TcpListener::bind("127.0.0.1:0").expect("a port");
     let port = database.local_addr().expect("an address").port();
     let connect =
@@ -77,9 +71,6 @@ fn a_program_with_a_server_of_its_own_runs_in_real_time() {
 
 #[test]
 fn without_ptrace_a_program_runs_in_real_time() {
-    if !has_python() {
-        return;
-    }
     let worker = worker_path();
     let mut command = Command::new("python3");
     command.arg(worker.with_file_name("without_ptrace.py")).arg(FENCEPOST);
@@ -105,9 +96,6 @@ fn a_computation_that_outlasts_the_lease_does_not_pass() {
 
 #[test]
 fn a_step_of_the_servers_clock_ends_a_lease_early() {
-    if !has_python() {
-        return;
-    }
     let report = json(&tried("--faults clock --repeat 1 --format json", "lease=4000"));
     assert_eq!(report["level"], "loses-data", "{report:#}");
     let faults = report["faults"].as_array().expect("a list");
@@ -142,9 +130,6 @@ fn a_step_of_one_copys_clock_breaks_a_lock_that_trusts_it() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_hunt_names_its_first_failure_with_the_faults_that_it_needs() {
-    if !has_python() {
-        return;
-    }
     let output = tried("--seeds 4..6 --faults drop-connection,pause --format json", "brief");
     let report = json(&output);
     assert_eq!(output.status.code(), Some(1));

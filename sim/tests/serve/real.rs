@@ -1,25 +1,19 @@
-//! A real Redis in place of the simulated one. Without `redis-server`, these tests only say so.
-
-use std::process::Command;
+//! A real Redis in place of the simulated one. `.ci/ignored` runs these tests.
 
 use super::*;
 
-/// Serves a real Redis. `None` if there is none here.
-fn real_redis() -> Option<Served> {
-    if Command::new("redis-server").arg("--version").output().is_err() {
-        eprintln!("no redis-server here: nothing is tested");
-        return None;
-    }
+fn real_redis() -> Served {
     let settings = Settings::new(Backend::Redis(RedisSettings::default()));
-    Some(Served::with(settings, |serving| {
+    Served::with(settings, |serving| {
         let fencepost = env!("CARGO_BIN_EXE_fencepost").into();
         serving.use_real("redis-server".into(), fencepost).unwrap();
-    }))
+    })
 }
 
 #[test]
+#[ignore = "needs redis-server"]
 fn a_real_redis_has_the_commands_that_job_queues_need() {
-    let Some(served) = real_redis() else { return };
+    let served = real_redis();
     let mut client = served.client("redis");
     for (command, answer) in [
         (&["LPUSH", "list", "a"][..], "1"),
@@ -37,8 +31,9 @@ fn a_real_redis_has_the_commands_that_job_queues_need() {
 }
 
 #[test]
+#[ignore = "needs redis-server"]
 fn faults_act_on_a_real_redis_and_on_one_of_its_clients() {
-    let Some(served) = real_redis() else { return };
+    let served = real_redis();
     let (mut one, mut two) = (served.client("redis"), served.client("redis"));
     assert_eq!(one.text(&["CLIENT", "SETNAME", "one"]), "OK");
     assert_eq!(two.text(&["SET", "key", "value"]), "OK");
