@@ -24,7 +24,9 @@ def python(package):
 
 
 def node(package):
-    with open(f"{HERE}/node/node_modules/{package}/package.json") as file:
+    own = f"{HERE}/node/node_modules"
+    folder = own if os.path.isdir(own) else os.environ.get("NODE_PATH", own)
+    with open(f"{folder}/{package}/package.json") as file:
         return json.load(file)["version"]
 
 
