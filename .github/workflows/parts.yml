@@ -1,0 +1,62 @@
+# Runs parts of .ci/run, each in a job of its own. The other workflows call this one.
+name: parts
+
+on:
+  workflow_call:
+    inputs:
+      parts:
+        description: The names of the parts, as a JSON array
+        type: string
+        required: true
+      all:
+        description: Runs every test of a part, and no sample
+        type: boolean
+        default: false
+      sample:
+        description: The text that chooses the samples. The default is the commit.
+        type: string
+        default: ""
+
+permissions:
+  contents: read
+
+jobs:
+  part:
+    name: ${{ matrix.part }}
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(inputs.parts) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 350
+    container:
+      # Debian 12 has the releases of the models: Redis 7.0.15 and ZooKeeper 3.8.0.
+      image: rust:1.95-bookworm
+      # Virtual time needs ptrace and fixed addresses. Some tests need an init that collects orphans, and Chromium needs /dev/shm.
+      options: --init --cap-add SYS_PTRACE --security-opt seccomp=unconfined --shm-size 2g
+    env:
+      FENCEPOST_SAMPLE: ${{ inputs.sample }}
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          # .ci/scripts and the tests of the releases read earlier commits.
+          fetch-depth: 0
+          persist-credentials: false
+      # Debian's Go and Node.js are too old for the libraries.
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          cache: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 20
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+          generate-run-shell: false
+      - name: Trust the checkout, which belongs to the runner's user
+        run: git config --system --add safe.directory '*'
+      - run: .ci/run ${{ inputs.all && '--all' || '' }} "$PART"
+        env:
+          PART: ${{ matrix.part }}
