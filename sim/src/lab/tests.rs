@@ -88,7 +88,7 @@ fn a_fault_stays_with_its_event_when_the_lock_or_the_servers_change() {
 #[test]
 fn released_addresses_show_the_same_runs() {
     let pause = "add=pause for=15s node=buyer-1 at=1900ms";
-    let addresses: [(&str, &[&str], &str); 4] = [
+    let addresses: [(&str, &[&str], &str); 7] = [
         (
             "paused-holder",
             &[pause, "task=2", "lock.recipe=zookeeper"],
@@ -106,6 +106,14 @@ fn released_addresses_show_the_same_runs() {
             &[pause, "lock=etcd-mutex", "lock.ttl=5s"],
             "d78e4627a68d4866261c966d1fc0da35",
         ),
+        // Commit 62e1a38 gave these digests.
+        (
+            "paused-holder",
+            &[pause, "lock=consul-lock", "lock.agent=false"],
+            "5cf56f144bd6eb468b1c53063ee51089",
+        ),
+        ("sentinel", &["seed=3"], "aeb15d97d1757215b00e30154c8993e8"),
+        ("redlock", &["lock.ttl=5s"], "73a4803b163683269e5c2c97a691bd05"),
     ];
     for (lesson, changes, digest) in addresses {
         let scenario = edited(json!({"from": lesson}), changes).unwrap().scenario;

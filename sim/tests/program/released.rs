@@ -10,6 +10,7 @@ use fencepost::hunt::HuntReport;
 use fencepost::scenario::Scenario;
 use serde_json::Value;
 
+use super::try_program::python_command;
 use super::{fencepost, folder, json, line, path, stderr, stdout};
 
 fn released(name: &str) -> PathBuf {
@@ -44,11 +45,22 @@ fn scenarios_are_read_whole_and_run_as_they_did() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn scenarios_of_etcd_consul_and_mysql_run_as_they_did() {
-    let digests = text("digests-001b6bb.txt");
-    assert_eq!(digests.lines().count(), 8);
+    check_runs_of("001b6bb", 8);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn scenarios_with_the_keys_for_real_libraries_run_as_they_did() {
+    check_runs_of("62e1a38", 9);
+}
+
+#[track_caller]
+fn check_runs_of(release: &str, count: usize) {
+    let digests = text(&format!("digests-{release}.txt"));
+    assert_eq!(digests.lines().count(), count);
     for line in digests.lines() {
         let (name, digest) = line.split_once(' ').expect("a name and a digest");
-        let toml = text(&format!("scenarios-001b6bb/{name}.toml"));
+        let toml = text(&format!("scenarios-{release}/{name}.toml"));
         let scenario = Scenario::from_toml(name, &toml).unwrap_or_else(|error| panic!("{error}"));
         check_run(name, &scenario, digest);
     }
@@ -105,6 +117,7 @@ fn a_half_done_hunt_is_shown_as_far_as_it_goes() {
         ("half-done", "117 of 100000"),
         ("half-done-9226c9a", "14 of 120"),
         ("half-done-001b6bb", "26 of 120"),
+        ("half-done-62e1a38", "22 of 120"),
     ] {
         let merged = fencepost(&["merge", path(&released(name))]);
         assert_eq!(merged.status.code(), Some(130), "{}", stderr(&merged));
@@ -119,7 +132,9 @@ fn a_half_done_hunt_with_the_same_runs_is_resumed_and_ends_like_an_undivided_one
     let whole = folder("released/whole");
     resume(&whole, "0..120");
     let report = |folder: &Path| fs::read_to_string(folder.join("report.json")).expect("a report");
-    for (name, done) in [("half-done-9226c9a", 14), ("half-done-001b6bb", 26)] {
+    for (name, done) in
+        [("half-done-9226c9a", 14), ("half-done-001b6bb", 26), ("half-done-62e1a38", 22)]
+    {
         let half_done = copy_of(name, "same");
         let resumed = resume(&half_done, "0..120");
         let said = stderr(&resumed);
@@ -187,23 +202,81 @@ fn shape(path: &str, value: &Value) -> BTreeSet<(String, &'static str)> {
     all
 }
 
+/// Checks that an answer has each key of a released one, with its type.
+#[track_caller]
+fn check_keys(name: &str, now: &Value) {
+    let before: Value = serde_json::from_str(&text(name)).expect("JSON");
+    let (before, now) = (shape("", &before), shape("", now));
+    assert!(before.contains(&(".level".to_owned(), "string")), "{name} is no answer");
+    let lost: Vec<_> = before.difference(&now).collect();
+    assert!(lost.is_empty(), "the answer has lost these keys of {name}: {lost:?}");
+}
+
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_answer_of_check_keeps_its_keys_and_their_types() {
     let before: Value = serde_json::from_str(&text("check-001b6bb.json")).expect("JSON");
+    let nested = (".cures[].margins[].two_holders_ms".to_owned(), "number");
+    assert!(shape("", &before).contains(&nested));
     let now = json(&line("check redis-py --set timeout=10 --set work=2s --seeds 2 --format json"));
-    let (before, now) = (shape("", &before), shape("", &now));
-    assert!(before.contains(&(".cures[].margins[].two_holders_ms".to_owned(), "number")));
-    let lost: Vec<_> = before.difference(&now).collect();
-    assert!(lost.is_empty(), "the answer has lost: {lost:?}");
+    check_keys("check-001b6bb.json", &now);
+    check_keys("check-62e1a38.json", &now);
+}
+
+/// Runs `try` with two copies, in a folder that is relative to this crate.
+fn tried(folder: &str, words: &str) -> Value {
+    let words = format!("try --copies 2 --format json {words}");
+    let mut command = python_command(&words.split_whitespace().collect::<Vec<_>>());
+    command.current_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join(folder));
+    json(&command.output().expect("starts"))
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn the_answers_of_try_keep_their_keys_and_their_types() {
+    let never = ["holder-killed", "holder-host-lost", "server-killed", "server-power-loss"];
+    let never = never.map(|case| format!("{case}=never,")).concat() + "long-outage=never";
+    for (name, options, own) in [
+        ("run", "--faults pause --verify true", ""),
+        ("seeds", "--seeds 4..6 --faults drop-connection,pause", "brief"),
+        ("margins", &format!("--margins --stock 4 --assume {never}"), "lease=400"),
+    ] {
+        let now = tried("tests/program", &format!("{options} -- python3 -S worker.py {own}"));
+        check_keys(&format!("try-62e1a38/{name}.json"), &now);
+    }
+    let program = "env MINIMAL_REDIS=1 python3 -SB mistakes.py release-before-commit";
+    let now = tried("../tests/real/gate", &format!("--repeat 1 --assume everyday -- {program}"));
+    check_keys("try-62e1a38/assume.json", &now);
 }
 
 #[test]
 fn every_case_of_check_can_still_be_left_out() {
-    let cases = text("cases-001b6bb.txt");
-    assert_eq!(cases.lines().count(), 15);
-    for case in cases.lines() {
-        let assumed = format!("{case}=never").parse::<Assumed>();
-        assert_ne!(assumed.unwrap_or_else(|error| panic!("{error}")), Assumed::default(), "{case}");
+    for (name, count) in [("cases-001b6bb.txt", 15), ("cases-62e1a38.txt", 21)] {
+        let cases = text(name);
+        assert_eq!(cases.lines().count(), count);
+        for case in cases.lines() {
+            let assumed = format!("{case}=never").parse::<Assumed>();
+            let assumed = assumed.unwrap_or_else(|error| panic!("{error}"));
+            assert_ne!(assumed, Assumed::default(), "{case}");
+        }
+    }
+}
+
+#[test]
+fn every_command_still_has_its_flags() {
+    // With `--help`, nothing runs. A flag that takes a value is known if the error is about that value.
+    let is_known = |command: &str, flag: &str| {
+        let run = fencepost(&[command, flag, "--help"]);
+        run.status.success() || stderr(&run).contains(&format!("for '{flag} <"))
+    };
+    let commands = text("flags-62e1a38.txt");
+    assert_eq!(commands.lines().count(), 18);
+    for line in commands.lines() {
+        let mut words = line.split(' ');
+        let command = words.next().expect("a command");
+        assert!(!is_known(command, "--no-such-flag"), "{command}");
+        for flag in words.chain(["--help"]) {
+            assert!(is_known(command, flag), "{command} has lost {flag}");
+        }
     }
 }

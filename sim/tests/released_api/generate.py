@@ -1,17 +1,19 @@
 #!/usr/bin/env python3
 """Writes `items.rs`: Rust that uses every public item of every release with its released type.
 
-    python3 sim/tests/released_api/generate.py
+    python3 sim/tests/released_api/generate.py [--check]
 
 The script checks out each release, and reads its API from rustdoc's JSON (format 57, Rust 1.95). Add a new release to
-RELEASES, and run the script again. The first run takes some minutes.
+RELEASES, and run the script again. The first run takes some minutes. `--check` compares the file and writes nothing.
 
 The API of a release is what `cargo doc` shows through CRATES, whichever crate defines it.
 """
 
+import argparse
 import json
 import os
 import subprocess
+import sys
 from collections import deque
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -24,6 +26,7 @@ RELEASES: list[str] = [
     "cdb8fa208e353501e16f46ee887528fef764b7bb",
     "9226c9a6a79115af6fec8b6bae38328e55a4a9de",
     "001b6bb5fd488997410d1a342eb112e977fd5adc",
+    "62e1a386746632a2d8b982bd1612db8c2ff24ea1",
 ]
 # The crates that programs use. The others are public only through their re-exports.
 CRATES: list[str] = ["fencepost_models", "fencepost_faults", "fencepost"]
@@ -73,6 +76,9 @@ def documents(commit: str) -> list[Json]:
         names: set[str] = {line.split()[0] for line in listed.splitlines() if line.startswith("fencepost")}
         packages: list[str] = [f"--package={name}" for name in sorted(names)]
         command: list[str] = ["cargo", "doc", "--locked", "--lib", "--no-deps", "--all-features", *packages]
+        # The first release optimises its dependencies. With one profile, all releases share their builds.
+        for setting in ["opt-level=0", "debug=false", "debug-assertions=false", "overflow-checks=false"]:
+            command += [f"--config=profile.dev{table}.{setting}" for table in ["", '.package."*"', ".build-override"]]
         subprocess.run(command, cwd=checkout, env=environment, check=True)
         (WORK / "target/doc").rename(checkout / "json")
     return [json.loads(file.read_text()) for file in sorted((checkout / "json").glob("*.json"))]
@@ -483,6 +489,9 @@ class Release:
 
 
 def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--check", action="store_true")
+    only_checks: bool = parser.parse_args().check
     lines: dict[str, None] = {}
     released: dict[str, bool] = {}
     for commit in RELEASES:
@@ -492,9 +501,12 @@ def main() -> None:
                 lines[line] = None
     text: str = HEAD
     for number, line in enumerate(lines):
-        needs_redis: bool = "fencepost::own::redis" in line or " redis::" in line or "<redis::" in line
+        needs_redis: bool = "::own::redis" in line or " redis::" in line or "<redis::" in line
         text += '#[cfg(feature = "redis")] ' * needs_redis + line.replace(" NAME", f" i{number}", 1) + "\n"
-    (HERE / "items.rs").write_text(text)
+    if not only_checks:
+        (HERE / "items.rs").write_text(text)
+    elif (HERE / "items.rs").read_text() != text:
+        sys.exit("items.rs differs from the API of the releases: run this script without --check")
     print(f"{len(lines)} uses of the items of {len(RELEASES)} releases")
 
 

@@ -4490,3 +4490,113 @@ const fn i4482(a0: fencepost::scenario::EtcdRelease) -> &'static str { <fencepos
 fn i4483() where fencepost::scenario::EtcdRelease: std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Copy + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
 use fencepost::models::locks::Reaction as _;
 use fencepost::models::locks::rows::dynamodb::DynamoDbVersion as _;
+fn i4486(it: &fencepost_models::locks::shedlock::ShedLockSettings) { match it { fencepost_models::locks::shedlock::ShedLockSettings { key: f0, lock_at_most_for: f1, lock_at_least_for: f2, keep_alive: f3, safe_update: f4, resends: f5, clock: f6, pool_wait: f7, auto_commit: f8, timeout: f9, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const std::time::Duration = f2; let _: *const bool = f3; let _: *const bool = f4; let _: *const bool = f5; let _: *const fencepost_models::locks::lease_row::Clock = f6; let _: *const std::time::Duration = f7; let _: *const bool = f8; let _: *const std::time::Duration = f9; } } }
+fn i4487(it: &fencepost_models::locks::lock_registry::LockRegistrySettings) { match it { fencepost_models::locks::lock_registry::LockRegistrySettings { key: f0, expire_after: f1, idle_between_tries: f2, timeout: f3, resends: f4, retry: f5, local_unlock: f6, threads: f7, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const std::time::Duration = f2; let _: *const std::time::Duration = f3; let _: *const bool = f4; let _: *const std::time::Duration = f5; let _: *const fencepost_models::locks::lock_registry::LocalUnlock = f6; let _: *const u16 = f7; } } }
+fn i4488(it: &fencepost_models::zookeeper::client::SessionEnd) { match it { fencepost_models::zookeeper::client::SessionEnd { by_client: f0, curator_percent: f1, max_reconnect_wait: f2, is_ignored: f3, waits_for_itself: f4, interrupts_wait: f5, .. } => { let _: *const std::option::Option<bool> = f0; let _: *const u32 = f1; let _: *const std::option::Option<std::time::Duration> = f2; let _: *const bool = f3; let _: *const bool = f4; let _: *const bool = f5; } } }
+fn i4489(it: &fencepost_models::locks::rows::quartz::QuartzSettings) { match it { fencepost_models::locks::rows::quartz::QuartzSettings { name: f0, checkin_interval: f1, idle_wait: f2, db_retry_interval: f3, requests_recovery: f4, pool_validates: f5, auto_commit: f6, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const std::time::Duration = f2; let _: *const std::time::Duration = f3; let _: *const bool = f4; let _: *const bool = f5; let _: *const bool = f6; } } }
+fn i4490(it: &fencepost_models::locks::redis::set_nx_renewed::RenewedLockSettings) { match it { fencepost_models::locks::redis::set_nx_renewed::RenewedLockSettings { lock: f0, renewal: f1, renew_every: f2, on_lost: f3, release: f4, keeps_value: f5, .. } => { let _: *const fencepost_models::locks::redis::RedisLockSettings = f0; let _: *const fencepost_models::locks::redis::Renewal = f1; let _: *const std::option::Option<std::time::Duration> = f2; let _: *const fencepost_models::locks::redis::set_nx_renewed::OnLost = f3; let _: *const fencepost_models::locks::redis::Release = f4; let _: *const bool = f5; } } }
+use fencepost::prelude as _;
+use fencepost::prelude::Claims as _;
+use fencepost::prelude::ViolationKind as _;
+fn i4494(it: &fencepost::judge::ViolationKind) { match it { fencepost::judge::ViolationKind::LostLock {  } => { } _ => {} } }
+use fencepost::prelude::own as _;
+use fencepost::prelude::Node as _;
+use fencepost::prelude::OwnLock as _;
+use fencepost::prelude::ReleaseOutcome as _;
+use fencepost::prelude::report as _;
+use fencepost::prelude::FaultKind as _;
+use fencepost::prelude::Fencing as _;
+use fencepost::prelude::Recipe as _;
+use fencepost::prelude::Scenario as _;
+fn i4504(it: &fencepost::scenario::Scenario) { match it { fencepost::scenario::Scenario { title: f0, explain: f1, cures: f2, seed: f3, duration: f4, backend: f5, deployment: f6, lock: f7, shop: f8, load: f9, network: f10, faults: f11, random_faults: f12, random_on: f13, random_focused: f14, random_pairs: f15, random_limits: f16, limits: f17, stuck_after: f18, max_wait: f19, judges_lost_lock: f20, invariants: f21, expect: f22, tasks: f23, .. } => { let _: *const std::string::String = f0; let _: *const std::string::String = f1; let _: *const std::vec::Vec<std::string::String> = f2; let _: *const u64 = f3; let _: *const std::time::Duration = f4; let _: *const std::option::Option<fencepost::scenario::Backend> = f5; let _: *const fencepost::scenario::Deployment = f6; let _: *const fencepost::scenario::Recipe = f7; let _: *const fencepost::scenario::Shop = f8; let _: *const std::option::Option<fencepost_models::load::LoadSettings> = f9; let _: *const fencepost::scenario::NetworkSettings = f10; let _: *const fencepost_faults::Plan = f11; let _: *const std::option::Option<fencepost_faults::RandomFaults> = f12; let _: *const std::option::Option<fencepost_faults::FaultTargets> = f13; let _: *const bool = f14; let _: *const bool = f15; let _: *const fencepost_faults::FaultLimits = f16; let _: *const fencepost::world::Limits = f17; let _: *const std::option::Option<std::time::Duration> = f18; let _: *const std::option::Option<std::time::Duration> = f19; let _: *const bool = f20; let _: *const std::vec::Vec<fencepost::judge::Invariant> = f21; let _: *const std::option::Option<std::collections::BTreeSet<fencepost::judge::ViolationKind>> = f22; let _: *const std::vec::Vec<fencepost::scenario::Task> = f23; } } }
+use fencepost::check::Recommendation as _;
+fn i4506(it: &fencepost::check::Recommendation) { match it { fencepost::check::Recommendation { changes: f0, settings: f1, level: f2, groups: f3, code: f4, catch: f5, .. } => { let _: *const std::vec::Vec<std::string::String> = f0; let _: *const std::vec::Vec<std::string::String> = f1; let _: *const fencepost::judge::Level = f2; let _: *const std::vec::Vec<fencepost::check::GroupReport> = f3; let _: *const std::string::String = f4; let _: *const std::string::String = f5; } } }
+fn i4507() where fencepost::check::Recommendation: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+fn i4508(it: &fencepost::check::CheckReport) { match it { fencepost::check::CheckReport { lock: f0, servers: f1, safe: f2, level: f3, groups: f4, search: f5, margins: f6, lost_lock: f7, cases: f8, random: f9, warnings: f10, recommendation: f11, troubles: f12, worst: f13, cures: f14, cost: f15, base: f16, seeds: f17, elapsed_ms: f18, .. } => { let _: *const fencepost::check::LockReport = f0; let _: *const &'static str = f1; let _: *const std::option::Option<bool> = f2; let _: *const fencepost::judge::Level = f3; let _: *const std::vec::Vec<fencepost::check::GroupReport> = f4; let _: *const fencepost::check::Tried = f5; let _: *const std::vec::Vec<fencepost::check::Margin> = f6; let _: *const std::option::Option<fencepost::check::LostLock> = f7; let _: *const std::vec::Vec<fencepost::check::Case> = f8; let _: *const fencepost::check::RandomRuns = f9; let _: *const std::vec::Vec<std::string::String> = f10; let _: *const std::option::Option<fencepost::check::Recommendation> = f11; let _: *const std::vec::Vec<fencepost::check::TroubleReport> = f12; let _: *const std::option::Option<fencepost::check::Worst> = f13; let _: *const std::vec::Vec<fencepost::check::CureReport> = f14; let _: *const std::option::Option<fencepost::check::Cost> = f15; let _: *const fencepost::check::Base = f16; let _: *const std::ops::Range<u64> = f17; let _: *const u64 = f18; } } }
+fn i4509(it: &fencepost::check::CureReport) { match it { fencepost::check::CureReport { change: f0, settings: f1, code: f2, catch: f3, level: f4, search: f5, margins: f6, lost_lock: f7, cases: f8, finishes_work: f9, violating: f10, harmful: f11, runs: f12, cost: f13, .. } => { let _: *const std::string::String = f0; let _: *const std::vec::Vec<std::string::String> = f1; let _: *const std::string::String = f2; let _: *const std::string::String = f3; let _: *const fencepost::judge::Level = f4; let _: *const fencepost::check::Tried = f5; let _: *const std::vec::Vec<fencepost::check::Margin> = f6; let _: *const std::option::Option<fencepost::check::LostLock> = f7; let _: *const std::vec::Vec<fencepost::check::Case> = f8; let _: *const bool = f9; let _: *const u64 = f10; let _: *const u64 = f11; let _: *const u64 = f12; let _: *const fencepost::check::Cost = f13; } } }
+use fencepost::check::GroupReport as _;
+fn i4511(it: &fencepost::check::GroupReport) { match it { fencepost::check::GroupReport { name: f0, level: f1, cause: f2, .. } => { let _: *const &'static str = f0; let _: *const fencepost::judge::Level = f1; let _: *const std::option::Option<std::string::String> = f2; } } }
+fn i4512() where fencepost::check::GroupReport: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+use fencepost::check::Tried as _;
+fn i4514(it: &fencepost::check::Tried) { match it { fencepost::check::Tried { base_runs: f0, moments: f1, runs: f2, left_out: f3, .. } => { let _: *const u64 = f0; let _: *const u64 = f1; let _: *const u64 = f2; let _: *const std::vec::Vec<std::string::String> = f3; } } }
+fn i4515() where fencepost::check::Tried: serde::Serialize + std::clone::Clone + std::cmp::Eq + std::cmp::PartialEq + std::default::Default + std::fmt::Debug + std::marker::Send + std::marker::Sync + std::marker::Unpin {}
+const fn i4516(a0: fencepost::check::Check, a1: bool) -> fencepost::check::Check { <fencepost::check::Check>::accept_overlaps(a0, a1) }
+fn i4517<'s>(a0: &'s fencepost::check::Check, a1: &mut fencepost::check::CheckReport, a2: fencepost::check::Progress<'_>) -> std::result::Result<(), fencepost::check::CheckError> { <fencepost::check::Check>::recommend(a0, a1, a2) }
+fn i4518<'a>(it: &fencepost::trial::TrialReport<'a>) { match it { fencepost::trial::TrialReport { run: f0, level: f1, groups: f2, warnings: f3, doubts: f4, verification: f5, time: f6, time_reason: f7, replays: f8, repeats: f9, never_began: f10, inconclusive: f11, end: f12, copies: f13, simulated: f14, .. } => { let _: *const fencepost::report::RunReport<'a> = f0; let _: *const fencepost::judge::Level = f1; let _: *const &'a [fencepost::check::GroupReport] = f2; let _: *const &'a [std::string::String] = f3; let _: *const &'a [fencepost::trial::Doubt] = f4; let _: *const std::option::Option<&'a fencepost::trial::Verification> = f5; let _: *const fencepost::trial::Time = f6; let _: *const std::option::Option<&'a str> = f7; let _: *const std::option::Option<bool> = f8; let _: *const fencepost::trial::Repeats = f9; let _: *const std::vec::Vec<&'static str> = f10; let _: *const &'a [fencepost::trial::Inconclusive] = f11; let _: *const fencepost::trial::End = f12; let _: *const &'a [fencepost::trial::CopyReport] = f13; let _: *const std::option::Option<std::string::String> = f14; } } }
+#[cfg(feature = "redis")] use fencepost::prelude::own::redis as _;
+use fencepost::prelude::own::zookeeper as _;
+use fencepost::prelude::own::Bytes as _;
+use fencepost::prelude::own::OwnLock as _;
+use fencepost::prelude::own::machine as _;
+use fencepost::prelude::own::Message as _;
+use fencepost::prelude::own::Name as _;
+use fencepost::prelude::own::Note as _;
+use fencepost::prelude::own::ReleaseOutcome as _;
+use fencepost::prelude::own::Connection as _;
+use fencepost::prelude::own::Host as _;
+use fencepost::prelude::own::TimedOut as _;
+use fencepost::prelude::own::Random as _;
+use fencepost::prelude::own::Reply as _;
+use fencepost::prelude::own::BuyerSettings as _;
+use fencepost::prelude::own::LocalClock as _;
+use fencepost::prelude::own::Mono as _;
+use fencepost::prelude::own::Wall as _;
+use fencepost::prelude::own::NoSuchNode as _;
+use fencepost::prelude::own::Node as _;
+use fencepost::prelude::own::NotConnected as _;
+use fencepost::prelude::own::OwnRecipe as _;
+use fencepost::prelude::own::recipe as _;
+use fencepost::prelude::own::worker as _;
+use fencepost::prelude::own::OwnServers as _;
+use fencepost::prelude::report::html as _;
+use fencepost::prelude::report::jsonl as _;
+use fencepost::prelude::report::operations as _;
+use fencepost::prelude::report::perfetto as _;
+use fencepost::prelude::report::SHIVIZ_REGEX as _;
+use fencepost::prelude::report::shiviz as _;
+use fencepost::prelude::report::TextOptions as _;
+use fencepost::prelude::report::text as _;
+use fencepost::prelude::report::write_text as _;
+use fencepost::prelude::report::trace as _;
+use fencepost::prelude::report::FaultReport as _;
+use fencepost::prelude::report::RunReport as _;
+use fencepost::prelude::report::ViolationReport as _;
+use fencepost::prelude::report::WaitsReport as _;
+use fencepost::prelude::report::json as _;
+fn i4559(it: &fencepost::scenario::PostgreSql) { match it { fencepost::scenario::PostgreSql { replicas: f0, server: f1, keepalive: f2, pooler: f3, pool: f4, pooler_keepalive: f5, user_timeout: f6, has_application_pool: f7, .. } => { let _: *const u16 = f0; let _: *const fencepost_models::postgresql::ServerSettings = f1; let _: *const fencepost::world::Keepalive = f2; let _: *const std::option::Option<fencepost_models::postgresql::PoolMode> = f3; let _: *const fencepost_models::postgresql::PoolerSettings = f4; let _: *const fencepost::world::Keepalive = f5; let _: *const std::time::Duration = f6; let _: *const bool = f7; } } }
+fn i4560(it: &fencepost::scenario::ConsulLockSettings) { match it { fencepost::scenario::ConsulLockSettings { key: f0, ttl: f1, lock_delay: f2, health_check: f3, agent: f4, deletes: f5, monitor_retries: f6, monitor_retry_time: f7, on_lost: f8, token: f9, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const std::time::Duration = f2; let _: *const bool = f3; let _: *const bool = f4; let _: *const bool = f5; let _: *const u32 = f6; let _: *const std::time::Duration = f7; let _: *const fencepost_models::locks::curator::Reaction = f8; let _: *const fencepost::scenario::ConsulToken = f9; } } }
+fn i4561(it: &fencepost::scenario::EtcdLockSettings) { match it { fencepost::scenario::EtcdLockSettings { name: f0, ttl: f1, on_lost: f2, has_stock: f3, compares_key: f4, serializable_reads: f5, dial_keep_alive_time: f6, dial_keep_alive_timeout: f7, dial_timeout: f8, first_renewal: f9, .. } => { let _: *const fencepost_models::note::Name = f0; let _: *const std::time::Duration = f1; let _: *const fencepost_models::locks::curator::Reaction = f2; let _: *const bool = f3; let _: *const bool = f4; let _: *const bool = f5; let _: *const std::option::Option<std::time::Duration> = f6; let _: *const std::time::Duration = f7; let _: *const std::option::Option<std::time::Duration> = f8; let _: *const std::time::Duration = f9; } } }
+#[cfg(feature = "redis")] use fencepost::prelude::own::redis::ConnectionManager as _;
+#[cfg(feature = "redis")] use fencepost::prelude::own::redis::Connection as _;
+use fencepost::prelude::own::zookeeper::Event as _;
+use fencepost::prelude::own::zookeeper::Events as _;
+use fencepost::prelude::own::zookeeper::KeeperState as _;
+use fencepost::prelude::own::zookeeper::Answer as _;
+use fencepost::prelude::own::zookeeper::CreateMode as _;
+use fencepost::prelude::own::zookeeper::ErrorCode as _;
+use fencepost::prelude::own::zookeeper::EventKind as _;
+use fencepost::prelude::own::zookeeper::Op as _;
+use fencepost::prelude::own::zookeeper::SessionId as _;
+use fencepost::prelude::own::zookeeper::Stat as _;
+use fencepost::prelude::own::zookeeper::WatchedEvent as _;
+use fencepost::prelude::own::zookeeper::Zxid as _;
+use fencepost::prelude::own::zookeeper::ZooKeeper as _;
+use fencepost::prelude::own::machine::NodeId as _;
+use fencepost::prelude::own::machine::ConnectionId as _;
+use fencepost::prelude::own::machine::TimerId as _;
+use fencepost::prelude::own::machine::DiskToken as _;
+use fencepost::prelude::own::machine::InputId as _;
+use fencepost::prelude::own::machine::CloseReason as _;
+use fencepost::prelude::own::machine::Input as _;
+use fencepost::prelude::own::machine::Effect as _;
+use fencepost::prelude::own::machine::DiskOperation as _;
+use fencepost::prelude::own::machine::Files as _;
+use fencepost::prelude::own::machine::LOST_AND_FOUND as _;
+use fencepost::prelude::own::machine::Boot as _;
+use fencepost::prelude::own::machine::Machine as _;
+use fencepost::prelude::own::machine::Context as _;
+use fencepost::prelude::report::html::claim as _;
+use fencepost::prelude::report::html::Beside as _;
+use fencepost::prelude::report::html::Besides as _;
+use fencepost::prelude::report::html::Shown as _;
+use fencepost::prelude::report::html::page as _;

@@ -64,7 +64,7 @@ impl Scenario {
         decode(bytes).map_err(|reason| unreadable(reason, "save it as UTF-8"))
     }
 
-    /// Returns the present place of `seeds/NAME.toml`, the path that a scenario of the corpus had in release 0.1.0.
+    /// Returns the present place of `seeds/NAME.toml`, the path that a scenario of the corpus had before it got folders.
     /// Returns `None` for a file that exists, and in every folder but the corpus.
     #[doc(hidden)]
     pub fn moved_file(path: &Path) -> Option<PathBuf> {
