@@ -12,7 +12,7 @@ use std::rc::Rc;
 use rustix::process::{Pid, WaitId, WaitIdOptions, waitid};
 
 use super::reaper::Reaper;
-use super::{Control, starter, tree};
+use super::{Control, Spawn, starter, tree};
 
 pub struct Direct {
     child: Child,
@@ -28,12 +28,13 @@ impl Direct {
         command: &Command,
         output: File,
         reaper: &Rc<RefCell<Reaper>>,
+        spawn: Spawn<'_>,
     ) -> io::Result<Self> {
         let mut wrapped = starter::wrapped(command, reaper.borrow().fencepost())?;
         let (starter, input) = UnixStream::pair()?;
         starter.set_nonblocking(true)?;
         wrapped.stdin(OwnedFd::from(input)).stdout(output.try_clone()?).stderr(output);
-        let child = wrapped.spawn()?;
+        let child = spawn(&mut wrapped)?;
         let id = Pid::from_child(&child);
         let mut direct = Self { child, id, starter, reaper: reaper.clone() };
         let kept = reaper.borrow_mut().add(id);

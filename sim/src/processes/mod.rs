@@ -16,7 +16,7 @@ mod tree;
 use std::cell::RefCell;
 use std::fs::File;
 use std::io::{self, ErrorKind, Read as _};
-use std::process::{Command, ExitStatus};
+use std::process::{Child, Command, ExitStatus};
 use std::rc::Rc;
 use std::time::Duration;
 
@@ -32,6 +32,8 @@ const MOST_READS: usize = 16;
 
 /// Starts a command, in real or in virtual time.
 pub(super) type Launcher = Rc<dyn Fn(&Command) -> io::Result<Process>>;
+
+type Spawn<'s> = &'s dyn Fn(&mut Command) -> io::Result<Child>;
 
 /// Controls a running program. Only virtual time needs the methods that have a default.
 pub(super) trait Control {
@@ -80,7 +82,16 @@ pub struct Process {
 impl Process {
     /// Starts a process whose output goes to a terminal. It has no input.
     pub fn start(command: &Command, reaper: &Rc<RefCell<Reaper>>) -> io::Result<Self> {
-        Self::with(|output| Ok(Box::new(Direct::start(command, output, reaper)?)))
+        Self::start_by(command, reaper, &Command::spawn)
+    }
+
+    /// The same with another function in the place of [`Command::spawn`].
+    pub(super) fn start_by(
+        command: &Command,
+        reaper: &Rc<RefCell<Reaper>>,
+        spawn: Spawn<'_>,
+    ) -> io::Result<Self> {
+        Self::with(|output| Ok(Box::new(Direct::start(command, output, reaper, spawn)?)))
     }
 
     /// Returns the function that starts processes in real time.

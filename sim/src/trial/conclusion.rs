@@ -127,6 +127,7 @@ pub fn conclude(
         doubts: Vec::new(),
         warnings: Vec::new(),
         verification,
+        verify_sources: observations.verify_sources,
         time,
         time_reason: None,
         replays: None,

@@ -328,7 +328,8 @@ impl Evidence<'_> {
         }
         warnings.extend(observations.closed_ports.iter().cloned());
         if trial.time == Time::Real {
-            warnings.extend(settings.usual_port().map(|port| {
+            warnings
+                .extend(settings.usual_port().filter(|_| settings.time.is_some()).map(|port| {
                 format!(
                     "In real time, port {port} is not the Redis of the run, and may be your own."
                 )

@@ -14,12 +14,10 @@ pub struct Environment(BTreeMap<String, Option<String>>);
 
 impl Environment {
     /// `simulated` has the addresses of the simulated servers, with the Sentinels last.
-    pub fn new(settings: &Settings, simulated: &[SocketAddr]) -> Self {
+    pub fn new(settings: &Settings, simulated: &[SocketAddr], shop: SocketAddr) -> Self {
         // These may have the addresses of the user's real servers.
         let known = protocols().flat_map(|it| it.variables()).map(|it| (*it).to_owned());
-        let unset = known
-            .chain(["SHOP_URL".to_owned()])
-            .chain(settings.servers.iter().flat_map(|it| it.unset.clone()));
+        let unset = known.chain(settings.servers.iter().flat_map(|it| it.unset.clone()));
         let mut all = Self(unset.map(|name| (name, None)).collect());
         let (with_data, watchers) = simulated.split_at(settings.backend.server_names().len());
         let mut with_data = with_data.to_vec();
@@ -32,6 +30,7 @@ impl Environment {
         {
             all.set(name, value);
         }
+        all.set("SHOP_URL", format!("http://{shop}"));
         // `DATABASE_URL` is that of the first server.
         for server in settings.servers.iter().rev() {
             let admissions = settings.admissions(server);
@@ -52,8 +51,8 @@ impl Environment {
     }
 
     /// Returns the variables of `--setup`, `--load` and `--verify`.
-    pub fn of_hooks(settings: &Settings, simulated: &[SocketAddr]) -> Self {
-        let mut all = Self::new(settings, simulated);
+    pub fn of_hooks(settings: &Settings, simulated: &[SocketAddr], shop: SocketAddr) -> Self {
+        let mut all = Self::new(settings, simulated, shop);
         if settings.load.is_some() {
             let url = |copy| format!("http://127.0.0.1:{}", ports::port_of_copy(copy));
             all.set("FENCEPOST_URLS", (0..settings.copies).map(url).collect::<Vec<_>>().join(" "));

@@ -23,6 +23,7 @@ use self::stepping::{Parked, Turn};
 pub use self::waiting::RunClock;
 use super::beliefs::{Beliefs, Change};
 use super::bounds::Bounds;
+use super::bursts::Bursts;
 use super::copies::{CopyProcess, readable};
 use super::fixed_faults::FixedFaults;
 use super::injection::{COPY_RESTARTS_AFTER, Situation};
@@ -32,6 +33,7 @@ use super::moments::{Activity, Trigger};
 use super::observations::Observations;
 use super::ports::Ports;
 use super::protocol::{self, Belief};
+use super::real_time::GuardedPort;
 use super::scheduler::FaultScheduler;
 use super::search::active::Made;
 use super::search::series::Series;
@@ -61,6 +63,7 @@ pub struct Harness<'t> {
     pub sockets: Sockets,
     pub gateway: Rc<RefCell<Gateway>>,
     pub ports: Ports,
+    pub guarded_port: Option<GuardedPort>,
     pub servers: Vec<NodeId>,
     pub nodes: Vec<NodeId>,
     /// The node of the user's commands, if there are any.
@@ -124,6 +127,7 @@ pub struct Progress {
     comebacks: usize,
     turn: Turn,
     parked: Parked,
+    bursts: Bursts,
     /// A search has begun or ended a fault in this turn.
     has_new_fault: bool,
     /// When the shop last answered.
@@ -289,7 +293,7 @@ impl Harness<'_> {
     /// Passes the copies' requests on to the store.
     fn forward_shop_requests(&mut self, requests: Vec<HttpRequest>, world: &mut Live<'_>) -> bool {
         let has_some = !requests.is_empty();
-        for mut http in requests {
+        for http in requests {
             let copy = http.copy;
             if !self.copies[copy].runs() {
                 continue;
@@ -316,11 +320,7 @@ impl Harness<'_> {
                 }
                 _ => {}
             }
-            if let ShopRequest::Write { order, .. } | ShopRequest::Take { order } =
-                &mut http.request
-            {
-                self.progress.orders += 1;
-                *order = self.progress.orders;
+            if matches!(http.request, ShopRequest::Write { .. } | ShopRequest::Take { .. }) {
                 self.progress.activity.push(Activity::Orders(copy));
                 // The copy was stopped before it learned the stock, so this order was not under way.
                 if self.scheduler.current().is_some_and(|it| {
@@ -329,11 +329,21 @@ impl Harness<'_> {
                     self.observations.escaped.get_or_insert(copy);
                 }
             }
-            world.speak_as(self.nodes[copy], |context| {
-                self.shop_clients.borrow_mut()[copy].take(http, context);
-            });
+            self.send_to_store(http, world);
         }
         has_some
+    }
+
+    fn send_to_store(&mut self, mut http: HttpRequest, world: &mut Live<'_>) {
+        if let ShopRequest::Write { order, .. } | ShopRequest::Take { order } = &mut http.request {
+            self.progress.orders += 1;
+            *order = self.progress.orders;
+        }
+        let copy = http.copy;
+        if let Some(node) = self.nodes.get(copy).copied().or(self.hooks_node) {
+            world
+                .speak_as(node, |context| self.shop_clients.borrow_mut()[copy].take(http, context));
+        }
     }
 
     fn schedule_faults(&mut self, world: &mut Live<'_>) -> bool {
@@ -595,7 +605,9 @@ impl Outside for Harness<'_> {
                 }
             }
         }
-        let mut acted = self.end_holds(world);
+        let of_load: Vec<_> = requests.extract_if(.., |it| it.copy == self.copies.len()).collect();
+        let mut acted = self.end_holds(world) || !of_load.is_empty();
+        of_load.into_iter().for_each(|http| self.send_to_store(http, world));
         self.infer_holds(&requests, world);
         self.count_jobs(world);
         let requests = self.admit_requests(requests, world);

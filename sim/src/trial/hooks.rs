@@ -78,10 +78,7 @@ impl Logged {
     }
 
     pub fn printed(&self) -> String {
-        match &self.output[..] {
-            [] => "It printed nothing.".to_owned(),
-            lines => format!("It printed:\n{}", lines.join("\n")),
-        }
+        printed(&self.output)
     }
 
     pub fn succeeded(mut self, option: &'static str) -> Result<(), TrialError> {
@@ -107,6 +104,13 @@ impl Logged {
     fn failure(&self, option: &'static str, status: Option<ExitStatus>) -> TrialError {
         let problem = status.map_or_else(|| "did not end within 10 minutes".to_owned(), ended_with);
         TrialError::Command { option, problem: format!("{problem}. {}", self.printed()) }
+    }
+}
+
+pub fn printed(lines: &[String]) -> String {
+    match lines {
+        [] => "It printed nothing.".to_owned(),
+        lines => format!("It printed:\n{}", lines.join("\n")),
     }
 }
 

@@ -40,11 +40,13 @@
 //! servers       real databases as nodes      jobs          the statements that copies send to them
 //! load          the requests to a service    environment   the variables of the user's programs
 //! passwords     keeps them out of reports    needs         what earlier runs have shown
-//! date          when the clocks begin
+//! date          when the clocks begin        bursts        very many requests in a row
+//! real_time     guards the user's Redis      untouched     a `--verify` that always fails
 //! ```
 
 mod beliefs;
 mod bounds;
+mod bursts;
 mod clocks;
 mod conclusion;
 mod copies;
@@ -69,6 +71,7 @@ mod overtaken;
 mod passwords;
 mod ports;
 mod protocol;
+mod real_time;
 mod report;
 mod run;
 mod scheduler;
@@ -86,6 +89,7 @@ mod supervised;
 mod text;
 mod time;
 mod trouble;
+mod untouched;
 mod wiring;
 mod workers;
 mod znodes;
@@ -96,6 +100,7 @@ use std::path::Path;
 use std::rc::Rc;
 use std::time::Duration;
 
+use fencepost_supervisor::Sources;
 use serde::Serialize;
 
 use self::bounds::Expiry;
@@ -168,6 +173,7 @@ pub struct Trial {
     pub doubts: Vec<Doubt>,
     /// The result of [`Settings::verify`].
     pub verification: Option<Verification>,
+    verify_sources: Option<Sources>,
     /// Remarks for the user besides the verdict.
     pub warnings: Vec<String>,
     /// The clock on which the copies ran.
@@ -264,6 +270,8 @@ pub struct Trials {
     core: Option<usize>,
     /// Why the program needs real time, once a run has shown that.
     needs_real_time: OnceCell<String>,
+    /// The result of `--verify` without any work of the copies, once a run has needed it.
+    untouched: OnceCell<Option<Verification>>,
 }
 
 impl Trials {
@@ -296,7 +304,13 @@ impl Trials {
         serve::raise_descriptor_limit();
         let _turn = supervised::take_turn();
         let reaper = Rc::new(RefCell::new(Reaper::start(fencepost)?));
-        Ok(Self { settings, reaper, core: None, needs_real_time: OnceCell::new() })
+        Ok(Self {
+            settings,
+            reaper,
+            core: None,
+            needs_real_time: OnceCell::new(),
+            untouched: OnceCell::new(),
+        })
     }
 
     /// Runs the program once. The run ends early when `stop` receives data or its other end is
@@ -322,6 +336,15 @@ impl Trials {
         stop: &UnixStream,
         on_progress: &mut dyn FnMut(&str),
     ) -> Result<Trial, TrialError> {
+        self.question_verify(self.run_in_fitting_time(settings, stop, on_progress)?, stop)
+    }
+
+    fn run_in_fitting_time(
+        &self,
+        settings: &Settings,
+        stop: &UnixStream,
+        on_progress: &mut dyn FnMut(&str),
+    ) -> Result<Trial, TrialError> {
         if let Some(time) = settings.time.or(settings.needs_virtual_time().map(|_| Time::Virtual)) {
             return self.run_in(time, settings, stop, on_progress);
         }
@@ -341,11 +364,7 @@ impl Trials {
                     },
                     Err(TrialError::NoVirtualTime(reason)) => match usual_port {
                         None => reason,
-                        Some(port) => {
-                            return Err(TrialError::NoVirtualTime(format!(
-                                "{reason}. In real time, it would use your own Redis on port {port}: `--time real` allows that"
-                            )));
-                        }
+                        Some(port) => return Err(real_time::refusal(&reason, "it would", port)),
                     },
                     Err(error) => return Err(error),
                 };

@@ -3,6 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use fencepost_supervisor::Sources;
+
 use super::jobs::Jobs;
 use super::protocol::Belief;
 use crate::world::SimTime;
@@ -38,6 +40,8 @@ pub struct Observations {
     /// Lines that look like the protocol, and are none.
     pub misspelt: Vec<String>,
     pub computing: Computing,
+    /// What `--verify` has read. Only virtual time shows that.
+    pub verify_sources: Option<Sources>,
     pub has_used_shop: bool,
     pub has_token_on_read: bool,
     pub has_read_without_token: bool,

@@ -109,18 +109,17 @@ impl Ports {
     pub fn routes(&self, copy: usize, shop: SocketAddr) -> Vec<(u16, u16)> {
         let listeners = &self.of_copy(copy)[self.servers - self.real.len()..];
         let real = self.real.iter().zip(listeners).map(|(it, listener)| (it.port, listener.port()));
-        self.simulated_routes(copy)
-            .into_iter()
-            .chain(real)
-            .chain([(FIRST_FIXED_PORT, shop.port())])
-            .collect()
+        self.simulated_routes(copy, shop).into_iter().chain(real).collect()
     }
 
-    /// The same for the servers of `--on` alone. The user's commands need no route to the other servers.
-    pub fn simulated_routes(&self, copy: usize) -> Vec<(u16, u16)> {
+    /// The same for the shop and the servers of `--on` alone. The user's commands need no route to the other servers.
+    pub fn simulated_routes(&self, copy: usize, shop: SocketAddr) -> Vec<(u16, u16)> {
         let seen = self.seen_by(copy).into_iter().zip(self.of_copy(copy));
         let usual = self.usual_port.zip(self.of_copy(copy).first().map(SocketAddr::port));
-        seen.map(|(seen, real)| (seen.port(), real.port())).chain(usual).collect()
+        seen.map(|(seen, real)| (seen.port(), real.port()))
+            .chain(usual)
+            .chain([(FIRST_FIXED_PORT, shop.port())])
+            .collect()
     }
 
     /// Returns the codec for a connection to this server, if it is a real one.

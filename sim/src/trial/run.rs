@@ -21,6 +21,7 @@ use super::hooks::{self, Hook};
 use super::load::Load;
 use super::observations::Observations;
 use super::ports::{self, Ports};
+use super::real_time::GuardedPort;
 use super::scheduler::{FaultScheduler, Targets};
 use super::search::series::Series;
 use super::servers::data::Prepared;
@@ -34,7 +35,6 @@ use super::{Settings, Time, TrialError, Trials};
 use crate::processes::Process;
 use crate::serve;
 use crate::serve::clock::Clock;
-use crate::serve::gateway::GatewayNode;
 use crate::serve::sockets::Sockets;
 use crate::world::{Latency, LinkId, Role, Run, World};
 
@@ -100,9 +100,14 @@ impl Trials {
             databases.insert(servers).start(supervised)?;
             supervised.begin();
         }
-        let launcher = |name: &str, routes, host| match &clock {
-            RunClock::Real(_) => Process::launcher(&self.reaper),
-            RunClock::Virtual(supervised) => supervised.launcher(name, routes, host),
+        let guarded_port = match (time, settings.usual_port(), self.needs_real_time.get()) {
+            (Time::Real, Some(port), Some(reason)) => GuardedPort::new(port, reason)?,
+            _ => None,
+        };
+        let launcher = |name: &str, routes, host| match (&clock, &guarded_port) {
+            (RunClock::Real(_), Some(guarded)) => guarded.launcher(name, &self.reaper),
+            (RunClock::Real(_), None) => Process::launcher(&self.reaper),
+            (RunClock::Virtual(supervised), _) => supervised.launcher(name, routes, host),
         };
         let mut world = World::new(settings.seed, scenario.network.latency);
         let books = Books::opened_with(settings.stock, OrderIds::new(false));
@@ -124,7 +129,7 @@ impl Trials {
             (store_node.0 + 1..world.next_node().0).map(NodeId).collect();
 
         let count = usize::from(settings.all_copies());
-        let shop = Shop::open(count)?;
+        let shop = Shop::open(count + 1)?;
         let nodes: Vec<NodeId> = (world.next_node().0..).map(NodeId).take(count).collect();
         let names = scenario.node_names();
         let wiring = Wiring::new(protocol, &nodes, store_node);
@@ -133,8 +138,8 @@ impl Trials {
             world.add_client(&names[usize::from(node.0)], move |_| wiring.copy_node(copy));
         }
         let hooks_node = settings.hooks().next().map(|_| {
-            let gateway = wiring.gateway.clone();
-            world.add_client(hooks::NODE, move |_| GatewayNode(gateway.clone()))
+            let wiring = wiring.clone();
+            world.add_client(hooks::NODE, move |_| wiring.copy_node(count))
         });
         servers.extend(databases.iter_mut().flat_map(|it| it.join(&mut world)));
         wiring.beliefs.borrow_mut().infers_jobs = settings.infers_jobs;
@@ -170,10 +175,19 @@ impl Trials {
             .map(|node| (node, ports::ANY));
         let _book = AddressBook::open(servers.iter().copied().zip(ports.seen_by(0)).chain(others));
 
+        let hooks_shop = shop.address(count)?;
         let hook = |name, script: &Option<OsString>| {
             let script = script.as_ref()?;
-            let variables = Environment::of_hooks(settings, &ports.seen_by(count));
-            Some(Hook::new(script, &variables, launcher(name, ports.simulated_routes(count), None)))
+            let variables = Environment::of_hooks(
+                settings,
+                &ports.seen_by(count),
+                ports.shop_as_seen(hooks_shop),
+            );
+            Some(Hook::new(
+                script,
+                &variables,
+                launcher(name, ports.simulated_routes(count, hooks_shop), None),
+            ))
         };
         let setup = hook("`--setup`", &settings.setup)
             .filter(|_| prepared.is_none_or(|it| it.repeats_setup));
@@ -188,9 +202,12 @@ impl Trials {
         let mut targets = Targets::of(&settings.backend, &names[usize::from(nodes[0].0)..]);
         targets.servers.extend(settings.servers.iter().map(|it| it.name.clone()));
         let copies = targets.copies.iter().enumerate().map(|(number, name)| {
-            let mut variables = Environment::new(settings, &ports.seen_by(number));
             let shop_address = shop.address(number)?;
-            variables.set("SHOP_URL", format!("http://{}", ports.shop_as_seen(shop_address)));
+            let mut variables = Environment::new(
+                settings,
+                &ports.seen_by(number),
+                ports.shop_as_seen(shop_address),
+            );
             variables.set("FENCEPOST_COPY", number + 1);
             let host = load.as_ref().map(|_| ports::port_of_copy(number as u16));
             host.into_iter().for_each(|port| variables.set("PORT", port));
@@ -212,6 +229,7 @@ impl Trials {
             sockets,
             gateway: wiring.gateway,
             ports,
+            guarded_port,
             servers,
             nodes: nodes.clone(),
             hooks_node,

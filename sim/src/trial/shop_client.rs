@@ -16,6 +16,8 @@ use crate::serve::gateway::GatewayNode;
 /// The connections of one copy to the store.
 pub struct ShopClient {
     store: NodeId,
+    /// Whether faults can hit its node.
+    is_of_copy: bool,
     /// The last one takes new requests.
     connections: Vec<Connection>,
     /// The answers that the copy has not been given yet.
@@ -47,8 +49,8 @@ impl Connection {
 }
 
 impl ShopClient {
-    pub const fn new(store: NodeId) -> Self {
-        Self { store, connections: Vec::new(), ready: Vec::new() }
+    pub const fn new(store: NodeId, is_of_copy: bool) -> Self {
+        Self { store, is_of_copy, connections: Vec::new(), ready: Vec::new() }
     }
 
     /// Takes a request. It does not wait behind a late order, since the copy has sent it on another connection.
@@ -74,13 +76,13 @@ impl ShopClient {
 
     /// The copy has died: its requests need no answer.
     pub fn clear(&mut self) {
-        *self = Self::new(self.store);
+        *self = Self::new(self.store, self.is_of_copy);
     }
 
     /// Returns false if the input is not about these connections.
     fn handle(&mut self, input: Input<'_>, context: &mut Context<'_>) -> bool {
         // A request that the copy has sent just before a pause has to reach the store during the pause.
-        if matches!(input, Input::Started) && self.connections.is_empty() {
+        if matches!(input, Input::Started) && self.is_of_copy && self.connections.is_empty() {
             self.connect(context);
         }
         let (Input::Connected { connection: id }

@@ -18,12 +18,16 @@ use super::TrialError;
 use super::bounds::is_stopped;
 use super::copies::readable;
 use super::servers::definition::{Definition, option_for};
+use super::servers::mysql_login;
 use crate::processes::{Control, Launcher, Process};
 use crate::world::SimTime;
 
 /// The world takes its turns at multiples of this time. So a request and its answer take that long, as in a data centre,
 /// and time goes on for a program that never sleeps.
 pub const TICK: Duration = Duration::from_micros(500);
+
+/// The same during a [burst](super::bursts), as on one machine.
+const QUICK_TICK: Duration = Duration::from_micros(50);
 
 /// A report names so many ports that have refused a connection.
 const MOST_REFUSALS: usize = 5;
@@ -44,6 +48,7 @@ pub struct Supervised {
     /// The supervisor's time at which the copies start, and the wall clock at its time zero.
     origin: Duration,
     epoch: Duration,
+    pub is_quick: bool,
     turn: Option<MutexGuard<'static, ()>>,
 }
 
@@ -71,6 +76,7 @@ impl Supervised {
         Ok(Self {
             origin: Duration::ZERO,
             epoch,
+            is_quick: false,
             shared: Rc::new(RefCell::new(Shared { supervisor, names })),
             settled,
             turn,
@@ -100,6 +106,9 @@ impl Supervised {
     ) -> Result<Process, TrialError> {
         let started = Process::with(|output| {
             let id = self.supervisor().start_server(command, output.as_fd(), server.user())?;
+            if server.rewrites_logins {
+                self.supervisor().rewrite_logins(id, mysql_login::rewrite);
+            }
             self.shared.borrow_mut().names.insert(id, server.name.clone());
             Ok(Box::new(Program { shared: self.shared.clone(), id }))
         });
@@ -127,7 +136,9 @@ impl Supervised {
     /// Lets the programs run for `most`, or until one has something for the world. It ends at a later tick.
     pub fn pass(&mut self, most: Duration, stop: &UnixStream) -> Result<(), TrialError> {
         let Shared { supervisor, names } = &mut *self.shared.borrow_mut();
-        let earliest = supervisor.now() + TICK;
+        let length = if self.is_quick { QUICK_TICK } else { TICK };
+        let at_tick = |time| rounded_up(time, length);
+        let earliest = at_tick(supervisor.now() + length);
         self.turn = None;
         // The world must get no turn whose time depends on the speed of the machine.
         let run = |supervisor: &mut Supervisor, until| loop {
@@ -136,7 +147,7 @@ impl Supervised {
                 return Ok(());
             }
         };
-        let until = at_tick(supervisor.now() + most.max(TICK));
+        let until = at_tick(supervisor.now() + most.max(length));
         let mut ran = run(supervisor, until);
         let tick = at_tick(supervisor.now()).max(earliest);
         while ran.is_ok() && supervisor.now() < tick && !is_stopped(stop) {
@@ -164,7 +175,11 @@ impl Supervised {
 
 /// Rounds a time up to a tick.
 pub fn at_tick(time: Duration) -> Duration {
-    let nanos = time.as_nanos().next_multiple_of(TICK.as_nanos());
+    rounded_up(time, TICK)
+}
+
+fn rounded_up(time: Duration, unit: Duration) -> Duration {
+    let nanos = time.as_nanos().next_multiple_of(unit.as_nanos());
     Duration::from_nanos(u64::try_from(nanos).unwrap_or(u64::MAX))
 }
 

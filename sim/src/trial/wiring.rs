@@ -26,7 +26,9 @@ impl Wiring {
         gateway.borrow_mut().observe(Box::new(move |node, message, context| {
             shared.borrow_mut().on_request(protocol, node, message, context);
         }));
-        let shop_clients = nodes.iter().map(|_| ShopClient::new(store)).collect();
+        // The user's commands count as one more copy.
+        let shop_clients =
+            (0..=nodes.len()).map(|copy| ShopClient::new(store, copy < nodes.len())).collect();
         Self { gateway, beliefs, shop_clients: Rc::new(RefCell::new(shop_clients)) }
     }
 

@@ -26,12 +26,12 @@ use std::time::Duration;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod linux;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
-pub use linux::{Supervisor, probe};
+pub use linux::{Guard, Supervisor, probe};
 
 #[cfg(all(unix, not(all(target_os = "linux", target_arch = "x86_64"))))]
 mod unavailable;
 #[cfg(all(unix, not(all(target_os = "linux", target_arch = "x86_64"))))]
-pub use unavailable::{Supervisor, probe};
+pub use unavailable::{Guard, Supervisor, probe};
 
 /// One start of a command, with all its descendants. A supervisor counts its programs from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -49,6 +49,16 @@ pub struct TcpTimers {
     pub interval: Option<Duration>,
     pub count: Option<u8>,
     pub user_timeout: Duration,
+}
+
+/// What programs have read, of all that other programs can change.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Sources {
+    /// They have connected to another program, or to the caller.
+    pub has_peer: bool,
+    /// They have looked at a file that has changed since the first program of this process.
+    pub has_changed_file: bool,
 }
 
 /// The reason why programs cannot run, or cannot go on, in virtual time.

@@ -5,10 +5,10 @@ use std::io;
 use std::marker::PhantomData;
 use std::net::TcpStream;
 use std::os::fd::BorrowedFd;
-use std::process::{Command, ExitStatus};
+use std::process::{Child, Command, ExitStatus};
 use std::time::Duration;
 
-use crate::{Error, ProgramId, TcpTimers};
+use crate::{Error, ProgramId, Sources, TcpTimers};
 
 fn unavailable() -> Error {
     Error::Unavailable("virtual time needs Linux on x86-64".to_owned())
@@ -17,6 +17,23 @@ fn unavailable() -> Error {
 /// Always fails on this platform.
 pub fn probe() -> Result<(), Error> {
     Err(unavailable())
+}
+
+/// No value of this type exists on this platform.
+pub struct Guard(Infallible);
+
+impl Guard {
+    pub fn new(_: u16) -> Result<Self, Error> {
+        Err(unavailable())
+    }
+
+    pub fn spawn(&self, _: &str, _: &mut Command) -> io::Result<Child> {
+        match self.0 {}
+    }
+
+    pub fn caught(&self) -> Option<&str> {
+        match self.0 {}
+    }
 }
 
 /// No value of this type exists on this platform.
@@ -68,6 +85,14 @@ impl Supervisor {
     }
 
     pub fn take_first_answers(&mut self, _: ProgramId) -> Vec<Vec<u8>> {
+        match self.0 {}
+    }
+
+    pub fn rewrite_logins(&mut self, _: ProgramId, _: fn(&mut [u8])) {}
+
+    pub fn watch_sources(&mut self) {}
+
+    pub fn sources(&self) -> Option<Sources> {
         match self.0 {}
     }
 

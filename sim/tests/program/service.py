@@ -1,6 +1,6 @@
 """A service whose stock is in Redis, with its setup, load and verify. It needs no library.
 
-    service.py serve [early] | serve queues | work [early] | fill | buy | books | ask | send WORD...
+    service.py serve [early] | serve queues | work [early] | import | fill | buy | books | ask | send WORD...
 
 `early` releases the lock before the write. ADDRESS and LOGIN stand for the configuration file of an application.
 """
@@ -39,6 +39,11 @@ def sell() -> str:
     if "early" in sys.argv:
         redis("DEL", "lock")
     time.sleep(0.1)
+    if "import" in sys.argv and left == STOCK:
+        with connect(os.environ["REDIS_URL"]) as link:
+            for _ in range(30_000):
+                link.sendall(b"INCR rows\r\n")
+                link.recv(99)
     redis("EVAL", SALE, 2, "left", "sold", left - 1)
     if "early" not in sys.argv:
         redis("DEL", "lock")
@@ -78,6 +83,8 @@ if task == "serve":
 elif task == "work":
     while redis("BLPOP", "jobs", 0):
         sell()
+elif task == "import":
+    sell()
 elif task == "fill":
     # A setup that ran twice on the same data would show in the books.
     redis("INCRBY", "left", STOCK)

@@ -1,12 +1,12 @@
 //! `fencepost try` with an application: all its processes see the servers of the run, and nothing else.
 
 use std::net::TcpListener;
-use std::process::Output;
+use std::process::{Command, Output};
 
 use serde_json::Value;
 
 use super::try_program::{python_command, worker_path};
-use super::{json, stderr, stdout};
+use super::{FENCEPOST, folder, json, path, stderr, stdout};
 
 const SERVICE: &str = "--faults none --format json --setup '$APP fill' --load '$APP buy'";
 const HOLD: &str = "echo fencepost: acquired; echo fencepost: released";
@@ -125,7 +125,9 @@ fn no_report_has_a_password() {
     );
     let variables = [("LOGIN", "app made-up-3"), ("DB_PASSWORD", "made-up-4")];
     for format in ["--full", "--format json", "--format html", "--seeds 1"] {
-        let options = format!("--faults none {format} --verify 'echo mysql -pmade-up-5; false'");
+        let options = format!(
+            "--faults none {format} --verify 'echo mysql -pmade-up-5; $APP send GET url; false'"
+        );
         let output = tried(&options, &program, &variables);
         assert_eq!(output.status.code(), Some(1), "{}", stderr(&output));
         assert!(stdout(&output).contains("REDACTED"), "{format}");
@@ -153,6 +155,91 @@ fn a_program_that_has_used_the_usual_port_does_not_go_on_in_real_time() {
     let said = error(&tried(&format!("--assume everyday --setup '{setup}'"), HOLD, &[]));
     assert!(said.contains("your own Redis on port 6379") && said.contains(&address), "{said}");
     assert!(own.accept().is_err());
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_run_that_falls_back_to_real_time_never_reaches_the_usual_port() {
+    // A Redis of the developer gets no connection, even if this test fails.
+    let Ok(redis) = TcpListener::bind("127.0.0.1:6379") else {
+        return eprintln!("port 6379 is taken: its guard is not tried");
+    };
+    redis.set_nonblocking(true).expect("a socket");
+    let (own, address) = own_server();
+    let knock = |address: &str| format!("bash -c \": > /dev/tcp/{}\"", address.replace(':', "/"));
+    let (outside, usual) = (knock(&address), knock("localhost:6379"));
+    let both = format!("{outside}; {usual}");
+    for (options, program, name) in [
+        (format!("--assume everyday --setup '{both}'"), HOLD, "`--setup`"),
+        ("--with redis".to_owned(), &*both, "buyer-"),
+        (format!("--with redis --faults none --verify '{both}; true'"), HOLD, "`--verify`"),
+    ] {
+        let said = error(&tried(&options, program, &[]));
+        assert!(said.contains(&format!("In real time, {name}")), "{said}");
+        assert!(said.contains("your own Redis on port 6379") && said.contains(&address), "{said}");
+    }
+    let mut command = Command::new("python3");
+    command.arg(worker_path().with_file_name("without_ptrace.py")).arg(FENCEPOST);
+    command.args(["try", "--assume", "everyday", "--", "sh", "-c", &usual]);
+    assert!(error(&command.output().expect("starts")).contains("could use your own Redis"));
+
+    while own.accept().is_ok() {}
+    let program = format!("{outside}; $APP send PING && {HOLD}");
+    let report = json(&tried("--with redis --faults none --format json", &program, &[]));
+    assert!(report["time_reason"].to_string().contains(&address), "{report:#}");
+    assert!(own.accept().is_ok() && redis.accept().is_err());
+    tried("--with redis --faults none --time real", &usual, &[]);
+    assert!(redis.accept().is_ok(), "`--time real` allows it");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn setup_load_and_verify_have_the_shop_of_the_run() {
+    let (own, address) = own_server();
+    let variables = [("SHOP_URL", &*format!("http://{address}"))];
+    let take = "curl -sSf -d \"\" $SHOP_URL/take";
+    let options = format!(
+        "--faults none --format json --setup '{take}' --verify 'curl -sSf $SHOP_URL/stock'"
+    );
+    let program = format!("$APP send SET a 1; sleep $FENCEPOST_COPY; {HOLD}; {take}");
+    for time in ["virtual", "real"] {
+        let report = json(&tried(&format!("{options} --time {time}"), &program, &variables));
+        assert_sold(&report, "holds", "7");
+    }
+    let options = format!("{options} --load '{take} && $APP buy'");
+    let service = "$APP send SET left 9; $APP serve";
+    assert_sold(&json(&tried(&options, service, &variables)), "holds", "8");
+    assert!(own.accept().is_err());
+}
+
+#[test]
+fn a_verify_that_fails_before_it_reads_any_data_is_an_error() {
+    let said = error(&tried("--faults none --verify 'no-such-client | grep t'", HOLD, &[]));
+    assert!(said.contains("fails on untouched data") && said.contains("no-such-client"), "{said}");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_verify_that_asks_for_an_order_still_finds_lost_data() {
+    let data = folder("asks-for-an-order");
+    let variables = [("DATA", path(&data))];
+    for (work, verify) in [
+        ("echo >> $DATA/sold", "test $(wc -l < $DATA/sold) = 1"),
+        ("mkdir $DATA/a || mkdir -p $DATA/twice", "test ! -d $DATA/twice"),
+        ("$APP send INCR sold", "test $($APP send GET sold) = 1"),
+    ] {
+        let output = tried(&format!("--verify '{verify}'"), &format!("{work}; {HOLD}"), &variables);
+        assert_eq!(output.status.code(), Some(1), "{verify}: {}", stderr(&output));
+        let is_warned = stdout(&output).contains("same way on untouched data");
+        assert_eq!(is_warned, verify.contains("$APP"), "{}", stdout(&output));
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn very_many_requests_under_the_lock_lose_no_lease() {
+    let options = "--faults none --repeat 1 --format json --time virtual --setup '$APP fill' --verify '$APP books'";
+    assert_sold(&json(&tried(options, "$APP import", &[])), "holds", "2 sold: right");
 }
 
 #[test]

@@ -189,6 +189,19 @@ def batch():
     assert float(report["verification"]["output"][0]) < 1, report["verification"]
 
 
+def round_trips():
+    """Each row has a statement of its own, and waits for the answer."""
+    insert = "yes 'INSERT INTO t VALUES (clock_timestamp());' | head -30000 | psql -1q"
+    hooks = [
+        "--setup=psql -c 'CREATE TABLE t (at timestamptz)'",
+        "--verify=psql -AtF ' ' -c 'SELECT count(*), extract(epoch FROM max(at) - min(at)) FROM t'",
+    ]
+    report = answer(f"--with postgres {shlex.join(hooks)} {ALONE} sh -c {shlex.quote(f'{insert}; {HOLD}')}")
+    rows, seconds = report["verification"]["output"][0].split()
+    assert rows == "30000" and float(seconds) < 5, report["verification"]
+    return f"{float(seconds):.1f} s"
+
+
 def interrupted():
     """Ctrl-C comes while `initdb` has shared memory."""
 
@@ -259,6 +272,7 @@ LAST_PIECE = """WITH s AS (UPDATE stock SET "left" = "left" - 1 WHERE (SELECT "l
     INSERT INTO orders SELECT * FROM s"""
 FEW_LEFT = 'UPDATE stock SET "left" = {0}; INSERT INTO orders SELECT generate_series(1, 200 - {0})'
 MARIADB = "mariadb --no-defaults --host=127.0.0.1 --port=3307 --skip-ssl --default-character-set=utf8mb4 -BN {} -e"
+MYSQL = "mysql --no-defaults --host=127.0.0.1 --port=3307 --default-character-set=utf8mb4 -BN {} -e"
 CASES = {
     "statement-races": statements("loses-data", "", SALE.format('(SELECT "left" FROM stock)')),
     "statement-atomic": statements("holds", "", SALE.format('"left"')),
@@ -335,7 +349,15 @@ CASES = {
         MARIADB.format("-uapp -pmade-up shop --init-command='USE test'"),
         MARIADB.format("-uroot test"),
     ),
+    "logins-mysql": partial(
+        logins,
+        "mysql:3307",
+        MARIADB.format("-uroot -pmade-up test"),
+        MYSQL.format("-uapp -pmade-up shop --init-command='USE test'"),
+        MYSQL.format("-uroot test"),
+    ),
     "batch": batch,
+    "batch-round-trips": round_trips,
     "interrupted": interrupted,
     "oscar": oscar,
     "outside": outside,

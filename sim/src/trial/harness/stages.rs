@@ -63,12 +63,15 @@ impl<'t> Stages<'t> {
         let run = self.run.unwrap_or(whole);
         if let RunClock::Virtual(supervised) = &self.harness.clock {
             self.harness.observations.closed_ports = supervised.refusals();
+            self.harness.observations.verify_sources = supervised.supervisor().sources();
             if let Some(port) =
                 self.settings.usual_port().filter(|it| supervised.supervisor().has_used_route(*it))
             {
                 self.settings.needs.get().usual_port = Some(port);
             }
         }
+        // The refusal may be the cause of any other failure.
+        self.harness.guarded_port.iter().try_for_each(|it| it.check())?;
         self.harness
             .stop_work(&run)
             .map_err(|it| it.after(&self.harness.observations.closed_ports))?;
@@ -139,6 +142,9 @@ impl<'t> Stages<'t> {
                     }
                 }
                 (Stage::Recovery(_), _, Some(hook)) => {
+                    if let RunClock::Virtual(supervised) = &harness.clock {
+                        supervised.supervisor().watch_sources();
+                    }
                     Stage::Verify(harness.start_hook(hook)?, now + PATIENCE)
                 }
                 (Stage::Verify(process, _), ..) => {
@@ -183,6 +189,7 @@ impl Outside for Stages<'_> {
             _ => {
                 let status = format!("the command of `--{}` runs", self.option());
                 (self.harness.on_progress)(&status);
+                self.harness.answer_for_shop();
                 let left = next.map(|it| it.saturating_since(self.harness.clock.now()));
                 self.harness.exchange(left.unwrap_or(POLL_INTERVAL).min(POLL_INTERVAL))
             }
@@ -262,7 +269,9 @@ impl Harness<'_> {
         for (node, ids) in &senders {
             world.speak_as(*node, |context| self.gateway.borrow_mut().forward(ids, context));
         }
-        let mut acted = !senders.is_empty();
+        let requests = self.shop.requests(&mut |stream| self.sockets.watch(stream));
+        let mut acted = !senders.is_empty() || !requests.is_empty();
+        requests.into_iter().for_each(|http| self.send_to_store(http, world));
         if let Some(real) = &mut self.real {
             acted |= real.turn(&mut self.sockets, world).map_err(TrialError::Ended)?;
         }

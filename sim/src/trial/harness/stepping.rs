@@ -107,6 +107,12 @@ impl Harness<'_> {
                     history.name(sent.to),
                     beliefs,
                 );
+                if beliefs.holds(copy)
+                    || beliefs.owns(copy)
+                    || statement(&sent.message).is_some_and(|it| it.purpose == Purpose::Write)
+                {
+                    self.progress.bursts.work(copy, record.at);
+                }
                 if let Some(statement) = statement(&sent.message) {
                     self.observations.jobs.sent(copy, sent.connection, statement, record.at);
                     if statement.purpose > Purpose::Session {

@@ -5,6 +5,7 @@ use std::time::Duration;
 use super::{Harness, SimTime};
 use crate::serve::clock::{Clock, unix_time};
 use crate::serve::sockets::SocketEvent;
+use crate::trial::real_time::GuardedPort;
 use crate::trial::supervised::{Supervised, TICK};
 use crate::trial::{End, passwords};
 
@@ -52,7 +53,7 @@ impl Harness<'_> {
         let active = self.series.as_ref().and_then(|it| it.active.as_ref());
         if active.is_none_or(|it| self.clock.now() >= self.progress.answered + it.shop_interval()) {
             self.progress.answered = self.clock.now();
-            self.shop_clients.borrow_mut().iter_mut().for_each(|shop_client| shop_client.answer());
+            self.answer_for_shop();
         }
         self.progress.polled = self.beliefs.borrow().now;
         if self.progress.polled.saturating_since(self.progress.reported) >= POLL_INTERVAL {
@@ -70,6 +71,10 @@ impl Harness<'_> {
             next.map_or(interval, |next| next.saturating_since(self.clock.now())).min(interval);
         let resumed = std::mem::take(&mut self.progress.parked.resumed);
         self.exchange(if resumed.is_empty() { most } else { TICK })
+    }
+
+    pub(super) fn answer_for_shop(&self) {
+        self.shop_clients.borrow_mut().iter_mut().for_each(|shop_client| shop_client.answer());
     }
 
     /// Gives the programs their answers, lets them run for `most` at most, and reads their requests.
@@ -96,7 +101,12 @@ impl Harness<'_> {
 
     /// Lets virtual time pass. Returns how much real time is left to wait, or `None` if the run has failed.
     fn run_programs(&mut self, most: Duration) -> Option<Duration> {
+        if let Some(Err(error)) = self.guarded_port.as_ref().map(GuardedPort::check) {
+            self.fail(error);
+            return None;
+        }
         let RunClock::Virtual(supervised) = &mut self.clock else { return Some(most) };
+        supervised.is_quick = self.progress.bursts.is_quick(supervised.now());
         self.sockets.write_all(&mut self.gateway.borrow_mut());
         let active = self.sockets.take_active_listeners();
         // A new connection may have data that the next turn reads.

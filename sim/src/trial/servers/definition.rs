@@ -48,6 +48,7 @@ pub struct Definition {
     pub database: String,
     pub admissions: Vec<Admission>,
     refuses_root: bool,
+    pub rewrites_logins: bool,
     pub loss_probes: bool,
     pub create: Option<String>,
     pub start: String,

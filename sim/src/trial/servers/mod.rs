@@ -8,11 +8,13 @@
 //! running     the processes of one run        relay      passes bytes between a node and its process
 //! wire        finds the requests in the bytes   statement  names a request, and says what it is for
 //! logins      the users and databases that an application asks for
+//! mysql_login lets MySQL accept any password
 //! ```
 
 pub mod data;
 pub mod definition;
 pub mod logins;
+pub mod mysql_login;
 mod relay;
 pub mod running;
 pub mod statement;

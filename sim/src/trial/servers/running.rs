@@ -177,16 +177,17 @@ impl<'s> Servers<'s> {
         Ok(())
     }
 
-    /// Runs `--setup`. Returns `false` as soon as it connects to a server of `--on`, which exists only in a run.
+    /// Runs `--setup`. Returns `false` as soon as it connects to the shop or a server of `--on`, which exist only in a run.
     fn setup(&mut self, script: &OsStr, supervised: &mut Supervised) -> Result<bool, TrialError> {
         let listener = TcpListener::bind(ports::ANY)?;
         listener.set_nonblocking(true)?;
         let backend = &self.settings.backend;
         let count = backend.server_names().len() + backend.watcher_names().len() + self.all.len();
-        let ports =
-            Ports::new(vec![listener.local_addr()?; count], count, self.settings, Time::Virtual);
-        let variables = Environment::of_hooks(self.settings, &ports.seen_by(0));
-        let launcher = supervised.launcher("`--setup`", ports.simulated_routes(0), None);
+        let address = listener.local_addr()?;
+        let ports = Ports::new(vec![address; count], count, self.settings, Time::Virtual);
+        let variables =
+            Environment::of_hooks(self.settings, &ports.seen_by(0), ports.shop_as_seen(address));
+        let launcher = supervised.launcher("`--setup`", ports.simulated_routes(0, address), None);
         let mut process = Hook::new(script, &variables, launcher).start()?;
         let mut needs_run = false;
         self.wait(supervised, PATIENCE, &mut |_, _| {

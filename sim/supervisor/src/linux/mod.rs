@@ -9,6 +9,7 @@ mod cores;
 mod descriptors;
 mod family;
 mod filter;
+mod guard;
 mod ids;
 mod readiness;
 mod scheduler;
@@ -32,9 +33,10 @@ use std::time::{Duration, SystemTime};
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::SeedableRng;
 
-use self::calls::{Folders, Network, Output};
+use self::calls::{Folders, Network, Output, Watch};
 use self::clock::{Clock, Nanos, nanos};
 use self::cores::Pinned;
+pub use self::guard::Guard;
 use self::ids::Ids;
 use self::scheduler::Round;
 use self::spinning::Patience;
@@ -67,6 +69,7 @@ pub struct Supervisor {
     ids: Ids,
     network: Network,
     folders: Folders,
+    watch: Option<Watch>,
     round: Round,
     /// A program may have released a file lock or another lock of the kernel.
     unlocked: bool,
@@ -90,6 +93,7 @@ impl Supervisor {
     /// core on which the thread runs now. Programs always see one core.
     #[allow(clippy::disallowed_methods, reason = "files have real times")]
     pub fn new(seed: u64, wall_clock: Duration, core: Option<usize>) -> Result<Self, Error> {
+        calls::note_first_start();
         // The watchdog starts first, so that it may use any core.
         let watchdog = Watchdog::start()?;
         Ok(Self {
@@ -105,6 +109,7 @@ impl Supervisor {
             ids: Ids::new(),
             network: Network::default(),
             folders: Folders::default(),
+            watch: None,
             round: Round::default(),
             unlocked: false,
             futex_waits: 0,
@@ -178,6 +183,7 @@ impl Supervisor {
             stalled_until: 0,
             synced_answers: Vec::new(),
             first_answers: Vec::new(),
+            rewrite_login: None,
             tcp_timers: BTreeMap::new(),
             output: printed,
             failure: None,
@@ -252,6 +258,11 @@ impl Supervisor {
     /// Returns the beginnings of the first few writes of a server on each connection, since the last call.
     pub fn take_first_answers(&mut self, program: ProgramId) -> Vec<Vec<u8>> {
         std::mem::take(&mut self.programs[program.0].first_answers)
+    }
+
+    /// Lets `rewrite` change the bytes of a server's first write and first two reads on each connection.
+    pub fn rewrite_logins(&mut self, program: ProgramId, rewrite: fn(&mut [u8])) {
+        self.programs[program.0].rewrite_login = Some(rewrite);
     }
 
     /// Returns the timers that a program has changed on its connections with the caller since the last call. The

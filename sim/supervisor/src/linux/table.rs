@@ -44,6 +44,7 @@ pub struct Program {
     /// See [`Supervisor::take_synced_answers`](super::Supervisor::take_synced_answers).
     pub synced_answers: Vec<u16>,
     pub first_answers: Vec<Vec<u8>>,
+    pub rewrite_login: Option<fn(&mut [u8])>,
     /// The timers that the caller has not taken yet, by the peer's port.
     pub tcp_timers: BTreeMap<u16, TcpTimers>,
     pub output: Output,

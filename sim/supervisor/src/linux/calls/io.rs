@@ -14,6 +14,8 @@ const LARGE_READ: i64 = 4096;
 /// A login takes no more writes of the server than this, and its error no more bytes.
 const FIRST_ANSWERS: u8 = 5;
 const ANSWER_BYTES: u64 = 512;
+/// A server reads the length of a login, and then its content.
+const FIRST_REQUESTS: u8 = 2;
 
 /// The addresses and lengths of a call's buffers, without the first `skip` bytes.
 pub fn buffers(call: &Call, mut skip: u64) -> Option<Vec<(u64, u64)>> {
@@ -104,6 +106,9 @@ impl Supervisor {
                 if let Some(peer) = self.outside_receiver(call, inode) {
                     return Some(self.refuse(call, peer));
                 }
+                if self.network.socket(inode).answers == 0 {
+                    self.rewrite_login(call, inode, ANSWER_BYTES);
+                }
                 self.network.socket(inode).send_timeout
             }
             Kind::Private | Kind::NamedPipe => None,
@@ -161,10 +166,14 @@ impl Supervisor {
         }
 
         if let Kind::Socket(inode) = transfer.descriptor.kind {
+            let accepts = matches!(call.number, libc::SYS_accept | libc::SYS_accept4);
             if transfer.sends {
                 self.keep_first_answer(call, inode);
+            } else if !accepts && self.network.socket(inode).requests < FIRST_REQUESTS {
+                self.network.socket(inode).requests += 1;
+                self.rewrite_login(call, inode, result as u64);
             }
-            if matches!(call.number, libc::SYS_accept | libc::SYS_accept4) {
+            if accepts {
                 self.accepted(call, inode, result as u64);
                 // The caller itself connects to a program that listens on a Unix socket.
                 self.network.unaccepted -= i64::from(!self.programs[call.program.0].listens);
@@ -196,6 +205,17 @@ impl Supervisor {
             program
                 .first_answers
                 .push(call.tracee.read_some(address, length.min(ANSWER_BYTES) as usize));
+        }
+    }
+
+    fn rewrite_login(&mut self, call: &Call, inode: u64, most: u64) {
+        if let Some(rewrite) = self.programs[call.program.0].rewrite_login
+            && self.network.socket(inode).is_tcp
+            && let Some(&[(address, length), ..]) = buffers(call, 0).as_deref()
+        {
+            let mut bytes = call.tracee.read_some(address, length.min(most) as usize);
+            rewrite(&mut bytes);
+            call.tracee.write(address, &bytes);
         }
     }
 

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::{Ipv4Addr, Ipv6Addr};
 use std::time::Duration;
 
-use super::peers::{Address, Bound, is_closed};
+use super::peers::{Address, Bound, is_closed, socket_file};
 use super::ports::{LOCAL_PORTS, Place, Port};
 use super::{Call, Outcome, Repeat, Run, Step, would_sleep};
 use crate::linux::Supervisor;
@@ -39,6 +39,8 @@ pub struct Socket {
     timers: TcpTimers,
     /// The number of writes of a server, up to the last one that the caller sees.
     pub answers: u8,
+    /// The number of reads of a server, up to the last one that the caller may change.
+    pub requests: u8,
     /// The peer of a datagram socket. The `connect` alone sends nothing.
     pub peer: Option<Address>,
     pub receive_timeout: Option<Nanos>,
@@ -283,6 +285,8 @@ impl Supervisor {
             return Step::Pass;
         }
         let timeout = socket.send_timeout;
+        // The C library looks for the socket of nscd, which seldom exists.
+        let is_missing = matches!(&address, Some(Address::Unix(path)) if !path.starts_with(&[0]) && socket_file(call, path).is_none());
         let mut run = Run::of(call).keeping_awake(true);
         let local = match address {
             Some(Address::Internet(it)) if it.ip().is_loopback() || it.ip().is_unspecified() => {
@@ -342,6 +346,9 @@ impl Supervisor {
                 (socket.peer_port, socket.local_port) =
                     (Some(seen), socket.local_port.or(Some(own)));
             }
+        }
+        if !is_missing {
+            self.note_peer(call);
         }
         if let Some(step) = self.send_without_delay(call, inode) {
             return step;

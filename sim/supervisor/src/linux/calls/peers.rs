@@ -37,7 +37,10 @@ impl Address {
         if pointer == 0 {
             return None;
         }
-        let bytes = Self::bytes(call, pointer, length);
+        Self::of(&Self::bytes(call, pointer, length))
+    }
+
+    pub fn of(bytes: &[u8]) -> Option<Self> {
         let (family, rest) = bytes.split_first_chunk()?;
         let internet = |ip: IpAddr| {
             let port = u16::from_be_bytes(*rest.first_chunk()?);
@@ -99,7 +102,7 @@ impl Bound {
     }
 }
 
-fn socket_file(call: &Call, path: &[u8]) -> Option<(u64, u64)> {
+pub(super) fn socket_file(call: &Call, path: &[u8]) -> Option<(u64, u64)> {
     let folder = format!("/proc/{}/cwd", call.tracee.0);
     let file = fs::metadata(Path::new(&folder).join(OsStr::from_bytes(path))).ok()?;
     Some((file.dev(), file.ino()))

@@ -1,0 +1,95 @@
+//! Notices whether a program reads anything that other programs can have changed.
+//!
+//! In doubt, it has: a look at the name of a file counts, and so does a connection that carries nothing.
+
+use std::ffi::OsStr;
+use std::fs::{self, Metadata};
+use std::os::unix::ffi::OsStrExt;
+use std::os::unix::fs::MetadataExt;
+use std::path::Path;
+use std::sync::OnceLock;
+use std::time::{Duration, UNIX_EPOCH};
+
+use super::Call;
+use crate::Sources;
+use crate::linux::Supervisor;
+
+/// The time since 1970 before the first program of this process. A file outlasts the supervisor of its writer.
+static FIRST_START: OnceLock<Duration> = OnceLock::new();
+
+/// Reads the clock that gives files their times. It lags behind the usual one.
+#[allow(unsafe_code)]
+pub fn note_first_start() -> Duration {
+    *FIRST_START.get_or_init(|| {
+        let mut now = libc::timespec { tv_sec: 0, tv_nsec: 0 };
+        // SAFETY: the call writes only to `now`.
+        unsafe { libc::clock_gettime(libc::CLOCK_REALTIME_COARSE, &raw mut now) };
+        Duration::new(now.tv_sec.unsigned_abs(), now.tv_nsec as u32)
+    })
+}
+
+pub struct Watch {
+    /// The number of the first program that is watched.
+    first: usize,
+    sources: Sources,
+}
+
+fn has_changed(file: &Metadata) -> bool {
+    Duration::new(file.ctime().max(0).unsigned_abs(), file.ctime_nsec() as u32)
+        >= note_first_start()
+}
+
+/// Whether the result of a look at this path may differ from that before the first program.
+fn is_new(path: &Path, opens: bool) -> bool {
+    match fs::metadata(path) {
+        // Each shell looks at its folder, and learns nothing about the files in it.
+        Ok(folder) if folder.is_dir() && !opens => folder
+            .created()
+            .map_or_else(|_| has_changed(&folder), |at| at >= UNIX_EPOCH + note_first_start()),
+        Ok(file) => has_changed(&file),
+        // A program may have removed it.
+        Err(_) => {
+            path.ancestors().find_map(|it| fs::metadata(it).ok()).is_none_or(|it| has_changed(&it))
+        }
+    }
+}
+
+impl Supervisor {
+    /// Begins to note the [`sources`](Self::sources) of the programs that start from now on.
+    pub fn watch_sources(&mut self) {
+        self.watch = Some(Watch { first: self.programs.len(), sources: Sources::default() });
+    }
+
+    pub fn sources(&self) -> Option<Sources> {
+        self.watch.as_ref().map(|it| it.sources)
+    }
+
+    fn sources_of(&mut self, call: &Call) -> Option<&mut Sources> {
+        self.watch.as_mut().filter(|it| call.program.0 >= it.first).map(|it| &mut it.sources)
+    }
+
+    pub(super) fn note_peer(&mut self, call: &Call) {
+        if let Some(sources) = self.sources_of(call) {
+            sources.has_peer = true;
+        }
+    }
+
+    /// `index` is that of the argument with the path.
+    pub(super) fn note_path(&mut self, call: &Call, index: usize) {
+        let Some(sources) = self.sources_of(call).filter(|it| !it.has_changed_file) else { return };
+        let bytes = call.tracee.read_some(call.arguments[index], libc::PATH_MAX as usize);
+        let name = bytes.split(|it| *it == 0).next().unwrap_or_default();
+        let path = Path::new(OsStr::from_bytes(name));
+        let is_of_kernel = ["/proc", "/sys", "/dev"].iter().any(|it| path.starts_with(it))
+            && !path.starts_with("/dev/shm");
+        if name.is_empty() || is_of_kernel {
+            return;
+        }
+        let folder = match call.arguments[0] as i32 {
+            descriptor @ 0.. if index > 0 => format!("/proc/{}/fd/{descriptor}", call.tracee.0),
+            _ => format!("/proc/{}/cwd", call.tracee.0),
+        };
+        let opens = matches!(call.number, libc::SYS_open | libc::SYS_openat);
+        sources.has_changed_file = is_new(&Path::new(&folder).join(path), opens);
+    }
+}
