@@ -50,6 +50,9 @@ pub(super) trait Control {
     fn take_first_answers(&self) -> Vec<Vec<u8>> {
         Vec::new()
     }
+    fn take_requests(&self) -> Vec<Vec<u8>> {
+        Vec::new()
+    }
     fn take_synced_answers(&self) -> Vec<u16> {
         Vec::new()
     }

@@ -114,7 +114,7 @@ pub fn conclude(
         let (found, accepted) = (verdict.kinds(), settings.accept.iter().copied().collect());
         scenario.expect = Some(if found.is_subset(&accepted) { found } else { accepted });
     }
-    if !settings.servers.is_empty() {
+    if !settings.servers.is_empty() || settings.load.is_some() {
         drop_unused_lanes(&mut run, &steps);
     }
     let end = end.unwrap_or(End::Interrupted);
@@ -168,7 +168,7 @@ pub fn conclude(
     trial
 }
 
-/// A program with real servers may use neither the shop nor the simulated servers.
+/// A service or a program with real servers may use neither the shop nor the simulated servers.
 fn drop_unused_lanes(run: &mut Run, steps: &[Step]) {
     let (uses_shop, uses_simulated) = (
         steps.iter().any(|it| it.kind.request.is_of_shop),

@@ -59,6 +59,23 @@ fn seconds(Datetime { date, time, offset }: Datetime) -> Option<u64> {
     (days * DAY + of_day).checked_add_signed(-60 * i64::from(ahead))
 }
 
+/// Rewrites the forms of `date`: slashes, `UTC`, and an offset without a colon.
+fn in_toml(text: &str) -> String {
+    let mut text = text
+        .trim()
+        .trim_end_matches("UTC")
+        .trim_end()
+        .replace('/', "-")
+        .replace(" +", "+")
+        .replace(" -", "-");
+    if text.contains(':')
+        && text.rfind(['+', '-']).is_some_and(|at| text[at + 1..].len() == 4 && text.is_ascii())
+    {
+        text.insert(text.len() - 2, ':');
+    }
+    text
+}
+
 impl FromStr for Date {
     type Err = String;
 
@@ -66,7 +83,7 @@ impl FromStr for Date {
         if ["now", "today"].iter().any(|it| text.trim().eq_ignore_ascii_case(it)) {
             return Ok(Self::at(crate::serve::clock::unix_time()));
         }
-        text.trim().parse().ok().and_then(seconds).map(Self).ok_or_else(|| {
+        in_toml(text).parse().ok().and_then(seconds).map(Self).ok_or_else(|| {
             let (first, last) = YEARS.into_inner();
             format!("accepted are `now` and a date from {first} to {last}, such as 2026-03-01 or 2026-03-01T10:30:00Z")
         })
@@ -99,6 +116,9 @@ mod tests {
         assert_eq!("2025-01-01".parse(), Ok(Date::default()));
         let read = |text: &str| text.parse::<Date>().map(|it| it.to_string());
         assert_eq!(read("2028-03-01 00:30+01:00").unwrap(), "2028-02-29T23:30:00Z");
+        for text in ["2026/03/01 15:30:00 UTC", "2026-03-01T10:30-0500", "2026-03-01 16:30 +0100"] {
+            assert_eq!(read(text).unwrap(), "2026-03-01T15:30:00Z");
+        }
         for text in ["2026-02-30", "10:00:00", "1969-12-31", "9999-01-01", "soon"] {
             assert!(read(text).is_err(), "{text}");
         }

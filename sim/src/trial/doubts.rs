@@ -381,7 +381,9 @@ impl Evidence<'_> {
                 "`--stock` had no effect, because no copy used the shop.",
             ),
             (
-                settings.shares_data() && settings.setup.is_none(),
+                settings.shares_data()
+                    && settings.setup.is_none()
+                    && trial.verify_sources.is_none_or(|it| it.has_changed_file),
                 "Without `--setup`, each run begins with the data that the last one has left.",
             ),
             (

@@ -373,7 +373,12 @@ impl Trials {
         };
         let mut on_progress =
             |status: &str| on_progress(&format!("{status}; in real time, because {reason}"));
-        let trial = self.run_in(Time::Real, settings, stop, &mut on_progress)?;
+        let mut trial = self.run_in(Time::Real, settings, stop, &mut on_progress)?;
+        if reason.ends_with(supervised::OUTSIDE) {
+            trial.warnings.push(format!(
+                "The run may have changed your own data: {reason}. `--time virtual` rules that out."
+            ));
+        }
         Ok(Trial { time_reason: Some(reason.clone()), closed_ports, ..trial })
     }
 

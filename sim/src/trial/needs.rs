@@ -14,9 +14,15 @@ pub struct Needs {
     /// The usual port of the run's Redis, if a process has used it. In real time, that port would be the user's own.
     pub usual_port: Option<u16>,
     /// Whether the copies have to run on for `--verify`. Otherwise they end before it, so that they keep no lock of a database.
-    pub verify_asks_copy: bool,
+    pub keeps_copies: bool,
     /// Counts the needs that make a run start again.
     pub changes: u32,
+}
+
+impl Needs {
+    pub const fn keep_copies(&mut self) {
+        (self.keeps_copies, self.changes) = (true, self.changes + 1);
+    }
 }
 
 #[derive(Clone, Debug, Default)]

@@ -119,11 +119,16 @@ mod tests {
             "/usr/bin/mariadb -uroot -p% -e x; mkdir -pv y",
             "redis-cli -p 1 -a % ping | grep -a x",
             "redis-cli AUTH % >/dev/null; redis-cli auth app %",
+            "curl -ume:% -u'me:%' x",
             "curl -u me:% -H 'Authorization: Bearer %'",
             "CREATE USER a IDENTIFIED BY '%'; ALTER ROLE a PASSWORD '%'",
         ] {
             assert_eq!(hidden(&text.replace('%', "sé@1")), text.replace('%', HIDDEN));
         }
+        assert_eq!(
+            hidden("redis://:1/b@db amqp://me:a/b@db/x"),
+            "redis://:%@db amqp://me:%@db/x".replace('%', HIDDEN)
+        );
     }
 
     #[test]
@@ -136,6 +141,7 @@ mod tests {
     fn other_text_stays() {
         for text in [
             "http://127.0.0.1:20401/users/a@b.c redis://localhost:6379",
+            "http://[::1]/a@b http://localhost:$PORT/a@b",
             "PGPASSWORD=$PW redis-cli -a \"$PW\" -u redis://:${PW}@host",
             "fencepost: acquired token=12, bypass=1, PWD=/tmp",
             "password authentication failed; --password --verbose; password=",

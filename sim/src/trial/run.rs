@@ -222,7 +222,7 @@ impl Trials {
         let harness = Harness {
             bounds: Bounds::of(settings, time),
             is_verified: settings.verify.is_some(),
-            keeps_copies: settings.needs.get().verify_asks_copy,
+            keeps_copies: settings.needs.get().keeps_copies,
             series: plan.map(|plan| Series::new(plan, settings.verify.is_some())),
             steps: Steps::default(),
             fixed_faults: settings.fixed_faults.as_ref(),

@@ -14,11 +14,11 @@ use std::time::Duration;
 
 use fencepost_supervisor::{Error, ProgramId, Supervisor, TcpTimers};
 
-use super::TrialError;
 use super::bounds::is_stopped;
 use super::copies::readable;
-use super::servers::definition::{Definition, option_for};
-use super::servers::mysql_login;
+use super::servers::definition::{Definition, option_for, presets};
+use super::servers::{logins, mysql_login};
+use super::{Settings, TrialError};
 use crate::processes::{Control, Launcher, Process};
 use crate::world::SimTime;
 
@@ -28,6 +28,9 @@ pub const TICK: Duration = Duration::from_micros(500);
 
 /// The same during a [burst](super::bursts), as on one machine.
 const QUICK_TICK: Duration = Duration::from_micros(50);
+
+/// Ends the reason for real time if a program has a peer of the user.
+pub const OUTSIDE: &str = "which is outside the run";
 
 /// A report names so many ports that have refused a connection.
 const MOST_REFUSALS: usize = 5;
@@ -70,6 +73,7 @@ impl Supervised {
         let mut supervisor = fencepost_supervisor::probe()
             .and_then(|()| Supervisor::new(seed, epoch, core))
             .map_err(|error| explained(error, &names))?;
+        presets().iter().for_each(|it| name_sockets(&mut supervisor, it));
         if core.is_some() {
             supervisor.keep_ports_private();
         }
@@ -106,6 +110,10 @@ impl Supervised {
     ) -> Result<Process, TrialError> {
         let started = Process::with(|output| {
             let id = self.supervisor().start_server(command, output.as_fd(), server.user())?;
+            name_sockets(&mut self.supervisor(), server);
+            if !server.admissions.is_empty() {
+                self.supervisor().keep_requests(id, logins::creates_login);
+            }
             if server.rewrites_logins {
                 self.supervisor().rewrite_logins(id, mysql_login::rewrite);
             }
@@ -158,11 +166,11 @@ impl Supervised {
     }
 
     /// Returns two sentences about each port that has refused a program.
-    pub fn refusals(&self) -> Vec<String> {
+    pub fn refusals(&self, settings: &Settings) -> Vec<String> {
         let Shared { supervisor, names } = &*self.shared.borrow();
         let sentences = |(port, program)| {
             let name = names.get(&program).map_or("A program", String::as_str);
-            format!("{name} found no server on port {port}. {}", option_for(port))
+            format!("{name} found no server on port {port}. {}", option_for(port, settings))
         };
         supervisor.refused_ports().into_iter().take(MOST_REFUSALS).map(sentences).collect()
     }
@@ -170,6 +178,12 @@ impl Supervised {
     /// Returns the reasons why the run may not repeat.
     pub fn unrepeatable(&self) -> Vec<String> {
         self.shared.borrow().supervisor.unrepeatable()
+    }
+}
+
+fn name_sockets(supervisor: &mut Supervisor, server: &Definition) {
+    for file in &server.sockets {
+        supervisor.name_socket(&file.replace("{port}", &server.port.to_string()), server.port);
     }
 }
 
@@ -187,7 +201,7 @@ fn explained(error: Error, names: &BTreeMap<ProgramId, String>) -> TrialError {
     let name = |program| names.get(&program).map_or("a program", String::as_str);
     TrialError::NoVirtualTime(match error {
         Error::Outside { program, peer } => {
-            format!("{} talks to {}, which is outside the run", name(program), readable(&peer))
+            format!("{} talks to {}, {OUTSIDE}", name(program), readable(&peer))
         }
         Error::Stuck { program, cause } => format!("{} {cause}", name(program)),
         other => other.to_string(),
@@ -232,6 +246,10 @@ impl Control for Program {
 
     fn take_first_answers(&self) -> Vec<Vec<u8>> {
         self.shared.borrow_mut().supervisor.take_first_answers(self.id)
+    }
+
+    fn take_requests(&self) -> Vec<Vec<u8>> {
+        self.shared.borrow_mut().supervisor.take_requests(self.id)
     }
 
     fn terminate(&self) {

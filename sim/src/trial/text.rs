@@ -105,7 +105,17 @@ pub fn complaint(trial: &Trial) -> Option<(String, String)> {
         true => format!("{} printed nothing", copy.name),
         false => format!("{} printed:\n{}", copy.name, lines.join("\n")),
     };
-    let hint = "Print that line, or let the shop or `--verify` judge the data. A test runner may hide the output: pytest needs `-s`.";
+    let hint = match (&trial.settings.verify, &trial.settings.load) {
+        (Some(_), Some(_)) => {
+            "No copy used a server of the run. Check that the copies accept the requests of `--load`, and that it waits for them."
+        }
+        (Some(_), None) => {
+            "No copy used a server of the run, so print that line. A test runner may hide the output: pytest needs `-s`."
+        }
+        (None, _) => {
+            "Print that line, or let the shop or `--verify` judge the data. A test runner may hide the output: pytest needs `-s`."
+        }
+    };
     let hint = (failed.is_none() && trial.closed_ports.is_empty()).then(|| hint.to_owned());
     let refusal = refusal.chain(trial.closed_ports.clone()).chain(hint);
     let reason =

@@ -90,6 +90,14 @@ impl Supervisor {
 
     pub fn rewrite_logins(&mut self, _: ProgramId, _: fn(&mut [u8])) {}
 
+    pub fn keep_requests(&mut self, _: ProgramId, _: fn(&[u8]) -> bool) {}
+
+    pub fn take_requests(&mut self, _: ProgramId) -> Vec<Vec<u8>> {
+        match self.0 {}
+    }
+
+    pub fn name_socket(&mut self, _: &str, _: u16) {}
+
     pub fn watch_sources(&mut self) {}
 
     pub fn sources(&self) -> Option<Sources> {

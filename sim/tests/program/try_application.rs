@@ -113,6 +113,10 @@ fn a_run_in_real_time_names_the_server_of_the_user() {
         let options = format!("--faults none --format json --time {time} {setup}");
         let report = json(&tried(&options, HOLD, &[("DATABASE_URL", &url)]));
         assert!(report[key].to_string().contains(&address), "{report:#}");
+        assert_eq!(
+            report["warnings"].to_string().contains("changed your own data"),
+            time == "auto"
+        );
         assert!(own.accept().is_ok() && !report.to_string().contains("made-up"));
     }
 }
@@ -213,6 +217,19 @@ fn setup_load_and_verify_have_the_shop_of_the_run() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn the_advice_fits_the_options_that_are_given() {
+    let socket = "python3 -Sc \"import socket; socket.socket(socket.AF_UNIX).connect(\\\"/no/.s.PGSQL.5432\\\")\"";
+    for (options, program, advice) in [
+        (&*format!("--setup '{socket}'"), HOLD, "`--with postgres` starts one there"),
+        ("--load true --verify true", "$APP serve", "accept the requests of `--load`"),
+    ] {
+        let said = error(&tried(&format!("--faults none {options}"), program, &[]));
+        assert!(said.contains(advice), "{said}");
+    }
+}
+
+#[test]
 fn a_verify_that_fails_before_it_reads_any_data_is_an_error() {
     let said = error(&tried("--faults none --verify 'no-such-client | grep t'", HOLD, &[]));
     assert!(said.contains("fails on untouched data") && said.contains("no-such-client"), "{said}");
@@ -288,6 +305,36 @@ fn a_worker_runs_beside_the_service_and_gets_faults() {
     let dead = options.replace("$APP work", "sleep 1; false").replace("books", "ask");
     let report = json(&tried(&dead, &format!("sleep $FENCEPOST_COPY; {HOLD}; $APP serve"), &[]));
     assert!(report["doubts"][0]["cause"].to_string().contains("buyer-3 and each"), "{report:#}");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn verify_can_wait_for_a_slow_worker() {
+    let options = format!(
+        "{SERVICE} --verify 'sleep 30; $APP send GET sold | grep 6' --worker 'sleep 20; $APP work'"
+    );
+    let program = format!("sleep 0.$FENCEPOST_COPY; {HOLD}; $APP serve queues");
+    let report = json(&tried(&options, &program, &[]));
+    assert_eq!(report["verification"]["passed"], true, "{report:#}");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_timestamp_for_each_of_many_rows_takes_little_time() {
+    let stamps =
+        "import time; all = [time.time() for _ in range(30000)]; print(all[-1] - all[0] < 1)";
+    let options = format!("--faults none --format json --verify 'python3 -Sc \"{stamps}\"'");
+    assert_eq!(json(&tried(&options, HOLD, &[]))["verification"]["output"][0], "True");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn the_report_of_a_service_with_its_data_in_redis_has_no_shop_and_no_old_data() {
+    let options = "--faults none --load '$APP fill; $APP buy' --verify '$APP books'";
+    let output = tried(options, "$APP serve", &[]);
+    let text = stdout(&output);
+    assert!(text.contains("6 sold: right"), "{text}");
+    assert!(!text.contains("10 pieces") && !text.contains("Without `--setup`"), "{text}");
 }
 
 #[test]

@@ -181,6 +181,28 @@ def logins(server, setup, client, verify):
     assert report["verification"]["output"] == ["订单"] and "made-up" not in json.dumps(report), report
 
 
+def careless_setup():
+    """The setup succeeds although a login has failed. It creates the other database itself, and only if that is missing."""
+    own = "psql own -c '' || { createdb own && psql own -c 'CREATE TABLE t AS SELECT 1'; }"
+    setup = f"--setup={own}; psql shop -c 'CREATE TABLE t AS SELECT 2'; true"
+    verify = "--verify=psql own -Atc 'TABLE t'; psql -Atc 'TABLE t'"
+    report = answer(f"--with postgres {shlex.join([setup, verify])} {ALONE} sh -c '{HOLD}'")
+    assert report["verification"]["output"] == ["1", "2"], report["verification"]
+
+
+def socket_file():
+    """The listener stands for the Unix socket of the user's own database."""
+    with tempfile.TemporaryDirectory() as folder, socket.socket(socket.AF_UNIX) as listener:
+        listener.bind(f"{folder}/.s.PGSQL.5432")
+        listener.listen()
+        psql = f"psql -h {folder} -Atc"
+        hooks = [f"--setup={psql} 'CREATE TABLE t (n int)'", "--verify=psql -h /nowhere -Atc 'TABLE t'"]
+        copy = shlex.quote(f"{psql} 'INSERT INTO t VALUES (7)' && {HOLD}")
+        line = f"--with postgres {shlex.join(hooks)} {ALONE} sh -c {copy}"
+        assert answer(line)["verification"]["output"] == ["7"]
+        assert not select.select([listener], [], [], 0)[0], "a process has reached the user's server"
+
+
 def batch():
     """The server reads its clock for each row, and never waits meanwhile."""
     rows = "CREATE TABLE t AS SELECT clock_timestamp() at, gen_random_uuid() FROM generate_series(1, 30000)"
@@ -356,6 +378,8 @@ CASES = {
         MYSQL.format("-uapp -pmade-up shop --init-command='USE test'"),
         MYSQL.format("-uroot test"),
     ),
+    "logins-careless-setup": careless_setup,
+    "socket-file": socket_file,
     "batch": batch,
     "batch-round-trips": round_trips,
     "interrupted": interrupted,

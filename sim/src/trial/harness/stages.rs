@@ -18,6 +18,9 @@ use crate::world::{Run, SimTime, World};
 /// The last requests of the setup have reached the servers and their replicas within this time.
 const ARRIVAL: Duration = Duration::from_millis(10);
 
+/// A `--verify` that takes this long may wait for the workers to empty their queue.
+const WAITS: Duration = Duration::from_secs(1);
+
 /// `redis-cli` asks for its help texts with this command, and goes on without them.
 const ONLY_FOR_HELP: &str = "'COMMAND'";
 
@@ -62,7 +65,7 @@ impl<'t> Stages<'t> {
         drop((self.stage, self.setup, self.verify));
         let run = self.run.unwrap_or(whole);
         if let RunClock::Virtual(supervised) = &self.harness.clock {
-            self.harness.observations.closed_ports = supervised.refusals();
+            self.harness.observations.closed_ports = supervised.refusals(self.settings);
             self.harness.observations.verify_sources = supervised.supervisor().sources();
             if let Some(port) =
                 self.settings.usual_port().filter(|it| supervised.supervisor().has_used_route(*it))
@@ -94,8 +97,7 @@ impl<'t> Stages<'t> {
             && !harness.keeps_copies
             && harness.take_missed_copy()
         {
-            let mut needs = self.settings.needs.get();
-            (needs.verify_asks_copy, needs.changes) = (true, needs.changes + 1);
+            self.settings.needs.get().keep_copies();
             return Err(no_copy());
         }
         let is_due = match &mut self.stage {
@@ -147,9 +149,18 @@ impl<'t> Stages<'t> {
                     }
                     Stage::Verify(harness.start_hook(hook)?, now + PATIENCE)
                 }
-                (Stage::Verify(process, _), ..) => {
+                (Stage::Verify(process, until), ..) => {
                     harness.databases.iter().try_for_each(|it| it.check_logins())?;
-                    self.verification = Some(process.verification()?);
+                    let verification = process.verification();
+                    let has_waited_in_vain = now + PATIENCE >= until + WAITS
+                        && !verification.as_ref().is_ok_and(|it| it.passed);
+                    if has_waited_in_vain
+                        && !harness.keeps_copies
+                        && !self.settings.workers.is_empty()
+                    {
+                        self.settings.needs.get().keep_copies();
+                    }
+                    self.verification = Some(verification?);
                     Stage::Over
                 }
                 _ => Stage::Over,

@@ -74,8 +74,12 @@ fn after_name(
         _ if names_password(name) => assigned().or_else(quoted),
         ("redis", "-a") => next_word(text, end),
         ("redis", _) if is("auth") => next_word(text, end).map(last_of_two),
-        ("curl", "-u" | "--user") => {
-            let login = assigned().or_else(|| next_word(text, end))?;
+        ("curl", _) if name.starts_with("-u") || name == "--user" => {
+            let login = match name {
+                "-u" | "--user" => assigned().or_else(|| next_word(text, end)),
+                _ => None,
+            };
+            let login = login.unwrap_or_else(|| value(text, start + 2, is_argument));
             Some(login.start + text[login.clone()].find(':')? + 1..login.end)
         }
         _ if is("authorization") => assigned().map(last_of_two),
@@ -118,10 +122,22 @@ fn is_literal(value: &str) -> bool {
     !value.is_empty() && !value.strip_prefix('$').is_some_and(is_variable)
 }
 
+/// A password in Base64 can have a slash. The part before it then has a colon, and yet is no host with a port.
+fn has_slash_in_password(after_scheme: &str) -> bool {
+    let start = after_scheme.split_once('/').and_then(|it| it.0.rsplit_once(':'));
+    start.is_some_and(|(host, port)| {
+        let is_port = port.bytes().all(|it| it.is_ascii_digit()) || port.starts_with(['$', '{']);
+        host.is_empty() || !is_port && !host.starts_with('[') && !host.contains('@')
+    })
+}
+
 /// Finds `scheme://user:password@host`, and `user:password@tcp(host)` of Go's driver for MySQL.
 pub fn in_urls(text: &str) -> Vec<Range<usize>> {
     let before = |(end, _): (usize, &str)| {
-        let login = text[..end].rsplit(|c| ends_word(c) || matches!(c, '/' | '\\')).next()?;
+        let word = text[..end].rsplit(|c| ends_word(c) || c == '\\').next()?;
+        let after_scheme = word.rsplit_once("://").map(|it| it.1);
+        let login =
+            after_scheme.filter(|it| has_slash_in_password(it)).or(word.rsplit('/').next())?;
         let start = end - login.len();
         let is_url = text[..start].ends_with("://") || text[end..].starts_with("@tcp(");
         Some(start + login.find(':')? + 1..end).filter(|it| is_url && is_literal(&text[it.clone()]))

@@ -12,6 +12,7 @@ use serde::Deserialize;
 
 use super::logins::Admission;
 use crate::scenario::Backend;
+use crate::trial::Settings;
 use crate::trial::copies::readable;
 
 /// The user and the group `nobody`. Source: Debian's `base-passwd`.
@@ -45,6 +46,7 @@ pub struct Definition {
     folders: Vec<String>,
     install: String,
     pub port: u16,
+    pub sockets: Vec<String>,
     pub database: String,
     pub admissions: Vec<Admission>,
     refuses_root: bool,
@@ -66,10 +68,15 @@ pub fn presets() -> Vec<Definition> {
 }
 
 /// Names the option that puts a server on this port.
-pub fn option_for(port: u16) -> String {
+pub fn option_for(port: u16, settings: &Settings) -> String {
     let mut names: Vec<String> =
         presets().into_iter().filter(|it| it.port == port).map(|it| it.name).collect();
     names.extend((port == REDIS_PORT).then(|| "redis-server".to_owned()));
+    let moved = settings.servers.iter().find(|it| names.contains(&it.name));
+    let redis = settings.redis_port.filter(|_| port == REDIS_PORT).map(|it| ("redis", it));
+    if let Some((name, moved)) = moved.map(|it| (&*it.name, it.port)).or(redis) {
+        return format!("`--with {name}:{moved}` has moved that server to port {moved}.");
+    }
     if names.is_empty() {
         names = vec![
             format!("postgres:{port}"),
@@ -262,6 +269,13 @@ mod tests {
         ] {
             assert!(Choice::read(text).unwrap_err().contains(hint), "{text}");
         }
+    }
+
+    #[test]
+    fn the_usual_port_of_a_moved_server_leads_to_its_new_one() {
+        let mut settings = Settings::new(Vec::new());
+        settings.servers = vec![Definition { port: 5435, ..presets().remove(0) }];
+        assert!(option_for(5432, &settings).contains("moved that server to port 5435"));
     }
 
     #[test]

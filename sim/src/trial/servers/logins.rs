@@ -22,6 +22,14 @@ pub struct Admission {
     name: String,
 }
 
+/// Whether these bytes have SQL that makes a user or a database.
+pub fn creates_login(request: &[u8]) -> bool {
+    let text = String::from_utf8_lossy(request).to_ascii_lowercase();
+    let kinds = ["database", "schema", "user", "role", "or replace database", "or replace user"];
+    let makes_one = |rest: &str| kinds.iter().any(|it| rest.trim_start().starts_with(it));
+    text.split("create").skip(1).any(makes_one)
+}
+
 impl Admission {
     /// Returns what the server lacks, if this answer refuses a login.
     pub fn after(answer: Bytes, server: &Definition) -> Option<Self> {
@@ -40,6 +48,14 @@ impl Admission {
                 ..rule.clone()
             })
         })
+    }
+
+    /// Whether a request for which [`creates_login`] holds is about this user or database.
+    pub fn is_named_in(&self, request: &[u8]) -> bool {
+        let mut words = request
+            .split(|it| it.is_ascii() && !it.is_ascii_alphanumeric() && !b"_-.".contains(it));
+        let name = self.name.split('@').next().unwrap_or_default();
+        words.any(|it| it.eq_ignore_ascii_case(name.as_bytes()))
     }
 
     pub fn database(&self) -> Option<&str> {

@@ -195,24 +195,28 @@ impl<'s> Servers<'s> {
             needs_run || process.poll().is_some()
         })?;
         if !needs_run {
-            self.end_setup(process).map_err(|it| it.after(&supervised.refusals()))?;
+            self.end_setup(process).map_err(|it| it.after(&supervised.refusals(self.settings)))?;
         }
         Ok(!needs_run)
     }
 
-    /// A setup that succeeds may have tried a login only to see what it has to create.
+    /// A setup may try a login only to see what it has to create. It can also succeed although a command in it has failed.
     pub fn end_setup(&self, process: Logged) -> Result<(), TrialError> {
         let result = process.succeeded("setup");
-        self.take_refused_login().filter(|_| result.is_err()).map_or(result, |it| self.admit(it))
+        let controls = self.all.iter().filter_map(|it| it.process.as_ref()?.process.control());
+        let created: Vec<_> = controls.flat_map(|it| it.take_requests()).collect();
+        let is_lacking =
+            |login: &Admission| result.is_err() || !created.iter().any(|it| login.is_named_in(it));
+        self.take_refused_login(&is_lacking).map_or(result, |it| self.admit(it))
     }
 
     /// Fails if a server has refused a login that it will accept in the next run.
     pub fn check_logins(&self) -> Result<(), TrialError> {
-        self.take_refused_login().map_or(Ok(()), |it| self.admit(it))
+        self.take_refused_login(&|_| true).map_or(Ok(()), |it| self.admit(it))
     }
 
     /// Returns only the first one, since it may be the cause of the others.
-    fn take_refused_login(&self) -> Option<Admission> {
+    fn take_refused_login(&self, is_lacking: &dyn Fn(&Admission) -> bool) -> Option<Admission> {
         let mut first = None;
         for Server { definition, admissions, process, .. } in &self.all {
             let answers = process
@@ -220,7 +224,7 @@ impl<'s> Servers<'s> {
                 .filter_map(|it| it.process.control())
                 .flat_map(|it| it.take_first_answers());
             let mut lacking = answers.filter_map(|it| Admission::after(it.into(), definition));
-            first = first.or(lacking.find(|it| !admissions.contains(it)));
+            first = first.or(lacking.find(|it| !admissions.contains(it) && is_lacking(it)));
         }
         first
     }

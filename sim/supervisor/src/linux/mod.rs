@@ -183,6 +183,8 @@ impl Supervisor {
             stalled_until: 0,
             synced_answers: Vec::new(),
             first_answers: Vec::new(),
+            keeps_request: None,
+            requests: Vec::new(),
             rewrite_login: None,
             tcp_timers: BTreeMap::new(),
             output: printed,
@@ -258,6 +260,16 @@ impl Supervisor {
     /// Returns the beginnings of the first few writes of a server on each connection, since the last call.
     pub fn take_first_answers(&mut self, program: ProgramId) -> Vec<Vec<u8>> {
         std::mem::take(&mut self.programs[program.0].first_answers)
+    }
+
+    /// Keeps the reads of a server from other programs if `is_kept` says so.
+    pub fn keep_requests(&mut self, program: ProgramId, is_kept: fn(&[u8]) -> bool) {
+        self.programs[program.0].keeps_request = Some(is_kept);
+    }
+
+    /// Returns the reads that were kept since the last call.
+    pub fn take_requests(&mut self, program: ProgramId) -> Vec<Vec<u8>> {
+        std::mem::take(&mut self.programs[program.0].requests)
     }
 
     /// Lets `rewrite` change the bytes of a server's first write and first two reads on each connection.

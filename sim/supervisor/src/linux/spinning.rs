@@ -21,6 +21,9 @@ const FREE_READS: u32 = 1_000;
 /// A compiler that times its own steps reads the clock thousands of times in a row, as V8 does. So the delay
 /// grows only after this many reads.
 const CHEAP_READS: u32 = 8_000;
+/// A program that gives each row a timestamp reads the clock even more often. Up to this many reads, one takes 32 µs at most.
+const STAMPING_READS: u32 = 100_000;
+const STAMPING_DOUBLINGS: i64 = 5;
 /// These calls sleep until another thread acts, and have no time-out. So virtual time may go on meanwhile.
 const WITHOUT_TIMEOUT: [i64; 6] = [
     libc::SYS_open,
@@ -84,7 +87,9 @@ fn delay(doublings: i64) -> Nanos {
 
 /// Returns how often the delay has doubled after so many clock reads in a row. `None` if there is no delay.
 fn doublings_after(reads: u32) -> Option<i64> {
-    (reads >= FREE_READS).then(|| i64::from(reads.saturating_sub(CHEAP_READS) / 50))
+    let after = |first| i64::from(reads.saturating_sub(first) / 50);
+    (reads >= FREE_READS)
+        .then(|| after(CHEAP_READS).min(STAMPING_DOUBLINGS) + after(STAMPING_READS))
 }
 
 impl Supervisor {

@@ -44,6 +44,8 @@ pub struct Program {
     /// See [`Supervisor::take_synced_answers`](super::Supervisor::take_synced_answers).
     pub synced_answers: Vec<u16>,
     pub first_answers: Vec<Vec<u8>>,
+    pub keeps_request: Option<fn(&[u8]) -> bool>,
+    pub requests: Vec<Vec<u8>>,
     pub rewrite_login: Option<fn(&mut [u8])>,
     /// The timers that the caller has not taken yet, by the peer's port.
     pub tcp_timers: BTreeMap<u16, TcpTimers>,

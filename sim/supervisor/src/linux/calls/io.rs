@@ -169,9 +169,12 @@ impl Supervisor {
             let accepts = matches!(call.number, libc::SYS_accept | libc::SYS_accept4);
             if transfer.sends {
                 self.keep_first_answer(call, inode);
-            } else if !accepts && self.network.socket(inode).requests < FIRST_REQUESTS {
-                self.network.socket(inode).requests += 1;
-                self.rewrite_login(call, inode, result as u64);
+            } else if !accepts {
+                self.keep_request(call, inode, result as u64);
+                if self.network.socket(inode).requests < FIRST_REQUESTS {
+                    self.network.socket(inode).requests += 1;
+                    self.rewrite_login(call, inode, result as u64);
+                }
             }
             if accepts {
                 self.accepted(call, inode, result as u64);
@@ -205,6 +208,17 @@ impl Supervisor {
             program
                 .first_answers
                 .push(call.tracee.read_some(address, length.min(ANSWER_BYTES) as usize));
+        }
+    }
+
+    fn keep_request(&mut self, call: &Call, inode: u64, read: u64) {
+        let program = &mut self.programs[call.program.0];
+        if let Some(is_kept) = program.keeps_request
+            && !self.network.is_routed(inode)
+            && let Some(&[(address, length), ..]) = buffers(call, 0).as_deref()
+        {
+            let request = call.tracee.read_some(address, length.min(read) as usize);
+            program.requests.extend(is_kept(&request).then_some(request));
         }
     }
 

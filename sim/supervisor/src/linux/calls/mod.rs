@@ -20,6 +20,7 @@ mod posix_timers;
 mod processes;
 mod random;
 mod signals;
+mod socket_files;
 mod sources;
 mod step;
 mod time;

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use super::peers::{Address, Bound, is_closed, socket_file};
 use super::ports::{LOCAL_PORTS, Place, Port};
+use super::socket_files::local_address;
 use super::{Call, Outcome, Repeat, Run, Step, would_sleep};
 use crate::linux::Supervisor;
 use crate::linux::clock::{MICROSECOND, Nanos};
@@ -45,6 +46,16 @@ pub struct Socket {
     pub peer: Option<Address>,
     pub receive_timeout: Option<Nanos>,
     pub send_timeout: Option<Nanos>,
+    /// The program has made a Unix socket, and this one [has its place](super::socket_files).
+    seems_unix: bool,
+    /// The descriptor that the replacement still has to move or to close.
+    pub spare: Option<u64>,
+}
+
+impl Socket {
+    pub fn in_place_of(unix: &Self) -> Self {
+        Self { is_tcp: true, nagle: true, seems_unix: true, ..unix.clone() }
+    }
 }
 
 #[derive(Default)]
@@ -55,6 +66,7 @@ pub struct Network {
     pub(super) ports: BTreeMap<Place, Port>,
     /// The port to which the name of each host leads.
     pub(super) forwards: BTreeMap<u16, u16>,
+    pub(super) socket_files: BTreeMap<Vec<u8>, u16>,
     pub(super) is_private: bool,
     pub(super) has_missed_listener: bool,
     /// The routed ports that programs have connected to.
@@ -85,6 +97,9 @@ fn switch_on(call: &Call, level: i32, option: i32) -> Step {
 /// Returns the address of a `bind` or a `connect` with another port. 0.0.0.0 becomes 127.0.0.1.
 fn at_port(call: &Call, port: u16) -> Vec<u8> {
     let mut bytes = Address::bytes(call, call.arguments[1], call.arguments[2]);
+    if i32::from(bytes[0]) == libc::AF_UNIX {
+        return local_address(port);
+    }
     bytes[PORT..PORT + 2].copy_from_slice(&port.to_be_bytes());
     if i32::from(bytes[0]) == libc::AF_INET && bytes[4..8] == [0; 4] {
         bytes[4..8].copy_from_slice(&Ipv4Addr::LOCALHOST.octets());
@@ -102,7 +117,7 @@ fn at_ipv4_port(call: &Call, port: u16) -> Vec<u8> {
 }
 
 impl Supervisor {
-    fn inode(&mut self, call: &Call, descriptor: u64) -> Option<u64> {
+    pub(super) fn inode(&mut self, call: &Call, descriptor: u64) -> Option<u64> {
         match self.descriptor(call, descriptor).kind {
             Kind::Socket(inode) => Some(inode),
             _ => None,
@@ -278,7 +293,15 @@ impl Supervisor {
     pub(super) fn connect(&mut self, call: &Call) -> Step {
         let [descriptor, pointer, length, ..] = call.arguments;
         let Some(inode) = self.inode(call, descriptor) else { return Step::Pass };
-        let address = Address::read(call, pointer, length);
+        let mut address = Address::read(call, pointer, length);
+        let mut run = Run::of(call).keeping_awake(true);
+        if let Some(port) = address.as_ref().and_then(|it| self.port_behind(call, it)) {
+            if let Some(step) = self.replace_by_tcp(call, inode) {
+                return step;
+            }
+            address = Some(Address::Internet((Ipv4Addr::LOCALHOST, port).into()));
+            run = run.with(2, size_of::<libc::sockaddr_in>() as u64);
+        }
         let socket = self.network.socket(inode);
         if socket.datagrams && !matches!(address, Some(Address::Unix(_))) {
             socket.peer = address;
@@ -287,7 +310,6 @@ impl Supervisor {
         let timeout = socket.send_timeout;
         // The C library looks for the socket of nscd, which seldom exists.
         let is_missing = matches!(&address, Some(Address::Unix(path)) if !path.starts_with(&[0]) && socket_file(call, path).is_none());
-        let mut run = Run::of(call).keeping_awake(true);
         let local = match address {
             Some(Address::Internet(it)) if it.ip().is_loopback() || it.ip().is_unspecified() => {
                 Some(it)
@@ -386,6 +408,14 @@ impl Supervisor {
             if call.number == libc::SYS_getpeername { socket.peer_port } else { socket.local_port }
         });
         let has_room = call.tracee.read_u32(length).is_some_and(|room| room as usize >= PORT + 2);
+        if has_room
+            && self.inode(call, descriptor).is_some_and(|it| self.network.socket(it).seems_unix)
+        {
+            // It appears as a socket without a name.
+            call.tracee.write(address, &(libc::AF_UNIX as u32).to_ne_bytes());
+            call.tracee.write(length, &(PORT as u32).to_ne_bytes());
+            return Step::Answer(0);
+        }
         let (Some(port), true) = (port, has_room) else { return Step::Pass };
         Run::of(call).then(move |_, call, result| {
             if result == 0 {
