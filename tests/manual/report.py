@@ -30,7 +30,9 @@ def renewed(fencepost, names):
 
 def problems(fencepost, choice):
     of_readme = [it for it in locks() if re.search(rf"\(`{re.escape(it)}`\)", read("README.md"))]
-    page = renewed(fencepost, choice.rows(locks(), of_readme, SAMPLE))
+    listed = re.findall(r"^  (\S+) .*; on (.*)", fencepost.run("fencepost check").stdout, re.MULTILINE)
+    known = [f"{name}@{it.removeprefix('redis-')}" for name, servers in listed for it in servers.split(", ")]
+    page = renewed(fencepost, choice.rows(known, of_readme, SAMPLE))
     if choice.writes:
         (CHECKOUT / PAGE).write_text(page, encoding="utf-8")
     if lines := list(difflib.unified_diff(read(PAGE).splitlines(), page.splitlines(), PAGE, PAGE, n=0, lineterm="")):

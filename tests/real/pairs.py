@@ -24,6 +24,16 @@ LEVELS = {
     "one-identity": "loses-data",
     "forgotten-release": "gets-stuck",
 }
+SMALL_CLIENT = ["env", "MINIMAL_REDIS=1", sys.executable, "-S"]
+
+
+def passes(fencepost, python, seed, mistake, cured):
+    gate = [fencepost, *f"try --assume everyday --seed {seed} --repeat 1 --format json --".split()]
+    done = subprocess.run([*gate, *python, "-B", f"{REPOSITORY}/tests/real/gate/mistakes.py", mistake, *cured], capture_output=True, text=True)
+    everyday = json.loads(done.stdout)["groups"][0] if done.stdout else {"level": None, "cause": done.stderr}
+    is_right = (done.returncode, everyday["level"]) == ((0, "holds") if cured else (1, LEVELS[mistake]))
+    print("ok" if is_right else "WRONG", f"seed {seed}:", mistake, *cured, everyday["level"], everyday["cause"] or "", flush=True)
+    return is_right
 
 
 def main():
@@ -33,20 +43,10 @@ def main():
     parser.add_argument("--jobs", type=int, default=2, metavar="N")
     parser.add_argument("--redis-py", action="store_true", help="in place of the small client")
     options = parser.parse_args()
-    python = [sys.executable] if options.redis_py else ["env", "MINIMAL_REDIS=1", sys.executable, "-S"]
-
-    def passes(case):
-        seed, mistake, cured = case
-        gate = [options.fencepost, *f"try --assume everyday --seed {seed} --repeat 1 --format json --".split()]
-        done = subprocess.run([*gate, *python, "-B", f"{REPOSITORY}/tests/real/gate/mistakes.py", mistake, *cured], capture_output=True, text=True)
-        everyday = json.loads(done.stdout)["groups"][0] if done.stdout else {"level": None, "cause": done.stderr}
-        is_right = (done.returncode, everyday["level"]) == ((0, "holds") if cured else (1, LEVELS[mistake]))
-        print("ok" if is_right else "WRONG", f"seed {seed}:", mistake, *cured, everyday["level"], everyday["cause"] or "", flush=True)
-        return is_right
-
+    python = [sys.executable] if options.redis_py else SMALL_CLIENT
     cases = [(seed, mistake, cured) for seed in range(options.seeds) for mistake in LEVELS for cured in ([], ["cured"])]
     with ThreadPoolExecutor(options.jobs) as pool:
-        results = list(pool.map(passes, cases))
+        results = list(pool.map(lambda case: passes(options.fencepost, python, *case), cases))
     print(f"{results.count(True)} passed, {results.count(False)} failed")
     return 0 if results and all(results) else 1
 

@@ -3,170 +3,106 @@
     python3 tests/real/record                            all drivers
     python3 tests/real/record redis-py kazoo             these alone
     python3 tests/real/record redis-py --run 'short hold'
-    python3 tests/real/record --table                    runs no library, and prints the recordings beside `check`
+    python3 tests/real/record redis-py --run 'short hold' --row cut
+    python3 tests/real/record --check                    runs no library, and checks the files
 
-Everything is on 127.0.0.1. `cargo test` decides whether the recordings agree with `check`.
+The recorder refuses a recording that loses an entry of tests/real/known. Everything is on 127.0.0.1.
 """
 
 import argparse
-import hashlib
-import json
 import os
-import shlex
 import shutil
 import subprocess
 import sys
 import time
-import tomllib
 from pathlib import Path
 
-import etcd
-import java
-import table
+sys.path[0] = str(Path(__file__).resolve().parents[1])
 
-sys.path.append(str(Path(__file__).resolve().parents[1]))
+from known import entries  # noqa: E402
+from record import recordings, running  # noqa: E402
+from record.recordings import PARTS, REPOSITORY, name_of  # noqa: E402
 
-from places import without_place  # noqa: E402
-
-REPOSITORY = Path(__file__).resolve().parents[3]
-DRIVERS = REPOSITORY / "sim/drivers"
-TABLES = """CREATE TABLE stock (id serial PRIMARY KEY, pieces int); CREATE TABLE orders (id serial PRIMARY KEY);
-INSERT INTO stock (pieces) VALUES (100000)"""
-BOOKS = "SELECT pieces + (SELECT count(*) FROM orders) = 100000 FROM stock"
-REAL_SERVERS = {"rows": "postgres", "mysql": "mariadb", "consul": "consul"}
-KEPT = {
-    "margins": ["fault", "two_holders_ms", "lost_data_ms", "tried_up_to_ms"],
-    "cases": ["name", "level", "blocked_ms", "stays_blocked"],
-}
+# The files from which the search of `try` is built.
+SOURCE = [":(glob)sim/**/src/**", ":(glob)models/**/src/**", "faults/src", "Cargo.lock", ":(exclude,glob)**/tests/**"]
 
 
-def check(fencepost, lock, run, settings=()):
-    """Returns the JSON of `check` for the lock of a run."""
-    sets = [word for setting in [*run["set"], *settings] for word in ("--set", setting)]
-    command = [fencepost, "check", lock, "--on", run["on"], *sets, "--seeds", "1", "--format", "json"]
-    ended = subprocess.run(command, capture_output=True, text=True)
-    if not ended.stdout:
-        sys.exit(f"{shlex.join(command)}\n{ended.stderr}")
-    return json.loads(ended.stdout)
+def git(*words):
+    return subprocess.check_output(["git", *words], cwd=REPOSITORY, text=True).splitlines()
 
 
-def cure_of(fencepost, lock, run):
-    """Returns the cure that a run names, as `check` offers it."""
-    if "cure" not in run:
-        return {"settings": [], "code": ""}
-    cures = {cure["change"]: cure for cure in check(fencepost, lock, run)["cures"]}
-    if run["cure"] not in cures:
-        sys.exit(f"{lock}: no cure `{run['cure']}`; there are: {', '.join(cures)}")
-    return cures[run["cure"]]
+def commit_of(fencepost):
+    """Returns the commit that the program is built from."""
+    if changed := git("status", "--porcelain", "--", *SOURCE):
+        sys.exit(f"A recording names the commit that made it, so commit this first: {changed[0][3:]}")
+    newest = max((REPOSITORY / it for it in git("ls-files", "--", *SOURCE)), key=os.path.getmtime)
+    if os.path.getmtime(newest) > os.path.getmtime(fencepost):
+        sys.exit(f"{newest} is newer than {fencepost}: build it again")
+    return git("rev-parse", "--short=8", "HEAD")[0]
 
 
-def edited(text, run, code):
-    for old, new in run.get("edits", []):
-        if text.count(old) != 1:
-            sys.exit(f"{run['name']}: the program has {text.count(old)} times `{old}`, and an edit needs it once")
-        text = text.replace(old, new.replace("{code}", code))
-    return text
+def renewed(fencepost, lock, driver, run, rows):
+    """Returns the recording of a run, with all rows new or only these."""
+    commit, old = commit_of(fencepost), recordings.read(lock).get(run["name"])
+    known = [name_of(row) for part in PARTS for row in old[part]] if old else []
+    if unknown := set(rows) - set(known):
+        sys.exit(f"{lock}, {run['name']}: the recording has no row {', '.join(unknown)} (it has: {', '.join(known)})")
+    new = running.measure(fencepost, lock, driver, run, rows)
+    # Two holders without lost data are not judged if another margin loses data. So `try` has to search that one too.
+    losing = [row["fault"] for row in old["margins"] if row["lost_data_ms"] is not None] if rows else []
+    has_overlap = any(row["two_holders_ms"] is not None and row["lost_data_ms"] is None for row in new["margins"])
+    if has_overlap and losing:
+        new = running.measure(fencepost, lock, driver, run, [*rows, losing[0]])
+    new |= {part: [row | {"commit": commit} for row in new[part]] for part in PARTS}
+    if not rows:
+        return new
+    if new["sha1"] != old["sha1"]:
+        sys.exit(f"{lock}, {run['name']}: the program has changed, so record the whole run")
+    if missing := set(rows) - {name_of(row) for part in PARTS for row in new[part]}:
+        sys.exit(f"{lock}, {run['name']}: `try` has no result {', '.join(missing)}, so record the whole run")
+    return recordings.with_rows(old, new)
 
 
-def install(lock, driver):
-    """Installs a library in a folder of its own. Returns the folder and the environment."""
-    folder = REPOSITORY / "target/drivers" / lock
-    environment = os.environ | {"PATH": f"{folder}/venv/bin:{os.environ['PATH']}"}
-    done = folder / "installed"
-    wanted = "\n".join([driver["install"], *driver.get("maven", [])])
-    if not done.exists() or done.read_text() != wanted:
-        shutil.rmtree(folder, ignore_errors=True)
-        folder.mkdir(parents=True)
-        shutil.copy(DRIVERS / lock / driver["program"], folder)
-        if "maven" in driver:
-            (folder / "pom.xml").write_text(java.project((DRIVERS / "pom.xml").read_text(), driver["maven"]))
-        if "pip " in driver["install"]:
-            subprocess.run([sys.executable, "-m", "venv", folder / "venv"], check=True)
-        subprocess.run(["sh", "-ec", driver["install"]], cwd=folder, env=environment, check=True, stdout=sys.stderr)
-        done.write_text(wanted)
-    return folder, environment
+def record(fencepost, lock, driver, run, rows):
+    """Returns the known failures that the new recording loses. It is written only if there are none."""
+    began = time.monotonic()
+    new = renewed(fencepost, lock, driver, run, rows)
+    lost = entries.lost_by(lock, run["name"], new, rows)
+    if not lost:
+        recordings.path_of(lock).write_text(recordings.text(driver, recordings.read(lock) | {run["name"]: new}))
+    print(f"{lock}, {run['name']}: {'refused' if lost else 'recorded'} in {time.monotonic() - began:.0f} s", file=sys.stderr)
+    return lost
 
 
-def servers(driver, run, text):
-    """Returns the options for the servers. PostgreSQL gets the `backend.` settings of the run, and none of a cure."""
-    if run["on"] == "etcd":
-        return ["--with", etcd.server(REPOSITORY / "target/drivers", driver["version"])]
-    if run["on"] in REAL_SERVERS:
-        return ["--with", REAL_SERVERS[run["on"]]]
-    if run["on"] != "postgresql":
-        return ["--on", run["on"]]
-    settings = [it.removeprefix("backend.").split("=") for it in run["set"] if it.startswith("backend.")]
-    statements = [TABLES, *(f"ALTER SYSTEM SET {name} = '{value}'" for name, value in settings)]
-    setup = shlex.join(["psql", "-v", "ON_ERROR_STOP=1", *(f"--command={it}" for it in statements)])
-    verify = [] if "/order?" in text else ["--verify", f"psql -Atc '{BOOKS}' | grep t"]
-    return ["--with", "postgres", "--copies", "2", "--setup", setup, *verify]
-
-
-def tried(fencepost, driver, run, text, folder, environment):
-    """Returns the JSON of `try --margins`."""
-    start = [fencepost, "try", *servers(driver, run, text), *shlex.split(run.get("options", ""))]
-    program = shlex.split(driver["command"])
-    if "maven" in driver:
-        environment = java.with_class_archive(start, program, folder, environment)
-    command = [*start, "--margins", "--format", "json", "--", *program]
-    ended = subprocess.run(command, cwd=folder, env=environment, stdout=subprocess.PIPE, text=True)
-    if not ended.stdout:
-        sys.exit(f"in {folder}: {shlex.join(command)} gave no answer")
-    (folder / f"{run['name']}.json").write_text(ended.stdout)
-    return json.loads(ended.stdout)
-
-
-def record(fencepost, lock, driver, run):
-    folder, environment = install(lock, driver)
-    code = without_place(cure_of(fencepost, lock, run)["code"])
-    text = edited((DRIVERS / lock / driver["program"]).read_text(), run, code)
-    (folder / driver["program"]).write_text(text)
-    if "build" in driver:
-        subprocess.run(["sh", "-ec", driver["build"]], cwd=folder, env=environment, check=True, stdout=sys.stderr)
-    answer = tried(fencepost, driver, run, text, folder, environment)
-    kept = {part: [{key: row[key] for key in keys} for row in answer[part]] for part, keys in KEPT.items()}
-    return {"sha1": hashlib.sha1((text + code).encode()).hexdigest(), **kept}
-
-
-def write(path, recorded):
-    """Writes one margin or case a line, so that a diff shows what has changed."""
-
-    def rows(part):
-        return "[\n" + ",\n".join(f"      {json.dumps(row)}" for row in part) + "\n    ]"
-
-    runs = [
-        f'  {json.dumps(name)}: {{\n    "sha1": "{it["sha1"]}",\n'
-        f'    "margins": {rows(it["margins"])},\n    "cases": {rows(it["cases"])}\n  }}'
-        for name, it in recorded.items()
-    ]
-    path.write_text("{\n" + ",\n".join(runs) + "\n}\n")
+def problems(lock, driver):
+    recorded = recordings.read(lock)
+    if recorded and recordings.text(driver, recorded) != recordings.path_of(lock).read_text():
+        yield f"{lock}: recorded.json has another form or other runs than the recorder writes"
+    for name, run in recorded.items():
+        yield from entries.lost_by(lock, name, run)
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("locks", nargs="*")
+    parser.add_argument("locks", nargs="*", metavar="LOCK")
     parser.add_argument("--run", help="only the run of this name")
-    parser.add_argument("--table", action="store_true")
-    parser.add_argument("--fencepost", default="fencepost", type=lambda it: os.path.abspath(shutil.which(it) or it))
+    parser.add_argument("--row", action="append", default=[], help="only this margin or case; it can be repeated")
+    parser.add_argument("--check", action="store_true")
+    parser.add_argument("--fencepost", default=f"{REPOSITORY}/target/long/fencepost", metavar="FILE")
     arguments = parser.parse_args()
-    if arguments.table:
-        print(table.HEAD)
-    for lock in arguments.locks or sorted(it.parent.name for it in DRIVERS.glob("*/driver.toml")):
-        driver = tomllib.loads((DRIVERS / lock / "driver.toml").read_text())
-        path = DRIVERS / lock / "recorded.json"
-        recorded = json.loads(path.read_text()) if path.exists() else {}
-        for run in driver["run"]:
-            if arguments.run not in (None, run["name"]):
-                continue
-            if not arguments.table:
-                began = time.monotonic()
-                recorded[run["name"]] = record(arguments.fencepost, lock, driver, run)
-                write(path, {it["name"]: recorded[it["name"]] for it in driver["run"] if it["name"] in recorded})
-                print(f"{lock}, {run['name']}: {time.monotonic() - began:.0f} s", file=sys.stderr)
-                continue
-            model = check(arguments.fencepost, lock, run)
-            model = next((it for it in model["cures"] if it["change"] == run.get("cure")), model)
-            print(table.row(f"{lock} {driver['version']}, {run['name']}", model, recorded[run["name"]]), flush=True)
+    if unknown := set(arguments.locks) - set(recordings.locks()):
+        parser.error(f"there is no driver {', '.join(unknown)} (there are: {', '.join(recordings.locks())})")
+    drivers = {lock: recordings.driver_of(lock) for lock in arguments.locks or recordings.locks()}
+    if arguments.check:
+        found = [it for lock, driver in drivers.items() for it in problems(lock, driver)]
+        print(*found, f"recordings: {len(drivers)} drivers, {len(found)} problems", sep="\n")
+        return bool(found)
+    runs = [(lock, driver, run) for lock, driver in drivers.items() for run in driver["run"]]
+    if not (chosen := [it for it in runs if arguments.run in (None, it[2]["name"])]):
+        parser.error(f"there is no run `{arguments.run}` (there are: {', '.join(sorted({it[2]['name'] for it in runs}))})")
+    fencepost = os.path.abspath(shutil.which(arguments.fencepost) or arguments.fencepost)
+    lost = [it for run in chosen for it in record(fencepost, *run, arguments.row)]
+    return "\n".join([*lost, entries.ADVICE]) if lost else 0
 
 
-main()
+sys.exit(main())

@@ -68,15 +68,18 @@ pub struct Recorded {
     pub cases: Vec<RecordedCase>,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Default, Deserialize)]
 pub struct RecordedMargin {
     pub fault: String,
     pub two_holders_ms: Option<u64>,
     pub lost_data_ms: Option<u64>,
     pub tried_up_to_ms: u64,
+    /// The commit of fencepost that has made the row. An old recording has none.
+    #[cfg(test)]
+    pub commit: Option<String>,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Default, Deserialize)]
 pub struct RecordedCase {
     pub name: String,
     pub level: String,
@@ -85,6 +88,8 @@ pub struct RecordedCase {
     #[cfg(test)]
     #[serde(default)]
     pub stays_blocked: bool,
+    #[cfg(test)]
+    pub commit: Option<String>,
 }
 
 impl Driver {
