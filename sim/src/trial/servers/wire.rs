@@ -1,17 +1,23 @@
-//! Finds the requests in the bytes of a connection. It only reads: the bytes go on as they came.
-//!
-//! Sources: PostgreSQL's manual, "Message Formats", and MySQL's "Client/Server Protocol".
+//! Gives each chunk of a connection to a real server its operations. It only reads: the bytes go on as they came.
 
 use std::borrow::Cow;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+use std::sync::OnceLock;
 
 use bytes::Bytes;
 use fencepost_models::message::{Message, Sort};
 use fencepost_models::payload::Protocol;
+use fencepost_wire::{Batch, Decoder, Operation, Purpose, Statement, sql_error};
 use serde::Serialize;
 
-use super::statement::{Purpose, Statement};
 use crate::backends::protocol::{Codec, Decoded, NoEncoding};
+use crate::trial::copies::readable;
+
+/// The history keeps each chunk, and a batch can have 60,000 requests.
+const MOST_OPERATIONS: usize = 64;
+
+/// The decoder gets so many bytes at a time, so that it never returns all operations of a large batch at once.
+const PIECE: usize = 1 << 14;
 
 /// The bytes that one side has written in one turn. They stay out of the digest, since they can have real file names.
 #[derive(Debug, PartialEq, Serialize)]
@@ -24,31 +30,75 @@ pub struct Chunk {
     /// Whether the server has synced its disk for this answer.
     #[serde(skip)]
     pub is_synced: bool,
+    /// The [`Wire`] fills this cell of an answer when it delivers the answer.
+    #[serde(skip)]
+    content: OnceLock<Content>,
+}
+
+#[derive(Debug, Default, PartialEq)]
+struct Content {
+    operations: Vec<Operation>,
+    omitted: usize,
+    is_sql: bool,
 }
 
 impl Chunk {
     pub fn answer(bytes: Bytes, is_synced: bool) -> Self {
-        Self { length: bytes.len(), bytes, request: None, is_synced }
+        Self { length: bytes.len(), bytes, request: None, is_synced, content: OnceLock::new() }
     }
 
-    /// Returns the text of an error with which PostgreSQL or MySQL answers.
+    /// Returns the operations that this chunk completes. An answer has none until its client gets it.
+    pub fn operations(&self) -> &[Operation] {
+        self.content.get().map_or(&[], |it| &it.operations)
+    }
+
+    /// Returns the number of operations that [`Self::operations`] lacks.
+    pub fn omitted(&self) -> usize {
+        self.content.get().map_or(0, |it| it.omitted)
+    }
+
+    /// Returns the text of an error with which PostgreSQL or MySQL answers. A compressed one shows only after its delivery.
     pub fn error(&self) -> Option<String> {
-        if let [_, _, _, _, 0xff, _, _, b'#', _, _, _, _, _, message @ ..] = &self.bytes[..] {
-            return Some(text(message));
-        }
-        let mut rest = &self.bytes[..];
-        loop {
-            let (&[tag, length @ ..], after) = rest.split_first_chunk::<5>()?;
-            let (body, next) =
-                after.split_at_checked((u32::from_be_bytes(length) as usize).checked_sub(4)?)?;
-            if tag == b'E' {
-                return body
-                    .split(|byte| *byte == 0)
-                    .find_map(|it| it.strip_prefix(b"M"))
-                    .map(text);
+        let of_reply = |operation: &Operation| match operation {
+            Operation::Reply(reply) => reply.error.clone(),
+            _ => None,
+        };
+        let sql = self.content.get().filter(|it| it.is_sql);
+        sql.and_then(|it| it.operations.iter().find_map(of_reply))
+            .or_else(|| sql_error(&self.bytes))
+    }
+}
+
+impl Content {
+    /// If it is full, the latest of the least important operations makes room for a more important one.
+    fn add(&mut self, operation: Operation) {
+        if self.operations.len() == MOST_OPERATIONS {
+            self.omitted += 1;
+            let kept = self.operations.iter().map(importance).enumerate().rev();
+            match kept.min_by_key(|it| it.1).filter(|it| it.1 < importance(&operation)) {
+                Some((at, _)) => _ = self.operations.remove(at),
+                None => return,
             }
-            rest = next;
         }
+        self.operations.push(operation);
+    }
+}
+
+/// Commits and locks are few, and a reader of the history needs each of them.
+fn importance(operation: &Operation) -> u8 {
+    match operation {
+        Operation::Unreadable(_) => 4,
+        Operation::Request(request) => match request.statement.purpose {
+            Purpose::Commit | Purpose::Lock | Purpose::Release => 3,
+            Purpose::Write | Purpose::Unknown => 2,
+            Purpose::Session | Purpose::Read | Purpose::Renewal => 1,
+            Purpose::Connection => 0,
+        },
+        Operation::Reply(reply) => match reply.error.as_deref() {
+            Some(fencepost_wire::NOT_RUN) => 0,
+            Some(_) => 3,
+            None => 1 + u8::from(!reply.is_in_transaction),
+        },
     }
 }
 
@@ -71,27 +121,11 @@ impl Protocol for Chunk {
     }
 }
 
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
-enum Dialect {
-    #[default]
-    Undecided,
-    Postgres,
-    Mysql,
-    Text,
-    Unknown,
-}
-
 #[derive(Default)]
 pub struct Wire {
     server: String,
     input: Vec<u8>,
-    dialect: Dialect,
-    /// The number of bytes that the last packet still lacks.
-    lacking: usize,
-    /// The SQL of the prepared statements, by their names or numbers.
-    prepared: BTreeMap<Vec<u8>, String>,
-    /// The SQL whose number MySQL is about to tell.
-    preparing: Option<String>,
+    decoder: Decoder,
     hidden_writes: BTreeSet<Statement>,
 }
 
@@ -105,95 +139,27 @@ impl Wire {
         Self { hidden_writes, ..self }
     }
 
-    fn read(&mut self, bytes: &[u8]) -> Statement {
-        let connection = || Statement::new("connection", Purpose::Connection);
-        if self.dialect == Dialect::Undecided {
-            self.dialect = match bytes {
-                // It asks for encryption, or cancels a query.
-                [0, 0, 0, _, 0x04, 0xd2, 0x16, ..] => return connection(),
-                [0, 0, _, _, 0, 3, ..] => {
-                    self.dialect = Dialect::Postgres;
-                    return connection();
+    fn read(&mut self, bytes: &[u8]) -> (Statement, Content) {
+        let (mut batch, mut content) = (Batch::default(), Content::default());
+        for mut operation in bytes.chunks(PIECE).flat_map(|it| self.decoder.from_client(it)) {
+            if let Operation::Request(request) = &mut operation {
+                batch.add(&request.statement);
+                if self.hidden_writes.contains(&request.statement) {
+                    request.statement.purpose = Purpose::Write;
                 }
-                _ if command(bytes).is_some() && !bytes.starts_with(b"PRI * HTTP/2") => {
-                    Dialect::Text
-                }
-                _ => Dialect::Unknown,
-            };
-        }
-        match self.dialect {
-            Dialect::Postgres | Dialect::Mysql => Some(self.sql(bytes))
-                .filter(|it| !it.is_empty())
-                .map_or_else(connection, |it| Statement::of_sql(&it.join("\n;"))),
-            Dialect::Text => command(bytes).unwrap_or_else(connection),
-            _ => Statement::new(&format!("request to {}", self.server), Purpose::Unknown),
-        }
-    }
-
-    /// Returns the SQL that these packets let the server run.
-    fn sql(&mut self, mut bytes: &[u8]) -> Vec<String> {
-        let mut all = Vec::new();
-        loop {
-            let skipped = self.lacking.min(bytes.len());
-            (bytes, self.lacking) = (&bytes[skipped..], self.lacking - skipped);
-            let Some((&[a, b, c, d, e], rest)) = bytes.split_first_chunk() else { return all };
-            let is_postgres = self.dialect == Dialect::Postgres;
-            self.lacking = if is_postgres {
-                (u32::from_be_bytes([b, c, d, e]) as usize).saturating_add(1)
-            } else {
-                u32::from_le_bytes([a, b, c, 0]) as usize + 4
-            };
-            let body = &rest[..rest.len().min(self.lacking.saturating_sub(5))];
-            all.extend(if is_postgres { self.postgres(a, body) } else { self.mysql(d, e, body) });
-        }
-    }
-
-    fn postgres(&mut self, tag: u8, body: &[u8]) -> Option<String> {
-        let mut strings = body.split(|byte| *byte == 0);
-        match tag {
-            b'Q' => Some(text(strings.next()?)),
-            b'P' => self.prepared.insert(strings.next()?.to_vec(), text(strings.next()?)).and(None),
-            b'B' => self.prepared.get(strings.nth(1)?).cloned(),
-            _ => None,
-        }
-    }
-
-    fn mysql(&mut self, sequence: u8, command: u8, body: &[u8]) -> Option<String> {
-        const QUERY: u8 = 0x03;
-        const PREPARE: u8 = 0x16;
-        const EXECUTE: u8 = 0x17;
-        /// `CLIENT_SSL`, in the second byte of the login.
-        const ENCRYPTS: u8 = 0x08;
-        match (sequence, command) {
-            (0, QUERY) => Some(text(body)),
-            (0, PREPARE) => self.preparing.replace(text(body)).and(None),
-            (0, EXECUTE) => self.prepared.get(body.get(..4)?).or(self.preparing.as_ref()).cloned(),
-            (1, _) if body.len() == 31 && body[0] & ENCRYPTS != 0 => {
-                (self.dialect, self.lacking) = (Dialect::Unknown, usize::MAX);
-                None
             }
-            _ => None,
+            content.add(operation);
         }
-    }
-}
-
-fn text(bytes: &[u8]) -> String {
-    String::from_utf8_lossy(bytes).into_owned()
-}
-
-/// Reads the start of a request of HTTP, of Redis, or of a protocol with one command a line.
-fn command(bytes: &[u8]) -> Option<Statement> {
-    let line =
-        bytes.split(|byte| *byte == b'\n').nth(if bytes.starts_with(b"*") { 2 } else { 0 })?;
-    match std::str::from_utf8(line).ok()?.split_whitespace().collect::<Vec<_>>()[..] {
-        [method, target, version] if version.starts_with("HTTP/") => {
-            Some(Statement::of_http(method, target))
+        let mut statement = match self.decoder.unreadable() {
+            Some(_) => Statement::new(&format!("request to {}", self.server), Purpose::Unknown),
+            None => batch.statement(),
+        };
+        // Only the trial knows the passwords of the environment.
+        statement.name = readable(&statement.name);
+        if self.hidden_writes.contains(&statement) {
+            statement.purpose = Purpose::Write;
         }
-        [word, ..] if word.bytes().all(|it| it.is_ascii_alphabetic()) => {
-            let reads = word.to_ascii_lowercase().contains("get");
-            Some(Statement::new(word, if reads { Purpose::Read } else { Purpose::Write }))
-        }
-        _ => None,
+        (statement, content)
     }
 }
 
@@ -207,77 +173,68 @@ impl Codec for Wire {
         if bytes.is_empty() {
             return Decoded::Incomplete;
         }
-        let mut statement = self.read(&bytes);
-        if self.hidden_writes.contains(&statement) {
-            statement.purpose = Purpose::Write;
-        }
+        let (statement, content) = self.read(&bytes);
         let request = Some((self.server.clone(), statement));
-        Decoded::Message(Chunk { length: bytes.len(), bytes, request, is_synced: false }.into())
+        Decoded::Message(
+            Chunk { request, content: content.into(), ..Chunk::answer(bytes, false) }.into(),
+        )
     }
 
     fn encode(&mut self, message: &Message, out: &mut Vec<u8>) -> Result<(), NoEncoding> {
-        let bytes = &message.get::<Chunk>().ok_or(NoEncoding)?.bytes;
-        match (self.dialect, &bytes[..], self.preparing.take()) {
-            // MySQL speaks first, with version 10 of its protocol.
-            (Dialect::Undecided, [_, 0, 0, 0, 10, ..], _) => self.dialect = Dialect::Mysql,
-            (_, &[_, _, _, _, 0, a, b, c, d, ..], Some(sql)) => {
-                _ = self.prepared.insert(vec![a, b, c, d], sql)
-            }
-            _ => {}
+        use fencepost_wire::Protocol::{Mysql, Postgres};
+        let chunk = message.get::<Chunk>().ok_or(NoEncoding)?;
+        let mut content = Content::default();
+        for piece in chunk.bytes.chunks(PIECE) {
+            self.decoder.from_server(piece).into_iter().for_each(|it| content.add(it));
         }
-        out.extend_from_slice(bytes);
+        content.is_sql = matches!(self.decoder.protocol(), Some(Postgres | Mysql));
+        _ = chunk.content.set(content);
+        out.extend_from_slice(&chunk.bytes);
         Ok(())
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use rand_chacha::ChaCha8Rng;
-    use rand_chacha::rand_core::{RngCore as _, SeedableRng as _};
-
     use super::*;
 
-    fn name(wire: &mut Wire, bytes: &[u8]) -> String {
+    fn send(wire: &mut Wire, bytes: &[u8]) -> Message {
         wire.feed(bytes);
         let Decoded::Message(message) = wire.decode(&mut Vec::new()) else { panic!("no message") };
         assert_eq!(message.get::<Chunk>().unwrap().bytes, bytes);
-        message.name().into_owned()
+        message
     }
 
     #[test]
-    fn a_prepared_statement_has_its_name_when_it_runs() {
+    fn a_chunk_has_the_name_of_the_requests_that_it_completes() {
         let wire = &mut Wire::to("postgres");
-        for first in [
-            &b"\0\0\0\x08\x04\xd2\x16\x2f"[..],
-            b"\0\0\0\x09\0\x03\0\0\0",
-            b"P\0\0\0\x0fa\0COMMIT\0\0\0",
-        ] {
-            assert_eq!(name(wire, first), "connection");
+        for first in [&b"\0\0\0\x09\0\x03\0\0\0"[..], b"Q\0", b"\0\0\x12BEGIN; COM"] {
+            assert_eq!(send(wire, first).name(), "connection");
         }
-        assert_eq!(name(wire, b"B\0\0\0\x07\0a\0S\0\0\0\x04"), "COMMIT");
-
-        let wire = &mut Wire::to("mysql");
-        let answer = |bytes| Message::from(Chunk::answer(Bytes::from_static(bytes), false));
-        wire.encode(&answer(b"\x01\0\0\0\x0a"), &mut Vec::new()).unwrap();
-        assert_eq!(name(wire, b"\x07\0\0\0\x16COMMIT"), "connection");
-        wire.encode(&answer(b"\x05\0\0\x01\0\x07\0\0\0"), &mut Vec::new()).unwrap();
-        assert_eq!(name(wire, b"\x05\0\0\0\x17\x07\0\0\0"), "COMMIT");
+        assert_eq!(send(wire, b"MIT\0").name(), "BEGIN; COMMIT");
+        assert_eq!(send(wire, b"?????").name(), "request to postgres");
     }
 
     #[test]
-    fn any_bytes_go_on_unchanged() {
-        let (mut random, alphabet) =
-            (ChaCha8Rng::seed_from_u64(1), b"\0\0\0\0\x01\x03\x09\x16\x17QPB';/* .\na\xc3\xff");
-        for dialect in [Dialect::Undecided, Dialect::Postgres, Dialect::Mysql, Dialect::Text] {
-            for length in 0..2_000 {
-                let bytes: Vec<u8> = (0..=length % 40)
-                    .map(|_| alphabet[random.next_u32() as usize % alphabet.len()])
-                    .collect();
-                assert!(
-                    !name(&mut Wire { dialect, ..Wire::to("db") }, &bytes)
-                        .contains(char::is_control)
-                );
-            }
-        }
+    fn a_large_batch_keeps_its_write() {
+        let batch = "GET a\n".repeat(1_000) + "DEL a\n";
+        let message = send(&mut Wire::to("redis"), batch.as_bytes());
+        let chunk = message.get::<Chunk>().unwrap();
+        assert_eq!(chunk.operations().len() + chunk.omitted(), 1_001);
+        let Operation::Request(last) = &chunk.operations()[MOST_OPERATIONS - 1] else { panic!() };
+        assert_eq!(last.text, "DEL a");
+    }
+
+    #[test]
+    fn each_copy_of_a_delivered_answer_has_its_replies() {
+        let wire = &mut Wire::to("redis");
+        send(wire, b"GET a\n");
+        let answer = Message::from(Chunk::answer(Bytes::from_static(b":7\r\n"), false));
+        let in_history = answer.clone();
+        wire.encode(&answer, &mut Vec::new()).unwrap();
+        let [Operation::Reply(reply)] = in_history.get::<Chunk>().unwrap().operations() else {
+            panic!("no reply")
+        };
+        assert_eq!(reply.rows, [["7"]]);
     }
 }

@@ -1,0 +1,28 @@
+//! Turns the bytes of a connection into requests and replies. It only reads, and knows no socket and no clock.
+//!
+//! ```text
+//! decoder    detects the protocol of a connection
+//! postgres, mysql, redis, http    one protocol each
+//! sql        the purpose, the text and the data of an SQL statement
+//! operation  what comes out           statement  a request without its values
+//! buffer     collects one message     fields     reads its parts        text  makes bytes fit for a report
+//! ```
+//!
+//! Any split of a stream gives the same operations. So no reader looks at a message before its last byte has come.
+
+mod buffer;
+mod decoder;
+mod fields;
+mod http;
+mod mysql;
+mod operation;
+mod postgres;
+mod redis;
+mod sql;
+mod statement;
+mod text;
+
+pub use self::decoder::{Decoder, Protocol, sql_error};
+pub use self::operation::{Access, Lock, NOT_RUN, Operation, Reply, Request, Unreadable};
+pub use self::sql::Dialect;
+pub use self::statement::{Batch, Purpose, Statement};

@@ -1,0 +1,191 @@
+//! What a [`Decoder`](crate::Decoder) finds.
+//!
+//! A value is one line of text without quotes, such as `200`, `alice`, `true` or `NULL`. Other bytes have the form `\x00ff`.
+//! A long value has its start, `…` and a hash.
+
+use std::collections::VecDeque;
+use std::fmt;
+
+use crate::statement::{Purpose, Statement};
+use crate::text;
+
+/// The error of a statement that the server has skipped.
+pub const NOT_RUN: &str = "not run, because an earlier statement failed";
+
+pub(crate) const MOST_ROWS: usize = 5;
+/// The bound on the parameters, accesses and columns of one operation.
+pub(crate) const MOST_ITEMS: usize = 64;
+const MOST_UNANSWERED: usize = 1 << 20;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Operation {
+    Request(Request),
+    Reply(Reply),
+    /// It is the last operation of its connection.
+    Unreadable(Unreadable),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Request {
+    /// The requests of a connection count from 0. Each statement of a query is a request.
+    pub number: u64,
+    pub statement: Statement,
+    /// One line for people, with its parameters and without passwords.
+    pub text: String,
+    pub parameters: Vec<String>,
+    pub accesses: Vec<Access>,
+    pub locks: Vec<Lock>,
+    /// Whether the end of its SQL was too long to read. It then counts as a write.
+    pub is_cut: bool,
+}
+
+/// The data that a request touches in one place.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Access<Value = String> {
+    /// A table in lower case and without its schema, a key of Redis, or a path of HTTP.
+    pub place: String,
+    pub is_write: bool,
+    pub is_insert: bool,
+    /// Whether it reads with `FOR UPDATE`, `FOR SHARE` or the like.
+    pub locks_rows: bool,
+    /// The values that each of its rows has. Without any, it may touch all rows.
+    pub filter: Vec<(String, Value)>,
+    /// The columns that it reads or assigns. `*` stands for all. Only an assigned literal or parameter has a value.
+    pub columns: Vec<(String, Option<Value>)>,
+}
+
+/// A call of a function that takes or releases a lock.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Lock {
+    pub function: String,
+    /// The values in the arguments that name the lock, with commas between them. A column gives none.
+    pub name: Option<String>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Reply {
+    /// The number of its request.
+    pub request: u64,
+    pub columns: Vec<String>,
+    /// The first rows. For Redis, each element of an array is a row.
+    pub rows: Vec<Vec<String>>,
+    /// The number of rows that the server has returned or changed. A nil of Redis has none.
+    pub count: u64,
+    pub error: Option<String>,
+    /// The status code of HTTP.
+    pub status: Option<u16>,
+    /// Whether a transaction is open afterwards. PostgreSQL has one between the statements of a batch, too.
+    pub is_in_transaction: bool,
+    /// Whether PostgreSQL has answered `COMMIT` with `ROLLBACK`. It does so without an error.
+    pub is_rolled_back: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Unreadable {
+    Encrypted,
+    Http2,
+    Zstd,
+    UnknownProtocol,
+    LostFraming,
+    TooManyUnanswered,
+}
+
+impl fmt::Display for Unreadable {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Encrypted => "the connection is encrypted",
+            Self::Http2 => "the connection uses HTTP/2",
+            Self::Zstd => "the connection is compressed with zstd",
+            Self::UnknownProtocol => "the protocol is unknown",
+            Self::LostFraming => "the bytes do not follow their protocol",
+            Self::TooManyUnanswered => "over a million requests have no reply",
+        })
+    }
+}
+
+impl Request {
+    pub(crate) fn new(statement: Statement, text: &str) -> Self {
+        Self {
+            number: 0,
+            statement,
+            text: text::line(text),
+            parameters: Vec::new(),
+            accesses: Vec::new(),
+            locks: Vec::new(),
+            is_cut: false,
+        }
+    }
+
+    pub(crate) fn of_connection(text: &str) -> Self {
+        Self::new(Statement::connection(), text)
+    }
+
+    /// A request that the server runs, and whose SQL is unknown.
+    pub(crate) fn of_unknown_sql(name: &str) -> Self {
+        Self::new(Statement::new(name, Purpose::Write), name)
+    }
+}
+
+impl<Value> Access<Value> {
+    pub(crate) fn new(place: &str, is_write: bool) -> Self {
+        Self {
+            place: place.to_owned(),
+            is_write,
+            is_insert: false,
+            locks_rows: false,
+            filter: Vec::new(),
+            columns: Vec::new(),
+        }
+    }
+}
+
+impl Reply {
+    /// Counts a row, and decodes it if it is among the first.
+    pub(crate) fn add_row(&mut self, values: impl FnOnce() -> Vec<String>) {
+        self.count = self.count.saturating_add(1);
+        if self.rows.len() < MOST_ROWS {
+            self.rows.push(values());
+        }
+    }
+
+    /// An error or the name of a column can quote its statement. A query can also return a column of passwords.
+    pub(crate) fn hide_passwords(&mut self, has_password: bool) {
+        for text in self.error.iter_mut().chain(&mut self.columns).filter(|_| has_password) {
+            if let Some(quote) = text.find(['\'', '"', '`']) {
+                text.replace_range(quote.., text::HIDDEN);
+            }
+        }
+        for row in &mut self.rows {
+            for (value, column) in row.iter_mut().zip(&self.columns) {
+                if text::names_password(column) {
+                    text::HIDDEN.clone_into(value);
+                }
+            }
+        }
+    }
+}
+
+/// Collects the operations of a connection, and numbers its requests.
+#[derive(Debug, Default)]
+pub(crate) struct Output {
+    pub operations: Vec<Operation>,
+    requests: u64,
+}
+
+impl Output {
+    pub fn request(&mut self, request: Request) -> u64 {
+        let number = self.requests;
+        self.requests += 1;
+        self.operations.push(Operation::Request(Request { number, ..request }));
+        number
+    }
+
+    pub fn reply(&mut self, reply: Reply) {
+        self.operations.push(Operation::Reply(reply));
+    }
+}
+
+/// Keeps the memory bounded if a server never answers.
+pub(crate) fn check_length<T>(unanswered: &VecDeque<T>) -> Result<(), Unreadable> {
+    if unanswered.len() > MOST_UNANSWERED { Err(Unreadable::TooManyUnanswered) } else { Ok(()) }
+}

@@ -1,0 +1,101 @@
+//! Makes a request from the words of a command to Redis.
+
+use super::table::{Keys, look_up};
+use crate::operation::{Access, MOST_ITEMS, Request};
+use crate::statement::{Purpose, Statement};
+use crate::text::{self, HIDDEN};
+
+impl Request {
+    /// The request has the number 0. The column of a string is `value`, and the columns of a hash are its fields.
+    pub fn of_redis(words: &[impl AsRef<[u8]>]) -> Self {
+        request(&Vec::from_iter(words.iter().take(super::MOST_WORDS).map(AsRef::as_ref)))
+    }
+}
+
+/// Returns the place of the first argument that may be a password. All later ones may be so too.
+pub fn first_secret(command: &str, arguments: &[&[u8]]) -> Option<usize> {
+    let is_sign = |word: &&[u8]| {
+        let word = text::value(word).to_ascii_lowercase();
+        word.contains("auth") || word.contains("pass") || word == "setuser"
+    };
+    match command {
+        "auth" => Some(0),
+        "hello" | "acl" | "config" | "sentinel" | "migrate" => {
+            arguments.iter().position(is_sign).map(|at| at + 1)
+        }
+        _ => None,
+    }
+}
+
+fn request(words: &[&[u8]]) -> Request {
+    let Some((name, words)) = words.split_first() else { return Request::of_connection("") };
+    let name = text::value(name);
+    let command = name.to_ascii_lowercase();
+    let shown = first_secret(&command, words).unwrap_or(usize::MAX);
+    let argument =
+        |(at, it): (usize, &&[u8])| if at < shown { text::value(it) } else { HIDDEN.into() };
+    let mut arguments: Vec<String> = words.iter().enumerate().map(argument).collect();
+    let (purpose, keys) = look_up(&command);
+    let is_insert = match &*command {
+        "set" => arguments.iter().skip(2).any(|it| it.eq_ignore_ascii_case("nx")),
+        other => matches!(other, "setnx" | "msetnx" | "hsetnx"),
+    };
+    let access = |at: usize| Access {
+        is_insert,
+        columns: columns(&command, &arguments[at + 1..]),
+        ..Access::new(&arguments[at], purpose == Purpose::Write)
+    };
+    let accesses = places(keys, &arguments).take(MOST_ITEMS).map(access).collect();
+    let mut text = name.clone();
+    for argument in &arguments {
+        let quote = if argument.is_empty() || argument.contains(' ') { "\"" } else { "" };
+        text.extend([" ", quote, argument, quote]);
+    }
+    arguments.truncate(MOST_ITEMS);
+    Request {
+        parameters: arguments,
+        accesses,
+        ..Request::new(Statement::new(&name, purpose), &text)
+    }
+}
+
+fn places(keys: Keys, arguments: &[String]) -> impl Iterator<Item = usize> {
+    let all = arguments.len();
+    let (start, count, step) = match keys {
+        Keys::None => (0, 0, 1),
+        Keys::First => (0, 1, 1),
+        Keys::Second => (1, 1, 1),
+        Keys::FirstTwo => (0, 2, 1),
+        Keys::All => (0, all, 1),
+        Keys::AllButLast => (0, all.saturating_sub(1), 1),
+        Keys::Pairs => (0, all, 2),
+        Keys::Counted(at) => {
+            (at + 1, arguments.get(at).and_then(|it| it.parse().ok()).unwrap_or(0), 1)
+        }
+        Keys::Streams => {
+            let start = arguments.iter().position(|it| it.eq_ignore_ascii_case("streams"));
+            start.map_or((0, 0, 1), |at| (at + 1, (all - at - 1) / 2, 1))
+        }
+    };
+    (start..all).step_by(step).take(count)
+}
+
+/// `rest` has the arguments after the key.
+fn columns(command: &str, rest: &[String]) -> Vec<(String, Option<String>)> {
+    let string = |value: Option<&String>| vec![("value".to_owned(), value.cloned())];
+    let fields = |count: usize| rest.iter().take(count).map(|it| (it.clone(), None)).collect();
+    match command {
+        "set" | "setnx" | "getset" | "mset" | "msetnx" => string(rest.first()),
+        "setex" | "psetex" => string(rest.get(1)),
+        "get" | "mget" | "incr" | "decr" | "incrby" | "decrby" | "incrbyfloat" | "append" => {
+            string(None)
+        }
+        "hset" | "hmset" | "hsetnx" => {
+            rest.chunks(2).take(MOST_ITEMS).map(|it| (it[0].clone(), it.get(1).cloned())).collect()
+        }
+        "hget" | "hexists" | "hincrby" | "hincrbyfloat" => fields(1),
+        "hmget" | "hdel" => fields(MOST_ITEMS),
+        "hgetall" | "hvals" => vec![("*".to_owned(), None)],
+        _ => Vec::new(),
+    }
+}

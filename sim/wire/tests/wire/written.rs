@@ -1,0 +1,123 @@
+//! Streams that are too large for a recording, or that no client at hand sends.
+
+use fencepost_wire::{Operation, Purpose, Request, Unreadable};
+
+use crate::recordings::turns;
+use crate::{Turn, decode, line};
+
+fn client(bytes: impl AsRef<[u8]>) -> Turn {
+    (true, bytes.as_ref().to_vec())
+}
+
+fn server(bytes: impl AsRef<[u8]>) -> Turn {
+    (false, bytes.as_ref().to_vec())
+}
+
+fn postgres(tag: u8, body: &[u8]) -> Vec<u8> {
+    [&[tag][..], &(body.len() as u32 + 4).to_be_bytes(), body].concat()
+}
+
+fn postgres_login() -> Vec<Turn> {
+    vec![client(b"\0\0\0\x09\0\x03\0\0\0"), server(postgres(b'Z', b"I"))]
+}
+
+fn lines(turns: &[Turn]) -> Vec<String> {
+    let operations = decode(turns, &[]);
+    assert_eq!(operations, decode(turns, &[1]));
+    operations.iter().map(line).collect()
+}
+
+#[test]
+fn traffic_that_cannot_be_read_is_marked_once() {
+    let mysql_with = |at: usize, flag: u8| {
+        let mut turns = turns("mysql-connector");
+        turns[1].1[4 + at] |= flag;
+        turns
+    };
+    for (turns, reason) in [
+        (vec![client(b"\x16\x03\x01\x02\0"), client(b"GET a\n")], Unreadable::Encrypted),
+        (vec![client(b"\0\0\0\x08\x04\xd2\x16\x2f"), server(b"S")], Unreadable::Encrypted),
+        (mysql_with(1, 0x08), Unreadable::Encrypted),
+        (mysql_with(3, 0x04), Unreadable::Zstd),
+        (vec![client(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")], Unreadable::Http2),
+        (vec![client(b"\0\0\0\x2d\0\0\0\0\0\0\0\0")], Unreadable::UnknownProtocol),
+        (vec![client(b"ruok"), server(b"imok")], Unreadable::UnknownProtocol),
+        (vec![client(b"*1\r\n$x\r\n")], Unreadable::LostFraming),
+    ] {
+        assert_eq!(lines(&turns), [format!("! {reason}")]);
+    }
+}
+
+#[test]
+fn a_statement_after_a_batch_of_60_000_rows_is_read() {
+    let row = [postgres(b'B', b"\0\0\0\0\0\x01\0\0\0\x017\0\0"), postgres(b'E', &[0; 5])].concat();
+    let insert = postgres(b'P', b"\0INSERT INTO orders (id) VALUES ($1)\0\0\0");
+    let mut turns = postgres_login();
+    turns.extend([client(insert), client(row.repeat(60_000)), client(postgres(b'Q', b"END\0"))]);
+    let operations = decode(&turns, &[4_093]);
+    assert_eq!(line(&operations[60_002]), "60001 > END | Commit END");
+}
+
+#[test]
+fn sql_of_over_16_mb_is_one_request_that_may_write() {
+    let mut turns = turns("pymysql")[..3].to_vec();
+    let mut packet = b"\xff\xff\xff\0\x03SELECT '".to_vec();
+    packet.resize(4 + 0xff_ffff, b'a');
+    turns.extend([client(packet), client(b"\x01\0\0\x01'\x04\0\0\0\x03END")]);
+    let [.., Operation::Request(huge), Operation::Request(next)] = &decode(&turns, &[65_521])[..]
+    else {
+        panic!("no requests")
+    };
+    assert!(huge.is_cut && huge.text.len() < 200);
+    assert_eq!((huge.statement.purpose, &*next.text), (Purpose::Write, "END"));
+}
+
+#[test]
+fn a_commit_of_postgres_can_fail_late_or_silently() {
+    let mut turns = postgres_login();
+    let (idle, done) = (postgres(b'Z', b"I"), postgres(b'C', b"DELETE 1\0"));
+    turns.extend([
+        client(postgres(b'Q', b"DELETE FROM s\0")),
+        server([done, postgres(b'E', b"VERROR\0Mno\0\0"), idle.clone()].concat()),
+        client(postgres(b'Q', b"COMMIT\0")),
+        server([postgres(b'C', b"ROLLBACK\0"), idle].concat()),
+    ]);
+    assert_eq!(
+        lines(&turns)[3..],
+        ["1 < 1 | no", "2 > COMMIT | Commit COMMIT", "2 < 0 | rolled back"]
+    );
+}
+
+#[test]
+fn only_commands_that_change_nothing_are_reads() {
+    let purpose = |name| Request::of_redis(&[name, "a"]).statement.purpose;
+    assert_eq!(["EXISTS", "ttl", "ZSCORE", "HGETALL"].map(purpose), [Purpose::Read; 4]);
+    assert_eq!(["GETDEL", "getset", "GETEX", "NEW.ONE"].map(purpose), [Purpose::Write; 4]);
+}
+
+#[test]
+fn a_push_or_an_attribute_answers_no_command() {
+    let answer = b">2\r\n+invalidate\r\n_\r\n|1\r\n+a\r\n:1\r\n:7\r\n";
+    assert_eq!(
+        lines(&[client(b"CLIENT REPLY SKIP\nPING\nTTL \"a b\"\r\n"), server(answer)])[2..],
+        ["2 > TTL a b | Read TTL | reads a b", "2 < 1 [[7]]"]
+    );
+}
+
+#[test]
+fn another_protocol_of_lines_has_its_requests() {
+    let turns = [client(b"add a 0 9 2\r\nme\r\n"), server(b"STORED\r\n"), client(b"gets a\r\n")];
+    assert_eq!(
+        lines(&turns),
+        ["0 > add a 0 9 2 | Write add | writes a", "1 > gets a | Read gets | reads a"]
+    );
+}
+
+#[test]
+fn a_server_of_http_can_answer_before_the_body() {
+    let turns = [
+        client(b"PUT /a HTTP/1.1\r\nContent-Length: 9\r\n\r\n"),
+        server(b"HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 413 Too Large\r\n\r\nuntil the end\r\n\r\n"),
+    ];
+    assert_eq!(lines(&turns), ["0 > PUT /a | Write PUT /a | writes /a", "0 < 413 | 413 Too Large"]);
+}
