@@ -11,14 +11,15 @@
 
 use std::error::Error;
 use std::fs;
+use std::num::NonZeroUsize;
 use std::os::unix::net::UnixStream;
 use std::path::Path;
 use std::process::Command;
 use std::time::{Duration, Instant};
 
-use fencepost::judge::{Level, holds};
+use fencepost::judge::Level;
 use fencepost::scenario::Backend;
-use fencepost::trial::{Settings, Time, Trials};
+use fencepost::trial::{Settings, Time, Trials, Workers};
 
 const PAUSE: Duration = Duration::from_secs(45);
 const ROUNDS: usize = 3;
@@ -126,16 +127,13 @@ fn measure(example: &Example) -> Result<(Duration, Duration), Box<dyn Error>> {
     settings.backend = Backend::named(example.servers).ok_or("no such servers")?;
     (settings.copies, settings.troubles, settings.time) = (2, Vec::new(), Some(Time::Virtual));
     let (_user, stop) = UnixStream::pair()?;
-    let run = |settings: &Settings| {
-        Trials::open(settings.clone(), Path::new(env!("CARGO_BIN_EXE_fencepost")))?.run(&stop)
-    };
-    let history = run(&settings)?.outcome.run.history;
-    let first = holds(&history).into_iter().next().ok_or("no copy has got the lock")?;
-    settings.pause(history.name(first.node), first.from, PAUSE);
+    let trials = &Trials::open(settings, Path::new(env!("CARGO_BIN_EXE_fencepost")))?;
+    let workers = Workers { trials, jobs: NonZeroUsize::MIN, stop: &stop, on_progress: &|_| {} };
+    let first = workers.first(true)?;
     let mut times = Vec::new();
     for _ in 0..ROUNDS {
         let start = Instant::now();
-        let trial = run(&settings)?;
+        let trial = workers.pause(&first, PAUSE)?;
         times.push((start.elapsed(), trial.outcome.run.simulated - trial.scenario.opens_after()));
         if Level::of(trial.outcome.verdict.kinds()) < Level::Overlaps {
             return Err("the pause has shown no second holder".into());

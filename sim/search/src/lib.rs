@@ -17,6 +17,7 @@
 //! ending     ends a run when nothing more can go wrong
 //! strategy/  the order of the attempts: for a margin, for a case, and for the sum of the user's limits
 //! search     puts these together
+//! words      sizes and results, as an answer has them
 //! ```
 
 mod attempt;
@@ -32,6 +33,7 @@ mod spot;
 mod strategy;
 mod subject;
 pub mod table;
+pub mod words;
 
 pub use self::attempt::{Shown, Sum, Tally};
 pub use self::base::Hint;

@@ -5,9 +5,7 @@ use super::report::CheckReport;
 use super::times::about;
 use crate::judge::Level;
 use fencepost_search::table::NO_FAULT;
-
-/// A sentence names this many causes, and counts the others.
-const MOST_CAUSES: usize = 3;
+pub use fencepost_search::words::clause;
 
 impl CheckReport {
     /// Answers the question in one or two sentences.
@@ -98,19 +96,4 @@ impl CheckReport {
         let case = || case.and_then(|it| it.cause.clone());
         self.failure.clone().or_else(left_out).or_else(case).unwrap_or_default()
     }
-}
-
-/// Joins the faults that have the same result as the first one. `None` if there are none.
-pub fn clause(all: Vec<(String, &'static str)>) -> Option<String> {
-    let result = all.first()?.1;
-    let mut causes: Vec<String> =
-        all.into_iter().filter(|it| it.1 == result).map(|it| it.0).collect();
-    if causes.len() > MOST_CAUSES + 1 {
-        let more = causes.split_off(MOST_CAUSES).len();
-        causes.push(format!("one of {more} other faults"));
-    }
-    Some(match causes.as_slice() {
-        [all @ .., last] if !all.is_empty() => format!("{} or {last} {result}", all.join(", ")),
-        causes => format!("{} {result}", causes.concat()),
-    })
 }

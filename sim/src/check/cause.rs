@@ -3,23 +3,12 @@
 use fencepost_faults::show;
 
 use super::times::{self, about, behaviour, millis};
+use fencepost_search::words::worst;
+pub use fencepost_search::words::{is_two_holders, result};
+
 use crate::judge::{Level, ViolationKind as Kind};
 use crate::scenario::{Fencing, Outcome, Scenario};
 use crate::story::{Ending, Mechanism};
-
-pub const fn is_two_holders(kind: Kind) -> bool {
-    matches!(kind, Kind::TwoHolders | Kind::TooManyHolders)
-}
-
-/// Returns the kind that a sentence names: the worst one, and two holders before their consequences.
-fn worst(kinds: impl IntoIterator<Item = Kind>) -> Option<Kind> {
-    kinds.into_iter().max_by_key(|kind| (Level::of([*kind]), is_two_holders(*kind)))
-}
-
-/// Returns what a fault does, as the rest of a sentence.
-pub fn result(kinds: &[Kind]) -> &'static str {
-    worst(kinds.iter().copied()).map_or("does no harm", |kind| kind.row().result)
-}
 
 /// Returns what a fault does to the lock, as the rest of a sentence: "a restart of Redis …".
 pub fn effect(scenario: &Scenario, outcome: &Outcome, kinds: &[Kind]) -> &'static str {

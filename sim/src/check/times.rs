@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+pub use fencepost_search::words::{about, millis};
+
 use fencepost_product::Behaviour;
 
 use super::catalogue::UsedFor;
@@ -143,22 +145,4 @@ pub fn announced_hold(question: &Question) -> Duration {
         let is_renewed = is_renewed(&question.scenario, &Runner::new(&Watch::default(), false));
         holds(question, is_renewed).into_iter().max().unwrap_or_default()
     })
-}
-
-pub fn millis(duration: Duration) -> u64 {
-    u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
-}
-
-/// Writes a time with about three digits, rounded down: `610 ms`, `29.8 s`, `10 min`.
-pub fn about(millis: u64) -> String {
-    let (unit, name) = match millis {
-        0..1_000 => return format!("{millis} ms"),
-        1_000..300_000 => (1_000, "s"),
-        300_000..7_200_000 => (60_000, "min"),
-        _ => (3_600_000, "h"),
-    };
-    match (millis / unit, millis % unit * 10 / unit) {
-        (whole @ 100.., _) | (whole, 0) => format!("{whole} {name}"),
-        (whole, tenths) => format!("{whole}.{tenths} {name}"),
-    }
 }

@@ -3,7 +3,7 @@
 mod search;
 
 use std::ffi::OsString;
-use std::io::{self, Write as _};
+use std::io::{self, Read as _, Write as _};
 use std::num::NonZeroUsize;
 use std::ops::Range;
 use std::os::unix::net::UnixStream;
@@ -12,11 +12,13 @@ use std::time::Duration;
 use std::{fmt, fs};
 
 use clap::ValueEnum;
+use clap::builder::ArgPredicate::IsPresent;
 use fencepost::check::Assumed;
 use fencepost::judge::{Level, ViolationKind};
 use fencepost::scenario::Backend;
-use fencepost::trial::search::Scope;
-use fencepost::trial::{self, End, Repeats, Settings, Trial, TrialError, Trials, Trouble};
+use fencepost::trial::{
+    self, End, Repeats, SavedPlan, Scope, Settings, Trial, TrialError, Trials, Trouble, Workers,
+};
 use fencepost_faults::show;
 use fencepost_faults::toml::{QuantityError, parse_duration, same_name};
 use indicatif::{ProgressBar, ProgressStyle};
@@ -34,6 +36,9 @@ const MOST_SEEDS: u64 = 100_000;
 /// A fault of this length takes minutes if a copy polls meanwhile.
 const LONGEST_LIMIT: Duration = Duration::from_secs(2 * 3600);
 
+/// The JSON of a run with the most output is smaller than this.
+const LARGEST_REPORT: u64 = 256 << 20;
+
 #[derive(clap::Args)]
 #[command(group = clap::ArgGroup::new("search").args(["seeds", "margins"]))]
 pub struct Arguments {
@@ -41,10 +46,10 @@ pub struct Arguments {
     #[arg(last = true, required = true, value_name = "PROGRAM")]
     command: Vec<OsString>,
     /// The number of copies that run at the same time.
-    #[arg(long, value_name = "N", default_value_t = usual().copies, value_parser = read_copies())]
-    copies: u16,
-    #[arg(long, value_name = "SERVERS", default_value = usual().backend.as_str(), value_parser = read_servers, help = format!("The servers: {}", serve::backends()))]
-    on: Backend,
+    #[arg(long, value_name = "N", default_value = &*usual().copies.to_string().leak(), default_value_if("plan", IsPresent, None), value_parser = read_copies())]
+    copies: Option<u16>,
+    #[arg(long, value_name = "SERVERS", default_value = usual().backend.as_str(), default_value_if("plan", IsPresent, None), value_parser = read_servers, help = format!("The servers: {}", serve::backends()))]
+    on: Option<Backend>,
     /// The release that the simulated servers run, such as redis-8.4, valkey-9 or zookeeper-3.9.
     #[arg(long, value_name = "VERSION")]
     release: Option<String>,
@@ -63,8 +68,8 @@ pub struct Arguments {
     #[arg(long, value_enum, ignore_case = true, default_value_t = Clock::Auto)]
     time: Clock,
     /// Decides the moments of the faults. In virtual time, also the order of the threads and the program's random numbers.
-    #[arg(long, default_value_t = usual().seed)]
-    seed: u64,
+    #[arg(long, default_value = &*usual().seed.to_string().leak(), default_value_if("plan", IsPresent, None))]
+    seed: Option<u64>,
     /// Runs many seeds: their number, or those from A to B - 1 as A..B.
     #[arg(long, value_name = "N", value_parser = read_seeds, allow_hyphen_values = true, conflicts_with_all = ["seed", "repeat"])]
     seeds: Option<Range<u64>>,
@@ -77,6 +82,10 @@ pub struct Arguments {
     /// Tries all faults within these limits, as `fencepost check` takes them: everyday, or pause=4s,clock=1s,long-outage=never.
     #[arg(long, value_name = "LIMITS", conflicts_with_all = ["seeds", "faults", "max_wait"])]
     assume: Vec<String>,
+    /// Runs the plan of an earlier failure once. The file is the output of `--format json`. The plan keeps the options,
+    /// apart from --with, --worker, --setup, --load and --verify.
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["search", "faults", "assume", "jobs"])]
+    plan: Option<PathBuf>,
     /// The number of runs at the same time, in a search or with --seeds. The default is the number of cores.
     #[arg(long, value_name = "N", value_parser = hunt::read_jobs, allow_hyphen_values = true)]
     jobs: Option<NonZeroUsize>,
@@ -84,8 +93,8 @@ pub struct Arguments {
     #[arg(long, value_name = "TIME", value_parser = read_limit)]
     limit: Option<Time>,
     /// A copy that waits longer for the lock is a violation. Each fault adds its length, and at least the lease.
-    #[arg(long, value_name = "TIME", default_value_t = usual_wait(), value_parser = read_time)]
-    max_wait: Time,
+    #[arg(long, value_name = "TIME", default_value = &*usual_wait().to_string().leak(), default_value_if("plan", IsPresent, None), value_parser = read_time)]
+    max_wait: Option<Time>,
     /// Violations of these kinds are no failure, separated by commas. `overlaps` names all kinds of that level.
     #[arg(long, value_name = "KINDS", value_delimiter = ',', value_parser = read_accepted)]
     accept: Vec<Accepted>,
@@ -216,7 +225,7 @@ fn read_copies() -> clap::builder::RangedI64ValueParser<u16> {
 }
 
 fn read_faults(text: &str) -> Result<Faults, String> {
-    let (mut faults, mut cases) = (Faults::default(), trial::search::case_names());
+    let (mut faults, mut cases) = (Faults::default(), trial::case_names());
     if same_name(text.trim(), ["none", "no-fault"]).is_some() {
         return Ok(faults);
     }
@@ -289,32 +298,34 @@ fn judge(arguments: &Arguments, fencepost: &Path, stop: &UnixStream) -> Result<E
             miette!("--assume: a program takes limits of up to {}", show(LONGEST_LIMIT)).into()
         );
     }
-    let settings = settings(arguments)?;
+    let saved = arguments.plan.as_deref().map(read_plan).transpose()?;
+    let settings = settings(arguments, saved.as_ref())?;
     let trials = Trials::open(settings.clone(), fencepost).into_diagnostic()?;
+    check_jobs(arguments, &trials)?;
     let scope = match &arguments.faults {
-        _ if !arguments.assume.is_empty() || arguments.margins => {
-            Some(Scope::Within(assumed.clone()))
-        }
-        None => arguments.seeds.is_none().then_some(Scope::Plain),
+        _ if !arguments.assume.is_empty() || arguments.margins => Some(Scope::All),
+        None => (arguments.seeds.is_none() && saved.is_none()).then_some(Scope::Plain),
         Some(faults) => (!faults.cases.is_empty()).then(|| Scope::Cases(faults.cases.clone())),
     };
-    let begins_with = if scope.is_some() { settings.calm() } else { settings.clone() };
-    let mut first = run(&trials, &begins_with, stop, "run 1")?;
+    let mut first = run(&trials, stop, "run 1", |workers| match &saved {
+        Some(saved) => workers.saved(saved),
+        None => workers.first(scope.is_some()),
+    })?;
     if let Some((message, help)) = trial::complaint(&first) {
         first.misspelt.iter().for_each(|line| eprintln!("{line}"));
         return Err(miette!(help = help, "{message}").into());
     }
     // Only the first run shows whether `--setup` uses a server of `--with`.
-    check_jobs(arguments, &settings)?;
-    let search = Search { arguments, settings: &settings, fencepost, stop };
+    check_jobs(arguments, &trials)?;
+    let search = Search { arguments, settings: &settings, trials: &trials, stop };
     if let Some(seeds) = &arguments.seeds {
-        return Ok(search.hunt((&trials, first), seeds)?);
+        return Ok(search.hunt(&first, seeds)?);
     }
     if arguments.margins {
-        return Ok(search.margins(&trials, &first, &assumed, &arguments.only)?);
+        return Ok(search.margins(&first, &assumed, &arguments.only)?);
     }
     if let Some(scope) = scope.filter(|_| !trial::is_stopped(stop)) {
-        first = search.verdict(&trials, &first, &scope)?;
+        first = search.verdict(&first, &scope, &assumed)?;
         // A part of the search would look like a pass.
         if trial::is_stopped(stop) && !first.has_failed() {
             return Ok(Ending::Interrupted);
@@ -380,17 +391,41 @@ fn judge(arguments: &Arguments, fencepost: &Path, stop: &UnixStream) -> Result<E
     })
 }
 
-fn settings(arguments: &Arguments) -> Result<Settings, Report> {
-    let mut settings = Settings::new(arguments.command.clone());
-    settings.copies = arguments.copies;
-    settings.backend = arguments.on.clone();
+fn read_plan(path: &Path) -> Result<SavedPlan, Report> {
+    let failure = |why: &dyn fmt::Display| miette!("--plan {}: {why}", path.display());
+    let (file, mut bytes) = (fs::File::open(path).map_err(|why| failure(&why))?, Vec::new());
+    if file.take(LARGEST_REPORT).read_to_end(&mut bytes).map_err(|why| failure(&why))? as u64
+        == LARGEST_REPORT
+    {
+        return Err(failure(&"accepted are up to 256 MiB"));
+    }
+    let text = str::from_utf8(&bytes).map_err(|_| failure(&"save it as UTF-8"))?;
+    SavedPlan::read(text.trim_start_matches('\u{feff}')).map_err(|why| failure(&why))
+}
+
+/// The options of the command line take the place of those of a saved plan.
+fn settings(arguments: &Arguments, saved: Option<&SavedPlan>) -> Result<Settings, Report> {
+    let mut settings = match saved {
+        Some(saved) => {
+            saved.settings(arguments.command.clone()).map_err(|why| miette!("--plan: {why}"))?
+        }
+        None => {
+            let mut usual = Settings::new(arguments.command.clone());
+            usual.limit_follows_lease = true;
+            usual
+        }
+    };
+    settings.copies = arguments.copies.unwrap_or(settings.copies);
+    if let Some(on) = arguments.on.as_ref().filter(|it| it.as_str() != settings.backend.as_str()) {
+        settings.backend = on.clone();
+    }
     if let Some(name) = &arguments.release {
-        if !arguments.with.is_empty() && is_foreign_release(name, &arguments.on) {
+        if !arguments.with.is_empty() && is_foreign_release(name, &settings.backend) {
             return Err(miette!(
                 "--release: the simulated servers have no release {name}. A path picks that of a real server: `--with /usr/lib/postgresql/15/bin/postgres`"
             ));
         }
-        settings.deployment.version = Some(super::serve::read_release(name, &arguments.on)?);
+        settings.deployment.version = Some(super::serve::read_release(name, &settings.backend)?);
     }
     if !arguments.set.is_empty() {
         settings.set_up_servers(&arguments.set).map_err(|why| miette!("--set: {why}"))?;
@@ -398,20 +433,26 @@ fn settings(arguments: &Arguments) -> Result<Settings, Report> {
     if let Some(faults) = &arguments.faults {
         settings.troubles.clone_from(&faults.troubles);
     }
-    settings.stock = arguments.stock.unwrap_or(settings.usual_stock());
-    settings.seed = arguments.seeds.as_ref().map_or(arguments.seed, |seeds| seeds.start);
+    settings.stock =
+        arguments.stock.or(saved.map(|_| settings.stock)).unwrap_or(settings.usual_stock());
+    settings.seed = arguments
+        .seeds
+        .as_ref()
+        .map(|seeds| seeds.start)
+        .or(arguments.seed)
+        .unwrap_or(settings.seed);
     settings.time = match arguments.time {
         Clock::Auto => None,
         Clock::Virtual => Some(trial::Time::Virtual),
         Clock::Real => Some(trial::Time::Real),
     };
     settings.limit = arguments.limit.map_or(settings.limit, |limit| limit.0);
-    settings.limit_follows_lease = arguments.limit.is_none();
-    settings.max_wait = Some(arguments.max_wait.0);
+    settings.limit_follows_lease &= arguments.limit.is_none();
+    settings.max_wait = arguments.max_wait.map(|it| it.0).or(settings.max_wait);
     (settings.setup, settings.verify) = (arguments.setup.clone(), arguments.verify.clone());
     settings.load.clone_from(&arguments.load);
     settings.workers.clone_from(&arguments.worker);
-    settings.date = arguments.date;
+    settings.date = arguments.date.or(settings.date);
     arguments
         .with
         .iter()
@@ -422,13 +463,12 @@ fn settings(arguments: &Arguments) -> Result<Settings, Report> {
             "`--release` and `--set` are for the simulated servers, and cannot be used with a Redis of `--with`"
         ));
     }
-    settings.accept = arguments.accept.iter().flat_map(|one| one.kinds.clone()).collect();
+    settings.accept.extend(arguments.accept.iter().flat_map(|one| one.kinds.clone()));
     if arguments.format == TrialFormat::Html && (arguments.margins || arguments.seeds.is_some()) {
         return Err(miette!(
             "a page shows one run: `--seeds` and `--margins` accept the formats text and json"
         ));
     }
-    check_jobs(arguments, &settings)?;
     let case = arguments.faults.as_ref().and_then(|it| it.cases.first());
     if let Some(case) = case.filter(|_| arguments.seeds.is_some()) {
         return Err(miette!(
@@ -445,7 +485,7 @@ fn settings(arguments: &Arguments) -> Result<Settings, Report> {
         ));
     }
     let has_limits = !arguments.assume.is_empty();
-    settings.has_limits = has_limits;
+    settings.has_limits |= has_limits;
     let searches = [
         (arguments.margins, "`--margins`"),
         (has_limits, "`--assume`"),
@@ -461,11 +501,12 @@ fn settings(arguments: &Arguments) -> Result<Settings, Report> {
     if arguments.margins {
         settings.time = Some(trial::Time::Virtual);
     }
+    saved.map_or(Ok(()), |it| it.check(&settings)).map_err(|why| miette!("--plan: {why}"))?;
     Ok(settings)
 }
 
-fn check_jobs(arguments: &Arguments, settings: &Settings) -> Result<(), Report> {
-    if settings.shares_data() && arguments.jobs > Some(NonZeroUsize::MIN) {
+fn check_jobs(arguments: &Arguments, trials: &Trials) -> Result<(), Report> {
+    if trials.shares_data() && arguments.jobs > Some(NonZeroUsize::MIN) {
         return Err(miette!(
             "runs with `--setup` or `--verify` share your database: accepted is `--jobs 1`"
         ));
@@ -481,9 +522,9 @@ fn repeat(
     stop: &UnixStream,
 ) -> Result<Repeats, Report> {
     let mut repeats = Repeats { runs: 1, failed: u32::from(first.has_failed()) };
-    let most = arguments.repeat.unwrap_or(REPEATS);
+    let most = arguments.repeat.unwrap_or(if arguments.plan.is_some() { 1 } else { REPEATS });
     while first.has_failed() && first.end != End::Interrupted && repeats.runs < most {
-        let again = run(trials, first.settings(), stop, &format!("run {}", repeats.runs + 1))?;
+        let again = run(trials, stop, &format!("run {}", repeats.runs + 1), |it| it.again(first))?;
         if again.end == End::Interrupted {
             break;
         }
@@ -509,12 +550,13 @@ fn write_text(
 /// Runs the program once. A terminal shows meanwhile what the run waits for.
 fn run(
     trials: &Trials,
-    settings: &Settings,
     stop: &UnixStream,
     name: &str,
+    work: impl FnOnce(&Workers<'_>) -> Result<Trial, TrialError>,
 ) -> Result<Trial, Report> {
     let line = spinner(name)?;
-    let trial = trials.run_with(settings, stop, &mut |status| line.set_message(status.to_owned()));
+    let on_progress = &|status: &str| line.set_message(status.to_owned());
+    let trial = work(&Workers { trials, jobs: NonZeroUsize::MIN, stop, on_progress });
     line.finish_and_clear();
     trial.into_diagnostic()
 }
@@ -552,22 +594,27 @@ fn replay(arguments: &Arguments, seed: u64, faults: Option<&Faults>, stock: u64)
         .to_possible_value()
         .filter(|_| is_single && arguments.format != TrialFormat::Text);
     let options = [
-        ("--copies", Some(arguments.copies.to_string())),
-        ("--on", Some(arguments.on.as_str().to_owned())),
+        ("--plan", arguments.plan.as_ref().map(|path| path.to_string_lossy().into_owned())),
+        ("--copies", arguments.copies.map(|it| it.to_string())),
+        ("--on", arguments.on.as_ref().map(|it| it.as_str().to_owned())),
         ("--release", arguments.release.clone()),
         ("--faults", faults.map(Faults::to_string)),
         ("--assume", (!arguments.assume.is_empty()).then(|| arguments.assume.join(","))),
         (
             "--stock",
-            (arguments.load.is_none() || arguments.stock.is_some()).then(|| stock.to_string()),
+            (arguments.load.is_none() && arguments.plan.is_none() || arguments.stock.is_some())
+                .then(|| stock.to_string()),
         ),
-        ("--seed", Some(seed.to_string())),
+        ("--seed", arguments.seed.map(|_| seed.to_string())),
         ("--time", time.map(|time| time.get_name().to_owned())),
         ("--date", arguments.date.map(|date| date.to_string())),
         ("--limit", arguments.limit.map(|limit| limit.to_string())),
         (
             "--max-wait",
-            (arguments.max_wait != usual_wait()).then(|| arguments.max_wait.to_string()),
+            arguments
+                .max_wait
+                .filter(|it| *it != usual_wait() || arguments.plan.is_some())
+                .map(|it| it.to_string()),
         ),
         ("--accept", (!accept.is_empty()).then(|| accept.join(","))),
         ("--setup", arguments.setup.as_ref().map(text)),

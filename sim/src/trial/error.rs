@@ -2,7 +2,7 @@
 
 use std::io;
 
-use super::settings::Settings;
+use super::numbers::MOST_COPIES;
 use super::trouble::Trouble;
 use crate::serve::ServeError;
 use crate::world::RunError;
@@ -12,7 +12,7 @@ use crate::world::RunError;
 #[non_exhaustive]
 pub enum TrialError {
     /// There are no copies, or too many.
-    #[error("{0} copies: accepted are 1 to {most}", most = Settings::MOST_COPIES)]
+    #[error("{0} copies: accepted are 1 to {MOST_COPIES}")]
     Copies(u16),
     /// Programs outside cannot use these servers.
     #[error("`{0}` has no servers that other programs can reach")]

@@ -12,7 +12,6 @@ use std::ops::Range;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 pub use self::logins::guarded;
-use super::Settings;
 
 /// A shell and a URL take this word as it is, so that a printed command still runs.
 const HIDDEN: &str = "REDACTED";
@@ -39,12 +38,8 @@ fn learn(password: &str) {
 }
 
 /// Learns the passwords of the environment and of the user's commands.
-pub fn learn_from(settings: &Settings) {
-    let mut texts = vec![joined(&settings.command)];
-    texts.extend(
-        settings.hooks().chain(&settings.workers).map(|it| it.to_string_lossy().into_owned()),
-    );
-    texts.extend(settings.servers.iter().map(|it| it.start.clone()));
+pub fn learn_from(command: &[OsString], scripts: impl Iterator<Item = String>) {
+    let mut texts = Vec::from_iter(scripts.chain([joined(command)]));
     for (name, value) in std::env::vars_os() {
         match places::names_password(&name.to_string_lossy()) {
             true => learn(&value.to_string_lossy()),

@@ -1,30 +1,26 @@
-//! The settings of a trial.
+//! What the user has said. No run changes it.
 
-use std::collections::BTreeSet;
 use std::ffi::OsString;
-
 use std::time::Duration;
 
-use fencepost_faults::Action;
+use fencepost_models::note::Name;
 use fencepost_models::redis::address::REDIS_PORT;
-use fencepost_search::fault;
+use fencepost_models::shop::Fencing;
+use fencepost_trial::log::{LockState, ShopUse};
+use fencepost_trial::plan::{Faults, Plan};
+use fencepost_trial::settings::{self as given, Servers};
+use fencepost_trial::time::Time;
 
-use super::copies::readable;
 use super::date::Date;
-use super::fixed_faults::FixedFaults;
-use super::needs::SharedNeeds;
+use super::numbers::{COMMANDS_NODE, MOST_COPIES, TAKEN};
 use super::passwords;
-use super::ports::TAKEN;
-use super::search::series::Plan;
-use super::servers::definition::{Choice, Definition};
-use super::servers::logins::Admission;
-use super::servers::statement::Statement;
-use super::time::Time;
+use super::readable::readable;
+use super::run::servers::definition::{Choice, Definition};
 use super::trouble::Trouble;
-use crate::check::parts::changed;
+use crate::check::parts::{changed, facts};
 use crate::judge::ViolationKind;
+use crate::own::OwnRecipe;
 use crate::scenario::{Backend, Deployment, Recipe, Scenario};
-use crate::world::SimTime;
 
 const STOCK: u64 = 10;
 
@@ -64,21 +60,8 @@ pub struct Settings {
     pub verify: Option<OsString>,
     /// `None` takes virtual time, and real time where that cannot judge the program.
     pub time: Option<Time>,
-    /// Faults at fixed times, in place of the troubles.
-    pub(super) fixed_faults: Option<FixedFaults>,
-    /// The attempts of a search, in place of the troubles. They need virtual time.
-    pub(super) series: Option<Plan>,
-    /// Whether the program prints no lines, so that its holds follow from its requests.
-    pub(super) infers_holds: bool,
-    /// Whether fencepost sees no lock either, so that [`jobs`](super::jobs) take the place of the holds.
-    pub(super) infers_jobs: bool,
-    /// Whether the holds follow from the leases of a real Redis.
-    pub(super) probes_leases: bool,
-    /// See [`Jobs::hidden_writes`](super::jobs::Jobs::hidden_writes).
-    pub(super) hidden_writes: BTreeSet<Statement>,
     /// The real servers beside the simulated ones. They need virtual time.
     pub(super) servers: Vec<Definition>,
-    pub(super) needs: SharedNeeds,
     /// The port that `--with` gives the real Redis.
     pub(super) redis_port: Option<u16>,
     /// Whether the user has given `--assume`.
@@ -97,7 +80,7 @@ pub struct Settings {
 
 impl Settings {
     /// The highest number of copies.
-    pub const MOST_COPIES: u16 = 20;
+    pub const MOST_COPIES: u16 = MOST_COPIES;
 
     /// Returns settings for three copies, one Redis, ten pieces, a pause and a late write.
     pub fn new(command: Vec<OsString>) -> Self {
@@ -117,14 +100,7 @@ impl Settings {
             setup: None,
             verify: None,
             time: None,
-            fixed_faults: None,
-            series: None,
-            infers_holds: false,
-            infers_jobs: false,
-            probes_leases: false,
-            hidden_writes: BTreeSet::new(),
             servers: Vec::new(),
-            needs: SharedNeeds::default(),
             redis_port: None,
             has_limits: false,
             load: None,
@@ -137,13 +113,6 @@ impl Settings {
     #[doc(hidden)]
     pub fn usual_stock(&self) -> u64 {
         if self.troubles.contains(&Trouble::Clock) { 2 * STOCK } else { STOCK }
-    }
-
-    /// Returns the settings of the run without faults with which a search begins.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn calm(&self) -> Self {
-        Self { troubles: Vec::new(), max_wait: None, series: Some(Plan::default()), ..self.clone() }
     }
 
     /// Sets keys of the simulated servers, each as `backend.KEY=VALUE` or `KEY=VALUE`.
@@ -162,17 +131,22 @@ impl Settings {
                 readable(other)
             ));
         }
-        let backend = Some(self.backend.clone());
-        let lock = Recipe::list().iter().find(|it| it.is_lock() && it.fits(backend.as_ref()));
-        let scenario = Scenario::default().but(|s| {
-            (s.backend, s.deployment) = (backend.clone(), self.deployment.clone());
-            s.lock = lock.unwrap_or(&s.lock).clone();
-        });
-        let scenario = changed(&scenario, keys).map_err(|error| error.to_string())?;
+        let scenario =
+            changed(&self.servers_as_scenario(), keys).map_err(|error| error.to_string())?;
         let same = scenario.backend.filter(|it| it.as_str() == self.backend.as_str());
         self.backend = same.ok_or("`--on` names the kind of the servers")?;
         self.deployment = scenario.deployment;
         Ok(())
+    }
+
+    /// Returns a valid scenario with the simulated servers.
+    pub(super) fn servers_as_scenario(&self) -> Scenario {
+        let backend = Some(self.backend.clone());
+        let lock = Recipe::list().iter().find(|it| it.is_lock() && it.fits(backend.as_ref()));
+        Scenario::default().but(|s| {
+            (s.backend, s.deployment) = (backend.clone(), self.deployment.clone());
+            s.lock = lock.unwrap_or(&s.lock).clone();
+        })
     }
 
     /// Adds the real servers that a value of `--with` names.
@@ -197,7 +171,7 @@ impl Settings {
         };
         let Definition { name, port, .. } = &server;
         if self.scenario().node_names().contains(name)
-            || name == super::hooks::NODE
+            || name == COMMANDS_NODE
             || self.servers.iter().any(|it| it.name == *name)
         {
             return Err(format!(
@@ -234,10 +208,6 @@ impl Settings {
             .then_some(port)
     }
 
-    pub(super) fn admissions(&self, server: &Definition) -> Vec<Admission> {
-        self.needs.get().admissions.iter().filter(|it| it.server == server.name).cloned().collect()
-    }
-
     /// Returns the number of copies, with those of the workers.
     pub(super) fn all_copies(&self) -> u16 {
         self.copies.saturating_mul(u16::try_from(self.workers.len() + 1).unwrap_or(u16::MAX))
@@ -253,13 +223,20 @@ impl Settings {
         [&self.setup, &self.load, &self.verify].into_iter().flatten()
     }
 
-    /// Whether all runs use the same data, so that only one can run at a time.
-    #[doc(hidden)]
-    pub fn shares_data(&self) -> bool {
-        match self.servers.is_empty() {
-            true => self.setup.is_some() || self.verify.is_some(),
-            false => self.needs.get().prepared.as_ref().is_some_and(|it| it.repeats_setup),
+    /// Returns the text of all shell commands.
+    pub(super) fn scripts(&self) -> impl Iterator<Item = String> {
+        let own = self.hooks().chain(&self.workers).map(|it| it.to_string_lossy().into_owned());
+        own.chain(self.servers.iter().map(|it| it.start.clone()))
+    }
+
+    /// Returns the settings of a run that leaves the data alone. A service still starts, because `--verify` may ask it.
+    pub(super) fn without_work(&self) -> Self {
+        let mut idle = self.clone();
+        match &mut idle.load {
+            Some(load) => *load = "true".into(),
+            None => (idle.command, idle.workers) = (vec!["true".into()], Vec::new()),
         }
+        idle
     }
 
     /// Returns the setting that rules out real time, if there is one.
@@ -274,12 +251,52 @@ impl Settings {
         all.into_iter().find(|it| it.0).map(|it| it.1)
     }
 
-    /// Stops one copy at a fixed time, for the benchmark.
-    #[doc(hidden)]
-    pub fn pause(&mut self, copy: &str, at: SimTime, length: Duration) {
-        let pause = fault(at.elapsed(), Some(length), Action::Pause { node: copy.to_owned() });
-        self.fixed_faults =
-            Some(FixedFaults { faults: vec![pause], over: at + length, until: at + 2 * length });
+    /// Returns the plan with the faults of [`Settings::troubles`].
+    pub(super) fn plan(&self) -> Plan {
+        let faults = Faults::InHolds(self.troubles.iter().map(|it| it.named()).collect());
+        Plan { seed: self.seed, stock: self.stock, time: self.time, faults, ..Plan::default() }
+    }
+
+    /// Returns the settings without any command or product, as the scheduler and the checkers take them.
+    pub(super) fn given(&self) -> given::Settings {
+        let scenario = self.scenario_of(
+            &Name::from_static("lock"),
+            &LockState::default(),
+            &ShopUse::default(),
+        );
+        let mut names = scenario.node_names();
+        given::Settings {
+            copies: names.split_off(names.len().saturating_sub(self.all_copies().into())),
+            copies_of_each: self.copies.into(),
+            servers: Servers {
+                facts: facts(&scenario, false),
+                failover_targets: self.backend.failover_targets(),
+                recover_after: self.backend.recovers_after(),
+                real: self.servers.iter().map(|it| it.name.clone()).collect(),
+                has_stand_in: self.with.is_some(),
+            },
+            has_own_stock: self.stock != self.usual_stock(),
+            limit: self.limit,
+            limit_follows_lease: self.limit_follows_lease,
+            max_wait: self.max_wait,
+            accept: self.accept.clone(),
+            has_setup: self.setup.is_some(),
+            has_load: self.load.is_some(),
+            has_verify: self.verify.is_some(),
+        }
+    }
+
+    /// Returns the scenario with the lock and the tokens that a run has shown.
+    pub(super) fn scenario_of(&self, name: &Name, lock: &LockState, shop: &ShopUse) -> Scenario {
+        self.scenario().but(|s| {
+            let has_tokens = lock.has_tokens || shop.has_token_on_order;
+            s.lock = OwnRecipe::outside(name.clone(), lock.rounded_lease(), has_tokens).into();
+            s.shop.fencing = match (shop.has_token_on_order, shop.has_token_on_read) {
+                (true, true) => Fencing::ReadsAndWrites,
+                (true, false) => Fencing::Writes,
+                (false, _) => Fencing::Off,
+            };
+        })
     }
 
     /// The scenario of which this trial is a run, without its lock.

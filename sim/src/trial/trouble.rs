@@ -3,9 +3,9 @@
 use std::fmt;
 use std::str::FromStr;
 
-use fencepost_faults::FaultTargets;
-use fencepost_faults::group::{self, FaultGroup};
+use fencepost_faults::group;
 use fencepost_faults::toml::same_name;
+use fencepost_trial::plan::Named;
 
 use crate::scenario::Backend;
 
@@ -67,25 +67,29 @@ impl Trouble {
         ]
     }
 
-    const fn group(self) -> FaultGroup {
+    pub(super) const fn named(self) -> Named {
         match self {
-            Self::Pause => group::PAUSE,
-            Self::Crash => group::CRASH,
-            Self::Partition => group::PARTITION,
-            Self::Delay => group::DELAY,
-            Self::DropConnection => group::DROP_CONNECTION,
-            Self::Restart => group::RESTART,
-            Self::Failover => group::FAILOVER,
-            Self::LateWrite => group::LATE_WRITE,
-            Self::MasterDies => group::MASTER_DIES,
-            Self::MasterDiesReplicaBehind => group::REPLICA_BEHIND,
-            Self::Clock => group::CLOCK,
+            Self::Pause => Named::Pause,
+            Self::Crash => Named::Crash,
+            Self::Partition => Named::Partition,
+            Self::Delay => Named::Delay,
+            Self::DropConnection => Named::DropConnection,
+            Self::Restart => Named::Restart,
+            Self::Failover => Named::Failover,
+            Self::LateWrite => Named::LateWrite,
+            Self::MasterDies => Named::MasterDies,
+            Self::MasterDiesReplicaBehind => Named::MasterDiesReplicaBehind,
+            Self::Clock => Named::Clock,
         }
+    }
+
+    pub(super) fn of(named: Named) -> Option<Self> {
+        Self::list().iter().copied().find(|it| it.named() == named)
     }
 
     /// Returns the name, which is that of the kind of fault if it has one.
     pub const fn as_str(self) -> &'static str {
-        self.group().name
+        self.named().name()
     }
 
     /// Returns whether these servers can have this trouble.
@@ -96,26 +100,6 @@ impl Trouble {
             Self::MasterDiesReplicaBehind => backend.replicas() > 0,
             _ => true,
         }
-    }
-
-    /// Whether the trouble hits the servers, and not a copy.
-    pub(super) const fn is_of_servers(self) -> bool {
-        matches!(self.group().on, Some(FaultTargets::Servers))
-    }
-
-    pub(super) const fn kills_master(self) -> bool {
-        matches!(self, Self::MasterDies | Self::MasterDiesReplicaBehind)
-    }
-
-    /// Whether its harm depends on the point of the copy's work at which it begins.
-    pub(super) const fn interrupts_work(self) -> bool {
-        matches!(self, Self::Pause | Self::LateWrite | Self::Crash)
-    }
-
-    /// Whether the trouble ends when another copy has had the lock.
-    pub(super) const fn ends_by_event(self) -> bool {
-        matches!(self, Self::Pause | Self::Partition | Self::Delay | Self::LateWrite)
-            || self.kills_master()
     }
 }
 

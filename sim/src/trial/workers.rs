@@ -1,71 +1,167 @@
-//! Many runs of one program, with one supervisor for each core.
+//! The runner that the strategies use. It has one supervisor for each core.
 
 use std::num::NonZeroUsize;
+use std::ops::Range;
 use std::os::unix::net::UnixStream;
-use std::path::Path;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
 
-use super::{Settings, TrialError, Trials, is_stopped};
+use fencepost_search::Phase;
+use fencepost_search::table::PAUSE;
+use fencepost_trial::log::Log;
+use fencepost_trial::plan::{Attempt, Faults, Moment, Plan, Series};
+use fencepost_trial::settings::Settings;
+use fencepost_trial::strategy::{self, Answer, RunError, Runner, Scope, Task};
 
-/// The common settings of all runs of a search.
+use super::error::TrialError;
+use super::outcome::Trial;
+use super::report::hunt::Hunt;
+use super::report::margins::Margins;
+use super::saved::SavedPlan;
+use super::stop::is_stopped;
+use super::trials::Trials;
+use super::trouble::Trouble;
+use crate::check::Assumed;
+
+/// Many runs of one program. Each method fails as [`Trials::run`] does.
+#[derive(Clone, Copy)]
 pub struct Workers<'w> {
-    pub settings: &'w Settings,
-    /// The path of the program `fencepost`.
-    pub fencepost: &'w Path,
+    pub trials: &'w Trials,
     /// The number of runs at the same time.
     pub jobs: NonZeroUsize,
     pub stop: &'w UnixStream,
     pub on_progress: &'w (dyn Fn(&str) + Sync),
 }
 
-type Work<'w, R> = &'w (dyn Fn(&Trials, usize) -> Result<R, TrialError> + Sync);
+/// The strategies pass on the errors of the runner, and have none of their own.
+fn own(error: RunError) -> TrialError {
+    error.downcast().map_or_else(|other| TrialError::Ended(other.to_string()), |it| *it)
+}
 
 impl Workers<'_> {
-    pub(super) fn open(&self) -> Result<Trials, TrialError> {
-        Trials::open(self.settings.clone(), self.fencepost)
+    /// Runs the program once: with the faults of the settings, or as the beginning of a search without any.
+    pub fn first(&self, begins_search: bool) -> Result<Trial, TrialError> {
+        let plan = self.trials.program.settings.plan();
+        self.once(&if begins_search { plan.with(Faults::None) } else { plan })
     }
 
-    /// Does the tasks with the numbers below `count`, and returns the results in that order. The list is shorter if the
-    /// user breaks the work off. `first` has had the first run.
-    pub(super) fn each<R: Send>(
+    pub fn again(&self, trial: &Trial) -> Result<Trial, TrialError> {
+        self.once(&trial.log().plan)
+    }
+
+    pub fn saved(&self, saved: &SavedPlan) -> Result<Trial, TrialError> {
+        let run = self.judged(&saved.plan_for(&self.trials.program.settings))?;
+        Ok(self.trials.trial(strategy::replay(run, self.settings())))
+    }
+
+    /// Stops the first holder for a fixed time, for the benchmark. `first` has begun a search.
+    pub fn pause(&self, first: &Trial, length: Duration) -> Result<Trial, TrialError> {
+        let grant = first.log().steps.iter().find(|it| it.kind.phase == Phase::Start);
+        let pause = grant.map(|it| Attempt::new(&PAUSE, Some(length), &Moment::of(it)));
+        let baseline = Arc::new(strategy::baseline(self.settings(), first.log()));
+        let series = Series { attempts: Vec::from_iter(pause), baseline, ..Series::default() };
+        self.once(&first.log().plan.with(Faults::AtMoments(series)))
+    }
+
+    /// Returns the run that shows the worst result of a search. The faults of the settings follow that search.
+    pub fn verdict(
         &self,
-        first: &Trials,
-        count: usize,
-        work: Work<'_, R>,
-    ) -> Result<Vec<R>, TrialError> {
-        let next = AtomicUsize::new(0);
+        first: &Trial,
+        scope: &Scope,
+        assumed: &Assumed,
+    ) -> Result<Trial, TrialError> {
+        let limits = if *scope == Scope::All {
+            assumed.for_search()
+        } else {
+            Assumed::everyday().for_search()
+        };
+        let then = self.trials.program.settings.plan();
+        let answer = strategy::verdict(self, &first.run, (scope, limits), &then).map_err(own)?;
+        Ok(self.trials.trial(answer))
+    }
+
+    /// If `only` has names, the other margins and cases are not tried.
+    pub fn margins(
+        &self,
+        first: &Trial,
+        assumed: &Assumed,
+        only: &[String],
+    ) -> Result<Margins, TrialError> {
+        let found = strategy::margins(self, &first.run, assumed.for_search(), only).map_err(own)?;
+        Ok(Margins::of(found, first, assumed))
+    }
+
+    /// `first` is the run of the first seed. `replay` writes the command for a seed and its faults.
+    pub fn hunt(
+        &self,
+        first: &Trial,
+        seeds: &Range<u64>,
+        replay: &dyn Fn(u64, &[Trouble]) -> String,
+    ) -> Result<Hunt, TrialError> {
+        let plan = self.trials.program.settings.plan();
+        let found = strategy::seeds(self, &plan, first.run.clone(), seeds).map_err(own)?;
+        let mut failure =
+            found.failure.map(|it| self.trials.trial(Answer::of(it, self.settings())));
+        if let Some(trial) = failure.as_mut().filter(|_| !self.trials.takes_real_time()) {
+            let again = (!self.is_stopped()).then(|| self.again(trial)).transpose()?;
+            again.filter(|_| !self.is_stopped()).map(|it| trial.compare_with(&it));
+        }
+        Ok(Hunt::of(first, seeds, found.all, failure.as_ref(), replay))
+    }
+
+    fn judged(&self, plan: &Plan) -> Result<Arc<strategy::Judged>, TrialError> {
+        strategy::run(self, plan).map(Arc::new).map_err(own)
+    }
+
+    fn once(&self, plan: &Plan) -> Result<Trial, TrialError> {
+        Ok(self.trials.trial(Answer::of(self.judged(plan)?, self.settings())))
+    }
+}
+
+impl Runner for Workers<'_> {
+    fn settings(&self) -> &Settings {
+        &self.trials.program.given
+    }
+
+    fn run(&self, plan: &Plan) -> Result<Log, RunError> {
+        // The strategy says more about a series, or about many seeds, than one run can.
+        let is_quiet = plan.series().is_some() || plan.seed != self.trials.program.settings.seed;
+        let on_progress = |status: &str| (!is_quiet).then(|| self.tell(status)).unwrap_or_default();
+        Ok(self.trials.carry_out(plan, self.stop, &on_progress)?)
+    }
+
+    fn is_stopped(&self) -> bool {
+        is_stopped(self.stop)
+    }
+
+    fn tell(&self, status: &str) {
+        (self.on_progress)(status);
+    }
+
+    fn share(&self, count: usize, task: Task<'_>) -> Result<(), RunError> {
+        let (Self { jobs, stop, on_progress, .. }, next) = (*self, AtomicUsize::new(0));
         let serve = |trials: &Trials| {
-            let mut results = Vec::new();
-            loop {
-                let task = next.fetch_add(1, Ordering::Relaxed);
-                if task >= count || is_stopped(self.stop) {
-                    return Ok(results);
-                }
-                // An error ends the other workers too.
-                let result =
-                    work(trials, task).inspect_err(|_| next.store(count, Ordering::Relaxed));
-                results.push((task, result?));
-            }
+            let worker = Workers { trials, jobs: NonZeroUsize::MIN, stop, on_progress };
+            let numbers = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
+            let mut numbers = numbers.take_while(|it| *it < count && !is_stopped(stop));
+            // An error ends the other workers too.
+            numbers
+                .try_for_each(|it| task(&worker, it))
+                .inspect_err(|_| next.store(count, Ordering::Relaxed))
         };
         // Such runs share the user's database, or take the time from each other.
-        let is_alone = self.settings.shares_data() || first.takes_real_time();
-        let parts: Vec<Result<Vec<_>, TrialError>> = match self.jobs.get().min(count) {
-            jobs if is_alone || jobs < 2 => vec![serve(first)],
-            jobs => std::thread::scope(|scope| {
-                let start =
-                    |core| scope.spawn(move || serve(&Trials { core: Some(core), ..self.open()? }));
-                let threads: Vec<_> = (0..jobs).map(start).collect();
-                let ended = threads.into_iter().map(|thread| thread.join());
-                ended
-                    .map(|it| it.unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
-                    .collect()
-            }),
-        };
-        let mut results = Vec::new();
-        for part in parts {
-            results.append(&mut part?);
+        let is_alone = self.trials.shares_data() || self.trials.takes_real_time();
+        let (jobs, program) = (jobs.get().min(count), &self.trials.program);
+        if is_alone || jobs < 2 {
+            return serve(self.trials);
         }
-        results.sort_by_key(|(task, _)| *task);
-        Ok(results.into_iter().map(|(_, result)| result).collect())
+        std::thread::scope(|scope| {
+            let start =
+                |core| scope.spawn(move || serve(&Trials::on_core(program.clone(), Some(core))?));
+            let threads: Vec<_> = (0..jobs).map(start).collect();
+            let mut ended = threads.into_iter().map(|thread| thread.join());
+            ended.try_for_each(|it| it.unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
+        })
     }
 }

@@ -4,13 +4,11 @@ use std::io::Write as _;
 use std::num::NonZeroUsize;
 use std::ops::Range;
 use std::os::unix::net::UnixStream;
-use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use fencepost::check::Assumed;
 use fencepost::judge::Level;
-use fencepost::trial::search::Scope;
-use fencepost::trial::{self, Settings, Trial, Trials, Workers};
+use fencepost::trial::{self, Scope, Settings, Trial, Trials, Workers};
 use miette::{IntoDiagnostic as _, Report};
 
 use super::{Arguments, Ending, Faults, TrialFormat, output, replay, spinner};
@@ -19,19 +17,18 @@ use super::{Arguments, Ending, Faults, TrialFormat, output, replay, spinner};
 pub struct Search<'s> {
     pub arguments: &'s Arguments,
     pub settings: &'s Settings,
-    pub fencepost: &'s Path,
+    pub trials: &'s Trials,
     pub stop: &'s UnixStream,
 }
 
 impl Search<'_> {
-    pub fn hunt(&self, first: (&Trials, Trial), seeds: &Range<u64>) -> Result<Ending, Report> {
+    pub fn hunt(&self, first: &Trial, seeds: &Range<u64>) -> Result<Ending, Report> {
         let replay = |seed, troubles: &[_]| {
             let faults = Faults { troubles: troubles.to_vec(), ..Faults::default() };
             replay(self.arguments, seed, Some(&faults), self.settings.stock)
         };
-        let hunt = self
-            .watched(|workers| trial::hunt::hunt(workers, first, seeds, &replay))?
-            .into_diagnostic()?;
+        let hunt =
+            self.watched(|workers| workers.hunt(first, seeds, &replay))?.into_diagnostic()?;
         self.write(
             &|colour| hunt.text(colour, output::width()),
             serde_json::to_string_pretty(&hunt),
@@ -44,21 +41,23 @@ impl Search<'_> {
         })
     }
 
-    pub fn verdict(&self, trials: &Trials, calm: &Trial, scope: &Scope) -> Result<Trial, Report> {
-        self.watched(|workers| trial::search::verdict(workers, trials, calm, scope))?
-            .into_diagnostic()
+    pub fn verdict(
+        &self,
+        first: &Trial,
+        scope: &Scope,
+        assumed: &Assumed,
+    ) -> Result<Trial, Report> {
+        self.watched(|workers| workers.verdict(first, scope, assumed))?.into_diagnostic()
     }
 
     pub fn margins(
         &self,
-        trials: &Trials,
-        calm: &Trial,
+        first: &Trial,
         assumed: &Assumed,
         only: &[String],
     ) -> Result<Ending, Report> {
-        let answer = self
-            .watched(|workers| trial::search::margins(workers, trials, calm, assumed, only))?
-            .into_diagnostic()?;
+        let answer =
+            self.watched(|workers| workers.margins(first, assumed, only))?.into_diagnostic()?;
         // A part of the search would show margins that are too large.
         if trial::is_stopped(self.stop) {
             return Ok(Ending::Interrupted);
@@ -86,8 +85,7 @@ impl Search<'_> {
             line.set_message(status.to_owned());
         };
         let result = work(&Workers {
-            settings: self.settings,
-            fencepost: self.fencepost,
+            trials: self.trials,
             jobs: self.arguments.jobs.unwrap_or(cores),
             stop: self.stop,
             on_progress: &on_progress,

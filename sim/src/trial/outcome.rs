@@ -1,0 +1,163 @@
+//! An answer in the form that programs and reports read.
+
+use std::sync::Arc;
+
+use fencepost_models::machine::NodeId;
+use fencepost_trial::check::{Doubt, Inconclusive, is_data_judged};
+use fencepost_trial::log::{CopyReport, End, Log, Verification};
+use fencepost_trial::step::Step;
+use fencepost_trial::strategy::{Answer, GroupResult, Judged};
+use fencepost_trial::time::Time;
+
+use super::date::Date;
+use super::settings::Settings;
+use super::trouble::Trouble;
+use crate::check::GroupReport;
+use crate::judge::Level;
+use crate::scenario::{Outcome, Scenario};
+use crate::world::{Role, Run};
+
+/// A run of a program, and the judge's verdict.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Trial {
+    /// The scenario that describes the run. Only its lock is unknown.
+    pub scenario: Scenario,
+    pub outcome: Outcome,
+    /// The copies, with what they have printed.
+    pub copies: Vec<CopyReport>,
+    /// The faults for which no moment came.
+    pub never_began: Vec<Trouble>,
+    /// The faults that began and say little.
+    pub inconclusive: Vec<Inconclusive>,
+    pub end: End,
+    /// A description of each line that looks like the protocol, and is none.
+    pub misspelt: Vec<String>,
+    /// The reasons why the run could not have shown every failure.
+    pub doubts: Vec<Doubt>,
+    /// The result of [`Settings::verify`].
+    pub verification: Option<Verification>,
+    /// Remarks for the user besides the verdict.
+    pub warnings: Vec<String>,
+    /// The clock on which the copies ran.
+    pub time: Time,
+    /// Why the run took real time, if [`Settings::time`] does not ask for that.
+    pub time_reason: Option<String>,
+    pub(super) settings: Arc<Settings>,
+    pub(super) run: Arc<Judged>,
+    pub(super) context: Context,
+}
+
+/// What other runs say about a run.
+#[derive(Clone, Debug)]
+pub(super) struct Context {
+    /// See [`Answer::causes`].
+    pub causes: Vec<String>,
+    /// The results of the search that the run stands for, and how much that search has tried.
+    pub groups: Vec<GroupReport>,
+    pub extent: Option<String>,
+    /// Whether a second run in virtual time had the same digest. `None` without such a run.
+    pub replays: Option<bool>,
+}
+
+impl Trial {
+    pub(super) fn of(answer: Answer, settings: Arc<Settings>) -> Self {
+        let Answer { run, causes, doubts, warnings, groups, extent } = answer;
+        let (log, scenario) = (&run.log, scenario(&run, &settings));
+        let mut shown = log.run.clone();
+        if !settings.servers.is_empty() || settings.load.is_some() {
+            drop_unused_lanes(&mut shown, &log.steps);
+        }
+        Self {
+            outcome: Outcome::of(shown, run.findings.verdict.clone()),
+            copies: log.copies.clone(),
+            never_began: log.never_began().filter_map(Trouble::of).collect(),
+            inconclusive: run.findings.inconclusive.clone(),
+            end: log.span.end,
+            misspelt: log.observations.lines.misspelt.clone(),
+            doubts,
+            verification: log.verification.clone(),
+            warnings,
+            time: log.span.time,
+            time_reason: log.host.time_reason.clone(),
+            context: Context { causes, groups: reports(groups), extent, replays: None },
+            scenario,
+            settings,
+            run,
+        }
+    }
+
+    /// Returns whether the program went through all that the trial was about. If not, a run without
+    /// violations says little.
+    pub fn is_conclusive(&self) -> bool {
+        self.doubts.is_empty()
+    }
+
+    /// Returns whether the run has a violation that [`Settings::accept`] does not name.
+    pub fn has_failed(&self) -> bool {
+        self.outcome.verdict.kinds() != self.scenario.expect.clone().unwrap_or_default()
+    }
+
+    /// Returns how bad the result is. A run that has not failed and is not conclusive is not judged.
+    pub fn level(&self) -> Level {
+        match self.has_failed() || self.is_conclusive() {
+            true => Level::of(self.outcome.verdict.kinds()),
+            false => Level::NotJudged,
+        }
+    }
+
+    /// Compares the run with another one of the same plan. Returns whether both are the same run in virtual time.
+    #[doc(hidden)]
+    pub fn compare_with(&mut self, again: &Self) -> bool {
+        if self.time == Time::Virtual {
+            let is_same = self.outcome.run.history.digest() == again.outcome.run.history.digest()
+                && self.run.findings.rank() == again.run.findings.rank();
+            self.context.replays = Some(is_same && self.context.replays != Some(false));
+        }
+        self.context.replays == Some(true)
+    }
+
+    pub(super) fn log(&self) -> &Log {
+        &self.run.log
+    }
+
+    pub(super) fn is_data_judged(&self) -> bool {
+        is_data_judged(self.log(), &self.outcome.verdict)
+    }
+
+    /// Returns the date at which the copies started.
+    pub(super) fn date(&self) -> Date {
+        Date::at(self.log().host.date)
+    }
+}
+
+pub fn reports(groups: Vec<GroupResult>) -> Vec<GroupReport> {
+    let report =
+        |GroupResult { group, level, cause }| GroupReport { name: group.as_str(), level, cause };
+    groups.into_iter().map(report).collect()
+}
+
+fn scenario(Judged { log, findings }: &Judged, settings: &Settings) -> Scenario {
+    let (found, accepted) = (findings.verdict.kinds(), settings.accept.iter().copied().collect());
+    let scenario = settings.scenario_of(&log.lock.name, &log.lock.last, &log.observations.shop);
+    scenario.but(|s| {
+        (s.seed, s.shop.stock) = (log.plan.seed, log.plan.stock);
+        (s.stuck_after, s.max_wait) =
+            (Some(findings.patience.stuck_after), findings.patience.max_wait);
+        // The reports then call these violations expected.
+        let expected = if found.is_subset(&accepted) { found } else { accepted };
+        s.expect = (!settings.accept.is_empty()).then_some(expected);
+    })
+}
+
+/// A service or a program with real servers may use neither the shop nor the simulated servers.
+fn drop_unused_lanes(run: &mut Run, steps: &[Step]) {
+    let uses_shop = steps.iter().any(|it| it.kind.request.is_of_shop);
+    let uses_simulated = steps.iter().any(Step::is_to_simulated);
+    let roles = (0..).map_while(|node| run.history.role(NodeId(node))).map(|role| match role {
+        Role::Store if !uses_shop => Role::Other,
+        Role::Server | Role::Replica if !uses_simulated => Role::Other,
+        other => other,
+    });
+    run.history.set_roles(roles.collect());
+}

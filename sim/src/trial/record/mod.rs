@@ -1,0 +1,16 @@
+//! Writes the log. It turns the lines of the copies and the messages of each product into steps and holds.
+//!
+//! ```text
+//! recorder  follows one run         protocol  the lines of the copies
+//! lock      who has the lock        znodes    the queue of ZooKeeper
+//! steps     requests and answers    commands  whom a Redis command would free
+//! faults    what the faults did
+//! ```
+
+mod commands;
+pub mod faults;
+pub mod lock;
+pub mod protocol;
+pub mod recorder;
+pub mod steps;
+mod znodes;

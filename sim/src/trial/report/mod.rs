@@ -1,0 +1,9 @@
+//! Writes an answer for people and for programs.
+
+pub mod hunt;
+pub mod json;
+pub mod margins;
+mod margins_text;
+pub mod page;
+mod simulated;
+pub mod text;

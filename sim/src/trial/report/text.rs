@@ -1,0 +1,336 @@
+//! Writes a trial for a terminal.
+
+use std::fmt::{self, Write};
+use std::time::Duration;
+
+use anstyle::{AnsiColor, Style};
+use fencepost_faults::show;
+use fencepost_trial::check::has_nothing_to_judge;
+use fencepost_trial::log::{CopyReport, End, Log, Made};
+use fencepost_trial::time::Time;
+
+use crate::judge::{self, Hold, HoldEnd, Level, ViolationKind};
+use crate::report::parts;
+use crate::trial::outcome::Trial;
+use crate::trial::passwords::hidden_in_urls;
+use crate::trial::readable::readable;
+use crate::writing::paint::{PAGE_WIDTH, Painter, Styled as _, label, printable};
+use crate::writing::words;
+
+/// A copy that has the lock for this long at the end of a run will not give it back.
+const LONG_HOLD: Duration = Duration::from_secs(5);
+
+/// The rows of a short timeline.
+const FEW_ROWS: usize = 18;
+
+/// Returns the cause, the timeline, the verdict and the command `replay`.
+#[doc(hidden)]
+pub fn text(trial: &Trial, replay: &str, is_full: bool, colour: bool, width: usize) -> String {
+    written(colour, width, |painter| {
+        painter.paragraph("", Style::new().bold(), &trial.scenario.title)?;
+        causes(painter, trial)?;
+        painter.paragraph("", Style::new().dimmed(), &setting(trial))?;
+        painter.end_line()?;
+        // No single run explains why a search has passed.
+        let has_run = is_full || trial.context.extent.is_none() || trial.has_failed();
+        if has_run {
+            parts::write_timeline(painter, &trial.outcome, (!is_full).then_some(FEW_ROWS))?;
+            painter.end_line()?;
+        }
+        verdict(painter, trial)?;
+        if is_full || trial.context.groups.is_empty() {
+            measures(painter, trial)?;
+        }
+        remarks(painter, trial)?;
+        let replay: String = replay.chars().map(printable).collect();
+        painter.plain(&format!("{}{replay}\n", label("replay")))
+    })
+}
+
+/// Returns the lines below the timeline: the verdict, the ends of the copies and the output of those
+/// that failed.
+pub fn closing(trial: &Trial) -> String {
+    written(false, PAGE_WIDTH, |painter| {
+        causes(painter, trial)?;
+        verdict(painter, trial)?;
+        remarks(painter, trial)
+    })
+}
+
+fn causes<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result {
+    trial
+        .context
+        .causes
+        .iter()
+        .try_for_each(|it| painter.paragraph("", trial.level().style().bold(), it))
+}
+
+/// Names the kind of time, with the reason for it.
+pub fn time(time: Time, reason: Option<&str>) -> String {
+    reason.map_or_else(|| time.to_string(), |reason| format!("{time}, because {reason}"))
+}
+
+/// Returns a label and a line about the second run in virtual time, if there was one.
+#[doc(hidden)]
+pub fn replayed(trial: &Trial) -> Option<(&'static str, String)> {
+    if trial.context.replays? {
+        let digest = trial.outcome.run.history.digest();
+        return Some(("replays", format!("a second run had the same digest, {digest}")));
+    }
+    let cause = match trial.log().host.unrepeatable.as_slice() {
+        [] => "The program may read files or the process list that change.".to_owned(),
+        causes => causes.join(" "),
+    };
+    Some(("differs", format!("a second run had another digest. {cause}")))
+}
+
+/// Returns the message and the help of an error, if no copy has ever had the lock.
+#[doc(hidden)]
+pub fn complaint(trial: &Trial) -> Option<(String, String)> {
+    let log = trial.log();
+    if !has_nothing_to_judge(log) {
+        return None;
+    }
+    let failed = trial.copies.iter().find(|copy| copy.failed);
+    let copy = failed.or_else(|| trial.copies.first())?;
+    let within = match trial.end {
+        End::Limit => format!(" within {}s (`--limit`)", trial.log().length().as_secs()),
+        _ => String::new(),
+    };
+    let message = match failed {
+        Some(copy) => format!("{} before a copy had the lock", ending(copy)),
+        None => {
+            format!("no copy printed `fencepost: acquired`{within}, so there is nothing to judge")
+        }
+    };
+    let refusal = log.observations.refusal.iter();
+    let refusal = refusal
+        .map(|(error, next_step)| format!("The model refused a command ({error}).\n{next_step}"));
+    let closed_ports = [&log.host.refused_before[..], &log.host.closed_ports].concat();
+    let lines = copy.last_lines();
+    let printed = match lines.is_empty() {
+        true => format!("{} printed nothing", copy.name),
+        false => format!("{} printed:\n{}", copy.name, lines.join("\n")),
+    };
+    let hint = match (&trial.settings.verify, &trial.settings.load) {
+        (Some(_), Some(_)) => {
+            "No copy used a server of the run. Check that the copies accept the requests of `--load`, and that it waits for them."
+        }
+        (Some(_), None) => {
+            "No copy used a server of the run, so print that line. A test runner may hide the output: pytest needs `-s`."
+        }
+        (None, _) => {
+            "Print that line, or let the shop or `--verify` judge the data. A test runner may hide the output: pytest needs `-s`."
+        }
+    };
+    let hint = (failed.is_none() && closed_ports.is_empty()).then(|| hint.to_owned());
+    let refusal = refusal.chain(closed_ports).chain(hint);
+    let reason =
+        trial.time_reason.iter().map(|reason| format!("The run took real time, because {reason}."));
+    Some((message, reason.chain(refusal).chain([printed]).collect::<Vec<_>>().join("\n")))
+}
+
+pub fn written(
+    colour: bool,
+    width: usize,
+    write: impl FnOnce(&mut Painter<'_, String>) -> fmt::Result,
+) -> String {
+    let mut text = String::new();
+    // Writing to a string cannot fail.
+    let _ = write(&mut Painter { out: &mut text, colour, width });
+    hidden_in_urls(&text)
+}
+
+/// `3 copies on redis, lease 2s; seed 0`.
+fn setting(trial: &Trial) -> String {
+    let scenario = &trial.scenario;
+    let copies = words::count(trial.copies.len() as u64, "copy", "copies");
+    let version = scenario.version().map(|it| format!(" ({})", it.product())).unwrap_or_default();
+    let lease = scenario.lock.lease().map(|it| format!(", lease {}", show(it))).unwrap_or_default();
+    let real = &trial.settings.servers;
+    let is_used = real.is_empty() || trial.log().steps.iter().any(|it| it.is_to_simulated());
+    let simulated = is_used.then(|| format!("{}{version}", trial.settings.backend.as_str()));
+    let servers: Vec<String> =
+        simulated.into_iter().chain(real.iter().map(|it| it.name.clone())).collect();
+    format!(
+        "{copies} on {}{lease}; seed {}; {} of {} time",
+        servers.join(" and "),
+        scenario.seed,
+        words::seconds(trial.log().length()),
+        trial.time
+    )
+}
+
+/// Returns the meaning of the trial's level, as a sentence.
+pub fn headline(trial: &Trial) -> &'static str {
+    let is_data_judged = trial.is_data_judged();
+    let is_only_token =
+        trial.outcome.verdict.kinds().into_iter().eq([ViolationKind::TokenRegression]);
+    match trial.level() {
+        Level::Holds => "Nothing went wrong.",
+        Level::NotJudged => {
+            "This run could not have shown every failure, so it says nothing about the lock."
+        }
+        Level::Overlaps if is_only_token && is_data_judged => {
+            "No data was lost, although a token was not higher than an earlier one."
+        }
+        Level::Overlaps if is_only_token => {
+            "A token was not higher than an earlier one. Nothing judged the data."
+        }
+        Level::Overlaps if is_data_judged => {
+            "No data was lost, although the lock did not keep the copies apart."
+        }
+        Level::Overlaps => "The lock did not keep the copies apart. Nothing judged the data.",
+        Level::GetsStuck => "A copy did not get the lock in time.",
+        _ => "The program lost data.",
+    }
+}
+
+fn verdict<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result {
+    let colour = match trial.level() {
+        Level::Holds => AnsiColor::Green,
+        Level::NotJudged | Level::Overlaps => AnsiColor::Yellow,
+        _ => AnsiColor::Red,
+    };
+    let (style, plain) = (colour.on_default().bold(), Style::new());
+    painter.paragraph(
+        &label("level"),
+        style,
+        &format!("{}: {}", trial.level(), headline(trial)),
+    )?;
+    let groups = trial.context.groups.iter().map(|it| {
+        match it.cause.as_ref().filter(|cause| trial.doubts.iter().all(|it| it.cause != **cause)) {
+            Some(cause) => format!("{}: {} ({cause})", it.name, it.level),
+            None => format!("{}: {}", it.name, it.level),
+        }
+    });
+    list(painter, "groups", &groups.collect::<Vec<_>>())?;
+    list(painter, "tried", trial.context.extent.as_slice())?;
+    for doubt in &trial.doubts {
+        painter.paragraph(&label("untested"), plain, &doubt.cause)?;
+        painter.paragraph(&label("next step"), plain, &doubt.next_step)?;
+    }
+    let verdict = &trial.outcome.verdict;
+    if !verdict.violations.is_empty() {
+        let accepted = if trial.has_failed() { "" } else { ", which you accept" };
+        painter.paragraph(
+            &label("verdict"),
+            plain,
+            &format!("violated: {}{accepted}", words::kinds(&verdict.kinds())),
+        )?;
+    }
+    for first in verdict.kinds().into_iter().filter_map(|kind| verdict.first(kind)) {
+        let times = match verdict.violations.iter().filter(|one| one.kind == first.kind).count() {
+            1 => format!("once, at {}", first.at),
+            number => format!("{number} times, first at {}", first.at),
+        };
+        painter.paragraph(&label(""), style, &format!("✖ {}: {times}", first.kind))?;
+        painter.paragraph(&format!("{}  ", label("")), plain, &first.detail)?;
+    }
+    let Some(verification) = &trial.verification else { return Ok(()) };
+    let result = if verification.passed {
+        "passed".to_owned()
+    } else {
+        format!("failed with {}", verification.ended)
+    };
+    painter.paragraph(&label("verify"), plain, &result)?;
+    quote(painter, verification.output.iter().map(String::as_str))
+}
+
+fn measures<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result {
+    let unjudged = trial.outcome.verdict.unjudged.iter();
+    let unjudged: Vec<String> =
+        unjudged.map(|one| format!("{}: {}", one.kind, one.reason)).collect();
+    let (books, holders, waits) = parts::measures(&trial.outcome);
+    list(painter, "unjudged", &unjudged)?;
+    list(painter, "books", trial.log().observations.shop.is_used.then_some(books).as_slice())?;
+    list(
+        painter,
+        "holders",
+        (!trial.log().plan.reading.infers_holds).then_some(holders).as_slice(),
+    )?;
+    list(painter, "waits", &waits)?;
+    let log = trial.log();
+    let faults: Vec<String> = match &trial.outcome.plan[..] {
+        [] => vec!["none".to_owned()],
+        plan if log.plan.is_of_search() => plan.iter().map(ToString::to_string).collect(),
+        _ => log.made.iter().map(|it| named_fault(it, log)).collect(),
+    };
+    list(painter, "faults", &faults)
+}
+
+/// Returns a line such as `pause at 1.414s: Copy 1 stopped for 2 s after its grant.`
+fn named_fault(made: &Made, log: &Log) -> String {
+    let effect = match made.handover.is_missed {
+        true => format!("Copy {} had already given the lock back.", log.steps[made.step].copy + 1),
+        false => log.sentence(made),
+    };
+    format!("{} at {}: {effect}", made.attempt.row.name, made.began)
+}
+
+fn remarks<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result {
+    list(painter, "time", &[time(trial.time, trial.time_reason.as_deref())])?;
+    list(painter, "date", &[trial.date().to_string()])?;
+    let ended: Vec<String> = trial.copies.iter().map(ending).collect();
+    list(painter, "copies", &[ended.join("; ")])?;
+    let kinds =
+        trial.copies.chunks(trial.settings.copies.into()).skip(1).zip(&trial.settings.workers);
+    let workers = kinds.map(|(copies, script)| {
+        let names: Vec<&str> = copies.iter().map(|it| it.name.as_str()).collect();
+        format!("{}: {}", names.join(", "), readable(&script.to_string_lossy()))
+    });
+    list(painter, "workers", &workers.collect::<Vec<_>>())?;
+    let kept = never_released(trial).into_iter().map(|hold| {
+        let (name, lock) =
+            (trial.outcome.run.history.name(hold.node), readable(&hold.lock.to_string()));
+        format!("{name} got {lock} at {} and never gave it back", hold.from)
+    });
+    list(painter, "kept", &kept.collect::<Vec<_>>())?;
+    if trial.end == End::Limit {
+        painter.paragraph(&label("end"), Style::new(), "the time was up (`--limit`)")?;
+    }
+    for warning in &trial.warnings {
+        painter.paragraph(&label("warning"), AnsiColor::Yellow.on_default(), warning)?;
+    }
+    for copy in trial.copies.iter().filter(|copy| copy.failed) {
+        list(painter, "output", &[format!("of {}:", copy.name)])?;
+        quote(painter, copy.last_lines().into_iter())?;
+    }
+    Ok(())
+}
+
+/// Writes paragraphs under one label.
+pub fn list<W: Write>(painter: &mut Painter<'_, W>, name: &str, lines: &[String]) -> fmt::Result {
+    let names = [name].into_iter().chain(std::iter::repeat(""));
+    names
+        .zip(lines)
+        .try_for_each(|(name, line)| painter.paragraph(&label(name), Style::new(), line))
+}
+
+/// Writes the lines of a program with their blanks.
+fn quote<'l, W: Write>(
+    painter: &mut Painter<'_, W>,
+    mut lines: impl Iterator<Item = &'l str>,
+) -> fmt::Result {
+    lines.try_for_each(|line| painter.plain(&format!("{}  {line}\n", label(""))))
+}
+
+/// Returns the holds that lasted to the end while another copy waited.
+fn never_released(trial: &Trial) -> Vec<Hold> {
+    let waits = &trial.outcome.verdict.waits;
+    let has_waited = waits.longest.is_some_and(|wait| !wait.is_granted && wait.length >= LONG_HOLD);
+    let end = trial.outcome.run.history.end();
+    let mut holds = judge::holds(&trial.outcome.run.history);
+    holds.retain(|hold| {
+        let is_long = end.saturating_since(hold.from) >= LONG_HOLD;
+        has_waited && is_long && hold.ended_by == HoldEnd::Open
+    });
+    holds
+}
+
+pub fn ending(copy: &CopyReport) -> String {
+    match &copy.ended {
+        Some(status) => format!("{} ended with {status}", copy.name),
+        None => format!("{} was still running", copy.name),
+    }
+}

@@ -1,0 +1,36 @@
+//! Carries out one plan.
+//!
+//! ```text
+//! world       builds the world of a run     stages      setup, work and verify
+//! turns       one turn of the work          stepping    holds a request until its fault has begun
+//! waiting     lets time pass                harness     the parts that these share
+//! supervised  virtual time                  real_time   guards the user's Redis
+//! copies      their processes               lines       the order of their lines
+//! hooks       the user's commands           load        the requests to a service
+//! servers/    real databases as nodes       needs       what earlier runs have shown
+//! shop        the shop over HTTP            store, shop_client  the shop in the simulation
+//! ports, environment   where a program finds its servers
+//! wiring      the state that the simulated copies share       bursts  very many requests in a row
+//! ```
+
+mod bursts;
+mod copies;
+mod environment;
+mod harness;
+pub mod hooks;
+mod lines;
+mod load;
+pub mod needs;
+mod ports;
+pub mod real_time;
+pub mod servers;
+mod shop;
+mod shop_client;
+mod stages;
+mod stepping;
+mod store;
+pub mod supervised;
+mod turns;
+mod waiting;
+mod wiring;
+pub mod world;

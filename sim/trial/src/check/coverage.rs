@@ -1,0 +1,294 @@
+//! Decides whether a run could have shown a failure.
+
+use std::time::Duration;
+
+use fencepost_faults::show;
+use fencepost_search::Phase;
+use fencepost_world::judge::{self, Level, Verdict, ViolationKind};
+
+use super::findings::{Doubt, Inconclusive, doubt};
+use crate::lease::Expiry;
+use crate::log::{End, Log, Observations};
+use crate::plan::Trigger;
+use crate::settings::Settings;
+use crate::step::Step;
+use crate::time::{Time, seconds};
+
+/// A pause that follows the clock cannot be aimed at the middle of a shorter hold.
+const SHORTEST_HOLD: Duration = Duration::from_millis(50);
+
+/// Less CPU time than this is what a runtime needs for its first requests.
+const NOTICED_COMPUTATION: Duration = Duration::from_millis(200);
+
+/// So much CPU time may outlast a lease that fencepost cannot see.
+const LONG_COMPUTATION: Duration = Duration::from_secs(1);
+
+/// Returns the doubts. Those about the program come first, since they cause those about the faults.
+pub fn doubts(
+    settings: &Settings,
+    log: &Log,
+    verdict: &Verdict,
+    weak: &[Inconclusive],
+) -> Vec<Doubt> {
+    let run = Coverage { settings, log, observations: &log.observations, verdict };
+    let of_program = [
+        run.dead_kind(),
+        run.failing_write(),
+        run.unseen(),
+        run.keys(),
+        run.rivals(),
+        run.escape(),
+        run.release(),
+        run.early_read(),
+        run.data(),
+        run.computing(),
+        run.end(),
+    ];
+    let weak = weak.iter().map(|one| {
+        doubt(format!("The fault {} says little: {}.", one.fault, one.reason), one.next_step)
+    });
+    of_program.into_iter().flatten().chain(weak).chain(run.unmade()).collect()
+}
+
+/// Whether no copy has ever had the lock, and none has done anything that could stand for it.
+pub fn has_nothing_to_judge(log: &Log) -> bool {
+    let has_inferred = log.plan.reading.infers_holds && !log.steps.is_empty();
+    !log.has_grants() && !has_inferred && log.span.end != End::Interrupted
+}
+
+/// Whether the shop or `--verify` would have seen lost data.
+pub const fn is_data_judged(log: &Log, verdict: &Verdict) -> bool {
+    verdict.books.sold > 0 || log.verification.is_some()
+}
+
+/// Says that a copy has computed for so long that its lease might have ended in real time, if it has.
+pub fn long_computation(log: &Log) -> Option<String> {
+    let computed = log.observations.computed;
+    let is_long = match log.lock.last.expiry {
+        Expiry::After(lease) => {
+            let holds = judge::holds(&log.run.history);
+            let lengths = holds.iter().map(|hold| hold.until.saturating_since(hold.from));
+            let shortest = lengths.filter(|length| !length.is_zero()).min().unwrap_or_default();
+            // A renewal needs time too, and a computation can hold it up.
+            let room = lease.checked_sub(shortest).map_or(lease / 2, |room| room.min(lease / 2));
+            computed >= room.max(NOTICED_COMPUTATION)
+        }
+        Expiry::Unknown => computed >= LONG_COMPUTATION,
+        Expiry::Never => false,
+    };
+    is_long.then(|| {
+        let time = seconds(computed);
+        format!("a copy computes for {time} under the lock, and computing takes no virtual time")
+    })
+}
+
+/// Returns a sentence about each copy that has ended with an error.
+pub fn deaths(log: &Log) -> impl Iterator<Item = String> {
+    let failed = log.copies.iter().filter(|copy| copy.failed);
+    failed.filter_map(|copy| Some(format!("{} ended with {}.", copy.name, copy.ended.as_ref()?)))
+}
+
+/// Whether a named fault has reached a copy at this event.
+pub fn has_trigger(log: &Log, trigger: Trigger) -> bool {
+    log.made.iter().any(|it| it.attempt.trigger == Some(trigger) && !it.handover.is_missed)
+}
+
+struct Coverage<'c> {
+    settings: &'c Settings,
+    log: &'c Log,
+    observations: &'c Observations,
+    verdict: &'c Verdict,
+}
+
+impl Coverage<'_> {
+    fn name(&self, copy: usize) -> &str {
+        &self.log.copies[copy].name
+    }
+
+    fn unseen(&self) -> Option<Doubt> {
+        const USE_SERVERS: &str = "Take the lock on the servers of the run, such as `REDIS_URL`.";
+        let is_command = |it: &Step| it.kind.phase == Phase::Sent && !it.kind.request.is_of_shop;
+        // In real time, a lock can be on a server that no fault reaches.
+        let is_elsewhere = self.log.span.time == Time::Real
+            && (self.log.lock.is_asked || self.observations.lines.has_any)
+            && !self.log.steps.iter().any(is_command);
+        if self.log.plan.reading.infers_holds && !self.log.has_grants() {
+            Some(doubt(
+                "fencepost saw no grant, so it could not aim a fault.",
+                "Print `fencepost: acquired` and `fencepost: released`.",
+            ))
+        } else if self.log.plan.reading.infers_holds && !is_data_judged(self.log, self.verdict) {
+            Some(doubt(
+                "No copy printed `fencepost: acquired`, and the shop took no order.",
+                "Print that line, or let the copies order.",
+            ))
+        } else if !self.log.lock.is_asked && !is_data_judged(self.log, self.verdict) {
+            Some(doubt(
+                "No server of the run saw a lock, and nothing judged the data.",
+                format!("{USE_SERVERS} Or use the shop or `--verify`."),
+            ))
+        } else {
+            is_elsewhere
+                .then(|| doubt("No copy asked the servers of the run for a lock.", USE_SERVERS))
+        }
+    }
+
+    /// The copies of one command can pass for a whole application.
+    fn dead_kind(&self) -> Option<Doubt> {
+        let each = self.settings.copies_of_each.max(1);
+        let mut kinds = self.log.copies.chunks(each).filter(|_| self.log.copies.len() > each);
+        let dead = kinds.find(|copies| copies.iter().all(|it| it.failed))?.first()?;
+        Some(doubt(
+            format!("{} and each other copy of its command ended with an error.", dead.name),
+            "Read its output, and correct that command.",
+        ))
+    }
+
+    fn failing_write(&self) -> Option<Doubt> {
+        let (name, error) = self.observations.jobs.failing_write()?;
+        Some(doubt(
+            format!("`{name}` never succeeded: {error}"),
+            "Correct the program, or the tables of `--setup`.",
+        ))
+    }
+
+    fn keys(&self) -> Option<Doubt> {
+        let mut keys = self.log.lock.keys.iter();
+        let cause = format!(
+            "The copies use different keys, such as `{}` and `{}`.",
+            keys.next()?,
+            keys.next()?
+        );
+        Some(doubt(
+            cause,
+            "Copies that change the same data need the same key. Print `fencepost: acquired` for no other lock.",
+        ))
+    }
+
+    fn rivals(&self) -> Option<Doubt> {
+        const READ_OUTPUT: &str = "Read its output, and let the program survive that error.";
+        let death =
+            deaths(self.log).next().filter(|_| self.observations.contention.holders.len() < 2);
+        match (&self.observations.refusal, death) {
+            (Some((error, next_step)), _) if self.observations.contention.holders.len() < 2 => {
+                Some(doubt(
+                    format!(
+                        "The model refused a command ({error}), and no second copy got the lock."
+                    ),
+                    *next_step,
+                ))
+            }
+            (_, Some(death)) => {
+                Some(doubt(format!("{death} No second copy got the lock."), READ_OUTPUT))
+            }
+            _ if self.observations.contention.rivals.len() < 2 => Some(doubt(
+                "No second copy asked for the lock.",
+                "Run at least two copies (`--copies`), and let each ask for the lock.",
+            )),
+            _ if self.log.copies.iter().all(|copy| copy.failed) => {
+                Some(doubt("Every copy ended with an error.", READ_OUTPUT))
+            }
+            _ => None,
+        }
+    }
+
+    fn escape(&self) -> Option<Doubt> {
+        let cause = format!(
+            "{} acted during its pause, so the pause did not reach the program.",
+            self.name(self.observations.escaped?)
+        );
+        Some(doubt(
+            cause,
+            "Run the program as a child of the command, not through a daemon such as Docker's.",
+        ))
+    }
+
+    fn release(&self) -> Option<Doubt> {
+        let name = self.name(self.observations.lines.released_alone?);
+        let cause = format!(
+            "{name} printed `fencepost: released` without `fencepost: acquired`, so a hold may be missing."
+        );
+        Some(doubt(
+            cause,
+            "Print `fencepost: acquired` after every grant, and `fencepost: released` once for each.",
+        ))
+    }
+
+    fn early_read(&self) -> Option<Doubt> {
+        // A copy that gets its token after its read races with the next holder when its pause ends.
+        let has_race = self.observations.shop.has_token_on_order
+            && self.observations.shop.has_read_without_token;
+        let copy = self.log.lock.early_reader.or(self.log.lock.granted_reader.filter(|_| has_race));
+        let cause = format!(
+            "{} read the stock before it printed `fencepost: acquired`, so the faults may have missed the harm of that read.",
+            self.name(copy.filter(|_| !self.log.plan.named().is_empty())?)
+        );
+        Some(doubt(cause, "Get the token and print `fencepost: acquired` before the first read."))
+    }
+
+    fn data(&self) -> Option<Doubt> {
+        let is_overlap = |kind: &ViolationKind| Level::of([*kind]) == Level::Overlaps;
+        if !self.settings.accept.iter().any(is_overlap) || self.verdict.books.sold > 0 {
+            return None;
+        }
+        if !self.settings.has_verify {
+            let shop =
+                if self.observations.shop.is_used { "took no order" } else { "was never used" };
+            let cause =
+                format!("Overlaps are accepted, but nothing judged the data: the shop {shop}.");
+            return Some(doubt(
+                cause,
+                "Check your own database with `--setup` and `--verify`, or sell the stock at `SHOP_URL`.",
+            ));
+        }
+        let is_short = self
+            .log
+            .made
+            .last()
+            .and_then(|it| it.usual_hold)
+            .is_some_and(|hold| hold < SHORTEST_HOLD);
+        let cause = format!(
+            "A copy keeps the lock for less than {}, so a pause may have missed the time between its read and its write.",
+            show(SHORTEST_HOLD),
+        );
+        let next_step = "Let it sleep for 0.1 s between the two under test, or look at the lock there, as with `lock.owned()`.";
+        (is_short && !has_trigger(self.log, Trigger::Look)).then(|| doubt(cause, next_step))
+    }
+
+    fn computing(&self) -> Option<Doubt> {
+        let cause = long_computation(self.log)?;
+        Some(doubt(
+            format!("In this run, {cause}."),
+            "Use `--time real`, or let the copy sleep for as long under test.",
+        ))
+    }
+
+    fn end(&self) -> Option<Doubt> {
+        match self.log.span.end {
+            End::Full => Some(doubt(
+                "The history was full.",
+                "Let the program send fewer commands, or try fewer faults.",
+            )),
+            End::Interrupted | End::Failed => {
+                Some(doubt("The run was broken off.", "Run it again."))
+            }
+            _ => None,
+        }
+    }
+
+    fn unmade(&self) -> Option<Doubt> {
+        let missing = Vec::from_iter(self.log.never_began().map(|it| it.name()));
+        let next_step = match self.log.span.end {
+            _ if self.log.plan.reading.infers_jobs => {
+                "Leave out `--faults` and `--seeds`, or print `fencepost: acquired` and `fencepost: released`."
+            }
+            End::Limit => "Raise `--limit`.",
+            _ if self.observations.shop.is_used => {
+                "Raise `--stock`, and let each copy order until nothing is left."
+            }
+            _ => "Give the copies more work, so that each takes the lock several times.",
+        };
+        (!missing.is_empty())
+            .then(|| doubt(format!("No moment came for: {}.", missing.join(", ")), next_step))
+    }
+}

@@ -1,0 +1,43 @@
+//! Judges a run. Each checker reads only the settings and the log, and nothing changes its findings.
+//!
+//! ```text
+//! safety     two holders, and lost data      progress   a stuck lock, and a long wait
+//! coverage   why the run could not have shown a failure
+//! named      the same for each named fault   warnings   what else the user should know
+//! ```
+
+mod coverage;
+mod findings;
+mod named;
+mod progress;
+mod safety;
+mod warnings;
+
+use fencepost_world::judge::judge;
+
+pub use self::coverage::{has_nothing_to_judge, is_data_judged, long_computation};
+pub use self::findings::{Doubt, Findings, Inconclusive, Patience, doubt};
+pub use self::safety::VERIFY;
+use crate::log::Log;
+use crate::settings::Settings;
+
+pub fn check(settings: &Settings, log: &Log) -> Findings {
+    let patience = progress::patience(settings, log);
+    // The judge of a simulation takes each note for a fact. Two checkers say which of its findings this log supports.
+    let mut verdict = judge(&log.run.history, &patience.for_judge(log.lock.place.clone()));
+    let (safety, progress) =
+        (safety::check(log, &verdict), progress::check(settings, log, &verdict, patience));
+    verdict.violations = [safety.violations, progress.violations].concat();
+    verdict.violations.sort_by_key(|it| it.record);
+    verdict.unjudged = [progress.unjudged, safety.unjudged].concat();
+    let (inconclusive, misuses) = (named::inconclusive(log), warnings::misuses(settings, log));
+    Findings {
+        has_failed: verdict.violations.iter().any(|it| !settings.accepts(it.kind)),
+        doubts: coverage::doubts(settings, log, &verdict, &inconclusive),
+        warnings: [warnings::of(settings, log), misuses.clone(), progress.warnings].concat(),
+        verdict,
+        patience,
+        inconclusive,
+        misuses,
+    }
+}

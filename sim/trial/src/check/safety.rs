@@ -1,0 +1,44 @@
+//! Finds two holders and lost data.
+
+use fencepost_world::history::RecordId;
+use fencepost_world::judge::ViolationKind::{
+    LongWait, Oversell, StaleWrite, StuckLock, TwoHolders,
+};
+use fencepost_world::judge::{Unjudged, Verdict, Violation, ViolationKind};
+
+use super::findings::Part;
+use crate::log::Log;
+
+/// The violation of a run after which `--verify` fails.
+pub const VERIFY: ViolationKind = ViolationKind::Own("verify");
+
+pub const NO_LINES: &str = "no copy printed `fencepost: acquired`";
+
+/// `judged` is the verdict on the notes of the run. Some notes of a copy are inferred from its requests.
+pub fn check(log: &Log, judged: &Verdict) -> Part {
+    let shop = &log.observations.shop;
+    let open: &[_] = if log.plan.reading.infers_holds { &[TwoHolders, StaleWrite] } else { &[] };
+    let is_own = |kind| !matches!(kind, StuckLock | LongWait) && !open.contains(&kind);
+    // `POST /take` needs no lock, so it cannot be stale.
+    let has_writes = shop.has_token_on_order || shop.has_order_without_token;
+    let violations = judged.violations.iter().filter(|it| is_own(it.kind));
+    let violations = violations.filter(|it| it.kind != StaleWrite || has_writes).cloned();
+    let unjudged = judged.unjudged.iter().filter(|it| is_own(it.kind)).cloned();
+    let unused = (!shop.is_used).then_some((Oversell, "the shop was never used"));
+    let reasons = open.iter().map(|kind| (*kind, NO_LINES)).chain(unused);
+    Part {
+        violations: violations.chain(failed_verify(log)).collect(),
+        unjudged: unjudged.chain(reasons.map(|it| Unjudged::new(it.0, it.1.to_owned()))).collect(),
+        warnings: Vec::new(),
+    }
+}
+
+fn failed_verify(log: &Log) -> Option<Violation> {
+    let (failed, history) = (log.verification.as_ref().filter(|it| !it.passed)?, &log.run.history);
+    let record = RecordId(history.records().len().saturating_sub(1) as u32);
+    let detail = format!("after the run, the command of `--verify` ended with {}", failed.ended);
+    // The timeline shows it at the last record. The search assigns it to the attempt that began before it.
+    let last = history.records().last().map(|it| it.at);
+    let at = last.filter(|at| log.made.iter().all(|it| it.began < *at)).unwrap_or(history.end());
+    Some(Violation::new(VERIFY, at, record, detail))
+}

@@ -1,0 +1,148 @@
+//! What a run has shown. The runner writes it, and nothing changes it afterwards.
+
+mod commands;
+mod jobs;
+mod lock;
+mod made;
+mod observations;
+mod output;
+
+use std::time::Duration;
+
+use fencepost_world::{Run, SimTime};
+use serde::Serialize;
+
+pub use self::commands::{LockCommand, LockCommands};
+pub use self::jobs::Jobs;
+pub use self::lock::{Client, Leftover, LockRecord, LockState};
+pub use self::made::{Aftermath, Handover, LONGEST_LAG, Made, NearMiss, kept};
+pub use self::observations::{Contention, Lines, Observations, ShopUse};
+pub use self::output::{CopyReport, LAST_LINES, OutputLine, Verification};
+use crate::plan::{Arrival, Faults, Named, Plan};
+use crate::step::{Step, whereabouts};
+use crate::time::Time;
+
+#[derive(Clone, Debug)]
+pub struct Log {
+    /// The plan that repeats the run.
+    pub plan: Plan,
+    /// The history of the world, with the notes that the judge of a simulation reads.
+    pub run: Run,
+    pub steps: Vec<Step>,
+    pub made: Vec<Made>,
+    /// The places of the named faults that still waited for a moment at the end.
+    pub unmade: Vec<usize>,
+    pub lock: LockRecord,
+    pub observations: Observations,
+    pub copies: Vec<CopyReport>,
+    pub verification: Option<Verification>,
+    pub span: Span,
+    pub host: Host,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub struct Span {
+    pub time: Time,
+    /// When the copies started.
+    pub began: SimTime,
+    /// From then on, the run only waited for its last holder.
+    pub closed: SimTime,
+    pub end: End,
+}
+
+/// The reason why a run ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum End {
+    /// All copies had ended.
+    AllEnded,
+    /// All faults were over, and the copies had worked long enough since.
+    Calm,
+    /// The time was up.
+    Limit,
+    /// The history had become too large.
+    Full,
+    /// The user broke it off.
+    Interrupted,
+    /// A copy could not be started.
+    Failed,
+}
+
+/// What the runner knows of the machine and of the user's commands.
+#[derive(Clone, Debug, Default)]
+pub struct Host {
+    /// The time since 1970 at which the copies started.
+    pub date: Duration,
+    /// Why the run took real time, if the user has not asked for that.
+    pub time_reason: Option<String>,
+    /// The reasons why a run in virtual time may not repeat.
+    pub unrepeatable: Vec<String>,
+    /// The sentences about the ports at which a process has found no server.
+    pub closed_ports: Vec<String>,
+    /// The same from the run in virtual time that this one has replaced.
+    pub refused_before: Vec<String>,
+    pub warnings: Vec<String>,
+    /// Whether the run has left data that the next one finds.
+    pub shares_data: bool,
+    /// What `--verify` has read. Only virtual time shows that.
+    pub verify_reads: Option<Reads>,
+    /// The result of `--verify` on data that no copy has touched, if it was needed.
+    pub untouched: Option<Verification>,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub struct Reads {
+    pub server: bool,
+    pub changed_file: bool,
+}
+
+impl Log {
+    /// Returns the time that the run took on its own clock.
+    pub fn length(&self) -> Duration {
+        self.run.history.end().saturating_since(self.span.began)
+    }
+
+    pub const fn has_grants(&self) -> bool {
+        self.observations.contention.first_grant.is_some()
+    }
+
+    /// Whether no copy has printed a line of the protocol.
+    pub const fn is_silent(&self) -> bool {
+        !self.observations.lines.has_any && self.observations.lines.misspelt.is_empty()
+    }
+
+    /// Returns the named faults for which no moment came.
+    pub fn never_began(&self) -> impl Iterator<Item = Named> {
+        self.unmade.iter().map(|it| self.plan.named()[*it])
+    }
+
+    /// Says what an attempt has done to which copy, and where.
+    pub fn sentence(&self, made: &Made) -> String {
+        let (attempt, copy) = (&made.attempt, self.steps[made.step].copy);
+        let begins = made.began + attempt.moment.delay;
+        let past = self.steps.partition_point(|it| it.at < begins).max(made.step + 1);
+        let steps = if attempt.kills_copy() { &self.steps[..past] } else { &self.steps[..] };
+        let place = whereabouts(steps, copy, past);
+        let rivals = match attempt.new_rival {
+            _ if self.plan.series().is_some_and(|it| it.times_rivals) => {
+                " The other copies woke up at that moment."
+            }
+            Some(Arrival::AtRisk | Arrival::AtFault) => " The other copies started anew meanwhile.",
+            _ => "",
+        };
+        attempt.sentence(copy + 1, made.size, &place, made.was_slow) + rivals
+    }
+
+    /// Returns the plan as a user keeps it. It says after which grant each attempt first began, so that it can find a like
+    /// moment in a changed program.
+    pub fn saved_plan(&self) -> Plan {
+        let mut plan = self.plan.clone();
+        if let Faults::AtMoments(series) = &mut plan.faults {
+            for made in self.made.iter().rev() {
+                series.attempts[made.entry].began_after = Some(self.steps[made.step].grants);
+            }
+        }
+        plan
+    }
+}

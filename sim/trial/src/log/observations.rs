@@ -1,0 +1,60 @@
+//! The facts about the copies that decide how much a verdict is worth. The numbers are those of copies.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use fencepost_world::SimTime;
+
+use super::jobs::Jobs;
+
+#[derive(Clone, Debug, Default)]
+pub struct Observations {
+    pub contention: Contention,
+    pub lines: Lines,
+    pub shop: ShopUse,
+    pub jobs: Jobs,
+    /// The first copy that has acted during its pause.
+    pub escaped: Option<usize>,
+    /// The first copy that has started again, and how it had ended.
+    pub restarted: Option<(usize, String)>,
+    /// The first command that a simulated server does not have: its error, and what the user can do.
+    pub refusal: Option<(String, &'static str)>,
+    /// The most CPU time that one hold has taken. In virtual time, it uses up no lease.
+    pub computed: Duration,
+}
+
+/// Who has wanted the lock, and who has had it.
+#[derive(Clone, Debug, Default)]
+pub struct Contention {
+    /// When a copy first asked for a lock or used the shop.
+    pub first_request: Option<SimTime>,
+    pub first_grant: Option<SimTime>,
+    pub last_grant: SimTime,
+    pub last_release: SimTime,
+    pub grants: u64,
+    pub holders: BTreeSet<usize>,
+    /// The copies that have had the lock or have waited for it.
+    pub rivals: BTreeSet<usize>,
+}
+
+/// The lines `fencepost: …` that the copies have printed.
+#[derive(Clone, Debug, Default)]
+pub struct Lines {
+    pub has_any: bool,
+    /// The first copy that has said `released` without `acquired`.
+    pub released_alone: Option<usize>,
+    /// A description of each line that looks like the protocol, and is none.
+    pub misspelt: Vec<String>,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct ShopUse {
+    pub is_used: bool,
+    pub has_token_on_read: bool,
+    pub has_read_without_token: bool,
+    pub has_token_on_order: bool,
+    pub has_order_without_token: bool,
+    pub has_sold_twice: bool,
+    /// The first copy that has sent an order outside of a hold, and when.
+    pub wrote_outside: Option<(usize, SimTime)>,
+}

@@ -1,0 +1,112 @@
+//! What a run without faults shows of a program: its moments and its times.
+
+use std::time::Duration;
+
+use fencepost_product::Need;
+use fencepost_search::table::EVERYDAY;
+use fencepost_search::{Facts, Phase, State};
+use serde::{Deserialize, Serialize};
+
+use super::moment::Moment;
+use super::writes::Writes;
+use crate::format;
+use crate::lease::Expiry;
+use crate::step::Step;
+
+/// A copy that places so many orders in its only hold is a leader.
+pub const ORDERS_OF_LEADER: usize = 3;
+
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Baseline {
+    #[serde(with = "format::facts")]
+    pub facts: Facts,
+    #[serde(skip)]
+    pub moments: Vec<Moment>,
+    #[serde(skip)]
+    pub other_renewals: Vec<Moment>,
+    #[serde(with = "format::expiry")]
+    pub expiry: Expiry,
+    /// The server that has granted the lock.
+    pub home: Option<String>,
+    /// The longest hold, and the time from a grant until the end of the usual one.
+    #[serde(with = "format::time")]
+    pub hold: Duration,
+    #[serde(with = "format::time")]
+    pub writes_after: Duration,
+    /// The length of the run, and its grants.
+    #[serde(with = "format::time")]
+    pub length: Duration,
+    pub grants: u32,
+    pub uses_shop: bool,
+    pub has_unfenced_order: bool,
+    pub real_servers: Vec<String>,
+    /// `None` unless the data is on a real server whose protocol fencepost reads.
+    pub writes: Option<Writes>,
+    pub steps_of_grant: usize,
+    /// The longest time for which a holder has sent nothing to the servers.
+    #[serde(with = "format::time")]
+    pub silence: Duration,
+    /// Whether each hold has followed a grant that fencepost has seen.
+    pub are_grants_seen: bool,
+    /// Whether a silent copy may be waiting under a session of a real server.
+    pub has_unseen_queue: bool,
+    /// The lease on a real server. fencepost cannot see from when it counts.
+    #[serde(with = "format::optional_time")]
+    pub real_lease: Option<Duration>,
+}
+
+impl Baseline {
+    /// Adds the lease that a pause has shown on a real server.
+    pub fn with_lease(mut self, lease: Duration) -> Self {
+        self.facts.lease = Some(lease);
+        // Any statement may be a renewal.
+        self.facts.has.extend([Need::Lease, Need::Renewal]);
+        self.real_lease = Some(lease);
+        self
+    }
+
+    /// Returns the facts for a fault at a step with a real server. That fault hits no other server.
+    pub fn facts_of_real(&self, step: &Step) -> Option<Facts> {
+        let name = match &step.kind.request.statement {
+            Some((server, _)) => server,
+            None if step.kind.request.is_of_shop
+                || matches!(step.kind.phase, Phase::Start | Phase::Done) =>
+            {
+                step.server
+                    .as_ref()
+                    .filter(|it| self.home.is_none() && self.real_servers.contains(it))?
+            }
+            None => return None,
+        };
+        let servers = vec![name.clone()];
+        Some(Facts {
+            shard: servers.clone(),
+            servers,
+            watchers: Vec::new(),
+            failover_target: None,
+            ..self.facts.clone()
+        })
+    }
+
+    pub const fn locks_on_real_server(&self) -> bool {
+        self.home.is_none() && !self.real_servers.is_empty()
+    }
+
+    pub const fn may_have_sessions(&self) -> bool {
+        self.facts.has_sessions || self.has_unseen_queue
+    }
+
+    /// Whether a rival may sleep through a whole everyday fault.
+    pub fn has_rare_rivals(&self) -> bool {
+        self.facts.round > EVERYDAY && !self.facts.is_role
+    }
+
+    /// Whether a copy may work on the data at this moment, although it has no lock.
+    pub fn is_outside_hold(&self, moment: &Moment) -> bool {
+        match self.uses_shop {
+            true => moment.kind.state == State::Idle && moment.kind.request.is_of_shop,
+            false => moment.is_after_release,
+        }
+    }
+}

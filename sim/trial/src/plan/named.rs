@@ -1,0 +1,189 @@
+//! The faults of `--faults`. Each is a row in the manner of the table, and becomes one or more attempts during the run.
+
+use std::time::Duration;
+
+use fencepost_faults::group;
+use fencepost_product::{Act, Row, Target, Then};
+use fencepost_search::Facts;
+use fencepost_search::table::{CUT, HOLDER_KILLED, KILLED, LATE_WRITE, PAUSE, SERVER_AHEAD};
+use serde::{Deserialize, Serialize};
+
+use super::attempt::{Attempt, Stall, Trigger, Until};
+use super::moment::Moment;
+use crate::lease::Expiry;
+
+/// The extra latency of the fault `delay`.
+const DELAY: Duration = Duration::from_secs(1);
+
+/// The lag of the replicas. It is the longer of the two lags that `check` tries.
+const LAG: Duration = Duration::from_secs(2);
+
+const SERVER_RESTARTS_AFTER: Duration = Duration::from_millis(500);
+
+/// A late write follows each look at the lock, for this many looks before the end of a hold.
+pub const MOST_LOOKS: u32 = 3;
+
+/// The points of a hold at which the rounds of a fault begin, in tenths. One of them lies in each step
+/// that takes a fifth of the hold.
+pub const POINTS: [u32; 5] = [5, 1, 9, 3, 7];
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Named {
+    Pause,
+    Crash,
+    Partition,
+    Delay,
+    DropConnection,
+    Restart,
+    Failover,
+    LateWrite,
+    MasterDies,
+    MasterDiesReplicaBehind,
+    Clock,
+}
+
+impl Named {
+    pub const fn name(self) -> &'static str {
+        self.row().name
+    }
+
+    const fn row(self) -> Row {
+        const fn of_master(name: &'static str, in_words: &'static str, act: Act) -> Row {
+            Row { act, target: Target::Master, ..Row::named(name, in_words) }
+        }
+        match self {
+            Self::Pause => PAUSE,
+            Self::LateWrite => LATE_WRITE,
+            Self::Crash => Row { name: group::CRASH.name, ..HOLDER_KILLED },
+            Self::Partition => Row { name: group::PARTITION.name, act: Act::CutFromServers, ..CUT },
+            Self::Delay => Row {
+                act: Act::SlowMessage,
+                ..Row::named(group::DELAY.name, "messages that were each slower by")
+            },
+            Self::DropConnection => {
+                Row { act: Act::Reset, ..Row::named(group::DROP_CONNECTION.name, "a reset") }
+            }
+            Self::Restart => Row { name: group::RESTART.name, ..KILLED },
+            Self::Failover => of_master(group::FAILOVER.name, "a planned failover", Act::Failover),
+            Self::MasterDies => {
+                of_master(group::MASTER_DIES.name, "the master's death", Act::PowerLoss)
+            }
+            Self::MasterDiesReplicaBehind => Row {
+                target: Target::Followers,
+                then: &[Then::MasterDiesAtGrant],
+                detail: "a lag of {size}",
+                ..of_master(
+                    group::REPLICA_BEHIND.name,
+                    "a failover to a replica that lags",
+                    Act::Lag,
+                )
+            },
+            Self::Clock => SERVER_AHEAD,
+        }
+    }
+
+    pub const fn hits_servers(self) -> bool {
+        matches!(self, Self::Restart | Self::Failover) || self.kills_master()
+    }
+
+    pub const fn kills_master(self) -> bool {
+        matches!(self, Self::MasterDies | Self::MasterDiesReplicaBehind)
+    }
+
+    /// Whether its harm depends on the point of the copy's work at which it begins.
+    pub const fn interrupts_work(self) -> bool {
+        matches!(self, Self::Pause | Self::LateWrite | Self::Crash)
+    }
+
+    /// Whether it shows nothing unless the lock passes to another copy meanwhile.
+    pub const fn needs_handover(self) -> bool {
+        matches!(self, Self::Pause | Self::Partition | Self::Delay | Self::LateWrite)
+            || self.kills_master()
+    }
+
+    /// A late write has the most rounds: two for each look, and one for each point.
+    pub const fn most_rounds(self, has_verify: bool) -> u32 {
+        match self {
+            Self::Clock => WrongClock::ALL.len() as u32,
+            _ if has_verify && self.interrupts_work() => 2 * MOST_LOOKS + POINTS.len() as u32,
+            _ => 1,
+        }
+    }
+
+    /// Returns the attempt for a hold in which the trigger has come. [`WrongClock::attempt`] has those of `clock`.
+    pub fn attempt(self, trigger: Trigger, moment: &Moment) -> Attempt {
+        let mut row = self.row();
+        let (size, until) = match self {
+            Self::LateWrite if trigger == Trigger::Order => (None, Until::RivalOrders),
+            // fencepost does not see the user's database, so only a pause can make a write late.
+            Self::LateWrite => {
+                row.act = Act::Pause;
+                (None, Until::RivalIsDone)
+            }
+            Self::Crash | Self::DropConnection => (None, Until::Size),
+            Self::Restart => (Some(SERVER_RESTARTS_AFTER), Until::Size),
+            Self::Delay => (Some(DELAY), Until::RivalIsDone),
+            Self::MasterDiesReplicaBehind => (Some(LAG), Until::RivalIsDone),
+            // Without a size, the table would take the master for dead and order a second failover.
+            Self::Failover => (Some(Duration::ZERO), Until::RivalIsDone),
+            _ => (None, Until::RivalIsDone),
+        };
+        Attempt {
+            until,
+            trigger: Some(trigger),
+            stays: matches!(self, Self::Failover | Self::MasterDies),
+            ..Attempt::new(&row, size, moment)
+        }
+    }
+}
+
+/// The ways in which the fault `clock` makes a clock wrong. Each way is one round of the fault.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WrongClock {
+    RivalAhead,
+    HolderBehind,
+    HolderSlow,
+    ServerFast,
+    ServerAhead,
+}
+
+impl WrongClock {
+    /// The step of the server is the last one, because it stays.
+    pub const ALL: [Self; 5] = [
+        Self::RivalAhead,
+        Self::HolderBehind,
+        Self::HolderSlow,
+        Self::ServerFast,
+        Self::ServerAhead,
+    ];
+
+    pub fn attempt(
+        self,
+        trigger: Trigger,
+        moment: &Moment,
+        facts: &Facts,
+        expiry: Expiry,
+    ) -> Attempt {
+        let servers = facts.clock_servers();
+        let (in_words, act, target) = match self {
+            Self::RivalAhead => {
+                ("a rival's clock that is ahead by", Act::ClockAhead, Target::Rivals)
+            }
+            Self::HolderBehind => ("a clock that is behind by", Act::ClockBehind, Target::Client),
+            Self::HolderSlow => ("a clock at half the speed", Act::ClockBehind, Target::Client),
+            Self::ServerFast => ("a server's clock at twice the speed", Act::ClockAhead, servers),
+            Self::ServerAhead => (SERVER_AHEAD.in_words, Act::ClockAhead, servers),
+        };
+        let drifts = matches!(self, Self::HolderSlow | Self::ServerFast);
+        let row = Row { in_words, act, target, ..SERVER_AHEAD };
+        Attempt {
+            until: Until::HoldEnds,
+            trigger: Some(trigger),
+            drifts,
+            stays: self == Self::ServerAhead,
+            stall: (!drifts).then(|| Stall { after: Duration::ZERO, length: expiry.short_stop() }),
+            ..Attempt::new(&row, Some(expiry.until_taken()), moment)
+        }
+    }
+}

@@ -1,0 +1,125 @@
+//! Finds a copy that relies on an answer which is older than its lease.
+//!
+//! After an outage, the order in which the copies reconnect decides whether that does harm. One run has only one order.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use fencepost_search::{Phase, State};
+use fencepost_world::SimTime;
+
+use crate::step::Step;
+
+/// Whether the last step is that of a holder which no server has answered for a whole lease.
+pub fn is_unconfirmed(steps: &[Step], lease: Duration) -> bool {
+    let Some((last, mut earlier)) = of_last_copy(steps) else { return false };
+    let confirms = |it: &Step| matches!(it.kind.phase, Phase::Coming | Phase::Start);
+    last.kind.state == State::Holding
+        && last.kind.phase != Phase::Start
+        && earlier.find(|it| confirms(it)).is_some_and(|it| it.at + lease < last.at)
+}
+
+/// Whether the last step is a grant, and no server has answered the copy for a whole lease since it has joined the
+/// queue. Its place may then be that of a session which is about to end.
+pub fn has_old_place(steps: &[Step], lease: Duration) -> bool {
+    let Some((last, earlier)) = of_last_copy(steps) else { return false };
+    let mut later = last.at;
+    // fencepost does not see when a copy begins to wait on a real server.
+    let may_wait = |it: &&Step| match it.kind.state {
+        State::Idle => it.kind.request.statement.is_some(),
+        state => state == State::Waiting,
+    };
+    let joins = |it: &Step| it.kind.phase == Phase::Sent && it.kind.request.joins_queue();
+    let mut has_joined = false;
+    last.kind.phase == Phase::Start
+        && earlier
+            .take_while(|it| may_wait(it) && !std::mem::replace(&mut has_joined, joins(it)))
+            .filter(|it| it.kind.phase == Phase::Coming || joins(it))
+            .any(|it| it.at + lease < std::mem::replace(&mut later, it.at))
+}
+
+/// Whether the last step is a grant for which the copy has asked one of its independent servers a whole lease ago.
+pub fn has_old_vote(steps: &[Step], lease: Duration, since: SimTime) -> bool {
+    let Some((last, earlier)) = of_last_copy(steps) else { return false };
+    let mut servers = BTreeSet::new();
+    last.kind.phase == Phase::Start
+        && earlier
+            .take_while(|it| it.at > since && it.kind.phase != Phase::Start)
+            .filter(|it| it.kind.phase == Phase::Sent && servers.insert(&it.server))
+            .any(|it| it.at + lease < last.at)
+}
+
+/// Whether the last step is a grant that was on its way for longer than `most`, since a fault that began at `since`.
+pub fn is_late_grant(steps: &[Step], most: Duration, since: SimTime) -> bool {
+    let Some((last, earlier)) = of_last_copy(steps) else { return false };
+    let mut meanwhile = earlier.take_while(|it| it.at > since);
+    last.kind.phase == Phase::Start
+        && since + most < last.at
+        && !meanwhile.any(|it| {
+            it.kind.phase == Phase::Start || it.kind.phase == Phase::Coming && it.at > since + most
+        })
+}
+
+/// Returns the last step, and the earlier ones of its copy with the lock's servers. The latest comes first.
+fn of_last_copy(steps: &[Step]) -> Option<(&Step, impl Iterator<Item = &Step>)> {
+    let (last, earlier) = steps.split_last()?;
+    Some((
+        last,
+        earlier.iter().rev().filter(|it| it.copy == last.copy && !it.kind.request.is_of_shop),
+    ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::step::{Kind, Request};
+
+    const LEASE: Duration = Duration::from_secs(5);
+
+    fn step(copy: usize, seconds: u64, phase: Phase, server: &str) -> Step {
+        let (state, request) = (State::Holding, Request::default());
+        Step {
+            copy,
+            at: SimTime::after(Duration::from_secs(seconds)),
+            kind: Kind { phase, state, request, is_queued: false, is_renewal: false },
+            server: Some(server.to_owned()),
+            ..Step::default()
+        }
+    }
+
+    #[test]
+    fn only_an_answer_to_the_holder_confirms_its_lock() {
+        for (copy, phase, expected) in
+            [(0, Phase::Coming, false), (0, Phase::Sent, true), (1, Phase::Coming, true)]
+        {
+            let steps = [
+                step(0, 1, Phase::Start, "a"),
+                step(copy, 4, phase, "a"),
+                step(0, 7, Phase::Coming, "a"),
+            ];
+            assert_eq!(is_unconfirmed(&steps, LEASE), expected, "{copy} {phase:?}");
+        }
+    }
+
+    #[test]
+    fn a_long_wait_is_old_only_if_the_servers_were_silent() {
+        for (second, expected) in [(5, false), (8, true)] {
+            let mut steps = [1, second, 9].map(|at| step(0, at, Phase::Coming, "a")).to_vec();
+            steps.iter_mut().for_each(|it| it.kind.state = State::Waiting);
+            steps.push(step(0, 9, Phase::Start, "a"));
+            assert_eq!(has_old_place(&steps, LEASE), expected, "{second}");
+        }
+    }
+
+    #[test]
+    fn only_a_new_request_to_the_same_server_replaces_an_old_vote() {
+        for (server, expected) in [("a", false), ("b", true)] {
+            let steps = [
+                step(0, 1, Phase::Sent, "a"),
+                step(0, 7, Phase::Sent, server),
+                step(0, 7, Phase::Start, server),
+            ];
+            assert_eq!(has_old_vote(&steps, LEASE, SimTime::ZERO), expected, "{server}");
+        }
+    }
+}

@@ -1,0 +1,128 @@
+//! Turns an attempt into faults, with the table's own code. Their times count from now.
+
+use std::time::Duration;
+
+use fencepost_faults::{Action, Fault, Groups};
+use fencepost_product::{Act, Need, Row};
+use fencepost_search::table::{CUT, EVERYDAY, PAUSE, SERVER_AHEAD};
+use fencepost_search::{INSTANT, Placed, Scene, Sum, fault, is_of_clock};
+
+use super::view::View;
+use crate::plan::{Arrival, Attempt, Baseline, SLOWER_WAY, Stall};
+use crate::step::Step;
+use crate::time::TICK;
+
+/// An attempt at one step of a run.
+pub struct Place<'p> {
+    pub attempt: &'p Attempt,
+    pub baseline: &'p Baseline,
+    /// The nodes of the copies.
+    pub copies: &'p [String],
+    pub step: &'p Step,
+    pub view: &'p View<'p>,
+}
+
+impl Place<'_> {
+    /// Returns the faults of a row for the copy of the step.
+    fn row(&self, row: &Row, size: Option<Duration>, at: Duration) -> Option<Placed> {
+        let Self { attempt, baseline, copies, step, view } = *self;
+        // The clock of the lock's server ends a lease, wherever the copy writes.
+        let real = baseline
+            .facts_of_real(step)
+            .filter(|_| !attempt.is_named() && (!is_of_clock(row.act) || baseline.home.is_none()));
+        if real.is_some() && row.needs.iter().any(|it| !matches!(it, Need::Lease | Need::Renewal)) {
+            return None;
+        }
+        let own = real.as_ref().and_then(|it| it.servers.first().cloned());
+        let (mut facts, client) =
+            (real.unwrap_or_else(|| baseline.facts.clone()), &copies[step.copy]);
+        // The outage of a quorum hits the first followers.
+        facts.shard.sort_by_key(|it| attempt.spares_own_server && Some(it) == step.server.as_ref());
+        let rivals = &copies.iter().filter(|it| *it != client).cloned().collect();
+        let masters = [own.as_ref(), view.lock.home.as_ref(), baseline.home.as_ref()];
+        let master = &masters.into_iter().flatten().chain(&facts.shard).next().cloned();
+        let moment = &attempt.moment.for_search(own.or_else(|| step.server.clone()));
+        let scene = Scene { facts: &facts, moment, client, rivals, master, grants: &[] };
+        scene.place(Placed { begins: at, over: at, ..Placed::default() }, row, size)
+    }
+
+    /// Returns the faults with which the attempt begins. `None` if it has no target.
+    pub fn first_faults(&self) -> Option<Placed> {
+        let Attempt { row, size, moment, cut, new_rival, .. } = self.attempt;
+        let mut placed = self.row(row, *size, moment.delay)?;
+        if !cut.is_zero() {
+            let next = self.row(&CUT, Some(*cut), placed.over.saturating_sub(INSTANT))?;
+            placed.experiment.faults.extend(next.experiment.faults);
+            placed.over = next.over;
+        }
+        placed.experiment.faults.extend(self.beside_first_fault());
+        let comes = match new_rival {
+            Some(Arrival::OutOfStep) => {
+                let lease = self.baseline.facts.lease?;
+                Some(lease - self.baseline.hold.min(lease) / 2)
+            }
+            Some(Arrival::WhenBack) => Some(placed.back?),
+            Some(Arrival::Halfway) => Some((placed.back? + placed.over) / 2),
+            Some(Arrival::AtRisk | Arrival::AtFault) | None => None,
+        };
+        if let Some(comes) = comes {
+            let crash = Action::Crash { node: self.rivals().next()? };
+            placed.over = placed.over.max(comes);
+            placed.experiment.faults.push(fault(moment.delay, Some(comes + 2 * TICK), crash));
+        }
+        Some(placed)
+    }
+
+    fn rivals(&self) -> impl Iterator<Item = String> {
+        self.view.running().filter(|it| *it != self.step.copy).map(|it| self.copies[it].clone())
+    }
+
+    /// Returns the small faults that arrange the order of events in which the first one does harm.
+    fn beside_first_fault(&self) -> Vec<Fault> {
+        let Attempt { row, size, moment, stall, new_rival, .. } = self.attempt;
+        let own = || self.copies[self.step.copy].clone();
+        let mut all = Vec::from_iter(stall.map(|Stall { after, length }| {
+            fault(moment.delay + after, Some(length), Action::Pause { node: own() })
+        }));
+        for node in self.rivals().filter(|_| *new_rival == Some(Arrival::AtFault)) {
+            all.push(fault(Duration::ZERO, Some(moment.delay), Action::Crash { node }));
+        }
+        // A server ends a silent session and grants its lock at the same moment. The holder need not hear first.
+        if let Some((server, _)) = &moment.kind.request.statement
+            && row.act == Act::LateWrite
+            && self.baseline.real_lease.is_some()
+            && *size > Some(EVERYDAY)
+        {
+            let groups = Groups { one: vec![own()], other: vec![server.clone()] };
+            all.push(fault(moment.delay + TICK, *size, Action::Delay { groups, by: SLOWER_WAY }));
+        }
+        all
+    }
+
+    /// Returns the faults of [`Attempt::slow`]. They begin `not_before` from now.
+    pub fn at_write(&self, not_before: Duration) -> Vec<Placed> {
+        let (Sum { clock, mut pause, mut late, .. }, baseline) = (self.attempt.slow, self.baseline);
+        let mut at = not_before;
+        if !baseline.uses_shop && baseline.writes.is_none() {
+            // fencepost does not see the user's database, so only a pause can make a write late.
+            at = at.max(baseline.writes_after.saturating_sub(self.step.held_for));
+            (pause, late) = (pause + late, Duration::ZERO);
+        }
+        let servers = Row { target: baseline.facts.clock_servers(), ..SERVER_AHEAD };
+        let rows = [(servers, clock), (PAUSE, pause)].into_iter().filter(|it| !it.1.is_zero());
+        let mut all = Vec::from_iter(rows.filter_map(|(row, size)| self.row(&row, Some(size), at)));
+        if !late.is_zero() {
+            let server = self.step.kind.request.statement.as_ref().map(|it| it.0.as_str());
+            let action = Action::HoldMessage {
+                from: self.copies[self.step.copy].clone(),
+                to: server.unwrap_or("store").to_owned(),
+                message: None,
+            };
+            let mut placed = Placed { over: at + pause + late, ..Placed::default() };
+            let begins = (at + pause).saturating_sub(INSTANT);
+            placed.experiment.faults.push(fault(begins, Some(late), action));
+            all.push(placed);
+        }
+        all
+    }
+}

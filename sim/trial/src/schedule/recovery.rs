@@ -1,0 +1,114 @@
+//! Says when the copies work as they did before an attempt.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use fencepost_search::is_of_clock;
+use fencepost_search::table::EVERYDAY;
+use fencepost_world::SimTime;
+
+use super::injected::Injected;
+use super::view::{Activity, View};
+use crate::bounds::RECOVERY;
+use crate::lease::LONGEST_LEASE;
+use crate::log::{LockState, Made};
+use crate::plan::{Baseline, Orders};
+
+/// The copies have recovered after this many grants without an overlap.
+const CLEAN_GRANTS: u32 = 2;
+
+/// An attempt is also over after this many grants with one.
+const MOST_GRANTS: u32 = 12;
+
+pub struct Recovery {
+    /// The grants since the faults are over, and those of them since the last overlap. The orders of a leader count too.
+    pub grants: u32,
+    pub clean_grants: u32,
+    /// The copies that have got these grants.
+    served: BTreeSet<usize>,
+    pub last_change: SimTime,
+    pub written: Option<Orders>,
+}
+
+impl Recovery {
+    pub fn new(begins: SimTime, baseline: &Baseline, view: &View<'_>) -> Self {
+        let written = baseline.writes.as_ref().map(|it| it.orders(view.steps));
+        Self { grants: 0, clean_grants: 0, served: BTreeSet::new(), last_change: begins, written }
+    }
+
+    /// A fault has begun or ended, so the earlier grants no longer count.
+    pub const fn start_again(&mut self) {
+        (self.grants, self.clean_grants) = (0, 0);
+    }
+
+    /// `is_over` says whether all faults are over, and all delayed messages have arrived.
+    pub fn follow(
+        &mut self,
+        activity: Activity,
+        is_over: bool,
+        baseline: &Baseline,
+        view: &View<'_>,
+    ) {
+        let is_progress = matches!(activity, Activity::Acquired(_))
+            || matches!(activity, Activity::Ordered(_)) && baseline.facts.is_role;
+        if is_progress && is_over {
+            if let Activity::Acquired(copy) = activity {
+                self.served.insert(copy);
+            }
+            self.grants += 1;
+            self.clean_grants =
+                if is_in_order(&view.lock, baseline) { self.clean_grants + 1 } else { 0 };
+        }
+        if is_progress || matches!(activity, Activity::Left(_)) {
+            self.last_change = view.now;
+        }
+    }
+
+    pub fn is_done(
+        &self,
+        made: &Made,
+        faults: &Injected,
+        baseline: &Baseline,
+        view: &View<'_>,
+    ) -> bool {
+        let (now, facts) = (view.now, &baseline.facts);
+        let has_gone_on = self.clean_grants >= CLEAN_GRANTS || self.grants >= MOST_GRANTS;
+        if self.written.as_ref().is_some_and(|it| it.last() <= faults.over) {
+            return false;
+        }
+        // No message shows when a client of a real server looks at its clock. It does so within a lease.
+        if is_of_clock(made.attempt.row.act)
+            && baseline.locks_on_real_server()
+            && facts.lease.is_some_and(|it| made.size > it / 3 && now < faults.begins + it)
+        {
+            return false;
+        }
+        if !facts.is_role {
+            // A queue serves each copy in turn. One that it has left out still repeats a request, and the next
+            // fault would use up its retries.
+            let has_straggler = facts.has_sessions
+                && now < faults.over + RECOVERY
+                && view.running().any(|it| !self.served.contains(&it));
+            return now > faults.over && has_gone_on && !has_straggler;
+        }
+        // A fault can stop the renewals of a leader. That shows when its lease ends.
+        let aftermath = baseline.expiry.until_renewed().min(LONGEST_LEASE);
+        now > faults.over + aftermath && (has_gone_on || !baseline.uses_shop && view.lock.is_held())
+    }
+
+    /// Returns the time after which the attempt no longer waits for the copies.
+    pub fn deadline(&self, made: &Made, faults: &Injected, baseline: &Baseline) -> SimTime {
+        let servers = if made.attempt.hits_servers() { RECOVERY } else { Duration::ZERO };
+        let patience = baseline.facts.stuck_after + servers + 2 * (baseline.hold + EVERYDAY);
+        faults.over.max(self.written.as_ref().map_or(self.last_change, Orders::last)) + patience
+    }
+}
+
+/// Whether at most one copy takes itself for the holder, and is right.
+fn is_in_order(lock: &LockState, baseline: &Baseline) -> bool {
+    match lock.holders()[..] {
+        [] => true,
+        [holder] => lock.owns(holder) || !baseline.are_grants_seen,
+        _ => false,
+    }
+}

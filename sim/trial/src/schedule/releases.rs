@@ -1,0 +1,96 @@
+//! Finds a release that the next request of its copy can overtake.
+//!
+//! If both name the same owner, the late release frees the new grant. That needs a rival that leaves in between, which
+//! few runs have.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use fencepost_core::machine::{ConnectionId, NodeId};
+use fencepost_world::SimTime;
+use fencepost_world::history::MessageId;
+
+use super::view::Transit;
+use crate::log::{LockCommand, LockCommands};
+
+/// How near a request for the lock has come to a late release of its copy.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Race {
+    /// The copy's pool has several connections, and has happened to lend the one of the release.
+    Behind,
+    /// The request takes another connection than this release.
+    Beside(MessageId),
+}
+
+/// The releases that the faults of one attempt delay.
+#[derive(Default)]
+pub struct LateReleases {
+    /// The messages from and to the copies that a fault keeps back.
+    pub delayed: BTreeSet<MessageId>,
+    /// The connections on which each copy has sent commands for the lock to each server.
+    pools: BTreeMap<(NodeId, NodeId), BTreeSet<ConnectionId>>,
+    pub race: Option<Race>,
+    /// When a copy has sent a late release, and when it has first asked again behind it.
+    pub behind: Option<[SimTime; 2]>,
+}
+
+impl LateReleases {
+    /// A delayed message can still arrive within `left`.
+    pub fn follow(&mut self, transit: Transit, left: Duration, commands: &LockCommands) {
+        match transit {
+            Transit::Delayed(id) => _ = self.delayed.insert(id),
+            Transit::Over(id) => _ = self.delayed.remove(&id),
+            Transit::Sent(id) => {
+                let sent = commands.get(id).filter(|it| it.names_lock || commands.asks(it));
+                sent.into_iter().for_each(|it| self.hear(it, commands));
+            }
+            Transit::Closed(connection) => {
+                let own = self.late(commands).into_iter().filter(|it| it.connection == connection);
+                own.for_each(|late| self.abandon(late, left, commands));
+            }
+        }
+    }
+
+    fn late<'c>(&self, commands: &'c LockCommands) -> Vec<&'c LockCommand> {
+        self.delayed.iter().filter_map(|id| commands.get(*id)).collect()
+    }
+
+    /// A copy has closed the connection of a request that can still come within `left`. Chance decides whether the copy
+    /// asks in time in this run, so its earlier requests count.
+    fn abandon(&mut self, late: &LockCommand, left: Duration, commands: &LockCommands) {
+        if self.race > Some(Race::Behind) || !commands.releases(late) {
+            return;
+        }
+        let mut releases = BTreeMap::new();
+        for sent in commands.all.iter().filter(|it| it.link.1 == late.link.1) {
+            if commands.releases(sent) {
+                releases.insert(sent.link.0, sent);
+            } else if let Some(release) = releases.get(&sent.link.0)
+                && commands.asks(sent)
+                && release.would_free(sent)
+                && sent.at <= release.at + left
+            {
+                self.race = Some(Race::Beside(late.id));
+                return;
+            }
+        }
+    }
+
+    /// Follows a command that names the lock.
+    fn hear(&mut self, sent: &LockCommand, commands: &LockCommands) {
+        let mut waiting = self.late(commands);
+        waiting.retain(|it| it.link == sent.link);
+        let pool = self.pools.entry(sent.link).or_default();
+        pool.insert(sent.connection);
+        if !commands.asks(sent) {
+            return;
+        }
+        // The request at which the fault began was sent before this attempt.
+        pool.extend(waiting.iter().filter(|it| it.names_lock).map(|it| it.connection));
+        for late in waiting.into_iter().filter(|it| commands.releases(it) && it.would_free(sent)) {
+            let beside = (sent.connection != late.connection).then_some(Race::Beside(late.id));
+            self.race = self.race.max(beside.or((pool.len() > 1).then_some(Race::Behind)));
+            self.behind.get_or_insert([late.at, sent.at]);
+        }
+    }
+}

@@ -1,0 +1,255 @@
+//! Makes the attempts of a plan, one at a time.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use fencepost_search::words::millis;
+use fencepost_world::SimTime;
+use fencepost_world::words::count;
+
+use super::active::{Active, Turn};
+use super::at_moments::AtMoments;
+use super::ending::{Ending, Idle, Schedule};
+use super::holds::Holds;
+use super::in_holds::InHolds;
+use super::injected::COPY_RESTARTS_AFTER;
+use super::view::{Activity, Commands, Transit, View};
+use crate::bounds::Bounds;
+use crate::log::{End, Made, Span};
+use crate::plan::{Faults, Plan};
+use crate::settings::Settings;
+use crate::time::{Time, seconds};
+
+/// What says when the next attempt begins.
+enum Source<'p> {
+    InHolds(InHolds),
+    AtMoments(AtMoments<'p>),
+    /// The run shows the moments of a later one.
+    None,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LoadPace {
+    Full,
+    /// One fault must not use up the load.
+    Slow,
+    /// The load would use itself up on refusals.
+    Stopped,
+}
+
+pub struct Scheduler<'p> {
+    settings: &'p Settings,
+    plan: &'p Plan,
+    pub bounds: Bounds,
+    source: Source<'p>,
+    active: Option<Active>,
+    made: Vec<Made>,
+    /// The number of steps that it has seen.
+    seen: usize,
+    idle: Idle,
+    ending: Ending,
+    /// The number of copies that have started again after a named fault.
+    comebacks: usize,
+    pub commands: Commands,
+}
+
+impl<'p> Scheduler<'p> {
+    pub fn new(settings: &'p Settings, plan: &'p Plan, time: Time) -> Self {
+        let source = match &plan.faults {
+            Faults::AtMoments(series) => Source::AtMoments(AtMoments::new(series)),
+            // No search follows a run in real time.
+            Faults::None if time == Time::Virtual => Source::None,
+            _ => {
+                let holds = Holds::new(plan.seed, settings.has_verify).in_time(time);
+                Source::InHolds(InHolds::new(plan.named(), holds))
+            }
+        };
+        Self {
+            settings,
+            plan,
+            bounds: Bounds::of(settings, plan, time),
+            source,
+            active: None,
+            made: Vec::new(),
+            seen: 0,
+            idle: Idle::default(),
+            ending: Ending::new(time),
+            comebacks: 0,
+            commands: Commands::default(),
+        }
+    }
+
+    /// Follows the events, and begins or ends an attempt. Returns whether a fault has begun or ended.
+    pub fn turn(&mut self, activity: &[Activity], transits: &[Transit], view: &View<'_>) -> bool {
+        // A run that closes begins no more faults, and still ends a named one.
+        if self.ending.is_closing() && self.current().is_none_or(|it| !it.attempt.is_named()) {
+            return false;
+        }
+        self.idle.follow(activity, view);
+        let (first, was_free) =
+            (std::mem::replace(&mut self.seen, view.steps.len()), self.active.is_none());
+        let (settings, copies) = (self.settings, &self.settings.copies[..]);
+        let turn = &mut Turn { view, copies, bounds: &self.bounds, commands: &mut self.commands };
+        let mut has_changed = false;
+        if let Some(active) = &mut self.active {
+            transits.iter().for_each(|it| active.hear(*it, view));
+            has_changed = active.turn(activity, view.steps.len() - first, turn);
+        }
+        let mut next = match &mut self.source {
+            Source::InHolds(it) => it.next(activity, was_free, &settings.servers, view),
+            _ => None,
+        };
+        if let Some(Active { mut made, .. }) = self.active.take_if(|it| it.made.ended.is_some()) {
+            match &mut self.source {
+                Source::InHolds(it) => {
+                    let named = self.plan.named()[made.entry];
+                    it.close(&mut made, named);
+                }
+                Source::AtMoments(it) => it.close(&made, settings, view),
+                Source::None => {}
+            }
+            self.made.push(made);
+            self.idle.start_again(view.now);
+        }
+        if let Some((made, baseline)) = next.take() {
+            self.active = Some(Active::begin(made, Arc::new(baseline), turn));
+            has_changed = true;
+        }
+        if let (Source::AtMoments(source), Some(series)) = (&mut self.source, self.plan.series()) {
+            let mut places = (first..view.steps.len()).filter(|_| self.active.is_none());
+            if let Some(made) = places.find_map(|it| source.next(it, view, turn.commands)) {
+                self.active = Some(Active::begin(made, series.baseline.clone(), turn));
+                has_changed = true;
+            }
+            let (new, is_free) = (&view.steps[first..], self.active.is_none());
+            has_changed |= source.time_rivals(new, is_free, (copies, view), turn.commands);
+        }
+        has_changed
+    }
+
+    /// Returns why the run is over, if it is. The copies have started at `began`.
+    pub fn end(&mut self, began: SimTime, view: &View<'_>) -> Option<End> {
+        let (has_more, usual_hold) = match &self.source {
+            Source::InHolds(it) => (it.left().next().is_some(), it.holds.usual_length()),
+            Source::AtMoments(it) => (it.has_more(), None),
+            Source::None => (false, None),
+        };
+        let schedule = Schedule {
+            settings: self.settings,
+            plan: self.plan,
+            bounds: &self.bounds,
+            is_of_search: self.is_of_search(),
+            began,
+            active: self.active.as_ref(),
+            made: &self.made,
+            has_more,
+            usual_hold,
+            idle: &self.idle,
+        };
+        self.ending.end(&schedule, view)
+    }
+
+    /// Whether only a step of a copy can begin a fault, so that the runner need not look often.
+    pub const fn is_of_search(&self) -> bool {
+        !matches!(self.source, Source::InHolds(_))
+    }
+
+    /// Returns the attempt that lasts.
+    pub fn current(&self) -> Option<&Made> {
+        Some(&self.active.as_ref()?.made)
+    }
+
+    /// Returns when a fault begins or ends if no event comes before.
+    pub fn next_time(&self) -> Option<SimTime> {
+        match (&self.active, &self.source) {
+            _ if self.ending.is_closing() => None,
+            (Some(active), _) => active.next_time(),
+            (None, Source::InHolds(it)) => it.next_time(),
+            _ => None,
+        }
+    }
+
+    /// Returns the copy whose order the store has to hold back.
+    pub fn late_copy(&self) -> Option<usize> {
+        self.active.as_ref()?.late_copy()
+    }
+
+    /// Returns the real server that has to stall, and until when.
+    pub fn stalled_server(&self) -> Option<(&str, SimTime)> {
+        self.active.as_ref()?.stalled_server()
+    }
+
+    /// Returns the least time between two answers of the shop.
+    pub fn shop_interval(&self) -> Duration {
+        self.active.as_ref().map(Active::shop_interval).unwrap_or_default()
+    }
+
+    /// Whether the timers of a copy that goes on after a pause fire before its request goes out. Otherwise it races a rival.
+    pub fn lets_timers_fire(&self) -> bool {
+        self.active.as_ref().is_some_and(|it| !it.is_race())
+    }
+
+    /// Whether no other copy may get the lock any more, because the run is about to end.
+    pub fn admits_only_holders(&self) -> bool {
+        self.ending.admits_only_holders()
+    }
+
+    /// `steps` counts those of the run.
+    pub fn load_pace(&self, misses_copy: bool, steps: usize, now: SimTime) -> LoadPace {
+        match (&self.active, &self.source) {
+            (None, Source::AtMoments(it)) if misses_copy && it.has_more() => LoadPace::Stopped,
+            (Some(active), _) if active.has_enough_load(steps, now) => LoadPace::Slow,
+            _ => LoadPace::Full,
+        }
+    }
+
+    /// Returns when a copy starts again that has ended because of a fault. Many leaders exit when they lose their role.
+    pub fn restart(&mut self, copy: usize, view: &View<'_>) -> Option<SimTime> {
+        if self.is_of_search() {
+            return self.active.as_mut()?.restart(view.processes.len(), view.now);
+        }
+        let all = || self.made.iter().chain(self.current());
+        let is_deposed =
+            all().any(|it| view.steps[it.step].copy == copy && it.handover.granted.is_some());
+        let is_due = is_deposed && self.comebacks < all().count();
+        self.comebacks += usize::from(is_due);
+        is_due.then_some(view.now + COPY_RESTARTS_AFTER)
+    }
+
+    /// Returns what the run waits for.
+    pub fn status(&self, grants: u64, lease: Option<Duration>) -> String {
+        let next = match &self.source {
+            Source::InHolds(it) => it.left().next(),
+            _ => None,
+        };
+        let lease =
+            lease.filter(|it| millis(*it) > 0).map(|it| format!(" (lease {})", seconds(it)));
+        let so_far = count(grants, "grant", "grants");
+        match (self.current(), next) {
+            _ if grants == 0 => "waiting for the first `fencepost: acquired`".to_owned(),
+            (Some(made), _) => format!(
+                "{so_far}; {} until another copy has worked{}",
+                made.attempt.row.name,
+                lease.unwrap_or_default()
+            ),
+            (None, Some(next)) => format!("{so_far}; waiting for the moment of {}", next.1.name()),
+            (None, None) => format!("{so_far}; no fault is left, and the copies work on"),
+        }
+    }
+
+    /// Returns the attempts that the run has made, the named faults that it has not, and its times.
+    pub fn finish(
+        mut self,
+        began: SimTime,
+        now: SimTime,
+        end: End,
+    ) -> (Vec<Made>, Vec<usize>, Span) {
+        self.made.extend(self.active.map(|it| it.break_off(end == End::AllEnded, now)));
+        let unmade = match &self.source {
+            Source::InHolds(it) => it.left().map(|it| it.0).collect(),
+            _ => Vec::new(),
+        };
+        let closed = self.ending.closed().unwrap_or(now);
+        (self.made, unmade, Span { time: self.ending.time, began, closed, end })
+    }
+}

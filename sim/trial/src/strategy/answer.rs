@@ -1,0 +1,62 @@
+//! The run that a report shows, with what other runs add to it.
+
+use std::sync::Arc;
+
+use fencepost_search::words::result;
+use fencepost_world::judge::Level;
+
+use super::runner::Judged;
+use super::summary::GroupResult;
+use super::tried::NO_FAULT_NEEDED;
+use crate::check::{Doubt, VERIFY};
+use crate::settings::Settings;
+
+#[derive(Clone, Debug)]
+pub struct Answer {
+    pub run: Arc<Judged>,
+    /// The least fault that breaks the program, and the fault of this run if that is worse. Each has its moment.
+    pub causes: Vec<String>,
+    /// Why no run could have shown every failure.
+    pub doubts: Vec<Doubt>,
+    pub warnings: Vec<String>,
+    /// The results of the search that this run stands for, and how much that search has tried.
+    pub groups: Vec<GroupResult>,
+    pub extent: Option<String>,
+}
+
+impl Answer {
+    /// Returns the answer that one run gives by itself.
+    pub fn of(run: Arc<Judged>, settings: &Settings) -> Self {
+        Self {
+            causes: Vec::from_iter(cause(&run, settings)),
+            doubts: run.findings.doubts.clone(),
+            warnings: run.findings.warnings.clone(),
+            groups: Vec::new(),
+            extent: None,
+            run,
+        }
+    }
+}
+
+/// Names the last fault before the first of the worst violations.
+fn cause(Judged { log, findings }: &Judged, settings: &Settings) -> Option<String> {
+    let (violations, is_series) = (&findings.verdict.violations, log.plan.series().is_some());
+    // A search shows a run with accepted violations only because of them.
+    let counts = |kind| !settings.accepts(kind) || is_series && !findings.has_failed;
+    let failures = violations.iter().filter(|it| counts(it.kind));
+    let worst = failures.clone().rev().max_by_key(|it| Level::of([it.kind]))?;
+    let before = &log.made[..log.made.partition_point(|it| it.began <= worst.at)];
+    let Some(last) = before.last() else { return Some(NO_FAULT_NEEDED.to_owned()) };
+    let since = failures.filter(|it| it.at >= last.began).map(|it| it.kind);
+    let result = result(&Vec::from_iter(since));
+    Some(match before {
+        [_, _, ..] if is_series => {
+            format!("{} That {result}, in a run with {} faults.", log.sentence(last), before.len())
+        }
+        // The user's check comes after all faults.
+        [first, later @ ..] if worst.kind == VERIFY && !later.is_empty() => {
+            format!("{} That or one of {} later faults {result}.", log.sentence(first), later.len())
+        }
+        _ => format!("{} That {result}.", log.sentence(last)),
+    })
+}

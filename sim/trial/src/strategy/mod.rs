@@ -1,0 +1,45 @@
+//! Chooses plans, and gives them to a [`Runner`].
+//!
+//! ```text
+//! verdict    a plain `try`, `--assume`, and cases    margins   `--margins`
+//! seeds      `--seeds`                               replay    `--plan`
+//! answer     the run that a report shows             shrink    makes its plan smaller
+//! search     each row of the table within limits     summary   what its results add up to
+//! margin     the sizes of one fault                  timers    a pass on a real server
+//! runs       makes a list of attempts                tried     the result of one
+//! sizes, cases, races, near_misses   list attempts   relevance which moments a fault meets
+//! measure    the baseline                            moments   its moments
+//! reading    how to find the holds of a program that prints no lines
+//! ```
+
+mod answer;
+mod cases;
+mod margin;
+mod margins;
+mod measure;
+mod moments;
+mod near_misses;
+mod races;
+mod reading;
+mod relevance;
+mod replay;
+mod runner;
+mod runs;
+mod search;
+mod seeds;
+mod shrink;
+mod sizes;
+mod summary;
+mod timers;
+mod tried;
+mod verdict;
+
+pub use self::answer::Answer;
+pub use self::margins::{CaseResult, MarginResult, Margins, margins};
+pub use self::measure::baseline;
+pub use self::reading::learn_reading;
+pub use self::replay::replay;
+pub use self::runner::{Judged, RunError, Runner, Task, run};
+pub use self::seeds::{Seed, Seeds, seeds};
+pub use self::summary::GroupResult;
+pub use self::verdict::{Scope, case_names, verdict};

@@ -1,0 +1,28 @@
+//! Learns from a first run how to find the holds of a program that prints no lines.
+
+use crate::log::{End, Log};
+use crate::plan::{Faults, Reading};
+use crate::settings::Settings;
+
+/// Returns a better way to read the program than that of this run, if there is one.
+pub fn learn_reading(settings: &Settings, log: &Log) -> Option<Reading> {
+    let (known, uses_shop) = (&log.plan.reading, log.observations.shop.is_used);
+    let mut learnt = known.clone();
+    // Only the first run of a search may learn this. Later ones have to repeat its steps.
+    if matches!(log.plan.faults, Faults::None) && known.hidden_writes.is_empty() {
+        learnt.hidden_writes.clone_from(&log.observations.jobs.hidden_writes);
+    }
+    let has_data = uses_shop || settings.has_verify && log.copies.iter().all(|it| !it.failed);
+    let is_blind = log.is_silent() && !log.has_grants();
+    let has_statements =
+        !uses_shop && log.steps.iter().any(|it| it.kind.request.statement.is_some());
+    let infers_jobs = has_statements && (known.infers_holds || !log.lock.is_asked_of_simulated);
+    if is_blind && has_data && (!known.infers_holds || infers_jobs && !known.infers_jobs) {
+        (learnt.infers_holds, learnt.infers_jobs) = (true, infers_jobs);
+        learnt.probes_leases = settings.servers.has_stand_in && !uses_shop && !infers_jobs;
+    } else if known.probes_leases && has_statements && log.lock.keys.len() > 1 {
+        // A job queue or a rate limit has many keys with a lease. The statements then say more.
+        (learnt.probes_leases, learnt.infers_jobs) = (false, true);
+    }
+    (learnt != *known && log.span.end != End::Interrupted).then_some(learnt)
+}

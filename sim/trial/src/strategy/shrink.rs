@@ -1,0 +1,59 @@
+//! Makes the plan of a failure smaller.
+
+use std::sync::Arc;
+
+use fencepost_world::judge::Level;
+
+use super::runner::{self, Judged, RunError, Runner};
+use crate::plan::Plan;
+
+/// A series gets so many runs after the guesses. Its failure then depends on the phase of the copies, which any change shifts.
+const MOST_SERIES_RUNS: usize = 4;
+
+/// Returns a run that fails with this level at least. `guesses` are small plans that may, the best one first.
+/// A plan keeps `least` faults, since the caller knows that the program passes with fewer.
+pub fn shrink(
+    runner: &dyn Runner,
+    failed: Arc<Judged>,
+    level: Level,
+    guesses: &[Plan],
+    least: usize,
+) -> Result<Arc<Judged>, RunError> {
+    runner.tell("shrinking the failure");
+    let failing = |plan: &Plan| -> Result<Option<Arc<Judged>>, RunError> {
+        if runner.is_stopped() {
+            return Ok(None);
+        }
+        let run = runner::run(runner, plan)?;
+        Ok((run.findings.rank() >= (true, level) && !runner.is_stopped()).then(|| Arc::new(run)))
+    };
+    for guess in guesses {
+        if let Some(run) = failing(guess)? {
+            return Ok(run);
+        }
+    }
+    let (plan, mut smallest) = (failed.log.plan.clone(), failed);
+    let mut kept = Vec::from_iter(smallest.log.made.iter().map(|it| it.entry));
+    kept.extend(&smallest.log.unmade);
+    kept.sort_unstable();
+    kept.dedup();
+    // It leaves out half of the faults, then a quarter, and at last each single one.
+    let mut runs = 0..plan.series().map_or(usize::MAX, |_| MOST_SERIES_RUNS);
+    let mut chunk = kept.len().div_ceil(2);
+    while chunk > 0 {
+        let mut end = kept.len();
+        while end > 0 {
+            let start = end.saturating_sub(chunk);
+            let fewer = [&kept[..start], &kept[end..]].concat();
+            if fewer.len() >= least
+                && runs.next().is_some()
+                && let Some(run) = failing(&plan.keeping(&fewer))?
+            {
+                (kept, smallest) = (fewer, run);
+            }
+            end = start;
+        }
+        chunk = if chunk == 1 { 0 } else { chunk.div_ceil(2) };
+    }
+    Ok(smallest)
+}

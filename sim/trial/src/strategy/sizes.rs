@@ -1,0 +1,121 @@
+//! Lists the attempts for one size of a fault that has a margin.
+
+use std::time::Duration;
+
+use fencepost_product::{Act, Row, Target};
+use fencepost_search::table::EVERYDAY;
+use fencepost_search::words::millis;
+use fencepost_search::{Phase, State, is_of_clock};
+
+use super::races;
+use super::relevance::{moments_of, other_renewals_of};
+use crate::lease::Expiry;
+use crate::plan::{Arrival, Attempt, Baseline, Moment, Until};
+use crate::time::at_tick;
+
+/// Clients of HTTP and of databases mostly give up within this time.
+const TIMEOUTS: Duration = Duration::from_secs(60);
+
+/// Returns the size up to which a margin is searched.
+pub fn reach(row: &Row, baseline: &Baseline) -> Duration {
+    match (baseline.expiry, row.act) {
+        (Expiry::After(_), Act::Pause | Act::Cut) => baseline.expiry.until_taken(),
+        (Expiry::After(_), _) => baseline.expiry.until_taken().max(TIMEOUTS),
+        _ => TIMEOUTS,
+    }
+}
+
+/// Returns the attempts that last until a rival has the lock. They find a margin in one step.
+pub fn until_rival(row: &Row, most: Duration, baseline: &Baseline) -> Vec<Attempt> {
+    let is_likely = |it: &Moment| {
+        let is_look = !baseline.uses_shop
+            && baseline.writes.is_none()
+            && it.kind.phase == Phase::Coming
+            && it.kind.state == State::Holding;
+        it.is_before_write()
+            || is_look
+            || it.kind.is_renewal && it.kind.phase == Phase::BeforeSending
+    };
+    let all = everywhere(&[*row], most, baseline).into_iter();
+    let all = all.filter(|it| {
+        (row.act == Act::Pause
+            || row.act == Act::LateWrite && it.moment.kind.request.statement.is_none())
+            && is_likely(&it.moment)
+    });
+    all.flat_map(|it| {
+        [Until::RivalWorks, Until::RivalIsDone].map(|until| Attempt { until, ..it.clone() })
+    })
+    .collect()
+}
+
+pub fn everywhere(rows: &[Row], size: Duration, baseline: &Baseline) -> Vec<Attempt> {
+    let mut all = Vec::new();
+    for row in rows {
+        // fencepost does not see the user's database, so only a pause can make a write late.
+        let is_unseen =
+            row.act == Act::LateWrite && !baseline.uses_shop && baseline.writes.is_none();
+        let row = &if is_unseen { Row { act: Act::Pause, ..*row } } else { *row };
+        let moments = moments_of(baseline, row).filter(|it| {
+            !is_unseen
+                || it.is_after_release
+                || it.kind.phase == Phase::Start && it.delay == baseline.writes_after
+        });
+        all.extend(moments.map(|moment| sized(row, size, moment, baseline)));
+        all.extend(at_earlier_timer(row, size, baseline));
+        // TCP can delay a request for twice as long as the cut lasts.
+        let outlasts =
+            matches!(baseline.expiry, Expiry::After(lease) if 2 * size + baseline.hold > lease);
+        if row.act == Act::Cut && outlasts && !baseline.facts.has_sessions {
+            all.extend(moments_of(baseline, row).filter(|it| it.is_release).map(|it| Attempt {
+                new_rival: Some(Arrival::OutOfStep),
+                ..Attempt::new(row, Some(size), it)
+            }));
+        }
+        // A statement takes no virtual time. Two of them overlap inside the server only while it is stalled.
+        if row.act == Act::LateWrite && size <= EVERYDAY && baseline.writes.is_some() {
+            let slow = Row { act: Act::SlowDisk, target: Target::Master, ..*row };
+            let writes = moments_of(baseline, row).filter(|it| it.kind.request.statement.is_some());
+            all.extend(writes.map(|moment| Attempt::new(&slow, Some(size), moment)));
+            all.extend(races::attempts(row, size, baseline));
+        }
+    }
+    all
+}
+
+pub fn at_other_renewals(rows: &[Row], size: Duration, baseline: &Baseline) -> Vec<Attempt> {
+    let of_row =
+        |row| other_renewals_of(baseline, row).map(move |it| sized(row, size, it, baseline));
+    rows.iter().flat_map(of_row).collect()
+}
+
+pub fn sized(row: &Row, size: Duration, moment: &Moment, baseline: &Baseline) -> Attempt {
+    let attempt = Attempt::new(row, Some(size), moment);
+    if is_of_clock(row.act) { clock_step(attempt, size, baseline) } else { attempt }
+}
+
+/// A short hold is over before a rival asks again. So the holder stops for a part of the step, which uses up the same lease.
+fn clock_step(mut attempt: Attempt, size: Duration, baseline: &Baseline) -> Attempt {
+    if size + baseline.hold >= baseline.expiry.enough() / 2 {
+        let stop = baseline.expiry.short_stop().saturating_sub(baseline.hold).min(size / 2);
+        attempt.slow.pause = Duration::from_millis(millis(stop));
+        attempt.size = Some(size - attempt.slow.pause);
+    }
+    attempt
+}
+
+/// Returns a step of the server's clock just before the timer of an earlier hold fires.
+///
+/// PostgreSQL does not cancel that timer, and looks at its clock only then. The copy has to hold the lock again by that time.
+fn at_earlier_timer(row: &Row, size: Duration, baseline: &Baseline) -> Option<Attempt> {
+    let is_of_server = is_of_clock(row.act) && row.target == Target::Master;
+    // The session of a killed rival would keep the lock from the new one.
+    let lease = baseline
+        .real_lease
+        .filter(|_| is_of_server && size > EVERYDAY && !baseline.may_have_sessions())?;
+    let moment = grant(row, baseline)?.later_by(at_tick(lease - baseline.hold.min(lease) / 6));
+    Some(Attempt { new_rival: Some(Arrival::AtFault), ..Attempt::new(row, Some(size), &moment) })
+}
+
+pub fn grant<'h>(row: &'h Row, baseline: &'h Baseline) -> Option<&'h Moment> {
+    moments_of(baseline, row).find(|it| it.kind.phase == Phase::Start && it.delay.is_zero())
+}
