@@ -6,7 +6,7 @@ use std::time::Duration;
 use anstyle::{AnsiColor, Style};
 use fencepost_faults::show;
 use fencepost_trial::check::has_nothing_to_judge;
-use fencepost_trial::log::{CopyReport, End, Log, Made};
+use fencepost_trial::log::{CopyReport, End};
 use fencepost_trial::time::Time;
 
 use crate::judge::{self, Hold, HoldEnd, Level, ViolationKind};
@@ -250,22 +250,11 @@ fn measures<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Resul
         (!trial.log().plan.reading.infers_holds).then_some(holders).as_slice(),
     )?;
     list(painter, "waits", &waits)?;
-    let log = trial.log();
     let faults: Vec<String> = match &trial.outcome.plan[..] {
         [] => vec!["none".to_owned()],
-        plan if log.plan.is_of_search() => plan.iter().map(ToString::to_string).collect(),
-        _ => log.made.iter().map(|it| named_fault(it, log)).collect(),
+        plan => plan.iter().map(ToString::to_string).collect(),
     };
     list(painter, "faults", &faults)
-}
-
-/// Returns a line such as `pause at 1.414s: Copy 1 stopped for 2 s after its grant.`
-fn named_fault(made: &Made, log: &Log) -> String {
-    let effect = match made.handover.is_missed {
-        true => format!("Copy {} had already given the lock back.", log.steps[made.step].copy + 1),
-        false => log.sentence(made),
-    };
-    format!("{} at {}: {effect}", made.attempt.row.name, made.began)
 }
 
 fn remarks<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result {
