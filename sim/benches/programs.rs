@@ -128,7 +128,13 @@ fn measure(example: &Example) -> Result<(Duration, Duration), Box<dyn Error>> {
     (settings.copies, settings.troubles, settings.time) = (2, Vec::new(), Some(Time::Virtual));
     let (_user, stop) = UnixStream::pair()?;
     let trials = &Trials::open(settings, Path::new(env!("CARGO_BIN_EXE_fencepost")))?;
-    let workers = Workers { trials, jobs: NonZeroUsize::MIN, stop: &stop, on_progress: &|_| {} };
+    let workers = Workers {
+        trials,
+        jobs: NonZeroUsize::MIN,
+        stop: &stop,
+        on_progress: &|_| {},
+        on_failure: &|_| {},
+    };
     let first = workers.first(true)?;
     let mut times = Vec::new();
     for _ in 0..ROUNDS {

@@ -17,7 +17,7 @@ The last three parts write their tables with --write. --row names single rows, a
 
 .ci/own-lock                  the Rust code of the README and docs/rust.md, and its traces
 cargo test                    scenario-keys.md, the models' results in releases.md, and the answers in docs/class.md
-tests/real/databases          the report in examples/django-shop/README.md
+tests/real/databases          the gate, the report and the cure in docs/fix.md
 examples/bring-your-own-lock  the doctest and the failing claim in its README
 
 No test compares CPU times, measurements of real products, the READMEs of hunt-at-scale and spring-shop, or other numbers that no

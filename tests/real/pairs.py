@@ -2,7 +2,7 @@
 
     python3 tests/real/pairs.py --seeds 10
 
-The exit code is 0 if the gate is red for each mistake and green for each cure, under every seed.
+The exit code is 0 if the gate is red for each mistake, names it rightly, and is green for each cure, under every seed.
 """
 
 import argparse
@@ -24,6 +24,14 @@ LEVELS = {
     "one-identity": "loses-data",
     "forgotten-release": "gets-stuck",
 }
+# The reports of the other programs name no mistake.
+MISTAKES = {
+    "release-before-commit": "release-before-commit",
+    "background-write": "release-before-commit",
+    "read-before-lock": "read-before-lock",
+    "wrong-id": "different-locks",
+    "fail-open": "no-lock",
+}
 SMALL_CLIENT = ["env", "MINIMAL_REDIS=1", sys.executable, "-S"]
 
 
@@ -31,8 +39,10 @@ def passes(fencepost, python, seed, mistake, cured):
     gate = [fencepost, *f"try --assume everyday --seed {seed} --repeat 1 --format json --".split()]
     done = subprocess.run([*gate, *python, "-B", f"{REPOSITORY}/tests/real/gate/mistakes.py", mistake, *cured], capture_output=True, text=True)
     everyday = json.loads(done.stdout)["groups"][0] if done.stdout else {"level": None, "cause": done.stderr}
+    named = (json.loads(done.stdout or "{}").get("collision") or {}).get("mistake")
     is_right = (done.returncode, everyday["level"]) == ((0, "holds") if cured else (1, LEVELS[mistake]))
-    print("ok" if is_right else "WRONG", f"seed {seed}:", mistake, *cured, everyday["level"], everyday["cause"] or "", flush=True)
+    is_right &= named == (None if cured else MISTAKES.get(mistake))
+    print("ok" if is_right else "WRONG", f"seed {seed}:", mistake, *cured, everyday["level"], everyday["cause"] or "", named or "", flush=True)
     return is_right
 
 

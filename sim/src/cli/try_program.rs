@@ -326,11 +326,8 @@ fn judge(arguments: &Arguments, fencepost: &Path, stop: &UnixStream) -> Result<E
     }
     if let Some(scope) = scope.filter(|_| !trial::is_stopped(stop)) {
         first = search.verdict(&first, &scope, &assumed)?;
-        // A part of the search would look like a pass.
-        if trial::is_stopped(stop) && !first.has_failed() {
-            return Ok(Ending::Interrupted);
-        }
     }
+    search.explain(&mut first)?;
     let is_text = arguments.format == TrialFormat::Text && arguments.out.is_none();
     let replay = replay(arguments, settings.seed, arguments.faults.as_ref(), settings.stock);
     if is_text {
@@ -523,7 +520,7 @@ fn repeat(
 ) -> Result<Repeats, Report> {
     let mut repeats = Repeats { runs: 1, failed: u32::from(first.has_failed()) };
     let most = arguments.repeat.unwrap_or(if arguments.plan.is_some() { 1 } else { REPEATS });
-    while first.has_failed() && first.end != End::Interrupted && repeats.runs < most {
+    while first.has_failed() && !trial::is_stopped(stop) && repeats.runs < most {
         let again = run(trials, stop, &format!("run {}", repeats.runs + 1), |it| it.again(first))?;
         if again.end == End::Interrupted {
             break;
@@ -556,7 +553,13 @@ fn run(
 ) -> Result<Trial, Report> {
     let line = spinner(name)?;
     let on_progress = &|status: &str| line.set_message(status.to_owned());
-    let trial = work(&Workers { trials, jobs: NonZeroUsize::MIN, stop, on_progress });
+    let trial = work(&Workers {
+        trials,
+        jobs: NonZeroUsize::MIN,
+        stop,
+        on_progress,
+        on_failure: on_progress,
+    });
     line.finish_and_clear();
     trial.into_diagnostic()
 }

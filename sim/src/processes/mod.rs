@@ -50,6 +50,9 @@ pub(super) trait Control {
     fn take_first_answers(&self) -> Vec<Vec<u8>> {
         Vec::new()
     }
+    fn take_http_lines(&self) -> Vec<(u64, Vec<u8>)> {
+        Vec::new()
+    }
     fn take_requests(&self) -> Vec<Vec<u8>> {
         Vec::new()
     }

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use fencepost_models::machine::NodeId;
-use fencepost_trial::check::{Doubt, Inconclusive, is_data_judged};
+use fencepost_trial::check::collision::Collision;
+use fencepost_trial::check::{Doubt, Evidence, Inconclusive, is_data_judged};
 use fencepost_trial::log::{CopyReport, End, Log, Verification};
-use fencepost_trial::step::Step;
 use fencepost_trial::strategy::{Answer, GroupResult, Judged};
 use fencepost_trial::time::Time;
 
@@ -58,15 +58,17 @@ pub(super) struct Context {
     pub extent: Option<String>,
     /// Whether a second run in virtual time had the same digest. `None` without such a run.
     pub replays: Option<bool>,
+    pub evidence: Evidence,
+    pub collision: Option<Collision>,
 }
 
 impl Trial {
     pub(super) fn of(answer: Answer, settings: Arc<Settings>) -> Self {
-        let Answer { run, causes, doubts, warnings, groups, extent } = answer;
+        let Answer { run, causes, doubts, warnings, evidence, groups, extent } = answer;
         let (log, scenario) = (&run.log, scenario(&run, &settings));
         let mut shown = log.run.clone();
         if !settings.servers.is_empty() || settings.load.is_some() {
-            drop_unused_lanes(&mut shown, &log.steps);
+            drop_unused_lanes(&mut shown, log);
         }
         Self {
             outcome: Outcome::of(shown, run.findings.verdict.clone()),
@@ -80,7 +82,14 @@ impl Trial {
             warnings,
             time: log.span.time,
             time_reason: log.host.time_reason.clone(),
-            context: Context { causes, groups: reports(groups), extent, replays: None },
+            context: Context {
+                causes,
+                groups: reports(groups),
+                extent,
+                replays: None,
+                evidence,
+                collision: None,
+            },
             scenario,
             settings,
             run,
@@ -151,9 +160,9 @@ fn scenario(Judged { log, findings }: &Judged, settings: &Settings) -> Scenario 
 }
 
 /// A service or a program with real servers may use neither the shop nor the simulated servers.
-fn drop_unused_lanes(run: &mut Run, steps: &[Step]) {
-    let uses_shop = steps.iter().any(|it| it.kind.request.is_of_shop);
-    let uses_simulated = steps.iter().any(Step::is_to_simulated);
+fn drop_unused_lanes(run: &mut Run, log: &Log) {
+    let uses_shop = log.steps.iter().any(|it| it.kind.request.is_of_shop);
+    let uses_simulated = log.uses_simulated();
     let roles = (0..).map_while(|node| run.history.role(NodeId(node))).map(|role| match role {
         Role::Store if !uses_shop => Role::Other,
         Role::Server | Role::Replica if !uses_simulated => Role::Other,

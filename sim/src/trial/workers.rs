@@ -16,6 +16,7 @@ use fencepost_trial::strategy::{self, Answer, RunError, Runner, Scope, Task};
 
 use super::error::TrialError;
 use super::outcome::Trial;
+use super::report::collision;
 use super::report::hunt::Hunt;
 use super::report::margins::Margins;
 use super::saved::SavedPlan;
@@ -32,6 +33,8 @@ pub struct Workers<'w> {
     pub jobs: NonZeroUsize,
     pub stop: &'w UnixStream,
     pub on_progress: &'w (dyn Fn(&str) + Sync),
+    /// Gets a line about a failure as soon as a run shows one.
+    pub on_failure: &'w (dyn Fn(&str) + Sync),
 }
 
 /// The strategies pass on the errors of the runner, and have none of their own.
@@ -79,6 +82,17 @@ impl Workers<'_> {
         let then = self.trials.program.settings.plan();
         let answer = strategy::verdict(self, &first.run, (scope, limits), &then).map_err(own)?;
         Ok(self.trials.trial(answer))
+    }
+
+    /// Adds the two requests that have lost data to a failure, if the shop or a replay confirms them.
+    pub fn explain(&self, trial: &mut Trial) -> Result<(), TrialError> {
+        let found = trial
+            .has_failed()
+            .then(|| strategy::collision(self, &trial.run))
+            .transpose()
+            .map_err(own)?;
+        trial.context.collision = found.flatten().map(collision::hidden);
+        Ok(())
     }
 
     /// If `only` has names, the other margins and cases are not tried.
@@ -139,10 +153,14 @@ impl Runner for Workers<'_> {
         (self.on_progress)(status);
     }
 
+    fn announce(&self, failure: &str) {
+        (self.on_failure)(failure);
+    }
+
     fn share(&self, count: usize, task: Task<'_>) -> Result<(), RunError> {
-        let (Self { jobs, stop, on_progress, .. }, next) = (*self, AtomicUsize::new(0));
+        let (Self { jobs, stop, on_progress, on_failure, .. }, next) = (*self, AtomicUsize::new(0));
         let serve = |trials: &Trials| {
-            let worker = Workers { trials, jobs: NonZeroUsize::MIN, stop, on_progress };
+            let worker = Workers { trials, jobs: NonZeroUsize::MIN, stop, on_progress, on_failure };
             let numbers = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
             let mut numbers = numbers.take_while(|it| *it < count && !is_stopped(stop));
             // An error ends the other workers too.

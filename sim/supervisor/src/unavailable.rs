@@ -88,6 +88,10 @@ impl Supervisor {
         match self.0 {}
     }
 
+    pub fn take_http_lines(&mut self, _: ProgramId) -> Vec<(u64, Vec<u8>)> {
+        match self.0 {}
+    }
+
     pub fn rewrite_logins(&mut self, _: ProgramId, _: fn(&mut [u8])) {}
 
     pub fn keep_requests(&mut self, _: ProgramId, _: fn(&[u8]) -> bool) {}

@@ -368,3 +368,31 @@ fn verify_waits_until_a_cluster_has_recovered() {
     let verification = &json(&tried(options, program, &[]))["verification"];
     assert_eq!(verification["output"].as_array().and_then(|it| it.last()), Some(&"1".into()));
 }
+
+#[test]
+fn a_load_that_is_refused_or_cut_off_is_not_judged() {
+    let answers = "python3 -S -c \"import os, socket\ndoor = socket.create_server(('127.0.0.1', int(os.environ['PORT'])))\n\
+        while True:\n with door.accept()[0] as guest: guest.recv(99); print('fencepost: acquired\\nfencepost: released'); \
+        guest.sendall(b'HTTP/1.0 %d -\\r\\n\\r\\n' % ($STATUS))\"";
+    let asks = "for url in $FENCEPOST_URLS; do curl -s $url; done";
+    for (status, options, cause) in [
+        ("403", format!("--load '{asks}'"), "All requests of the load were answered with 403."),
+        (
+            "-100 + 300 * int(os.environ['FENCEPOST_COPY'])",
+            format!("--load '{asks}'"),
+            "buyer-2 answered each request with 500.",
+        ),
+        (
+            "200",
+            format!("--limit 9s --load '{asks}; sleep 20'"),
+            "The run ended before its load did.",
+        ),
+    ] {
+        let options = format!("--faults none --format json --verify true {options}");
+        let report = json(&tried(&options, answers, &[("STATUS", status)]));
+        assert_eq!(
+            (&report["level"], &report["doubts"][0]["cause"]),
+            (&"not-judged".into(), &cause.into())
+        );
+    }
+}

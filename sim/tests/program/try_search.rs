@@ -45,8 +45,34 @@ fn the_gate_names_a_release_before_the_commit_in_its_first_lines() {
     let text = stdout(&output);
     assert_eq!(output.status.code(), Some(1), "{text}");
     let moment = "stopped for 0.3 s after its release and before `POST /order`.";
-    assert!(text.lines().take(5).any(|it| it.contains(moment)), "{text}");
+    let top = Vec::from_iter(text.lines().take(30)).join("\n");
+    for words in
+        ["released its lock before its write", "← stale", "Fix: commit, then release.", moment]
+    {
+        assert!(top.contains(words), "{words}: {text}");
+    }
     assert!(text.contains("outside of a hold") && !text.contains("The simulator shows"), "{text}");
+}
+
+#[test]
+fn a_saved_plan_replays_its_failure_and_passes_after_the_fix() {
+    let file = folder("saved-plan").join("bug.json");
+    let failure = mistake("--assume everyday --format json", &["release-before-commit"]);
+    // An editor on Windows adds the first character.
+    std::fs::write(&file, format!("\u{feff}{}", stdout(&failure))).expect("a folder");
+    let (failure, saved) = (json(&failure), format!("--plan {} --format json", path(&file)));
+    let again = json(&mistake(&saved, &["release-before-commit"]));
+    assert_eq!((&again["level"], &again["digest"]), (&"loses-data".into(), &failure["digest"]));
+    assert_eq!(again["collision"]["mistake"], "release-before-commit");
+
+    let fixed = json(&mistake(&saved, &["release-before-commit", "cured"]));
+    assert_eq!((&fixed["level"], &fixed["faults"][0]["kind"]), (&"holds".into(), &"pause".into()));
+
+    let no_order = "for _ in range(9):\n lock = client.lock('stock', timeout=10); lock.acquire()\n \
+        print('fencepost: acquired'); shop('POST', '/take'); print('fencepost: released')\n lock.release(); time.sleep(0.3)";
+    let other = code(&format!("--plan {}", path(&file)), no_order);
+    assert_eq!(other["level"], "not-judged");
+    assert!(other["doubts"].to_string().contains("that moment did not come"), "{other:#}");
 }
 
 #[test]

@@ -42,6 +42,7 @@ pub struct Bounds {
     /// How long the servers may need after the faults of this trial.
     pub recovery: Duration,
     max_wait: Option<Duration>,
+    rivals: u32,
     /// How long a pause waits for a rival if fencepost cannot see the lease.
     unseen_lease: Duration,
 }
@@ -67,6 +68,7 @@ impl Bounds {
             replacement: noticed.unwrap_or_default().saturating_mul(2),
             recovery,
             max_wait: settings.max_wait.filter(|_| !plan.is_of_search()),
+            rivals: settings.copies.len().saturating_sub(1) as u32,
             unseen_lease: if time == Time::Virtual { LONGEST_LEASE } else { UNKNOWN_LEASE },
         }
     }
@@ -138,7 +140,10 @@ impl Bounds {
 
     /// Returns the longest wait that is no violation. `kept` is the time for which faults can have kept
     /// the lock from a copy. It is measured, so a bound that includes it is rounded up to whole seconds.
-    pub fn max_wait(&self, kept: Duration) -> Option<Duration> {
+    /// Each rival may also have the lock for the usual `hold` before it is that copy's turn.
+    pub fn max_wait(&self, kept: Duration, hold: Duration) -> Option<Duration> {
+        let kept =
+            kept.saturating_add(Duration::from_secs(hold.saturating_mul(self.rivals).as_secs()));
         let most = self.max_wait?.saturating_add(kept);
         let seconds = most.as_secs().saturating_add(u64::from(most.subsec_nanos() > 0));
         Some(if kept.is_zero() { most } else { Duration::from_secs(seconds) })

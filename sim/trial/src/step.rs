@@ -120,6 +120,20 @@ pub fn longest_rest(steps: &[Step]) -> Duration {
     rests.max().unwrap_or_default()
 }
 
+/// Returns the length of most holds that have ended with a release.
+pub fn usual_hold(steps: &[Step]) -> Duration {
+    let (mut open, mut lengths) = (BTreeMap::new(), Vec::new());
+    for step in steps {
+        if step.kind.phase == Phase::Start {
+            open.insert(step.copy, step.at);
+        } else if step.kind.phase == Phase::Done || step.is_release {
+            lengths.extend(open.remove(&step.copy).map(|it| step.at.saturating_since(it)));
+        }
+    }
+    lengths.sort_unstable();
+    lengths.get(lengths.len().saturating_sub(1) / 2).copied().unwrap_or_default()
+}
+
 /// Says where a copy was when a fault began, such as "after its release and before `POST /order`". `place` is the
 /// number of steps until then.
 pub fn whereabouts(steps: &[Step], copy: usize, place: usize) -> String {

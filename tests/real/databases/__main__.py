@@ -97,14 +97,14 @@ def procedure(level, ending):
 
 
 def example(level, says="", edit=("", "")):
-    """Runs the command of the example's README, and compares the report that it quotes."""
+    """Runs the gate of docs/fix.md, and compares the report that it quotes."""
     with tempfile.TemporaryDirectory() as parent:
         folder = shutil.copytree(REPOSITORY / "examples/django-shop", Path(parent) / "shop")
-        lines = (folder / "README.md").read_text().splitlines()
+        lines = (REPOSITORY / "docs/fix.md").read_text().splitlines()
         views = folder / "shop/views.py"
-        line, report = blocks("examples/django-shop/README.md", "text")
-        # The copy that comes first, and so the timeline, depends on the installation.
-        report = re.sub(r"(?<=Copy )\d|(?<=…\n) [\s\S]*?(?=\n…\n)", "…", report)
+        line, report, _ = blocks("docs/fix.md", "text")
+        # The copy that comes first, and so the stock, depends on the installation.
+        report = re.sub(r"(?<=opy )\d|\d{3}", "…", report)
         if level == "holds":
             report = ""
             edit = [next(it[1:] for it in lines if it.startswith(f"{sign}    with")) for sign in "-+"]

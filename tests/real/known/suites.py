@@ -100,7 +100,8 @@ def of_programs():
             done = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True)
         report = json.loads(done.stdout or "{}")
         result = {0: "passes", 1: report.get("level")}.get(done.returncode, f"exit code {done.returncode}")
-        return [] if result == program["result"] else [f"{result}: {done.stderr}{report.get('doubts', '')}"]
+        found = result, (report.get("collision") or {}).get("mistake")
+        return [] if found == (program["result"], program.get("mistake")) else [f"{found}: {done.stderr}{report.get('doubts', '')}"]
 
     for name, program in tomllib.loads((HERE / "programs.toml").read_text()).items():
         yield single(f"programs/{name}", program["result"], partial(run, program), program.get("quick", False))

@@ -50,6 +50,10 @@ impl Search<'_> {
         self.watched(|workers| workers.verdict(first, scope, assumed))?.into_diagnostic()
     }
 
+    pub fn explain(&self, trial: &mut Trial) -> Result<(), Report> {
+        self.watched(|workers| workers.explain(trial))?.into_diagnostic()
+    }
+
     pub fn margins(
         &self,
         first: &Trial,
@@ -89,6 +93,7 @@ impl Search<'_> {
             jobs: self.arguments.jobs.unwrap_or(cores),
             stop: self.stop,
             on_progress: &on_progress,
+            on_failure: &|failure| line.suspend(|| _ = writeln!(std::io::stderr(), "{failure}")),
         });
         line.finish_and_clear();
         Ok(result)

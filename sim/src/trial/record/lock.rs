@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use fencepost_models::machine::{ConnectionId, Context, InputId, NodeId};
-use fencepost_models::message::Message;
+use fencepost_models::message::{Message, Sort};
 use fencepost_models::note::{Freed, Name, Note};
 use fencepost_search::{Facts, State};
 use fencepost_trial::lease::Expiry;
@@ -178,8 +178,32 @@ impl LockTracker {
         }
     }
 
-    pub fn record(&self, last: LockState, facts: Facts, place: LockHome) -> LockRecord {
+    /// Returns each copy that waits, and the copy for which it waits. On ZooKeeper, that is the one whose node it watches.
+    pub fn waits(
+        &self,
+        protocol: &dyn ClientProtocol,
+        history: &History,
+    ) -> Vec<(usize, Option<usize>)> {
+        let watched = |copy: usize| {
+            let own =
+                history.messages().iter().rev().filter(|it| it.from == self.copies[copy].node);
+            let last = own.map(|it| &it.message).find(|it| it.sort() != Sort::Chatter)?;
+            let (_, session) = self.znodes.iter().find(|it| protocol.names_lock(last, it.0))?;
+            self.copies.iter().position(|it| it.session == Some(*session))
+        };
+        let wait = |copy| (copy, watched(copy).or(self.owner.map(|it| it.0)));
+        self.waiting().into_iter().map(wait).collect()
+    }
+
+    pub fn record(
+        &self,
+        last: LockState,
+        facts: Facts,
+        place: LockHome,
+        waits: Vec<(usize, Option<usize>)>,
+    ) -> LockRecord {
         LockRecord {
+            waits,
             last,
             name: self.lock(),
             keys: self.keys.iter().map(|key| readable(&key.to_string())).collect(),

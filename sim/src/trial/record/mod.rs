@@ -4,7 +4,7 @@
 //! recorder  follows one run         protocol  the lines of the copies
 //! lock      who has the lock        znodes    the queue of ZooKeeper
 //! steps     requests and answers    commands  whom a Redis command would free
-//! faults    what the faults did
+//! faults    what the faults did     traffic   statements with their answers
 //! ```
 
 mod commands;
@@ -12,5 +12,6 @@ pub mod faults;
 pub mod lock;
 pub mod protocol;
 pub mod recorder;
-pub mod steps;
+mod steps;
+pub mod traffic;
 mod znodes;

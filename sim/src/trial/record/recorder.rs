@@ -6,20 +6,23 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use fencepost_models::machine::NodeId;
+use fencepost_models::message::Message;
 use fencepost_models::note::Note;
 use fencepost_models::shop::ShopRequest;
 use fencepost_search::{Phase, State};
 use fencepost_trial::log::{LockCommands, Observations};
 use fencepost_trial::schedule::{Activity, Transit};
+use fencepost_trial::step::Request;
 use fencepost_wire::Purpose;
 
 use super::commands::command;
 use super::lock::{Change, LockTracker};
 use super::protocol::{self, Line};
 use super::steps::{Steps, request_of};
+use super::traffic::Calls;
 use crate::backends::protocol::ClientProtocol;
 use crate::trial::readable::readable;
-use crate::trial::run::servers::wire::{Chunk, statement};
+use crate::trial::run::servers::wire::Chunk;
 use crate::world::SimTime;
 use crate::world::history::{Event, History, MessageId, Record, RecordId};
 use crate::world::live::Live;
@@ -43,6 +46,7 @@ pub struct Recorder {
     pub steps: Steps,
     pub commands: LockCommands,
     pub observations: Observations,
+    pub calls: Calls,
     /// What the scheduler has not heard yet.
     pub activity: Vec<Activity>,
     pub transits: Vec<Transit>,
@@ -50,6 +54,8 @@ pub struct Recorder {
     copies: Copies,
     /// Whether the run has a baseline. The CPU time is then known, and the late releases matter.
     has_baseline: bool,
+    /// The simulated Redis, if its commands count as statements.
+    data_server: Option<String>,
 }
 
 /// What the recorder has heard, and can write into the history only in a turn of the world.
@@ -93,7 +99,24 @@ impl Recorder {
             unnoted: Unnoted::default(),
             copies: Copies::default(),
             has_baseline,
+            calls: Calls::default(),
+            data_server: None,
         }
+    }
+
+    pub fn reading_commands(self, server: Option<&String>) -> Self {
+        Self { data_server: server.cloned(), ..self }
+    }
+
+    pub fn request_of(&self, message: &Message) -> Request {
+        let mut request = request_of(self.protocol, message);
+        if let (Message::Redis(words), Some(server), false) =
+            (message, &self.data_server, request.watches_servers)
+        {
+            request.statement =
+                Some((server.clone(), fencepost_wire::Request::of_redis(words).statement));
+        }
+        request
     }
 
     /// Returns whether the line is one of the protocol.
@@ -373,15 +396,15 @@ impl Recorder {
     /// Returns whether the request is work.
     fn hear_request(&mut self, copy: usize, id: MessageId, history: &History, at: SimTime) -> bool {
         let (sent, lock, protocol) = (history.message(id), self.lock.borrow(), self.protocol);
-        let (request, name) = (request_of(protocol, &sent.message), lock.lock());
-        self.steps.sent(copy, request, sent.connection, history.name(sent.to), &lock);
-        let statement = statement(&sent.message);
-        if let Some(statement) = statement {
+        let (request, name) = (self.request_of(&sent.message), lock.lock());
+        let is_write = request.purpose() == Some(Purpose::Write);
+        if let Some((_, statement)) = &request.statement {
             self.observations.jobs.sent(copy, sent.connection, statement, at);
             if statement.purpose > Purpose::Session {
                 self.unnoted.statements.push((sent.from, statement.name.clone()));
             }
         }
+        self.steps.sent(copy, request, sent.connection, history.name(sent.to), &lock);
         if self.has_baseline {
             self.commands.all.extend(command(
                 id,
@@ -394,18 +417,20 @@ impl Recorder {
         if protocol.releases(&sent.message, &name) {
             self.steps.release(copy);
         }
-        lock.holds(copy)
-            || lock.owns(copy)
-            || statement.is_some_and(|it| it.purpose == Purpose::Write)
+        lock.holds(copy) || lock.owns(copy) || is_write
     }
 
     fn hear_answer(&mut self, copy: usize, id: MessageId, history: &History, at: SimTime) {
         let (sent, lock) = (history.message(id), self.lock.borrow());
         self.steps.coming(copy, at, sent.connection, &lock);
-        let begins_job = sent.message.get::<Chunk>().is_some_and(|chunk| {
-            let error = chunk.error().map(|it| readable(&it));
-            self.observations.jobs.answered(sent.connection, error, chunk.is_synced)
-        });
+        let chunk = sent.message.get::<Chunk>();
+        let (error, is_synced) =
+            (chunk.and_then(Chunk::error), chunk.is_some_and(|it| it.is_synced));
+        let begins_job = self.observations.jobs.answered(
+            sent.connection,
+            error.as_deref().map(readable),
+            is_synced,
+        );
         self.unnoted.jobs.extend((begins_job && lock.infers_jobs).then_some(copy));
         // A copy that is refused may end before the holder prints its line.
         let is_refused = lock.state(copy) == State::Waiting && lock.is_taken_from(copy);

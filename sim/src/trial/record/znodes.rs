@@ -27,6 +27,11 @@ impl Znodes {
         same.min_by_key(|it| it.as_bytes().last_chunk::<10>()) == Some(node)
     }
 
+    /// Returns each node with its session.
+    pub fn iter(&self) -> impl Iterator<Item = (&Name, &u64)> {
+        self.0.iter()
+    }
+
     /// Whether a session has another node in the queue of this one.
     pub fn has_sibling(&self, node: &Name, session: u64) -> bool {
         self.0.iter().any(|(it, owner)| *owner == session && it != node && queue(it) == queue(node))

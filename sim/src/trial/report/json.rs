@@ -2,7 +2,8 @@
 
 use std::io;
 
-use fencepost_trial::check::{Doubt, Inconclusive};
+use fencepost_trial::check::collision::Collision;
+use fencepost_trial::check::{Doubt, Evidence, Inconclusive};
 use fencepost_trial::log::{CopyReport, End, Verification};
 use fencepost_trial::time::Time;
 use serde::Serialize;
@@ -59,6 +60,9 @@ pub struct TrialReport<'a> {
     pub simulated: Option<String>,
     /// What `--plan` needs to repeat the run. `null` unless the run has failed.
     plan: Option<SavedPlan>,
+    evidence: &'a Evidence,
+    /// The two requests that have lost data. `null` unless the shop or a replay has confirmed them.
+    collision: Option<&'a Collision>,
 }
 
 /// Writes a trial as an indented JSON object with a newline at its end.
@@ -88,6 +92,8 @@ pub fn json(
         inconclusive: &trial.inconclusive,
         end: trial.end,
         copies: &trial.copies,
+        evidence: &trial.context.evidence,
+        collision: trial.context.collision.as_ref(),
         simulated: simulated.map(Scenario::to_toml),
         plan: trial.has_failed().then(|| SavedPlan::of(&trial.log().saved_plan(), &trial.settings)),
     };

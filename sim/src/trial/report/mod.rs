@@ -1,5 +1,6 @@
 //! Writes an answer for people and for programs.
 
+pub mod collision;
 pub mod hunt;
 pub mod json;
 pub mod margins;

@@ -9,6 +9,7 @@ use fencepost_trial::check::has_nothing_to_judge;
 use fencepost_trial::log::{CopyReport, End};
 use fencepost_trial::time::Time;
 
+use super::collision::{evidence, table};
 use crate::judge::{self, Hold, HoldEnd, Level, ViolationKind};
 use crate::report::parts;
 use crate::trial::outcome::Trial;
@@ -31,8 +32,10 @@ pub fn text(trial: &Trial, replay: &str, is_full: bool, colour: bool, width: usi
         causes(painter, trial)?;
         painter.paragraph("", Style::new().dimmed(), &setting(trial))?;
         painter.end_line()?;
-        // No single run explains why a search has passed.
-        let has_run = is_full || trial.context.extent.is_none() || trial.has_failed();
+        // No single run explains why a search has passed. A collision has all that the timeline would show.
+        let is_explained = trial.context.collision.as_ref().is_some_and(|it| it.mistake.is_some());
+        let has_run =
+            is_full || !is_explained && (trial.context.extent.is_none() || trial.has_failed());
         if has_run {
             parts::write_timeline(painter, &trial.outcome, (!is_full).then_some(FEW_ROWS))?;
             painter.end_line()?;
@@ -58,6 +61,14 @@ pub fn closing(trial: &Trial) -> String {
 }
 
 fn causes<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result {
+    if let Some(collision) = &trial.context.collision {
+        painter.paragraph("", trial.level().style().bold(), &collision.summary)?;
+        painter.plain(&format!("\n{}\n\n", table(collision, painter.width).join("\n")))?;
+        if let Some(fix) = collision.fix {
+            painter.paragraph("", Style::new().bold(), &format!("Fix: {fix}."))?;
+            painter.end_line()?;
+        }
+    }
     trial
         .context
         .causes
@@ -148,7 +159,7 @@ fn setting(trial: &Trial) -> String {
     let version = scenario.version().map(|it| format!(" ({})", it.product())).unwrap_or_default();
     let lease = scenario.lock.lease().map(|it| format!(", lease {}", show(it))).unwrap_or_default();
     let real = &trial.settings.servers;
-    let is_used = real.is_empty() || trial.log().steps.iter().any(|it| it.is_to_simulated());
+    let is_used = real.is_empty() || trial.log().uses_simulated();
     let simulated = is_used.then(|| format!("{}{version}", trial.settings.backend.as_str()));
     let servers: Vec<String> =
         simulated.into_iter().chain(real.iter().map(|it| it.name.clone())).collect();
@@ -206,6 +217,13 @@ fn verdict<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result
     });
     list(painter, "groups", &groups.collect::<Vec<_>>())?;
     list(painter, "tried", trial.context.extent.as_slice())?;
+    if !trial.has_failed() {
+        list(
+            painter,
+            "evidence",
+            &evidence(&trial.context.evidence, trial.context.extent.is_some()),
+        )?;
+    }
     for doubt in &trial.doubts {
         painter.paragraph(&label("untested"), plain, &doubt.cause)?;
         painter.paragraph(&label("next step"), plain, &doubt.next_step)?;

@@ -79,6 +79,14 @@ impl CopyProcess {
             .collect()
     }
 
+    pub fn take_http_lines(&self) -> Vec<(u64, Vec<u8>)> {
+        self.process
+            .iter()
+            .filter_map(Process::control)
+            .flat_map(Control::take_http_lines)
+            .collect()
+    }
+
     pub fn last_lines(&self) -> Vec<&str> {
         self.report.last_lines()
     }

@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use fencepost_search::Phase;
-use fencepost_trial::log::{End, Host, Log, Reads, Verification};
+use fencepost_trial::log::{End, Host, Log, Reads, Traffic, Verification};
 use fencepost_trial::plan::Plan;
 
 use super::environment::own_servers;
@@ -17,8 +17,8 @@ use super::waiting::POLL_INTERVAL;
 use crate::check::parts::facts;
 use crate::trial::error::TrialError;
 use crate::trial::readable::readable;
-use crate::trial::record::faults;
 use crate::trial::record::recorder::USE_REAL_REDIS;
+use crate::trial::record::{faults, traffic};
 use crate::world::history::{Event, History, Record};
 use crate::world::live::{Live, Outside};
 use crate::world::{Run, SimTime, World};
@@ -91,6 +91,7 @@ impl<'t> Stages<'t> {
             .map_err(|it| it.after(&host.closed_ports))?;
         let now = run.history.end();
         harness.copies.processes.iter_mut().for_each(|copy| copy.kill(now));
+        let is_load_cut_off = harness.load.as_ref().is_some_and(|it| it.ended.is_none());
         let Harness { scheduler, recorder, copies, progress, .. } = harness;
         faults::complete(&mut run, &progress.ends);
         let (began, end) =
@@ -108,7 +109,13 @@ impl<'t> Stages<'t> {
             .iter()
             .any(|it| it.kind.is_renewal && it.kind.phase == Phase::Sent && !it.is_release);
         let shows_password = copies.processes.iter().any(|it| it.shows_password());
+        let has_lost = recorder.observations.shop.has_sold_twice
+            || self.verification.as_ref().is_some_and(|it| !it.passed);
+        let is_read = has_lost || self.plan.series().is_none();
+        let read = is_read.then(|| traffic::read(&run.history, &copies.nodes)).unwrap_or_default();
+        let waits = tracker.waits(recorder.protocol, &run.history);
         let log = Log {
+            traffic: Traffic { calls: recorder.calls.all, is_load_cut_off, ..read },
             plan: self.plan.clone(),
             run,
             steps: steps.all,
@@ -118,6 +125,7 @@ impl<'t> Stages<'t> {
                 last,
                 facts(&scenario, is_renewed),
                 scenario.judge_settings().locks,
+                waits,
             ),
             observations: recorder.observations,
             copies: copies.processes.into_iter().map(|it| it.report()).collect(),

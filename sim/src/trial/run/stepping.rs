@@ -9,7 +9,6 @@ use fencepost_trial::schedule::{Activity, Command};
 use super::harness::Harness;
 use super::shop::HttpRequest;
 use crate::serve::gateway::ClientId;
-use crate::trial::record::steps::request_of;
 use crate::world::RunError;
 use crate::world::live::Live;
 
@@ -57,7 +56,7 @@ impl Harness<'_> {
         world: &mut Live<'_>,
     ) -> Vec<HttpRequest> {
         for http in new {
-            let request = request_of(self.recorder.protocol, &Message::Shop(http.request));
+            let request = self.recorder.request_of(&Message::Shop(http.request));
             self.note_escape(&http, request.is_order());
             self.recorder.steps.before(http.copy, request, &self.recorder.lock.borrow());
             self.stepping.requests.push(http);
@@ -89,7 +88,7 @@ impl Harness<'_> {
             for id in ids {
                 let mut gateway = self.links.gateway.borrow_mut();
                 let Some(message) = gateway.peek(*id) else { continue };
-                let request = request_of(self.recorder.protocol, message);
+                let request = self.recorder.request_of(message);
                 self.recorder.steps.before(copy, request, &self.recorder.lock.borrow());
                 self.recorder.note_activity(copy, self.stepping.polled);
             }

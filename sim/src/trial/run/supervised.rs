@@ -258,6 +258,10 @@ impl Control for Program {
         self.shared.borrow_mut().supervisor.take_first_answers(self.id)
     }
 
+    fn take_http_lines(&self) -> Vec<(u64, Vec<u8>)> {
+        self.shared.borrow_mut().supervisor.take_http_lines(self.id)
+    }
+
     fn take_requests(&self) -> Vec<Vec<u8>> {
         self.shared.borrow_mut().supervisor.take_requests(self.id)
     }

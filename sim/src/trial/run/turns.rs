@@ -63,6 +63,13 @@ impl Harness<'_> {
 
     /// Reads the output of the copies. It comes before their requests, because a copy prints its line before it acts on it.
     fn read_copies(&mut self, world: &mut Live<'_>) {
+        for (copy, process) in
+            self.copies.processes.iter().enumerate().filter(|_| self.load.is_some())
+        {
+            for (socket, line) in process.take_http_lines() {
+                self.recorder.calls.follow(copy, socket, &line, world.now());
+            }
+        }
         let mut lines = Lines::read(&mut self.copies.processes, world.now());
         while let Some((copy, output)) = lines.next() {
             match output {
@@ -182,6 +189,7 @@ impl Harness<'_> {
 
     /// Gives the real servers their turn. Returns whether a node has acted.
     fn serve(&mut self, has_run: bool, world: &mut Live<'_>) -> Result<bool, TrialError> {
+        self.recorder.note_statements(world);
         let (Some(servers), RunClock::Virtual(supervised)) = (&mut self.databases, &self.clock)
         else {
             return Ok(false);
@@ -195,7 +203,6 @@ impl Harness<'_> {
                 .into_iter()
                 .for_each(|it| servers.set_client_timers(*node, it, world));
         }
-        self.recorder.note_statements(world);
         servers.turn(has_run, supervised, world)
     }
 

@@ -222,7 +222,15 @@ impl Means<'_> {
         let processes = processes.collect::<Result<_, TrialError>>()?;
         let harness = Harness {
             scheduler: Scheduler::new(self.given, plan, time),
-            recorder: Recorder::new(protocol, nodes.clone(), wiring.lock, plan.series().is_some()),
+            recorder: Recorder::new(protocol, nodes.clone(), wiring.lock, plan.series().is_some())
+                .reading_commands(
+                    self.given
+                        .servers
+                        .facts
+                        .servers
+                        .first()
+                        .filter(|_| plan.reading.reads_commands),
+                ),
             links: Links { sockets, gateway: wiring.gateway, ports, guarded_port, servers },
             copies: Copies { processes, nodes, hooks_node, restarts: Vec::new() },
             shop: ShopParts {

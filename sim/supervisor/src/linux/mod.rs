@@ -183,6 +183,7 @@ impl Supervisor {
             stalled_until: 0,
             synced_answers: Vec::new(),
             first_answers: Vec::new(),
+            http_lines: Vec::new(),
             keeps_request: None,
             requests: Vec::new(),
             rewrite_login: None,
@@ -260,6 +261,12 @@ impl Supervisor {
     /// Returns the beginnings of the first few writes of a server on each connection, since the last call.
     pub fn take_first_answers(&mut self, program: ProgramId) -> Vec<Vec<u8>> {
         std::mem::take(&mut self.programs[program.0].first_answers)
+    }
+
+    /// Returns the first line of each HTTP request that a program with a host has read, and of each answer that it has
+    /// written, since the last call. Each has a number for its socket.
+    pub fn take_http_lines(&mut self, program: ProgramId) -> Vec<(u64, Vec<u8>)> {
+        std::mem::take(&mut self.programs[program.0].http_lines)
     }
 
     /// Keeps the reads of a server from other programs if `is_kept` says so.

@@ -44,6 +44,7 @@ pub struct Program {
     /// See [`Supervisor::take_synced_answers`](super::Supervisor::take_synced_answers).
     pub synced_answers: Vec<u16>,
     pub first_answers: Vec<Vec<u8>>,
+    pub http_lines: Vec<(u64, Vec<u8>)>,
     pub keeps_request: Option<fn(&[u8]) -> bool>,
     pub requests: Vec<Vec<u8>>,
     pub rewrite_login: Option<fn(&mut [u8])>,

@@ -1,5 +1,6 @@
 //! What the checkers have found in one log.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use fencepost_world::judge::{JudgeSettings, Level, LockHome, Unjudged, Verdict, Violation};
@@ -11,6 +12,7 @@ pub struct Findings {
     /// Whether the verdict has a violation that the user does not accept.
     pub has_failed: bool,
     pub patience: Patience,
+    pub evidence: Evidence,
     pub doubts: Vec<Doubt>,
     pub inconclusive: Vec<Inconclusive>,
     pub warnings: Vec<String>,
@@ -27,6 +29,17 @@ impl Findings {
     pub fn level(&self) -> Level {
         if self.has_failed || self.doubts.is_empty() { self.rank().1 } else { Level::NotJudged }
     }
+}
+
+/// What a pass rests on.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct Evidence {
+    /// The number of requests that each copy has answered with each status.
+    pub requests: BTreeMap<String, BTreeMap<u16, u64>>,
+    /// The writes of data that have taken effect, and those of them to data that another copy had last written.
+    pub writes: u64,
+    pub meetings: u64,
+    pub faults: u64,
 }
 
 /// The findings of one checker.

@@ -3,10 +3,13 @@
 //! ```text
 //! safety     two holders, and lost data      progress   a stuck lock, and a long wait
 //! coverage   why the run could not have shown a failure
+//! evidence   what a pass rests on            collision  the two requests that have lost data
 //! named      the same for each named fault   warnings   what else the user should know
 //! ```
 
+pub mod collision;
 mod coverage;
+mod evidence;
 mod findings;
 mod named;
 mod progress;
@@ -16,7 +19,7 @@ mod warnings;
 use fencepost_world::judge::judge;
 
 pub use self::coverage::{has_nothing_to_judge, is_data_judged, long_computation};
-pub use self::findings::{Doubt, Findings, Inconclusive, Patience, doubt};
+pub use self::findings::{Doubt, Evidence, Findings, Inconclusive, Patience, doubt};
 pub use self::safety::VERIFY;
 use crate::log::Log;
 use crate::settings::Settings;
@@ -31,9 +34,15 @@ pub fn check(settings: &Settings, log: &Log) -> Findings {
     verdict.violations.sort_by_key(|it| it.record);
     verdict.unjudged = [progress.unjudged, safety.unjudged].concat();
     let (inconclusive, misuses) = (named::inconclusive(log), warnings::misuses(settings, log));
+    let evidence = evidence::evidence(settings, log);
+    let doubts = [
+        evidence::doubts(settings, log, &evidence),
+        coverage::doubts(settings, log, &verdict, &inconclusive),
+    ];
     Findings {
         has_failed: verdict.violations.iter().any(|it| !settings.accepts(it.kind)),
-        doubts: coverage::doubts(settings, log, &verdict, &inconclusive),
+        doubts: doubts.concat(),
+        evidence,
         warnings: [warnings::of(settings, log), misuses.clone(), progress.warnings].concat(),
         verdict,
         patience,

@@ -19,8 +19,8 @@ use crate::lease::Expiry;
 use crate::log::{Leftover, Log, kept};
 use crate::plan::Faults;
 use crate::settings::Settings;
-use crate::step::{Step, longest_rest};
-use crate::time::{Time, seconds};
+use crate::step::{Step, longest_rest, usual_hold};
+use crate::time::{Time, seconds, size_in_words};
 
 /// A copy sends its release within this time after the line.
 const SOON: Duration = Duration::from_secs(1);
@@ -41,7 +41,9 @@ pub fn patience(settings: &Settings, log: &Log) -> Patience {
     Patience {
         stuck_after: Duration::from_millis(millis(stuck_after)),
         // A shorter run could not show such a wait, which goes without saying.
-        max_wait: bounds.max_wait(kept(&log.made, lease, end)).filter(|most| end.elapsed() > *most),
+        max_wait: bounds
+            .max_wait(kept(&log.made, lease, end), usual_hold(&log.steps))
+            .filter(|most| end.elapsed() > *most),
     }
 }
 
@@ -54,7 +56,7 @@ pub fn check(settings: &Settings, log: &Log, judged: &Verdict, patience: Patienc
         }
         None => waits(settings, log, judged, patience),
     };
-    for (at, detail) in missing_releases(settings, log) {
+    for (at, detail) in missing_releases(settings, log).into_iter().chain(stopped_work(log)) {
         let record = log.run.history.records().partition_point(|it| it.at < at);
         part.violations.push(Violation::new(StuckLock, at, RecordId(record as u32), detail));
         part.unjudged.retain(|it| it.kind != StuckLock);
@@ -137,6 +139,15 @@ fn missing_releases(settings: &Settings, log: &Log) -> Vec<(SimTime, String)> {
         (*at, detail)
     });
     unsent.chain(stray).collect()
+}
+
+/// Returns the end of a program's work, if a fault has brought it about. That needs no lock that fencepost knows.
+fn stopped_work(log: &Log) -> Option<(SimTime, String)> {
+    let made = log.made.iter().find(|it| it.aftermath.has_stopped)?;
+    let length = size_in_words(made.length(log.span.closed));
+    let detail =
+        format!("the copies placed no order for {length} after the fault. Without it, they go on");
+    Some((made.ended?, detail))
 }
 
 /// Returns the locks that have stayed although no fault kept their copy from its release.

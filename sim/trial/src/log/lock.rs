@@ -100,6 +100,15 @@ pub struct LockRecord {
     /// The first copy with a read between a server's grant and its line `acquired`.
     pub granted_reader: Option<usize>,
     pub leftovers: Vec<Leftover>,
+    /// Each copy that waits at the end, and the copy for which it waits if the servers show one.
+    pub waits: Vec<(usize, Option<usize>)>,
+}
+
+impl LockRecord {
+    /// Whether this is the name of a lock, and so no data.
+    pub fn is_key(&self, name: &str) -> bool {
+        self.keys.iter().any(|it| it == name)
+    }
 }
 
 /// A lock that has stayed on the server after its copy has said `released`.

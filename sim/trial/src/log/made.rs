@@ -58,6 +58,8 @@ pub struct Aftermath {
     pub is_settled: bool,
     /// Whether they have done all their work before that.
     pub has_finished: bool,
+    /// Whether they have asked on and on without an order, although they had orders left without a fault.
+    pub has_stopped: bool,
     pub near_miss: Option<NearMiss>,
     /// How long after the fault's beginning the copy has sent a late release, and has asked again behind it.
     pub behind: Option<[Duration; 2]>,

@@ -6,6 +6,7 @@ mod lock;
 mod made;
 mod observations;
 mod output;
+mod traffic;
 
 use std::time::Duration;
 
@@ -18,6 +19,7 @@ pub use self::lock::{Client, Leftover, LockRecord, LockState};
 pub use self::made::{Aftermath, Handover, LONGEST_LAG, Made, NearMiss, kept};
 pub use self::observations::{Contention, Lines, Observations, ShopUse};
 pub use self::output::{CopyReport, LAST_LINES, OutputLine, Verification};
+pub use self::traffic::{Call, Exchange, Traffic};
 use crate::plan::{Arrival, Faults, Named, Plan};
 use crate::step::{Step, whereabouts};
 use crate::time::Time;
@@ -34,6 +36,7 @@ pub struct Log {
     pub unmade: Vec<usize>,
     pub lock: LockRecord,
     pub observations: Observations,
+    pub traffic: Traffic,
     pub copies: Vec<CopyReport>,
     pub verification: Option<Verification>,
     pub span: Span,
@@ -105,6 +108,11 @@ impl Log {
 
     pub const fn has_grants(&self) -> bool {
         self.observations.contention.first_grant.is_some()
+    }
+
+    /// Whether a copy has sent a request to the servers of `--on`.
+    pub fn uses_simulated(&self) -> bool {
+        self.plan.reading.reads_commands || self.steps.iter().any(Step::is_to_simulated)
     }
 
     /// Whether no copy has printed a line of the protocol.

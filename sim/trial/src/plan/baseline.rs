@@ -39,6 +39,11 @@ pub struct Baseline {
     pub length: Duration,
     pub grants: u32,
     pub uses_shop: bool,
+    pub has_load: bool,
+    /// Whether the holds are only the jobs of a program, so that no judge sees a wait for a lock.
+    pub has_jobs: bool,
+    /// Whether all copies wake up at the same times, as under cron. No rival can then come at another time.
+    pub is_scheduled: bool,
     pub has_unfenced_order: bool,
     pub real_servers: Vec<String>,
     /// `None` unless the data is on a real server whose protocol fencepost reads.
@@ -99,7 +104,7 @@ impl Baseline {
 
     /// Whether a rival may sleep through a whole everyday fault.
     pub fn has_rare_rivals(&self) -> bool {
-        self.facts.round > EVERYDAY && !self.facts.is_role
+        self.facts.round > EVERYDAY && !self.facts.is_role && !self.is_scheduled
     }
 
     /// Whether a copy may work on the data at this moment, although it has no lock.

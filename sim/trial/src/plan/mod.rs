@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use fencepost_wire::Statement;
+use fencepost_world::SimTime;
 use serde::{Deserialize, Serialize};
 
 pub use self::attempt::{Arrival, Attempt, Pairs, SLOWER_WAY, STALL, Stall, Trigger, Until};
@@ -34,6 +35,9 @@ pub struct Plan {
     /// Whether the copies run on for `--verify`. Otherwise they end before it, so that they keep no lock of a database.
     #[serde(default)]
     pub keeps_copies: bool,
+    /// No further work begins after this time, so that `--verify` judges the beginning of a run.
+    #[serde(skip)]
+    pub ends_at: Option<SimTime>,
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -74,6 +78,8 @@ pub struct Reading {
     pub infers_jobs: bool,
     /// Whether the holds follow from the leases of a real server.
     pub probes_leases: bool,
+    /// Whether the commands to the simulated server are the statements of these jobs.
+    pub reads_commands: bool,
     /// The statements that write although their text shows no write.
     pub hidden_writes: BTreeSet<Statement>,
 }

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_search::Phase;
-use fencepost_wire::Purpose;
+use fencepost_wire::{Purpose, Statement};
 use fencepost_world::SimTime;
 use serde::{Deserialize, Serialize};
 
@@ -70,6 +70,11 @@ impl Writes {
         })
     }
 
+    /// Returns the writes of an order.
+    pub fn statements(&self) -> Vec<&Statement> {
+        self.counts.iter().filter_map(|it| Some(&it.0.statement.as_ref()?.1)).collect()
+    }
+
     /// Begins to follow an attempt. `steps` are those of its run so far.
     pub fn orders(&self, steps: &[Step]) -> Orders {
         let write = |(request, count): &(Request, usize)| {
@@ -113,6 +118,11 @@ impl Orders {
 
     pub fn has_one_of(&self, copy: usize) -> bool {
         self.0.values().all(|it| it.senders.contains(&copy))
+    }
+
+    /// Whether a write has not come since then, although the run without faults has had it several times more.
+    pub fn have_stopped(&self, since: SimTime) -> bool {
+        self.0.values().any(|it| it.left > 1 && it.last < since)
     }
 
     /// Whether each write has come since then, or has no work left.

@@ -43,6 +43,8 @@ pub struct Turn<'t> {
     /// The nodes of the copies.
     pub copies: &'t [String],
     pub bounds: &'t Bounds,
+    /// Whether the run has finished no attempt yet.
+    pub is_first: bool,
     pub commands: &'t mut Commands,
 }
 
@@ -66,7 +68,7 @@ impl Active {
         let mut active = Self {
             faults: Injected::new(begins),
             successors: Successors::new(&made, view),
-            recovery: Recovery::new(begins, &baseline, view),
+            recovery: Recovery::new(begins, turn.is_first, &baseline, view),
             danger: Danger::new(step.copy, &baseline, view),
             orders: 0,
             restarts: 0,
@@ -203,6 +205,10 @@ impl Active {
         if is_over {
             aftermath.has_finished =
                 !is_settled && written.is_some_and(|it| it.have_gone_on(self.faults.over));
+            // A service has no work once its load has ended.
+            aftermath.has_stopped = !is_settled
+                && view.load.is_none_or(|it| it.ended.is_none())
+                && self.recovery.has_stopped(&self.faults, &self.baseline);
             (self.made.ended, aftermath.is_settled) = (Some(now), is_settled);
         }
         false

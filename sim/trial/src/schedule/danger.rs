@@ -122,8 +122,9 @@ impl Danger {
         } else if self.is_outdated && !self.have_resumed_sessions(baseline, view) {
             Some(NearMiss::Outdated)
         } else {
-            let is_alone =
-                (baseline.has_rare_rivals() || baseline.writes.is_some()) && !self.has_rival;
+            let may_be_alone =
+                baseline.has_rare_rivals() || baseline.writes.is_some() || baseline.has_load;
+            let is_alone = may_be_alone && !self.has_rival && !baseline.is_scheduled;
             let is_untaken = baseline.is_outside_hold(moment) && !self.has_rival_held;
             let has_stopped = matches!(row.act, Act::Pause | Act::SlowDisk);
             (has_stopped && (is_alone || is_untaken) && !moment.is_before_last_write())

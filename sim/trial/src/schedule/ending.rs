@@ -12,6 +12,7 @@ use crate::lease::LONGEST_LEASE;
 use crate::log::{End, Made, kept};
 use crate::plan::{Baseline, ORDERS_OF_LEADER, Plan};
 use crate::settings::Settings;
+use crate::step::{longest_rest, usual_hold};
 use crate::time::Time;
 
 /// A copy that has waited for less time than this may get the lock at any moment.
@@ -26,8 +27,11 @@ const LAST_WORK: Duration = Duration::from_secs(5);
 /// A holder with this many requests to the shop is a leader, whose work has no end.
 const REQUESTS_OF_LEADER: usize = 6;
 
-/// A run waits for its load, unless no copy has got the lock for this time.
-const IDLE_LOAD: Duration = Duration::from_secs(60);
+/// A service may work on for this long after its load has ended.
+const AFTER_LOAD: Duration = Duration::from_secs(60);
+
+/// The jobs of a program rest so often in the run without faults. That shows whether their work goes on.
+const RESTS: u32 = 4;
 
 /// A run ends if no moment comes within so many grants. The next run has the moments of the copies' start.
 const MOST_IDLE_GRANTS: u32 = 30;
@@ -128,7 +132,9 @@ impl Ending {
         let (now, holders, is_verified) =
             (view.now, view.lock.holders(), schedule.settings.has_verify);
         if self.closing.is_none() {
-            let reason = schedule.with_load(schedule.reason(view), view)?;
+            let is_cut = schedule.plan.ends_at.is_some_and(|at| now >= at);
+            let reason =
+                if is_cut { End::Calm } else { schedule.with_load(schedule.reason(view), view)? };
             let is_forced =
                 reason == End::Full || reason == End::Limit && schedule.bounds.is_fixed();
             if reason == End::AllEnded && view.load.is_none() || is_forced && !is_verified {
@@ -158,7 +164,9 @@ impl Ending {
             closing.last_held = now;
         }
         // The other copies get their answers until then. They might take a long silence for an outage.
-        closing.is_last |= is_verified && !schedule.plan.keeps_copies && closing.holders.is_empty();
+        closing.is_last |= is_verified
+            && (!schedule.plan.keeps_copies && closing.holders.is_empty()
+                || schedule.plan.ends_at.is_some());
         let is_finished = match is_verified {
             true => now.saturating_since(closing.last_held) >= QUIET,
             false => closing.holders.is_empty(),
@@ -190,7 +198,13 @@ impl Ending {
 impl Schedule<'_> {
     fn deadline(&self, view: &View<'_>) -> SimTime {
         let seen = &view.observations.contention;
+        let work = if self.bounds.is_fixed() || self.made.is_empty() {
+            Duration::ZERO
+        } else {
+            self.two_rounds()
+        };
         self.bounds.deadline(self.began, seen.first_request, seen.first_grant, view.lock.expiry)
+            + work
     }
 
     fn reason(&self, view: &View<'_>) -> Option<End> {
@@ -230,7 +244,9 @@ impl Schedule<'_> {
         let idle = self.idle.length(view.now);
         let is_stuck = view.now > last_served + enough.max(ROLE) + enough;
         let is_role = grants == 1 && orders >= ORDERS_OF_LEADER && idle > ROLE;
-        idle > enough && (grants >= FEWEST_GRANTS || is_role)
+        let has_rested =
+            || !self.plan.reading.infers_jobs || idle > RESTS * longest_rest(view.steps);
+        idle > enough && (grants >= FEWEST_GRANTS || is_role) && has_rested()
             || is_stuck
             || view.is_half_full()
             || idle > LONGEST_LEASE * grants.max(1)
@@ -264,13 +280,30 @@ impl Schedule<'_> {
         let enough = self.bounds.aftermath(lock.lease());
         // The other copies may take longer to start than the first.
         let is_alone = seen.rivals.len() < 2 && view.running().count() > 1;
-        let most = self.bounds.max_wait(kept(self.made, lock.lease(), now));
+        let most =
+            || self.bounds.max_wait(kept(self.made, lock.lease(), now), usual_hold(view.steps));
         let wait = now.saturating_since(lock.waits_since().unwrap_or(now));
-        let is_waiting = wait > SHORT_WAIT && most.is_none_or(|most| wait <= most);
+        let is_waiting = wait > SHORT_WAIT && most().is_none_or(|most| wait <= most);
         // A lock can get stuck long after the last fault. The copies then have to wait long enough for a verdict.
         let may_be_stuck = !lock.is_held() && !wait.is_zero() && now <= seen.last_release + enough;
         let goes_on = is_alone || may_be_stuck || is_waiting && lock.is_held();
-        Some(now > since.max(seen.first_grant?) + enough && !goes_on)
+        Some(now > since.max(seen.first_grant?) + enough && !goes_on && !self.awaits_victim(view))
+    }
+
+    /// Returns the time in which each copy can have the lock twice.
+    fn two_rounds(&self) -> Duration {
+        self.usual_hold.unwrap_or_default().saturating_mul(2 * self.settings.copies.len() as u32)
+    }
+
+    /// A fault can leave harm in its copy, such as a watchdog that has stopped. That shows in the copy's next hold.
+    fn awaits_victim(&self, view: &View<'_>) -> bool {
+        self.made.iter().any(|made| {
+            let (copy, ended) = (view.steps[made.step].copy, made.ended.unwrap_or(view.now));
+            let later = view.steps.iter().rev().take_while(|it| it.at > ended);
+            view.now < ended + self.two_rounds()
+                && view.processes[copy] == Process::Runs
+                && !later.into_iter().any(|it| it.copy == copy && it.kind.phase == Phase::Start)
+        })
     }
 
     /// A run with a load ends when the load has ended and the faults are over.
@@ -279,16 +312,16 @@ impl Schedule<'_> {
         let are_over =
             self.active.is_none_or(|it| self.is_of_search && now > it.faults.over + QUIET);
         let last_grant = view.observations.contention.last_grant;
-        let is_busy = !self.made.last().is_some_and(Made::has_blocked)
-            && now < last_grant.max(self.began) + IDLE_LOAD
-            && now < self.began + LONGEST_LEASE;
+        let is_stuck = self.made.last().is_some_and(Made::has_blocked);
+        let longest = if self.bounds.is_fixed() { self.settings.limit } else { LONGEST_LEASE };
+        let is_awaited = !is_stuck && now < self.began + longest;
         // A service can work on after its answer.
         let is_quiet = |ended: SimTime| {
-            now > ended + SHORT_WAIT && (now > last_grant + SHORT_WAIT || now > ended + IDLE_LOAD)
+            now > ended + SHORT_WAIT && (now > last_grant + SHORT_WAIT || now > ended + AFTER_LOAD)
         };
         match load.ended {
             Some(ended) if are_over && is_quiet(ended) => Some(End::AllEnded),
-            _ => reason.filter(|it| *it != End::Calm || !is_busy),
+            _ => reason.filter(|it| !matches!(it, End::Calm | End::Limit) || !is_awaited),
         }
     }
 }

@@ -28,12 +28,21 @@ pub struct Recovery {
     served: BTreeSet<usize>,
     pub last_change: SimTime,
     pub written: Option<Orders>,
+    /// Whether this is the first attempt of its run, so that the copies have all their work before them.
+    is_first: bool,
 }
 
 impl Recovery {
-    pub fn new(begins: SimTime, baseline: &Baseline, view: &View<'_>) -> Self {
+    pub fn new(begins: SimTime, is_first: bool, baseline: &Baseline, view: &View<'_>) -> Self {
         let written = baseline.writes.as_ref().map(|it| it.orders(view.steps));
-        Self { grants: 0, clean_grants: 0, served: BTreeSet::new(), last_change: begins, written }
+        Self {
+            grants: 0,
+            clean_grants: 0,
+            served: BTreeSet::new(),
+            last_change: begins,
+            written,
+            is_first,
+        }
     }
 
     /// A fault has begun or ended, so the earlier grants no longer count.
@@ -96,10 +105,20 @@ impl Recovery {
         now > faults.over + aftermath && (has_gone_on || !baseline.uses_shop && view.lock.is_held())
     }
 
+    /// Whether the jobs of a program have placed no order since the faults, although it has work left.
+    pub fn has_stopped(&self, faults: &Injected, baseline: &Baseline) -> bool {
+        self.is_first
+            && baseline.has_jobs
+            && self.written.as_ref().is_some_and(|it| it.have_stopped(faults.over))
+    }
+
     /// Returns the time after which the attempt no longer waits for the copies.
     pub fn deadline(&self, made: &Made, faults: &Injected, baseline: &Baseline) -> SimTime {
         let servers = if made.attempt.hits_servers() { RECOVERY } else { Duration::ZERO };
-        let patience = baseline.facts.stuck_after + servers + 2 * (baseline.hold + EVERYDAY);
+        let unseen_lease =
+            if self.has_stopped(faults, baseline) { LONGEST_LEASE } else { Duration::ZERO };
+        let patience =
+            baseline.facts.stuck_after.max(unseen_lease) + servers + 2 * (baseline.hold + EVERYDAY);
         faults.over.max(self.written.as_ref().map_or(self.last_change, Orders::last)) + patience
     }
 }

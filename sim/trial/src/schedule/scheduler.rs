@@ -89,7 +89,13 @@ impl<'p> Scheduler<'p> {
         let (first, was_free) =
             (std::mem::replace(&mut self.seen, view.steps.len()), self.active.is_none());
         let (settings, copies) = (self.settings, &self.settings.copies[..]);
-        let turn = &mut Turn { view, copies, bounds: &self.bounds, commands: &mut self.commands };
+        let turn = &mut Turn {
+            view,
+            copies,
+            bounds: &self.bounds,
+            is_first: self.made.is_empty(),
+            commands: &mut self.commands,
+        };
         let mut has_changed = false;
         if let Some(active) = &mut self.active {
             transits.iter().for_each(|it| active.hear(*it, view));
@@ -161,12 +167,12 @@ impl<'p> Scheduler<'p> {
 
     /// Returns when a fault begins or ends if no event comes before.
     pub fn next_time(&self) -> Option<SimTime> {
-        match (&self.active, &self.source) {
-            _ if self.ending.is_closing() => None,
+        let of_fault = match (&self.active, &self.source) {
             (Some(active), _) => active.next_time(),
             (None, Source::InHolds(it)) => it.next_time(),
             _ => None,
-        }
+        };
+        of_fault.into_iter().chain(self.plan.ends_at).min().filter(|_| !self.ending.is_closing())
     }
 
     /// Returns the copy whose order the store has to hold back.
@@ -197,6 +203,7 @@ impl<'p> Scheduler<'p> {
     /// `steps` counts those of the run.
     pub fn load_pace(&self, misses_copy: bool, steps: usize, now: SimTime) -> LoadPace {
         match (&self.active, &self.source) {
+            _ if self.plan.ends_at.is_some_and(|at| now >= at) => LoadPace::Stopped,
             (None, Source::AtMoments(it)) if misses_copy && it.has_more() => LoadPace::Stopped,
             (Some(active), _) if active.has_enough_load(steps, now) => LoadPace::Slow,
             _ => LoadPace::Full,

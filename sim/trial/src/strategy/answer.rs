@@ -8,8 +8,11 @@ use fencepost_world::judge::Level;
 use super::runner::Judged;
 use super::summary::GroupResult;
 use super::tried::NO_FAULT_NEEDED;
-use crate::check::{Doubt, VERIFY};
+use crate::check::{Doubt, Evidence, VERIFY};
 use crate::settings::Settings;
+
+/// A sentence names the waits of so many copies.
+const MOST_WAITS: usize = 3;
 
 #[derive(Clone, Debug)]
 pub struct Answer {
@@ -19,6 +22,7 @@ pub struct Answer {
     /// Why no run could have shown every failure.
     pub doubts: Vec<Doubt>,
     pub warnings: Vec<String>,
+    pub evidence: Evidence,
     /// The results of the search that this run stands for, and how much that search has tried.
     pub groups: Vec<GroupResult>,
     pub extent: Option<String>,
@@ -28,9 +32,10 @@ impl Answer {
     /// Returns the answer that one run gives by itself.
     pub fn of(run: Arc<Judged>, settings: &Settings) -> Self {
         Self {
-            causes: Vec::from_iter(cause(&run, settings)),
+            causes: cause(&run, settings).into_iter().chain(waits(&run)).collect(),
             doubts: run.findings.doubts.clone(),
             warnings: run.findings.warnings.clone(),
+            evidence: run.findings.evidence.clone(),
             groups: Vec::new(),
             extent: None,
             run,
@@ -59,4 +64,18 @@ fn cause(Judged { log, findings }: &Judged, settings: &Settings) -> Option<Strin
         }
         _ => format!("{} That {result}.", log.sentence(last)),
     })
+}
+
+/// Says who waits for whom at the end of a run that is stuck.
+fn waits(Judged { log, findings }: &Judged) -> Option<String> {
+    let clause = |(copy, other): &(usize, Option<usize>)| match other {
+        Some(other) if other == copy => {
+            format!("copy {} waits for a lock that it has left behind itself", copy + 1)
+        }
+        Some(other) => format!("copy {} waits for copy {}", copy + 1, other + 1),
+        None => format!("copy {} waits for a lock that no copy has", copy + 1),
+    };
+    let clauses = Vec::from_iter(log.lock.waits.iter().take(MOST_WAITS).map(clause));
+    (findings.rank() == (true, Level::GetsStuck) && !clauses.is_empty())
+        .then(|| format!("At the end, {}.", clauses.join(", and ")))
 }

@@ -1,9 +1,11 @@
 //! Measures the baseline in the log of a run without faults.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use fencepost_product::Need;
-use fencepost_search::Phase;
+use fencepost_search::table::EVERYDAY;
+use fencepost_search::{Phase, State};
 use fencepost_wire::Purpose;
 use fencepost_world::judge::{self, HoldEnd};
 
@@ -60,6 +62,9 @@ pub fn baseline(settings: &Settings, log: &Log) -> Baseline {
         grants,
         has_unfenced_order: shop.has_order_without_token,
         uses_shop: shop.is_used,
+        has_load: settings.has_load,
+        has_jobs: log.plan.reading.infers_jobs,
+        is_scheduled: false,
         real_servers: settings.servers.real.clone(),
         writes,
         silence: steps.iter().map(|it| it.silent_for).max().unwrap_or_default(),
@@ -76,4 +81,21 @@ fn has_unseen_queue(steps: &[Step]) -> bool {
         && lines()
             .zip(lines().skip(1))
             .any(|(one, next)| one.copy != next.copy && next.at <= one.at + HANDOVER)
+}
+
+/// Whether the copies wake up together after each long rest, although their rests have begun at different times.
+pub fn is_scheduled(steps: &[Step], copies: usize) -> bool {
+    let (mut last, mut wakes) = (BTreeMap::new(), Vec::new());
+    for step in steps.iter().filter(|it| !it.kind.request.is_ping) {
+        let before = last
+            .insert(step.copy, step)
+            .filter(|it| step.at > it.at + EVERYDAY && it.kind.state != State::Holding);
+        wakes.extend(before.filter(|_| step.follows_timer).map(|it| (step.at, it.at)));
+    }
+    // The work of a holder is a rest too, if no line shows it. Only that copy wakes up after it.
+    let mut ticks = Vec::from_iter(wakes.chunk_by(|one, next| next.0 <= one.0 + HANDOVER));
+    ticks.retain(|it| {
+        it.len() == copies && it.iter().any(|one| it.iter().any(|other| one.1 > other.1 + HANDOVER))
+    });
+    ticks.len() > 1 && copies > 1
 }

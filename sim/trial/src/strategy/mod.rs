@@ -4,6 +4,7 @@
 //! verdict    a plain `try`, `--assume`, and cases    margins   `--margins`
 //! seeds      `--seeds`                               replay    `--plan`
 //! answer     the run that a report shows             shrink    makes its plan smaller
+//! confirm    the two requests that have lost data
 //! search     each row of the table within limits     summary   what its results add up to
 //! margin     the sizes of one fault                  timers    a pass on a real server
 //! runs       makes a list of attempts                tried     the result of one
@@ -14,6 +15,7 @@
 
 mod answer;
 mod cases;
+mod confirm;
 mod margin;
 mod margins;
 mod measure;
@@ -35,6 +37,7 @@ mod tried;
 mod verdict;
 
 pub use self::answer::Answer;
+pub use self::confirm::collision;
 pub use self::margins::{CaseResult, MarginResult, Margins, margins};
 pub use self::measure::baseline;
 pub use self::reading::learn_reading;

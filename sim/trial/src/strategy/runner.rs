@@ -24,6 +24,11 @@ pub trait Runner {
     /// Tells the user how far the work is.
     fn tell(&self, status: &str);
 
+    /// Tells the user of a failure at once, since more runs follow before the report.
+    fn announce(&self, failure: &str) {
+        self.tell(failure);
+    }
+
     /// Does the tasks with the numbers below `count`, side by side if it can. It ends early if the user says so.
     fn share(&self, count: usize, task: Task<'_>) -> Result<(), RunError>;
 }
@@ -37,6 +42,12 @@ pub struct Judged {
 pub fn run(runner: &dyn Runner, plan: &Plan) -> Result<Judged, RunError> {
     let log = runner.run(plan)?;
     Ok(Judged { findings: check(runner.settings(), &log), log })
+}
+
+/// `None` if the user has broken the run off. Neither its log nor its error means anything then.
+pub fn run_unless_stopped(runner: &dyn Runner, plan: &Plan) -> Result<Option<Judged>, RunError> {
+    let result = (!runner.is_stopped()).then(|| run(runner, plan)).transpose();
+    if runner.is_stopped() { Ok(None) } else { result }
 }
 
 /// Returns the results of the tasks in the order of their numbers.

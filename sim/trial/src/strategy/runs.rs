@@ -3,14 +3,16 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use fencepost_search::table::PAUSE;
 use fencepost_world::judge::Level;
 
 use super::near_misses;
-use super::runner::{self, Judged, RunError, Runner};
+use super::runner::{Judged, RunError, Runner, run_unless_stopped};
 use super::tried::{Part, Tried, doubt_of};
 use crate::check::VERIFY;
 use crate::log::{Log, NearMiss};
 use crate::plan::{Arrival, Attempt, Baseline, Faults, Plan, Series};
+use crate::time::TICK;
 
 /// The stock of a run with many attempts.
 const LARGE_STOCK: u64 = 1_000_000;
@@ -41,6 +43,8 @@ pub struct Runs<'r> {
     pub is_whole: bool,
     /// Whether the user's limits allow a stall.
     pub may_stall: bool,
+    /// Says how far the search is.
+    pub stage: &'r str,
     pub part: Part,
 }
 
@@ -59,8 +63,13 @@ impl Runs<'_> {
         };
         let (mut repeated, mut stalls) = (Vec::new(), 0);
         while !left.is_empty() && !self.runner.is_stopped() && !self.is_decided(before) {
-            self.runner.tell(&format!("`{}`, {} faults left", self.part.name, left.len()));
-            let run = self.run_to_loss(&left, setup)?;
+            let (stage, name, done) = (self.stage, self.part.name, self.part.tried.len());
+            self.runner.tell(&format!("{stage}`{name}`: {done} faults made"));
+            let Some(run) = self.run_to_loss(&left, setup)? else { break };
+            if setup.times_rivals && self.fails_by_timing(&run, setup)? {
+                setup.times_rivals = false;
+                continue;
+            }
             if run.log.made.is_empty() {
                 if self.relax(&mut setup, &mut left, run.findings.has_failed) {
                     continue;
@@ -83,6 +92,17 @@ impl Runs<'_> {
             }
         }
         Ok(())
+    }
+
+    /// Whether the stops of the rivals have broken the program by themselves. They are longer than the user's faults.
+    fn fails_by_timing(&mut self, run: &Judged, setup: Setup) -> Result<bool, RunError> {
+        if !run.findings.has_failed {
+            return Ok(false);
+        }
+        let harmless =
+            run.log.made.iter().map(|it| Attempt::new(&PAUSE, Some(TICK), &it.attempt.moment));
+        let control = self.run(&Vec::from_iter(harmless), None, setup)?;
+        Ok(control.is_some_and(|it| it.findings.rank() >= run.findings.rank()))
     }
 
     /// No moment has come in a run. Changes the next one, and returns whether that is worth a try.
@@ -123,7 +143,7 @@ impl Runs<'_> {
     pub fn alone(&mut self, attempt: Attempt) -> Result<Option<Tried>, RunError> {
         let (before, stock) = (self.part.tried.len(), self.first.stock);
         let run = self.run(&[attempt], None, Setup { stock, times_rivals: false, shift: 0 })?;
-        self.take(run);
+        run.map(|it| self.take(it));
         Ok(self.part.tried.drain(before..).rev().max_by_key(Tried::level))
     }
 
@@ -141,7 +161,7 @@ impl Runs<'_> {
         attempts: &[Attempt],
         most: Option<usize>,
         setup: Setup,
-    ) -> Result<Judged, RunError> {
+    ) -> Result<Option<Judged>, RunError> {
         let series = Series {
             baseline: self.baseline.clone(),
             attempts: attempts.to_vec(),
@@ -151,7 +171,7 @@ impl Runs<'_> {
             ends_at_loss: self.is_whole,
         };
         self.part.runs += 1;
-        runner::run(
+        run_unless_stopped(
             self.runner,
             &Plan { stock: setup.stock, ..self.first.with(Faults::AtMoments(series)) },
         )
@@ -159,19 +179,26 @@ impl Runs<'_> {
 
     /// `--verify` judges only the end of a run. If it fails, this returns the shortest beginning of the run after which
     /// it fails, so that the last attempt has lost the data.
-    fn run_to_loss(&mut self, attempts: &[Attempt], setup: Setup) -> Result<Judged, RunError> {
+    fn run_to_loss(
+        &mut self,
+        attempts: &[Attempt],
+        setup: Setup,
+    ) -> Result<Option<Judged>, RunError> {
         let has_lost = |run: &Judged| run.findings.verdict.first(VERIFY).is_some();
-        let mut run = self.run(attempts, None, setup)?;
+        let Some(mut run) = self.run(attempts, None, setup)? else { return Ok(None) };
+        if has_lost(&run) && run.log.made.len() > 1 && !self.is_whole {
+            self.runner.announce("`--verify` has failed; looking for the fault");
+        }
         let (mut passes, mut fails) = (0, run.log.made.len());
         while has_lost(&run)
             && fails > passes + 1
             && !run.log.made.last().is_some_and(|it| it.aftermath.has_overlap)
         {
             let middle = usize::midpoint(passes, fails);
-            let shorter = self.run(attempts, Some(middle), setup)?;
+            let Some(shorter) = self.run(attempts, Some(middle), setup)? else { break };
             if has_lost(&shorter) { (run, fails) = (shorter, middle) } else { passes = middle }
         }
-        Ok(run)
+        Ok(Some(run))
     }
 
     /// Keeps the results of a run. Returns the places of the attempts that need no further run.

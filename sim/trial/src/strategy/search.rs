@@ -27,15 +27,31 @@ pub struct Search<'s> {
     /// See [`Runs::is_whole`].
     pub is_whole: bool,
     pub parts: Vec<Part>,
+    /// The margins and cases that the user has kept it from finishing.
+    pub left: Vec<&'static str>,
     /// Why no fault was tried.
     pub obstacle: Option<Doubt>,
 }
 
 impl<'s> Search<'s> {
     pub fn new(runner: &'s dyn Runner, first: &'s Judged, limits: Limits, is_whole: bool) -> Self {
-        let baseline = Arc::new(measure::baseline(runner.settings(), &first.log));
+        let mut baseline = measure::baseline(runner.settings(), &first.log);
+        // A rival that is late for its tick has had a pause, which the limits may rule out.
+        baseline.is_scheduled = !is_whole
+            && limits.sizes.pause.is_some_and(|it| it < baseline.facts.round)
+            && measure::is_scheduled(&first.log.steps, runner.settings().copies.len());
+        let baseline = Arc::new(baseline);
         let obstacle = obstacle(first, &baseline);
-        Self { runner, first, baseline, limits, is_whole, parts: Vec::new(), obstacle }
+        Self {
+            runner,
+            first,
+            baseline,
+            limits,
+            is_whole,
+            parts: Vec::new(),
+            left: Vec::new(),
+            obstacle,
+        }
     }
 
     /// Tries the faults within the limits. If `only` has names, it tries only these margins and cases.
@@ -50,23 +66,29 @@ impl<'s> Search<'s> {
             can_try(row) && (only.is_empty() || only.iter().any(|it| it == row.name))
         });
         let by_name: Vec<&[Row]> = rows.chunk_by(|one, next| one.name == next.name).collect();
+        let stage = |place: usize| format!("{} of {} kinds of faults, ", place + 1, by_name.len());
         if self.is_whole {
             let (first, baseline, limits) = (&self.first.log.plan, &self.baseline, &self.limits);
             self.parts = each(self.runner, by_name.len(), |runner, task| {
-                let rows = by_name[task];
-                sweep(runs(runner, first, baseline, limits, true, rows[0].name), rows, limits)
+                let (rows, stage) = (by_name[task], &stage(task));
+                sweep(
+                    Runs { stage, ..runs(runner, first, baseline, limits, true, rows[0].name) },
+                    rows,
+                    limits,
+                )
             })?;
         } else {
             let mut early = self.everyday(&by_name)?;
             let has_lost = early.tried.iter().any(Tried::has_lost_data);
-            for rows in &by_name {
-                let mut runs = self.runs(rows[0].name);
+            for (place, rows) in by_name.iter().enumerate() {
+                let mut runs = Runs { stage: &stage(place), ..self.runs(rows[0].name) };
                 let own = early.tried.extract_if(.., |it| it.attempt.row.name == rows[0].name);
                 runs.part.tried.extend(own);
                 let is_decided =
                     has_lost || self.is_decided(Group::Everyday) || self.is_decided(rows[0].group);
                 let part = if is_decided { runs.part } else { sweep(runs, rows, &self.limits)? };
                 self.parts.push(part);
+                self.left.extend(self.runner.is_stopped().then_some(rows[0].name));
             }
             self.parts.push(early);
         }
@@ -176,7 +198,15 @@ fn runs<'r>(
     // A stall is a pause, and adds to another fault.
     let may_stall =
         limits.sizes.pause.is_none_or(|it| it >= STALL) && !limits.never.contains(ALL_LIMITS.name);
-    Runs { runner, first, baseline, is_whole, may_stall, part: Part { name, ..Part::default() } }
+    Runs {
+        runner,
+        first,
+        baseline,
+        is_whole,
+        may_stall,
+        stage: "",
+        part: Part { name, ..Part::default() },
+    }
 }
 
 /// Tries the rows of one margin or case.

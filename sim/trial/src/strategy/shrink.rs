@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use fencepost_world::judge::Level;
 
-use super::runner::{self, Judged, RunError, Runner};
+use super::runner::{Judged, RunError, Runner, run_unless_stopped};
 use crate::plan::Plan;
 
 /// A series gets so many runs after the guesses. Its failure then depends on the phase of the copies, which any change shifts.
@@ -19,13 +19,10 @@ pub fn shrink(
     guesses: &[Plan],
     least: usize,
 ) -> Result<Arc<Judged>, RunError> {
-    runner.tell("shrinking the failure");
+    runner.announce(&format!("found a failure ({level}); shrinking it"));
     let failing = |plan: &Plan| -> Result<Option<Arc<Judged>>, RunError> {
-        if runner.is_stopped() {
-            return Ok(None);
-        }
-        let run = runner::run(runner, plan)?;
-        Ok((run.findings.rank() >= (true, level) && !runner.is_stopped()).then(|| Arc::new(run)))
+        let run = run_unless_stopped(runner, plan)?;
+        Ok(run.filter(|it| it.findings.rank() >= (true, level)).map(Arc::new))
     };
     for guess in guesses {
         if let Some(run) = failing(guess)? {

@@ -50,7 +50,11 @@ pub fn groups(search: &Search<'_>) -> Vec<GroupResult> {
                 (level, clause(of_worst.map(|(part, it)| halves(part, it)).collect()))
             }
             _ if search.first.findings.has_failed => untried("the program fails without any fault"),
-            (None, _) if search.obstacle.is_none() && !search.is_decided(Group::Everyday) => {
+            (None, _)
+                if search.obstacle.is_none()
+                    && !search.runner.is_stopped()
+                    && !search.is_decided(Group::Everyday) =>
+            {
                 untried("your limits leave it out")
             }
             _ if search.is_decided(Group::Everyday) => {
@@ -87,7 +91,19 @@ fn general_doubts(search: &Search<'_>) -> Vec<Doubt> {
             format!("Ask `fencepost check`, and add `--assume {}=never`.", row.name),
         )
     });
-    [search.obstacle.clone(), untried, close_limits(search)].into_iter().flatten().collect()
+    let left = if search.left.is_empty() {
+        String::new()
+    } else {
+        format!(" It has not finished: {}.", search.left.join(", "))
+    };
+    let stopped = search
+        .runner
+        .is_stopped()
+        .then(|| doubt(format!("The search was broken off.{left}"), "Give it more time."));
+    [stopped, search.obstacle.clone(), untried, close_limits(search)]
+        .into_iter()
+        .flatten()
+        .collect()
 }
 
 /// Whether two holders lose data can depend on a millisecond.

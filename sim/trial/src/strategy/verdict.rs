@@ -16,7 +16,7 @@ use super::shrink::shrink;
 use super::sizes;
 use super::summary::{self, GroupResult};
 use super::tried::{Part, Tried, worst};
-use crate::check::doubt;
+use crate::check::{Evidence, doubt};
 use crate::lease::{Expiry, LONGEST_LEASE};
 use crate::plan::{Attempt, Faults, Named, Plan, Series, Until};
 use crate::time::Time;
@@ -123,7 +123,9 @@ pub fn verdict(
     });
     answer.warnings.append(&mut more);
     let extent = (!search.parts.is_empty()).then(|| summary::extent(&search));
-    Ok(Answer { groups, extent, ..answer })
+    let faults = search.parts.iter().map(|it| it.tried.len() as u64).sum();
+    let evidence = Evidence { faults, ..first.findings.evidence.clone() };
+    Ok(Answer { groups, extent, evidence, ..answer })
 }
 
 /// Returns the first of the worst failures, with the cause of a lesser one before it. Without any, it returns the last run.

@@ -38,7 +38,6 @@ pub struct Chunk {
 #[derive(Debug, Default, PartialEq)]
 struct Content {
     operations: Vec<Operation>,
-    omitted: usize,
     is_sql: bool,
 }
 
@@ -50,11 +49,6 @@ impl Chunk {
     /// Returns the operations that this chunk completes. An answer has none until its client gets it.
     pub fn operations(&self) -> &[Operation] {
         self.content.get().map_or(&[], |it| &it.operations)
-    }
-
-    /// Returns the number of operations that [`Self::operations`] lacks.
-    pub fn omitted(&self) -> usize {
-        self.content.get().map_or(0, |it| it.omitted)
     }
 
     /// Returns the text of an error with which PostgreSQL or MySQL answers. A compressed one shows only after its delivery.
@@ -73,7 +67,6 @@ impl Content {
     /// If it is full, the latest of the least important operations makes room for a more important one.
     fn add(&mut self, operation: Operation) {
         if self.operations.len() == MOST_OPERATIONS {
-            self.omitted += 1;
             let kept = self.operations.iter().map(importance).enumerate().rev();
             match kept.min_by_key(|it| it.1).filter(|it| it.1 < importance(&operation)) {
                 Some((at, _)) => _ = self.operations.remove(at),
@@ -220,7 +213,7 @@ mod tests {
         let batch = "GET a\n".repeat(1_000) + "DEL a\n";
         let message = send(&mut Wire::to("redis"), batch.as_bytes());
         let chunk = message.get::<Chunk>().unwrap();
-        assert_eq!(chunk.operations().len() + chunk.omitted(), 1_001);
+        assert_eq!(chunk.operations().len(), MOST_OPERATIONS);
         let Operation::Request(last) = &chunk.operations()[MOST_OPERATIONS - 1] else { panic!() };
         assert_eq!(last.text, "DEL a");
     }

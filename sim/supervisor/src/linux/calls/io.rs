@@ -167,6 +167,9 @@ impl Supervisor {
 
         if let Kind::Socket(inode) = transfer.descriptor.kind {
             let accepts = matches!(call.number, libc::SYS_accept | libc::SYS_accept4);
+            if !accepts && flags(call) & libc::MSG_PEEK == 0 {
+                self.keep_http_line(call, inode, transfer.sends, result as u64);
+            }
             if transfer.sends {
                 self.keep_first_answer(call, inode);
             } else if !accepts {
@@ -208,6 +211,27 @@ impl Supervisor {
             program
                 .first_answers
                 .push(call.tracee.read_some(address, length.min(ANSWER_BYTES) as usize));
+        }
+    }
+
+    fn keep_http_line(&mut self, call: &Call, inode: u64, sends: bool, moved: u64) {
+        let program = &mut self.programs[call.program.0];
+        if program.host.is_some()
+            && call.done() == 0
+            && self.network.socket(inode).is_tcp
+            && !self.network.is_routed(inode)
+            && let Some(&[(address, length), ..]) = buffers(call, 0).as_deref()
+        {
+            let mut line =
+                call.tracee.read_some(address, length.min(moved).min(ANSWER_BYTES) as usize);
+            line.truncate(line.iter().position(|it| *it == b'\r').unwrap_or(line.len()));
+            let method = line.iter().take_while(|it| it.is_ascii_uppercase()).count();
+            let is_first = if sends {
+                line.starts_with(b"HTTP/1.")
+            } else {
+                method > 0 && line[method..].starts_with(b" /")
+            };
+            program.http_lines.extend(is_first.then_some((inode, line)));
         }
     }
 

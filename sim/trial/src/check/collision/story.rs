@@ -1,0 +1,300 @@
+//! Tells a collision in a sentence, and in a few rows for each of the two copies.
+
+use fencepost_faults::Action;
+use fencepost_wire::Access;
+use fencepost_world::SimTime;
+use serde::Serialize;
+
+use super::locks::{Held, locks};
+use super::mistake::{Mistake, lock_of, mistake};
+use super::updates::{Pair, Update, commits, done};
+use crate::log::{Exchange, Log};
+use crate::settings::Settings;
+use crate::time::size_in_words;
+
+/// A longer statement is shown without its other columns.
+const LONG: usize = 40;
+
+/// A story shows so many faults of each copy, and so many writes of half an order.
+const MOST_SHOWN: usize = 2;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Collision {
+    pub summary: String,
+    /// The read that has got an old value. `None` if no read is to blame.
+    pub read: Option<String>,
+    /// The write that this read has missed, or else the first write after which the data was wrong.
+    pub write: String,
+    pub mistake: Option<Mistake>,
+    pub fix: Option<&'static str>,
+    /// Each copy, with the request that it has served.
+    pub sides: Vec<String>,
+    pub rows: Vec<Row>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Row {
+    /// The place of its copy among the sides.
+    pub side: usize,
+    pub text: String,
+}
+
+/// The events of one side, each with its time.
+type Events = Vec<(SimTime, String)>;
+
+impl Collision {
+    pub fn of_pair(pair: Pair<'_>, settings: &Settings, log: &Log) -> Self {
+        let held = locks(settings, log);
+        let found = mistake(pair, &held, log);
+        // The later read is the one that should have seen the other write.
+        let mut sides = [pair.first, pair.second];
+        sides.sort_by_key(|it| done(it.read));
+        let blamed = found.map_or(sides[1], |it| it.1);
+        let other = if blamed.copy() == sides[0].copy() { sides[1] } else { sides[0] };
+        let [reader, writer] = match found {
+            Some((Mistake::ReadBeforeLock | Mistake::OldSnapshot, _)) => [blamed, other],
+            _ => [sides[1], sides[0]],
+        };
+        let events = [writer, reader].map(|it| {
+            let rival = if it.copy() == reader.copy() { writer } else { reader };
+            let mut all = events(it, lock_of(&it, &rival, &held), it.copy() == reader.copy());
+            all.extend(faults(it.copy(), [pair.begins(), pair.ends()], settings, log));
+            all
+        });
+        let mistake = found.map(|it| it.0);
+        Self {
+            summary: summary(mistake, blamed, other.copy() + 1),
+            read: Some(reader.read.request.text.clone()),
+            write: writer.write.request.text.clone(),
+            mistake,
+            fix: mistake.map(Mistake::fix),
+            sides: vec![side(writer.read, log), side(reader.read, log)],
+            rows: rows(&events),
+        }
+    }
+
+    /// Returns the order of which a copy has committed only a part, if the only fault of the run has cut it off there.
+    pub fn of_half_order(settings: &Settings, log: &Log) -> Option<Self> {
+        let ([made], baseline) = (&log.made[..], &log.plan.series()?.baseline) else { return None };
+        let (step, order) = (&log.steps[made.step], baseline.writes.as_ref()?.statements());
+        let (begins, all) = (made.began + made.attempt.moment.delay, commits(log));
+        let own = all
+            .iter()
+            .filter(|it| it.0.copy == step.copy && order.contains(&&it.0.request.statement));
+        let (before, after): (Vec<&(&Exchange, &Exchange)>, Vec<_>) =
+            own.partition(|it| it.1.sent <= begins);
+        // Each whole order has each write once.
+        let half = &before[before.len() - before.len() % order.len()..];
+        let is_rest = |it: &&(&Exchange, &Exchange)| {
+            half.iter().all(|known| known.0.request.statement != it.0.request.statement)
+        };
+        let (last, _) = half.last().filter(|_| !after.first().is_some_and(is_rest))?;
+        let mut events: Events = half
+            .iter()
+            .rev()
+            .take(MOST_SHOWN)
+            .map(|it| (it.0.sent, it.0.request.text.clone()))
+            .collect();
+        events.extend(faults(step.copy, [made.began, begins], settings, log));
+        let missing =
+            order.iter().find(|it| half.iter().all(|known| known.0.request.statement != ***it))?;
+        Some(Self {
+            summary: format!(
+                "Copy {} committed a part of an order, and never sent `{}`.",
+                step.copy + 1,
+                missing.name
+            ),
+            read: None,
+            write: last.request.text.clone(),
+            mistake: Some(Mistake::NoTransaction),
+            fix: Some(Mistake::NoTransaction.fix()),
+            sides: vec![side(last, log)],
+            rows: rows(&[events]),
+        })
+    }
+
+    /// `write` is the first one after whose commit the data is wrong.
+    pub fn of_commit(write: &Exchange, log: &Log) -> Self {
+        let text = write.request.text.clone();
+        Self {
+            summary: format!(
+                "The data was right until copy {} committed this write at {}.",
+                write.copy + 1,
+                done(write)
+            ),
+            read: None,
+            mistake: None,
+            fix: None,
+            sides: vec![side(write, log)],
+            rows: vec![Row { side: 0, text: text.clone() }],
+            write: text,
+        }
+    }
+}
+
+fn summary(mistake: Option<Mistake>, blamed: Update<'_>, other: usize) -> String {
+    let copy = blamed.copy() + 1;
+    let commit = if std::ptr::eq(blamed.commit, blamed.write) {
+        "write"
+    } else {
+        &blamed.commit.request.statement.name
+    };
+    match mistake {
+        Some(Mistake::NoLock) => format!(
+            "Copy {copy} took no lock that kept copy {other} away, so both read the same value and wrote."
+        ),
+        Some(Mistake::DifferentLocks) => {
+            format!("Copy {other} and copy {copy} took different locks for the same data.")
+        }
+        Some(Mistake::ReadBeforeLock) => format!(
+            "Copy {copy} read before it had the lock, so it missed the write of copy {other}."
+        ),
+        Some(Mistake::ReleaseBeforeCommit) => format!(
+            "Copy {copy} released its lock before its {commit}, so copy {other} read an old value."
+        ),
+        Some(Mistake::LockLost) => format!(
+            "Copy {copy} had lost its lock to copy {other}, and its {commit} still took effect."
+        ),
+        Some(Mistake::OldSnapshot) => format!(
+            "Copy {copy} read from a snapshot that was older than its lock, so it missed the write of copy {other}."
+        ),
+        Some(Mistake::NoTransaction) | None => {
+            format!("Copy {other} and copy {copy} read the same value, and both wrote.")
+        }
+    }
+}
+
+/// Names the copy of a request, and the request of the load that it has served then.
+fn side(exchange: &Exchange, log: &Log) -> String {
+    let open = log.traffic.calls.iter().filter(|it| {
+        it.copy == exchange.copy
+            && it.at <= exchange.sent
+            && it.answer.is_none_or(|it| it.1 > exchange.sent)
+    });
+    let names = Vec::from_iter(open.map(|it| &it.name));
+    // A copy with several threads may serve other requests meanwhile.
+    match names.last().filter(|last| names.iter().all(|it| it == *last)) {
+        Some(name) => format!("copy {}: {name}", exchange.copy + 1),
+        None => format!("copy {}", exchange.copy + 1),
+    }
+}
+
+fn events(update: Update<'_>, lock: Option<&Held>, is_stale: bool) -> Events {
+    let mut all = Events::new();
+    all.extend(
+        update.snapshot.map(|it| (done(it), format!("{} (snapshot)", short_read(it, None)))),
+    );
+    all.extend(lock.map(|it| (it.from, format!("takes {}", lock_name(it)))));
+    let column =
+        update.access.columns.iter().map(|it| it.0.as_str()).find(|name| differs(update, name));
+    let (read, mark) = (short_read(update.read, column), if is_stale { "   ← stale" } else { "" });
+    all.push((done(update.read), format!("{read} → {}{mark}", result(update.read, column))));
+    all.push((done(update.write), short_write(update.write, update.access, column)));
+    if !std::ptr::eq(update.commit, update.write) {
+        all.push((update.committed(), update.commit.request.text.clone()));
+    }
+    let release = lock.filter(|it| it.is_released && !it.is_of_rows);
+    all.extend(release.map(|it| (it.until, format!("releases {}", lock_name(it)))));
+    all
+}
+
+fn lock_name(lock: &Held) -> String {
+    let is_clear = lock.is_of_rows || lock.name.to_lowercase().contains("lock");
+    if is_clear { lock.name.clone() } else { format!("the lock {}", lock.name) }
+}
+
+/// Returns the value of a column in the first row that a read has got.
+fn value<'e>(read: &'e Exchange, column: &str) -> Option<&'e String> {
+    let reply = read.reply.as_ref()?;
+    reply.rows.first()?.get(reply.columns.iter().position(|it| it.eq_ignore_ascii_case(column))?)
+}
+
+/// Whether the update changes a column that it has read. An ORM also writes those that stay.
+fn differs(update: Update<'_>, column: &str) -> bool {
+    let written =
+        update.access.columns.iter().find(|it| it.0 == column).and_then(|it| it.1.as_ref());
+    !update.access.is_insert && value(update.read, column).is_some_and(|read| written != Some(read))
+}
+
+fn result(read: &Exchange, column: Option<&str>) -> String {
+    match (
+        column.and_then(|it| value(read, it)),
+        read.reply.as_ref().and_then(|it| it.rows.first()),
+    ) {
+        (Some(value), _) => value.clone(),
+        (_, Some(row)) => row.join(", "),
+        (_, None) if read.request.statement.is_sql() => "no row".to_owned(),
+        (_, None) => "nil".to_owned(),
+    }
+}
+
+fn filter(access: &Access) -> String {
+    let terms =
+        Vec::from_iter(access.filter.iter().map(|(column, value)| format!("{column} = {value}")));
+    if terms.is_empty() { String::new() } else { format!(" WHERE {}", terms.join(" AND ")) }
+}
+
+fn short_read(read: &Exchange, column: Option<&str>) -> String {
+    let request = &read.request;
+    let is_long = request.text.len() > if column.is_some() { LONG } else { 2 * LONG };
+    match request.accesses.first().filter(|_| request.statement.is_sql() && is_long) {
+        Some(access) => {
+            format!("SELECT {} FROM {}{}", column.unwrap_or("…"), access.place, filter(access))
+        }
+        None => request.text.clone(),
+    }
+}
+
+fn short_write(write: &Exchange, access: &Access, column: Option<&str>) -> String {
+    let assigned = access.columns.iter().find(|it| Some(it.0.as_str()) == column);
+    match assigned {
+        _ if write.request.text.len() <= LONG => write.request.text.clone(),
+        Some((column, value)) if write.request.statement.is_sql() => {
+            format!(
+                "UPDATE {} SET {column} = {}{}",
+                access.place,
+                value.as_deref().unwrap_or("…"),
+                filter(access)
+            )
+        }
+        // The first parameter of a script is its text.
+        _ if !write.request.statement.is_sql()
+            && write.request.parameters.first() != Some(&access.place) =>
+        {
+            format!(
+                "{} … {}",
+                write.request.statement.name,
+                write.request.parameters.get(1..).unwrap_or_default().join(" ")
+            )
+        }
+        _ => write.request.text.clone(),
+    }
+}
+
+/// Returns the faults that have hit a copy within a time.
+fn faults(copy: usize, [from, until]: [SimTime; 2], settings: &Settings, log: &Log) -> Events {
+    let own = log.run.faults.iter().filter_map(|it| {
+        let (at, length) = (it.began_at?, it.fault.length.unwrap_or_default());
+        let is_own = it.fault.action.nodes().first() == Some(&settings.copies[copy].as_str());
+        let time = size_in_words(length);
+        let words = match it.fault.action {
+            Action::Pause { .. } => format!("(paused for {time})"),
+            Action::HoldMessage { .. } => format!("(its next request is late by {time})"),
+            Action::Partition(_) => format!("(cut off for {time})"),
+            Action::Crash { .. } | Action::PowerLoss { .. } => "(killed)".to_owned(),
+            _ => format!("({})", it.fault.kind()),
+        };
+        (is_own && at <= until && at + length >= from).then_some((at, words))
+    });
+    own.take(MOST_SHOWN).collect()
+}
+
+fn rows(sides: &[Events]) -> Vec<Row> {
+    let all = sides
+        .iter()
+        .enumerate()
+        .flat_map(|(side, it)| it.iter().map(move |it| (it.0, side, &it.1)));
+    let mut all = Vec::from_iter(all);
+    all.sort_by_key(|it| it.0);
+    all.into_iter().map(|(_, side, text)| Row { side, text: text.clone() }).collect()
+}

@@ -1,0 +1,178 @@
+//! Finds two copies that have read the same value, and have both written afterwards.
+
+use std::collections::BTreeMap;
+
+use fencepost_wire::{Access, Purpose};
+use fencepost_world::SimTime;
+
+use crate::log::{Exchange, Log};
+
+/// A write rests on one of so many earlier requests of its copy.
+const MOST_EARLIER: usize = 200;
+
+/// A read, and a committed write of the same copy to the same data.
+#[derive(Clone, Copy, Debug)]
+pub struct Update<'l> {
+    pub read: &'l Exchange,
+    pub write: &'l Exchange,
+    /// The part of the write that changes this data.
+    pub access: &'l Access,
+    /// The write itself if it is in no transaction.
+    pub commit: &'l Exchange,
+    /// The first read of the transaction, if that is an earlier one.
+    pub snapshot: Option<&'l Exchange>,
+}
+
+impl Update<'_> {
+    pub const fn copy(&self) -> usize {
+        self.write.copy
+    }
+
+    pub fn committed(&self) -> SimTime {
+        done(self.commit)
+    }
+
+    /// Whether it sets a value that the program has computed. The server computes `n = n - 1` from the newest row.
+    fn overwrites(&self) -> bool {
+        !self.access.is_insert && self.access.columns.iter().all(|it| it.1.is_some())
+    }
+}
+
+pub fn done(exchange: &Exchange) -> SimTime {
+    exchange.done.unwrap_or(exchange.sent)
+}
+
+/// Two updates from the same value. The read of `second` has missed the write of `first`.
+#[derive(Clone, Copy, Debug)]
+pub struct Pair<'l> {
+    pub first: Update<'l>,
+    pub second: Update<'l>,
+}
+
+impl Pair<'_> {
+    pub fn begins(&self) -> SimTime {
+        let [first, second] =
+            [self.first, self.second].map(|it| it.snapshot.unwrap_or(it.read).sent);
+        first.min(second)
+    }
+
+    pub fn ends(&self) -> SimTime {
+        self.second.committed()
+    }
+
+    /// Of several pairs of the same two requests, the lowest one is the likeliest cause.
+    pub fn rank(&self) -> u8 {
+        match (self.second.overwrites(), self.second.access.is_insert) {
+            (true, _) => 0,
+            (_, true) => 1,
+            _ => 2,
+        }
+    }
+}
+
+/// Returns each write of data that has taken effect, with the request that has committed it. They are in that order.
+pub fn commits(log: &Log) -> Vec<(&Exchange, &Exchange)> {
+    committed(log)
+        .into_iter()
+        .map(|(write, commit)| (&log.traffic.exchanges[write], commit))
+        .collect()
+}
+
+fn committed(log: &Log) -> Vec<(usize, &Exchange)> {
+    let (mut all, mut open) = (Vec::new(), BTreeMap::<_, Vec<usize>>::new());
+    for (place, exchange) in log.traffic.exchanges.iter().enumerate() {
+        let writes = open.entry(exchange.connection).or_default();
+        let was_open = !writes.is_empty();
+        let is_data =
+            exchange.request.accesses.iter().any(|it| it.is_write && !log.lock.is_key(&it.place));
+        writes.extend((is_data && exchange.has_written()).then_some(place));
+        let is_commit = exchange.request.statement.purpose == Purpose::Commit;
+        // Without a reply, only a `COMMIT` is sure to end a transaction.
+        if exchange.reply.as_ref().map_or(is_commit || !was_open, |it| !it.is_in_transaction) {
+            let is_rollback = exchange.request.statement.name.contains("ROLLBACK")
+                || exchange.request.statement.name.eq_ignore_ascii_case("DISCARD");
+            let has_effect = exchange.has_succeeded() && !is_rollback;
+            all.extend(writes.drain(..).filter(|_| has_effect).map(|it| (it, exchange)));
+        }
+    }
+    all.sort_by_key(|it| done(it.1));
+    all
+}
+
+/// Returns all pairs in the order of their ends.
+pub fn pairs(log: &Log) -> Vec<Pair<'_>> {
+    let (mut all, mut by_value) = (Vec::new(), BTreeMap::<_, Vec<Update<'_>>>::new());
+    for (write, commit) in committed(log) {
+        for second in updates(log, write, commit) {
+            let Some(reply) = &second.read.reply else { continue };
+            let earlier = by_value
+                .entry((&second.access.place, &second.read.request.text, &reply.rows))
+                .or_default();
+            let seen_at = done(second.snapshot.unwrap_or(second.read));
+            let missed =
+                earlier.iter().rev().take_while(|it| it.committed() >= seen_at).find(|it| {
+                    it.copy() != second.copy()
+                        && (it.access.is_insert || may_be_same_rows(it.access, second.access))
+                });
+            all.extend(missed.map(|first| Pair { first: *first, second }));
+            earlier.push(second);
+        }
+    }
+    all
+}
+
+/// Returns the reads on which a write may rest: the last one of each statement.
+fn updates<'l>(log: &'l Log, place: usize, commit: &'l Exchange) -> Vec<Update<'l>> {
+    let (write, mut all) = (&log.traffic.exchanges[place], Vec::<Update<'_>>::new());
+    let own = |until: usize| {
+        let earlier = log.traffic.exchanges[..until].iter().enumerate().rev();
+        earlier.filter(|it| it.1.copy == write.copy).take(MOST_EARLIER)
+    };
+    // The same statement has ended the last job of this connection.
+    let job = own(place).take_while(|(_, it)| {
+        it.connection != write.connection || it.request.statement != write.request.statement
+    });
+    for (at, read) in job.filter(|it| it.1.has_succeeded()) {
+        let mut written =
+            write.request.accesses.iter().filter(|it| it.is_write && !log.lock.is_key(&it.place));
+        let access = written
+            .find(|written| read.request.accesses.iter().any(|it| is_changed_by(it, written)));
+        let is_new = all.iter().all(|it| it.read.request.statement != read.request.statement);
+        if let Some(access) = access.filter(|_| is_new) {
+            let is_open = |it: &Exchange| it.reply.as_ref().is_some_and(|it| it.is_in_transaction);
+            let before = own(at).map(|it| it.1).filter(|it| it.connection == read.connection);
+            let reads = before
+                .take_while(|it| is_open(it) && is_open(read))
+                .filter(|it| takes_snapshot(it));
+            all.push(Update {
+                read,
+                write,
+                access,
+                commit,
+                snapshot: reads.last().filter(|_| takes_snapshot(read)),
+            });
+        }
+    }
+    all
+}
+
+/// A read that locks its rows sees the newest ones.
+fn takes_snapshot(exchange: &Exchange) -> bool {
+    exchange.request.accesses.iter().any(|it| !it.is_write && !it.locks_rows)
+}
+
+fn is_changed_by(read: &Access, write: &Access) -> bool {
+    let is_any = |it: &Access| it.columns.is_empty() || it.columns.iter().any(|it| it.0 == "*");
+    let has_same_column =
+        write.columns.iter().any(|written| read.columns.iter().any(|it| it.0 == written.0));
+    !read.is_write
+        && read.place == write.place
+        && may_be_same_rows(read, write)
+        && (write.is_insert || is_any(read) || is_any(write) || has_same_column)
+}
+
+fn may_be_same_rows(one: &Access, other: &Access) -> bool {
+    one.filter
+        .iter()
+        .all(|one| other.filter.iter().all(|other| one.0 != other.0 || one.1 == other.1))
+}

@@ -1,0 +1,58 @@
+//! The requests that the copies have sent and served, with their answers.
+
+use fencepost_core::machine::ConnectionId;
+use fencepost_wire::{Reply, Request, Unreadable};
+use fencepost_world::SimTime;
+
+#[derive(Clone, Debug, Default)]
+pub struct Traffic {
+    /// In the order in which the copies have sent them. A series has them only if it has lost data.
+    pub exchanges: Vec<Exchange>,
+    /// The requests of the load, if they are HTTP/1 without TLS.
+    pub calls: Vec<Call>,
+    /// The real servers with a connection that fencepost cannot read.
+    pub unreadable: Vec<(String, Unreadable)>,
+    /// Whether the load was still sending when the run ended.
+    pub is_load_cut_off: bool,
+}
+
+/// A request of a copy to a server or to the shop.
+#[derive(Clone, Debug)]
+pub struct Exchange {
+    pub copy: usize,
+    pub connection: ConnectionId,
+    pub request: Request,
+    /// `None` if the copy has got none.
+    pub reply: Option<Reply>,
+    pub sent: SimTime,
+    /// When the server has carried it out. `None` if it never arrived.
+    pub done: Option<SimTime>,
+    /// Whether it is about the stock of the shop.
+    pub is_of_shop: bool,
+}
+
+impl Exchange {
+    /// A request that has arrived counts as carried out, unless its reply says otherwise.
+    pub fn has_succeeded(&self) -> bool {
+        self.done.is_some()
+            && self.reply.as_ref().is_none_or(|it| it.error.is_none() && !it.is_rolled_back)
+    }
+
+    /// Whether it has changed something. A conditional write can succeed and change nothing.
+    pub fn has_written(&self) -> bool {
+        self.request.accesses.iter().any(|it| it.is_write)
+            && self.has_succeeded()
+            && self.reply.as_ref().is_none_or(|it| it.count > 0)
+    }
+}
+
+/// A request that a copy has served.
+#[derive(Clone, Debug)]
+pub struct Call {
+    pub copy: usize,
+    pub at: SimTime,
+    /// The method and the path, such as `POST /buy`.
+    pub name: String,
+    /// The status of the answer, and its time.
+    pub answer: Option<(u16, SimTime)>,
+}
