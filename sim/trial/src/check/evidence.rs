@@ -8,7 +8,8 @@ use super::findings::{Doubt, Evidence, doubt};
 use crate::log::{End, Log};
 use crate::settings::Settings;
 
-/// HTTP's first status for a refusal, and its first for a failure of the server.
+/// HTTP's first status for a redirect, its first for a refusal, and its first for a failure of the server.
+const REDIRECTED: u16 = 300;
 const REFUSED: u16 = 400;
 const FAILED: u16 = 500;
 
@@ -47,19 +48,21 @@ pub fn evidence(settings: &Settings, log: &Log) -> Evidence {
 }
 
 pub fn doubts(settings: &Settings, log: &Log, evidence: &Evidence) -> Vec<Doubt> {
-    [refused(evidence), cut_off(settings, log), unreadable(settings, log)]
+    [refused(evidence), cut_off(settings, log), unreadable(settings, log).or_else(|| unwritten(log, evidence))]
         .into_iter()
         .flatten()
         .collect()
 }
 
-fn refused(Evidence { requests, .. }: &Evidence) -> Option<Doubt> {
+fn refused(Evidence { requests, writes, .. }: &Evidence) -> Option<Doubt> {
     let listed = |statuses: Vec<&u16>| {
         let distinct = std::collections::BTreeSet::from_iter(statuses);
         Vec::from_iter(distinct.iter().map(ToString::to_string)).join(" or ")
     };
     let all = Vec::from_iter(requests.values().flat_map(BTreeMap::keys));
-    if !all.is_empty() && all.iter().all(|it| **it >= REFUSED) {
+    // A redirect can confirm an order, or lead to the login.
+    let least = if *writes == 0 { REDIRECTED } else { REFUSED };
+    if !all.is_empty() && all.iter().all(|it| **it >= least) {
         return Some(doubt(
             format!("All requests of the load were answered with {}.", listed(all)),
             "Let the load send requests that the program accepts. `--date` sets the day of the run.",
@@ -95,4 +98,19 @@ fn unreadable(settings: &Settings, log: &Log) -> Option<Doubt> {
         format!("fencepost cannot read the requests to `{server}`: {why}."),
         "Turn off TLS and zstd for this server under test.",
     ))
+}
+
+/// A service can refuse an order with the status 200, and a worker can find no work.
+fn unwritten(log: &Log, evidence: &Evidence) -> Option<Doubt> {
+    let is_data_seen = log.host.verify_reads.is_some_and(|it| it.server && !it.changed_file)
+        && log.traffic.unreadable.is_empty()
+        && log.plan.series().is_none();
+    // The text of a stored procedure names no table.
+    let has_written = evidence.writes > 0 || log.steps.last().is_some_and(|it| it.writes > 0);
+    (is_data_seen && !has_written && !log.observations.shop.is_used).then(|| {
+        doubt(
+            "No copy wrote any data, so `--verify` had nothing to find.",
+            "Let `--setup` leave work to do, and check that the program accepts the orders.",
+        )
+    })
 }
