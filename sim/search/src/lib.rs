@@ -44,3 +44,6 @@ pub use self::search::{Depth, Findings, Limits, search};
 pub use self::strategy::case::Worst;
 pub use self::strategy::margin::{Goal, Smallest, ladder, narrow, tolerance};
 pub use self::subject::{Experiment, Facts, NEVER, Next, Ran, Subject, Workload};
+
+#[cfg(test)]
+mod tests;

@@ -32,3 +32,8 @@ pub mod settings;
 pub mod step;
 pub mod strategy;
 pub mod time;
+
+#[cfg(test)]
+mod testing;
+#[cfg(test)]
+mod tests;

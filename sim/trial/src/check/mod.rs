@@ -50,3 +50,6 @@ pub fn check(settings: &Settings, log: &Log) -> Findings {
         misuses,
     }
 }
+
+#[cfg(test)]
+mod tests;

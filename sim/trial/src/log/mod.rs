@@ -154,3 +154,6 @@ impl Log {
         plan
     }
 }
+
+#[cfg(test)]
+mod tests;

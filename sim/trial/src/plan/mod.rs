@@ -121,3 +121,6 @@ impl Plan {
         })
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -29,3 +29,6 @@ mod view;
 
 pub use self::scheduler::{LoadPace, Scheduler};
 pub use self::view::{Activity, Command, Commands, Load, ORDER, Process, Transit, View};
+
+#[cfg(test)]
+mod tests;

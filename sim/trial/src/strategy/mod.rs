@@ -46,3 +46,6 @@ pub use self::runner::{Judged, RunError, Runner, Task, run};
 pub use self::seeds::{Seed, Seeds, seeds};
 pub use self::summary::GroupResult;
 pub use self::verdict::{Scope, case_names, verdict};
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,49 @@
+//! A runner that gets each log from a function.
+
+use std::cell::RefCell;
+
+use crate::log::Log;
+use crate::plan::Plan;
+use crate::settings::Settings;
+use crate::strategy::{RunError, Runner, Task};
+
+/// A strategy that asks for more runs would never end.
+const MOST_RUNS: usize = 200;
+
+type Script = Box<dyn Fn(&Settings, &Plan) -> Log>;
+
+pub struct Scripted {
+    pub settings: Settings,
+    /// The plans that it has run.
+    pub plans: RefCell<Vec<Plan>>,
+    script: Script,
+}
+
+impl Scripted {
+    pub fn new(script: impl Fn(&Settings, &Plan) -> Log + 'static) -> Self {
+        Self { settings: super::settings(), plans: RefCell::default(), script: Box::new(script) }
+    }
+}
+
+impl Runner for Scripted {
+    fn settings(&self) -> &Settings {
+        &self.settings
+    }
+
+    fn run(&self, plan: &Plan) -> Result<Log, RunError> {
+        self.plans.borrow_mut().push(plan.clone());
+        assert!(self.plans.borrow().len() <= MOST_RUNS, "the strategy does not end");
+        Ok((self.script)(&self.settings, plan))
+    }
+
+    fn is_stopped(&self) -> bool {
+        false
+    }
+
+    fn tell(&self, _: &str) {}
+
+    /// The last task comes first, since a strategy must not depend on their order.
+    fn share(&self, count: usize, task: Task<'_>) -> Result<(), RunError> {
+        (0..count).rev().try_for_each(|number| task(self, number))
+    }
+}
