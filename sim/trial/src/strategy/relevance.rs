@@ -65,7 +65,7 @@ fn matters(moment: &Moment, row: &Row, baseline: &Baseline) -> bool {
         }
         // All links of a copy have the same latency, so its end cannot overtake its request.
         Phase::Sent if stops_copy => false,
-        // A job begins with an answer, which is a moment itmoment.
+        // A job begins with an answer, which is a moment itself.
         Phase::Start if moment.kind.state == State::Idle => {
             search::is_of_clock(row.act) || row.target != Target::Client
         }
