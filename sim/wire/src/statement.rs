@@ -32,15 +32,22 @@ pub enum Purpose {
 pub struct Statement {
     pub name: String,
     pub purpose: Purpose,
-    /// A hash of its SQL. It tells statements with the same name apart.
+    /// A hash of its SQL, its script or its kind of key. It tells statements with the same name apart.
     words: Option<u64>,
+    is_sql: bool,
     /// Whether it takes or releases a lock that belongs to its connection.
     pub is_of_session_lock: bool,
 }
 
 impl Statement {
     pub fn new(name: &str, purpose: Purpose) -> Self {
-        Self { name: text::line(name), purpose, words: None, is_of_session_lock: false }
+        Self {
+            name: text::line(name),
+            purpose,
+            words: None,
+            is_sql: false,
+            is_of_session_lock: false,
+        }
     }
 
     pub fn connection() -> Self {
@@ -51,8 +58,12 @@ impl Statement {
         Self { words: Some(hash(words)), ..self }
     }
 
+    pub(crate) fn with_sql(self, words: &[u8]) -> Self {
+        Self { is_sql: true, ..self.with_words(words) }
+    }
+
     pub const fn is_sql(&self) -> bool {
-        self.words.is_some()
+        self.is_sql
     }
 
     /// The paths are those of etcd's JSON gateway and of Consul.
@@ -95,6 +106,7 @@ pub struct Batch {
     names: Vec<String>,
     purpose: Option<Purpose>,
     words: BTreeSet<u64>,
+    is_sql: bool,
     is_of_session_lock: bool,
 }
 
@@ -108,6 +120,7 @@ impl Batch {
         }
         self.purpose = self.purpose.max(Some(statement.purpose));
         self.words.extend(statement.words);
+        self.is_sql |= statement.is_sql;
         self.is_of_session_lock |= statement.is_of_session_lock;
     }
 
@@ -119,6 +132,7 @@ impl Batch {
         };
         Statement {
             words,
+            is_sql: self.is_sql,
             is_of_session_lock: self.is_of_session_lock,
             ..Statement::new(&self.names.join("; "), purpose)
         }

@@ -22,9 +22,10 @@ pub fn evidence(settings: &Settings, log: &Log) -> Evidence {
         }
     }
     let (mut writes, mut meetings, mut writers) = (0, 0, BTreeMap::new());
+    let keys = log.lock_keys();
     for exchange in log.traffic.exchanges.iter().filter(|it| it.has_succeeded()) {
         let (mut has_data, mut has_met) = (false, false);
-        for access in exchange.request.accesses.iter().filter(|it| !log.lock.is_key(&it.place)) {
+        for access in exchange.request.accesses.iter().filter(|it| !keys.contains(&*it.place)) {
             // A new row is one that the other copies have not written.
             let data = (&access.place, if access.is_insert { &[][..] } else { &access.filter[..] });
             let whole = (&access.place, &[][..]);
@@ -48,10 +49,14 @@ pub fn evidence(settings: &Settings, log: &Log) -> Evidence {
 }
 
 pub fn doubts(settings: &Settings, log: &Log, evidence: &Evidence) -> Vec<Doubt> {
-    [refused(evidence), cut_off(settings, log), unreadable(settings, log).or_else(|| unwritten(log, evidence))]
-        .into_iter()
-        .flatten()
-        .collect()
+    [
+        refused(evidence),
+        cut_off(settings, log),
+        unreadable(settings, log).or_else(|| unwritten(log, evidence)),
+    ]
+    .into_iter()
+    .flatten()
+    .collect()
 }
 
 fn refused(Evidence { requests, writes, .. }: &Evidence) -> Option<Doubt> {
@@ -113,4 +118,78 @@ fn unwritten(log: &Log, evidence: &Evidence) -> Option<Doubt> {
             "Let `--setup` leave work to do, and check that the program accepts the orders.",
         )
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::log::{Call, Reads};
+    use crate::testing::{at, settings, shop, with};
+
+    const ORDERS: &str =
+        "1 WRITE 9 / 1 WRITE 8 / 2 WRITE 7 / 2 UPDATE item SET stock = 1 WHERE id = 2";
+
+    fn answering(mut log: Log, statuses: &[(usize, u16)]) -> Log {
+        let call = |it: &(usize, u16)| Call {
+            copy: it.0,
+            at: at(0),
+            name: String::new(),
+            answer: Some((it.1, at(1))),
+        };
+        log.traffic.calls = statuses.iter().map(call).collect();
+        log
+    }
+
+    fn causes(log: &Log) -> String {
+        let settings = Settings { has_verify: true, ..settings() };
+        doubts(&settings, log, &evidence(&settings, log)).into_iter().map(|it| it.cause).collect()
+    }
+
+    #[test]
+    fn the_evidence_counts_answers_writes_and_writes_to_the_data_of_another_copy() {
+        let log = shop(&format!(
+            "{ORDERS} / 1 READ 7 / 1 UPDATE item SET stock = 0 WHERE id = 3 -> none"
+        ));
+        let found = evidence(&settings(), &answering(log, &[(0, 200), (0, 200), (1, 409)]));
+        assert_eq!((found.writes, found.meetings), (4, 1));
+        assert_eq!(
+            format!("{:?}", found.requests),
+            r#"{"buyer-1": {200: 2}, "buyer-2": {409: 1}}"#
+        );
+    }
+
+    #[test]
+    fn a_load_shows_nothing_if_all_of_it_is_refused_or_a_copy_only_fails() {
+        let all = "All requests of the load were answered with";
+        for (text, statuses, cause) in [
+            (ORDERS, &[(0, 200), (1, 409)][..], String::new()),
+            (ORDERS, &[(0, 302), (1, 302)], String::new()),
+            ("wait", &[(0, 302), (1, 302)], format!("{all} 302.")),
+            (ORDERS, &[(0, 403), (1, 400)], format!("{all} 400 or 403.")),
+            (ORDERS, &[(0, 200), (1, 500), (1, 200)], String::new()),
+            (ORDERS, &[(0, 200), (1, 500)], "buyer-2 answered each request with 500.".to_owned()),
+        ] {
+            assert_eq!(causes(&answering(shop(text), statuses)), cause, "{statuses:?}");
+        }
+    }
+
+    #[test]
+    fn a_run_shows_nothing_if_its_load_is_cut_off_or_its_data_is_unseen() {
+        let cut = with(shop(ORDERS), |it| it.traffic.is_load_cut_off = true);
+        assert_eq!(causes(&cut), "The run ended before its load did.");
+        let hidden = |why| {
+            causes(&with(shop(ORDERS), |it| it.traffic.unreadable.push(("db".to_owned(), why))))
+        };
+        assert!(
+            hidden(Unreadable::Encrypted).starts_with("fencepost cannot read the requests to `db`")
+        );
+        assert_eq!(hidden(Unreadable::UnknownProtocol), "");
+        let verified = |text, changed_file| {
+            causes(&with(shop(text), |it| {
+                it.host.verify_reads = Some(Reads { server: true, changed_file })
+            }))
+        };
+        assert!(verified("1 READ 9", false).starts_with("No copy wrote any data"));
+        assert_eq!([verified("1 READ 9", true), verified(ORDERS, false)], ["", ""]);
+    }
 }

@@ -249,10 +249,19 @@ fn a_wait_is_too_long_unless_a_leader_works_or_a_script_hides_the_lease() {
         |work: &str| with_faults(&[], &format!("0 1 acquired / 0 2 SET / {work} / 31 - wait"));
     assert_eq!(found(&waiting("14 1 POST /order")), [LongWait]);
     assert_eq!(found(&waiting("16 1 POST /order")), []);
-    assert_eq!(found(&waiting("9 1 DEL / 16 1 POST /order")), [LongWait]);
+    assert_eq!(found(&waiting("0.9 1 DEL / 16 1 POST /order")), [LongWait]);
     let unseen = waiting("1 - lease unknown");
     assert_eq!(found(&unseen), [LongWait]);
     assert_eq!(found(&with(unseen, |it| it.lock.form = Some(RequestForm::Script(1)))), []);
+}
+
+#[test]
+fn each_rival_adds_its_usual_hold_to_the_longest_wait() {
+    let settings = with(settings(), |it| it.copies = names("buyer-1 buyer-2 buyer-3"));
+    let log = Stage::of(settings.clone(), named(&[]))
+        .play("0 1 acquired / 9 1 released / 99 - wait")
+        .log();
+    assert_eq!(check(&settings, &log).patience.max_wait, Some(ms(48_000)));
 }
 
 #[test]

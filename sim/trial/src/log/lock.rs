@@ -104,13 +104,6 @@ pub struct LockRecord {
     pub waits: Vec<(usize, Option<usize>)>,
 }
 
-impl LockRecord {
-    /// Whether this is the name of a lock, and so no data.
-    pub fn is_key(&self, name: &str) -> bool {
-        self.keys.iter().any(|it| it == name)
-    }
-}
-
 /// A lock that has stayed on the server after its copy has said `released`.
 #[derive(Clone, Copy, Debug)]
 pub struct Leftover {

@@ -1,4 +1,4 @@
-//! The jobs of a program that keeps its lock in its database.
+//! The jobs and the keys of a program that keeps its lock on a real server.
 
 use fencepost_core::machine::ConnectionId;
 use fencepost_wire::{Dialect, Purpose, Statement};
@@ -56,4 +56,33 @@ fn the_release_of_a_session_lock_on_another_connection_is_a_stray_one() {
         jobs.sent(copy, ConnectionId(connection), &sql("SELECT pg_advisory_unlock(1)"), at(5));
         assert_eq!(jobs.stray_release.map(|it| it.1), expected);
     }
+}
+
+#[test]
+fn a_key_is_a_lock_if_a_claim_has_a_lease_or_has_made_it_twice() {
+    let mut log = crate::testing::log("1 - wait");
+    log.lock.keys.clear();
+    let answered = |(text, answer): (&str, &str)| super::Exchange {
+        copy: 0,
+        connection: FIRST,
+        request: fencepost_wire::Request::of_redis(&Vec::from_iter(text.split(' '))),
+        reply: Some(fencepost_wire::Reply {
+            rows: vec![vec![answer.to_owned()]],
+            count: 1,
+            ..Default::default()
+        }),
+        sent: at(0),
+        done: Some(at(0)),
+        is_of_shop: false,
+    };
+    let commands = [
+        ("SET a 1 NX PX 9", "OK"),
+        ("SET b 1 PX 9", "OK"),
+        ("SETNX c 1", "1"),
+        ("SETNX c 1", "0"),
+        ("SETNX d 1", "1"),
+        ("SETNX d 1", "1"),
+    ];
+    log.traffic.exchanges = commands.map(answered).to_vec();
+    assert_eq!(Vec::from_iter(log.lock_keys()), ["a", "d"]);
 }

@@ -7,8 +7,9 @@ use fencepost_world::judge::Level;
 use super::runner::{Judged, RunError, Runner, run_unless_stopped};
 use crate::plan::Plan;
 
-/// A series gets so many runs after the guesses. Its failure then depends on the phase of the copies, which any change shifts.
-const MOST_SERIES_RUNS: usize = 4;
+/// A series stays as it is after so many passing runs in a row. Its failure then depends on the phase of the copies,
+/// which any change shifts.
+const MOST_PASSES: usize = 8;
 
 /// Returns a run that fails with this level at least. `guesses` are small plans that may, the best one first.
 /// A plan keeps `least` faults, since the caller knows that the program passes with fewer.
@@ -35,7 +36,8 @@ pub fn shrink(
     kept.sort_unstable();
     kept.dedup();
     // It leaves out half of the faults, then a quarter, and at last each single one.
-    let mut runs = 0..plan.series().map_or(usize::MAX, |_| MOST_SERIES_RUNS);
+    let allowed = 0..plan.series().map_or(usize::MAX, |_| MOST_PASSES);
+    let mut runs = allowed.clone();
     let mut chunk = kept.len().div_ceil(2);
     while chunk > 0 {
         let mut end = kept.len();
@@ -46,7 +48,7 @@ pub fn shrink(
                 && runs.next().is_some()
                 && let Some(run) = failing(&plan.keeping(&fewer))?
             {
-                (kept, smallest) = (fewer, run);
+                (kept, smallest, runs) = (fewer, run, allowed.clone());
             }
             end = start;
         }

@@ -3,12 +3,14 @@
 //! ```text
 //! record   reads events such as `0.1 1 GET /stock`    stage   shows them to the real scheduler
 //! runner   a runner that is a function                toy     a program that obeys the scheduler
+//! traffic  reads statements such as `1 COMMIT`
 //! ```
 
 mod record;
 mod runner;
 mod stage;
 mod toy;
+mod traffic;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -20,6 +22,7 @@ use fencepost_world::SimTime;
 pub use self::runner::Scripted;
 pub use self::stage::Stage;
 pub use self::toy::Toy;
+pub use self::traffic::shop;
 use crate::lease::Expiry;
 use crate::log::Log;
 use crate::plan::{Attempt, Baseline, Faults, Moment, Named, Plan, Series};

@@ -161,6 +161,7 @@ impl Record {
             early_reader: None,
             granted_reader: None,
             leftovers: Vec::new(),
+            waits: Vec::new(),
         };
         Log {
             plan: plan.clone(),
@@ -171,6 +172,7 @@ impl Record {
             lock,
             observations: self.observations,
             copies: self.copies,
+            traffic: Default::default(),
             verification: None,
             span,
             host: Host::default(),

@@ -45,18 +45,27 @@ fn request(words: &[&[u8]]) -> Request {
         columns: columns(&command, &arguments[at + 1..]),
         ..Access::new(&arguments[at], purpose == Purpose::Write)
     };
-    let accesses = places(keys, &arguments).take(MOST_ITEMS).map(access).collect();
+    let accesses = Vec::from_iter(places(keys, &arguments).take(MOST_ITEMS).map(access));
+    let is_script = command.starts_with("eval") || command.starts_with("fcall");
+    let kind = if is_script {
+        words.first().copied()
+    } else {
+        accesses.first().map(|it| kind_of_key(&it.place))
+    };
+    let statement = Statement::new(&name, purpose).with_words(kind.unwrap_or_default());
     let mut text = name.clone();
     for argument in &arguments {
         let quote = if argument.is_empty() || argument.contains(' ') { "\"" } else { "" };
         text.extend([" ", quote, argument, quote]);
     }
     arguments.truncate(MOST_ITEMS);
-    Request {
-        parameters: arguments,
-        accesses,
-        ..Request::new(Statement::new(&name, purpose), &text)
-    }
+    Request { parameters: arguments, accesses, ..Request::new(statement, &text) }
+}
+
+/// Returns what the keys of all items have in common, such as `stock` for `stock:17`.
+fn kind_of_key(key: &str) -> &[u8] {
+    let prefix = key.split(':').next().unwrap_or_default().as_bytes();
+    if prefix.iter().any(u8::is_ascii_digit) { &[] } else { prefix }
 }
 
 fn places(keys: Keys, arguments: &[String]) -> impl Iterator<Item = usize> {

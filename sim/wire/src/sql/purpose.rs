@@ -72,7 +72,7 @@ pub fn statement(nodes: &[Node<'_>], dialect: Dialect) -> Statement {
     words.retain(|it| !it.contains(|c: char| c.is_ascii_digit()));
     words.sort_unstable();
     words.dedup();
-    let mut statement = Statement::new(&name, purpose).with_words(words.join(" ").as_bytes());
+    let mut statement = Statement::new(&name, purpose).with_sql(words.join(" ").as_bytes());
     statement.is_of_session_lock = is_of_session_lock;
     statement
 }

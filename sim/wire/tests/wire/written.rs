@@ -96,6 +96,22 @@ fn only_commands_that_change_nothing_are_reads() {
 }
 
 #[test]
+fn commands_are_one_statement_if_they_have_the_same_script_or_kind_of_key() {
+    let statement =
+        |text: &str| fencepost_wire::Request::of_redis(&Vec::from_iter(text.split(' '))).statement;
+    for (one, other, is_same) in [
+        ("SET stock:1 5", "SET stock:ann 4", true),
+        ("SET 1f3a 5", "SET b72c 5", true),
+        ("SET stock:1 5", "SET lock:1 5", false),
+        ("EVALSHA ab 1 lock", "EVALSHA ab 1 stock", true),
+        ("EVALSHA ab 1 lock", "EVALSHA cd 1 lock", false),
+    ] {
+        assert_eq!(statement(one) == statement(other), is_same, "{one}, {other}");
+        assert!(!statement(one).is_sql());
+    }
+}
+
+#[test]
 fn a_push_or_an_attribute_answers_no_command() {
     let answer = b">2\r\n+invalidate\r\n_\r\n|1\r\n+a\r\n:1\r\n:7\r\n";
     assert_eq!(

@@ -16,3 +16,6 @@ mod updates;
 pub use self::mistake::Mistake;
 pub use self::story::{Collision, Row};
 pub use self::updates::{Pair, commits, pairs};
+
+#[cfg(test)]
+mod tests;

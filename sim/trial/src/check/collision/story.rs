@@ -76,15 +76,24 @@ impl Collision {
     /// Returns the order of which a copy has committed only a part, if the only fault of the run has cut it off there.
     pub fn of_half_order(settings: &Settings, log: &Log) -> Option<Self> {
         let ([made], baseline) = (&log.made[..], &log.plan.series()?.baseline) else { return None };
-        let (step, order) = (&log.steps[made.step], baseline.writes.as_ref()?.statements());
+        let (step, mut order) = (&log.steps[made.step], baseline.writes.as_ref()?.statements());
         let (begins, all) = (made.began + made.attempt.moment.delay, commits(log));
+        // The commands of a lock are no part of an order.
+        let keys = log.lock_keys();
+        let of_lock = log
+            .traffic
+            .exchanges
+            .iter()
+            .map(|it| &it.request)
+            .filter(|it| it.accesses.first().is_some_and(|it| keys.contains(&*it.place)));
+        of_lock.for_each(|lock| order.retain(|it| **it != lock.statement));
         let own = all
             .iter()
             .filter(|it| it.0.copy == step.copy && order.contains(&&it.0.request.statement));
         let (before, after): (Vec<&(&Exchange, &Exchange)>, Vec<_>) =
             own.partition(|it| it.1.sent <= begins);
         // Each whole order has each write once.
-        let half = &before[before.len() - before.len() % order.len()..];
+        let half = &before[before.len() - before.len().checked_rem(order.len())?..];
         let is_rest = |it: &&(&Exchange, &Exchange)| {
             half.iter().all(|known| known.0.request.statement != it.0.request.statement)
         };

@@ -1,6 +1,6 @@
 //! Finds two copies that have read the same value, and have both written afterwards.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_wire::{Access, Purpose};
 use fencepost_world::SimTime;
@@ -79,12 +79,12 @@ pub fn commits(log: &Log) -> Vec<(&Exchange, &Exchange)> {
 }
 
 fn committed(log: &Log) -> Vec<(usize, &Exchange)> {
-    let (mut all, mut open) = (Vec::new(), BTreeMap::<_, Vec<usize>>::new());
+    let (mut all, mut open, keys) = (Vec::new(), BTreeMap::<_, Vec<usize>>::new(), log.lock_keys());
     for (place, exchange) in log.traffic.exchanges.iter().enumerate() {
         let writes = open.entry(exchange.connection).or_default();
         let was_open = !writes.is_empty();
         let is_data =
-            exchange.request.accesses.iter().any(|it| it.is_write && !log.lock.is_key(&it.place));
+            exchange.request.accesses.iter().any(|it| it.is_write && !keys.contains(&*it.place));
         writes.extend((is_data && exchange.has_written()).then_some(place));
         let is_commit = exchange.request.statement.purpose == Purpose::Commit;
         // Without a reply, only a `COMMIT` is sure to end a transaction.
@@ -102,8 +102,9 @@ fn committed(log: &Log) -> Vec<(usize, &Exchange)> {
 /// Returns all pairs in the order of their ends.
 pub fn pairs(log: &Log) -> Vec<Pair<'_>> {
     let (mut all, mut by_value) = (Vec::new(), BTreeMap::<_, Vec<Update<'_>>>::new());
+    let keys = log.lock_keys();
     for (write, commit) in committed(log) {
-        for second in updates(log, write, commit) {
+        for second in updates(log, &keys, write, commit) {
             let Some(reply) = &second.read.reply else { continue };
             let earlier = by_value
                 .entry((&second.access.place, &second.read.request.text, &reply.rows))
@@ -122,7 +123,12 @@ pub fn pairs(log: &Log) -> Vec<Pair<'_>> {
 }
 
 /// Returns the reads on which a write may rest: the last one of each statement.
-fn updates<'l>(log: &'l Log, place: usize, commit: &'l Exchange) -> Vec<Update<'l>> {
+fn updates<'l>(
+    log: &'l Log,
+    keys: &BTreeSet<&str>,
+    place: usize,
+    commit: &'l Exchange,
+) -> Vec<Update<'l>> {
     let (write, mut all) = (&log.traffic.exchanges[place], Vec::<Update<'_>>::new());
     let own = |until: usize| {
         let earlier = log.traffic.exchanges[..until].iter().enumerate().rev();
@@ -134,7 +140,7 @@ fn updates<'l>(log: &'l Log, place: usize, commit: &'l Exchange) -> Vec<Update<'
     });
     for (at, read) in job.filter(|it| it.1.has_succeeded()) {
         let mut written =
-            write.request.accesses.iter().filter(|it| it.is_write && !log.lock.is_key(&it.place));
+            write.request.accesses.iter().filter(|it| it.is_write && !keys.contains(&*it.place));
         let access = written
             .find(|written| read.request.accesses.iter().any(|it| is_changed_by(it, written)));
         let is_new = all.iter().all(|it| it.read.request.statement != read.request.statement);

@@ -116,13 +116,12 @@ fn a_series_gives_a_moment_three_more_grants_than_the_run_without_faults_had() {
 }
 
 #[test]
-fn a_run_waits_for_its_load_until_a_minute_after_the_last_grant_or_for_ten_minutes() {
-    for (count, expected) in [(3, "160"), (12, "600")] {
-        let grants = String::from_iter((0..count).map(|it| holds(50 * it, "1")));
-        let text = format!("0 - load runs {grants} 700 - wait");
+fn a_run_waits_for_its_load_for_ten_minutes() {
+    for (load, expected) in [("400 - load ends", "405.1 AllEnded"), ("", "600 Calm")] {
+        let text = format!("0 - load runs {} {load}\n700 - wait", holds(0, "121"));
         let ending =
             Stage::of(settings(), Plan { stock: 99, ..plan(Faults::None) }).ending(&text).unwrap();
-        assert_eq!(ending, over(expected));
+        assert_eq!(ending, expected);
     }
 }
 
@@ -133,4 +132,15 @@ fn a_run_goes_on_until_a_long_wait_behind_a_holder_is_a_violation() {
     stage = stage.play("31.1 - wait");
     stage.end();
     assert_eq!(stage.play("40 - wait").log().span.closed, at(31_100));
+}
+
+#[test]
+fn a_run_waits_for_the_next_hold_of_the_copy_that_a_fault_has_hit() {
+    let ending = |later: &str| {
+        let text = "0 1 acquired / 0.1 1 GET /stock / 0.2 2 SET / 5 1 released / 5 2 acquired / 10 2 released";
+        Stage::of(settings(), named(&[Named::DropConnection]))
+            .ending(&format!("{text} / {later}\n99 - wait"))
+    };
+    assert_eq!(ending("14 1 acquired / 19 1 released"), Some(over("19")));
+    assert_eq!(ending("14 2 acquired / 19 2 released"), Some(over("20.2")));
 }

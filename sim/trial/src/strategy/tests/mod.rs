@@ -2,6 +2,7 @@
 
 mod answers;
 mod attempts;
+mod confirm;
 mod moments;
 mod reading;
 mod runs;

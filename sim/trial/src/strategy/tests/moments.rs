@@ -252,3 +252,12 @@ fn a_leader_has_moments_only_while_it_leads_or_others_wait() {
     let events = Vec::from_iter(baseline.moments.iter().map(event_of));
     assert_eq!(events, ["acquired", "sent SET", "sent POST /order"]);
 }
+
+#[test]
+fn copies_that_wake_up_together_after_different_rests_follow_a_schedule() {
+    let is_scheduled = |late: &str| {
+        let tick = |it| format!("{it}0 1 SET / {it}{late} 2 SET / {it}5 1 answer SET\n");
+        super::measure::is_scheduled(&log(&String::from_iter((1..5).map(tick))).steps, 2)
+    };
+    assert_eq!(["0", "4"].map(is_scheduled), [true, false]);
+}

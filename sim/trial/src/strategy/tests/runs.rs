@@ -50,8 +50,15 @@ fn pauses(count: u64) -> Vec<Attempt> {
 
 fn with_runs(runner: &Scripted, baseline: Baseline, work: impl FnOnce(&mut Runs<'_>)) -> Part {
     let (first, baseline) = (&plan(Faults::None), &Arc::new(baseline));
-    let mut runs =
-        Runs { runner, first, baseline, is_whole: false, may_stall: true, part: Part::default() };
+    let mut runs = Runs {
+        runner,
+        first,
+        baseline,
+        is_whole: false,
+        may_stall: true,
+        stage: "",
+        part: Part::default(),
+    };
     work(&mut runs);
     runs.part
 }
@@ -96,6 +103,24 @@ fn a_moment_that_does_not_come_gets_looser_runs_and_is_then_not_judged() {
         [(true, 2, 1_000_000), (false, 2, 1_000_000), (false, 0, 1_000_000), (false, 0, 10)]
     );
     assert!(causes(&part).contains("did not come again"));
+}
+
+#[test]
+fn a_failure_that_the_stops_of_the_rivals_cause_by_themselves_does_not_count() {
+    let times_rivals = |plan: &Plan| plan.series().unwrap().times_rivals;
+    for (is_by_timing, level) in [(true, Level::Holds), (false, Level::Overlaps)] {
+        let runner = Scripted::new(move |_, plan| {
+            let has_fault = plan.attempts()[0].size == Some(ms(500));
+            log_of(
+                if times_rivals(plan) && (is_by_timing || has_fault) { OVERLAPS } else { PASSES },
+                plan,
+                1,
+            )
+        });
+        let rare = with(baseline(), |it| it.facts.round = ms(2_000));
+        let part = make(&runner, rare, pauses(500).split_off(499));
+        assert_eq!(Vec::from_iter(part.tried.iter().map(|it| it.level())), [level]);
+    }
 }
 
 #[test]
@@ -302,13 +327,18 @@ fn shrinking_keeps_only_the_faults_that_the_failure_needs() {
 }
 
 #[test]
-fn shrinking_a_series_drops_the_attempts_that_were_not_made_and_takes_four_runs() {
+fn shrinking_a_series_drops_the_attempts_that_were_not_made_and_ends_after_eight_passes() {
     let runner = Scripted::new(|_, plan| {
         log_of(if plan.attempts().contains(&pauses(1)[0]) { OVERLAPS } else { PASSES }, plan, 32)
     });
     let all = plan(Faults::AtMoments(series(&pauses(40), baseline())));
-    assert_eq!(shrunk(&runner, &all, Level::Overlaps, &[], 1).attempts(), pauses(2));
-    assert_eq!(of_plans(&runner, |it| it.attempts().len()), [40, 16, 8, 4, 2]);
+    assert_eq!(shrunk(&runner, &all, Level::Overlaps, &[], 1).attempts(), pauses(1));
+    assert_eq!(of_plans(&runner, |it| it.attempts().len()), [40, 16, 8, 4, 2, 1]);
+    let fickle = Scripted::new(|_, plan| {
+        log_of(if plan.attempts().len() == 40 { OVERLAPS } else { PASSES }, plan, 40)
+    });
+    assert_eq!(shrunk(&fickle, &all, Level::Overlaps, &[], 1).attempts(), pauses(40));
+    assert_eq!(fickle.plans.borrow().len(), 9);
 }
 
 /// Searches a case of a program that holds its lock like this. Each run makes one attempt, and has this text.

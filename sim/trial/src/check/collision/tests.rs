@@ -1,0 +1,115 @@
+use super::{Collision, Mistake, commits, pairs};
+use crate::log::{Call, Log};
+use crate::testing::{at, settings, shop, with};
+
+const EARLY_RELEASE: &str = "1 BEGIN / 1 LOCK 7 / 1 READ 200 / 1 WRITE 199 / 1 UNLOCK 7
+    2 LOCK 7 / 2 READ 200 / 1 COMMIT / 2 WRITE 199 / 2 UNLOCK 7";
+const RACE: &str = "1 READ 200 / 2 READ 200 / 1 WRITE 199 / 2 WRITE 199";
+
+#[track_caller]
+fn collision(log: &Log) -> Collision {
+    let [pair] = pairs(log)[..] else { panic!("{} pairs", pairs(log).len()) };
+    Collision::of_pair(pair, &settings(), log)
+}
+
+#[test]
+fn a_mistake_follows_from_where_the_reads_and_writes_lie() {
+    for (text, mistake, begins) in [
+        (RACE, Mistake::NoLock, "Copy 2 took no lock"),
+        (&format!("1 LOCK 7 / 2 LOCK 8 / {RACE}"), Mistake::DifferentLocks, "Copy 1 and copy 2 took"),
+        (
+            "1 LOCK 7 / 1 READ 200 / 2 READ 200 / 1 WRITE 199 / 1 UNLOCK 7 / 2 LOCK 7 / 2 WRITE 199",
+            Mistake::ReadBeforeLock,
+            "Copy 2 read before",
+        ),
+        (EARLY_RELEASE, Mistake::ReleaseBeforeCommit, "Copy 1 released its lock before its COMMIT"),
+        (
+            "1 LOCK 7 / 1 READ 200 / wait / 2 LOCK 7 / 2 READ 200 / 2 WRITE 199 / 1 WRITE 199",
+            Mistake::LockLost,
+            "Copy 1 had lost its lock to copy 2",
+        ),
+        (
+            "1 LOCK 7 / 1 READ 200 / 2 BEGIN / 2 SELECT name FROM buyer -> Ann / 1 WRITE 199 / 1 UNLOCK 7
+            2 LOCK 7 / 2 READ 200 / 2 WRITE 199 / 2 COMMIT",
+            Mistake::OldSnapshot,
+            "Copy 2 read from a snapshot",
+        ),
+    ] {
+        let found = collision(&shop(text));
+        assert_eq!((found.mistake, found.fix), (Some(mistake), Some(mistake.fix())), "{text}");
+        assert!(found.summary.starts_with(begins), "{}", found.summary);
+    }
+}
+
+#[test]
+fn a_log_that_fits_no_mistake_gets_no_guess() {
+    for (why, log) in [
+        ("one lock, and no cause of its loss", shop(&format!("1 LOCK 7 / 2 LOCK 7 / {RACE}"))),
+        ("only one lock is seen", shop(&format!("1 LOCK 7 / {RACE}"))),
+        (
+            "a refused write may be a claim",
+            shop(&format!("2 UPDATE job SET owner = 2 -> none / {RACE}")),
+        ),
+        ("the lines name a lock", with(shop(RACE), |it| it.observations.lines.has_any = true)),
+    ] {
+        let found = collision(&log);
+        assert_eq!((found.mistake, found.fix), (None, None), "{why}");
+    }
+}
+
+#[test]
+fn a_pair_needs_two_committed_writes_from_the_same_old_value() {
+    for text in [
+        "1 READ 200 / 1 WRITE 199 / 2 READ 199 / 2 WRITE 198",
+        "1 READ 200 / 1 WRITE 200 / 2 READ 200 / 2 WRITE 199",
+        "1 READ 200 / 2 READ 200 / 1 WRITE 199 / 2 BEGIN / 2 WRITE 199 / 2 ROLLBACK",
+        "1 READ 200 / 2 READ 200 / 1 WRITE 199 / 2 BEGIN / 2 WRITE 199 / 2 COMMIT -> error",
+        "1 READ 200 / 2 READ 200 / 1 WRITE 199 / 2 UPDATE item SET stock = 199 WHERE stock = 200 -> none",
+        "1 READ 200 / 2 READ 200 / 1 WRITE 199 / 2 UPDATE item SET stock = 199 WHERE id = 2",
+        "1 READ 200 / 2 READ 200 / 1 WRITE 199 / 2 UPDATE item SET views = 1 WHERE id = 1",
+    ] {
+        assert_eq!(pairs(&shop(text)).len(), 0, "{text}");
+    }
+}
+
+#[test]
+fn two_checks_that_find_no_row_collide_when_both_insert_it() {
+    let (check, insert) =
+        ("SELECT id FROM sale WHERE buyer = 5", "INSERT INTO sale (buyer) VALUES (5)");
+    let found = collision(&shop(&format!(
+        "1 {check} -> none / 2 {check} -> none / 1 {insert} / 2 {insert}"
+    )));
+    assert_eq!((found.read.as_deref(), found.write.as_str()), (Some(check), insert));
+    assert_eq!(found.rows[1].text, format!("{check} → no row   ← stale"));
+}
+
+#[test]
+fn a_write_takes_effect_with_its_commit() {
+    let log = shop(EARLY_RELEASE);
+    let all = commits(&log).into_iter().map(|it| (it.0.copy, it.1.request.statement.name.as_str()));
+    assert!(
+        matches!(Vec::from_iter(all)[..], [(0, "COMMIT"), (1, name)] if name.starts_with("UPDATE"))
+    );
+}
+
+#[test]
+fn a_story_has_both_requests_in_the_order_of_time() {
+    let call = |copy, name: &str| Call { copy, at: at(0), name: name.to_owned(), answer: None };
+    let calls = vec![call(0, "POST /buy"), call(1, "POST /buy"), call(1, "GET /health")];
+    let found = collision(&with(shop(EARLY_RELEASE), |it| it.traffic.calls = calls));
+    assert_eq!(found.sides, ["copy 1: POST /buy", "copy 2"]);
+    assert_eq!(
+        Vec::from_iter(found.rows.iter().map(|it| (it.side, it.text.as_str()))),
+        [
+            (0, "takes lock 7"),
+            (0, "SELECT stock FROM item WHERE id = 1 → 200"),
+            (0, "UPDATE item SET stock = 199 WHERE id = 1"),
+            (0, "releases lock 7"),
+            (1, "takes lock 7"),
+            (1, "SELECT stock FROM item WHERE id = 1 → 200   ← stale"),
+            (0, "COMMIT"),
+            (1, "UPDATE item SET stock = 199 WHERE id = 1"),
+            (1, "releases lock 7"),
+        ]
+    );
+}

@@ -1,0 +1,87 @@
+//! Makes the traffic of a log from SQL. The statements pass through the real reader of PostgreSQL's protocol.
+//!
+//! Each line has a copy and its statement, as in `1 SELECT stock FROM item -> 200`. After `->` stands the one value of
+//! the answer, `none` for no row, or `error`. The lines are 0.01 s apart, and the line `wait` takes a lease.
+
+use std::collections::BTreeMap;
+
+use fencepost_core::machine::ConnectionId;
+use fencepost_wire::{Decoder, Operation};
+
+use super::{LEASE, at, log, ms};
+use crate::log::{Exchange, Log};
+
+fn message(kind: u8, parts: &[&[u8]]) -> Vec<u8> {
+    let body = parts.concat();
+    [&[kind], &(body.len() as u32 + 4).to_be_bytes()[..], &body].concat()
+}
+
+fn connected() -> (Decoder, bool) {
+    let mut decoder = Decoder::default();
+    decoder.from_client(&[0, 0, 0, 9, 0, 3, 0, 0, 0]);
+    decoder.from_server(&[message(b'R', &[&[0; 4]]), message(b'Z', &[b"I"])].concat());
+    (decoder, false)
+}
+
+fn answer(statement: &str, result: &str, is_open: bool) -> Vec<u8> {
+    let words = Vec::from_iter(statement.split(' '));
+    let (verb, count) = (words[0], u8::from(result != "none"));
+    let mut all = Vec::new();
+    if verb == "SELECT" {
+        all.extend(message(b'T', &[&[0, 1], words[1].as_bytes(), &[0; 19]]));
+        let length = (result.len() as u32).to_be_bytes();
+        all.extend(message(b'D', &[&[0, 1], &length, result.as_bytes()]).repeat(count.into()));
+    }
+    all.extend(match result {
+        "error" => message(b'E', &[b"SERROR\0C40001\0Mcould not serialize access\0\0"]),
+        _ => message(b'C', &[format!("{verb} {count}\0").as_bytes()]),
+    });
+    [all, message(b'Z', &[if is_open { b"T" } else { b"I" }])].concat()
+}
+
+/// Returns the log of a program without lines that has sent these statements.
+fn sql(text: &str) -> Log {
+    let (mut log, mut now, mut copies) = (log("9 - wait"), at(0), BTreeMap::new());
+    log.plan.reading.infers_jobs = true;
+    for line in text.lines().flat_map(|it| it.split(" / ")).map(str::trim) {
+        now = now + if line == "wait" { LEASE } else { ms(10) };
+        let Some((copy, rest)) = line.split_once(' ') else { continue };
+        let (statement, result) = rest.split_once(" -> ").unwrap_or((rest, ""));
+        let copy = copy.parse::<usize>().unwrap() - 1;
+        let (decoder, is_open) = copies.entry(copy).or_insert_with(connected);
+        *is_open = statement == "BEGIN" || *is_open && !["COMMIT", "ROLLBACK"].contains(&statement);
+        let sent = decoder.from_client(&message(b'Q', &[statement.as_bytes(), &[0]]));
+        let got = decoder.from_server(&answer(statement, result, *is_open));
+        let ([Operation::Request(request)], [Operation::Reply(reply)]) = (&sent[..], &got[..])
+        else {
+            panic!("`{line}` gives {sent:?} and {got:?}");
+        };
+        log.traffic.exchanges.push(Exchange {
+            copy,
+            connection: ConnectionId(copy as _),
+            request: request.clone(),
+            reply: Some(reply.clone()),
+            sent: now,
+            done: Some(now),
+            is_of_shop: false,
+        });
+    }
+    log
+}
+
+/// Writes out the short names that the tests have for the statements of a shop.
+pub fn shop(text: &str) -> Log {
+    let statements = [
+        ("UNLOCK ", "SELECT pg_advisory_unlock(#) -> t"),
+        ("LOCK ", "SELECT pg_advisory_lock(#) -> t"),
+        ("READ ", "SELECT stock FROM item WHERE id = 1 -> #"),
+        ("WRITE ", "UPDATE item SET stock = # WHERE id = 1"),
+    ];
+    let lines = text.lines().flat_map(|it| it.split(" / ")).map(|line| {
+        let found = statements.iter().find_map(|it| Some((line.split_once(it.0)?, it.1)));
+        found.map_or(line.to_owned(), |((copy, value), long)| {
+            copy.to_owned() + &long.replace('#', value)
+        })
+    });
+    sql(&Vec::from_iter(lines).join("\n"))
+}
