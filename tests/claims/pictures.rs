@@ -1,5 +1,7 @@
 //! The picture of a run tells what has happened in it.
 
+use std::time::Duration;
+
 use fencepost::judge::{Level, ViolationKind};
 use fencepost::report::html::{self, drawing::Picture};
 use fencepost::scenario::Scenario;
@@ -18,7 +20,11 @@ fn the_known_stories_have_their_steps() {
         "sentinel-lost-lock",
         "sentinel-lost-lock-wait",
         "cluster-moving-slot-lost",
+        "sentinel-lost-lock-store-token",
         "redlock-restart-forgets",
+        "redlock-delayed-restart",
+        "zookeeper-paused-holder",
+        "zookeeper-minority-ignores",
         "crash-aof-everysec",
         "zookeeper-paused-holder-fenced",
         "etcd-paused-holder-txn",
@@ -56,14 +62,73 @@ fn each_picture_has_at_most_twelve_steps_and_agrees_with_the_judge() {
     }
 }
 
+/// Returns the SVG of the first step whose sentence has these words.
+fn frame(name: &str, words: &str) -> String {
+    let scenario = of_corpus(name);
+    let outcome = scenario.run(scenario.seed).expect("it runs");
+    let picture = Picture::of(&outcome, scenario.fencing());
+    let step = picture.steps.iter().position(|it| it.text.contains(words)).expect(words);
+    let parts = serde_json::to_value(picture).expect("JSON")["parts"].take();
+    let parts: Vec<(u16, String)> = serde_json::from_value(parts).expect("parts");
+    parts.into_iter().filter(|it| it.0 >> step & 1 == 1).map(|it| it.1).collect()
+}
+
+#[test]
+fn each_picture_shows_the_mechanism_of_its_system() {
+    for (name, words, shown) in [
+        ("paused-holder", "pauses for", &[("--left:100", 1)][..]),
+        ("paused-holder", "runs out", &[("--from:100;--left:0", 1), (">lease over<", 1)]),
+        (
+            "paused-holder-writes",
+            "refuses",
+            &[(">highest token: 2<", 1), (">order, token 1<", 1), ("refuses", 1)],
+        ),
+        ("sentinel-lost-lock", "agree that", &[(">master is down<", 2)]),
+        (
+            "sentinel-lost-lock",
+            "Sentinels vote",
+            &[(">votes for sentinel-1<", 2), (">votes for itself<", 1)],
+        ),
+        ("sentinel-lost-lock", "promoted", &[(">promote<", 1), (">no holder<", 2)]),
+        (
+            "redlock-restart-forgets",
+            "still believes",
+            &[(">3 of 5: a majority<", 1), (">2 of 5: no majority<", 1)],
+        ),
+        ("sentinel-wiped", "copies all data", &[(">all data<", 1)]),
+        ("redlock-restart-forgets", "cuts", &[(">side A<", 1), (">side B<", 2)]),
+        ("redlock-delayed-restart", "gets only 2 of 5", &[(">stays away<", 1)]),
+        ("zookeeper-paused-holder", "reads", &[(">no. 0: buyer-1<", 3), (">no. 1: buyer-2<", 3)]),
+        ("zookeeper-paused-holder", "no heartbeat", &[(">no heartbeat<", 1), (">heartbeat<", 1)]),
+        // The server behind the cut keeps its old copy.
+        ("zookeeper-minority-ignores", "still believes", &[(">no. 0: buyer-1<", 1)]),
+    ] {
+        let frame = frame(name, words);
+        for (text, times) in shown {
+            assert_eq!(frame.matches(text).count(), *times, "{name}, {words}: {text}\n{frame}");
+        }
+    }
+}
+
 #[test]
 fn the_readme_has_the_picture_that_the_program_writes() {
-    let scenario = of_corpus("paused-holder");
+    let once = (Duration::from_secs(60), Duration::from_secs(60));
+    let scenario =
+        of_corpus("paused-holder").but(|s| (s.shop.buyers, s.shop.buyer.browse) = (2, once));
     let drawn = html::animated(&scenario, &scenario.run(scenario.seed).unwrap());
     assert!(
         drawn == include_str!("../../docs/paused-holder.svg"),
-        "fencepost run paused-holder --format svg --out docs/paused-holder.svg"
+        "fencepost run paused-holder --set shop.buyers=2 --set shop.browse=60s --out docs/paused-holder.svg"
     );
+    let first: String = drawn.lines().filter(|it| it.contains("opacity=\"1\"")).collect();
+    for text in [">2 sold, of 1<", ">1 sold, of 1<", ">order, token 1<", ">highest token: 2<"] {
+        assert!(first.contains(text), "the first frame lacks {text}");
+    }
+    // Both halves have a sentence with each number, and show it at the same beats.
+    let sentences =
+        regex::Regex::new(r#"class="(at\d+)"[^>]*><text class="sentence[^>]*>(\d+)\."#).unwrap();
+    let beats: Vec<_> = sentences.captures_iter(&drawn).map(|it| it.extract::<2>().1).collect();
+    assert_eq!((beats.len(), &beats[..10]), (20, &beats[10..]));
 }
 
 #[test]

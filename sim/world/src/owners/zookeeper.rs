@@ -243,6 +243,17 @@ impl<'h> Queues<'h> {
         zxid >= self.last
     }
 
+    /// Returns the queue of a lock in a log that ends with this transaction: the number and the session of each znode.
+    #[doc(hidden)]
+    pub fn until(&self, lock: &[u8], last: Zxid) -> Vec<(u64, SessionId)> {
+        let mut queue = Self { single: self.single.clone(), ..Self::default() };
+        for step in self.steps.iter().filter(|step| step.zxid <= last) {
+            queue.take(*step, &mut Vec::new());
+        }
+        let nodes = queue.queues.get(lock).into_iter().flat_map(|it| &it.nodes);
+        nodes.map(|(place, znode)| (place.0, znode.session)).collect()
+    }
+
     /// Returns the session that owns a znode.
     pub fn session(&self, path: &Name) -> Option<SessionId> {
         if self.is_single(path) {
@@ -266,7 +277,8 @@ pub const fn is_of_queue(note: &Note) -> bool {
 }
 
 /// Reads the end of a server's log from its note in an election: `last transaction 0x100000004`.
-fn last_transaction(detail: &str) -> Option<Zxid> {
+#[doc(hidden)]
+pub fn last_transaction(detail: &str) -> Option<Zxid> {
     detail.strip_prefix("last transaction ")?.parse().ok()
 }
 

@@ -60,7 +60,7 @@ pub fn effects(verdict: &Verdict) -> Vec<String> {
 }
 
 /// Describes a violation with the numbers of the run.
-fn effect(kind: ViolationKind, verdict: &Verdict) -> String {
+pub fn effect(kind: ViolationKind, verdict: &Verdict) -> String {
     let books = &verdict.books;
     match kind {
         ViolationKind::TwoHolders if verdict.max_holders > 2 => {
@@ -84,7 +84,7 @@ fn effect(kind: ViolationKind, verdict: &Verdict) -> String {
 }
 
 /// The faults that had an effect before the first violation. A lock is stuck long after its cause.
-fn faults(outcome: &Outcome) -> Option<String> {
+pub fn faults(outcome: &Outcome) -> Option<String> {
     let first = outcome.verdict.violations.first();
     let until = first.filter(|first| !first.kind.row().is_late).map(|first| first.at);
     let in_time = |began| until.is_none_or(|until| began <= until);

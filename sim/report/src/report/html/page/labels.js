@@ -7,7 +7,9 @@ const LABELS = [
 ];
 
 // The box of a text has room for accents, which these labels leave empty.
-const EMPTY = 2;
+const EMPTY = 1;
+// Two labels in a line need this gap, or they read as one.
+const GAP = 3;
 
 function separateLabels(root) {
   const labels = new Set(LABELS.flatMap((selector) => [...root.querySelectorAll(selector)]));
@@ -15,7 +17,7 @@ function separateLabels(root) {
   const measured = [...labels].map((label) => [label, label.getBBox()]);
   const kept = [];
   for (const [label, { x, y, width, height }] of measured) {
-    const box = { left: x, right: x + width, top: y + EMPTY, bottom: y + height - EMPTY };
+    const box = { left: x, right: x + width + GAP, top: y + EMPTY, bottom: y + height - EMPTY };
     if (kept.some((other) => other.left < box.right && box.left < other.right && other.top < box.bottom && box.top < other.bottom)) label.remove();
     else kept.push(box);
   }

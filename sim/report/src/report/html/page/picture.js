@@ -26,13 +26,13 @@ class Picture {
 
   load({ steps, parts, width, height }, level, heading) {
     this.stop();
-    Object.assign(this, { steps, parts, step: -1 });
+    Object.assign(this, { steps, parts, step: -1, reached: 0 });
     this.root.hidden = steps.length === 0;
     this.root.dataset.level = level;
     this.heading.textContent = heading;
     this.drawing.setAttribute("viewBox", `0 0 ${width} ${height}`);
     this.list.replaceChildren(...steps.map(({ text, tone }, step) => {
-      const item = html("li", { "data-tone": tone }, text);
+      const item = html("li", { "data-tone": tone }, html("span", {}, text));
       item.addEventListener("click", () => this.ask(step));
       return item;
     }));
@@ -92,6 +92,11 @@ class Picture {
     this.sentence.textContent = text;
     this.sentence.dataset.tone = tone;
     this.count.textContent = `step ${step + 1} of ${this.steps.length}, at ${seconds(at, 2)}`;
-    [...this.list.children].forEach((item, place) => item.setAttribute("aria-current", place === step));
+    // The list does not tell what the reader has not seen yet.
+    this.reached = Math.max(this.reached, step);
+    [...this.list.children].forEach((item, place) => {
+      item.setAttribute("aria-current", place === step);
+      item.classList.toggle("ahead", place > this.reached);
+    });
   }
 }

@@ -1,4 +1,4 @@
-//! Writes pictures as an SVG file that plays without a script, as a README needs it.
+//! Writes pictures as an SVG file that plays without a script, as a README needs it. It opens on the result.
 
 use std::collections::BTreeSet;
 
@@ -9,30 +9,40 @@ use super::layout::WIDTH;
 use super::steps::Tone;
 use super::{Picture, STYLE};
 use crate::comparison::fenced;
+use crate::judge::ViolationKind;
+use crate::report::html::headline::{capitalised, effect, effects, faults};
 use crate::report::html::{COLOURS, headline};
 use crate::scenario::{Outcome, Scenario};
 
-const SECONDS_FOR_A_STEP: usize = 3;
-/// The result stays for so many steps more.
-const REST: usize = 2;
+const SECONDS_FOR_A_BEAT: usize = 3;
+/// The result stands for so many beats before the first step.
+const OPENING: usize = 2;
 
-const MARGIN: i32 = 14;
-const TITLE: i32 = 30;
+const MARGIN: i32 = 6;
 const LINE: i32 = 17;
-const LETTERS_IN_A_LINE: usize = 52;
+/// The width of ten letters of a bold sentence.
+const TEN_LETTERS: i32 = 68;
+
+/// A picture with the lines above it.
+struct Panel {
+    heading: Vec<(String, Tone)>,
+    picture: Picture,
+}
 
 /// Returns the picture of a run. A failure has the same run with fencing beside it, if its lock has tokens.
 pub fn animated(scenario: &Scenario, outcome: &Outcome) -> String {
-    let own = Picture::of(outcome, scenario.fencing());
-    let pictures = match outcome.verdict.violations.first().and_then(|_| fenced(scenario, outcome))
-    {
-        Some(cured) => {
-            let cured = Picture::of(&cured.outcome, Fencing::ReadsAndWrites);
-            vec![("Without fencing tokens", own), ("With fencing tokens", cured)]
-        }
-        None => vec![(scenario.title.as_str(), own)],
+    let cured = outcome.verdict.violations.first().and_then(|_| fenced(scenario, outcome));
+    let Some(cured) = cured else { return animated_alone(&scenario.title, scenario, outcome).0 };
+    let half = |heading: &str, outcome: &Outcome, fencing| Panel {
+        heading: vec![(heading.to_owned(), Tone::Plain), result(outcome)],
+        picture: Picture::within(outcome, fencing, WIDTH / 2),
     };
-    svg(&headline(scenario, outcome), &pictures)
+    let halves = [
+        half("Without a fencing token", outcome, scenario.fencing()),
+        half("With a fencing token", &cured.outcome, Fencing::ReadsAndWrites),
+    ];
+    let cause = faults(outcome).map(|it| format!(": {it}")).unwrap_or_default();
+    svg(&headline(scenario, outcome), &format!("{}{cause}", scenario.title), &halves)
 }
 
 /// Returns the picture of this run alone, and its sentences.
@@ -43,85 +53,140 @@ pub fn animated_alone(
 ) -> (String, Vec<String>) {
     let picture = Picture::of(outcome, scenario.fencing());
     let sentences = picture.steps.iter().map(|it| it.text.clone()).collect();
-    (svg(&headline(scenario, outcome), &[(title, picture)]), sentences)
+    (svg(&headline(scenario, outcome), title, &[Panel { heading: Vec::new(), picture }]), sentences)
 }
 
-fn svg(headline: &str, pictures: &[(&str, Picture)]) -> String {
-    let beats = pictures.iter().map(|it| it.1.steps.len()).max().unwrap_or_default() + REST;
-    let mut patterns = BTreeSet::new();
-    let drawn: Vec<(Markup, i32)> =
-        pictures.iter().map(|it| draw(it.0, &it.1, beats, &mut patterns)).collect();
-    let width = (WIDTH + 2 * MARGIN) * drawn.len() as i32;
-    let height = drawn.iter().map(|it| it.1).max().unwrap_or_default();
-    let rules: String = patterns.into_iter().map(|it| rule(it, beats)).collect();
+fn result(outcome: &Outcome) -> (String, Tone) {
+    let verdict = &outcome.verdict;
+    let (text, tone) = match effects(verdict).pop() {
+        _ if verdict.first(ViolationKind::Oversell).is_some() => {
+            (effect(ViolationKind::Oversell, verdict), Tone::Bad)
+        }
+        _ if verdict.books.fenced_off > 0 => ("nothing is sold twice".to_owned(), Tone::Good),
+        Some(worst) => (worst, Tone::Bad),
+        None => ("nothing goes wrong".to_owned(), Tone::Good),
+    };
+    (capitalised(&text), tone)
+}
+
+/// Narrow panels stand side by side, and wide ones below each other. So the whole is never wider than a phone.
+fn svg(headline: &str, title: &str, panels: &[Panel]) -> String {
+    let beats = beats(panels);
+    let is_row = panels.len() > 1 && panels.iter().all(|it| it.picture.width < WIDTH);
+    let width = WIDTH + MARGIN * if is_row { 4 } else { 2 };
+    let (title, mut top) = paragraph("heading", title, Tone::Plain, (width - 2 * MARGIN, MARGIN));
+    let headings = panels.iter().map(|it| heading(it).1).max().unwrap_or_default();
+    let (mut patterns, mut drawn, mut height) = (BTreeSet::new(), Vec::new(), 0);
+    for (place, panel) in panels.iter().enumerate() {
+        let shown: Vec<usize> = beats.iter().map(|it| it[place]).collect();
+        let (picture, own) = draw(&panel.picture, &shown, &mut patterns);
+        let left = match is_row {
+            true => MARGIN + place as i32 * width / 2,
+            false => (width - panel.picture.width) / 2,
+        };
+        drawn.push(html! {
+            g transform={ "translate(" (left) " " (top + MARGIN) ")" } {
+                (heading(panel).0)
+                g transform={ "translate(0 " (headings) ")" } { (picture) }
+            }
+        });
+        height = height.max(top + headings + own + 3 * MARGIN);
+        top = if is_row { top } else { height };
+    }
+    let rules: String = patterns.into_iter().map(|it| rule(it, beats.len())).collect();
     let style = format!(
         "{COLOURS}{STYLE}@media (prefers-reduced-motion: no-preference) {{\n\
-         .machines .arrow circle {{ animation-iteration-count: infinite; }}\n{rules}}}"
+         .machines .arrow circle, .machines .gauge .rest {{ animation-iteration-count: infinite; }}\n{rules}}}"
     );
+    // A wide page shows the picture half as large again.
     let svg = html! {
-        svg xmlns="http://www.w3.org/2000/svg" class="machines" role="img" width=(width) height=(height)
+        svg xmlns="http://www.w3.org/2000/svg" class="machines" role="img" width=(width * 3 / 2) height=(height * 3 / 2)
             viewBox={ "0 0 " (width) " " (height) } {
             title { (headline) }
             style { (style) }
             rect width=(width) height=(height) rx="8" fill="var(--ground)" {}
-            @for (place, (picture, _)) in (0..).zip(drawn) {
-                g transform={ "translate(" (MARGIN + place * (WIDTH + 2 * MARGIN)) " " (TITLE) ")" } { (picture) }
-            }
+            g transform={ "translate(" (MARGIN) " 0)" } { (title) }
+            @if is_row { path class="divider" d={ "M" (width / 2) " " (top + MARGIN) "V" (height - MARGIN) } {} }
+            @for panel in drawn { (panel) }
         }
     };
     // XML has no way to write the other control characters.
     svg.into_string().replace(|it: char| it.is_control() && it != '\n', " ") + "\n"
 }
 
-/// Returns a picture with its sentences, and its height. Without motion, it shows its last step.
-fn draw(
-    title: &str,
-    picture: &Picture,
-    beats: usize,
-    patterns: &mut BTreeSet<u16>,
-) -> (Markup, i32) {
-    let (mut parts, mut most_lines) = (picture.parts.clone(), 0);
-    for (place, step) in picture.steps.iter().enumerate() {
-        let text = format!("{}. {}", place + 1, step.text);
-        let lines = textwrap::wrap(
-            &text,
-            textwrap::Options::new(LETTERS_IN_A_LINE)
-                .word_splitter(textwrap::WordSplitter::NoHyphenation),
-        );
-        most_lines = most_lines.max(lines.len() as i32);
-        let sentence = html! {
-            @for (row, line) in (1..).zip(&lines) {
-                text.sentence.bad[step.tone == Tone::Bad].good[step.tone == Tone::Good]
-                    x=(WIDTH / 2) y=(picture.height + 4 + row * LINE) { (line) }
-            }
-        };
-        parts.push((1 << place, sentence.into_string()));
-    }
-    let last = 1 << picture.steps.len().saturating_sub(1);
-    for (pattern, _) in &mut parts {
-        if *pattern >= last {
-            *pattern |= (1 << beats) - last;
+/// Returns the step of each panel for each beat. All panels follow one clock: a panel waits until the time of its next step.
+fn beats(panels: &[Panel]) -> Vec<Vec<usize>> {
+    let steps = || panels.iter().map(|it| &it.picture.steps);
+    let mut beats = vec![steps().map(|it| it.len().saturating_sub(1)).collect(); OPENING];
+    let mut done = vec![0; panels.len()];
+    while let Some(now) =
+        steps().zip(&done).filter_map(|(all, done)| all.get(*done)).map(|it| it.at).min()
+    {
+        for (all, done) in steps().zip(&mut done) {
+            *done += usize::from(all.get(*done).is_some_and(|it| it.at == now));
         }
-        patterns.insert(*pattern);
+        beats.push(done.iter().map(|it: &usize| it.saturating_sub(1)).collect());
     }
-    let markup = html! {
-        text class="heading" x=(WIDTH / 2) y="-8" { (crate::writing::words::cut(title, LETTERS_IN_A_LINE)) }
-        @for (pattern, part) in &parts {
-            g class={ "at" (pattern) } opacity=(u8::from(*pattern >= last)) { (PreEscaped(part)) } "\n"
-        }
-    };
-    (markup, TITLE + picture.height + most_lines * LINE + MARGIN)
+    beats
 }
 
-/// Returns the animation that shows a part at the steps of a pattern.
-fn rule(pattern: u16, beats: usize) -> String {
+/// Returns the lines above a picture, and their height.
+fn heading(panel: &Panel) -> (Markup, i32) {
+    let (mut lines, mut top) = (Vec::new(), 0);
+    for (text, tone) in &panel.heading {
+        let (line, bottom) = paragraph("heading", text, *tone, (panel.picture.width, top));
+        lines.push(line);
+        top = bottom;
+    }
+    (html! { @for line in lines { (line) } }, top + MARGIN)
+}
+
+/// Returns a text in centred lines, and the place where they end.
+fn paragraph(class: &str, text: &str, tone: Tone, (width, top): (i32, i32)) -> (Markup, i32) {
+    let letters = (width * 10 / TEN_LETTERS) as usize;
+    let options =
+        textwrap::Options::new(letters).word_splitter(textwrap::WordSplitter::NoHyphenation);
+    let lines = textwrap::wrap(text, options);
+    let markup = html! {
+        @for (row, line) in (1..).zip(&lines) {
+            text.(class).bad[tone == Tone::Bad].good[tone == Tone::Good] x=(width / 2) y=(top + row * LINE) { (line) }
+        }
+    };
+    (markup, top + lines.len() as i32 * LINE)
+}
+
+/// Returns a picture with its sentences, and its height. `shown` has its step for each beat. Without motion, it shows the first beat.
+fn draw(picture: &Picture, shown: &[usize], patterns: &mut BTreeSet<u32>) -> (Markup, i32) {
+    let (mut parts, mut height) = (picture.parts.clone(), picture.height);
+    for (place, step) in picture.steps.iter().enumerate() {
+        let text = format!("{}. {}", place + 1, step.text);
+        let (sentence, bottom) =
+            paragraph("sentence", &text, step.tone, (picture.width, picture.height + 2));
+        height = height.max(bottom);
+        parts.push((1 << place, sentence.into_string()));
+    }
+    let beats_of = |steps: u16| {
+        (0..).zip(shown).map(|(beat, step)| u32::from(steps >> step & 1) << beat).sum()
+    };
+    let parts: Vec<(u32, String)> = parts.into_iter().map(|it| (beats_of(it.0), it.1)).collect();
+    patterns.extend(parts.iter().map(|it| it.0));
+    let markup = html! {
+        @for (pattern, part) in &parts {
+            g class={ "at" (pattern) } opacity=(pattern & 1) { (PreEscaped(part)) } "\n"
+        }
+    };
+    (markup, height)
+}
+
+/// Returns the animation that shows a part at the beats of a pattern.
+fn rule(pattern: u32, beats: usize) -> String {
     let is_on = |beat: usize| pattern >> beat & 1;
     let changes = (0..beats).filter(|beat| *beat == 0 || is_on(*beat) != is_on(beat - 1));
     let frame = |beat: usize| {
         let at = beat * 10_000 / beats;
         format!("{}.{:02}%{{opacity:{}}}", at / 100, at % 100, is_on(beat))
     };
-    let (frames, seconds) = (changes.map(frame).collect::<String>(), beats * SECONDS_FOR_A_STEP);
+    let (frames, seconds) = (changes.map(frame).collect::<String>(), beats * SECONDS_FOR_A_BEAT);
     format!(
         ".at{pattern}{{animation:at{pattern} {seconds}s step-end infinite}}@keyframes at{pattern}{{{frames}}}\n"
     )

@@ -1,13 +1,13 @@
 //! What the box of each machine shows at each step.
 
-use std::time::Duration;
-
 use fencepost_faults::show_signed;
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::Name;
 use fencepost_models::shop::Fencing;
-use fencepost_world::owners::{End, Grant};
+use fencepost_world::owners::Grant;
 
+use super::copies::Entry;
+use super::gauges::{self, Gauge};
 use super::machines::{Machines, Rank};
 use super::steps::{Spot, Step};
 use crate::report::describe::{Glyph, View as _};
@@ -29,11 +29,29 @@ pub struct Content {
     pub state: [String; 2],
     /// The place of the client whose lock this is.
     pub owner: Option<usize>,
+    /// Whether the lines are places of a queue. Only the first one has the lock.
+    pub is_queue: bool,
+    pub gauge: Option<Gauge>,
+    /// The place of the client whose lease the bar shows.
+    pub gauge_owner: Option<usize>,
+    /// The number of independent servers that have a client's lock, and the number of all.
+    pub votes: Option<(usize, usize)>,
+    /// Whether the role is the store's token.
+    pub has_token: bool,
     pub is_wrong: bool,
     pub trouble: Option<String>,
     pub is_stopped: bool,
-    /// The grant of a silent client that has no fixed end.
-    session: Option<RecordId>,
+    /// The side of a cut.
+    pub side: Option<char>,
+    pub session: Option<Session>,
+}
+
+/// A grant that has no fixed end.
+#[derive(Clone, Copy, Debug)]
+pub struct Session {
+    pub grant: RecordId,
+    /// Whether the server hears nothing from the client.
+    pub is_silent: bool,
 }
 
 pub struct Frame {
@@ -57,29 +75,19 @@ pub fn frames(steps: &[Step], mut machines: Machines<'_>) -> Vec<Frame> {
             }
             machines.apply(RecordId(next as u32), record);
             if matches!(record.event, Event::Noted(_)) {
-                add_ends_of_sessions(&mut frames, steps, &machines, record.at);
+                gauges::add_ends_of_sessions(&mut frames, steps, &machines, record.at);
             }
             next += 1;
         }
         frames.push(frame(&machines, steps, own.at));
     }
-    frames
-}
-
-/// No note has the deadline of a session. So its end tells the earlier steps how much was left.
-fn add_ends_of_sessions(
-    frames: &mut [Frame],
-    steps: &[Step],
-    machines: &Machines<'_>,
-    now: SimTime,
-) {
-    let lost = machines.state.owners.lost().iter();
-    for lost in lost.filter(|it| matches!(it.end, End::Expired | End::SessionExpired)) {
-        for (frame, step) in frames.iter_mut().zip(steps) {
-            let own = frame.boxes.iter_mut().filter(|it| it.1.session == Some(lost.grant.said));
-            own.for_each(|it| it.1.state[1] = left(now.saturating_since(step.at)));
-        }
+    gauges::drain(&mut frames, steps);
+    // A count says nothing unless a lock needs several servers.
+    let contents = || frames.iter().flat_map(|it| &it.boxes);
+    if !contents().any(|it| it.1.votes.is_some_and(|(own, _)| own > 1)) {
+        frames.iter_mut().flat_map(|it| &mut it.boxes).for_each(|it| it.1.votes = None);
     }
+    frames
 }
 
 fn frame(machines: &Machines<'_>, steps: &[Step], now: SimTime) -> Frame {
@@ -90,6 +98,7 @@ fn frame(machines: &Machines<'_>, steps: &[Step], now: SimTime) -> Frame {
         roles.clients.iter().enumerate().filter(|it| it.0 < MOST_CLIENTS || is_named(*it.1));
     let mut boxes: Vec<_> =
         roles.servers.iter().map(|it| (Spot::Node(*it), server(machines, *it, now))).collect();
+    boxes.extend(roles.watchers.iter().map(|it| (Spot::Node(*it), sentinel(machines, *it))));
     let mut cuts = Vec::new();
     let mut add_cuts = |one: NodeId, others: &[NodeId]| {
         let spot = |node| if roles.store == Some(node) { Spot::Store } else { Spot::Node(node) };
@@ -118,6 +127,7 @@ fn machine(machines: &Machines<'_>, node: NodeId) -> Content {
         Some(Glyph::Paused) => Some("paused".to_owned()),
         Some(_) if state.has_no_power(node) => Some("no power".to_owned()),
         Some(_) => Some("crashed".to_owned()),
+        None if machines.away.contains_key(&node) => Some("stays away".to_owned()),
         None if clock.stepped_nanos != 0 => {
             Some(format!("clock {}", show_signed(clock.stepped_nanos)))
         }
@@ -126,8 +136,22 @@ fn machine(machines: &Machines<'_>, node: NodeId) -> Content {
         }
         None => None,
     };
-    let is_stopped = state.failure(node).is_some();
-    Content { name: state.name(node).to_owned(), trouble, is_stopped, ..Content::default() }
+    let is_stopped = state.failure(node).is_some() || machines.away.contains_key(&node);
+    let (name, side) = (state.name(node).to_owned(), machines.side(node));
+    Content { name, trouble, is_stopped, side, ..Content::default() }
+}
+
+fn sentinel(machines: &Machines<'_>, node: NodeId) -> Content {
+    let opinion = machines.sentinels.opinions.get(&node).copied().unwrap_or_default();
+    let role = match opinion.vote {
+        _ if machines.state.is_down(node) => String::new(),
+        Some(vote) if vote == node => "votes for itself".to_owned(),
+        Some(vote) => format!("votes for {}", machines.state.name(vote)),
+        None if opinion.is_master_down => "master is down".to_owned(),
+        None if opinion.has_switched => "has a new master".to_owned(),
+        None => "watches the master".to_owned(),
+    };
+    Content { role, ..machine(machines, node) }
 }
 
 fn server(machines: &Machines<'_>, node: NodeId, now: SimTime) -> Content {
@@ -148,40 +172,63 @@ fn server(machines: &Machines<'_>, node: NodeId, now: SimTime) -> Content {
     if let Ok(state) = <[String; 2]>::try_from(lines) {
         return Content { state, ..content };
     }
-    let Some(grant) = grants.first() else {
-        let is_known = !state.is_down(node) && !matches!(rank, Some(Rank::Follower | Rank::Pool));
-        content.state[0] = if is_known { "no holder" } else { "" }.to_owned();
-        return content;
-    };
-    let owner = state.owners.owner(grant);
-    let is_other = |it: &&Grant<'_>| state.owners.owner(it) != owner;
-    let whose = match (grants.iter().filter(is_other).count(), owner) {
-        (0, Some(owner)) => state.name(owner).to_owned(),
-        (0, None) => "unknown".to_owned(),
-        (others, _) => format!("{} clients", others + 1),
-    };
-    let lease = match machines.lease_left(node, grant, now) {
-        Some(lease) => left(lease),
-        None if grant.until_ms.is_none() && machines.is_key(grant) => "no expiry".to_owned(),
-        None => {
-            let is_silent =
-                owner.is_some_and(|it| state.failure(it).is_some() || state.is_cut(it, node));
-            content.session = is_silent.then_some(grant.said);
-            String::new()
+    if let Some((since, delay)) = machines.away.get(&node) {
+        let left = delay.saturating_sub(now.saturating_since(*since));
+        let state = ["grants none".to_owned(), gauges::in_words(left)];
+        return Content { state, gauge: Some(Gauge::of(left, *delay)), ..content };
+    }
+    if let Some(grant) = grants.first() {
+        let owner = state.owners.owner(grant);
+        let is_other = |it: &&Grant<'_>| state.owners.owner(it) != owner;
+        let whose = match grants.iter().filter(is_other).count() {
+            0 => name(machines, owner).to_owned(),
+            others => format!("{} clients", others + 1),
+        };
+        (content.state[0], content.owner) = (format!("lock: {whose}"), place(machines, owner));
+        match machines.lease_left(node, grant, now) {
+            Some(left) => {
+                content.state[1] = gauges::in_words(left);
+                content.gauge = machines.leases.get(&node).map(|whole| Gauge::of(left, *whole));
+                content.gauge_owner = content.owner;
+            }
+            None if machines.is_key(grant) => "no expiry".clone_into(&mut content.state[1]),
+            None => {
+                let is_silent =
+                    owner.is_some_and(|it| state.failure(it).is_some() || state.is_cut(it, node));
+                content.session = Some(Session { grant: grant.said, is_silent });
+            }
         }
-    };
-    content.state = [format!("lock: {whose}"), lease];
-    content.owner = state.roles.clients.iter().position(|it| Some(*it) == owner);
-    content
+    } else if !state.is_down(node) && !matches!(rank, Some(Rank::Follower | Rank::Pool)) {
+        "no holder".clone_into(&mut content.state[0]);
+    }
+    match machines.queue(node).filter(|_| !state.is_down(node)) {
+        Some(queue) => with_queue(machines, &queue, content),
+        None => content,
+    }
 }
 
-fn left(lease: Duration) -> String {
-    match (lease.as_millis() + 50) / 100 {
-        0..10 => format!("{} ms left", lease.as_millis()),
-        tenths @ 10..100 => format!("{}.{} s left", tenths / 10, tenths % 10),
-        tenths @ 100..6_000 => format!("{} s left", (tenths + 5) / 10),
-        tenths => format!("{} min left", (tenths + 300) / 600),
-    }
+/// Shows the first two places of a queue.
+fn with_queue(machines: &Machines<'_>, queue: &[Entry], content: Content) -> Content {
+    let line = |entry: &Entry| match entry.number {
+        Some(number) => format!("no. {number}: {}", name(machines, entry.client)),
+        None => format!("lock: {}", name(machines, entry.client)),
+    };
+    let state = match queue {
+        [] => ["no holder".to_owned(), String::new()],
+        [first] => [line(first), String::new()],
+        [first, second] => [line(first), line(second)],
+        [first, second, rest @ ..] => [line(first), format!("{}, +{}", line(second), rest.len())],
+    };
+    let owner = place(machines, queue.first().and_then(|it| it.client));
+    Content { state, owner, is_queue: true, ..content }
+}
+
+fn name<'o>(machines: &Machines<'o>, client: Option<NodeId>) -> &'o str {
+    client.map_or("unknown", |it| machines.state.name(it))
+}
+
+fn place(machines: &Machines<'_>, client: Option<NodeId>) -> Option<usize> {
+    machines.state.roles.clients.iter().position(|it| Some(*it) == client)
 }
 
 fn client(machines: &Machines<'_>, node: NodeId, place: usize) -> Content {
@@ -191,12 +238,20 @@ fn client(machines: &Machines<'_>, node: NodeId, place: usize) -> Content {
     let token =
         machines.token(machines.granted.get(&node).copied().flatten()).filter(|_| is_holder);
     let facts = [token.map(|it| format!("token {it}")), read.map(|it| format!("saw {it} left"))];
-    let state = match belief {
+    let how =
+        |token| machines.token(token).map_or("a piece".to_owned(), |it| format!("with token {it}"));
+    let bought = machines.bought.get(&node).map(|it| how(*it));
+    let state = match (belief, &bought) {
         _ if is_holder => ["believes that it", "holds the lock"],
-        Glyph::Waits => ["waits for the lock", ""],
-        _ => ["", ""],
+        (Glyph::Waits, _) => ["waits for the lock", ""],
+        (_, Some(how)) => ["has bought", how],
+        (_, None) => ["", ""],
     };
+    let servers = machines.state.roles.servers.len();
+    let is_asking = is_holder || belief == Glyph::Waits;
     Content {
+        votes: (is_asking && machines.ranks.is_empty())
+            .then(|| (machines.grantors(node).len(), servers)),
         role: facts.into_iter().flatten().collect::<Vec<_>>().join(", "),
         state: state.map(str::to_owned),
         owner: is_holder.then_some(place),
@@ -210,14 +265,14 @@ fn store(machines: &Machines<'_>) -> Option<Content> {
     let had = machines.outcome.verdict.books.initial;
     let role = match (machines.fencing, machines.token(machines.highest)) {
         (Fencing::Off, _) => "keeps the stock".to_owned(),
-        (_, None) => "checks tokens".to_owned(),
-        (Fencing::Writes, Some(token)) => format!("highest token of an order: {token}"),
-        (_, Some(token)) => format!("highest token seen: {token}"),
+        (_, None) => "no token yet".to_owned(),
+        (_, Some(token)) => format!("highest token: {token}"),
     };
     let node = machines.state.roles.store.map(|it| machine(machines, it));
     Some(Content {
         name: "store".to_owned(),
         role,
+        has_token: machines.fencing != Fencing::Off,
         state: [format!("{stock} left"), format!("{sold} sold, of {had}")],
         is_wrong: stock.saturating_add(sold) > had,
         ..node.unwrap_or_default()

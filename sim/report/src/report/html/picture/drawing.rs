@@ -3,16 +3,18 @@
 use maud::{Markup, html};
 
 use super::boxes::{Content, Frame};
-use super::layout::{BOX_HEIGHT, Layout, Place, Point, WIDTH, Way};
-use super::steps::{Arrow, Fate, Step};
+use super::labels::{self, Area, Canvas};
+use super::layout::{Layout, Place, Point, Way};
+use super::steps::{Arrow, Fate, Spot, Step};
 use crate::writing::words;
 
-/// The width of ten letters in a wide font. A text that may not fit gets a fixed length.
-const TEN_LETTERS: i32 = 58;
 const MOST_LETTERS: usize = 34;
 
 /// The style sheet has so many colours for clients.
 const COLOURS: usize = 6;
+
+/// A badge rises by this much above its box.
+const BADGE: i32 = 12;
 
 /// Returns the parts from the bottom layer up. Each has a bit for every step that shows it.
 pub fn parts(layout: &Layout, steps: &[Step], frames: &[Frame]) -> Vec<(u16, String)> {
@@ -25,77 +27,137 @@ pub fn parts(layout: &Layout, steps: &[Step], frames: &[Frame]) -> Vec<(u16, Str
                 None => layer.push((1 << number, part)),
             }
         };
+        let mut canvas =
+            Canvas { size: (layout.width, layout.height), taken: Vec::new(), ways: Vec::new() };
         if let Some(text) = &layout.left_out {
-            add(0, html! { text class="role" x=(WIDTH / 2) y=(layout.height - 4) { (text) } });
+            add(0, fitted("role", (layout.width / 2, layout.height - 4), layout.width, text));
         }
         for way in frame.cuts.iter().filter_map(|it| layout.way(it[0], it[1])) {
-            add(
-                0,
-                html! { g class="broken" { path d=(way.path()) {} (cross(way.until(50).end())) } },
-            );
+            let middle = way.until(50).end();
+            add(0, html! { g class="broken" { path d=(way.path()) {} (cross(middle)) } });
+            canvas.taken.push(Area::around(middle, 6));
+            canvas.ways.push(way);
         }
         for (spot, content) in &frame.boxes {
             let Some(place) = layout.place(*spot) else { continue };
-            add(1, machine(place, content, step.about.contains(spot)));
+            add(1, machine(place, content, look(step, *spot)));
+            let Place { left, top, width, height } = place;
+            let has_badge = content.trouble.is_some() || content.side.is_some();
+            canvas.taken.push(Area([
+                left,
+                top - if has_badge { BADGE } else { 1 },
+                left + width,
+                top + height + 1,
+            ]));
         }
-        let ways = step.arrows.iter().filter_map(|it| Some((it, layout.way(it.from, it.to)?)));
+        let ways = step
+            .arrows
+            .iter()
+            .filter_map(|it| Some((it, layout.way(it.from, it.to)?.until(reach(it.fate)))));
         let ways: Vec<(&Arrow, Way)> = ways.collect();
+        canvas.ways.extend(ways.iter().map(|it| it.1));
+        canvas.taken.extend(ways.iter().map(|it| Area::around(it.1.end(), 6)));
         for alike in ways.chunk_by(|one, next| one.0.label == next.0.label) {
-            add(2, arrows(alike));
+            add(2, arrows(alike, &mut canvas));
         }
     }
     layers.concat()
 }
 
-fn machine(place: Place, content: &Content, is_subject: bool) -> Markup {
-    let Place { left, top, width } = place;
+/// Returns the class of a box that the step is about.
+fn look(step: &Step, spot: Spot) -> Option<&'static str> {
+    let refuses = step.arrows.iter().any(|it| it.to == spot && it.fate == Fate::Refused);
+    step.about.contains(&spot).then_some(if refuses { "subject refuses" } else { "subject" })
+}
+
+fn machine(place: Place, content: &Content, look: Option<&str>) -> Markup {
+    let Place { left, top, width, height } = place;
     let Content { name, role, state: [first, second], .. } = content;
-    let line = |class: &str, y: i32, text: &str| fitted(class, (width / 2, y), width - 10, text);
-    let colour = content.owner.map(|it| format!("held c{}", it % COLOURS));
+    let line = |class: &str, y: i32, text: &str| fitted(class, (width / 2, y), width - 9, text);
+    let colour = |owner: Option<usize>| owner.map(|it| format!("held c{}", it % COLOURS));
+    let is_one_line = second.is_empty() && !content.is_queue;
+    let lower = if content.has_token { 3 } else { 0 };
     html! {
-        g.machine.subject[is_subject].stopped[content.is_stopped].wrong[content.is_wrong]
+        g.machine.(look.unwrap_or_default()).stopped[content.is_stopped].wrong[content.is_wrong]
             transform={ "translate(" (left) " " (top) ")" } {
-            rect width=(width) height=(BOX_HEIGHT) rx="6" {}
+            rect width=(width) height=(height) rx="6" {}
             (line("title", 17, name))
-            (line("role", 30, role))
-            g class=[colour.as_ref()] {
-                @if colour.is_some() { rect x="3" y="35" width=(width - 6) height="30" rx="4" {} }
-                (line("state", if second.is_empty() { 54 } else { 47 }, first))
-                (line("state", 61, second))
+            @if content.has_token {
+                g class="token" { rect x="14" y="21" width=(width - 28) height="16" rx="8" {} (line("bold", 33, role)) }
+            } @else {
+                (line("role", 31, role))
             }
-            @if let Some(trouble) = &content.trouble {
-                @let room = (length(trouble) + 10).min(width);
-                g class="trouble" {
-                    rect y="-11" width=(room) height="16" rx="4" {}
-                    (fitted("state", (room / 2, 1), room - 4, trouble))
+            g class=[colour(content.owner)] {
+                @if content.owner.is_some() {
+                    rect x="3" y="35" width=(width - 6) height=(if content.is_queue { 16 } else { 30 }) rx="4" {}
+                }
+                (line("state", if is_one_line { 54 } else { 47 } + lower, first))
+                @if !content.is_queue { (line("state", 61 + lower, second)) }
+            }
+            @if content.is_queue { (line("state", 63, second)) }
+            @if let Some(gauge) = content.gauge {
+                g.gauge.(colour(content.gauge_owner).unwrap_or_default()) transform="translate(4 67)"
+                    style={ "--from:" (gauge.from) ";--left:" (gauge.left) } {
+                    @for class in ["track", "rest"] { rect class=(class) width=(width - 8) height="5" {} }
                 }
             }
+            @if let Some((own, all)) = content.votes {
+                @let has = if own * 2 > all { "a" } else { "no" };
+                (line("bold", 79, &format!("{own} of {all}: {has} majority")))
+            }
+            (badges(width, content))
         }
     }
 }
 
-/// Draws messages with the same label, which stands at the middle one.
-fn arrows(all: &[(&Arrow, Way)]) -> Markup {
-    let (Arrow { label, fate, .. }, middle) = all[all.len() / 2];
-    let (class, reach) = match fate {
-        Fate::Arrives => ("arrow", 100),
-        Fate::OnItsWay => ("arrow unfinished", 72),
-        Fate::Lost => ("arrow unfinished failed", 72),
-        Fate::Refused => ("arrow repelled", 88),
-    };
-    let (x, y) = middle.until(45).end();
-    let (half, [begin, _, end]) = (length(label) / 2 + 4, middle.0);
-    // The label stands beside a steep way, and above a flat one.
-    let (x, y) = match (end.0 - begin.0).abs() < 150 && begin.1 != end.1 {
-        true => (
-            x + (half + 8 + (end.0 - begin.0).abs() / 6) * if x < WIDTH / 2 { -1 } else { 1 },
-            y + 4,
-        ),
-        false => (x, y - 4),
+/// Draws the trouble of a machine at its left corner, and its side of a cut at the right one.
+fn badges(width: i32, content: &Content) -> Markup {
+    let needed = |text: &str| labels::width(text, true) + 8;
+    let trouble = content.trouble.as_deref().map_or(0, needed);
+    let side = content.side.map(|letter| {
+        let whole = format!("side {letter}");
+        if trouble + needed(&whole) < width { whole } else { letter.to_string() }
+    });
+    let right = side.as_deref().map_or(0, needed);
+    let badge = |class: &str, left: i32, room: i32, text: &str| {
+        html! {
+            g class=(class) {
+                rect x=(left) y=(-BADGE) width=(room) height="16" rx="4" {}
+                (fitted("bold", (left + room / 2, 0), room - 6, text))
+            }
+        }
     };
     html! {
+        @if let Some(text) = &content.trouble { (badge("trouble", 0, trouble.min(width - right), text)) }
+        @if let Some(text) = &side {
+            (badge(if content.side == Some('A') { "side" } else { "side other" }, width - right, right, text))
+        }
+    }
+}
+
+/// Returns the percent of its way that a message gets.
+const fn reach(fate: Fate) -> i32 {
+    match fate {
+        Fate::Arrives => 100,
+        Fate::OnItsWay | Fate::Lost => 72,
+        Fate::Refused => 86,
+    }
+}
+
+/// Draws messages with one label for all.
+fn arrows(all: &[(&Arrow, Way)], canvas: &mut Canvas) -> Markup {
+    let Arrow { label, fate, .. } = all[0].0;
+    let class = match fate {
+        Fate::Arrives => "arrow",
+        Fate::OnItsWay => "arrow unfinished",
+        Fate::Lost => "arrow unfinished failed",
+        Fate::Refused => "arrow repelled",
+    };
+    let ways: Vec<Way> = all.iter().map(|it| it.1).collect();
+    let place = canvas.place(&words::cut(label, MOST_LETTERS), &ways);
+    html! {
         g class=(class) {
-            @for way in all.iter().map(|it| it.1.until(reach)) {
+            @for way in ways {
                 path d=(way.path()) {}
                 @match fate {
                     Fate::Lost | Fate::Refused => (cross(way.end())),
@@ -103,7 +165,7 @@ fn arrows(all: &[(&Arrow, Way)]) -> Markup {
                 }
                 circle r="5" style={ "offset-path:path('" (way.path()) "')" } {}
             }
-            (fitted("state", (x.min(WIDTH - half).max(half), y), WIDTH, label))
+            (fitted("bold", place, canvas.size.0, label))
         }
     }
 }
@@ -112,17 +174,13 @@ fn cross((x, y): Point) -> Markup {
     html! { path class="cross" d={ "M" (x - 5) " " (y - 5) "l10 10m0-10l-10 10" } {} }
 }
 
-fn length(text: &str) -> i32 {
-    text.chars().count().min(MOST_LETTERS) as i32 * TEN_LETTERS / 10
-}
-
+/// A text that may not fit into its room gets that length.
 fn fitted(class: &str, (x, y): Point, room: i32, text: &str) -> Markup {
-    let squeezed = (length(text) > room).then_some(room);
+    let text = words::cut(text, MOST_LETTERS);
+    let squeezed = (labels::width(&text, matches!(class, "bold" | "title")) > room).then_some(room);
     html! {
         @if !text.is_empty() {
-            text class=(class) x=(x) y=(y) textLength=[squeezed] lengthAdjust=[squeezed.map(|_| "spacingAndGlyphs")] {
-                (words::cut(text, MOST_LETTERS))
-            }
+            text class=(class) x=(x) y=(y) textLength=[squeezed] lengthAdjust=[squeezed.map(|_| "spacingAndGlyphs")] { (text) }
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Places the boxes in three rows: lock servers, clients, the store. The width is that of a phone.
+//! Places the boxes in rows: Sentinels, lock servers, clients, the store. The usual width is that of a phone.
 
 use fencepost_models::lean::Order as _;
 use fencepost_models::machine::NodeId;
@@ -9,9 +9,18 @@ use crate::report::roles::Roles;
 use crate::writing::words::count;
 
 pub const WIDTH: i32 = 400;
-pub const BOX_HEIGHT: i32 = 68;
-const WIDEST_BOX: i32 = 150;
-const STORE_WIDTH: i32 = 190;
+/// A box needs this much of a row in a picture that is narrower than usual.
+const LEAST_ROOM: i32 = 100;
+
+/// The greatest width of a box, and its height.
+type Size = (i32, i32);
+const SENTINEL: Size = (150, 37);
+const SERVER: Size = (150, 75);
+const CLIENT: Size = (150, 68);
+/// It has a line for the count of its servers.
+const COUNTING_CLIENT: Size = (150, 86);
+const STORE: Size = (160, 70);
+
 const BETWEEN_ROWS: i32 = 46;
 const BETWEEN_BOXES: i32 = 4;
 
@@ -29,6 +38,7 @@ pub struct Place {
     pub left: i32,
     pub top: i32,
     pub width: i32,
+    pub height: i32,
 }
 
 /// A quadratic Bézier curve.
@@ -37,13 +47,14 @@ pub struct Way(pub [Point; 3]);
 
 pub struct Layout {
     places: Vec<(Spot, Place)>,
+    pub width: i32,
     pub height: i32,
     /// Names the machines without a box.
     pub left_out: Option<String>,
 }
 
 impl Layout {
-    pub fn new(roles: &Roles, steps: &[Step], frames: &[Frame]) -> Self {
+    pub fn new(roles: &Roles, steps: &[Step], frames: &[Frame], wanted: i32) -> Self {
         let contents = || frames.iter().flat_map(|it| &it.boxes);
         let need = |spot: Spot| {
             let named = steps.iter().filter(|it| it.spots().any(|it| it == spot)).count();
@@ -60,11 +71,12 @@ impl Layout {
         };
         let all_servers = if roles.locks.is_empty() { &[][..] } else { &roles.servers };
         let (servers, clients) = (row(all_servers, SERVERS), row(&roles.clients, CLIENTS));
+        let sentinels = row(&Vec::from_iter(roles.watchers.iter().copied()), SERVERS);
         let store = Vec::from_iter(contents().map(|it| it.0).find(|it| *it == Spot::Store));
 
         let others = [
             (all_servers.len() - servers.len(), "server", "servers"),
-            (roles.watchers.len(), "Sentinel", "Sentinels"),
+            (roles.watchers.len() - sentinels.len(), "Sentinel", "Sentinels"),
             (roles.clients.len() - clients.len(), "buyer", "buyers"),
         ];
         let others: Vec<String> =
@@ -74,18 +86,33 @@ impl Layout {
         let arrows = steps.iter().flat_map(|it| &it.arrows).map(|it| [it.from, it.to]);
         let mut links = arrows.chain(frames.iter().flat_map(|it| it.cuts.iter().copied()));
         let has_arcs = links.any(|ends| ends.iter().all(|it| servers.contains(it)));
-        let (mut places, mut top) = (Vec::new(), if has_arcs { ARC + 14 } else { 14 });
-        for (row, widest) in [(servers, WIDEST_BOX), (clients, WIDEST_BOX), (store, STORE_WIDTH)] {
-            let Some(room) = WIDTH.checked_div(row.len() as i32) else { continue };
+        let client =
+            if contents().any(|it| it.1.votes.is_some()) { COUNTING_CLIENT } else { CLIENT };
+        let (mut places, mut top) =
+            (Vec::new(), if has_arcs && sentinels.is_empty() { ARC + 14 } else { 14 });
+        if steps
+            .iter()
+            .flat_map(|it| &it.arrows)
+            .any(|it| [it.from, it.to].iter().all(|it| sentinels.contains(it)))
+        {
+            top += ARC;
+        }
+        let rows = [(sentinels, SENTINEL), (servers, SERVER), (clients, client), (store, STORE)];
+        let fits = rows.iter().all(|it| it.0.len() as i32 * LEAST_ROOM <= wanted);
+        let whole = if fits { wanted } else { WIDTH };
+        for (row, (widest, height)) in rows {
+            let Some(room) = whole.checked_div(row.len() as i32) else { continue };
             let width = widest.min(room - BETWEEN_BOXES);
             let lefts = (0..).map(|place| place * room + (room - width) / 2);
             places.extend(
-                row.into_iter().zip(lefts).map(|(spot, left)| (spot, Place { left, top, width })),
+                row.into_iter()
+                    .zip(lefts)
+                    .map(|(spot, left)| (spot, Place { left, top, width, height })),
             );
-            top += BOX_HEIGHT + BETWEEN_ROWS;
+            top += height + BETWEEN_ROWS;
         }
         let height = (top - BETWEEN_ROWS).max(0) + if left_out.is_some() { 18 } else { 4 };
-        Self { places, height, left_out }
+        Self { places, width: whole, height, left_out }
     }
 
     pub fn place(&self, spot: Spot) -> Option<Place> {
@@ -103,8 +130,8 @@ impl Layout {
             return Some(Way([(one, from.top), (middle, from.top - 2 * rise), (other, to.top)]));
         }
         let (begin, end) = match from.top < to.top {
-            true => (from.top + BOX_HEIGHT, to.top),
-            false => (from.top, to.top + BOX_HEIGHT),
+            true => (from.top + from.height, to.top),
+            false => (from.top, to.top + to.height),
         };
         Some(Way([(one, begin), (middle, i32::midpoint(begin, end)), (other, end)]))
     }

@@ -1,19 +1,22 @@
-//! Follows what a box shows beyond the state of the timeline: roles, tokens, reads, clocks and cuts.
+//! Follows what a box shows beyond the state of the timeline: roles, tokens, reads, clocks, cuts and delayed restarts.
 
 use std::time::Duration;
 
+use fencepost_faults::{Action, Groups};
 use fencepost_models::lean::VecMap;
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::{Name, Note};
 use fencepost_models::shop::Fencing;
 use fencepost_world::owners::{Grant, Place};
 
+use super::copies::{Copies, Entry};
+use super::sentinels::Sentinels;
 use crate::judge::ViolationKind;
 use crate::report::describe::{State, View as _};
 use crate::report::html::tokens::Tokens;
 use crate::report::roles::Roles;
 use crate::scenario::Outcome;
-use crate::world::history::{Event, History, Record, RecordId, SignedNanos};
+use crate::world::history::{Event, FaultId, History, Record, RecordId, SignedNanos};
 use crate::world::{Role, SimTime, when_right_clocks_show};
 
 /// The role of a lock server among the others.
@@ -97,8 +100,18 @@ pub struct Machines<'o> {
     /// The token of each client's last grant, and the stock that it has read since.
     pub granted: VecMap<NodeId, Option<u64>>,
     pub read: VecMap<NodeId, u64>,
+    /// The clients whose order the store has taken since they asked for the lock, each with the order's token.
+    pub bought: VecMap<NodeId, Option<u64>>,
     /// The highest token of the requests that the store checks.
     pub highest: Option<u64>,
+    pub sentinels: Sentinels,
+    /// The whole length of the last lease on each server.
+    pub leases: VecMap<NodeId, Duration>,
+    /// The servers whose supervisor delays their restart: since when, and for how long.
+    pub away: VecMap<NodeId, (SimTime, Duration)>,
+    copies: Copies,
+    /// The cuts that have begun and are not over.
+    cuts: Vec<(FaultId, &'o Groups)>,
     /// `None` if tokens decide nothing in this run, and would only distract.
     tokens: Option<Tokens>,
 }
@@ -117,7 +130,13 @@ impl<'o> Machines<'o> {
             clocks: VecMap::new(),
             granted: VecMap::new(),
             read: VecMap::new(),
+            bought: VecMap::new(),
             highest: None,
+            sentinels: Sentinels::default(),
+            leases: VecMap::new(),
+            away: VecMap::new(),
+            copies: Copies::default(),
+            cuts: Vec::new(),
             tokens: (fencing != Fencing::Off || is_about_tokens).then(|| Tokens::of(history)),
         }
     }
@@ -138,7 +157,21 @@ impl<'o> Machines<'o> {
             Event::Started { .. } if self.rank(node) == Some(Rank::Leader) => {
                 self.ranks.insert(node, Rank::Follower);
             }
-            Event::Noted(note) => self.enter(node, self.state.history().note(note)),
+            Event::Crashed | Event::PowerLost => _ = self.away.remove(&node),
+            Event::FaultBegan(fault) => {
+                if let Some(Action::Partition(groups)) = self.state.action(fault) {
+                    self.cuts.push((fault, groups));
+                }
+            }
+            Event::FaultEnded(fault) => self.cuts.retain(|it| it.0 != fault),
+            Event::Delivered(message) => {
+                self.copies.receive(node, &self.state.history().message(message).message);
+            }
+            Event::Noted(note) => {
+                let note = self.state.history().note(note);
+                self.enter(node, note);
+                self.enter_server(id, record, note);
+            }
             _ => {}
         }
     }
@@ -154,7 +187,11 @@ impl<'o> Machines<'o> {
             self.granted.insert(client, Some(token));
             self.highest = Some(token);
         }
+        if let Note::WriteTaken { from, token, .. } = note {
+            self.bought.insert(*from, *token);
+        }
         match note {
+            Note::Acquiring { .. } => _ = self.bought.remove(&node),
             Note::Acquired { token, reentered: false, .. } => {
                 self.granted.insert(node, self.state.history().lock_token(*token));
                 self.read.remove(&node);
@@ -166,6 +203,57 @@ impl<'o> Machines<'o> {
             | Note::StockWritten { token, .. } => self.highest = self.highest.max(*token),
             _ => _ = Rank::after(note).map(|rank| self.ranks.insert(node, rank)),
         }
+    }
+
+    fn enter_server(&mut self, id: RecordId, record: &Record, note: &Note) {
+        let (node, roles) = (record.node, self.state.roles);
+        self.copies.enter(node, note);
+        match note {
+            Note::Sentinel { event, detail } => {
+                let asker = self.state.brought_by(record).map(|it| it.from);
+                self.sentinels.enter(
+                    node,
+                    event,
+                    detail,
+                    asker.filter(|it| roles.watchers.contains(it)),
+                );
+            }
+            Note::Remark { text } if roles.servers.contains(&node) => match restart_delay(text) {
+                Some(delay) => _ = self.away.insert(node, (record.at, delay)),
+                None => _ = self.away.remove(&node),
+            },
+            Note::KeySet { .. } | Note::Granted { .. } => {
+                let grant = self.grants(node).into_iter().find(|it| it.said == id);
+                if let Some(whole) = grant.and_then(|it| self.lease_left(node, &it, record.at)) {
+                    self.leases.insert(node, whole);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Returns the side of the latest cut on which a node is: `A` or `B`.
+    pub fn side(&self, node: NodeId) -> Option<char> {
+        let (groups, name) = (self.cuts.last()?.1, self.state.name(node));
+        let has = |side: &[String]| side.iter().any(|it| it == name);
+        match has(&groups.one) {
+            true => Some('A'),
+            false => (groups.other.is_empty() || has(&groups.other)).then_some('B'),
+        }
+    }
+
+    /// Returns a ZooKeeper server's copy of the queue, if the run has one lock.
+    pub fn queue(&self, server: NodeId) -> Option<Vec<Entry>> {
+        let locks = &self.state.roles.locks;
+        self.copies.queue(&self.state.owners, server, locks.first().filter(|_| locks.len() == 1)?)
+    }
+
+    /// Returns the servers that have granted a lock to a client. A replica only has a copy.
+    pub fn grantors(&self, client: NodeId) -> Vec<NodeId> {
+        let has_it = |server: &NodeId| {
+            self.rank(*server) != Some(Rank::Replica) && self.grant_of(*server, client).is_some()
+        };
+        self.state.roles.servers.iter().copied().filter(has_it).collect()
     }
 
     pub fn rank(&self, node: NodeId) -> Option<Rank> {
@@ -221,4 +309,10 @@ impl<'o> Machines<'o> {
         let left = until - now.elapsed().as_nanos() as i128 - ahead;
         Some(Duration::from_nanos(u64::try_from(left.max(0)).unwrap_or(u64::MAX)))
     }
+}
+
+/// Reads the remark of a supervisor: `waits for 9000 ms before it starts Redis`.
+fn restart_delay(remark: &str) -> Option<Duration> {
+    let (millis, _) = remark.strip_prefix("waits for ")?.split_once(" ms before it starts")?;
+    millis.parse().ok().map(Duration::from_millis)
 }

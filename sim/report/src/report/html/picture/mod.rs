@@ -2,18 +2,24 @@
 //!
 //! ```text
 //! focus      the event that the steps lead to, and its clients     machines   the state of all nodes
-//! events     a step for each event that can explain it             boxes      what each box shows at a step
-//! steps      chooses the steps                                     layout     the places of boxes and arrows
+//! events     a step for each event that can explain it             copies     the queue on each ZooKeeper server
+//! steps      chooses the steps                                     sentinels  the opinion of each Sentinel
+//! boxes      what each box shows at a step                         gauges     the bars of leases
+//! layout     the places of boxes and arrows                        labels     the sizes and places of texts
 //! drawing    all steps as one SVG                                  animated   an SVG that plays by itself
 //! ```
 
 mod animated;
 mod boxes;
+mod copies;
 mod drawing;
 mod events;
 mod focus;
+mod gauges;
+mod labels;
 mod layout;
 mod machines;
+mod sentinels;
 mod steps;
 
 use fencepost_models::note::Note;
@@ -42,14 +48,19 @@ pub struct Picture {
 
 impl Picture {
     pub fn of(outcome: &Outcome, fencing: Fencing) -> Self {
+        Self::within(outcome, fencing, layout::WIDTH)
+    }
+
+    /// The picture has this width if its boxes fit into it, and else the usual one.
+    fn within(outcome: &Outcome, fencing: Fencing, width: i32) -> Self {
         let roles = Roles::of(&outcome.run.history);
         let focus = Focus::of(outcome);
         let start = || Machines::new(outcome, &roles, fencing);
         let steps = steps::choose(events::all(outcome, &focus, start()));
         let frames = boxes::frames(&steps, start());
-        let layout = Layout::new(&roles, &steps, &frames);
+        let layout = Layout::new(&roles, &steps, &frames, width);
         let parts = drawing::parts(&layout, &steps, &frames);
-        Self { steps, parts, width: layout::WIDTH, height: layout.height }
+        Self { steps, parts, width: layout.width, height: layout.height }
     }
 }
 

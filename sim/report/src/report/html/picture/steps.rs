@@ -67,6 +67,9 @@ pub struct Step {
     pub about: Vec<Spot>,
     #[serde(skip)]
     pub arrows: Vec<Arrow>,
+    /// Whether a lease or a session runs out on the servers that the sentence is about.
+    #[serde(skip)]
+    pub is_expiry: bool,
     /// Of the steps with the same topic, only the last one counts. A turn is known by its first record.
     #[serde(skip)]
     pub topic: Option<(&'static str, RecordId)>,

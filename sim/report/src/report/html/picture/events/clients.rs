@@ -6,7 +6,7 @@ use fencepost_models::shop::Fencing;
 
 use super::super::focus::{Turn, sender};
 use super::super::machines::Rank;
-use super::{Fate, Need, Spot, Teller, Tone, arrow};
+use super::{Fate, Need, Spot, Teller, Tone, arrow, arrows_to};
 use crate::judge::ViolationKind;
 use crate::report::describe::{Glyph, View as _};
 use crate::report::html::headline::list;
@@ -58,7 +58,9 @@ impl Teller<'_, '_> {
             };
             it.client == client && is_of_thread && (it.asked..it.until).contains(&id)
         };
-        let Some(turn) = self.focus.turns.iter().find(is_own) else { return };
+        let Some(turn) = self.focus.turns.iter().find(is_own) else {
+            return self.later_turn(note);
+        };
         let name = self.machines.state.history().thread_name(client, turn.thread);
         match note {
             Note::Acquired { token, reentered: false, lock, .. } => {
@@ -87,14 +89,22 @@ impl Teller<'_, '_> {
             }
             Note::StockSeen { stock, .. } => {
                 let is_last = turn.ordered.is_none_or(|it| id < it);
-                let step = self.add(Need::Cause, &format!("{name} reads the stock: {stock} left"));
-                let label = format!("{stock} left");
+                let mut text = format!("{name} reads the stock: {stock} left");
+                let mut label = format!("{stock} left");
+                let has_claimed = self.machines.state.history().lock_token(Some(0)).is_none();
+                if let Some(token) =
+                    self.machines.granted.get(&client).copied().flatten().filter(|_| has_claimed)
+                {
+                    text += &format!(". The store gives it token {token}");
+                    label += &format!(", token {token}");
+                }
+                let step = self.add(Need::Cause, &text);
                 step.arrows.push(arrow(Spot::Store, Spot::Node(client), &label, Fate::Arrives));
                 step.topic = Some((if is_last { "read" } else { "later read" }, turn.asked));
             }
             Note::Releasing { .. } => {
                 let is_early = turn.ordered > Some(id);
-                let is_kept = !self.grantors(client).is_empty()
+                let is_kept = !self.machines.grantors(client).is_empty()
                     || self.machines.state.roles.servers.is_empty();
                 // The release of a lost lock changes nothing, and a commit is a release and an order at once.
                 if !is_kept || is_early && self.machines.state.roles.store.is_none() {
@@ -104,7 +114,7 @@ impl Teller<'_, '_> {
                     true => (Need::Cause, " before the store has its order"),
                     false => (Need::Aside, ""),
                 };
-                let servers = self.grantors(client);
+                let servers = self.partners(client);
                 let step = self.add(need, &format!("{name} gives the lock back{when}"));
                 let release =
                     |it| arrow(Spot::Node(client), Spot::Node(it), "release", Fate::OnItsWay);
@@ -115,20 +125,56 @@ impl Teller<'_, '_> {
         }
     }
 
-    fn grantors(&self, client: NodeId) -> Vec<NodeId> {
-        let machines = &self.machines;
-        let has_it = |server: &NodeId| {
-            machines.rank(*server) != Some(Rank::Replica)
-                && machines.grant_of(*server, client).is_some()
+    /// A client takes the lock outside of the turns. That is a step if a later one would show this holder.
+    fn later_turn(&mut self, note: &Note) {
+        let (client, topic) = (self.record.node, Some(("later", self.first)));
+        match note {
+            Note::Acquired { reentered: false, .. } if self.holder.is_some() => {
+                let arrows = arrows_to(client, &self.partners(client), "the lock", Fate::Arrives);
+                let step = self.add(Need::Cause, &self.returns(client));
+                (step.arrows, step.topic) = (arrows, topic);
+            }
+            Note::Releasing { .. } => self.forget_later_turn(client),
+            _ => {}
+        }
+    }
+
+    fn forget_later_turn(&mut self, client: NodeId) {
+        let topic = Some(("later", self.first));
+        self.steps.pop_if(|it| it.topic == topic && it.about == [Spot::Node(client)]);
+    }
+
+    fn returns(&self, client: NodeId) -> String {
+        let is_back = self.focus.turns.iter().any(|it| it.client == client && it.asked < self.id);
+        let does = if is_back {
+            "comes back for another piece, and gets the lock again"
+        } else {
+            "gets the lock next"
         };
-        machines.state.roles.servers.iter().copied().filter(has_it).collect()
+        format!("{} {does}", self.name(client))
+    }
+
+    /// A later turn has raised the store's token. Only the last one matters.
+    fn later_token(&mut self, client: NodeId, token: &str, is_issued: bool) {
+        self.forget_later_turn(client);
+        let (label, first) = (format!("token {token}"), self.first);
+        let (verb, from, to) = match is_issued {
+            true => ("issues", Spot::Store, Spot::Node(client)),
+            false => ("sees", Spot::Node(client), Spot::Store),
+        };
+        let step = self
+            .add(Need::Cause, &format!("{}. The store {verb} its {label}", self.returns(client)));
+        step.arrows.push(arrow(from, to, &label, Fate::Arrives));
+        step.topic = Some(("highest", first));
     }
 
     fn grant(&mut self, mut text: String, token: Option<u64>) {
         let (client, machines) = (self.record.node, &self.machines);
-        let (roles, mut grantors) = (machines.state.roles, self.grantors(client));
+        let (roles, mut grantors) = (machines.state.roles, self.machines.grantors(client));
         let history = machines.state.history();
+        let by_queue = grantors.first().and_then(|it| self.grant_by_queue(client, *it));
         match grantors[..] {
+            _ if by_queue.is_some() => text.extend(by_queue.iter().map(|it| it.0.as_str())),
             [] => {
                 let sender = history.brought_by(self.record).map(|it| history.message(it).from);
                 grantors.extend(sender.filter(|it| machines.state.is_down(*it)));
@@ -154,8 +200,9 @@ impl Teller<'_, '_> {
         let token = machines.token(token).map(|it| format!("token {it}"));
         text.extend(token.iter().map(|it| format!(", with {it}")));
         let label = token.map_or("the lock".to_owned(), |it| format!("the lock, {it}"));
-        let from = |it: &NodeId| arrow(Spot::Node(*it), Spot::Node(client), &label, Fate::Arrives);
-        let mut arrows: Vec<_> = grantors.iter().map(from).collect();
+        let senders = if by_queue.is_some() { self.partners(client) } else { grantors.clone() };
+        let mut arrows = arrows_to(client, &senders, &label, Fate::Arrives);
+        let copies = by_queue.map(|it| it.1).unwrap_or_default();
 
         let is_second = machines.state.belief(client) == Glyph::Doubly;
         let replicas = self.replicas_with_copies(client, &grantors);
@@ -168,6 +215,12 @@ impl Teller<'_, '_> {
             let believe =
                 if others.len() == 1 { "believes that it holds" } else { "believe that they hold" };
             text += &format!(", while {} still {believe} it", list(&others));
+        } else if !copies.is_empty() {
+            text += &format!(
+                ". The leader has sent a copy to {}",
+                count(copies.len() as u64, "follower", "followers")
+            );
+            arrows.extend(copies);
         } else if !copied.is_empty() {
             text += ", after a replica has got a copy";
         } else if let Some(master) = grantors.first().filter(|_| !uncopied.is_empty()) {
@@ -184,13 +237,18 @@ impl Teller<'_, '_> {
         self.restarted.clear();
     }
 
-    /// The store has issued a token. Of the claims in other turns, only the last one matters.
+    /// The store has issued a token. The read that gets it takes the place of this step.
     fn claim(&mut self, client: NodeId, token: u64) {
-        let own = self.focus.turn(client, self.id).map(|turn| ("claim", turn.asked));
-        let Some(topic) = own.or_else(|| self.holder.is_some().then_some(("highest", self.first)))
-        else {
+        let Some(turn) = self.focus.turn(client, self.id) else {
+            if self.holder.is_some() {
+                self.later_token(client, &token.to_string(), true);
+            }
             return;
         };
+        let topic = (
+            if turn.ordered.is_none_or(|it| self.id < it) { "read" } else { "later read" },
+            turn.asked,
+        );
         let text = format!("the store issues token {token} to {}", self.name(client));
         let step = self.add(Need::Cause, &text);
         step.arrows.push(arrow(
@@ -221,18 +279,7 @@ impl Teller<'_, '_> {
             let token =
                 machines.token(machines.highest).filter(|_| is_news && self.holder.is_some());
             if let Some(token) = token {
-                let text = format!(
-                    "{name} gets the lock for a later turn, and shows the store its token {token}"
-                );
-                let first = self.first;
-                let step = self.add(Need::Cause, &text);
-                step.arrows.push(arrow(
-                    Spot::Node(from),
-                    Spot::Store,
-                    &format!("token {token}"),
-                    Fate::Arrives,
-                ));
-                step.topic = Some(("highest", first));
+                self.later_token(from, &token, false);
             }
             return;
         };
@@ -240,14 +287,15 @@ impl Teller<'_, '_> {
         let is_oversell =
             is_result && self.focus.violation.is_some_and(|it| it.kind == ViolationKind::Oversell);
         let (mut text, what, token, fate) = match note {
-            Note::WriteTaken { after, token, .. } if is_oversell => {
+            Note::WriteTaken { token, .. } if is_oversell => {
                 let (sold, had) = (machines.state.sold, machines.outcome.verdict.books.initial);
-                let left =
-                    if sold > had { String::new() } else { format!(" and counts {after} left") };
-                let sold = count(sold, "piece", "pieces");
-                let text = format!(
-                    "the store takes the order of {name} too: it has sold {sold}{left}, but had {had}"
-                );
+                let result = match sold > had {
+                    true => {
+                        format!("it has sold {}, but had {had}", count(sold, "piece", "pieces"))
+                    }
+                    false => "it sells the same piece twice".to_owned(),
+                };
+                let text = format!("the store takes the order of {name} too: {result}");
                 (text, "order", *token, Fate::Arrives)
             }
             Note::WriteTaken { before, after, token, .. } => {

@@ -9,6 +9,9 @@ use crate::report::describe::View as _;
 use crate::report::html::headline::{clause, list, spaced};
 use crate::world::history::{Event, FaultId};
 
+/// A larger side of a cut has only its number in the sentence.
+const MOST_NAMES: usize = 6;
+
 impl Teller<'_, '_> {
     pub(super) fn of_fault(&mut self) {
         let (node, state) = (self.record.node, &self.machines.state);
@@ -67,13 +70,18 @@ impl Teller<'_, '_> {
                     spaced(length)
                 )
             }
-            (Action::Partition(groups), length) if !groups.other.is_empty() => {
+            (Action::Partition(groups), length) => {
                 let lasting = length.map(|it| format!(" for {}", spaced(it))).unwrap_or_default();
-                let others = match groups.other.len() {
-                    ..=3 => list(&groups.other),
-                    many => format!("{many} other machines"),
+                let side = |names: &[String]| match names.len() {
+                    0 => "all other machines".to_owned(),
+                    1..=MOST_NAMES => list(names),
+                    many => format!("{many} machines"),
                 };
-                format!("the network cuts {} off from {others}{lasting}", list(&groups.one))
+                format!(
+                    "the network cuts {} (side A) off from {} (side B){lasting}",
+                    side(&groups.one),
+                    side(&groups.other)
+                )
             }
             _ => clause(fault),
         };

@@ -1,9 +1,13 @@
-//! Writes a step for each event that can explain the focus. Polls and heartbeats change nothing, so they get none.
+//! Writes a step for each event that can explain the focus. Polls change nothing, so they get none.
 
 mod clients;
 mod faults;
+mod majority;
+mod queue;
+mod sentinels;
 mod servers;
 
+use fencepost_models::lean::VecMap;
 use fencepost_models::machine::NodeId;
 
 use super::focus::Focus;
@@ -32,6 +36,10 @@ struct Teller<'t, 'o> {
     uncopied: Vec<NodeId>,
     /// The servers that have started again without that grant, each with the place of its step.
     restarted: Vec<(NodeId, usize)>,
+    /// The step for a waiting client that has some of the independent servers. It counts once the client gives them back.
+    attempt: Option<(NodeId, Step)>,
+    /// The server that has had the last message of each client, and the record of that client's last heartbeat.
+    heard: VecMap<NodeId, (NodeId, Option<RecordId>)>,
 }
 
 pub fn all<'o>(outcome: &'o Outcome, focus: &Focus<'o>, machines: Machines<'o>) -> Vec<Step> {
@@ -49,6 +57,8 @@ pub fn all<'o>(outcome: &'o Outcome, focus: &Focus<'o>, machines: Machines<'o>) 
         holder: None,
         uncopied: Vec::new(),
         restarted: Vec::new(),
+        attempt: None,
+        heard: VecMap::new(),
     };
     for (id, record) in (0..=focus.end.0).map(RecordId).zip(records) {
         (teller.id, teller.record) = (id, record);
@@ -62,7 +72,11 @@ impl<'o> Teller<'_, 'o> {
     fn follow(&mut self) {
         let (id, record) = (self.id, self.record);
         match record.event {
-            Event::Sent(_) | Event::Delivered(_) | Event::TimerFired => {}
+            Event::Sent(_) | Event::TimerFired => {}
+            Event::Delivered(message) => {
+                self.machines.apply(id, record);
+                self.of_session(self.machines.state.history().message(message));
+            }
             Event::Noted(note) if id >= self.first => {
                 let note = self.machines.state.history().note(note);
                 // The sentences of the timeline need the state before the note.
@@ -73,7 +87,10 @@ impl<'o> Teller<'_, 'o> {
                 self.is_shared =
                     state.shares_next(record.node) || state.gets_permit_next(record.node);
                 self.machines.apply(id, record);
+                self.of_majority(note);
                 self.of_server(note);
+                self.of_sentinel(note);
+                self.of_queue(note);
                 self.of_client(note);
                 self.of_store(note, highest);
                 if let Some(said) = said.flatten().filter(|_| self.steps.len() == before) {
@@ -138,9 +155,14 @@ impl<'o> Teller<'_, 'o> {
             need,
             about: vec![self.spot(self.record.node)],
             arrows: Vec::new(),
+            is_expiry: false,
             topic: None,
         });
         &mut self.steps[place]
+    }
+
+    fn has_told(&self, topic: &str) -> bool {
+        self.steps.iter().any(|it| it.topic.is_some_and(|it| it.0 == topic))
     }
 
     fn spot(&self, node: NodeId) -> Spot {
@@ -158,4 +180,10 @@ impl<'o> Teller<'_, 'o> {
 
 fn arrow(from: Spot, to: Spot, label: &str, fate: Fate) -> Arrow {
     Arrow { from, to, label: label.to_owned(), fate }
+}
+
+/// Returns a message from each of these nodes to one node.
+fn arrows_to(to: NodeId, from: &[NodeId], label: &str, fate: Fate) -> Vec<Arrow> {
+    let others = from.iter().filter(|it| **it != to);
+    others.map(|it| arrow(Spot::Node(*it), Spot::Node(to), label, fate)).collect()
 }

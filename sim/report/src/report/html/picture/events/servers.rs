@@ -5,7 +5,7 @@ use fencepost_models::note::Note;
 use fencepost_world::owners::{End, Lost};
 
 use super::super::machines::Rank;
-use super::{Fate, Need, Spot, Teller, Tone, arrow};
+use super::{Fate, Need, Spot, Teller, Tone, arrow, arrows_to};
 use crate::report::describe::View as _;
 
 impl Teller<'_, '_> {
@@ -69,6 +69,20 @@ impl Teller<'_, '_> {
         }
     }
 
+    /// A replica has lost a lock. That is a step if its master has restarted without that lock.
+    fn copy_goes(&mut self, owner: NodeId) {
+        let (replica, first) = (self.record.node, self.first);
+        let has_forgotten = |master: &NodeId| self.restarted.iter().any(|it| it.0 == *master);
+        let master = self.machines.followed.get(&replica).copied().filter(has_forgotten);
+        let Some(master) = master.filter(|_| self.believes(owner)) else { return };
+        let [name, source, whose] = [replica, master, owner].map(|it| self.name(it));
+        let text =
+            format!("{name} copies all data from {source}, so it loses the lock of {whose} too");
+        let step = self.add(Need::Cause, &text);
+        step.arrows = arrows_to(replica, &[master], "all data", Fate::Arrives);
+        (step.tone, step.topic) = (Tone::Fault, Some(("wiped", first)));
+    }
+
     /// A server that starts has found a lock on its disk whose client does not hold it.
     fn old_lock_returns(&mut self) {
         let (server, state) = (self.record.node, &self.machines.state);
@@ -117,7 +131,12 @@ impl Teller<'_, '_> {
             Some(name) => format!(", and does not have the lock of {name}"),
             None => String::new(),
         };
-        self.add(Need::Cause, &format!("{} is promoted to master{knows}", self.name(server)));
+        let (state, name) = (&self.machines.state, self.name(server));
+        let sentinel =
+            state.brought_by(self.record).map(|it| it.from).filter(|it| state.is_watcher(*it));
+        let by = sentinel.map(|it| format!(" by {}", self.name(it))).unwrap_or_default();
+        let step = self.add(Need::Cause, &format!("{name} is promoted to master{by}{knows}"));
+        step.arrows = arrows_to(server, sentinel.as_slice(), "promote", Fate::Arrives);
     }
 
     pub(super) fn restart(&mut self) {
@@ -140,11 +159,13 @@ impl Teller<'_, '_> {
     fn loss(&mut self, lost: &Lost<'_>) {
         let (server, owners) = (self.record.node, &self.machines.state.owners);
         let Some(owner) = owners.owner(&lost.grant) else { return };
-        let is_copy = self.machines.rank(server) == Some(Rank::Replica);
+        if self.machines.rank(server) == Some(Rank::Replica) {
+            return self.copy_goes(owner);
+        }
         // A leader can come back to a grant of an earlier turn.
         let current = self.focus.turn(owner, self.id).filter(|_| self.believes(owner));
         let turn = current.or(self.focus.turn(owner, lost.grant.granted)).map(|it| it.asked);
-        let Some(turn) = turn.filter(|_| !is_copy) else { return };
+        let Some(turn) = turn else { return };
         let (name, whose) = (self.name(server), self.name(owner));
         let remover = owners.remover(self.record, lost).and_then(|it| owners.client(it));
         let rival = remover.filter(|it| *it != owner);
@@ -173,6 +194,7 @@ impl Teller<'_, '_> {
         about.push(Spot::Node(server));
         let place =
             if about.len() > 1 { format!("{} servers", about.len()) } else { name.to_owned() };
+        let has_queue = self.machines.queue(server).is_some();
         let text = match (lost.end, rival) {
             (End::Removed { .. }, Some(rival)) => {
                 format!("{} removes the lock of {whose} on {place}", self.name(rival))
@@ -186,6 +208,11 @@ impl Teller<'_, '_> {
             }
             (End::Expired, _) => format!("the lease of {whose} runs out on {place}"),
             (End::Evicted, _) => format!("{name} evicts the lock of {whose} to free memory"),
+            (End::SessionExpired, _) if has_queue => {
+                format!(
+                    "{name} gets no heartbeat from {whose}. It ends the session and takes the lock away"
+                )
+            }
             (End::SessionExpired, _) => {
                 format!("{name} ends the session of {whose} and takes its lock away")
             }
@@ -198,10 +225,15 @@ impl Teller<'_, '_> {
         // An earlier loss on other servers stays a step.
         self.steps.iter_mut().filter(|it| it.topic == topic).take(1).for_each(|it| it.topic = None);
         let is_known = self.focus.turns.iter().all(|it| it.began.is_some_and(|it| it < self.id));
+        let is_unheard = has_queue && lost.end == End::SessionExpired;
+        let arrows = if is_unheard {
+            self.heartbeats(owner)
+        } else {
+            arrows_to(server, rival.as_slice(), "remove", Fate::Arrives)
+        };
         let step = self.add(if is_known { Need::Aside } else { Need::Turn }, &(text + &unaware));
         (step.about, step.topic, step.tone) = (about, topic, Tone::Fault);
-        step.arrows.extend(
-            rival.map(|it| arrow(Spot::Node(it), Spot::Node(server), "remove", Fate::Arrives)),
-        );
+        (step.arrows, step.is_expiry) =
+            (arrows, matches!(lost.end, End::Expired | End::SessionExpired));
     }
 }

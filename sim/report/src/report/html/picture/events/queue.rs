@@ -1,0 +1,132 @@
+//! The steps of a ZooKeeper lock: the queue, its copies, and the heartbeats of the sessions.
+
+use fencepost_models::machine::NodeId;
+use fencepost_models::note::Note;
+use fencepost_world::owners::Asker;
+
+use super::super::copies::Entry;
+use super::super::machines::Rank;
+use super::super::steps::Arrow;
+use super::{Fate, Need, Spot, Teller, arrow};
+use crate::world::history::Envelope;
+
+impl Teller<'_, '_> {
+    /// A client joins the queue behind another one.
+    pub(super) fn of_queue(&mut self, note: &Note) {
+        let Note::ZnodeCreated { session, .. } = note else { return };
+        let leader = self.record.node;
+        let client = self.machines.state.owners.client(Asker::Session(*session));
+        let queue = self.machines.queue(leader).unwrap_or_default();
+        let [.., Entry { client: Some(ahead), .. }, own @ Entry { number: Some(number), .. }] =
+            queue[..]
+        else {
+            return;
+        };
+        let Some(client) = client.filter(|it| own.client == Some(*it)) else { return };
+        let Some(turn) =
+            self.focus.turn(client, self.id).filter(|it| it.began.is_none_or(|it| self.id < it))
+        else {
+            return;
+        };
+        let (topic, arrows) = (("queue", turn.asked), self.copies_of(own, leader));
+        let text = format!(
+            "{} joins the queue as no. {number}, behind {}",
+            self.name(client),
+            self.name(ahead)
+        );
+        let step = self.add(Need::Detail, &text);
+        (step.about, step.arrows, step.topic) = (vec![Spot::Node(client)], arrows, Some(topic));
+    }
+
+    /// Returns the words and the arrows for a grant by the queue of this leader.
+    pub(super) fn grant_by_queue(
+        &self,
+        client: NodeId,
+        leader: NodeId,
+    ) -> Option<(String, Vec<Arrow>)> {
+        let own = *self.machines.queue(leader)?.first().filter(|it| it.client == Some(client))?;
+        let place = own.number.map(|it| format!(" as no. {it}, the first in the queue"));
+        // A client that has waited has had its step with the copies.
+        let asked = self.focus.turn(client, self.id).map(|it| ("queue", it.asked));
+        let has_waited = self.steps.iter().any(|it| it.topic.is_some() && it.topic == asked);
+        Some((
+            place.unwrap_or_default(),
+            if has_waited { Vec::new() } else { self.copies_of(own, leader) },
+        ))
+    }
+
+    /// Returns an arrow to each follower that has a znode.
+    fn copies_of(&self, entry: Entry, leader: NodeId) -> Vec<Arrow> {
+        let has_it = |it: &&NodeId| {
+            **it != leader && self.machines.queue(**it).is_some_and(|it| it.contains(&entry))
+        };
+        let followers = self.machines.state.roles.servers.iter().filter(has_it);
+        followers
+            .map(|it| arrow(Spot::Node(leader), Spot::Node(*it), "copy", Fate::Arrives))
+            .collect()
+    }
+
+    /// A message has arrived. The first heartbeat of a holder is a step.
+    pub(super) fn of_session(&mut self, message: &Envelope) {
+        let (client, server, roles) = (message.from, message.to, self.machines.state.roles);
+        if self.machines.rank(server).is_none_or(|it| !matches!(it, Rank::Leader | Rank::Follower))
+            || !roles.clients.contains(&client)
+        {
+            return;
+        }
+        let is_heartbeat = message.message.name() == "ping";
+        let heard = self.heard.entry(client).or_insert((server, None));
+        *heard = (server, if is_heartbeat { Some(self.id) } else { heard.1 });
+        let is_holder =
+            self.holder.as_ref().is_some_and(|it| it.0 == client) && self.believes(client);
+        if is_heartbeat && is_holder && !self.has_told("heartbeat") && self.is_queued(client) {
+            let (text, first) = (
+                format!(
+                    "{} sends heartbeats, which keep its session and its lock alive",
+                    self.name(client)
+                ),
+                self.first,
+            );
+            let step = self.add(Need::Detail, &text);
+            step.about = vec![Spot::Node(client)];
+            step.arrows.push(arrow(
+                Spot::Node(client),
+                Spot::Node(server),
+                "heartbeat",
+                Fate::Arrives,
+            ));
+            step.topic = Some(("heartbeat", first));
+        }
+    }
+
+    /// Returns the servers that a client talks to about its lock. In an ensemble that is one, which need not be the leader.
+    pub(super) fn partners(&self, client: NodeId) -> Vec<NodeId> {
+        match self.heard.get(&client).filter(|_| self.is_queued(client)) {
+            Some((server, _)) => vec![*server],
+            None => self.machines.grantors(client),
+        }
+    }
+
+    fn is_queued(&self, client: NodeId) -> bool {
+        self.machines.grantors(client).first().is_some_and(|it| self.machines.queue(*it).is_some())
+    }
+
+    /// Returns the missing heartbeat of a client, and those that the other clients have sent since its last one.
+    pub(super) fn heartbeats(&self, silent: NodeId) -> Vec<Arrow> {
+        let last = self.heard.get(&silent).and_then(|it| it.1);
+        let is_alive =
+            |client: NodeId, beat| beat > last && self.machines.state.failure(client).is_none();
+        let alive = self.heard.iter().filter(|it| {
+            *it.0 != silent && is_alive(*it.0, it.1.1) && self.focus.turn(*it.0, self.id).is_some()
+        });
+        let beat = |(client, (server, _)): (&NodeId, &(NodeId, _))| {
+            arrow(Spot::Node(*client), Spot::Node(*server), "heartbeat", Fate::Arrives)
+        };
+        // A client that runs may still reach its own server.
+        let is_stopped = self.machines.state.failure(silent).is_some();
+        let own =
+            self.heard.get(&silent).filter(|_| is_stopped).map_or(self.record.node, |it| it.0);
+        let missing = arrow(Spot::Node(silent), Spot::Node(own), "no heartbeat", Fate::Lost);
+        [missing].into_iter().chain(alive.map(beat)).collect()
+    }
+}
