@@ -1,5 +1,6 @@
 //! The lab: a reader solves a task, types and listens.
 
+mod arcs;
 mod edits;
 mod faults;
 mod picture;
@@ -88,15 +89,22 @@ pub fn choose(browser: &Browser, key: &str, value: &str) {
     ));
 }
 
-/// Follows the first hint. The first fault on offer is a pause of buyer-1 for longer than the lease.
-fn pause_after_the_read(browser: &Browser) {
+/// Adds the fault whose text begins so, at the event whose text begins so.
+fn add(browser: &Browser, fault: &str, event: &str) {
     browser.until("document.getElementById('offer-when').options.length > 0");
-    browser.run(
-        "const when = document.getElementById('offer-when');
-         when.value = [...when.options].find(({ text }) => text.startsWith('after buyer-1 reads 1')).value;
-         when.dispatchEvent(new Event('change'));",
-    );
+    browser.run(&format!(
+        "for (const [id, begin] of [['offers', '{fault}'], ['offer-when', 'after {event}']]) {{
+           const menu = document.getElementById(id);
+           menu.value = [...menu.options].find(({{ text }}) => text.startsWith(begin)).value;
+           menu.dispatchEvent(new Event('change'));
+         }}"
+    ));
     browser.press("#adding button", ENTER);
+}
+
+/// Follows the first hint.
+fn pause_after_the_read(browser: &Browser) {
+    add(browser, "buyer-1 stops", "buyer-1 reads 1");
 }
 
 pub fn level(browser: &Browser) -> Value {
@@ -105,11 +113,13 @@ pub fn level(browser: &Browser) -> Value {
 
 #[test]
 #[ignore = "needs chromium and chromedriver"]
-fn a_student_solves_both_tasks_and_takes_the_run_along() {
+fn a_student_solves_tasks_and_takes_the_run_along() {
     let lab = lab("paused-holder");
     let browser = open(Window { height: 800, ..DESK }, &lab);
     assert_eq!(text(&browser, "#headline"), "Nothing goes wrong, but no fault was tried.");
     assert!(text(&browser, "#task").contains("Sell one piece twice with a single fault."));
+    browser.until(LOOKED);
+    assert!(text(&browser, "#others").starts_with("Add a fault."));
 
     pause_after_the_read(&browser);
     browser.until("document.querySelector('#task.done')");
@@ -121,9 +131,12 @@ fn a_student_solves_both_tasks_and_takes_the_run_along() {
 
     browser.press("#task button", ENTER);
     browser.until("document.querySelector('#task:not(.done)')");
-    assert!(text(&browser, "#task").contains("Now prevent it without a longer lease."));
+    assert!(text(&browser, "#task").contains("make the lease longer than the pause"));
     assert_eq!(browser.run("return document.activeElement.id"), "task", "the focus goes along");
-    assert_eq!(browser.run("return document.forms.settings.elements['lock.ttl'].disabled"), true);
+    assert_eq!(
+        browser.run("return document.forms.settings.elements['shop.fencing'].disabled"),
+        true
+    );
     // The task keeps the fault and the seed.
     browser.until(LOOKED);
     let before = address(&browser);
@@ -132,6 +145,9 @@ fn a_student_solves_both_tasks_and_takes_the_run_along() {
         "return document.querySelectorAll('.bars .bar, #examples button, #adding button:enabled, #faults input:enabled').length",
     );
     assert_eq!((offered, address(&browser)), (0.into(), before));
+    browser.run("lab.change('task=4')");
+    browser.until("document.querySelector('#task').innerText.startsWith('Task 4')");
+    assert_eq!(browser.run("return document.forms.settings.elements['lock.ttl'].disabled"), true);
     choose(&browser, "shop.fencing", "reads-and-writes");
     browser.until("document.querySelector('#task.done')");
     let said = text(&browser, "#said");
@@ -144,8 +160,8 @@ fn a_student_solves_both_tasks_and_takes_the_run_along() {
 
     // The address has the whole state.
     let state = address(&browser);
-    assert!(state.starts_with("#paused-holder&add=pause+"), "{state}");
-    assert!(state.ends_with("&task=2&shop.fencing=reads-and-writes"), "{state}");
+    assert!(state.starts_with("#paused-holder&task=1&add=pause+"), "{state}");
+    assert!(state.ends_with("&task=4&shop.fencing=reads-and-writes"), "{state}");
     let before = text(&browser, "#headline");
     let again = open(DESK, &lab);
     again.open("about:blank");
@@ -164,7 +180,7 @@ fn a_student_solves_both_tasks_and_takes_the_run_along() {
     assert_eq!(browser.run("return document.querySelectorAll('#task.done').length"), 0);
 
     again.press("#next-lesson", ENTER);
-    again.until(&format!("{QUIET} && location.hash === '#writes-alone'"));
+    again.until(&format!("{QUIET} && location.hash === '#failover&task=1'"));
     assert_no_errors(&browser);
     assert_no_errors(&again);
 }

@@ -73,7 +73,7 @@ pub fn index() -> String {
              You can replay each run, event by event."
         }
         h2 { "Start here" }
-        p { "These three lessons take 20 minutes." }
+        p { "These four lessons take 20 minutes." }
         ol { @for lesson in class::lessons() { (entry(lesson)) } }
         @if let Some(Told { scenario, outcome, .. }) = first_look() {
             p { b { (headline(&scenario, &outcome)) } }
@@ -193,7 +193,7 @@ fn around(lesson: &Lesson) -> Markup {
             @if let Some(before) = before { a rel="prev" href=(file_name(before)) { "← " (before.name) } }
             a href="index.html" { "all lessons" }
             @if let Some(next) = next { a rel="next" href=(file_name(next)) { (next.name) " →" } }
-            @if let Some(next) = in_class { a href=(file_name(next)) { b { "next of the first three lessons: " (next.name) " →" } } }
+            @if let Some(next) = in_class { a href=(file_name(next)) { b { "suggested next: " (next.name) " →" } } }
         }
     }
 }

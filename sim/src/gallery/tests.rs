@@ -41,13 +41,16 @@ fn a_page_leads_to_its_neighbours() {
 }
 
 #[test]
-fn start_here_leads_through_three_lessons_that_pose_the_problem_first() {
+fn start_here_leads_through_four_lessons_that_pose_the_problem_first() {
     let index = index();
     let start = index.split("Start here").nth(1).unwrap().split("</ol>").next().unwrap();
     let links = start.split("href=\"").skip(1).filter_map(|rest| rest.split('"').next());
-    assert_eq!(links.collect::<Vec<_>>(), ["race.html", "paused-holder.html", "writes-alone.html"]);
+    assert_eq!(
+        links.collect::<Vec<_>>(),
+        ["paused-holder.html", "failover.html", "redlock.html", "sessions.html"]
+    );
     assert!(index.contains("class=\"run picture\""));
-    for found in class::lessons().skip(1) {
+    for found in class::lessons() {
         let page = lesson(found, true).unwrap();
         let body = page.split("<main>").nth(1).unwrap();
         let defined = body.find("token is a number");
@@ -57,10 +60,12 @@ fn start_here_leads_through_three_lessons_that_pose_the_problem_first() {
             "{}",
             found.name
         );
-        assert!(body.contains("AND token &lt;= :token;") && body.contains("<h2>Try it</h2>"));
+        assert!(
+            body.contains("UPDATE stock SET pieces = :pieces") && body.contains("<h2>Try it</h2>")
+        );
     }
-    let race = lesson(lessons::find("race").unwrap(), true).unwrap();
-    assert!(race.contains("href=\"paused-holder.html\""));
+    let first = lesson(lessons::find("paused-holder").unwrap(), true).unwrap();
+    assert!(first.contains("AND token &lt;= :token;") && first.contains("href=\"failover.html\""));
 }
 
 #[test]

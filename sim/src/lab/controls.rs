@@ -60,8 +60,13 @@ pub struct Slider {
     is_kept: bool,
 }
 
-/// Returns the settings that matter, and those that the file sets.
-pub fn controls(scenario: &Scenario, document: &DocumentMut, keeps: &[String]) -> Vec<Control> {
+/// Returns the settings that matter, and those that the file sets. In a task that asks for a remedy, the lease is a main one.
+pub fn controls(
+    scenario: &Scenario,
+    document: &DocumentMut,
+    keeps: &[String],
+    is_remedy: bool,
+) -> Vec<Control> {
     let lock = scenario.lock.as_str();
     let backend = scenario.backend.as_ref().map(|backend| backend.as_str());
     let mut wanted: Vec<(&str, &str, &str)> = vec![("lock", "recipe", "Lock")];
@@ -126,7 +131,9 @@ pub fn controls(scenario: &Scenario, document: &DocumentMut, keeps: &[String]) -
         let is_special = set.iter().any(|it| (it.0, it.1) == (path, key) && path != "judge");
         // A time makes a failure rarer, and seldom cures it.
         let is_pace = matches!(accepts, Accepted::Text) && path != "backend";
-        let is_main = !is_kept && (MAIN.contains(&dotted.as_str()) || is_special && !is_pace);
+        let is_lease = is_remedy && (path, key) == ("lock", scenario.lock.lease_key());
+        let is_main =
+            !is_kept && (MAIN.contains(&dotted.as_str()) || is_lease || is_special && !is_pace);
         let label = if label.is_empty() { sentence(key) } else { label.to_owned() };
         let value = written.or(default).unwrap_or_default();
         let (change, groups) = match dotted.as_str() {

@@ -18,15 +18,14 @@ const SEEDS_FOR_A_TIMING: u64 = 3;
 /// After so many records, no further run begins. A change has to show soon, also in a long scenario.
 const MOST_RECORDS: usize = 3_000_000;
 
-/// Checks a scenario whose own run avoids these violations. `began` is the scenario at the beginning of the task.
-///
-/// Returns the number of other runs that avoid them too, or a sentence that says why this is no cure.
-pub fn check(
+/// Checks that the scenario's own run does not avoid these violations by a trick. `began` is the scenario at the beginning of
+/// the task. An error is a sentence with the reason.
+pub fn helps(
     began: &Scenario,
     scenario: &Scenario,
     outcome: &Outcome,
     avoids: &[ViolationKind],
-) -> Result<u64, String> {
+) -> Result<(), String> {
     let first = limited(began).run_for_verdict(began.seed).map_err(not_judged)?;
     // An address can name a task without the fault that the task before it adds.
     if began.faults.is_empty() && avoids.iter().all(|kind| first.verdict.first(*kind).is_none()) {
@@ -47,6 +46,19 @@ pub fn check(
     if scenario.lock.is_lock() {
         still_hits(began, &first, scenario, outcome)?;
     }
+    Ok(())
+}
+
+/// Checks a scenario whose own run avoids these violations.
+///
+/// Returns the number of other runs that avoid them too, or a sentence that says why this is no cure.
+pub fn check(
+    began: &Scenario,
+    scenario: &Scenario,
+    outcome: &Outcome,
+    avoids: &[ViolationKind],
+) -> Result<u64, String> {
+    helps(began, scenario, outcome, avoids)?;
     let mut others = Others { avoids, runs: 0, records: 0 };
     let mut scenario = limited(scenario);
     if let Some(aimed) = at_master(&scenario) {

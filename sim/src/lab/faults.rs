@@ -8,7 +8,7 @@ use fencepost_models::lean::Order as _;
 use serde::Serialize;
 
 use super::moments;
-use crate::report::html::drawing::clause;
+use crate::report::html::drawing::{clause, spaced};
 use crate::scenario::{Outcome, Scenario};
 
 /// A fault of the run.
@@ -65,20 +65,26 @@ pub fn shown(scenario: &Scenario, outcome: &Outcome) -> Vec<Shown> {
     outcome.run.faults.iter().enumerate().map(one).collect()
 }
 
-/// Returns the faults that can happen in this scenario: each kind once at each node.
+/// Returns the faults that can happen in this scenario: each kind once at each node, with and without a restart.
 pub fn offers(scenario: &Scenario) -> Vec<Offer> {
     let mut seen = BTreeSet::new();
     let mut menu = scenario.stage().menu();
     menu.retain(|fault| {
         let target: Vec<String> = fault.action.nodes().into_iter().map(str::to_owned).collect();
-        seen.insert((fault.kind(), target))
+        seen.insert((fault.kind(), target, fault.length.is_none()))
     });
     // The buyers come first: most lessons are about them.
     let buyers = scenario.stage().buyers;
     let is_buyer = |node: &str| buyers.iter().any(|buyer| buyer == node);
     menu.order_by_key(|fault| (fault.kind(), !fault.action.nodes().into_iter().all(is_buyer)));
     let offer = |fault: Fault| Offer {
-        text: clause(&fault),
+        text: match (fault.kind().restarts(), fault.length) {
+            (true, Some(length)) => {
+                format!("{}, and restarts after {}", clause(&fault), spaced(length))
+            }
+            (true, None) => format!("{}, and stays down", clause(&fault)),
+            (false, _) => clause(&fault),
+        },
         group: fault.kind().as_str(),
         fault: as_change(fault),
     };

@@ -8,6 +8,9 @@ use crate::scenario::Scenario;
 /// Every lesson has these to compare with: no lock, a lease, and a session.
 const USUAL_LOCKS: [&str; 3] = ["conditional-update", "set-nx", "zookeeper"];
 
+/// It breaks every lock with a lease.
+const USUAL_FAULT: &str = "pause";
+
 #[derive(Debug, Serialize)]
 pub struct Menus {
     /// The page leaves out repetitions.
@@ -21,7 +24,12 @@ impl Menus {
         let runs: Vec<Scenario> = runs.collect();
         Self {
             locks: runs.iter().map(|it| it.lock.as_str()).chain(USUAL_LOCKS).collect(),
-            faults: runs.iter().flat_map(|it| &it.faults).map(|it| it.kind().as_str()).collect(),
+            faults: runs
+                .iter()
+                .flat_map(|it| &it.faults)
+                .map(|it| it.kind().as_str())
+                .chain([USUAL_FAULT])
+                .collect(),
         }
     }
 }

@@ -22,8 +22,10 @@
 //! tie        keeps a fault with its event   http      reads requests, writes answers
 //! timing     tries a cure with other times  page      the page
 //! requests   works on a request             page/     its style and its script
+//! arc        the order of a lesson's tasks  missed    says why an attempt has missed
 //! ```
 
+mod arc;
 mod change;
 mod controls;
 mod cure;
@@ -31,6 +33,7 @@ mod faults;
 mod fit;
 mod http;
 mod menus;
+mod missed;
 mod moments;
 mod page;
 mod refuted;

@@ -37,6 +37,7 @@ pub fn script(ask: &str) -> String {
 /// Returns the page, which begins with this scenario unless its address names another.
 pub fn page(start: &Start) -> String {
     let start = serde_json::to_string(start).unwrap_or_default().replace('<', "\\u003c");
+    let arcs: Vec<&str> = class::lessons().map(|lesson| lesson.name).collect();
     let body = html! {
         header {
             p id="problem" hidden {}
@@ -52,6 +53,8 @@ pub fn page(start: &Start) -> String {
             button type="button" id="next" hidden { "Next task" }
             button type="button" id="next-lesson" hidden {}
             div id="primer" hidden {}
+            p id="missed" hidden {}
+            p id="conclusion" hidden {}
         }
         div class="bench" {
             div class="knobs" {
@@ -108,7 +111,7 @@ pub fn page(start: &Start) -> String {
             }
             textarea id="text" spellcheck="false" aria-label="the scenario file" rows="24" {}
         }
-        script type="application/json" id="start" { (PreEscaped(start)) }
+        script type="application/json" id="start" data-arcs=(arcs.join(" ")) { (PreEscaped(start)) }
     };
     let script = html! { script src="lab.js" {} };
     web::page("fencepost lab", &format!("{}{STYLE}", drawing::style()), &body, &script)

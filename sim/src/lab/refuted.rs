@@ -1,4 +1,5 @@
 //! An answer that an earlier lesson has refuted solves no later task. So the answer meets that lesson's experiment.
+//! The last task of an arc asks for more: its answer meets all experiments, and the runs of its own lesson.
 
 use std::time::Duration;
 
@@ -64,21 +65,49 @@ const EXPERIMENTS: [Experiment; 6] = [
 ];
 
 /// Returns a sentence that says why the answer is no cure.
-pub fn check(lesson: Option<&Lesson>, began: &Scenario, answer: &Scenario) -> Result<(), String> {
-    let Some(own) = lesson else { return Ok(()) };
-    for Experiment { lesson, what, kind, of } in EXPERIMENTS {
-        let mut earlier = lessons::all().take_while(|it| it.name != own.name);
-        let Some(scenario) = earlier.find(|it| it.name == lesson).and_then(|_| of(began, answer))
-        else {
+pub fn by_earlier_lessons(own: &Lesson, began: &Scenario, answer: &Scenario) -> Result<(), String> {
+    let is_earlier =
+        |name: &str| lessons::all().take_while(|it| it.name != own.name).any(|it| it.name == name);
+    EXPERIMENTS.iter().filter(|it| is_earlier(it.lesson)).try_for_each(|it| it.run(began, answer))
+}
+
+/// Returns a sentence that says why the answer is no cure.
+pub fn by_any_lesson(own: &Lesson, began: &Scenario, answer: &Scenario) -> Result<(), String> {
+    for step in own.steps.iter().filter(|it| !it.is_cure) {
+        let mut run = Scenario::from_toml(step.file, step.toml).map_err(not_judged)?;
+        if run.lock.as_str() != answer.lock.as_str() {
             continue;
-        };
-        let outcome = limited(&scenario).run_for_verdict(scenario.seed);
-        if outcome.map_err(not_judged)?.verdict.first(kind).is_some() {
-            let result = kind.sentence(|row| row.clause);
-            return Err(format!("{what}, {result}: see the lesson `{lesson}`"));
+        }
+        (run.shop.fencing, run.shop.lock_use.token_from) =
+            (answer.shop.fencing, answer.shop.lock_use.token_from);
+        let kinds = limited(&run).run_for_verdict(run.seed).map_err(not_judged)?.verdict.kinds();
+        if kinds.contains(&ViolationKind::Oversell) {
+            let has_failed =
+                run.fencing() != Fencing::Off && kinds.contains(&ViolationKind::TokenRegression);
+            let why = if has_failed { "the lock's token does not grow, and " } else { "" };
+            let (name, result) = (
+                step.file.trim_end_matches(".toml"),
+                ViolationKind::Oversell.sentence(|row| row.clause),
+            );
+            return Err(format!("In the run `{name}`, {why}{result}"));
         }
     }
-    Ok(())
+    EXPERIMENTS.iter().try_for_each(|it| it.run(began, answer))
+}
+
+impl Experiment {
+    fn run(&self, began: &Scenario, answer: &Scenario) -> Result<(), String> {
+        let Self { lesson, what, kind, of } = self;
+        let Some(scenario) = of(began, answer) else { return Ok(()) };
+        let outcome = limited(&scenario).run_for_verdict(scenario.seed).map_err(not_judged)?;
+        match outcome.verdict.first(*kind) {
+            Some(_) => Err(format!(
+                "{what}, {}: see the lesson `{lesson}`",
+                kind.sentence(|row| row.clause)
+            )),
+            None => Ok(()),
+        }
+    }
 }
 
 fn own_processes(_: &Scenario, answer: &Scenario) -> Option<Scenario> {

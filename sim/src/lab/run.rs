@@ -76,6 +76,8 @@ struct Answer<'a> {
 #[derive(Serialize)]
 struct Lesson {
     problem: &'static str,
+    /// The page shows it when the last task is solved.
+    conclusion: &'static str,
     /// The locks and the kinds of faults that the menus have until the reader asks for more.
     #[serde(flatten)]
     menus: Menus,
@@ -105,6 +107,9 @@ pub fn run(request: &Request) -> Result<String, String> {
         true => SectionData::alone(scenario, &outcome),
         false => SectionData::brief(scenario, &outcome),
     };
+    // A new attempt begins in the run without the last one.
+    let without = |number: usize| scenario.clone().but(|s| drop(s.faults.remove(number - 1)));
+    let calm = task::replaced(&edited).map(|number| self::outcome(&without(number))).transpose()?;
     let answer = Answer {
         title: &scenario.title,
         headline: headline(scenario, &outcome),
@@ -116,12 +121,12 @@ pub fn run(request: &Request) -> Result<String, String> {
         file: &edited.file,
         command: command(&edited),
         text: edited.document.to_string(),
-        controls: controls::controls(scenario, &edited.document, keeps),
+        controls: controls::controls(scenario, &edited.document, keeps, task::is_remedy(&edited)),
         sliders: controls::sliders(scenario, keeps),
         faults: faults::shown(scenario, &outcome),
         keeps_faults: controls::is_kept(keeps, "faults"),
         offers: faults::offers(scenario),
-        moments: moments::of(&outcome.run.history)
+        moments: moments::of(&calm.as_ref().unwrap_or(&outcome).run.history)
             .filter(|moment| moment.own.event != "acquiring")
             .take(MOMENTS_TO_ADD)
             .map(|moment| moment.shown())
@@ -129,6 +134,7 @@ pub fn run(request: &Request) -> Result<String, String> {
         task: task::shown(&edited, &outcome),
         lesson: request.state.lesson().map(|lesson| Lesson {
             problem: class::PROBLEM,
+            conclusion: lesson.conclusion,
             menus: Menus::of(lesson),
             token: class::token(lesson),
             checks: class::checks(lesson).iter().map(|check| [check.what, check.sql]).collect(),

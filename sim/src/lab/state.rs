@@ -3,8 +3,8 @@
 use serde::{Deserialize, Serialize};
 use toml_edit::DocumentMut;
 
-use super::change;
 use super::task::written;
+use super::{arc, change};
 use crate::corpus;
 use crate::lessons::{self, Lesson};
 use crate::scenario::{Scenario, render};
@@ -108,13 +108,18 @@ impl Edited {
             (None, None) => return Err("the address names no scenario".to_owned()),
         };
         let mut document = parse(&file, text)?;
-        let (mut task, mut began, mut are_faults_edited) = (1, document.clone(), false);
+        let (lesson, original) = (state.lesson(), document.clone());
+        let (mut task, mut began) = (arc::first_task(lesson, &original), document.clone());
+        let mut are_faults_edited = false;
         let mut notes = Vec::new();
         for change in &state.changes {
             match change.split_once('=') {
                 Some(("task", number)) => {
-                    (task, began) = (number.parse().unwrap_or(1), document.clone());
-                    are_faults_edited = false;
+                    task = number.parse().unwrap_or(1);
+                    if let Some(lesson) = lesson {
+                        arc::begin(lesson, &original, &mut document, task)?;
+                    }
+                    (began, are_faults_edited) = (document.clone(), false);
                     notes.clear();
                 }
                 Some(("text", text)) => {
@@ -139,10 +144,10 @@ impl Edited {
         let began = if scenario.tasks.is_empty() { None } else { read(&began).ok() };
         Ok(Self {
             file,
-            lesson: state.lesson(),
+            lesson,
+            task: arc::task_for(&scenario, task),
             scenario,
             document,
-            task,
             began,
             are_faults_edited,
             notes,

@@ -3,8 +3,10 @@
 use serde::Serialize;
 use toml_edit::{DocumentMut, Item};
 
+use super::run::limited;
 use super::state::Edited;
-use super::{cure, refuted};
+use super::{arc, cure, missed, refuted};
+use crate::judge::ViolationKind;
 use crate::report::html::drawing::capitalised;
 use crate::scenario::{Outcome, Recipe, Scenario, Task};
 use crate::writing::words;
@@ -19,6 +21,14 @@ pub struct Shown<'s> {
     hint: &'s str,
     goals: Vec<Goal>,
     pub is_solved: bool,
+    /// Whether a remedy meets the goals. The student goes on, but has solved nothing.
+    pub is_narrowed: bool,
+    /// Says what the student has reached. Empty while a goal is open.
+    status: &'static str,
+    /// The reason why the student's last fault has not sold a piece twice.
+    missed: Option<String>,
+    /// The number of the fault whose place a new one takes.
+    replaces: Option<usize>,
 }
 
 #[derive(Debug, Serialize)]
@@ -44,13 +54,15 @@ pub fn shown<'s>(edited: &'s Edited, outcome: &Outcome) -> Option<Shown<'s>> {
         None => Goal { text: kind.sentence(|row| row.goal), is_met: !kinds.contains(kind) },
     });
     let number = edited.scenario.faults.len() as u64;
-    let most = task.most_faults.map(|most| Goal {
-        text: match most {
-            0 => "No fault".to_owned(),
-            most => format!("At most {}", words::count(u64::from(most), "fault", "faults")),
-        },
-        is_met: number <= u64::from(most),
-    });
+    // A new fault replaces the last one, so a limit is news only if it is broken.
+    let most =
+        task.most_faults.filter(|most| *most == 0 || number > u64::from(*most)).map(|most| Goal {
+            text: match most {
+                0 => "No fault".to_owned(),
+                most => format!("At most {}", words::count(u64::from(most), "fault", "faults")),
+            },
+            is_met: number <= u64::from(most),
+        });
     // The page locks what the task keeps, so this is news only if it fails.
     let changed = changed(edited, &task.keeps);
     let keeps = (!changed.is_empty())
@@ -59,9 +71,30 @@ pub fn shown<'s>(edited: &'s Edited, outcome: &Outcome) -> Option<Shown<'s>> {
     if goals.iter().all(|goal| goal.is_met) {
         goals.extend(is_cure(edited, task, outcome));
     }
-    let is_solved = goals.iter().all(|goal| goal.is_met);
-    let of = edited.scenario.tasks.len();
-    Some(Shown { number: edited.task, of, text: &task.text, hint: &task.hint, goals, is_solved })
+    let is_passed = goals.iter().all(|goal| goal.is_met);
+    let is_narrowed = is_passed && is_remedy(edited);
+    let status = match (is_passed, is_narrowed) {
+        (false, _) => "",
+        (true, true) => "This run passes, but the remedy only narrows the gap.",
+        (true, false) if task.avoids.is_empty() => "✓ You broke it.",
+        (true, false) => "✓ Solved.",
+    };
+    let is_about_sale =
+        task.shows.iter().chain(&task.avoids).any(|it| *it == ViolationKind::Oversell);
+    let is_attempt = is_about_sale && task.most_faults.is_some() && edited.are_faults_edited;
+    let has_missed = is_attempt && !kinds.contains(&ViolationKind::Oversell);
+    Some(Shown {
+        number: edited.task,
+        of: edited.scenario.tasks.len(),
+        text: &task.text,
+        hint: &task.hint,
+        goals,
+        is_solved: is_passed && !is_narrowed,
+        is_narrowed,
+        status,
+        missed: has_missed.then(|| missed::why(&edited.scenario, outcome)).flatten(),
+        replaces: replaced(edited),
+    })
 }
 
 /// The last goal of a task that has to prevent something.
@@ -70,17 +103,56 @@ fn is_cure(edited: &Edited, task: &Task, outcome: &Outcome) -> Option<Goal> {
     if task.avoids.is_empty() || !task.shows.is_empty() {
         return None;
     }
-    let (scenario, began) = (&edited.scenario, edited.began.as_ref());
-    let began = began.unwrap_or(scenario);
-    let runs = cure::check(began, scenario, outcome, &task.avoids);
-    Some(
-        match runs.and_then(|runs| refuted::check(edited.lesson, began, scenario).map(|()| runs)) {
-            Ok(runs) => {
-                Goal { text: format!("Also in {runs} runs with other timing"), is_met: true }
-            }
-            Err(why) => Goal { text: format!("No cure yet. {why}."), is_met: false },
-        },
-    )
+    let began = edited.began.as_ref().unwrap_or(&edited.scenario);
+    if is_remedy(edited) {
+        let why = cure::helps(began, &edited.scenario, outcome, &task.avoids).err()?;
+        return Some(Goal { text: format!("No remedy yet. {why}."), is_met: false });
+    }
+    Some(match other_runs(edited, began, task, outcome) {
+        Ok(runs) => Goal { text: format!("Also in {runs} runs with other timing"), is_met: true },
+        Err(why) => Goal { text: format!("No cure yet. {why}."), is_met: false },
+    })
+}
+
+/// Returns the number of other runs in which the answer is a cure too, or the reason why it is none.
+fn other_runs(
+    edited: &Edited,
+    began: &Scenario,
+    task: &Task,
+    outcome: &Outcome,
+) -> Result<u64, String> {
+    if !arc::follows_remedy(&edited.scenario.tasks, edited.task) {
+        let runs = cure::check(began, &edited.scenario, outcome, &task.avoids)?;
+        let earlier = |lesson| refuted::by_earlier_lessons(lesson, began, &edited.scenario);
+        return edited.lesson.map_or(Ok(()), earlier).map(|()| runs);
+    }
+    let [began, mut answer] = [began, &edited.scenario].map(arc::with_returning_buyers);
+    let mut what = "If the buyers come back";
+    // The student may attack the answer. It still has to stop the fault that has broken the remedy.
+    if edited.are_faults_edited {
+        answer.faults.clone_from(&began.faults);
+        what = "With the fault from the beginning of the task";
+    }
+    let outcome = limited(&answer).run_for_verdict(answer.seed).map_err(cure::not_judged)?;
+    if let Some(kind) = task.avoids.iter().find(|it| outcome.verdict.first(**it).is_some()) {
+        return Err(format!("{what}, {}", kind.sentence(|row| row.clause)));
+    }
+    let runs = cure::check(&began, &answer, &outcome, &task.avoids)?;
+    edited
+        .lesson
+        .map_or(Ok(()), |lesson| refuted::by_any_lesson(lesson, &began, &answer))
+        .map(|()| runs)
+}
+
+/// Whether the current task only asks for a remedy.
+pub fn is_remedy(edited: &Edited) -> bool {
+    arc::is_remedy(&edited.scenario.tasks, edited.task)
+}
+
+/// Returns the number of the last fault, if the current task allows no more faults.
+pub fn replaced(edited: &Edited) -> Option<usize> {
+    let (most, faults) = (current(edited)?.most_faults?, edited.scenario.faults.len());
+    (most > 0 && faults >= most as usize).then_some(faults)
 }
 
 /// Returns the task that the student works on.

@@ -1,3 +1,4 @@
+mod arcs;
 mod solutions;
 mod tasks;
 

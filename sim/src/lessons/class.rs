@@ -2,7 +2,8 @@
 
 use super::{Lesson, all, find};
 
-const NAMES: [&str; 3] = ["race", "paused-holder", "writes-alone"];
+/// These lessons have one arc: break the lock, try a remedy, break it again, add a token.
+const NAMES: [&str; 4] = ["paused-holder", "failover", "redlock", "sessions"];
 
 /// What all lessons are about.
 pub const PROBLEM: &str =
@@ -34,15 +35,27 @@ const READ: Check = Check {
           SELECT pieces FROM stock WHERE item = :item AND token = :token;",
 };
 
+const CLAIM: Check = Check {
+    what: "Here the store issues the token at the read. If the write changes no row, the store has refused it:",
+    sql: "BEGIN; UPDATE stock SET token = token + 1 WHERE item = :item;\n\
+          SELECT token, pieces FROM stock WHERE item = :item; COMMIT;\n\
+          UPDATE stock SET pieces = :pieces WHERE item = :item AND token = :token;",
+};
+
 /// Returns the lessons of the class, in order.
 pub fn lessons() -> impl Iterator<Item = &'static Lesson> {
     NAMES.into_iter().filter_map(find)
 }
 
-/// Returns the lesson after this one: that of the class, or else that of all lessons.
+/// Whether a lesson is one of the class.
+pub fn has(lesson: &Lesson) -> bool {
+    NAMES.contains(&lesson.name)
+}
+
+/// Returns the lesson after this one. The class comes first, and the other lessons follow.
 pub fn next(lesson: &Lesson) -> Option<&'static Lesson> {
-    let is_before = |one: &&Lesson| one.name != lesson.name;
-    lessons().skip_while(is_before).nth(1).or_else(|| all().skip_while(is_before).nth(1))
+    let order = lessons().chain(all().filter(|one| !has(one)));
+    order.skip_while(|one| one.name != lesson.name).nth(1)
 }
 
 /// Returns the definition of a token, if the lesson speaks of tokens.
@@ -56,7 +69,8 @@ pub fn token(lesson: &Lesson) -> Option<&'static str> {
 pub fn checks(lesson: &Lesson) -> &'static [Check] {
     match lesson.name {
         "paused-holder" => &[WRITE],
-        "writes-alone" => &[WRITE, READ],
+        "writes-alone" | "sessions" => &[WRITE, READ],
+        "failover" | "redlock" => &[CLAIM],
         _ => &[],
     }
 }
@@ -67,18 +81,17 @@ mod tests {
 
     #[test]
     fn the_class_comes_first_and_leads_on_to_the_other_lessons() {
-        let way = std::iter::successors(find("race"), |lesson| next(lesson));
+        let way = std::iter::successors(lessons().next(), |lesson| next(lesson));
         let way: Vec<&str> = way.map(|lesson| lesson.name).collect();
-        assert_eq!(way[..4], ["race", "paused-holder", "writes-alone", "forgetful-server"]);
-        assert_eq!(way.last(), Some(&"choosing"));
-        assert_eq!(next(find("jvm").unwrap()).unwrap().name, "expiry");
+        assert_eq!(way[..6], ["paused-holder", "failover", "redlock", "sessions", "race", "jvm"]);
+        assert_eq!((way.last(), way.len()), (Some(&"choosing"), all().count()));
     }
 
     #[test]
     fn the_manual_has_the_same_definition_and_the_same_statements() {
         let page = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/class.md");
         let page = std::fs::read_to_string(page).unwrap();
-        for check in [WRITE, READ] {
+        for check in [WRITE, READ, CLAIM] {
             assert!(page.contains(check.sql) && check.sql.lines().count() == 3, "{}", check.sql);
         }
         let page = page.replace("**", "").split_whitespace().collect::<Vec<_>>().join(" ");

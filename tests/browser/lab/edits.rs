@@ -41,7 +41,7 @@ fn a_refused_text_stays_until_it_is_corrected_and_the_task_stays_too() {
     browser.until(&format!("{QUIET} && location.hash.includes('&text=')"));
     assert_eq!(browser.run("return document.getElementById('draft').hidden"), true);
     assert_eq!(browser.run("return document.querySelectorAll('#task.done').length"), 1);
-    assert!(text(&browser, "#task").starts_with("Task 2 of 2: "));
+    assert!(text(&browser, "#task").starts_with("Task 4 of 4: "));
     assert!(text(&browser, "#said").starts_with("With this text, "));
 }
 

@@ -8,23 +8,32 @@ use crate::driver::Browser;
 use crate::{DESK, END, PHONE, RIGHT, write_page};
 
 /// Defines `overprints`, which returns the labels of a drawing that meet. The box of a text is a quarter higher than its letters.
+/// Also defines `misplaced`, which returns the texts that leave their box and the labels of arrows that cover one.
 const OVERPRINTS: &str = "
     const overprints = (drawing) => {
       const all = [...drawing.querySelectorAll('text')].map((it) => [it.textContent, it.getBoundingClientRect()]);
       const meet = (a, b) => Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1
         && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > Math.min(a.height, b.height) / 3 + 0.5;
       return all.flatMap(([one, a], place) => all.slice(place + 1).filter(([, b]) => meet(a, b)).map(([other]) => `${one} / ${other}`));
-    };";
+    };
+    const misplaced = (drawing) => [...drawing.querySelectorAll('.machine text, .arrow text')].filter((text) => {
+      const own = text.getBoundingClientRect();
+      const [across, slack] = [(box) => Math.min(own.right, box.right) - Math.max(own.left, box.left), own.height / 4];
+      const covers = (box) => across(box) > 1 && Math.min(own.bottom, box.bottom) - Math.max(own.top, box.top) > slack;
+      const frames = [...drawing.querySelectorAll('.machine > rect, .trouble rect, .side rect')].map((it) => it.getBoundingClientRect());
+      if (text.closest('.arrow')) return across(drawing.getBoundingClientRect()) < own.width - 1 || frames.some(covers);
+      return across(text.closest('.trouble, .side, .token, .machine').querySelector('rect').getBoundingClientRect()) < own.width - 1;
+    }).map((it) => `${it.textContent} is misplaced`);";
 
 /// Measures the charts as they open, and the pictures at each step.
-fn overprints(browser: &Browser) -> serde_json::Value {
+pub fn overprints(browser: &Browser) -> serde_json::Value {
     browser.run(&format!(
         "{OVERPRINTS}
          const found = [...document.querySelectorAll('.diagram')].flatMap(overprints);
          for (const scene of document.querySelectorAll('.scene')) {{
            for (const step of scene.querySelectorAll('li')) {{
              step.click();
-             found.push(...overprints(scene.querySelector('svg')));
+             found.push(...[overprints, misplaced].flatMap((find) => find(scene.querySelector('svg'))));
            }}
          }}
          return document.querySelector('.diagram text') && document.querySelector('.machine text') ? found : ['nothing is drawn'];"
@@ -62,7 +71,7 @@ fn no_labels_overprint_in_any_lesson() {
 #[test]
 #[ignore = "needs chromium and chromedriver"]
 fn the_picture_plays_by_keyboard_and_shares_its_cursor_with_the_chart() {
-    let lab = lab("failover");
+    let lab = lab("sentinel-lost-lock");
     let browser = open(DESK, &lab);
     let boxes = browser.run("return document.querySelector('.machines').ariaLabel").to_string();
     assert!(
@@ -72,7 +81,12 @@ fn the_picture_plays_by_keyboard_and_shares_its_cursor_with_the_chart() {
     let lanes = browser.run("return document.querySelector('.names').textContent").to_string();
     assert!(lanes.contains("redis-3replica → master"), "{lanes}");
 
-    browser.press(".scene", &RIGHT.repeat(3));
+    browser.press(".scene", &RIGHT.repeat(5));
+    let list = text(&browser, ".story");
+    assert!(
+        list.contains("is promoted") && !list.contains("sold"),
+        "the list keeps the end: {list}"
+    );
     assert!(text(&browser, ".sentence").starts_with("redis-3 is promoted"));
     assert!(text(&browser, ".moment").contains("redis-3 is a master now"));
     browser.press(".diagram", END);
@@ -93,6 +107,8 @@ fn the_picture_plays_by_keyboard_and_shares_its_cursor_with_the_chart() {
 fn a_phone_shows_a_control_and_its_result_together() {
     let lab = lab("sessions");
     let browser = open(PHONE, &lab);
+    browser.run("location.hash = '#sessions&task=4'");
+    browser.until("document.querySelector('#task').innerText.startsWith('Task 4')");
     choose(&browser, "shop.fencing", "reads-and-writes");
     browser.until("document.querySelector('#task.done')");
     assert!(text(&browser, ".sentence").starts_with("The store refuses the order of buyer-1"));

@@ -51,5 +51,5 @@ fn the_slider_does_not_change_what_a_task_keeps() {
     slide(&browser, "[30]");
     let said = text(&browser, "#point");
     assert!(said.starts_with("With a lease of 30 s, "), "{said}");
-    assert_eq!(browser.run("return location.hash"), "#paused-holder");
+    assert_eq!(browser.run("return location.hash"), "#paused-holder&task=1");
 }

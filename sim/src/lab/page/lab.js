@@ -62,13 +62,14 @@ class Lab {
   // Another scenario has nothing to do with the run before.
   open(state, isOld = false) {
     this.before = null;
-    this.go(state, { isOld });
+    this.go(begun(state), { isOld });
   }
 
   // `isStill`: more changes of this kind follow at once, as while something is dragged. Each moment stays where it is on the
   // chart, and the address stays.
   change(text, isStill = false) {
-    const state = changed(this.wanted, text);
+    const old = text.startsWith("add=") && this.answer.task?.replaces;
+    const state = old ? replaced(this.wanted, old, text) : changed(this.wanted, text);
     if (isStill || !this.isDone(state)) this.go(state, { isStill, change: text });
   }
 
@@ -148,7 +149,7 @@ class Lab {
     this.bars?.show(bars);
     if (this.player) {
       // After a change, the reader wants to see what has come of it.
-      this.player.opensAtResult = state.changes.length > 0;
+      this.player.opensAtResult = state.changes.some((change) => change !== "task=1");
       this.player.show(answer.data, isStill);
     } else {
       this.section.classList.add("alive");
@@ -189,6 +190,7 @@ class Lab {
     const menus = isFew ? lesson : null;
     const offered = offers.filter(({ group }) => !menus || menus.faults.includes(group));
     this.list.show(faults, offered, moments, keeps_faults, typed);
+    byId("adding").querySelector("button").textContent = task?.replaces ? "Try instead" : "Add";
     this.settings.show(controls, typed, isFew, menus?.locks);
   }
 
@@ -197,7 +199,7 @@ class Lab {
     const isCurrent = () => this.state === state && !this.next;
     clearTimeout(this.later);
     this.later = setTimeout(async () => {
-      const others = await this.others.show(state, { seed: seed.value, level: this.answer.level }, seed.is_kept, isCurrent).catch((error) => {
+      const others = await this.others.show(state, { seed: seed.value, level: this.answer.level, isCalm: this.answer.faults.length === 0 }, seed.is_kept, isCurrent).catch((error) => {
         if (!isCurrent()) return;
         this.others.refuse(error);
         this.range.clear();

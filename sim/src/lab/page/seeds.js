@@ -33,14 +33,18 @@ class Others {
     for (const place of [this.examples, this.cells]) place.addEventListener("click", open);
   }
 
-  // The cells of the state before would look like those of this one.
   refuse(error) {
-    this.count.textContent = `No other seeds: ${error.message}`;
+    this.say(`No other seeds: ${error.message}`);
+  }
+
+  // The cells of the state before would look like those of this one.
+  say(text) {
+    this.count.textContent = text;
     this.cells.replaceChildren();
     this.examples.hidden = true;
   }
 
-  // Returns the runs of the other seeds. `own`: the seed and the level of the page's run. `isKept`: the task needs the seed as it is.
+  // Returns the runs of the other seeds. `own`: the seed and the level of the page's run, and whether it has no fault. `isKept`: the task needs the seed as it is.
   async show(state, own, isKept, isCurrent) {
     this.isKept = isKept;
     this.cells.classList.toggle("kept", isKept);
@@ -53,6 +57,7 @@ class Others {
       const seen = [own, ...others(all)];
       // "0 lose data" is good news only if a run could have lost some.
       const isJudged = seen.some(({ level }) => level !== "not-judged");
+      if (!isJudged && own.isCalm) return this.say("Add a fault. This line then says what it does under other seeds.");
       const counts = tally(seen).filter(({ count }) => count > 0 || isJudged);
       const said = counts.map(({ level, count, does }) => html("span", { class: count > 0 ? "" : "none", "data-level": level }, html("strong", {}, String(count)), ` ${does}`));
       this.count.replaceChildren(`This run and ${seen.length - 1} with other seeds, which change the delays of messages and the pace of buyers: `, ...said.flatMap((one, place) => (place > 0 ? [", ", one] : one)), ".");

@@ -22,6 +22,19 @@ function changed(state, change) {
   return { ...state, changes: [...changes, change] };
 }
 
+// The state after a new fault has taken the place of the fault with this number.
+function replaced(state, number, add) {
+  const isLast = state.changes.at(-1)?.startsWith("add=");
+  const changes = isLast ? state.changes.slice(0, -1) : [...state.changes, `remove=faults.${number}`];
+  return changed({ ...state, changes }, add);
+}
+
+// A lesson with an arc begins with its first task. An address with changes keeps its run.
+function begun(state) {
+  const hasArc = document.getElementById("start").dataset.arcs.split(" ").includes(state.from);
+  return hasArc && state.changes.length === 0 ? { ...state, changes: ["task=1"] } : state;
+}
+
 // The state after the reader has edited the whole file. What came before the current task stays, because the task compares
 // the file with it.
 function rewritten(state, { file, task }, text) {

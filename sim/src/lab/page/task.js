@@ -3,8 +3,8 @@
 class Task {
   // `open` opens the lesson with a name.
   constructor(change, open) {
-    const ids = ["task", "goals", "solved", "next", "next-lesson", "primer"];
-    [this.section, this.goals, this.solved, this.next, this.onward, this.primer] = ids.map((id) => document.getElementById(id));
+    const ids = ["task", "goals", "solved", "next", "next-lesson", "primer", "missed", "conclusion"];
+    [this.section, this.goals, this.solved, this.next, this.onward, this.primer, this.missed, this.conclusion] = ids.map((id) => document.getElementById(id));
     this.next.addEventListener("click", () => change(`task=${this.number + 1}`));
     this.onward.addEventListener("click", () => open(this.lesson.next));
   }
@@ -13,20 +13,26 @@ class Task {
   show(task, lesson) {
     this.section.hidden = !task;
     if (!task) return;
-    const { number, of, text, hint, goals, is_solved } = task;
+    const { number, of, text, hint, goals, is_solved, is_narrowed, status, missed } = task;
+    const isPassed = is_solved || is_narrowed;
     const isOpen = this.text === text && this.goals.querySelector("details")?.open;
     if (JSON.stringify(lesson) !== JSON.stringify(this.lesson)) this.explain(lesson);
     Object.assign(this, { number, text, lesson });
     const parts = [html("p", { class: "text" }, html("b", {}, of > 1 ? `Task ${number} of ${of}: ` : "Task: "), ...prose(text))];
     parts.push(html("ul", {}, ...goals.map((goal) => html("li", { class: goal.is_met ? "met" : "" }, goal.is_met ? "✓ " : "○ ", ...prose(goal.text)))));
-    if (hint && !is_solved) parts.push(html("details", isOpen ? { open: "" } : {}, html("summary", {}, "Hint"), ...prose(hint)));
+    if (hint && !isPassed) parts.push(html("details", isOpen ? { open: "" } : {}, html("summary", {}, "Hint"), ...prose(hint)));
     this.goals.replaceChildren(...parts);
     this.section.classList.toggle("done", is_solved);
+    this.section.classList.toggle("narrowed", is_narrowed);
     // Screen readers announce the new text of an element that was there before, and nothing twice.
-    const solved = is_solved ? "✓ Solved." : "";
-    if (this.solved.textContent !== solved) this.solved.textContent = solved;
+    if (this.solved.textContent !== status) this.solved.textContent = status;
+    this.missed.hidden = !missed;
+    this.missed.replaceChildren(html("b", {}, "Your fault missed. "), `${missed}.`);
+    this.conclusion.hidden = !is_solved || number < of || !lesson;
+    this.conclusion.replaceChildren(...prose(lesson?.conclusion ?? ""));
     const focused = [this.next, this.onward].find((button) => button === document.activeElement);
-    this.next.hidden = !is_solved || number === of;
+    this.next.hidden = !isPassed || number === of;
+    this.next.textContent = is_narrowed ? "Now break it again" : "Next task";
     this.onward.hidden = !is_solved || number < of || !lesson?.next;
     this.onward.textContent = `Next lesson: ${lesson?.next ?? ""}`;
     if (focused?.hidden) this.section.focus();

@@ -93,7 +93,7 @@ fn accepted(lesson: &str, before: &[&str]) -> String {
 fn only_cures_solve_a_task() {
     let mut tasks = Vec::new();
     for (lesson, solutions) in SOLUTIONS {
-        let mut before: Vec<String> = Vec::new();
+        let mut before = vec!["task=1".to_owned()];
         for (number, solution) in (1..).zip(solutions) {
             tasks.push(accepted(lesson, &before.iter().map(String::as_str).collect::<Vec<_>>()));
             before.extend(solution.iter().map(|change| (*change).to_owned()));

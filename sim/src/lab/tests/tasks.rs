@@ -5,8 +5,15 @@ use serde_json::{Value, json};
 use super::answer;
 use crate::{corpus, lessons};
 
-const AFTER_THE_READ: &str =
-    "add=pause node=buyer-1 for=15s when={event='stock-seen',node='buyer-1'}";
+/// A change that adds a fault at an event of a buyer.
+macro_rules! add {
+    ($fault:literal, $event:literal, $buyer:literal) => {
+        concat!("add=", $fault, " when={event='", $event, "',node='buyer-", $buyer, "'}")
+    };
+}
+
+const AFTER_THE_READ: &str = add!("pause for=15s node=buyer-1", "stock-seen", 1);
+const LONGER_PAUSE: &str = add!("pause for=30s node=buyer-1", "stock-seen", 1);
 const AT_A_TIME: &str = "add=pause node=buyer-1 at=1900ms for=15s";
 
 /// The changes that the hint of each task suggests, in the order of the tasks.
@@ -16,17 +23,56 @@ pub const SOLUTIONS: [(&str, &[&[&str]]); 22] = [
     ("expiry", &[&["lock=set-nx"]]),
     ("release", &[&["lock=set-nx"]]),
     ("full-memory", &[&["backend.maxmemory_policy=noeviction"]]),
-    ("paused-holder", &[&[AFTER_THE_READ], &["shop.fencing=reads-and-writes"]]),
+    (
+        "paused-holder",
+        &[
+            &[AFTER_THE_READ],
+            &["lock.ttl=20s"],
+            &["remove=faults.1", LONGER_PAUSE],
+            &["shop.fencing=reads-and-writes"],
+        ],
+    ),
     ("late-write", &[&["shop.fencing=writes"]]),
     ("clocks", &[&["shop.fencing=reads-and-writes"]]),
     ("writes-alone", &[&["shop.fencing=reads-and-writes"]]),
     ("forgetful-server", &[&["backend.persistence=aof-always"]]),
     ("retry", &[&["shop.order_id=true"]]),
-    ("failover", &[&["lock.wait_replicas=1"]]),
-    ("cluster", &[&["lock.wait_replicas=1"]]),
-    ("redlock", &[&["backend.restart_delay=9s"]]),
+    (
+        "failover",
+        &[
+            &[add!("power-loss node=redis-1", "acquired", 2)],
+            &["lock.wait_replicas=1"],
+            &["remove=faults.1", add!("crash for=100ms node=redis-1", "acquired", 2)],
+            &["shop.token_from=store"],
+        ],
+    ),
+    (
+        "cluster",
+        &[
+            &["lock.wait_replicas=1"],
+            &["remove=faults.1", AFTER_THE_READ],
+            &["shop.token_from=store"],
+        ],
+    ),
+    (
+        "redlock",
+        &[
+            &[add!("crash for=100ms node=redis-3", "acquired", 1)],
+            &["backend.restart_delay=9s"],
+            &["remove=faults.2", add!("clock-jump node=redis-3 by=12s", "acquired", 1)],
+            &["shop.token_from=store"],
+        ],
+    ),
     ("watchdog", &[&["lock=redisson-fenced", "shop.fencing=reads-and-writes"]]),
-    ("sessions", &[&["shop.fencing=reads-and-writes"]]),
+    (
+        "sessions",
+        &[
+            &[add!("pause for=9s node=buyer-1", "stock-seen", 1)],
+            &["lock.session_timeout=20s"],
+            &["remove=faults.1", LONGER_PAUSE],
+            &["shop.fencing=reads-and-writes"],
+        ],
+    ),
     ("curator", &[&["lock.protection=true"]]),
     ("leaders", &[&["lock.version=v5.7"]]),
     ("consensus", &[&["lock.token=modify-index"]]),
@@ -44,21 +90,22 @@ fn every_lesson_has_a_task_that_its_hint_solves_and_that_is_not_solved_yet() {
         let (_, solutions) = solutions.unwrap_or_else(|| panic!("{} has no task", lesson.name));
         let mut changes: Vec<String> = Vec::new();
         for (number, solution) in (1..).zip(*solutions) {
-            if number > 1 {
-                changes.push(format!("task={number}"));
-            }
+            changes.push(format!("task={number}"));
             let task = |changes: &[String]| {
                 let found = answer(json!({"from": lesson.name, "changes": changes})).unwrap();
                 assert_eq!(found["task"]["number"], number, "{}", lesson.name);
                 assert_eq!(found["task"]["of"], solutions.len(), "{}", lesson.name);
                 found["task"].clone()
             };
-            if task(&changes)["is_solved"] == true {
+            if task(&changes)["status"] != "" {
                 problems.push(format!("{} {number} is solved from the start", lesson.name));
             }
             changes.extend(solution.iter().map(|change| (*change).to_owned()));
             let solved = task(&changes);
-            if solved["is_solved"] != true {
+            // The next task breaks a remedy with a fault.
+            let is_remedy =
+                solutions.get(number).is_some_and(|next| next[0].starts_with("remove="));
+            if solved["is_solved"] != !is_remedy || solved["is_narrowed"] != is_remedy {
                 problems.push(format!("{} {number}: {}", lesson.name, solved["goals"]));
             }
         }
@@ -69,7 +116,7 @@ fn every_lesson_has_a_task_that_its_hint_solves_and_that_is_not_solved_yet() {
 /// Calls `visit` with each task as it begins, and with its solution.
 fn each_task(mut visit: impl FnMut(&str, Value, &[&str])) {
     for (lesson, solutions) in SOLUTIONS {
-        let mut changes: Vec<String> = Vec::new();
+        let mut changes = vec!["task=1".to_owned()];
         for (next, solution) in (2..).zip(solutions) {
             visit(lesson, answer(json!({"from": lesson, "changes": changes})).unwrap(), solution);
             changes
@@ -87,9 +134,20 @@ fn each_answer_has_its_control_in_view_and_stands_on_the_teachers_page() {
             |menu: &str, it: &str| page["lesson"][menu].as_array().unwrap().contains(&json!(it));
         let in_words = |change: &&str| {
             let (key, value) = change.split_once('=').unwrap();
-            if *change == AFTER_THE_READ {
-                assert!(has("faults", "pause"), "{lesson}");
-                return "Add a fault: buyer-1 stops for 15 s, after its read".to_owned();
+            if let Some((fault, when)) = value.split_once(" when=") {
+                let find = |list: &str, key: &str, wanted: &str| {
+                    page[list]
+                        .as_array()
+                        .unwrap()
+                        .iter()
+                        .find(|it| it[key] == wanted)
+                        .expect(change)
+                };
+                let (offer, moment) =
+                    (find("offers", "fault", fault), find("moments", "when", when));
+                assert!(has("faults", offer["group"].as_str().unwrap()), "{lesson}");
+                return format!("Fault: {}; after {}", offer["text"], moment["text"])
+                    .replace('"', "");
             }
             let control =
                 page["controls"].as_array().unwrap().iter().find(|it| it["change"] == key);
@@ -97,7 +155,9 @@ fn each_answer_has_its_control_in_view_and_stands_on_the_teachers_page() {
             assert!(key != "lock" || has("locks", value), "{lesson}");
             format!("{}: `{value}`", control["label"].as_str().unwrap())
         };
-        let answer = solution.iter().map(in_words).collect::<Vec<_>>().join("; ");
+        // The page replaces a fault by itself.
+        let typed = solution.iter().filter(|it| !it.starts_with("remove="));
+        let answer = typed.map(in_words).collect::<Vec<_>>().join("; ");
         table += &format!("| `{lesson}` | {} | {answer} |\n", page["task"]["number"]);
     });
     let page = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/class.md");
@@ -135,7 +195,7 @@ fn the_last_task_refuses_what_earlier_lessons_have_refuted() {
 }
 
 /// The current task after these changes to a lesson.
-fn task(lesson: &str, changes: &[&str]) -> Value {
+pub fn task(lesson: &str, changes: &[&str]) -> Value {
     answer(json!({"from": lesson, "changes": changes})).unwrap()["task"].clone()
 }
 
@@ -145,9 +205,9 @@ fn is_unchanged(task: &Value) -> bool {
     !goals.iter().any(|goal| goal["text"].as_str().unwrap().starts_with("Unchanged: "))
 }
 
-/// The level of the run, and the last goal of the second task of the paused holder.
+/// The level of the run, and the last goal of the last task of the paused holder.
 fn prevented(changes: &[&str]) -> (Value, Value, String) {
-    let changes = [&[AT_A_TIME, "task=2"], changes].concat();
+    let changes = [&[AT_A_TIME, "task=4"], changes].concat();
     let found = answer(json!({"from": "paused-holder", "changes": changes})).unwrap();
     let last = found["task"]["goals"].as_array().unwrap().last().unwrap()["text"].as_str();
     (found["level"].clone(), found["task"]["is_solved"].clone(), last.unwrap().to_owned())
@@ -177,7 +237,8 @@ fn luck_solves_no_task() {
     assert_eq!(open(&["duration=1s"]), "No cure yet. The shop sells nothing.");
     let slow_poll = open(&["lock.poll=20s"]);
     assert!(slow_poll.starts_with("No cure yet. If each fault is 30 s longer, "), "{slow_poll}");
-    assert_eq!(task("paused-holder", &["task=2"])["is_solved"], false);
+    assert_eq!(task("paused-holder", &["task=4"])["is_solved"], false);
+    assert_eq!(task("paused-holder", &["task=2"])["is_narrowed"], false);
     assert_eq!(task("race", &["lock=set-nx", "lock.ttl=4ms"])["is_solved"], false);
     assert_eq!(task("clocks", &["lock.poll=1s"])["is_solved"], false);
     assert_eq!(task("clocks", &["servers=redis-cluster"])["is_solved"], false);
@@ -204,7 +265,7 @@ fn the_first_hint_names_a_choice_of_the_page() {
     assert!(found["task"]["hint"].as_str().unwrap().contains(&format!("'after {text}'")), "{read}");
     let add = format!("add={} when={when}", found["offers"][0]["fault"].as_str().unwrap());
     assert_eq!(task("paused-holder", &[&add])["is_solved"], true);
-    assert_eq!(found["lesson"]["next"], "writes-alone");
+    assert_eq!(found["lesson"]["next"], "failover");
 }
 
 #[test]
@@ -214,7 +275,7 @@ fn a_task_compares_the_lease_by_its_length_and_not_by_its_name() {
     assert!(is_unchanged(&task("watchdog", &["lock.recipe=set-nx"])), "30 seconds too");
     let pause = "add=pause node=buyer-1 at=2s for=15s";
     let fenced = ["lock.recipe=redisson-fenced", "shop.fencing=reads-and-writes"];
-    let renamed = task("paused-holder", &[pause, "task=2", fenced[0], fenced[1]]);
+    let renamed = task("paused-holder", &[pause, "task=4", fenced[0], fenced[1]]);
     assert_eq!(renamed["is_solved"], true, "{renamed}");
 }
 
@@ -239,8 +300,9 @@ fn what_a_task_keeps_is_marked() {
     };
     let (faults, keys) = kept(&[]);
     assert!(!faults && !keys.contains("seed"), "{keys}");
-    let (faults, keys) = kept(&["task=2", "lock.recipe=redisson-fenced"]);
+    let (faults, keys) = kept(&["task=2"]);
     assert!(faults && keys.contains("seed"), "{keys}");
+    let (_, keys) = kept(&["task=4", "lock.recipe=redisson-fenced"]);
     assert!(keys.contains("lock.watchdog_timeout"), "the lease by its other name: {keys}");
 }
 
@@ -251,7 +313,11 @@ fn an_edited_text_stays_in_its_task() {
     let add = "add=pause node=buyer-1 at=2s for=15s";
     let after = |text: String| task("paused-holder", &[add, "task=2", &format!("text={text}")]);
     let fenced = after(toml.replace("fencing = \"off\"", "fencing = \"reads-and-writes\"") + pause);
-    assert_eq!((&fenced["number"], &fenced["is_solved"]), (&json!(2), &json!(true)), "{fenced}");
+    assert_eq!(
+        (&fenced["number"], &fenced["is_solved"]),
+        (&json!(4), &json!(true)),
+        "a token is the last task: {fenced}"
+    );
     let without_fault = after(toml.to_owned());
     assert_eq!(without_fault["number"], 2);
     assert!(!is_unchanged(&without_fault), "{without_fault}");

@@ -1,0 +1,89 @@
+//! The arc of a lesson: break the lock, try a remedy, break it again, add a token.
+//!
+//! The file of such a lesson has the scenario that addresses without `task=1` show. Its last fault is the answer to the first
+//! task. So the first task takes that fault away, and the second one brings it back.
+
+use std::time::Duration;
+
+use fencepost_faults::show;
+use toml_edit::{DocumentMut, Item};
+
+use super::change;
+use crate::lessons::{Lesson, class};
+use crate::scenario::{Fencing, Recipe, Scenario, Task};
+
+/// A buyer that waits so long after its order buys once.
+const BUYS_ONCE: Duration = Duration::from_secs(3_600);
+
+/// Whether a task only asks for a remedy: the next task shows what it avoids. Tasks are counted from 1.
+pub fn is_remedy(tasks: &[Task], number: usize) -> bool {
+    let pair = number.checked_sub(1).and_then(|place| tasks.get(place..)?.first_chunk());
+    pair.is_some_and(|[own, next]| {
+        own.shows.is_empty() && own.avoids.iter().any(|it| next.shows.contains(it))
+    })
+}
+
+/// Whether an earlier task has asked for a remedy.
+pub fn follows_remedy(tasks: &[Task], number: usize) -> bool {
+    (1..number.min(tasks.len())).any(|earlier| is_remedy(tasks, earlier))
+}
+
+/// Returns the task of an address that names none.
+pub fn first_task(lesson: Option<&Lesson>, file: &DocumentMut) -> usize {
+    if lesson.is_some_and(class::has) && file.contains_key("faults") { 2 } else { 1 }
+}
+
+/// Returns the task that judges a scenario. A cure is no remedy, so it goes to the last task.
+pub fn task_for(scenario: &Scenario, number: usize) -> usize {
+    let lock = &scenario.lock;
+    let is_protected = scenario.fencing() != Fencing::Off
+        || *lock == Recipe::ConditionalUpdate
+        || lock.has_stock();
+    if is_protected && is_remedy(&scenario.tasks, number) { scenario.tasks.len() } else { number }
+}
+
+/// Prepares the document for a task of a lesson. `file` is the lesson's own file.
+pub fn begin(
+    lesson: &Lesson,
+    file: &DocumentMut,
+    document: &mut DocumentMut,
+    number: usize,
+) -> Result<(), String> {
+    let faults =
+        file.get("faults").and_then(Item::as_array_of_tables).filter(|_| class::has(lesson));
+    let Ok(scenario) = Scenario::from_toml("", &document.to_string()) else { return Ok(()) };
+    let mut changes = Vec::new();
+    match number {
+        1 if class::has(lesson) => {
+            changes.push(format!("shop.browse={}", show(BUYS_ONCE)));
+            changes.extend(faults.map(|all| format!("remove=faults.{}", all.len())));
+        }
+        2 => {
+            faults.into_iter().for_each(|all| document["faults"] = Item::ArrayOfTables(all.clone()))
+        }
+        _ => {}
+    }
+    if number > 0 && is_remedy(&scenario.tasks, number - 1) {
+        changes.extend(longer_run(&scenario).map(|it| format!("duration={}", show(it))));
+    }
+    changes.iter().try_for_each(|it| change::apply(document, it).map(drop))
+}
+
+/// Returns the scenario with buyers that come back. A lock that a buyer tries only once would otherwise have no rival.
+pub fn with_returning_buyers(scenario: &Scenario) -> Scenario {
+    scenario.clone().but(|s| {
+        if s.shop.buyer.browse.0 >= BUYS_ONCE {
+            s.shop.buyer.browse = Scenario::default().shop.buyer.browse;
+        }
+    })
+}
+
+/// Returns a duration with room for a fault that outlasts the lease, if the run is too short for it.
+fn longer_run(scenario: &Scenario) -> Option<Duration> {
+    let (lease, work) = (scenario.lock.lease()?, scenario.shop.buyer.work.1);
+    let needed = lease
+        .checked_mul(2)?
+        .checked_add(work.checked_mul(4)?)?
+        .checked_add(scenario.opens_after())?;
+    (scenario.duration < needed && needed <= scenario.limits.simulated).then_some(needed)
+}

@@ -1,0 +1,104 @@
+//! The arc of the main lessons. `tests/browser` plays each arc to its end.
+
+use serde_json::json;
+
+use super::tasks::task;
+use super::{answer, edited};
+use crate::corpus;
+use crate::scenario::Scenario;
+
+fn fault(what: &str, event: &str) -> String {
+    format!("add={what} when={{event='{event}'}}")
+}
+
+#[test]
+fn an_attempt_that_misses_says_why() {
+    for (what, event, why) in [
+        ("pause node=buyer-1 for=15s", "acquired", "buyer-1 reads the stock only after the sale"),
+        (
+            "pause node=buyer-2 for=15s",
+            "stock-seen",
+            "The fault hits buyer-2, but buyer-1 holds the lock",
+        ),
+        (
+            "pause node=buyer-1 for=15s",
+            "write-taken",
+            "The last piece is sold before the fault begins",
+        ),
+        ("pause node=buyer-1 for=5s", "stock-seen", "The lease of 10 s outlasts the pause of 5 s"),
+        ("crash node=buyer-1", "stock-seen", "buyer-1 dies, and a dead holder sends no order"),
+        (
+            "pause node=buyer-1 for=15s",
+            "acquiring",
+            "No buyer holds the lock when the fault begins",
+        ),
+        ("pause node=buyer-1 for=15s", "key-expired", "The fault does not begin in this run"),
+    ] {
+        let task = task("paused-holder", &["task=1", &fault(what, event)]);
+        assert!(task["missed"].as_str().is_some_and(|it| it.contains(why)), "{what}: {task}");
+    }
+    let hit =
+        task("paused-holder", &["task=1", &fault("pause node=buyer-1 for=15s", "stock-seen")]);
+    assert_eq!((&hit["missed"], &hit["is_solved"]), (&json!(null), &json!(true)));
+}
+
+#[test]
+fn the_next_attempt_has_the_moments_of_the_run_without_the_last_one() {
+    let page =
+        |changes: &[&str]| answer(json!({"from": "paused-holder", "changes": changes})).unwrap();
+    let (calm, missed) =
+        (page(&["task=1"]), page(&["task=1", &fault("pause node=buyer-1 for=15s", "acquired")]));
+    assert_eq!((&calm["task"]["replaces"], &missed["task"]["replaces"]), (&json!(null), &json!(1)));
+    assert_eq!(calm["moments"], missed["moments"]);
+}
+
+#[test]
+fn an_address_without_a_task_has_the_fault_of_its_file_and_asks_for_the_remedy() {
+    for lesson in ["failover", "redlock", "sessions"] {
+        let file = Scenario::from_toml(lesson, corpus::task(lesson).unwrap().toml).unwrap();
+        let state = |changes: &[&str]| edited(json!({"from": lesson}), changes).unwrap();
+        let released = state(&[]);
+        assert_eq!((released.task, &released.scenario), (2, &file));
+        assert_eq!(state(&["task=1"]).scenario.faults, file.faults[..file.faults.len() - 1]);
+        let own = fault("pause node=buyer-1 for=45s", "stock-seen");
+        assert_eq!(state(&["task=1", &own, "task=2"]).scenario.faults, file.faults);
+    }
+    let delayed = task("redlock", &["backend.restart_delay=9s"]);
+    assert_eq!((&delayed["is_narrowed"], &delayed["is_solved"]), (&json!(true), &json!(false)));
+}
+
+#[test]
+fn the_run_grows_with_the_lease_so_that_every_remedy_can_be_broken() {
+    let pause = |length| fault(&format!("pause node=buyer-1 for={length}"), "stock-seen");
+    let changes = [
+        "task=1",
+        &pause("15s"),
+        "task=2",
+        "lock.ttl=100s",
+        "task=3",
+        "remove=faults.1",
+        &pause("150s"),
+    ];
+    assert_eq!(task("paused-holder", &changes)["is_solved"], true);
+}
+
+#[test]
+fn a_harmless_fault_does_not_solve_the_last_task() {
+    let pause = |length| fault(&format!("pause node=buyer-1 for={length}"), "stock-seen");
+    let task = task(
+        "paused-holder",
+        &["task=1", &pause("15s"), "task=4", "remove=faults.1", &pause("1s")],
+    );
+    assert!(
+        task["goals"].to_string().contains("With the fault from the beginning of the task"),
+        "{task}"
+    );
+    assert_eq!(task["is_solved"], false);
+}
+
+#[test]
+fn a_lock_whose_rival_asks_only_once_does_not_solve_the_last_task() {
+    let pause = fault("pause node=buyer-1 for=15s", "stock-seen");
+    let task = task("paused-holder", &["task=1", &pause, "task=4", "lock=shedlock"]);
+    assert!(task["goals"].to_string().contains("If the buyers come back"), "{task}");
+}
