@@ -77,7 +77,7 @@ pub use self::show::{Overview, TextOptions, cures_text, overview, page, text};
 #[doc(hidden)]
 pub use self::show::{
     PAGE_STYLE, advice_text, brief_text, choice_body, choice_page, choice_text, head_text,
-    page_body,
+    page_body, with_small_stock,
 };
 use self::times::millis;
 use crate::compare::{crash_cost, load_cost};

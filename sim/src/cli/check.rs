@@ -69,7 +69,7 @@ pub struct Arguments {
     /// Describes the lock's model: the library's defaults, their source, and the differences.
     #[arg(long, requires = "lock", conflicts_with_all = ["run", "out", "seeds", "format", "assume", "accept", "rates"])]
     about: bool,
-    /// Checks all known locks on all their servers, and writes a page with the results.
+    /// Checks all known locks on all their servers, and writes a page with the results. To choose among a few, name them instead.
     #[arg(long, conflicts_with_all = ["lock", "on", "set", "assume", "accept", "full", "rates", "run", "about"])]
     all: bool,
     /// The writer of the lock report renews single rows. The others stay as they are in the file of --out.
@@ -403,6 +403,7 @@ fn show_run(
             (run.clone().but(|s| s.title = format!("{} ({name})", s.title)), name.clone())
         }
     };
+    let scenario = fencepost::check::with_small_stock(&scenario);
     let outcome = scenario.run(scenario.seed).map_err(|failure| miette!("{failure}"))?;
     arguments.write_scenario(&scenario)?;
     let replay = format!("{} --run {name}", arguments.command(question));

@@ -6,6 +6,7 @@ use std::ops::ControlFlow;
 
 use fencepost::check::{
     Assumed, Check, CheckReport, Choice, NoQuestion, Question, choice_body, page_body,
+    with_small_stock,
 };
 use fencepost::scenario::{Scenario, render};
 use fencepost_report::writing::words::in_shell;
@@ -119,7 +120,8 @@ fn shown<R: Serialize>(
 ) -> Result<String, String> {
     let runs = RefCell::new(Vec::new());
     let address = |name: &str, run: &Scenario| {
-        let text = run.clone().but(|s| s.title = format!("{} ({name})", s.title)).to_toml();
+        let text =
+            with_small_stock(run).but(|s| s.title = format!("{} ({name})", s.title)).to_toml();
         let mut runs = runs.borrow_mut();
         runs.push(Run { name: format!("{name}.toml"), text });
         Some((runs.len() - 1).to_string())

@@ -2,6 +2,7 @@
 
 mod brief;
 mod effect;
+mod example;
 mod overview;
 mod page;
 mod pictures;
@@ -11,6 +12,7 @@ mod side_by_side;
 mod text;
 
 pub use self::brief::{advice_text, brief_text};
+pub use self::example::with_small_stock;
 #[cfg(test)]
 pub(super) use self::overview::questions;
 pub use self::overview::{Overview, overview, renewed_overview};

@@ -3,6 +3,7 @@
 use fencepost_product::Group;
 use maud::{Markup, html};
 
+use super::with_small_stock;
 use crate::check::groups::{self, Item};
 use crate::check::report::CheckReport;
 use crate::judge::Level;
@@ -33,7 +34,7 @@ pub fn failures(report: &CheckReport) -> Markup {
 
 /// An image has its own styles, so that the animations of two pictures cannot meet.
 fn picture(report: &CheckReport, name: &str) -> Option<Markup> {
-    let scenario = report.run(name)?;
+    let scenario = &with_small_stock(report.run(name)?);
     let (svg, sentences) = animated_alone(name, scenario, &scenario.run(scenario.seed).ok()?);
     let svg = svg.replace('%', "%25").replace('#', "%23").replace('"', "%22").replace('\n', "%0A");
     Some(html! {

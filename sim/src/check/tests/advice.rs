@@ -27,7 +27,12 @@ fn a_recommendation_combines_cures_and_needs_each_of_them() {
         report.groups[1].cause.as_deref(),
         Some("a restart of Redis in 100 ms forgets the lock")
     );
-    assert_eq!(page(&report).matches("<img").count(), 5, "three margins and two cases fail");
+    let page = page(&report);
+    assert_eq!(page.matches("<img").count(), 5, "three margins and two cases fail");
+    assert!(
+        page.contains("sold 2 pieces, but had 1") && !page.contains("999999 left"),
+        "it sells one piece"
+    );
     let Recommendation { settings, level, .. } = report.recommendation.unwrap();
     assert_eq!(settings, ["shop.token_from=store"]);
     assert_eq!(level, Level::Overlaps);
