@@ -85,6 +85,8 @@ fn near_miss_of<'a>(name: &str, names: &mut dyn Iterator<Item = &'a str>) -> Opt
 /// use fencepost_faults::toml::same_name;
 /// assert_eq!(same_name("Set_NX", ["set-nx", "redlock"]), Some("set-nx"));
 /// assert_eq!(same_name("set", ["set-nx", "redlock"]), None);
+/// assert_eq!(same_name("cut", ["pause", "partition"]), Some("partition"));
+/// assert_eq!(same_name("partition", ["pause", "cut"]), Some("cut"));
 /// ```
 pub fn same_name<'a, I>(name: &str, names: I) -> Option<&'a str>
 where
@@ -95,8 +97,13 @@ where
     if let Some(known) = names.clone().find(|known| *known == name) {
         return Some(known);
     }
-    only_alike(name, &mut names)
+    let alias =
+        ALIASES.iter().find_map(|pair| Some(pair[1 - pair.iter().position(|it| *it == name)?]));
+    only_alike(name, &mut names.clone()).or_else(|| names.find(|known| Some(*known) == alias))
 }
+
+/// Each pair has the manual's word for a fault, and the name that files and traces have for it.
+const ALIASES: [[&str; 2]; 2] = [["cut", "partition"], ["one-way-cut", "one-way-partition"]];
 
 fn only_alike<'a>(name: &str, names: &mut dyn Iterator<Item = &'a str>) -> Option<&'a str> {
     let mut alike = names.filter(|known| letters(known).eq(letters(name)));

@@ -30,7 +30,7 @@ First steps:
   fencepost new my-lock.toml           describe your own lock
   fencepost hunt my-lock.toml          look for failures
 
-Exit codes: 0 the result is as expected, 1 it is not, 2 wrong input or a failure of fencepost itself,
+Exit codes: 0 the result is as expected, 1 it is not, 2 wrong input or a failure of fencepost,
 3 two runs of one seed differed, 4 check or try could not judge, 130 interrupted.
 RUST_LOG=fencepost=debug (or =trace) logs every event to standard error."
 )]
@@ -46,6 +46,8 @@ pub enum Command {
     /// It finds the smallest pause, network cut, clock step and late write that break the lock, runs failures of its servers, and
     /// recommends a change. The exit code is 0 if the lock holds within the limits of --assume, or if --accept names its level. It is 1 if the lock
     /// overlaps, gets stuck or loses data, and 4 if it was not judged.
+    ///
+    /// Use `check` for a library, and `try` for your own program.
     #[command(
         after_help = "Example: fencepost check redis-py --on sentinel --set timeout=10s --set work=2s"
     )]
@@ -53,6 +55,8 @@ pub enum Command {
     /// Shows a lesson about distributed locks: a question, and runs that answer it.
     ///
     /// Without a name, it lists the lessons.
+    ///
+    /// Use `demo` to read a lesson, and `lab` to solve its tasks.
     #[command(after_help = "Example: fencepost demo paused-holder")]
     Demo(DemoArguments),
     /// Opens a lab in the browser: change a setting or drag a fault, and see the new run at once.
@@ -85,6 +89,8 @@ pub enum Command {
     /// The exit code is 0 if no run goes wrong, and 1 if one does. If the scenario has an `[expect]` section, the code is 0 if the hunt
     /// finds exactly the kinds of violations that are listed there. Ctrl-C ends the hunt early and prints its result so far (exit code
     /// 130). A second Ctrl-C ends it at once.
+    ///
+    /// Use `hunt` for the faults of your own scenario, and `check --rates` for a library.
     #[command(after_help = "Example: fencepost hunt my-lock.toml --seeds 0..5000 --shrink")]
     Hunt(HuntArguments),
     /// Adds up the reports of a hunt that was split with `hunt --shard`.
@@ -98,24 +104,31 @@ pub enum Command {
     ///
     /// Each kind of fault hits each node, right after each event of the run without faults. Faults of the scenario itself are left
     /// out. The exit code is 0 if it finds exactly the kinds of violations that the scenario expects, else 1.
+    ///
+    /// Use `exhaust` to miss no moment of a short run, and `hunt` for long runs or many faults.
     #[command(after_help = "Example: fencepost exhaust conditional-update")]
     Exhaust(ExhaustArguments),
     /// Compares all locks under every kind of fault: what breaks them, and what they cost.
     ///
-    /// To choose among libraries within your own limits, use `fencepost check A B C --assume …`.
     /// The exit code is 0 whatever the tables show, and 1 if some runs failed.
+    ///
+    /// Use `compare` for recipes and their costs, and `check A B` to choose among libraries.
     #[command(after_help = "Example: fencepost compare --rows set-nx,redlock,pg-advisory")]
     Compare(CompareArguments),
     /// Reduces a run that goes wrong to the smallest one that fails in the same way, and writes it as a scenario.
     ///
     /// It removes faults, buyers, servers and time that the failure does not need, and makes the remaining numbers round. The new
     /// scenario may have another seed. The exit code is 1 if the run shows no violation.
+    ///
+    /// Use `shrink` for a seed that you know, and `hunt --shrink` to find one first.
     #[command(after_help = "Example: fencepost shrink my-lock.toml --seed 285 --out small.toml")]
     Shrink(ShrinkArguments),
     /// Runs a seed twice, as the scenario is and with other settings, and compares the two runs.
     ///
     /// Both runs have the same faults, unless you change these. The report names the first event at which the runs differ, and how
     /// each run ends. The exit code is 0 whatever that is.
+    ///
+    /// Use `counterfactual` for any setting. The page of a run has only the same run with fencing.
     #[command(
         after_help = "Example: fencepost counterfactual paused-holder --set shop.fencing=writes"
     )]
@@ -125,6 +138,8 @@ pub enum Command {
     /// It continues the run from several of its moments, many times each, with other latencies and other random faults, and counts how
     /// many of these continuations go wrong too. The faults of the scenario file stay. The exit code is 1 if the run shows no
     /// violation.
+    ///
+    /// Use `likelihood` to ask when a run was lost, and `counterfactual` to ask what would save it.
     #[command(after_help = "Example: fencepost likelihood single-redis --seed 13")]
     Likelihood(LikelihoodArguments),
     /// Serves the simulated Redis or ZooKeeper on real sockets, and injects faults when you say so.
@@ -159,7 +174,7 @@ pub struct DemoArguments {
     /// Writes the lesson as a page for a browser into this folder; without a name, all lessons and a list.
     #[arg(long, value_name = "DIR")]
     pub out: Option<PathBuf>,
-    /// Prints the whole timeline and the verdict of each run, and the sources.
+    /// Prints the whole timeline and the violations of each run, and the sources.
     #[arg(long, requires = "name", conflicts_with = "out")]
     pub full: bool,
 }

@@ -8,13 +8,10 @@ use super::output;
 
 /// The groups, and their commands in the order in which users need them.
 const GROUPS: [(&str, &[&str]); 4] = [
-    ("Learn", &["demo", "lab", "scenarios"]),
-    ("Judge a lock", &["check", "try", "compare"]),
-    (
-        "Investigate",
-        &["new", "run", "hunt", "shrink", "counterfactual", "likelihood", "exhaust", "merge"],
-    ),
-    ("Other", &["serve", "schema", "completions", "man", "help"]),
+    ("Main commands", &["demo", "lab", "check", "try", "run", "hunt"]),
+    ("Scenarios", &["new", "scenarios", "schema"]),
+    ("Investigate", &["shrink", "counterfactual", "likelihood", "exhaust", "merge", "compare"]),
+    ("Other", &["serve", "completions", "man", "help"]),
 ];
 
 /// Returns the program's command line with a help that lists its commands in groups.

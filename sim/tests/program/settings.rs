@@ -194,7 +194,7 @@ fn the_help_has_groups_and_check_lists_each_language_once() {
     };
     let help = headings(stdout(&line("--help")));
     assert!(
-        help.windows(4).any(|it| it == ["Learn:", "Judge a lock:", "Investigate:", "Other:"]),
+        help.windows(4).any(|it| it == ["Main commands:", "Scenarios:", "Investigate:", "Other:"]),
         "{help:?}"
     );
     let languages = headings(stdout(&line("check")));

@@ -186,8 +186,8 @@ fn failures<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt:
     }
     let bad = AnsiColor::Red.on_default();
     painter.end_line()?;
-    let failed = count(report.failed_seeds, "seed failed and has", "seeds failed and have");
-    painter.paragraph("", bad, &format!("{failed} no verdict:"))?;
+    let failed = count(report.failed_seeds, "seed failed and is", "seeds failed and are");
+    painter.paragraph("", bad, &format!("{failed} not judged:"))?;
     for failure in report.failures.iter().take(MAX_SHOWN) {
         let at = failure.at.as_ref().map(|at| format!(" ({at})")).unwrap_or_default();
         let line = format!("{}: {}{at}", failure.kind.as_str(), failure.message);

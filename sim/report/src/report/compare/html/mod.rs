@@ -70,7 +70,7 @@ fn legend() -> Markup {
             li { b { "·" } " holds in these seeds, though more seeds may show a violation" }
             li { b { "?" } " not-judged: no fault fired, so the cell says nothing" }
             li { b { "–" } " the column does not apply to the row" }
-            li { b { "!" } " some seeds failed and have no verdict" }
+            li { b { "!" } " some seeds failed and are not judged" }
         }
     }
 }
