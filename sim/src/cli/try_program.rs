@@ -86,7 +86,8 @@ pub struct Arguments {
     /// apart from --with, --worker, --setup, --load and --verify.
     #[arg(long, value_name = "FILE", conflicts_with_all = ["search", "faults", "assume", "jobs"])]
     plan: Option<PathBuf>,
-    /// The number of runs at the same time, in a search or with --seeds. The default is the number of cores.
+    /// The number of runs at the same time, in a search or with --seeds. The default is the number of cores,
+    /// or 1 if the program writes files.
     #[arg(long, value_name = "N", value_parser = hunt::read_jobs, allow_hyphen_values = true)]
     jobs: Option<NonZeroUsize>,
     /// A run ends after this time at the latest. Without it, the limit follows the program's start and its lease.
@@ -317,7 +318,13 @@ fn judge(arguments: &Arguments, fencepost: &Path, stop: &UnixStream) -> Result<E
     }
     // Only the first run shows whether `--setup` uses a server of `--with`.
     check_jobs(arguments, &trials)?;
-    let search = Search { arguments, settings: &settings, trials: &trials, stop };
+    let search = Search {
+        arguments,
+        settings: &settings,
+        trials: &trials,
+        stop,
+        shares_files: first.has_written_files(),
+    };
     if let Some(seeds) = &arguments.seeds {
         return Ok(search.hunt(&first, seeds)?);
     }

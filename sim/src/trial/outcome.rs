@@ -126,6 +126,12 @@ impl Trial {
         self.context.replays == Some(true)
     }
 
+    /// Whether runs at the same time would share files.
+    #[doc(hidden)]
+    pub fn has_written_files(&self) -> bool {
+        self.log().host.has_written_files
+    }
+
     pub(super) fn log(&self) -> &Log {
         &self.run.log
     }

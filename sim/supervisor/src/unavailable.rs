@@ -102,6 +102,12 @@ impl Supervisor {
 
     pub fn name_socket(&mut self, _: &str, _: u16) {}
 
+    pub fn watch_writes(&mut self) {}
+
+    pub fn has_written_files(&self) -> bool {
+        match self.0 {}
+    }
+
     pub fn watch_sources(&mut self) {}
 
     pub fn sources(&self) -> Option<Sources> {

@@ -19,6 +19,8 @@ pub struct Search<'s> {
     pub settings: &'s Settings,
     pub trials: &'s Trials,
     pub stop: &'s UnixStream,
+    /// Whether that run has written files.
+    pub shares_files: bool,
 }
 
 impl Search<'_> {
@@ -77,7 +79,7 @@ impl Search<'_> {
     /// Does the work. A terminal shows meanwhile how far it is.
     fn watched<T>(&self, work: impl FnOnce(&Workers<'_>) -> T) -> Result<T, Report> {
         let line = spinner("try")?;
-        let cores = std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
+        let cores = std::thread::available_parallelism().ok().filter(|_| !self.shares_files);
         let told = AtomicU64::new(0);
         let on_progress = |status: &str| {
             // A service can take minutes, and a log of CI has no terminal.
@@ -90,7 +92,7 @@ impl Search<'_> {
         };
         let result = work(&Workers {
             trials: self.trials,
-            jobs: self.arguments.jobs.unwrap_or(cores),
+            jobs: self.arguments.jobs.or(cores).unwrap_or(NonZeroUsize::MIN),
             stop: self.stop,
             on_progress: &on_progress,
             on_failure: &|failure| line.suspend(|| _ = writeln!(std::io::stderr(), "{failure}")),

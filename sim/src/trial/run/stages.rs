@@ -160,7 +160,9 @@ impl<'t> Stages<'t> {
             needs.get().usual_port = Some(port);
         }
         let sources = supervised.supervisor().sources();
+        let has_written_files = supervised.supervisor().has_written_files();
         Host {
+            has_written_files,
             verify_reads: sources
                 .map(|it| Reads { server: it.has_peer, changed_file: it.has_changed_file }),
             closed_ports: supervised.refusals(settings),
@@ -218,7 +220,12 @@ impl<'t> Stages<'t> {
                     }
                     Stage::SetUp(now + ARRIVAL)
                 }
-                (Stage::New | Stage::SetUp(_), ..) => Stage::Work,
+                (Stage::New | Stage::SetUp(_), ..) => {
+                    if let RunClock::Virtual(supervised) = &harness.clock {
+                        supervised.supervisor().watch_writes();
+                    }
+                    Stage::Work
+                }
                 (Stage::Worked, ..) => {
                     harness.stop_work(
                         self.run.insert(world.run_so_far(self.plan.seed)),

@@ -290,3 +290,16 @@ impl Control for Program {
         Some(self.shared.borrow().supervisor.computed(self.id))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_usual_port_of_a_moved_server_leads_to_its_new_one() {
+        let mut settings = Settings::new(Vec::new());
+        settings.servers = vec![presets().remove(0)];
+        settings.servers[0].port = 5435;
+        assert!(option_for(5432, &settings).contains("moved that server to port 5435"));
+    }
+}

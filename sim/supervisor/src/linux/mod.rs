@@ -33,7 +33,7 @@ use std::time::{Duration, SystemTime};
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::SeedableRng;
 
-use self::calls::{Folders, Network, Output, Watch};
+use self::calls::{Folders, Network, Output, Watch, Writes};
 use self::clock::{Clock, Nanos, nanos};
 use self::cores::Pinned;
 pub use self::guard::Guard;
@@ -70,6 +70,7 @@ pub struct Supervisor {
     network: Network,
     folders: Folders,
     watch: Option<Watch>,
+    writes: Option<Writes>,
     round: Round,
     /// A program may have released a file lock or another lock of the kernel.
     unlocked: bool,
@@ -110,6 +111,7 @@ impl Supervisor {
             network: Network::default(),
             folders: Folders::default(),
             watch: None,
+            writes: None,
             round: Round::default(),
             unlocked: false,
             futex_waits: 0,

@@ -89,6 +89,8 @@ pub struct Host {
     pub warnings: Vec<String>,
     /// Whether the run has left data that the next one finds.
     pub shares_data: bool,
+    /// Whether the user's programs have written a file that another run would use too. Only virtual time shows that.
+    pub has_written_files: bool,
     /// What `--verify` has read. Only virtual time shows that.
     pub verify_reads: Option<Reads>,
     /// The result of `--verify` on data that no copy has touched, if it was needed.

@@ -4,8 +4,9 @@
 //! verdict    a plain `try`, `--assume`, and cases    margins   `--margins`
 //! seeds      `--seeds`                               replay    `--plan`
 //! answer     the run that a report shows             shrink    makes its plan smaller
-//! confirm    the two requests that have lost data
+//! confirm    the two requests that have lost data    ahead     tasks on spare cores
 //! search     each row of the table within limits     summary   what its results add up to
+//! sweep      the rows of one margin or case
 //! margin     the sizes of one fault                  timers    a pass on a real server
 //! runs       makes a list of attempts                tried     the result of one
 //! sizes, cases, races, near_misses   list attempts   relevance which moments a fault meets
@@ -13,6 +14,7 @@
 //! reading    how to find the holds of a program that prints no lines
 //! ```
 
+mod ahead;
 mod answer;
 mod cases;
 mod confirm;
@@ -32,6 +34,7 @@ mod seeds;
 mod shrink;
 mod sizes;
 mod summary;
+mod sweep;
 mod timers;
 mod tried;
 mod verdict;

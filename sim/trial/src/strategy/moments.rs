@@ -136,11 +136,16 @@ fn recurring<'s>(steps: &[&'s Step], writes: Option<&Writes>) -> Vec<&'s Step> {
     kept.retain(|it| 2 * holds_with_load > holds || !it.loads_script);
     let is_once = steps.iter().all(|it| it.own_grants <= 1);
     let is_late_wait = |it: &Step| it.kind.is_queued && it.follows_timer;
-    steps
-        .iter()
-        .copied()
-        .filter(|it| is_once || kept.contains(&it.kind.request) || is_late_wait(it))
-        .collect()
+    // The answer that a script is unknown belongs to its load.
+    let mut next = BTreeMap::new();
+    let mut all = Vec::from_iter(steps.iter().copied().rev().filter(|it| {
+        let following =
+            next.insert(it.copy, &it.kind.request).filter(|_| it.kind.phase == Phase::Coming);
+        let is_of_load = following.is_some_and(|it| it.loads_script && !kept.contains(it));
+        is_once || kept.contains(&it.kind.request) && !is_of_load || is_late_wait(it)
+    }));
+    all.reverse();
+    all
 }
 
 /// Returns the kinds without those that only follow another command in a pipeline, such as the `WAIT` after a script.

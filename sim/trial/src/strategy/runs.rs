@@ -64,7 +64,7 @@ impl Runs<'_> {
         let (mut repeated, mut stalls) = (Vec::new(), 0);
         while !left.is_empty() && !self.runner.is_stopped() && !self.is_decided(before) {
             let (stage, name, done) = (self.stage, self.part.name, self.part.tried.len());
-            self.runner.tell(&format!("{stage}`{name}`: {done} faults made"));
+            self.runner.tell(&format!("{stage}`{name}`: {done} faults made, {} left", left.len()));
             let Some(run) = self.run_to_loss(&left, setup)? else { break };
             if setup.times_rivals && self.fails_by_timing(&run, setup)? {
                 setup.times_rivals = false;
@@ -148,12 +148,10 @@ impl Runs<'_> {
     }
 
     fn is_decided(&self, since: usize) -> bool {
-        let tried = &self.part.tried[if self.is_whole { since } else { 0 }..];
-        let enough = if self.is_whole { Level::LosesData } else { Level::GetsStuck };
-        let unsettled =
-            tried.iter().filter(|it| it.blocked.1 && (it.doubt.is_some() || it.has_failed));
-        tried.iter().any(|it| it.level() >= enough && it.has_failed)
-            || unsettled.count() >= MOST_UNSETTLED
+        match self.is_whole {
+            true => is_decided(&self.part.tried[since..], Level::LosesData),
+            false => is_decided(&self.part.tried, Level::GetsStuck),
+        }
     }
 
     fn run(
@@ -235,4 +233,11 @@ impl Runs<'_> {
         }
         done
     }
+}
+
+/// Whether a list of attempts ends with these results. A failure of the level `enough` ends it.
+pub fn is_decided(tried: &[Tried], enough: Level) -> bool {
+    let unsettled = tried.iter().filter(|it| it.blocked.1 && (it.doubt.is_some() || it.has_failed));
+    tried.iter().any(|it| it.level() >= enough && it.has_failed)
+        || unsettled.count() >= MOST_UNSETTLED
 }

@@ -9,13 +9,17 @@ use fencepost_search::{Goal, Limits, State, is_of_clock};
 use fencepost_world::judge::Level;
 
 use super::runner::{Judged, RunError, Runner, each};
-use super::runs::Runs;
+use super::runs::{Runs, is_decided};
+use super::sweep::Shared;
 use super::tried::{Part, Tried};
-use super::{cases, margin, measure, near_misses, sizes};
+use super::{ahead, cases, measure, sizes};
 use crate::check::{Doubt, doubt};
 use crate::log::End;
-use crate::plan::{Baseline, Plan, STALL};
+use crate::plan::{Attempt, Baseline};
 use crate::time::Time;
+
+/// A list of attempts that add faults up, with its results.
+type Sums = (Vec<Attempt>, Part);
 
 /// The results of a search.
 pub struct Search<'s> {
@@ -66,37 +70,58 @@ impl<'s> Search<'s> {
             can_try(row) && (only.is_empty() || only.iter().any(|it| it == row.name))
         });
         let by_name: Vec<&[Row]> = rows.chunk_by(|one, next| one.name == next.name).collect();
-        let stage = |place: usize| format!("{} of {} kinds of faults, ", place + 1, by_name.len());
+        let mut sums = None;
         if self.is_whole {
-            let (first, baseline, limits) = (&self.first.log.plan, &self.baseline, &self.limits);
+            let shared = self.shared();
             self.parts = each(self.runner, by_name.len(), |runner, task| {
-                let (rows, stage) = (by_name[task], &stage(task));
-                sweep(
-                    Runs { stage, ..runs(runner, first, baseline, limits, true, rows[0].name) },
-                    rows,
-                    limits,
-                )
+                shared.sweep(runner, &by_name, task, Vec::new())
             })?;
         } else {
-            let mut early = self.everyday(&by_name)?;
-            let has_lost = early.tried.iter().any(Tried::has_lost_data);
-            for (place, rows) in by_name.iter().enumerate() {
-                let mut runs = Runs { stage: &stage(place), ..self.runs(rows[0].name) };
-                let own = early.tried.extract_if(.., |it| it.attempt.row.name == rows[0].name);
-                runs.part.tried.extend(own);
-                let is_decided =
-                    has_lost || self.is_decided(Group::Everyday) || self.is_decided(rows[0].group);
-                let part = if is_decided { runs.part } else { sweep(runs, rows, &self.limits)? };
-                self.parts.push(part);
-                self.left.extend(self.runner.is_stopped().then_some(rows[0].name));
-            }
-            self.parts.push(early);
+            let early;
+            (early, sums) = self.everyday(&by_name)?;
+            self.sweep_after(early, &by_name)?;
         }
-        self.add_sums(&by_name)
+        self.add_sums(&by_name, sums)
+    }
+
+    fn shared(&self) -> Shared<'_> {
+        Shared {
+            first: &self.first.log.plan,
+            baseline: &self.baseline,
+            limits: &self.limits,
+            is_whole: self.is_whole,
+        }
+    }
+
+    /// Tries each margin and case whose group has not lost data yet. `early` has the results of the group `everyday`.
+    fn sweep_after(&mut self, mut early: Part, by_name: &[&[Row]]) -> Result<(), RunError> {
+        let has_lost = early.tried.iter().any(Tried::has_lost_data);
+        let known = Vec::from_iter(by_name.iter().map(|rows| {
+            Vec::from_iter(early.tried.extract_if(.., |it| it.attempt.row.name == rows[0].name))
+        }));
+        let (shared, count) = (self.shared(), if has_lost { 0 } else { by_name.len() });
+        let sweep = |runner: &dyn Runner, task: usize| {
+            Ok((shared.sweep(runner, by_name, task, known[task].clone())?, runner.is_stopped()))
+        };
+        let rules_out = |(part, _): &(Part, bool), task: usize| {
+            let groups = [Group::Everyday, by_name[task][0].group];
+            within(shared.limits, part).any(|it| it.has_lost_data() && groups.contains(&it.group()))
+        };
+        let mut swept = ahead::in_order(self.runner, count, sweep, rules_out)?.into_iter();
+        for (rows, tried) in by_name.iter().zip(known) {
+            let unswept = || {
+                (Part { name: rows[0].name, tried, ..Part::default() }, self.runner.is_stopped())
+            };
+            let (part, is_left) = swept.next().flatten().unwrap_or_else(unswept);
+            self.left.extend(is_left.then_some(part.name));
+            self.parts.push(part);
+        }
+        self.parts.push(early);
+        Ok(())
     }
 
     pub fn runs(&self, name: &'static str) -> Runs<'_> {
-        runs(self.runner, &self.first.log.plan, &self.baseline, &self.limits, self.is_whole, name)
+        self.shared().runs(self.runner, name)
     }
 
     /// A real server does not show its lease, and outages, wrong clocks and long cuts depend on it. A pause shows it.
@@ -127,7 +152,9 @@ impl<'s> Search<'s> {
 
     /// Makes the attempts of the group `everyday` together, which saves runs. The pauses outside of a hold come
     /// first. If one of them loses data, any other fault may do so by chance, and would explain less.
-    fn everyday(&self, by_name: &[&[Row]]) -> Result<Part, RunError> {
+    ///
+    /// Without outages, each case mostly holds. So a spare core makes the sums that are then due.
+    fn everyday(&self, by_name: &[&[Row]]) -> Result<(Part, Option<Sums>), RunError> {
         let attempts =
             |rows: &&[Row]| match (rows[0].group, self.limits.of(rows[0].name).unwrap_or(EVERYDAY))
             {
@@ -141,10 +168,21 @@ impl<'s> Search<'s> {
             it.row == PAUSE
                 && (self.baseline.is_outside_hold(&it.moment) || it.moment.is_unlocked_statement())
         });
-        let mut runs = self.runs(Group::Everyday.as_str());
-        runs.make(pauses)?;
-        runs.make(others)?;
-        Ok(runs.part)
+        let has_outages = by_name.iter().any(|rows| rows[0].group == Group::Outages);
+        let sums = if has_outages { Vec::new() } else { self.sums(by_name, |_| true) };
+        let name = Group::Everyday.as_str();
+        let (lists, shared) =
+            ([(name, pauses), (name, others), (ALL_LIMITS.name, sums)], self.shared());
+        let make = |runner: &dyn Runner, task: usize| {
+            let mut runs = shared.runs(runner, lists[task].0);
+            runs.make(lists[task].1.clone()).map(|()| runs.part)
+        };
+        let rules_out = |part: &Part, _| is_decided(&part.tried, Level::GetsStuck);
+        let mut parts = ahead::in_order(self.runner, lists.len(), make, rules_out)?;
+        let ([.., (_, sums)], mut early) = (lists, Part { name, ..Part::default() });
+        let sums = parts.pop().flatten().map(|part| (sums, part));
+        parts.into_iter().flatten().for_each(|it| early.append(it));
+        Ok((early, sums))
     }
 
     /// Whether no further fault of a group can change the answer.
@@ -152,25 +190,38 @@ impl<'s> Search<'s> {
         !self.is_whole && self.within().any(|it| it.group() == group && it.has_lost_data())
     }
 
-    fn add_sums(&mut self, by_name: &[&[Row]]) -> Result<(), RunError> {
+    /// Returns the attempts that add faults up. A case comes again if it `is_harmless` alone.
+    fn sums(&self, by_name: &[&[Row]], is_harmless: impl Fn(&str) -> bool) -> Vec<Attempt> {
+        if self.limits.never.contains(ALL_LIMITS.name) {
+            return Vec::new();
+        }
+        let mut attempts = cases::sums(&self.limits, Duration::MAX, &self.baseline);
+        for rows in
+            by_name.iter().filter(|it| !table::has_margin(&it[0]) && is_harmless(it[0].name))
+        {
+            attempts.extend(cases::with_slow_holder(rows, &self.limits, &self.baseline));
+        }
+        attempts
+    }
+
+    fn add_sums(&mut self, by_name: &[&[Row]], made: Option<Sums>) -> Result<(), RunError> {
         if self.limits.never.contains(ALL_LIMITS.name) || self.is_decided(Group::Everyday) {
             return Ok(());
         }
-        let mut attempts = cases::sums(&self.limits, Duration::MAX, &self.baseline);
-        for rows in by_name.iter().filter(|rows| !table::has_margin(&rows[0])) {
-            let own = self.within().filter(|it| it.attempt.row.name == rows[0].name);
-            if own.map(Tried::level).max().is_some_and(|alone| alone < Level::GetsStuck) {
-                attempts.extend(cases::with_slow_holder(rows, &self.limits, &self.baseline));
-            }
-        }
+        let attempts = self.sums(by_name, |name| {
+            let own = self.within().filter(|it| it.attempt.row.name == name);
+            own.map(Tried::level).max().is_some_and(|alone| alone < Level::GetsStuck)
+        });
         let mut runs = self.runs(ALL_LIMITS.name);
-        runs.make(attempts)?;
+        match made.filter(|it| it.0 == attempts) {
+            Some((_, part)) => runs.part = part,
+            None => runs.make(attempts)?,
+        }
         let mut part = runs.part;
         if part.tried.iter().any(|it| it.group() == Group::LongDelays && !it.kinds.is_empty()) {
             let mut small = self.runs(ALL_LIMITS.name);
             small.make(cases::sums(&self.limits, EVERYDAY, &self.baseline))?;
-            part.tried.append(&mut small.part.tried);
-            part.runs += small.part.runs;
+            part.append(small.part);
         }
         self.parts.push(part);
         Ok(())
@@ -178,8 +229,7 @@ impl<'s> Search<'s> {
 
     /// Returns the results of a part within the user's limits.
     pub fn within_of<'p>(&self, part: &'p Part) -> impl Iterator<Item = &'p Tried> + use<'p> {
-        let limit = self.limits.of(part.name).unwrap_or(Duration::MAX);
-        part.tried.iter().filter(move |it| it.size <= limit)
+        within(&self.limits, part)
     }
 
     pub fn within(&self) -> impl Iterator<Item = &Tried> {
@@ -187,46 +237,9 @@ impl<'s> Search<'s> {
     }
 }
 
-fn runs<'r>(
-    runner: &'r dyn Runner,
-    first: &'r Plan,
-    baseline: &'r Arc<Baseline>,
-    limits: &Limits,
-    is_whole: bool,
-    name: &'static str,
-) -> Runs<'r> {
-    // A stall is a pause, and adds to another fault.
-    let may_stall =
-        limits.sizes.pause.is_none_or(|it| it >= STALL) && !limits.never.contains(ALL_LIMITS.name);
-    Runs {
-        runner,
-        first,
-        baseline,
-        is_whole,
-        may_stall,
-        stage: "",
-        part: Part { name, ..Part::default() },
-    }
-}
-
-/// Tries the rows of one margin or case.
-fn sweep(mut runs: Runs<'_>, rows: &[Row], limits: &Limits) -> Result<Part, RunError> {
-    if table::has_margin(&rows[0]) {
-        margin::search(&mut runs, rows, limits.of(rows[0].name))?;
-        return Ok(runs.part);
-    }
-    runs.make(cases::attempts(rows, limits, runs.baseline))?;
-    // Only one attempt of a run meets its first hold.
-    for attempt in near_misses::in_first_hold(&runs.part.tried, runs.baseline) {
-        if !runs.part.tried.iter().any(Tried::has_lost_data) {
-            let lost = runs.alone(attempt)?.filter(Tried::has_lost_data);
-            runs.part.tried.extend(lost);
-        }
-    }
-    if runs.is_whole {
-        runs.make(near_misses::attempts(&runs.part.tried, runs.baseline))?;
-    }
-    Ok(runs.part)
+fn within<'p>(limits: &Limits, part: &'p Part) -> impl Iterator<Item = &'p Tried> + use<'p> {
+    let limit = limits.of(part.name).unwrap_or(Duration::MAX);
+    part.tried.iter().filter(move |it| it.size <= limit)
 }
 
 /// Such a row needs clients that only a scenario has.

@@ -129,6 +129,14 @@ pub struct Part {
 }
 
 impl Part {
+    pub fn append(&mut self, mut later: Self) {
+        self.tried.append(&mut later.tried);
+        self.runs += later.runs;
+        if self.misuses.is_empty() {
+            self.misuses = later.misuses;
+        }
+    }
+
     pub fn least(&self, goal: Goal) -> Option<&Tried> {
         self.tried.iter().filter(|it| it.shows(goal)).min_by_key(|it| it.size)
     }

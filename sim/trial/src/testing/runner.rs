@@ -16,12 +16,19 @@ pub struct Scripted {
     pub settings: Settings,
     /// The plans that it has run.
     pub plans: RefCell<Vec<Plan>>,
+    /// The order in which it does shared tasks. Without one, it does them in turn.
+    pub order: Option<Vec<usize>>,
     script: Script,
 }
 
 impl Scripted {
     pub fn new(script: impl Fn(&Settings, &Plan) -> Log + 'static) -> Self {
-        Self { settings: super::settings(), plans: RefCell::default(), script: Box::new(script) }
+        Self {
+            settings: super::settings(),
+            plans: RefCell::default(),
+            order: None,
+            script: Box::new(script),
+        }
     }
 }
 
@@ -42,8 +49,8 @@ impl Runner for Scripted {
 
     fn tell(&self, _: &str) {}
 
-    /// The last task comes first, since a strategy must not depend on their order.
     fn share(&self, count: usize, task: Task<'_>) -> Result<(), RunError> {
-        (0..count).rev().try_for_each(|number| task(self, number))
+        let order = self.order.clone().unwrap_or_else(|| (0..count).collect());
+        order.into_iter().filter(|it| *it < count).try_for_each(|number| task(self, number))
     }
 }

@@ -224,7 +224,6 @@ fn expanded(pattern: &str) -> Vec<PathBuf> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::trial::settings::Settings;
 
     #[test]
     fn a_missing_server_names_its_package() {
@@ -248,13 +247,6 @@ mod tests {
         ] {
             assert!(Choice::read(text).unwrap_err().contains(hint), "{text}");
         }
-    }
-
-    #[test]
-    fn the_usual_port_of_a_moved_server_leads_to_its_new_one() {
-        let mut settings = Settings::new(Vec::new());
-        settings.servers = vec![Definition { port: 5435, ..presets().remove(0) }];
-        assert!(option_for(5432, &settings).contains("moved that server to port 5435"));
     }
 
     #[test]

@@ -25,6 +25,7 @@ mod sources;
 mod step;
 mod time;
 mod timers;
+mod writes;
 
 use libc::*;
 
@@ -38,6 +39,7 @@ pub use self::processes::path_index;
 pub use self::sources::{Watch, note_first_start};
 pub use self::step::*;
 pub use self::timers::{Timer, TimerFd};
+pub use self::writes::Writes;
 use super::Supervisor;
 use super::filter::FUTEX_WAIT_CALL;
 use super::table::Process;

@@ -79,6 +79,7 @@ impl Supervisor {
     /// Lets a program find a process in `/proc` by its made-up id.
     pub(super) fn look_up(&mut self, call: &Call, index: usize) -> Step {
         self.note_path(call, index);
+        self.note_write(call, index);
         let bytes = call.tracee.read_some(call.arguments[index], LONGEST_PATH);
         if bytes.starts_with(b"/proc/")
             && let Ok(path) = std::ffi::CStr::from_bytes_until_nul(&bytes)

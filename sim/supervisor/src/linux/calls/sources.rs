@@ -6,7 +6,7 @@ use std::ffi::OsStr;
 use std::fs::{self, Metadata};
 use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::MetadataExt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 use std::time::{Duration, UNIX_EPOCH};
 
@@ -77,19 +77,24 @@ impl Supervisor {
     /// `index` is that of the argument with the path.
     pub(super) fn note_path(&mut self, call: &Call, index: usize) {
         let Some(sources) = self.sources_of(call).filter(|it| !it.has_changed_file) else { return };
-        let bytes = call.tracee.read_some(call.arguments[index], libc::PATH_MAX as usize);
+        let opens = matches!(call.number, libc::SYS_open | libc::SYS_openat);
+        sources.has_changed_file =
+            call.file(index).is_some_and(|(folder, path)| is_new(&folder.join(path), opens));
+    }
+}
+
+impl Call {
+    /// Returns the link to the folder from which a path counts, and the path. `None` for a file of the kernel.
+    pub(super) fn file(&self, index: usize) -> Option<(PathBuf, PathBuf)> {
+        let bytes = self.tracee.read_some(self.arguments[index], libc::PATH_MAX as usize);
         let name = bytes.split(|it| *it == 0).next().unwrap_or_default();
         let path = Path::new(OsStr::from_bytes(name));
         let is_of_kernel = ["/proc", "/sys", "/dev"].iter().any(|it| path.starts_with(it))
             && !path.starts_with("/dev/shm");
-        if name.is_empty() || is_of_kernel {
-            return;
-        }
-        let folder = match call.arguments[0] as i32 {
-            descriptor @ 0.. if index > 0 => format!("/proc/{}/fd/{descriptor}", call.tracee.0),
-            _ => format!("/proc/{}/cwd", call.tracee.0),
+        let folder = match self.arguments[0] as i32 {
+            descriptor @ 0.. if index > 0 => format!("/proc/{}/fd/{descriptor}", self.tracee.0),
+            _ => format!("/proc/{}/cwd", self.tracee.0),
         };
-        let opens = matches!(call.number, libc::SYS_open | libc::SYS_openat);
-        sources.has_changed_file = is_new(&Path::new(&folder).join(path), opens);
+        (!name.is_empty() && !is_of_kernel).then(|| (folder.into(), path.to_owned()))
     }
 }

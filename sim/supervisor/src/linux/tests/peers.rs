@@ -128,3 +128,19 @@ print(peer[1], far.getpeername()[1], near.getsockname()[1], near.getpeername()[1
     let program = bench.start(&python(&script));
     assert_eq!(bench.finish(program).unwrap(), format!("32769 32769 32769 {port}"));
 }
+
+#[test]
+fn only_a_file_that_stays_or_is_used_again_counts_as_written() {
+    for (script, counts) in [
+        ("cat /etc/passwd > /dev/null", false),
+        (": > $0; rm $0", false),
+        (": > $0; rm $0; : > $0; rm $0", true),
+        ("cd ${0%/*}; echo >> ${0##*/}", true),
+    ] {
+        let (file, mut bench) = (Scratch::new("written"), Bench::new(0));
+        bench.supervisor.watch_writes();
+        let program = bench.start(shell(script).arg(&file.0));
+        bench.finish(program).unwrap();
+        assert_eq!(bench.supervisor.has_written_files(), counts, "{script}");
+    }
+}

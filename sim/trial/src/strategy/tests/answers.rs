@@ -270,3 +270,21 @@ fn a_cause_names_the_last_fault_before_the_violation_and_counts_those_of_a_serie
         assert_eq!(answer.causes, [expected]);
     }
 }
+
+#[test]
+fn an_answer_does_not_depend_on_the_order_in_which_the_cores_take_their_tasks() {
+    for (toy, limits) in [
+        (EARLY, everyday()),
+        (FENCED, everyday()),
+        (UNFENCED, with(everyday(), |it| it.sizes.pause = None)),
+    ] {
+        let [in_turn, reversed] = [None, Some((0..99).rev().collect())].map(|order| {
+            let runner = with(toy.runner(), |it| it.order = order);
+            let it =
+                verdict(&runner, &first(&runner), (&Scope::All, limits.clone()), &Plan::default())
+                    .unwrap();
+            format!("{:?}", (it.groups, it.extent, it.causes, it.doubts, &it.run.log.plan))
+        });
+        assert_eq!(in_turn, reversed);
+    }
+}

@@ -109,6 +109,9 @@ fn requests_that_only_open_a_connection_or_load_a_script_are_left_out() {
     assert_eq!([of_event(&once, "sent HELLO").len(), of_event(&once, "sent SCRIPT").len()], [0, 0]);
     let always = measured(&four(&format!("{AT_SHOP} / T.5 C SCRIPT")));
     assert_eq!(of_event(&always, "sent SCRIPT").len(), 1, "this program loads one in each hold");
+    let unknown = "0.3 1 sent DEL / 0.3 1 refused DEL / 0.3 1 SCRIPT / 0.3 1 released";
+    let refused = measured(&four(AT_SHOP).replacen("0.3 1 released", unknown, 1));
+    assert_eq!(of_event(&refused, "answer DEL").len(), of_event(&once, "answer DEL").len());
 }
 
 #[test]
