@@ -145,8 +145,9 @@ fn missing_releases(settings: &Settings, log: &Log) -> Vec<(SimTime, String)> {
 fn stopped_work(log: &Log) -> Option<(SimTime, String)> {
     let made = log.made.iter().find(|it| it.aftermath.has_stopped)?;
     let length = size_in_words(made.length(log.span.closed));
-    let detail =
-        format!("the copies placed no order for {length} after the fault. Without it, they go on");
+    let detail = format!(
+        "the copies placed no further order in the {length} after the fault. Without it, they go on"
+    );
     Some((made.ended?, detail))
 }
 

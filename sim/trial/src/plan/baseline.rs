@@ -34,10 +34,11 @@ pub struct Baseline {
     pub hold: Duration,
     #[serde(with = "format::time")]
     pub writes_after: Duration,
-    /// The length of the run, and its grants.
+    /// The length of the run, its grants, and its orders at the shop.
     #[serde(with = "format::time")]
     pub length: Duration,
     pub grants: u32,
+    pub orders: usize,
     pub uses_shop: bool,
     pub has_load: bool,
     /// Whether the holds are only the jobs of a program, so that no judge sees a wait for a lock.

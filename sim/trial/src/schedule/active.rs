@@ -193,8 +193,8 @@ impl Active {
             return true;
         }
         let near_miss = self.danger.near_miss(&self.made, self.later_waits, &self.baseline, view);
-        let is_over =
-            is_settled || now > self.recovery.deadline(&self.made, &self.faults, &self.baseline);
+        let is_over = is_settled
+            || now > self.recovery.deadline(&self.made, &self.faults, &self.baseline, view);
         let (aftermath, written) = (&mut self.made.aftermath, self.recovery.written.as_ref());
         let since_fault = |at: SimTime| at.saturating_since(self.faults.begins);
         aftermath.near_miss = near_miss;
@@ -208,7 +208,7 @@ impl Active {
             // A service has no work once its load has ended.
             aftermath.has_stopped = !is_settled
                 && view.load.is_none_or(|it| it.ended.is_none())
-                && self.recovery.has_stopped(&self.faults, &self.baseline);
+                && self.recovery.has_stopped(&self.faults, &self.baseline, view);
             (self.made.ended, aftermath.is_settled) = (Some(now), is_settled);
         }
         false

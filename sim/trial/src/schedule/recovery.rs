@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use fencepost_search::is_of_clock;
 use fencepost_search::table::EVERYDAY;
+use fencepost_search::{Phase, is_of_clock};
 use fencepost_world::SimTime;
 
 use super::injected::Injected;
@@ -28,6 +28,8 @@ pub struct Recovery {
     served: BTreeSet<usize>,
     pub last_change: SimTime,
     pub written: Option<Orders>,
+    /// How many more orders the run without faults has placed at the shop.
+    orders_left: usize,
     /// Whether this is the first attempt of its run, so that the copies have all their work before them.
     is_first: bool,
 }
@@ -35,12 +37,17 @@ pub struct Recovery {
 impl Recovery {
     pub fn new(begins: SimTime, is_first: bool, baseline: &Baseline, view: &View<'_>) -> Self {
         let written = baseline.writes.as_ref().map(|it| it.orders(view.steps));
+        let orders = view
+            .steps
+            .iter()
+            .filter(|it| it.kind.phase == Phase::Sent && it.kind.request.is_order());
         Self {
             grants: 0,
             clean_grants: 0,
             served: BTreeSet::new(),
             last_change: begins,
             written,
+            orders_left: baseline.orders.saturating_sub(orders.count()),
             is_first,
         }
     }
@@ -60,6 +67,9 @@ impl Recovery {
     ) {
         let is_progress = matches!(activity, Activity::Acquired(_))
             || matches!(activity, Activity::Ordered(_)) && baseline.facts.is_role;
+        if matches!(activity, Activity::Ordered(_)) {
+            self.orders_left = self.orders_left.saturating_sub(1);
+        }
         if is_progress && is_over {
             if let Activity::Acquired(copy) = activity {
                 self.served.insert(copy);
@@ -105,18 +115,31 @@ impl Recovery {
         now > faults.over + aftermath && (has_gone_on || !baseline.uses_shop && view.lock.is_held())
     }
 
-    /// Whether the jobs of a program have placed no order since the faults, although it has work left.
-    pub fn has_stopped(&self, faults: &Injected, baseline: &Baseline) -> bool {
-        self.is_first
-            && baseline.has_jobs
-            && self.written.as_ref().is_some_and(|it| it.have_stopped(faults.over))
+    /// Whether the copies have stopped their orders, although they have work left. The judge sees neither the lock of a
+    /// job, nor a holder that keeps its lock and does nothing.
+    pub fn has_stopped(&self, faults: &Injected, baseline: &Baseline, view: &View<'_>) -> bool {
+        // A holder may have ended an order or two since the faults. The deadline counts from the last of them.
+        let has_work = match &self.written {
+            Some(written) => {
+                written.have_stopped(if baseline.has_jobs { faults.over } else { view.now })
+            }
+            None => self.orders_left > 1,
+        };
+        let is_kept = view.lock.is_held() && view.lock.waits_since().is_some();
+        self.is_first && has_work && (baseline.has_jobs || is_kept)
     }
 
     /// Returns the time after which the attempt no longer waits for the copies.
-    pub fn deadline(&self, made: &Made, faults: &Injected, baseline: &Baseline) -> SimTime {
+    pub fn deadline(
+        &self,
+        made: &Made,
+        faults: &Injected,
+        baseline: &Baseline,
+        view: &View<'_>,
+    ) -> SimTime {
         let servers = if made.attempt.hits_servers() { RECOVERY } else { Duration::ZERO };
         let unseen_lease =
-            if self.has_stopped(faults, baseline) { LONGEST_LEASE } else { Duration::ZERO };
+            if self.has_stopped(faults, baseline, view) { LONGEST_LEASE } else { Duration::ZERO };
         let patience =
             baseline.facts.stuck_after.max(unseen_lease) + servers + 2 * (baseline.hold + EVERYDAY);
         faults.over.max(self.written.as_ref().map_or(self.last_change, Orders::last)) + patience

@@ -60,6 +60,7 @@ pub fn baseline(settings: &Settings, log: &Log) -> Baseline {
         writes_after,
         length: log.length(),
         grants,
+        orders: orders().count(),
         has_unfenced_order: shop.has_order_without_token,
         uses_shop: shop.is_used,
         has_load: settings.has_load,

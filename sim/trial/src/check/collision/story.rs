@@ -57,8 +57,10 @@ impl Collision {
         };
         let events = [writer, reader].map(|it| {
             let rival = if it.copy() == reader.copy() { writer } else { reader };
-            let mut all = events(it, lock_of(&it, &rival, &held), it.copy() == reader.copy());
-            all.extend(faults(it.copy(), [pair.begins(), pair.ends()], settings, log));
+            let lock = lock_of(&it, &rival, &held);
+            let mut all = events(it, lock, it.copy() == reader.copy());
+            let from = lock.map_or(pair.begins(), |it| it.from.min(pair.begins()));
+            all.extend(faults(it.copy(), [from, pair.ends()], settings, log));
             all
         });
         let mistake = found.map(|it| it.0);
@@ -290,12 +292,13 @@ fn faults(copy: usize, [from, until]: [SimTime; 2], settings: &Settings, log: &L
             Action::Pause { .. } => format!("(paused for {time})"),
             Action::HoldMessage { .. } => format!("(its next request is late by {time})"),
             Action::Partition(_) => format!("(cut off for {time})"),
-            Action::Crash { .. } | Action::PowerLoss { .. } => "(killed)".to_owned(),
+            Action::Crash { .. } | Action::PowerLoss { .. } => "(crashes)".to_owned(),
+            Action::DropConnection { .. } => "(its connections are reset)".to_owned(),
             _ => format!("({})", it.fault.kind()),
         };
         (is_own && at <= until && at + length >= from).then_some((at, words))
     });
-    own.take(MOST_SHOWN).collect()
+    own.rev().take(MOST_SHOWN).collect()
 }
 
 fn rows(sides: &[Events]) -> Vec<Row> {

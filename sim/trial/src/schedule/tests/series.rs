@@ -323,3 +323,19 @@ fn a_rival_that_holds_the_lock_or_waits_in_a_real_server_is_not_stopped() {
         );
     }
 }
+
+#[test]
+fn a_leader_that_keeps_its_lock_from_a_standby_and_leaves_its_work_undone_has_stopped() {
+    for (standby, orders, has_stopped) in
+        [("0 2 SET", 9, true), ("0 2 SET", 2, false), ("0 - wait", 9, false)]
+    {
+        let leader = with(baseline(), |it| (it.facts.is_role, it.orders) = (true, orders));
+        let text =
+            format!("0 1 acquired / {standby} / 0.1 1 GET /stock / 0.3 1 POST /order / 999 - wait");
+        let made = &stage(&[short_pause()], leader).play(&text).log().made[0];
+        assert_eq!(
+            (made.aftermath.has_stopped, made.ended > Some(at(600_000))),
+            (has_stopped, has_stopped)
+        );
+    }
+}
