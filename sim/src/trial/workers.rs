@@ -54,8 +54,8 @@ impl Workers<'_> {
     }
 
     pub fn saved(&self, saved: &SavedPlan) -> Result<Trial, TrialError> {
-        let run = self.judged(&saved.plan_for(&self.trials.program.settings))?;
-        Ok(self.trials.trial(strategy::replay(run, self.settings())))
+        let plan = saved.plan_for(&self.trials.program.settings);
+        Ok(self.trials.trial(strategy::replay(self, &plan).map_err(own)?))
     }
 
     /// Stops the first holder for a fixed time, for the benchmark. `first` has begun a search.
@@ -85,14 +85,9 @@ impl Workers<'_> {
     }
 
     /// Adds the two requests that have lost data to a failure, if the shop or a replay confirms them.
-    pub fn explain(&self, trial: &mut Trial) -> Result<(), TrialError> {
-        let found = trial
-            .has_failed()
-            .then(|| strategy::collision(self, &trial.run))
-            .transpose()
-            .map_err(own)?;
+    pub fn explain(&self, trial: &mut Trial) {
+        let found = trial.has_failed().then(|| strategy::collision(self, &trial.run));
         trial.context.collision = found.flatten().map(collision::hidden);
-        Ok(())
     }
 
     /// If `only` has names, the other margins and cases are not tried.

@@ -119,7 +119,7 @@ fn a_step_of_one_copys_clock_breaks_a_lock_that_trusts_it() {
         let text = stdout(&output);
         assert_eq!(output.status.code(), Some(1), "{text}");
         assert!(
-            text.contains(&format!("clock-jump {node}")) && text.contains("1 oversold"),
+            text.contains(&format!("clock-jump {node}")) && text.contains("oversell: once"),
             "{text}"
         );
     }

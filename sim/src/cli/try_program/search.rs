@@ -53,7 +53,7 @@ impl Search<'_> {
     }
 
     pub fn explain(&self, trial: &mut Trial) -> Result<(), Report> {
-        self.watched(|workers| workers.explain(trial))?.into_diagnostic()
+        self.watched(|workers| workers.explain(trial))
     }
 
     pub fn margins(

@@ -655,6 +655,8 @@ impl LockTracker {
                 if self.requested.get(&name).is_some_and(|key| key.home == Some(record.node)) {
                     self.expire(&name);
                 }
+                // The first holder can crash before it learns of its grant.
+                self.owner.take_if(|_| self.lock.is_none());
                 self.keys.contains(&name).then(|| {
                     self.free(Some(record.at));
                     Change::Expired

@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, VecDeque};
 
 use fencepost_models::machine::{ConnectionId, NodeId};
 use fencepost_models::message::Message;
-use fencepost_models::redis::resp::Reply as RedisReply;
+use fencepost_models::redis::resp::{Reply as RedisReply, encode_command};
 use fencepost_models::shop::{ShopReply, ShopRequest};
 use fencepost_trial::log::{Call, Exchange, Traffic};
-use fencepost_wire::{Access, Operation, Purpose, Reply, Request, Statement};
+use fencepost_wire::{Access, Decoder, Operation, Purpose, Reply, Request, Statement};
 
 use crate::trial::readable::readable;
 use crate::trial::run::servers::wire::Chunk;
@@ -26,6 +26,10 @@ struct Reader {
     unanswered: BTreeMap<ConnectionId, VecDeque<usize>>,
     /// Whether a connection to Redis is between `MULTI` and its end.
     queues: BTreeMap<ConnectionId, bool>,
+    /// A real Redis in the place of the model answers with bytes. Each connection to it has a reader of them.
+    decoders: BTreeMap<ConnectionId, Decoder>,
+    /// The commands to Redis that no decoder has seen, by the places of their requests.
+    commands: BTreeMap<usize, Message>,
 }
 
 pub fn read(history: &History, copies: &[NodeId]) -> Traffic {
@@ -75,6 +79,9 @@ impl Reader {
         let (connection, is_of_shop) = (sent.connection, matches!(sent.message, Message::Shop(_)));
         for request in requests {
             let place = self.traffic.exchanges.len();
+            if matches!(sent.message, Message::Redis(_)) {
+                self.commands.insert(place, sent.message.clone());
+            }
             self.on_way.entry(id).or_default().push(place);
             self.unanswered.entry(connection).or_default().push_back(place);
             self.traffic.exchanges.push(Exchange {
@@ -96,22 +103,26 @@ impl Reader {
             Message::RedisReply(RedisReply::Push(_)) => return,
             Message::RedisReply(reply) => of_redis(reply),
             Message::ShopReply(reply) => of_shop_reply(*reply),
-            other => {
-                for operation in other.get::<Chunk>().map_or(&[][..], Chunk::operations) {
-                    let Operation::Reply(reply) = operation else { continue };
-                    // A large batch has left some of its requests and replies out.
-                    while let Some(place) =
-                        waiting.pop_front_if(|it| exchanges[*it].request.number <= reply.request)
-                    {
-                        let is_own = exchanges[place].request.number == reply.request;
-                        (exchanges[place].reply, exchanges[place].done) =
-                            (is_own.then(|| reply.clone()), Some(at));
+            Message::Bytes(bytes) => {
+                let decoder = self.decoders.entry(sent.connection).or_default();
+                for place in &*waiting {
+                    let Some(Message::Redis(words)) = self.commands.remove(place) else { continue };
+                    let mut command = Vec::new();
+                    encode_command(&words, &mut command);
+                    if let Some(Operation::Request(request)) = decoder.from_client(&command).pop() {
+                        exchanges[*place].request.number = request.number;
                     }
                 }
-                return;
+                return assign(&decoder.from_server(bytes), waiting, exchanges, at);
+            }
+            other => {
+                let operations = other.get::<Chunk>().map_or(&[][..], Chunk::operations);
+                return assign(operations, waiting, exchanges, at);
             }
         };
-        let Some(exchange) = waiting.pop_front().map(|it| &mut exchanges[it]) else { return };
+        let Some(place) = waiting.pop_front() else { return };
+        self.commands.remove(&place);
+        let exchange = &mut exchanges[place];
         let (is_open, name) = (
             self.queues.entry(sent.connection).or_default(),
             exchange.request.statement.name.to_uppercase(),
@@ -120,6 +131,26 @@ impl Reader {
         (reply.is_in_transaction, reply.is_rolled_back) =
             (*is_open, name == "EXEC" && reply.count == 0);
         (exchange.reply, exchange.done) = (Some(reply), Some(at));
+    }
+}
+
+/// Gives each reply to its request. `waiting` has the places of the requests without one.
+fn assign(
+    operations: &[Operation],
+    waiting: &mut VecDeque<usize>,
+    exchanges: &mut [Exchange],
+    at: SimTime,
+) {
+    for operation in operations {
+        let Operation::Reply(reply) = operation else { continue };
+        // A large batch has left some of its requests and replies out.
+        while let Some(place) =
+            waiting.pop_front_if(|it| exchanges[*it].request.number <= reply.request)
+        {
+            let is_own = exchanges[place].request.number == reply.request;
+            (exchanges[place].reply, exchanges[place].done) =
+                (is_own.then(|| reply.clone()), Some(at));
+        }
     }
 }
 

@@ -111,7 +111,7 @@ impl<'t> Stages<'t> {
         let shows_password = copies.processes.iter().any(|it| it.shows_password());
         let has_lost = recorder.observations.shop.has_sold_twice
             || self.verification.as_ref().is_some_and(|it| !it.passed);
-        let is_read = has_lost || self.plan.series().is_none();
+        let is_read = has_lost || self.plan.series().is_none() || self.plan.is_saved();
         let read = is_read.then(|| traffic::read(&run.history, &copies.nodes)).unwrap_or_default();
         let waits = tracker.waits(recorder.protocol, &run.history);
         let log = Log {

@@ -7,6 +7,7 @@ use fencepost_faults::FaultKind;
 use fencepost_product::protocol::RequestForm;
 use fencepost_search::words::millis;
 use fencepost_search::{Phase, State};
+use fencepost_wire::Purpose;
 use fencepost_world::SimTime;
 use fencepost_world::history::RecordId;
 use fencepost_world::judge::ViolationKind::{LongWait, StuckLock};
@@ -15,7 +16,7 @@ use fencepost_world::judge::{LockHome, Unjudged, Verdict, Violation, judge};
 use super::findings::{Part, Patience};
 use super::safety::NO_LINES;
 use crate::bounds::{Bounds, LEAST_STUCK};
-use crate::lease::Expiry;
+use crate::lease::{Expiry, LONGEST_LEASE};
 use crate::log::{Leftover, Log, kept};
 use crate::plan::Faults;
 use crate::settings::Settings;
@@ -56,7 +57,11 @@ pub fn check(settings: &Settings, log: &Log, judged: &Verdict, patience: Patienc
         }
         None => waits(settings, log, judged, patience),
     };
-    for (at, detail) in missing_releases(settings, log).into_iter().chain(stopped_work(log)) {
+    for (at, detail) in missing_releases(settings, log)
+        .into_iter()
+        .chain(stopped_work(log))
+        .chain(hang(settings, log))
+    {
         let record = log.run.history.records().partition_point(|it| it.at < at);
         part.violations.push(Violation::new(StuckLock, at, RecordId(record as u32), detail));
         part.unjudged.retain(|it| it.kind != StuckLock);
@@ -149,6 +154,25 @@ fn stopped_work(log: &Log) -> Option<(SimTime, String)> {
         "the copies placed no further order in the {length} after the fault. Without it, they go on"
     );
     Some((made.ended?, detail))
+}
+
+/// Returns the end of a program's work without any fault: a copy waits for another one that does nothing.
+fn hang(settings: &Settings, log: &Log) -> Option<(SimTime, String)> {
+    let (copy, since) = log
+        .observations
+        .standstill(&log.lock.last)
+        .filter(|it| log.made.is_empty() && log.copies[it.0].ended.is_none())?;
+    let is_work =
+        |it: &Step| it.kind.request.is_order() || it.kind.request.purpose() == Some(Purpose::Write);
+    let has_work = log.steps.iter().any(|it| it.at > since + LONGEST_LEASE / 2 && is_work(it));
+    let awaited = log.observations.jobs.blocked().filter(|it| it.0 == copy);
+    let awaited =
+        awaited.map_or("the lock".to_owned(), |it| format!("the answer to `{}`", it.1.name));
+    let (name, length) = (&settings.copies[copy], size_in_words(LONGEST_LEASE));
+    let detail =
+        format!("{name} waited for {awaited}, and no copy got on with its work for {length}");
+    (log.span.closed >= since + LONGEST_LEASE && !has_work)
+        .then_some((since + LONGEST_LEASE, detail))
 }
 
 /// Returns the locks that have stayed although no fault kept their copy from its release.

@@ -408,3 +408,33 @@ fn a_verify_that_fails_counts_after_the_beginning_of_each_fault() {
         assert_eq!(check(&settings(), &log).verdict.first(VERIFY).unwrap().at, at(expected));
     }
 }
+
+#[test]
+fn a_holder_that_never_finishes_is_stuck_without_any_fault() {
+    let turns =
+        "0 1 acquired / 1 1 released / 1 2 acquired / 2 2 released / 2 1 acquired / 2 2 SET";
+    for (later, ends, expected) in [
+        ("999 - wait", "607.1 Calm", &[StuckLock][..]),
+        ("400 1 POST /order / 999 - wait", "607.1 Calm", &[]),
+        ("90 1 released / 90 2 acquired / 91 2 released / 999 - wait", "91 Calm", &[]),
+    ] {
+        let (stage, text) = (
+            || Stage::of(settings(), crate::testing::plan(crate::plan::Faults::None)),
+            format!("{turns} / {later}"),
+        );
+        assert_eq!(stage().ending(&text).unwrap(), ends);
+        assert_eq!(found(&stage().play(&text).log()), expected, "{later}");
+    }
+}
+
+#[test]
+fn a_verify_that_has_read_nothing_gets_a_warning() {
+    let warns = |server| {
+        let log = with(log(SOUND), |it| {
+            it.verification = Some(Verification::new(true, String::new(), Vec::new()));
+            it.host.verify_reads = Some(crate::log::Reads { server, changed_file: false });
+        });
+        check(&settings(), &log).warnings.iter().any(|it| it.contains("may pass on any data"))
+    };
+    assert_eq!([false, true].map(warns), [true, false]);
+}

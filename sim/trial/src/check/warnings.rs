@@ -31,7 +31,12 @@ fn blind_spots(settings: &Settings, log: &Log) -> impl Iterator<Item = String> {
     let sees_writes = log.steps.last().is_some_and(|it| it.writes > 0);
     let mut named = log.made.iter().filter_map(|it| log.plan.named().get(it.entry));
     let has_points = settings.has_verify && !shop.is_used && named.any(|it| it.interrupts_work());
+    let has_passed = log.verification.as_ref().is_some_and(|it| it.passed);
     let others = [
+        (
+            has_passed && log.host.verify_reads.is_some_and(|it| !it.server && !it.changed_file),
+            "`--verify` read no server and no file that the run has changed. So it may pass on any data.",
+        ),
         (
             infers_holds && settings.has_load,
             "Only the data was judged. To judge two holders too, print `fencepost: acquired` and `fencepost: released`.",

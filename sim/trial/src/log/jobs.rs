@@ -78,6 +78,11 @@ impl Jobs {
         begins
     }
 
+    /// Returns a copy whose SQL has no answer yet, and that statement. A standby may wait for the lock of a session for ever.
+    pub fn blocked(&self) -> Option<&(usize, Statement)> {
+        self.unanswered.values().find(|it| it.1.is_sql() && !it.1.is_of_session_lock)
+    }
+
     /// Returns the name and the error of a write that has never succeeded.
     pub fn failing_write(&self) -> Option<(String, String)> {
         self.errors

@@ -74,9 +74,13 @@ impl LockState {
         if let Expiry::After(lease) = self.expiry { Some(lease) } else { None }
     }
 
-    /// Returns the lease in whole tenths of a second. It was a little longer when the client asked for it.
+    /// Returns the lease in whole tenths of a second, or a very short one in hundredths. It was a little longer when the client asked for it.
     pub fn rounded_lease(&self) -> Option<Duration> {
-        Some(rounded_up(Duration::from_millis(millis(self.lease()?)), Duration::from_millis(100)))
+        let lease = millis(self.lease()?);
+        Some(rounded_up(
+            Duration::from_millis(lease),
+            Duration::from_millis(if lease < 90 { 10 } else { 100 }),
+        ))
     }
 }
 

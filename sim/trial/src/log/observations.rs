@@ -6,6 +6,7 @@ use std::time::Duration;
 use fencepost_world::SimTime;
 
 use super::jobs::Jobs;
+use super::lock::LockState;
 
 #[derive(Clone, Debug, Default)]
 pub struct Observations {
@@ -57,4 +58,15 @@ pub struct ShopUse {
     pub has_sold_twice: bool,
     /// The first copy that has sent an order outside of a hold, and when.
     pub wrote_outside: Option<(usize, SimTime)>,
+}
+
+impl Observations {
+    /// Returns a copy that waits for another one's work, and since when no copy has begun any. A lock that has never been
+    /// released may be a leader's.
+    pub fn standstill(&self, lock: &LockState) -> Option<(usize, SimTime)> {
+        let has_turns = lock.is_held() && self.contention.last_release > SimTime::ZERO;
+        let waiter = lock.copies.iter().position(|it| has_turns && it.waits_since.is_some());
+        let copy = waiter.or(self.jobs.blocked().map(|it| it.0))?;
+        Some((copy, self.contention.first_grant.map(|_| self.contention.last_grant)?))
+    }
 }

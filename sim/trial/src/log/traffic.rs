@@ -6,7 +6,7 @@ use fencepost_world::SimTime;
 
 #[derive(Clone, Debug, Default)]
 pub struct Traffic {
-    /// In the order in which the copies have sent them. A series has them only if it has lost data.
+    /// In the order in which the copies have sent them. A series has them only if it has lost data, or if a user has saved it.
     pub exchanges: Vec<Exchange>,
     /// The requests of the load, if they are HTTP/1 without TLS.
     pub calls: Vec<Call>,

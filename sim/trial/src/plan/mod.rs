@@ -85,6 +85,11 @@ pub struct Reading {
 }
 
 impl Plan {
+    /// Whether it is a series that a user has kept from an earlier failure.
+    pub fn is_saved(&self) -> bool {
+        self.attempts().iter().any(|it| it.began_after.is_some())
+    }
+
     #[must_use]
     pub fn with(&self, faults: Faults) -> Self {
         Self { faults, reading: self.reading.clone(), ..*self }

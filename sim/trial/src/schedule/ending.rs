@@ -80,6 +80,7 @@ pub struct Schedule<'s> {
     pub plan: &'s Plan,
     pub bounds: &'s Bounds,
     pub is_of_search: bool,
+    pub time: Time,
     /// When the copies started.
     pub began: SimTime,
     pub active: Option<&'s Active>,
@@ -165,8 +166,8 @@ impl Ending {
         }
         // The other copies get their answers until then. They might take a long silence for an outage.
         closing.is_last |= is_verified
-            && (!schedule.plan.keeps_copies && closing.holders.is_empty()
-                || schedule.plan.ends_at.is_some());
+            && !schedule.plan.keeps_copies
+            && (closing.holders.is_empty() || schedule.plan.ends_at.is_some());
         let is_finished = match is_verified {
             true => now.saturating_since(closing.last_held) >= QUIET,
             false => closing.holders.is_empty(),
@@ -221,7 +222,9 @@ impl Schedule<'_> {
         }
         let has_own_end =
             self.is_of_search && (baseline.is_some() || view.observations.contention.grants > 0);
-        if (!has_own_end || self.bounds.is_fixed()) && now >= self.deadline(view) {
+        if (!has_own_end && !self.may_hang(view) || self.bounds.is_fixed())
+            && now >= self.deadline(view)
+        {
             return Some(End::Limit);
         }
         if view.memory > MOST_MEMORY {
@@ -232,7 +235,19 @@ impl Schedule<'_> {
             None if has_own_end => self.has_shown_baseline(view),
             None => self.has_shown_aftermath(view).unwrap_or(false),
         };
-        is_over.then_some(End::Calm)
+        (is_over && !self.may_hang(view)).then_some(End::Calm)
+    }
+
+    /// Only a long standstill shows that a holder will never finish. Outside of a search, `--max-wait` judges a hold.
+    fn may_hang(&self, view: &View<'_>) -> bool {
+        let is_unjudged = self.is_of_search || self.plan.reading.infers_jobs;
+        let is_undisturbed = self.made.is_empty() && self.plan.series().is_none();
+        let standstill =
+            view.observations.standstill(&view.lock).map(|it| view.now.saturating_since(it.1));
+        is_unjudged
+            && is_undisturbed
+            && self.time == Time::Virtual
+            && standstill.is_some_and(|it| SHORT_WAIT < it && it <= LONGEST_LEASE)
     }
 
     fn aftermath(&self, view: &View<'_>) -> Duration {

@@ -145,6 +145,7 @@ impl<'p> Scheduler<'p> {
             plan: self.plan,
             bounds: &self.bounds,
             is_of_search: self.is_of_search(),
+            time: self.ending.time,
             began,
             active: self.active.as_ref(),
             made: &self.made,

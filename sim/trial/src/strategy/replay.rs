@@ -1,20 +1,24 @@
-//! Runs a saved plan once.
+//! Runs a saved plan.
 
 use std::sync::Arc;
 
-use fencepost_search::Phase;
+use fencepost_search::{Limits, Phase};
 use fencepost_wire::Purpose;
 
 use super::answer::Answer;
-use super::runner::Judged;
+use super::relevance::moments_of;
+use super::runner::{self, RunError, Runner, run_unless_stopped};
+use super::search::Search;
 use super::tried::doubt_of;
+use super::verdict::smallest;
 use crate::check::{Doubt, doubt};
 use crate::log::{Log, Made};
-use crate::plan::Attempt;
+use crate::plan::{Attempt, Faults, Moment, Plan};
 use crate::settings::Settings;
 
 /// Returns the answer for the run of a saved plan. A pass counts only if each of its attempts could have done harm.
-pub fn replay(run: Arc<Judged>, settings: &Settings) -> Answer {
+pub fn replay(runner: &dyn Runner, plan: &Plan) -> Result<Answer, RunError> {
+    let (run, settings) = (Arc::new(runner::run(runner, plan)?), runner.settings());
     let (mut answer, log) = (Answer::of(run.clone(), settings), &run.log);
     let attempts = log.plan.attempts().iter().enumerate();
     // The run of the failure has ended before the others.
@@ -26,7 +30,36 @@ pub fn replay(run: Arc<Judged>, settings: &Settings) -> Answer {
             _ => Some(never_came(attempt)),
         });
     }
-    answer
+    let is_timed = |it: &&Attempt| it.began_after.is_some() && !it.moment.delay.is_zero();
+    match plan.attempts().iter().rfind(is_timed) {
+        Some(timed) if !run.findings.has_failed => at_all_moments(runner, plan, timed, answer),
+        _ => Ok(answer),
+    }
+}
+
+/// An attempt that follows the clock misses its step after the least change of the program. So its fault meets all
+/// moments of the changed program before the plan passes.
+fn at_all_moments(
+    runner: &dyn Runner,
+    plan: &Plan,
+    timed: &Attempt,
+    passed: Answer,
+) -> Result<Answer, RunError> {
+    let Some(first) = run_unless_stopped(runner, &plan.with(Faults::None))? else {
+        return Ok(passed);
+    };
+    if first.findings.has_failed {
+        return Ok(Answer::of(Arc::new(first), runner.settings()));
+    }
+    let search = Search::new(runner, &first, Limits::default(), false);
+    let moved =
+        |moment: &Moment| Attempt { moment: moment.clone(), began_after: None, ..timed.clone() };
+    let mut runs = search.runs(timed.row.name);
+    runs.make(moments_of(&search.baseline, &timed.row).map(moved).collect())?;
+    let tried = &runs.part.tried;
+    let doubts = Vec::from_iter(tried.iter().find_map(|it| it.doubt.clone()));
+    let failure = smallest(&search, tried.iter().filter(|it| it.has_failed).collect())?;
+    Ok(failure.unwrap_or(Answer { doubts, ..passed }))
 }
 
 fn weakness(made: &Made, settings: &Settings, log: &Log) -> Option<Doubt> {

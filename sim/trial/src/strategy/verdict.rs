@@ -206,7 +206,7 @@ fn pauses_until_rival(search: &Search<'_>, most: Duration) -> Result<Part, RunEr
 }
 
 /// Returns a run with the worst of these results, and with as little of a fault as that needs.
-fn smallest(search: &Search<'_>, mut all: Vec<&Tried>) -> Result<Option<Answer>, RunError> {
+pub fn smallest(search: &Search<'_>, mut all: Vec<&Tried>) -> Result<Option<Answer>, RunError> {
     all.retain(|it| !it.kinds.is_empty());
     let Some((worst, run)) = worst(all.iter().copied()).and_then(|it| Some((it, it.run.clone()?)))
     else {

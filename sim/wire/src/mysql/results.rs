@@ -113,11 +113,15 @@ impl Mysql {
         Some(())
     }
 
-    /// Returns the number of changed rows.
+    /// Returns the number of written rows. The count of an `UPDATE` leaves out those that had its values, unless the client
+    /// has asked for them. Its text has them all.
     fn read_ok(&mut self, mut fields: Fields<'_>) -> Option<u64> {
         let (_, count, _id) = (fields.byte()?, fields.encoded_number()?, fields.encoded_number()?);
         self.status = fields.little_endian(2)?;
-        Some(count)
+        let text = String::from_utf8_lossy(fields.0);
+        let matched =
+            text.split_once("Rows matched: ").and_then(|it| it.1.split(' ').next()?.parse().ok());
+        Some(matched.unwrap_or(count))
     }
 
     fn read_eof(&mut self, mut fields: Fields<'_>) -> Option<()> {

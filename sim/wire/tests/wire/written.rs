@@ -137,3 +137,11 @@ fn a_server_of_http_can_answer_before_the_body() {
     ];
     assert_eq!(lines(&turns), ["0 > PUT /a | Write PUT /a | writes /a", "0 < 413 | 413 Too Large"]);
 }
+
+#[test]
+fn an_update_of_mysql_has_written_the_rows_that_had_its_value_already() {
+    let mut turns = turns("pymysql")[..3].to_vec();
+    let ok = b"\x30\0\0\x01\0\0\0\x02\0\0\0\x28Rows matched: 1  Changed: 0  Warnings: 0";
+    turns.extend([client(b"\x13\0\0\0\x03UPDATE a SET n = 9"), server(ok)]);
+    assert!(matches!(decode(&turns, &[]).last(), Some(Operation::Reply(it)) if it.count == 1));
+}

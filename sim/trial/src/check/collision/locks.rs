@@ -80,6 +80,14 @@ fn taken(exchange: &Exchange) -> Option<(String, bool)> {
     let answer = reply.rows.first().and_then(|it| it.first());
     let is_refused = reply.count == 0
         || answer.is_some_and(|it| ["0", "f", "false", "NULL"].contains(&it.as_str()));
+    // A shared lock keeps no copy from reading the same value.
+    let text = request.text.to_lowercase();
+    if ["_shared(", "for share", "for key share", "in share mode"]
+        .iter()
+        .any(|it| text.contains(it))
+    {
+        return None;
+    }
     if let Some(lock) = request.locks.first().filter(|_| request.statement.purpose == Purpose::Lock)
     {
         return lock
@@ -110,6 +118,7 @@ pub fn may_have_unseen_lock(log: &Log) -> bool {
             || request.statement.purpose == Purpose::Write && request.accesses.is_empty()
             || !request.statement.is_sql() && request.accesses.iter().any(|it| it.is_insert)
             || is_refused && !it.is_of_shop
+            || request.accesses.iter().any(|it| it.locks_rows)
     };
     log.observations.lines.has_any
         || log.steps.iter().any(|it| it.kind.request.form.is_some())

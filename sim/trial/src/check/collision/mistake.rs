@@ -44,6 +44,16 @@ pub fn lock_of<'h>(update: &Update<'_>, other: &Update<'_>, all: &'h [Held]) -> 
         .min_by_key(|own| (!during(*other).any(|it| it.name == own.name), own.is_of_rows))
 }
 
+/// Returns a later hold of the same lock, in which the write lies. Another thread of the copy may have that one.
+pub fn second_hold<'h>(update: &Update<'_>, first: &Held, all: &'h [Held]) -> Option<&'h Held> {
+    let (copy, write) = (update.copy(), update.write.sent);
+    all.iter().find(|it| {
+        (it.copy, &it.name) == (copy, &first.name)
+            && first.from < it.from
+            && (it.from..=it.until).contains(&write)
+    })
+}
+
 /// Returns the mistake, and the update that has it. `None` if the log fits no mistake for certain.
 pub fn mistake<'l>(
     Pair { first, second }: Pair<'l>,
@@ -66,6 +76,9 @@ pub fn mistake<'l>(
                 .then_some((Mistake::NoLock, if one.is_none() { first } else { second }));
         }
     };
+    if sides.iter().any(|(update, lock)| second_hold(update, lock, all).is_some()) {
+        return None;
+    }
     let [earlier, later] =
         if sides[0].1.from <= sides[1].1.from { sides } else { [sides[1], sides[0]] };
     let is_early_release = earlier.1.is_released

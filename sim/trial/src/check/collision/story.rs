@@ -1,14 +1,17 @@
 //! Tells a collision in a sentence, and in a few rows for each of the two copies.
 
+use std::collections::BTreeMap;
+
 use fencepost_faults::Action;
-use fencepost_wire::Access;
+use fencepost_wire::{Access, Statement};
 use fencepost_world::SimTime;
 use serde::Serialize;
 
 use super::locks::{Held, locks};
-use super::mistake::{Mistake, lock_of, mistake};
+use super::mistake::{Mistake, lock_of, mistake, second_hold};
 use super::updates::{Pair, Update, commits, done};
 use crate::log::{Exchange, Log};
+use crate::plan::Writes;
 use crate::settings::Settings;
 use crate::time::size_in_words;
 
@@ -18,12 +21,15 @@ const LONG: usize = 40;
 /// A story shows so many faults of each copy, and so many writes of half an order.
 const MOST_SHOWN: usize = 2;
 
+/// A story without a pair shows so many writes of each copy.
+const MOST_WRITES: usize = 5;
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Collision {
     pub summary: String,
     /// The read that has got an old value. `None` if no read is to blame.
     pub read: Option<String>,
-    /// The write that this read has missed, or else the first write after which the data was wrong.
+    /// The write that this read has missed, or else one of the commit after which the data was wrong.
     pub write: String,
     pub mistake: Option<Mistake>,
     pub fix: Option<&'static str>,
@@ -59,6 +65,10 @@ impl Collision {
             let rival = if it.copy() == reader.copy() { writer } else { reader };
             let lock = lock_of(&it, &rival, &held);
             let mut all = events(it, lock, it.copy() == reader.copy());
+            all.extend(
+                lock.and_then(|lock| second_hold(&it, lock, &held))
+                    .map(|it| (it.from, format!("takes {} again", lock_name(it)))),
+            );
             let from = lock.map_or(pair.begins(), |it| it.from.min(pair.begins()));
             all.extend(faults(it.copy(), [from, pair.ends()], settings, log));
             all
@@ -78,8 +88,10 @@ impl Collision {
     /// Returns the order of which a copy has committed only a part, if the only fault of the run has cut it off there.
     pub fn of_half_order(settings: &Settings, log: &Log) -> Option<Self> {
         let ([made], baseline) = (&log.made[..], &log.plan.series()?.baseline) else { return None };
-        let (step, mut order) = (&log.steps[made.step], baseline.writes.as_ref()?.statements());
+        let step = &log.steps[made.step];
         let (begins, all) = (made.began + made.attempt.moment.delay, commits(log));
+        let mut order =
+            baseline.writes.as_ref().map_or_else(|| usual_writes(&all), Writes::statements);
         // The commands of a lock are no part of an order.
         let keys = log.lock_keys();
         let of_lock = log
@@ -124,23 +136,50 @@ impl Collision {
         })
     }
 
-    /// `write` is the first one after whose commit the data is wrong.
-    pub fn of_commit(write: &Exchange, log: &Log) -> Self {
-        let text = write.request.text.clone();
-        Self {
+    /// The data was right before `since`, and `log` is a run that has only finished the work which was under way then.
+    pub fn of_commits(since: SimTime, log: &Log) -> Option<Self> {
+        let all = Vec::from_iter(commits(log).into_iter().filter(|it| done(it.1) >= since));
+        let (first, last) = (all.first()?, all.last()?);
+        let (write, _) = all.iter().find(|it| std::ptr::eq(it.1, last.1))?;
+        let mut writers = vec![first.0, *write];
+        writers.dedup_by_key(|it| it.copy);
+        let (keys, from) = (log.lock_keys(), all.iter().map(|it| it.0.sent).min()?);
+        let events = |copy: usize| {
+            let own = log.traffic.exchanges.iter().filter(|it| {
+                let is_write =
+                    it.request.accesses.iter().any(|it| it.is_write && !keys.contains(&*it.place));
+                it.copy == copy
+                    && it.sent >= from
+                    && (is_write || all.iter().any(|known| std::ptr::eq(known.1, *it)))
+            });
+            let row = |it: &Exchange| {
+                let is_idle = it.request.accesses.iter().any(|it| it.is_write) && !it.has_written();
+                (done(it), it.request.text.clone() + if is_idle { " → no row" } else { "" })
+            };
+            own.map(row).take(MOST_WRITES).collect()
+        };
+        let copies = Vec::from_iter(writers.iter().map(|it| format!("copy {}", it.copy + 1)));
+        Some(Self {
             summary: format!(
-                "The data was right until copy {} committed this write at {}.",
-                write.copy + 1,
-                done(write)
+                "The data was right until {since}, and wrong once {} had ended the work of that moment.",
+                copies.join(" and ")
             ),
             read: None,
+            write: write.request.text.clone(),
             mistake: None,
             fix: None,
-            sides: vec![side(write, log)],
-            rows: vec![Row { side: 0, text: text.clone() }],
-            write: text,
-        }
+            sides: writers.iter().map(|it| side(it, log)).collect(),
+            rows: rows(&Vec::from_iter(writers.iter().map(|it| events(it.copy)))),
+        })
     }
+}
+
+/// Returns the writes that all orders of a run have, or all but one.
+fn usual_writes<'l>(commits: &[(&'l Exchange, &Exchange)]) -> Vec<&'l Statement> {
+    let mut counts = BTreeMap::<_, usize>::new();
+    commits.iter().for_each(|it| *counts.entry(&it.0.request.statement).or_default() += 1);
+    let most = counts.values().copied().max().unwrap_or_default();
+    counts.into_iter().filter(|it| it.1 + 1 >= most).map(|it| it.0).collect()
 }
 
 fn summary(mistake: Option<Mistake>, blamed: Update<'_>, other: usize) -> String {
@@ -292,7 +331,7 @@ fn faults(copy: usize, [from, until]: [SimTime; 2], settings: &Settings, log: &L
             Action::Pause { .. } => format!("(paused for {time})"),
             Action::HoldMessage { .. } => format!("(its next request is late by {time})"),
             Action::Partition(_) => format!("(cut off for {time})"),
-            Action::Crash { .. } | Action::PowerLoss { .. } => "(crashes)".to_owned(),
+            Action::Crash { .. } | Action::PowerLoss { .. } => "(killed)".to_owned(),
             Action::DropConnection { .. } => "(its connections are reset)".to_owned(),
             _ => format!("({})", it.fault.kind()),
         };

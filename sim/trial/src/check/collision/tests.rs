@@ -45,6 +45,18 @@ fn a_mistake_follows_from_where_the_reads_and_writes_lie() {
 fn a_log_that_fits_no_mistake_gets_no_guess() {
     for (why, log) in [
         ("one lock, and no cause of its loss", shop(&format!("1 LOCK 7 / 2 LOCK 7 / {RACE}"))),
+        (
+            "the write has a hold of its own",
+            shop(
+                "1 LOCK 7 / 1 READ 200 / 1 UNLOCK 7 / 2 LOCK 7 / 2 READ 200 / 2 WRITE 199 / 2 UNLOCK 7 / 1 LOCK 7 / 1 WRITE 199",
+            ),
+        ),
+        (
+            "the lock is shared",
+            shop(&format!(
+                "1 SELECT pg_advisory_lock_shared(7) -> t / wait / 2 SELECT pg_advisory_lock_shared(7) -> t / {RACE}"
+            )),
+        ),
         ("only one lock is seen", shop(&format!("1 LOCK 7 / {RACE}"))),
         (
             "a refused write may be a claim",
@@ -111,5 +123,18 @@ fn a_story_has_both_requests_in_the_order_of_time() {
             (1, "UPDATE item SET stock = 199 WHERE id = 1"),
             (1, "releases lock 7"),
         ]
+    );
+}
+
+#[test]
+fn without_a_pair_a_story_has_the_writes_of_each_copy_that_was_at_work() {
+    let claim = "UPDATE item SET stock = 8 WHERE stock = 9";
+    let log =
+        shop(&format!("1 WRITE 9 / 1 {claim} / 2 {claim} -> none / 2 INSERT INTO sale VALUES (2)"));
+    let found = Collision::of_commits(at(20), &log).unwrap();
+    assert_eq!(found.write, "INSERT INTO sale VALUES (2)");
+    assert_eq!(
+        Vec::from_iter(found.rows.iter().map(|it| (it.side, it.text.as_str()))),
+        [(0, claim), (1, &format!("{claim} → no row")), (1, &found.write)]
     );
 }

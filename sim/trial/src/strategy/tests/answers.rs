@@ -55,7 +55,7 @@ fn levels(answer: &Answer) -> Vec<Level> {
 
 fn replayed(runner: &Scripted, failure: &Judged) -> Answer {
     let saved = serde_json::to_string(&failure.log.saved_plan()).unwrap();
-    replay(Arc::new(run(runner, &serde_json::from_str(&saved).unwrap()).unwrap()), &runner.settings)
+    replay(runner, &serde_json::from_str(&saved).unwrap()).unwrap()
 }
 
 #[test]
@@ -287,4 +287,15 @@ fn an_answer_does_not_depend_on_the_order_in_which_the_cores_take_their_tasks() 
         });
         assert_eq!(in_turn, reversed);
     }
+}
+
+#[test]
+fn a_plan_that_follows_the_clock_passes_only_if_its_fault_is_harmless_at_each_moment() {
+    let too_late = moment("0 1 acquired").later_by(ms(450));
+    let pause =
+        Attempt { began_after: Some(1), ..Attempt::new(&row("pause"), Some(ms(1_000)), &too_late) };
+    let saved = plan(Faults::AtMoments(series(&[pause], baseline())));
+    assert!(!run(&EARLY.runner(), &saved).unwrap().findings.has_failed);
+    let level = |toy: Toy| replay(&toy.runner(), &saved).unwrap().run.findings.level();
+    assert_eq!([EARLY, UNFENCED].map(level), [LosesData, Holds]);
 }

@@ -19,8 +19,11 @@ fn verified(passed: bool) -> Log {
 }
 
 fn found(log: Log, wrong_from: u64) -> Option<Collision> {
-    let runner = Scripted::new(move |_, plan| verified(plan.ends_at.unwrap() < at(wrong_from)));
-    collision(&runner, &Judged { findings: check(&settings(), &log), log }).unwrap()
+    let runner = Scripted::new(move |_, plan| {
+        let end = plan.ends_at.unwrap();
+        with(verified(end < at(wrong_from)), |it| it.traffic.exchanges.retain(|it| it.sent <= end))
+    });
+    collision(&runner, &Judged { findings: check(&settings(), &log), log })
 }
 
 #[test]
