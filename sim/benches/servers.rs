@@ -1,11 +1,10 @@
-//! The CPU time that a real server adds to a run of 120 virtual seconds, that of idle threads, and that of the gate on
-//! the cured Django shop.
+//! The CPU time that a real server adds to a run of 120 virtual seconds, and that of idle threads.
 //!
 //! ```text
 //! cargo bench -p fencepost --bench servers
 //! ```
 //!
-//! A server that is not installed is named. `examples/django-shop/README.md` says what the shop needs.
+//! A server that is not installed is named.
 
 use std::error::Error;
 use std::fs;
@@ -30,10 +29,6 @@ threading.Thread(target=echo, daemon=True).start()
 for _ in range(3000): near.send(b"x"); near.recv(1); time.sleep(0.001)
 print("fencepost: acquired\nfencepost: released")"#;
 
-const GATE: &str = r#"rm -rf shop && cp -r "$SHOP" shop && cd shop &&
-sed -i -E 's/with (transaction.atomic..), (.*):/with \2, \1:/' shop/views.py &&
-"$FENCEPOST" try --with postgres --setup './manage.py migrate' --load ./buy.sh --verify ./books.py"#;
-
 fn main() -> Result<(), Box<dyn Error>> {
     if !std::env::args().any(|argument| argument == "--bench") {
         return Ok(());
@@ -54,9 +49,6 @@ fn main() -> Result<(), Box<dyn Error>> {
     }
     let [crowd, two] = [50, 0].map(|idle| alone(&format!("-- python3 -c '{ROUND_TRIPS}' {idle}")));
     row("50 idle threads", crowd, two);
-    let [gate, calm] = ["--assume everyday", "--faults none"]
-        .map(|it| cpu_time(&format!("{GATE} {it} -- gunicorn shop.wsgi"), 0));
-    row("the gate", gate, calm);
     Ok(())
 }
 
@@ -73,7 +65,6 @@ fn cpu_time(script: &str, code: i32) -> Option<Duration> {
     let (mut shell, before) = (Command::new("sh"), time_of_children()?);
     shell.args(["-c", script]).current_dir(env!("CARGO_TARGET_TMPDIR"));
     shell.env("FENCEPOST", env!("CARGO_BIN_EXE_fencepost"));
-    shell.env("SHOP", concat!(env!("CARGO_MANIFEST_DIR"), "/../examples/django-shop"));
     let status = shell.output().ok()?.status;
     Some(time_of_children()? - before).filter(|_| status.code() == Some(code))
 }

@@ -2,6 +2,7 @@
 
     python3 tests/real/tries.py --times 10      each program ten times, several at once
     python3 tests/real/tries.py --only curator  those with that in their name alone
+    python3 tests/real/tries.py --sample TEXT   the workflow and some others, which the text chooses
 
 Everything is on 127.0.0.1. The exit code is 0 if every run gave the expected level, in virtual and in real time.
 """
@@ -22,6 +23,12 @@ from concurrent.futures import ThreadPoolExecutor
 
 from clients.drivers import CURATOR, jars
 from fixtures import REPOSITORY
+
+sys.path.append(f"{REPOSITORY}/tests/manual")
+
+from choice import drawn  # noqa: E402
+
+SAMPLE = 24
 
 EXAMPLES = f"{REPOSITORY}/examples/try"
 SELLER = f"python3 {REPOSITORY}/tests/real/gate/seller.py"
@@ -145,6 +152,7 @@ def main():
     parser.add_argument("--fencepost", default=f"{REPOSITORY}/target/debug/fencepost", metavar="FILE")
     parser.add_argument("--only", default="", metavar="NAME")
     parser.add_argument("--time", choices=["auto", "real"], help="the default is both")
+    parser.add_argument("--sample", metavar="TEXT")
     parser.add_argument("--times", type=int, default=1, metavar="N")
     parser.add_argument("--at-once", type=int, default=6, metavar="N")
     options = parser.parse_args()
@@ -158,6 +166,9 @@ def main():
     # The workflow has its own options, and PostgreSQL needs real time anyway.
     cases = [case for case in cases if case[0] == "auto" or options.time or not case[1].startswith(("docs/", "postgresql"))]
     cases = [case for case in cases if case[0] == "auto" or not case[1].startswith("search")]
+    if options.sample is not None:
+        chosen = drawn(options.sample, [case[:2] for case in cases], SAMPLE)
+        cases = [case for case in cases if case[:2] in chosen or case[1].startswith("docs/")]
     with ThreadPoolExecutor(options.at_once) as pool:
         results = list(pool.map(passes, cases * options.times))
     print(f"{results.count(True)} passed, {results.count(False)} failed")

@@ -5,8 +5,23 @@ and node. Python needs psycopg, asyncpg, pymysql, mysql-connector-python, redis 
 A line of a recording has the bytes of one read: `>` from the client, `<` from the server.
 """
 
-import asyncio, contextlib, ctypes, datetime, decimal, http.client, os, pathlib, select, shutil, socket
-import subprocess, sys, tempfile, threading, time, uuid
+import asyncio
+import contextlib
+import ctypes
+import datetime
+import decimal
+import http.client
+import os
+import pathlib
+import select
+import shutil
+import socket
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+import uuid
 
 STOCK = "CREATE TABLE stock (id int PRIMARY KEY, n bigint, note text); INSERT INTO stock VALUES (1, 200, NULL)"
 
@@ -54,7 +69,8 @@ def recorded(name, port):
 
 
 def postgres():
-    import asyncpg, psycopg
+    import asyncpg
+    import psycopg
 
     async def with_asyncpg(port):
         db = await asyncpg.connect(host="127.0.0.1", port=port, user="postgres", ssl=False)
