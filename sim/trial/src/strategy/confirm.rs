@@ -8,7 +8,7 @@ use crate::check::VERIFY;
 use crate::check::collision::{Collision, Pair, commits, pairs};
 use crate::log::Log;
 use crate::plan::Plan;
-use crate::time::Time;
+use crate::time::{TICK, Time};
 
 pub fn collision(runner: &dyn Runner, Judged { log, findings }: &Judged) -> Option<Collision> {
     let (settings, mut suspects) = (runner.settings(), pairs(log));
@@ -24,27 +24,28 @@ pub fn collision(runner: &dyn Runner, Judged { log, findings }: &Judged) -> Opti
         return None;
     }
     runner.tell("looking for the requests that have lost data");
-    let replays = Replays { runner, log };
+    let (replays, mut all) = (Replays { runner, log }, commits(log));
+    all.dedup_by_key(|it| it.1.done);
+    let times = Vec::from_iter(all.iter().filter_map(|it| it.1.done));
     suspects.retain(|it| !it.second.write.is_of_shop);
     if let Some((place, _)) = replays.first_wrong(&Vec::from_iter(suspects.iter().map(Pair::ends)))
     {
         let first = suspects[place];
         let same = suspects[place..].iter().take_while(|it| it.ends() == first.ends());
         let pair = *same.min_by_key(|it| it.rank()).unwrap_or(&first);
-        if replays.is_right_before(pair.begins()) {
+        // A later end would let a copy begin the pair, if its last write has made it seem at work.
+        let last = times.iter().rfind(|it| **it < pair.begins()).map(|it| *it + 2 * TICK);
+        if replays.is_right_before(last.unwrap_or(pair.begins()).min(pair.begins())) {
             return Some(Collision::of_pair(pair, settings, log));
         }
     }
     if let Some(half) = Collision::of_half_order(settings, log) {
         return Some(half);
     }
-    let mut all = commits(log);
-    all.dedup_by_key(|it| it.1.done);
     // A command that asks for all orders fails on each beginning of the run.
     if all.is_empty() || !replays.is_right_before(all[0].0.sent) {
         return None;
     }
-    let times = Vec::from_iter(all.iter().filter_map(|it| it.1.done));
     replays.first_wrong(&times).and_then(|(place, log)| Collision::of_commits(times[place], &log))
 }
 
@@ -64,8 +65,7 @@ impl Replays<'_> {
     }
 
     fn is_right_before(&self, at: SimTime) -> bool {
-        self.passes(SimTime::after(at.elapsed().saturating_sub(2 * crate::time::TICK)))
-            .is_some_and(|it| it.0)
+        self.passes(SimTime::after(at.elapsed().saturating_sub(2 * TICK))).is_some_and(|it| it.0)
     }
 
     /// Returns the place of the first of these times after which the data is wrong, with its run. Mostly it is the first or the last.
