@@ -31,6 +31,10 @@ pub const SLOW_RIVAL: Duration = Duration::from_secs(60);
 /// A program may take this long until its first request, unless the user has set a limit.
 pub const SLOW_START: Duration = Duration::from_secs(300);
 
+/// A lock need not be fair. The usual `--max-wait` has time for many short rounds of the rivals, so long ones get so many.
+const LONG_ROUND: Duration = Duration::from_secs(30);
+const UNFAIR_ROUNDS: u32 = 5;
+
 /// The bounds of one run.
 #[derive(Clone, Copy, Debug)]
 pub struct Bounds {
@@ -142,8 +146,12 @@ impl Bounds {
     /// the lock from a copy. It is measured, so a bound that includes it is rounded up to whole seconds.
     /// Each rival may also have the lock for the usual `hold` before it is that copy's turn.
     pub fn max_wait(&self, kept: Duration, hold: Duration) -> Option<Duration> {
-        let kept =
-            kept.saturating_add(Duration::from_secs(hold.saturating_mul(self.rivals).as_secs()));
+        let round = Duration::from_secs(hold.saturating_mul(self.rivals).as_secs());
+        let kept = kept.saturating_add(round.saturating_mul(if round > LONG_ROUND {
+            UNFAIR_ROUNDS
+        } else {
+            1
+        }));
         let most = self.max_wait?.saturating_add(kept);
         let seconds = most.as_secs().saturating_add(u64::from(most.subsec_nanos() > 0));
         Some(if kept.is_zero() { most } else { Duration::from_secs(seconds) })

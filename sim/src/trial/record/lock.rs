@@ -55,6 +55,8 @@ pub struct LockTracker {
     lock: Option<Name>,
     /// All locks that copies have had.
     keys: BTreeSet<Name>,
+    /// The scripts that a copy has sent before its first hold. A renewal can have the same form, but is none of them.
+    first_scripts: BTreeSet<bytes::Bytes>,
     /// The forms of the commands that have brought a copy the lock.
     forms: BTreeSet<RequestForm>,
     /// Each key that a copy has asked for. A job queue has locks of its own.
@@ -348,8 +350,14 @@ impl LockTracker {
                 || *lock == IN_DATABASE
                     && statement(message).is_some_and(|it| it.purpose == Purpose::Release)
         };
+        let script = match (message, request.as_ref().map(|it| it.form)) {
+            (Message::Redis(words), Some(RequestForm::Script(_))) => words.get(1),
+            _ => None,
+        };
+        self.first_scripts.extend(script.filter(|_| self.copies[number].holds == 0).cloned());
         let asks_anew =
-            request.as_ref().is_some_and(|it| it.lock == lock && self.forms.contains(&it.form));
+            request.as_ref().is_some_and(|it| it.lock == lock && self.forms.contains(&it.form))
+                && (!self.infers_holds || script.is_none_or(|it| self.first_scripts.contains(it)));
         if self.infers_holds && asks_anew {
             self.release(number, context);
         }

@@ -4,7 +4,7 @@ use fencepost_world::history::RecordId;
 use fencepost_world::judge::ViolationKind::{
     LongWait, Oversell, StaleWrite, StuckLock, TwoHolders,
 };
-use fencepost_world::judge::{Unjudged, Verdict, Violation, ViolationKind};
+use fencepost_world::judge::{self, Hold, Unjudged, Verdict, Violation, ViolationKind};
 
 use super::findings::Part;
 use crate::log::Log;
@@ -17,7 +17,11 @@ pub const NO_LINES: &str = "no copy printed `fencepost: acquired`";
 /// `judged` is the verdict on the notes of the run. Some notes of a copy are inferred from its requests.
 pub fn check(log: &Log, judged: &Verdict) -> Part {
     let shop = &log.observations.shop;
-    let open: &[_] = if log.plan.reading.infers_holds { &[TwoHolders, StaleWrite] } else { &[] };
+    let open: &[_] = match log.plan.reading.infers_holds {
+        true if has_lasting_harm(log) => &[StaleWrite],
+        true => &[TwoHolders, StaleWrite],
+        false => &[],
+    };
     let is_own = |kind| !matches!(kind, StuckLock | LongWait) && !open.contains(&kind);
     // `POST /take` needs no lock, so it cannot be stale.
     let has_writes = shop.has_token_on_order || shop.has_order_without_token;
@@ -31,6 +35,31 @@ pub fn check(log: &Log, judged: &Verdict) -> Part {
         unjudged: unjudged.chain(reasons.map(|it| Unjudged::new(it.0, it.1.to_owned()))).collect(),
         warnings: Vec::new(),
     }
+}
+
+/// Whether a copy has lost its lock on a healthy network after its fault, although renewals keep the holds of the others.
+/// Without lines, any other hold that expires may be one whose work was over.
+fn has_lasting_harm(log: &Log) -> bool {
+    let Some(lease) = log.lock.last.lease().filter(|_| !log.plan.named().is_empty()) else {
+        return false;
+    };
+    let holds = judge::holds(&log.run.history);
+    let overtaken =
+        |hold: &Hold| holds.iter().map(|it| it.from).find(|at| hold.from < *at && *at < hold.until);
+    let faults = || log.run.faults.iter().filter_map(|it| Some((it.began_at?, &it.fault)));
+    let is_undisturbed = |hold: &&Hold| {
+        let until = overtaken(hold).unwrap_or(hold.until);
+        faults().all(|(at, it)| at > until || at + it.length.unwrap_or_default() < hold.from)
+    };
+    let is_of_victim = |hold: &Hold| {
+        let name = log.run.history.name(hold.node);
+        faults().any(|(at, it)| at < hold.from && it.action.nodes().first() == Some(&name))
+    };
+    let (lost, kept): (Vec<&Hold>, Vec<_>) = holds.iter().partition(|it| overtaken(it).is_some());
+    let lost = Vec::from_iter(lost.into_iter().filter(is_undisturbed));
+    !lost.is_empty()
+        && lost.into_iter().all(is_of_victim)
+        && kept.iter().any(|it| it.until > it.from + lease)
 }
 
 fn failed_verify(log: &Log) -> Option<Violation> {

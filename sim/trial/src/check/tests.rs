@@ -256,12 +256,13 @@ fn a_wait_is_too_long_unless_a_leader_works_or_a_script_hides_the_lease() {
 }
 
 #[test]
-fn each_rival_adds_its_usual_hold_to_the_longest_wait() {
+fn each_rival_adds_its_usual_hold_to_the_longest_wait_and_a_long_one_five_times() {
     let settings = with(settings(), |it| it.copies = names("buyer-1 buyer-2 buyer-3"));
-    let log = Stage::of(settings.clone(), named(&[]))
-        .play("0 1 acquired / 9 1 released / 99 - wait")
-        .log();
-    assert_eq!(check(&settings, &log).patience.max_wait, Some(ms(48_000)));
+    for (hold, most) in [(9, 48_000), (20, 230_000)] {
+        let text = format!("0 1 acquired / {hold} 1 released / 299 - wait");
+        let log = Stage::of(settings.clone(), named(&[])).play(&text).log();
+        assert_eq!(check(&settings, &log).patience.max_wait, Some(ms(most)));
+    }
 }
 
 #[test]
@@ -437,4 +438,21 @@ fn a_verify_that_has_read_nothing_gets_a_warning() {
         check(&settings(), &log).warnings.iter().any(|it| it.contains("may pass on any data"))
     };
     assert_eq!([false, true].map(warns), [true, false]);
+}
+
+#[test]
+fn without_lines_two_holders_count_if_only_the_victim_of_a_fault_has_stopped_its_renewals() {
+    let found = |kept_until: &str, [loser, rival]: [u8; 2]| {
+        let text = format!(
+            "0 1 acquired / 0.1 1 GET /stock / 1 1 released / 1 2 acquired / {kept_until} 2 released
+            5 {loser} acquired / 7 {rival} acquired / 8 {loser} released / 8 {rival} released"
+        );
+        found(&with(with_faults(&[Named::DropConnection], &text), |it| {
+            it.plan.reading.infers_holds = true
+        }))
+    };
+    assert_eq!(
+        [found("4", [1, 2]), found("2", [1, 2]), found("4", [2, 1])],
+        [&[TwoHolders][..], &[], &[]]
+    );
 }

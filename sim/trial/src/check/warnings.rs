@@ -70,9 +70,7 @@ fn blind_spots(settings: &Settings, log: &Log) -> impl Iterator<Item = String> {
             "`--stock` had no effect, because no copy used the shop.",
         ),
         (
-            log.host.shares_data
-                && !settings.has_setup
-                && log.host.verify_reads.is_none_or(|it| it.changed_file),
+            log.host.leaves_data() && !settings.has_setup,
             "Without `--setup`, each run begins with the data that the last one has left.",
         ),
         (

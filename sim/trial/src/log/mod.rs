@@ -97,6 +97,13 @@ pub struct Host {
     pub untouched: Option<Verification>,
 }
 
+impl Host {
+    /// Whether `--verify` may read data that an earlier run has left.
+    pub fn leaves_data(&self) -> bool {
+        self.shares_data && self.verify_reads.is_none_or(|it| it.changed_file)
+    }
+}
+
 #[derive(Clone, Copy, Debug)]
 pub struct Reads {
     pub server: bool,

@@ -19,7 +19,7 @@ pub fn collision(runner: &dyn Runner, Judged { log, findings }: &Judged) -> Opti
         return pair.map(|it| Collision::of_pair(it, settings, log));
     }
     // Only virtual time repeats a run, and only if it begins with the same data.
-    let repeats = log.span.time == Time::Virtual && (settings.has_setup || !log.host.shares_data);
+    let repeats = log.span.time == Time::Virtual && (settings.has_setup || !log.host.leaves_data());
     if findings.verdict.first(VERIFY).is_none() || !repeats {
         return None;
     }
