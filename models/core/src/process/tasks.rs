@@ -27,11 +27,13 @@ pub(super) struct Tasks {
     next_until: Option<Mono>,
 }
 
-/// The futures with the numbers from `first` on. Each has a bit in `woken` and in `anything`.
+/// The futures with the numbers from `first` on. Each has a bit in each of these numbers.
 struct Chunk {
     first: TaskId,
     /// The futures that have been woken and not polled since.
     woken: Arc<AtomicU64>,
+    /// The same for those that the process has woken itself. That needs no atomic operation, which is slow.
+    roused: u64,
     /// The futures that want to be polled in each round.
     anything: u64,
     /// The futures that have not ended. A waker may outlive its future.
@@ -84,8 +86,8 @@ impl Tasks {
         }
     }
 
-    pub(super) fn wake_all(&self) {
-        self.iter().for_each(Task::wake);
+    pub(super) fn wake_all(&mut self) {
+        self.chunks.iter_mut().for_each(|chunk| chunk.roused = chunk.live);
     }
 
     pub(super) fn is_any_woken(&self) -> bool {
@@ -130,6 +132,7 @@ impl Tasks {
         let place = chunk.live.trailing_zeros();
         debug_assert!(chunk.live.is_power_of_two(), "the only task has the only bit");
         chunk.woken.store(0, Ordering::Relaxed);
+        chunk.roused = 0;
         let task = chunk.tasks[place as usize].as_mut();
         let has_ended = task.is_some_and(|task| task.poll_alone().is_ready());
         if has_ended {
@@ -146,23 +149,36 @@ impl Tasks {
     }
 
     fn iter(&self) -> impl Iterator<Item = &Task> {
-        self.chunks.iter().flat_map(|chunk| chunk.tasks.iter().flatten())
+        self.chunks.iter().flat_map(Chunk::live_tasks)
     }
 }
 
 impl Chunk {
     fn new(first: TaskId) -> Self {
-        Self { first, woken: Arc::default(), anything: 0, live: 0, tasks: Vec::new() }
+        Self { first, woken: Arc::default(), roused: 0, anything: 0, live: 0, tasks: Vec::new() }
     }
 
     fn woken(&self) -> u64 {
-        self.woken.load(Ordering::Relaxed) & self.live
+        (self.woken.load(Ordering::Relaxed) | self.roused) & self.live
+    }
+
+    /// Most futures of a busy client have ended, so this goes by the bits.
+    fn live_tasks(&self) -> impl Iterator<Item = &Task> {
+        let mut left = self.live;
+        std::iter::from_fn(move || {
+            let task = self.tasks.get(left.trailing_zeros() as usize)?;
+            left &= left - 1;
+            task.as_ref()
+        })
     }
 
     /// Polls the future at a place. Returns whether it has ended.
     fn poll(&mut self, place: u32, host: &Host, next_until: &mut Option<Mono>) -> bool {
         let (bit, id) = (1 << place, self.first + place);
-        self.woken.fetch_and(!bit, Ordering::Relaxed);
+        self.roused &= !bit;
+        if self.woken.load(Ordering::Relaxed) & bit != 0 {
+            self.woken.fetch_and(!bit, Ordering::Relaxed);
+        }
         let Some(task) = &mut self.tasks[place as usize] else {
             return false;
         };
