@@ -234,6 +234,33 @@ pub trait Machine {
     fn finds_all_well(&self, _gone: &[NodeId]) -> bool {
         false
     }
+
+    /// Describes the next ticks of the process, if they write no note and reach no client. For `fencepost` alone: no
+    /// promise.
+    #[doc(hidden)]
+    fn idle_ticks(&self, _clock: LocalClock) -> Option<IdleTicks> {
+        None
+    }
+
+    /// Takes the place of so many of the [`Machine::idle_ticks`]. One more tick and its heartbeats follow before any
+    /// other input, so the process may leave stale what they overwrite. For `fencepost` alone: no promise.
+    #[doc(hidden)]
+    fn skip_ticks(&mut self, _count: u64) {}
+}
+
+/// The ticks of a server that has nothing to do, until it gets any other input.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct IdleTicks {
+    /// Each tick sets this timer again.
+    pub timer: TimerId,
+    pub period: Duration,
+    /// A tick that comes after this time or more may have work.
+    pub lasts: Duration,
+    /// In each period the server sends one heartbeat or one answer on each of these connections.
+    pub sends_on: Vec<ConnectionId>,
+    /// The heartbeats are no news to a receiver that is idle too and has the same numbers here.
+    pub agreement: [u64; 5],
 }
 
 /// The machine's outbox and clocks while it handles an input.

@@ -233,6 +233,7 @@ pub struct History {
     lists: Recycled,
     delivered: u64,
     payload_bytes: u64,
+    skipped_messages: u64,
     forgotten: Forgotten,
 }
 
@@ -362,6 +363,20 @@ impl History {
         let messages = messages * size_of::<Envelope>();
         let notes = self.lists.notes.len() * (size_of::<Note>() + size_of::<RecordId>());
         (records + messages + notes) as u64 + self.payload_bytes
+    }
+
+    /// Counts idle ticks and their heartbeats as if they were recorded, so that a run reaches its limits all the same.
+    pub(super) const fn count_skipped(&mut self, ticks: u64, messages: u64) {
+        self.skipped_messages += messages;
+        self.delivered += messages;
+        self.payload_bytes += (ticks + 2 * messages) * size_of::<Record>() as u64
+            + messages * size_of::<Envelope>() as u64;
+    }
+
+    /// Returns whether the run has skipped heartbeats, see [`World::skip_idle_ticks`](crate::World::skip_idle_ticks).
+    #[doc(hidden)]
+    pub const fn lacks_heartbeats(&self) -> bool {
+        self.skipped_messages > 0
     }
 
     /// Gets memory for the next events. Returns false if there is none.

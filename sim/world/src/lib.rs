@@ -50,6 +50,7 @@ mod foreign;
 mod foreign;
 mod fork;
 pub mod history;
+mod idle;
 mod injector;
 pub mod judge;
 mod kernel;
@@ -90,6 +91,7 @@ use self::foreign::{ForeignBody, Gate};
 use self::fork::Ahead;
 pub use self::fork::Fork;
 use self::history::History;
+use self::idle::Idle;
 use self::injector::Injector;
 pub use self::injector::{FaultOutcome, UnknownNode};
 use self::kernel::Kernel;
@@ -143,6 +145,7 @@ pub struct World {
     watchers: Vec<NodeId>,
     /// The earliest time at which they rest.
     rest_from: SimTime,
+    skips_idle_ticks: bool,
     /// Why it cannot run, if so.
     missing: Option<RunError>,
 }
@@ -168,6 +171,7 @@ impl World {
             ends_when_decided: false,
             watchers: Vec::new(),
             rest_from: SimTime::ZERO,
+            skips_idle_ticks: false,
             missing: None,
         }
     }
@@ -365,11 +369,13 @@ impl World {
         self,
         next: &mut dyn FnMut(&History, Duration) -> Option<Duration>,
     ) -> Result<Run, RunError> {
-        let (mut running, mut now) = (self.start()?, Duration::ZERO);
+        let idle = Idle::new(self.skips_idle_ticks && self.fork.is_none());
+        let (mut running, mut now) = (Running { idle, ..self.start()? }, Duration::ZERO);
         while let Some(end) = next(&running.kernel.history, now) {
-            running.run_until(SimTime::after(end), |_| {})?;
+            running.run_step(SimTime::after(end))?;
             now = end;
         }
+        running.finish_steps(SimTime::after(now))?;
         Ok(running.close(now))
     }
 
@@ -415,6 +421,7 @@ impl World {
             future: None,
             next_look: SimTime::from_nanos(if self.ends_when_decided { 0 } else { u64::MAX }),
             rest: Rest::new(self.watchers, self.rest_from),
+            idle: Idle::new(false),
         })
     }
 

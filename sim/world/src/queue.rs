@@ -147,6 +147,12 @@ impl Queue {
         self.heap.iter().map(|key| &self.upcoming[place(key.0)])
     }
 
+    /// Returns all future events with their times and turns, in no order.
+    pub fn with_times(&self) -> impl Iterator<Item = ((SimTime, Turn), &Upcoming)> {
+        let turn = |key: u128| Turn(key as u64 >> PLACE_BITS);
+        self.heap.iter().map(move |key| ((at(key.0), turn(key.0)), &self.upcoming[place(key.0)]))
+    }
+
     /// Gets memory for the next events. Returns false if there is none.
     pub fn make_room(&mut self) -> bool {
         has_room(&mut self.upcoming)

@@ -44,6 +44,10 @@ impl Rest {
         let next_look = SimTime::from_nanos(if watchers.is_empty() { u64::MAX } else { 0 });
         Self { watchers, next_look, last_unrest: SimTime::ZERO, earliest }
     }
+
+    pub const fn has_watchers_awake(&self) -> bool {
+        !self.watchers.is_empty()
+    }
 }
 
 impl World {

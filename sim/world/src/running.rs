@@ -13,6 +13,7 @@ use super::disk::Disk;
 use super::foreign::Gate;
 use super::fork::Ahead;
 use super::history::{Event, FaultId, LossReason, RecordId};
+use super::idle::Idle;
 use super::injector::{Armed, Injector};
 use super::kernel::Kernel;
 use super::limits::{LimitReached, Limits};
@@ -41,6 +42,7 @@ pub(super) struct Running {
     /// When the loop looks next whether the run is decided. Never, for a run that lasts its whole time.
     pub next_look: SimTime,
     pub rest: Rest,
+    pub idle: Idle,
 }
 
 impl Running {
@@ -61,6 +63,12 @@ impl Running {
             }
             if next >= self.rest.next_look {
                 self.look_at_servers(next);
+            }
+            if next >= self.idle.next_look {
+                if self.look_for_idle_ticks(next, end).is_break() {
+                    return Ok(());
+                }
+                continue;
             }
             show(next);
             self.happen_next()?;

@@ -6,6 +6,8 @@
 //! timer also sets the alarm for the next one. In the paused-holder run this leaves a handful of
 //! events in the queue instead of more than a thousand.
 
+use std::time::Duration;
+
 use fencepost_core::machine::TimerId;
 use fencepost_core::time::Mono;
 
@@ -94,6 +96,29 @@ impl Timers {
     /// due at another time.
     pub fn all(&self) -> Vec<(TimerId, Mono)> {
         self.set.iter().map(|timer| (timer.id, timer.at)).collect()
+    }
+
+    /// Returns when a timer is due by the process's clock and in the queue, if the next alarm is for it.
+    pub fn due_if_next(&self, id: TimerId) -> Option<(Mono, Due)> {
+        let timer = self.set.iter().find(|timer| timer.id == id && !timer.rung)?;
+        (self.alarms.last() == Some(&timer.due)).then_some((timer.at, timer.due))
+    }
+
+    /// Returns when the first of the other timers is due.
+    pub fn first_beside(&self, id: TimerId) -> Option<SimTime> {
+        self.set.iter().filter(|timer| timer.id != id).map(|timer| timer.due.0).min()
+    }
+
+    /// Moves a timer and the next alarm, which is for it. No other timer and no other alarm may be due until then.
+    pub fn postpone_next(&mut self, id: TimerId, by: Duration, due: Due) {
+        let timer = self.set.iter_mut().find(|timer| timer.id == id);
+        if let Some((timer, alarm)) = timer.zip(self.alarms.last_mut()) {
+            (timer.at, timer.due, *alarm) = (timer.at + by, due, due);
+        }
+        debug_assert!(
+            self.alarms.is_sorted_by(|later, next| later > next),
+            "alarms keep their order"
+        );
     }
 
     /// Whether none of the alarms goes off by then; it is added in that case.

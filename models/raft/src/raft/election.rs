@@ -29,7 +29,7 @@ impl Raft {
         }
     }
 
-    fn election_ticks(&self) -> u64 {
+    pub(super) fn election_ticks(&self) -> u64 {
         (nanos(self.settings.election_timeout) / nanos(self.settings.heartbeat).max(1)).max(1)
     }
 

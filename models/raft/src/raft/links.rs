@@ -72,6 +72,16 @@ impl Links {
         self.links.iter().any(|link| link.peer == peer && is_up(link))
     }
 
+    /// Returns the open connection that takes the next message to a peer.
+    pub fn sends_on(&self, peer: NodeId) -> Option<ConnectionId> {
+        self.links.iter().find(|link| link.peer == peer)?.open.last().copied()
+    }
+
+    /// Returns whether a peer has sent a message since the last one to it.
+    pub fn is_answered(&self, peer: NodeId) -> bool {
+        self.links.iter().any(|link| link.peer == peer && link.unanswered_since.is_none())
+    }
+
     /// Returns the peer that has sent a message on this connection. `None` stands for a client.
     pub fn heard(&mut self, connection: ConnectionId) -> Option<NodeId> {
         let link = self.links.iter_mut().find(|link| link.has(connection))?;

@@ -13,6 +13,7 @@
 //! for the disk, the connections, and the different timers of `hashicorp/raft`.
 
 mod election;
+mod idle;
 mod links;
 mod log;
 mod packet;

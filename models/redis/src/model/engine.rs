@@ -38,6 +38,9 @@ use super::settings::RedisSettings;
 use crate::random::Random;
 use crate::time::Wall;
 
+/// The size of a sample of keys with an expiry. Source: `ACTIVE_EXPIRE_CYCLE_KEYS_PER_LOOP`.
+const KEYS_PER_LOOP: usize = 20;
+
 /// A change to the keyspace.
 ///
 /// The program that drives the engine records it. A change names the key but not its database.
@@ -282,13 +285,9 @@ impl Engine {
     /// Source: `expire.c`, `activeExpireCycle`. Redis walks along the buckets of a hash table with
     /// a random seed, which gives a sample in random order.
     pub fn expire_some(&mut self, wall: Wall, random: &mut Random) {
-        /// Source: `ACTIVE_EXPIRE_CYCLE_KEYS_PER_LOOP`.
-        const KEYS_PER_LOOP: usize = 20;
         /// Source: `ACTIVE_EXPIRE_CYCLE_ACCEPTABLE_STALE`.
         const ACCEPTABLE_STALE_PERCENT: usize = 10;
-        self.data.set_wall(wall);
-        let is_off = self.data.is_active_expiry_off || self.data.standing.is_replica;
-        if is_off || self.data.is_constant() {
+        if !self.expires_actively(wall) {
             return;
         }
         for database in self.data.keyspace.used() {
@@ -307,6 +306,29 @@ impl Engine {
             });
         }
         self.data.propagation.end_round();
+    }
+
+    /// The same as so many calls of [`Engine::expire_some`] while no key is due.
+    pub(crate) fn sample_in_vain(&mut self, calls: u64, wall: Wall, random: &mut Random) {
+        for _ in 0..if self.expires_actively(wall) { calls } else { 0 } {
+            for database in self.data.keyspace.used() {
+                self.data
+                    .within(database, |data| data.keyspace.draw_volatile(KEYS_PER_LOOP, random));
+            }
+        }
+    }
+
+    fn expires_actively(&mut self, wall: Wall) -> bool {
+        self.data.set_wall(wall);
+        !(self.data.is_active_expiry_off
+            || self.data.standing.is_replica
+            || self.data.is_constant())
+    }
+
+    /// Returns the earliest expiry of any key, in milliseconds since the Unix epoch.
+    pub(crate) fn first_expiry_ms(&self) -> Option<i64> {
+        let keyspace = &self.data.keyspace;
+        keyspace.used().filter_map(|database| keyspace.of(database).first_expiry()).min()
     }
 }
 

@@ -331,13 +331,23 @@ impl Keyspace {
 
     /// Returns at most `count` different keys with an expiry, each equally likely.
     pub fn sample_volatile(&mut self, count: usize, random: &mut Random) -> SmallVec<[Bytes; 20]> {
+        let count = self.draw_volatile(count, random);
+        self.volatile[..count].iter().cloned().collect()
+    }
+
+    /// Moves a sample to the front of the list. Returns its size.
+    pub(crate) fn draw_volatile(&mut self, count: usize, random: &mut Random) -> usize {
         let count = count.min(self.volatile.len());
         for slot in 0..count {
             // The first steps of a shuffle.
             let others = (self.volatile.len() - slot) as u64;
             self.swap_slots(slot, slot + random.below(others) as usize);
         }
-        self.volatile[..count].iter().cloned().collect()
+        count
+    }
+
+    pub(crate) fn first_expiry(&self) -> Option<i64> {
+        self.volatile.iter().filter_map(|key| self.expiry(key)).min()
     }
 
     fn changed(&mut self, key: &[u8]) {
@@ -347,9 +357,11 @@ impl Keyspace {
     }
 
     fn swap_slots(&mut self, one: usize, other: usize) {
-        self.volatile.swap(one, other);
-        self.write_slot(one);
-        self.write_slot(other);
+        if one != other {
+            self.volatile.swap(one, other);
+            self.write_slot(one);
+            self.write_slot(other);
+        }
     }
 
     /// Takes a key out of the list; the last one moves into its place.

@@ -2,6 +2,7 @@
 
 mod config_file;
 mod cron;
+mod idle;
 mod loading;
 mod migration;
 
@@ -21,10 +22,13 @@ use super::session::{Outgoing, Sessions};
 use super::unix_time::seconds;
 use super::{Feature, Installation};
 use crate::lean::Order as _;
-use crate::machine::{Boot, Context, DiskToken, Effect, Input, InputId, Machine, NodeId, TimerId};
+use crate::machine::{
+    Boot, Context, DiskToken, Effect, IdleTicks, Input, InputId, Machine, NodeId, TimerId,
+};
 use crate::message::Message;
 use crate::note::{Name, Note};
 use crate::random::Random;
+use crate::time::LocalClock;
 
 /// A Redis process.
 ///
@@ -47,6 +51,8 @@ pub struct Server {
     held_back: Vec<Effect>,
     /// The process has ended: it could not read a file of its own.
     is_gone: bool,
+    /// The clocks at the last input, if that was a run of `serverCron` with no effect but its next timer.
+    idle_at: Option<LocalClock>,
 }
 
 impl Server {
@@ -97,6 +103,7 @@ impl Server {
             waiting: Vec::new(),
             held_back: Vec::new(),
             is_gone: false,
+            idle_at: None,
         }
     }
 
@@ -420,6 +427,7 @@ impl Turn {
 
 impl Machine for Server {
     fn handle(&mut self, input: Input<'_>, context: &mut Context<'_>) {
+        self.idle_at = None;
         match input {
             Input::Accepted { connection, .. } | Input::Message { connection, .. }
                 if self.is_gone =>
@@ -446,6 +454,11 @@ impl Machine for Server {
         if self.take(input, context) {
             self.end_turn(turn, context);
         }
+        if matches!(input, Input::Timer(Cron::TIMER))
+            && matches!(context.parts().1[turn.outbox_length..], [Effect::SetTimer { .. }])
+        {
+            self.idle_at = Some(context.clock);
+        }
     }
 
     /// Source: `ae.c`, `aeProcessEvents`.
@@ -455,6 +468,14 @@ impl Machine for Server {
 
     fn finds_all_well(&self, gone: &[NodeId]) -> bool {
         !self.is_gone && !self.is_blocked() && self.sessions.is_calm(gone)
+    }
+
+    fn idle_ticks(&self, clock: LocalClock) -> Option<IdleTicks> {
+        self.idle_cron(clock)
+    }
+
+    fn skip_ticks(&mut self, count: u64) {
+        self.skip_cron(count);
     }
 }
 

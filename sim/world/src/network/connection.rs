@@ -146,6 +146,13 @@ impl Connections {
         self.all[place] = Some(connection);
     }
 
+    pub fn get(&self, id: ConnectionId) -> Option<&Connection> {
+        match id.0.checked_sub(self.first) {
+            Some(place) => self.all.get(place as usize)?.as_ref(),
+            None => self.old.get(&id),
+        }
+    }
+
     #[inline]
     pub fn get_mut(&mut self, id: ConnectionId) -> Option<&mut Connection> {
         match id.0.checked_sub(self.first) {

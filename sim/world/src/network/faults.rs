@@ -91,6 +91,10 @@ struct Hold {
 }
 
 impl Holds {
+    pub fn are_on(&self, link: LinkId) -> bool {
+        self.0.iter().any(|hold| hold.links.contains(&link))
+    }
+
     pub const fn is_empty(&self) -> bool {
         self.0.is_empty()
     }

@@ -52,6 +52,21 @@ pub enum Latency {
 }
 
 impl Latency {
+    /// No message takes longer.
+    pub(super) fn longest(self) -> Duration {
+        match self {
+            Self::Fixed(latency) => latency,
+            Self::Uniform { min, max } => min.max(max),
+            // See `Random::exponential`.
+            Self::Exponential { min, mean_rest } => {
+                min.saturating_add(mean_rest.saturating_mul(64))
+            }
+            Self::Spiky { min, max, spike_min, spike_max, .. } => {
+                min.max(max).max(spike_min).max(spike_max)
+            }
+        }
+    }
+
     /// Draws the times of several messages. The default, a uniform latency, converts its ends only once.
     #[inline]
     pub(super) fn draw_all<'a>(

@@ -19,6 +19,7 @@ mod draws;
 mod ending;
 mod faults;
 mod handshake;
+mod idle;
 mod keepalive;
 mod link;
 mod stream;

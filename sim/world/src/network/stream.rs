@@ -54,6 +54,11 @@ impl Stream {
         self.disorder.is_none()
     }
 
+    /// Returns whether the sender is there, and all its segments have arrived by `now`.
+    pub fn is_empty_at(&self, now: SimTime) -> bool {
+        self.is_in_order() && self.last_arrival <= now
+    }
+
     /// Returns `arrival`, or a later time if earlier segments arrive later.
     #[inline]
     pub fn line_up(&mut self, arrival: SimTime) -> SimTime {

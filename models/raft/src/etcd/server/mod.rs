@@ -9,11 +9,11 @@ use std::time::Duration;
 
 use fencepost_core::lean::VecMap;
 use fencepost_core::machine::{
-    Boot, ConnectionId, Context, Input, LOST_AND_FOUND, Machine, NodeId, TimerId,
+    Boot, ConnectionId, Context, IdleTicks, Input, LOST_AND_FOUND, Machine, NodeId, TimerId,
 };
 use fencepost_core::note::Note;
 use fencepost_core::shop::Orders;
-use fencepost_core::time::Mono;
+use fencepost_core::time::{LocalClock, Mono};
 
 use self::lessor::Lessor;
 use self::requests::{Asker, Pending};
@@ -253,5 +253,14 @@ impl Machine for Server {
             self.advance(context);
             self.set_timer(context);
         }
+    }
+
+    fn idle_ticks(&self, _: LocalClock) -> Option<IdleTicks> {
+        let has_work = self.is_broken || self.pending.iter().any(Pending::waits_for_raft);
+        if has_work { None } else { self.raft.idle_ticks() }
+    }
+
+    fn skip_ticks(&mut self, count: u64) {
+        self.raft.skip_ticks(count);
     }
 }

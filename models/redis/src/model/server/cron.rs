@@ -98,6 +98,28 @@ impl Cron {
         }
     }
 
+    /// Returns the time between two runs, if the timer is set for the next one and `hz` has not changed.
+    pub(super) fn each_run(&self, hz: u32) -> Option<Duration> {
+        let is_steady =
+            self.armed == Some((self.next, self.runs)) && self.period == Self::period(hz);
+        is_steady.then_some(self.period)
+    }
+
+    /// Returns the time of the next run that does the work of each second.
+    pub(super) fn next_second(&self) -> Mono {
+        let before = self.runs.next_multiple_of(Self::runs_in(1000, self.period)) - self.runs;
+        self.next + Duration::from_nanos(before * nanos(self.period))
+    }
+
+    /// Goes past some runs whose timer the world has moved. Returns how many of them do the work of each second.
+    pub(super) fn pass(&mut self, runs: u64) -> u64 {
+        let a_second = Self::runs_in(1000, self.period);
+        let seconds = (self.runs + runs).div_ceil(a_second) - self.runs.div_ceil(a_second);
+        self.skip(runs);
+        self.armed = Some((self.next, self.runs));
+        seconds
+    }
+
     /// Leaves out some runs.
     fn skip(&mut self, runs: u64) {
         self.next = self.next + Duration::from_nanos(runs.saturating_mul(nanos(self.period)));
