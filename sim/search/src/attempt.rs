@@ -10,6 +10,7 @@ use crate::base::{AT_ONCE, Hint, JUST_BEFORE, part};
 use crate::clients::State;
 use crate::conduct::Conduct;
 use crate::ending::Ending;
+use crate::memory::{AttemptKey, Kept};
 use crate::moments::{INSTANT, Phase, time};
 use crate::place::{Placed, fault};
 use crate::spot::Spot;
@@ -46,10 +47,14 @@ pub struct Shown {
 }
 
 impl Shown {
-    pub(crate) fn of(experiment: Experiment, ran: &Ran) -> Self {
+    pub(crate) fn of(
+        experiment: Experiment,
+        duration: Duration,
+        kinds: Vec<ViolationKind>,
+    ) -> Self {
         Self {
-            experiment: Experiment { duration: time(ran.history.end()), ..experiment },
-            kinds: ran.kinds.clone(),
+            experiment: Experiment { duration, ..experiment },
+            kinds,
             row: NO_FAULT,
             size: Duration::ZERO,
             targets: 0,
@@ -66,6 +71,25 @@ impl Shown {
 
     pub fn shows(&self, goal: Goal) -> bool {
         self.kinds.iter().any(|kind| goal.is_shown_by(*kind))
+    }
+}
+
+/// What an attempt reads from one run.
+#[derive(Clone)]
+pub struct Observed {
+    duration: Duration,
+    kinds: Vec<ViolationKind>,
+    is_exact: bool,
+    /// See [`Ending::blocked`] and [`Ending::stays_blocked`].
+    blocked: Option<(Duration, Duration)>,
+    stays_blocked: bool,
+    conduct: Conduct,
+}
+
+impl Kept for Observed {
+    fn bytes(&self) -> usize {
+        let variations = [&self.conduct.with_shorter_work, &self.conduct.with_slowest_write];
+        variations.into_iter().flatten().map(|it| size_of_val(&it.faults[..])).sum()
     }
 }
 
@@ -342,28 +366,51 @@ impl Attempt<'_> {
         let usual = freed + facts.round + GRANTED_WITHIN;
         let patience =
             2 * facts.every + if self.seeks_stuck() { usual.max(facts.stuck_after) } else { usual };
-        let mut ending = Ending::new(facts, base, placed, patience);
-        let ran =
-            self.subject.run(&placed.experiment, &mut |history, now| ending.next(history, now));
-        let ran = self.tally.count(ran)?;
+        let (subject, spot) = (self.subject, self.spot);
+        let key = (&placed.experiment, AttemptKey::new(placed, base, patience));
+        let run = || observe(subject, &spot, placed, patience);
+        let Observed { duration, kinds, is_exact, blocked, stays_blocked, conduct } =
+            subject.memory().attempts.recall(subject, key, &mut self.tally, run)?;
         // A rival that came late and got the lock at once says nothing about the time before.
         let comes = placed.experiment.workload.rivals_come;
         let has_waited = |at: Duration| {
             comes <= placed.begins + INSTANT || at > comes + 2 * base.lead + Duration::from_secs(1)
         };
-        let conduct = self.spot.conduct(placed, &ran.history);
         let mut shown = Shown {
             has_race: conduct.with_slowest_write.is_some() || conduct.races_session,
             targets: placed.targets,
-            blocked: ending.blocked.filter(|it| has_waited(it.1)).unwrap_or_default().0,
-            stays_blocked: ending.stays_blocked,
-            ..Shown::of(placed.experiment.clone(), &ran)
+            blocked: blocked.filter(|it| has_waited(it.1)).unwrap_or_default().0,
+            stays_blocked,
+            ..Shown::of(placed.experiment.clone(), duration, kinds)
         };
-        if !ran.is_exact && self.wanted.is_met_by(&shown) {
+        if !is_exact && self.wanted.is_met_by(&shown) {
             shown.kinds = self.tally.count(self.subject.replay(&shown.experiment))?.kinds;
         }
         Some((shown, conduct))
     }
+}
+
+fn observe(
+    subject: &dyn Subject,
+    spot: &Spot<'_>,
+    placed: &Placed,
+    patience: Duration,
+) -> Result<(Observed, Ran), String> {
+    let mut ending = Ending::new(spot.facts, spot.base, placed, patience);
+    let ran = subject.run(&placed.experiment, &mut |history, now| ending.next(history, now))?;
+    let duration = time(ran.history.end());
+    let whole = || {
+        Some(subject.replay(&Experiment { duration, ..placed.experiment.clone() }).ok()?.history)
+    };
+    let observed = Observed {
+        duration,
+        kinds: ran.kinds.clone(),
+        is_exact: ran.is_exact,
+        blocked: ending.blocked,
+        stays_blocked: ending.stays_blocked,
+        conduct: spot.conduct(placed, &ran.history, &whole),
+    };
+    Ok((observed, ran))
 }
 
 fn arriving(placed: &Placed, at: Duration) -> Placed {

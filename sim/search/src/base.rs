@@ -9,6 +9,7 @@ use fencepost_world::history::History;
 
 use crate::attempt::Shown;
 use crate::clients::{Clients, State};
+use crate::memory::Kept;
 use crate::moments::{self, INSTANT, Kind, Moment, Phase, time};
 use crate::subject::{Experiment, Facts, NEVER, Workload};
 
@@ -224,6 +225,16 @@ impl Base {
     /// Whether the client is alone until an attempt lets its rivals come.
     pub fn is_alone(&self) -> bool {
         self.workload().rivals_come == NEVER
+    }
+}
+
+impl Kept for Base {
+    fn bytes(&self) -> usize {
+        let lists = [&self.moments, &self.sample, &self.timed, &self.first_hold];
+        let moments =
+            lists.map(Vec::len).iter().sum::<usize>() + self.features.len() + 2 * self.races.len();
+        // The names in a moment take about as much again.
+        2 * moments * size_of::<Moment>()
     }
 }
 

@@ -15,7 +15,7 @@ use fencepost_world::history::History;
 use crate::attempt::{Shown, Tally};
 use crate::base::{AT_ONCE, Base, Hint, JUST_BEFORE, MORE_MOMENTS, mixed, part};
 use crate::clients::{Clients, State, Step};
-use crate::moments::{self, INSTANT, Moment, Phase};
+use crate::moments::{self, INSTANT, Moment, Phase, time};
 use crate::place::fault;
 use crate::subject::{Experiment, NEVER, Subject, Workload};
 
@@ -378,7 +378,11 @@ impl Conditions<'_> {
         };
         let experiment =
             Experiment { workload, faults: self.faults.to_vec(), ..Experiment::default() };
-        let ran = tally.count(self.subject.run(&experiment, &mut next))?;
-        Some(Base::of(facts, Shown::of(experiment, &ran), &ran.history, place, times.start))
+        let key = (&experiment, (place, times.clone()));
+        self.subject.memory().bases.recall(self.subject, key, tally, || {
+            let ran = self.subject.run(&experiment, &mut next)?;
+            let calm = Shown::of(experiment.clone(), time(ran.history.end()), ran.kinds.clone());
+            Ok((Base::of(facts, calm, &ran.history, place, times.start), ran))
+        })
     }
 }

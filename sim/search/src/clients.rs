@@ -58,10 +58,15 @@ impl Clients {
         self.0.iter().filter(|it| !it.1.holds.is_empty()).count()
     }
 
+    /// It is inlined because most records are of another kind, and need no call.
+    #[inline(always)]
     pub fn follow(&mut self, history: &History, record: &Record) -> Option<Step> {
-        if !matches!(record.event, Event::Noted(_) | Event::Crashed | Event::PowerLost) {
-            return None;
-        }
+        let may_be_step =
+            matches!(record.event, Event::Noted(_) | Event::Crashed | Event::PowerLost);
+        if may_be_step { self.take(history, record) } else { None }
+    }
+
+    fn take(&mut self, history: &History, record: &Record) -> Option<Step> {
         let client = &mut self.0.iter_mut().find(|it| it.0 == record.node)?.1;
         let (state, step) = match history.note_of(record) {
             None => {

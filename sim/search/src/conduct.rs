@@ -17,6 +17,7 @@ use crate::spot::Spot;
 use crate::subject::Experiment;
 
 /// What the client of the spot did under the faults.
+#[derive(Clone)]
 pub struct Conduct {
     /// When its write was sent, when it arrived, and the name of the store.
     pub write: Option<(Duration, Duration, String)>,
@@ -38,7 +39,13 @@ pub struct Conduct {
 }
 
 impl Spot<'_> {
-    pub fn conduct(&self, placed: &Placed, history: &History) -> Conduct {
+    /// `whole` repeats the run with all its heartbeats.
+    pub fn conduct(
+        &self,
+        placed: &Placed,
+        history: &History,
+        whole: &dyn Fn() -> Option<History>,
+    ) -> Conduct {
         let (base, is_role) = (self.base, self.facts.is_role);
         let all = holds(history);
         let own = all
@@ -61,7 +68,9 @@ impl Spot<'_> {
         let with_slowest_write = left.zip(next).and_then(|(left, next)| {
             let is_racing = |at: Duration| left < at && (at..at + base.lead).contains(&next);
             let (sent, _, store) = all_writes.iter().find(|it| is_racing(it.1))?;
-            self.slowed(placed, history, *sent, store)
+            // The slowest message may be a heartbeat.
+            let whole = if history.lacks_heartbeats() { Some(whole()?) } else { None };
+            self.slowed(placed, whole.as_ref().unwrap_or(history), *sent, store)
         });
         let mut writes = all_writes.into_iter().filter(|(sent, ..)| {
             *sent >= from && left.is_none_or(|left| *sent <= left + base.lead)

@@ -15,6 +15,7 @@
 //! attempt    runs these faults with a rival that waits, and with rivals that come later
 //! conduct    what the client did in such a run, so that the next run can aim at its write
 //! ending     ends a run when nothing more can go wrong
+//! memory     remembers what runs have shown, so that a repeat costs no time
 //! strategy/  the order of the attempts: for a margin, for a case, and for the sum of the user's limits
 //! search     puts these together
 //! words      sizes and results, as an answer has them
@@ -26,6 +27,7 @@ mod choice;
 mod clients;
 mod conduct;
 mod ending;
+mod memory;
 mod moments;
 mod place;
 mod search;
@@ -38,9 +40,10 @@ pub mod words;
 pub use self::attempt::{Shown, Sum, Tally};
 pub use self::base::Hint;
 pub use self::clients::State;
+pub use self::memory::Memory;
 pub use self::moments::{INSTANT, Kind, Moment, Phase};
 pub use self::place::{Placed, Scene, fault, is_cut, is_of_clock};
-pub use self::search::{Depth, Findings, Limits, search};
+pub use self::search::{Depth, Findings, Limits, OnLoss, search};
 pub use self::strategy::case::Worst;
 pub use self::strategy::margin::{Goal, Smallest, ladder, narrow, tolerance};
 pub use self::subject::{Experiment, Facts, NEVER, Next, Ran, Subject, Workload};

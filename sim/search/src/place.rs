@@ -16,7 +16,7 @@ pub const ELECTION: Duration = Duration::from_secs(3);
 const RESTART: Duration = Duration::from_millis(100);
 
 /// The faults of a run, and their times.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Placed {
     pub experiment: Experiment,
     pub begins: Duration,

@@ -110,15 +110,18 @@ impl Findings {
     }
 }
 
-/// Searches a lock whose clients work for this time. `on_failure` is called as soon as a fault within the limits has
-/// lost data.
+/// Is called as soon as a fault within the limits has lost data. It gets that run, unless the fault is a sum: the answer
+/// has only one of those.
+pub type OnLoss<'l> = &'l (dyn Fn(Option<&Shown>) + Sync);
+
+/// Searches a lock whose clients work for this time.
 pub fn search(
     subject: &dyn Subject,
     work: Duration,
     limits: &Limits,
     depth: Depth,
     hints: &[Hint],
-    on_failure: &(dyn Fn() + Sync),
+    on_loss: OnLoss<'_>,
 ) -> Findings {
     let facts = subject.facts();
     let whole = Conditions { subject, work, opens: facts.opens, settings: &[], faults: &[] };
@@ -148,7 +151,7 @@ pub fn search(
     calm.blocked = (Duration::ZERO, false);
     found.cases.push((NO_FAULT, calm));
     if is_worth {
-        Search { field, usual, limits, depth, on_failure }.add_faults(&mut found);
+        Search { field, usual, limits, depth, on_loss }.add_faults(&mut found);
     }
     let tallies =
         found.margins.iter().map(|it| &it.1.tally).chain(found.cases.iter().map(|it| &it.1.tally));
@@ -209,7 +212,7 @@ struct Search<'s> {
     usual: Conditions<'s>,
     limits: &'s Limits,
     depth: Depth,
-    on_failure: &'s (dyn Fn() + Sync),
+    on_loss: OnLoss<'s>,
 }
 
 impl Search<'_> {
@@ -228,11 +231,16 @@ impl Search<'_> {
             clocks::are_noticed(&self.field, of_servers, self.most(SERVER_AHEAD.name), &mut tally)
         });
         found.cases[0].1.tally.add(&tally);
-        let (margins, worst): (_, Vec<Worst>) = rayon::join(
-            || margins.par_iter().map(|rows| (rows[0].name, self.margin(rows, clocks))).collect(),
-            || cases.par_iter().map(|rows| self.case(rows, None)).collect(),
-        );
-        found.margins = margins;
+        let search = |margins: &[&[Row]]| -> Vec<_> {
+            margins.par_iter().map(|rows| (rows[0].name, self.margin(rows, clocks))).collect()
+        };
+        let all_cases =
+            || -> Vec<Worst> { cases.par_iter().map(|rows| self.case(rows, None)).collect() };
+        // Most locks lose data under a pause and in some case. With these first, even one thread soon knows both groups.
+        let (first, others) = margins.split_at(margins.len().min(1));
+        let (first, (worst, others)) =
+            rayon::join(|| search(first), || rayon::join(all_cases, || search(others)));
+        found.margins = first.into_iter().chain(others).collect();
         let sum = self.sum(&found.margins, clocks, cases.iter().copied().zip(&worst).collect());
         let all = cases.iter().map(|rows| rows[0]).zip(worst).chain(sum.map(|it| (ALL_LIMITS, it)));
         // A fault that has no target cannot happen to this lock.
@@ -259,12 +267,16 @@ impl Search<'_> {
         let rows: Vec<Row> = rows.iter().filter(matters).copied().collect();
         let more = Some(&self.usual).filter(|_| self.depth == Depth::Whole);
         let most = self.most(name).min(self.facts().longest_run);
-        let mut found = margin::smallest(self.field, &rows, most, more);
+        let on_loss = |run: &Shown| {
+            if self.limits.of(name).is_none_or(|limit| run.size <= limit) {
+                (self.on_loss)(Some(run));
+            }
+        };
+        let mut found = margin::smallest(self.field, &rows, most, more, &on_loss);
         found.needed = self.most(name);
         if found.largest.is_none() && found.runs.is_empty() {
             found.largest = Some(self.field.pairs[0][1].calm.clone());
         }
-        self.report(found.worst_within(self.limits.of(name).unwrap_or(Duration::MAX)));
         found
     }
 
@@ -301,7 +313,9 @@ impl Search<'_> {
                 worst
             }
         };
-        self.report(worst.run.as_ref());
+        if worst.level() == Level::LosesData {
+            (self.on_loss)(worst.run.as_ref().filter(|_| slow.is_none()));
+        }
         worst
     }
 
@@ -398,13 +412,9 @@ impl Search<'_> {
                 sums::add_orders(&mut worst, &field, without_step);
             }
         }
-        self.report(worst.run.as_ref());
-        worst
-    }
-
-    fn report(&self, worst: Option<&Shown>) {
-        if worst.is_some_and(|it| it.level() == Level::LosesData) {
-            (self.on_failure)();
+        if worst.level() == Level::LosesData {
+            (self.on_loss)(None);
         }
+        worst
     }
 }

@@ -8,6 +8,7 @@ use fencepost_product::{Length, Need, Row, Target};
 use fencepost_world::history::History;
 use fencepost_world::judge::ViolationKind;
 
+use crate::memory::Memory;
 use crate::place::ELECTION;
 
 /// A client that comes after this time takes no part in a run.
@@ -25,6 +26,11 @@ pub type Next<'n> = &'n mut (dyn FnMut(&History, Duration) -> Option<Duration> +
 /// Clients that use a lock. The same experiment always gives the same run.
 pub trait Subject: Sync {
     fn facts(&self) -> &Facts;
+
+    fn memory(&self) -> &Memory;
+
+    /// Says that a run from the memory has had a refusal, see [`Ran::has_refusal`].
+    fn note_refusal(&self);
 
     /// Runs an experiment until `next` ends it. The run may take short cuts, see [`Ran::is_exact`].
     ///
@@ -48,6 +54,8 @@ pub struct Ran {
     pub events: u64,
     /// Whether a replay gives the same verdict for certain.
     pub is_exact: bool,
+    /// Whether it has two holders, and the store has refused a request.
+    pub has_refusal: bool,
 }
 
 /// The description of one run.

@@ -1,5 +1,6 @@
 //! Searches one lock with each of its holds, and puts the margins, the cases and the random faults together.
 
+mod early;
 mod long_work;
 
 use std::ops::Range;
@@ -7,10 +8,11 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use fencepost_search::table::NO_FAULT;
-use fencepost_search::{Depth, Experiment, Hint, Subject as _};
+use fencepost_search::{Depth, Experiment, Hint, Memory, Shown, Subject as _};
 use rayon::prelude::*;
 use toml_edit::Value;
 
+pub use self::early::Early;
 use super::assume::Assumed;
 use super::case::{self, Case};
 use super::cause::is_two_holders;
@@ -97,6 +99,10 @@ pub struct Search<'s> {
     pub adjusts: Option<Adjust<'s>>,
     /// The hints of the same lock before a change.
     pub hints: &'s [Vec<Hint>],
+    /// The runs of earlier searches of the same lock.
+    pub memory: Option<&'s Memory>,
+    /// Gets the groups that lose data, while the search goes on.
+    pub early: Option<&'s Early>,
 }
 
 impl<'s> Search<'s> {
@@ -124,6 +130,8 @@ impl<'s> Search<'s> {
             tries_long_work: !is_renewed && question.hold().is_none(),
             adjusts: None,
             hints: &[],
+            memory: None,
+            early: None,
         }
     }
 
@@ -146,8 +154,9 @@ impl<'s> Search<'s> {
 
     pub fn run(&self, watch: &Watch) -> Findings {
         let runner = &Runner::new(watch, self.counts_tokens);
-        let (mut subject, mut all) =
-            (Simulated::new(&self.base, self.is_renewed, runner), self.untried());
+        let (own, mut all) = (Memory::default(), self.untried());
+        let mut subject =
+            Simulated::new(&self.base, self.is_renewed, runner, self.memory.unwrap_or(&own));
         subject.adjusts = self.adjusts;
         if let Some(why) = self.too_long(&subject) {
             all.cases.push(Case::new(&NO_FAULT, self.holds[0]).not_judged(Some(why.clone())));
@@ -165,6 +174,7 @@ impl<'s> Search<'s> {
                 .then(|| "one client can only lose its lock: add `--assume outage=10s`".to_owned());
             return all;
         }
+        self.try_without_faults(&subject, watch);
         let at = |place: usize| {
             let hints = self.hints.get(place).or(self.hints.last()).map_or(&[][..], Vec::as_slice);
             self.at(self.holds[place], hints, &subject, (runner, watch))
@@ -201,8 +211,8 @@ impl<'s> Search<'s> {
 
     /// Returns the level of the first of these runs that is above `known`. They are too short to show a stuck lock.
     pub fn replay(&self, runs: &[Experiment], known: Level, watch: &Watch) -> Option<Level> {
-        let runner = Runner::new(watch, self.counts_tokens);
-        let subject = Simulated::new(&self.base, self.is_renewed, &runner);
+        let (runner, memory) = (Runner::new(watch, self.counts_tokens), Memory::default());
+        let subject = Simulated::new(&self.base, self.is_renewed, &runner, &memory);
         let level = |run| {
             let kinds = subject.replay(run).ok()?.kinds.into_iter();
             Some(Level::of(kinds.filter(|kind| Level::of([*kind]) != Level::GetsStuck)))
@@ -247,10 +257,14 @@ impl<'s> Search<'s> {
         subject: &Simulated<'_>,
         (runner, watch): (&Runner<'_>, &Watch),
     ) -> Findings {
-        let on_failure = || watch.has_lost_data.store(true, Ordering::Relaxed);
+        let on_loss = |run: Option<&Shown>| {
+            watch.has_lost_data.store(true, Ordering::Relaxed);
+            if let Some((early, run)) = self.early.zip(run) {
+                early.add(run, self.assumed);
+            }
+        };
         let limits = self.assumed.for_search();
-        let found =
-            fencepost_search::search(subject, hold, &limits, self.depth, hints, &on_failure);
+        let found = fencepost_search::search(subject, hold, &limits, self.depth, hints, &on_loss);
         let cases = found
             .cases
             .iter()

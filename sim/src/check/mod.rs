@@ -59,7 +59,7 @@ pub use self::catalogue::{KnownLock, UnknownLock, known_locks};
 #[doc(hidden)]
 pub use self::choice::Choice;
 use self::cure::{Cure, cures};
-use self::findings::{Findings, Search};
+use self::findings::{Early, Findings, Search};
 pub use self::lost_lock::{LostLock, Outage};
 pub use self::margin::Margin;
 pub use self::question::{NoQuestion, Question};
@@ -96,6 +96,7 @@ pub struct Check {
     jobs: Option<NonZeroUsize>,
     has_rates: bool,
     accepted: Level,
+    has_second_choice: bool,
 }
 
 /// The reasons why a check has no answer.
@@ -122,6 +123,7 @@ impl Check {
             jobs: None,
             has_rates: true,
             accepted: Level::Holds,
+            has_second_choice: true,
         }
     }
 
@@ -153,6 +155,13 @@ impl Check {
     /// most of its time.
     pub const fn rates(mut self, has_rates: bool) -> Self {
         self.has_rates = has_rates;
+        self
+    }
+
+    /// Sets whether the recommendation names a second choice. That takes a search, and only the advice in words shows it.
+    #[doc(hidden)]
+    pub const fn second_choice(mut self, has_second_choice: bool) -> Self {
+        self.has_second_choice = has_second_choice;
         self
     }
 
@@ -196,8 +205,8 @@ impl Check {
         self.troubles_with_level(progress, &mut |_| {})
     }
 
-    /// The same as [`Check::troubles`]. If the level is known before the end, `early` gets a report with nothing but the
-    /// lock and that level.
+    /// The same as [`Check::troubles`]. As soon as a run has lost data, `early` gets a report with nothing but the lock,
+    /// that level and the groups that are known to have it. It gets another one for further groups.
     #[doc(hidden)]
     pub fn troubles_with_level(
         &self,
@@ -209,15 +218,25 @@ impl Check {
             Ok(_) | Err(Failure::Run(_)) => {}
             Err(unfit) => return Err(HuntError::from(unfit).into()),
         }
-        let search = Watch::over(&pool, scenario, progress, |watch| {
+        let known = Early::default();
+        let mut search = Watch::over(&pool, scenario, progress, |watch| {
             self.search(&self.question, Depth::Whole, watch)
         })?;
-        let mut head = Some(self.report(search.untried(), Level::LosesData));
+        search.early = Some(&known);
+        let (mut head, mut is_told) = (self.report(search.untried(), Level::LosesData), false);
+        let mut tell = |has_lost_data: bool| {
+            let groups = known.groups().clone();
+            if has_lost_data && !is_told || groups != head.groups {
+                (head.groups, is_told) = (groups, true);
+                early(&head);
+            }
+        };
         let mut watched = |so_far: &HuntReport| {
-            head.take_if(|_| so_far.violating_seeds > 0).inspect(|head| early(head));
+            tell(so_far.violating_seeds > 0);
             progress(so_far)
         };
         let found = Watch::over(&pool, scenario, &mut watched, |watch| search.run(watch))?;
+        tell(false);
         let mut series = Series::new(self.rate_seeds(), Some(threads(self.jobs)), progress);
         let mut troubles = Vec::new();
         for trouble in Trouble::ALL.into_iter().filter(|_| self.has_rates) {

@@ -9,17 +9,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_search::table::{self, ALL_LIMITS, NO_FAULT};
-use fencepost_search::{Depth, Hint};
+use fencepost_search::{Depth, Hint, Memory};
 use serde::Serialize;
 
 use super::cure::{Cure, cures};
 use super::findings::{Findings, Search};
-use super::margin::Margin;
+use super::margin::{Margin, SizedFault};
 use super::report::{CheckReport, GroupReport};
 use super::runner::Watch;
 use super::times::about;
 use super::{Assumed, Check, Question, case, groups, lost_lock};
 use crate::judge::{Level, ViolationKind};
+use crate::scenario::Scenario;
 
 const MOST_CHANGES: usize = 4;
 
@@ -74,6 +75,23 @@ impl Candidate {
     }
 }
 
+/// The runs of the lock that was searched last. A set keeps the first place until it fails, so its searches follow each other.
+#[derive(Default)]
+struct Recent {
+    lock: Option<(Scenario, bool)>,
+    memory: Memory,
+}
+
+impl Recent {
+    fn of(&mut self, question: &Question) -> &Memory {
+        let lock = Some((question.scenario.clone(), question.has_token()));
+        if self.lock != lock {
+            *self = Self { lock, memory: Memory::default() };
+        }
+        &self.memory
+    }
+}
+
 impl Check {
     pub(super) fn recommendation(
         &self,
@@ -85,12 +103,13 @@ impl Check {
             matches!(kind, ViolationKind::Oversell | ViolationKind::TornRead)
         };
         let protecting = single.iter().filter(|it| it.protects && report.kinds.iter().any(is_lost));
-        let protecting: Vec<usize> = protecting
-            .filter(|it| !can_repeat_token(&it.question, watch))
-            .map(|it| it.number)
-            .collect();
-        let goal =
-            |it: &Candidate| it.place_in(&protecting).map_or(self.accepted, |_| Level::Overlaps);
+        let mut recent = Recent::default();
+        // The first sound token mostly wins. So each later one is tried only when a set with it is the best.
+        let mut repeats =
+            |it: &&Cure| can_repeat_token(&it.question, recent.of(&it.question), watch);
+        let sound: Vec<&Cure> = protecting.skip_while(&mut repeats).collect();
+        let mut protecting: Vec<usize> = sound.iter().map(|it| it.number).collect();
+        let mut untried: Vec<&Cure> = sound.into_iter().skip(1).collect();
         let (mut failures, mut hints) = (failures(report), report.hints.clone());
         // The work and the sizes of a run fit only locks with the same lease and servers.
         let alike = |it: &Question| (it.scenario.lock.lease(), it.scenario.node_names());
@@ -99,6 +118,9 @@ impl Check {
         loop {
             open.retain(|it| it.whole.is_some() || searches < MOST_WHOLE_SEARCHES);
             open.retain(|it| it.level < report.level && !watch.is_stopped());
+            let goal = |it: &Candidate| {
+                it.place_in(&protecting).map_or(self.accepted, |_| Level::Overlaps)
+            };
             let rank = |it: &&mut Candidate| {
                 let place = it.place_in(&protecting).unwrap_or(usize::MAX);
                 let first = (!protecting.is_empty())
@@ -106,11 +128,21 @@ impl Check {
                 (first, it.level.max(goal(it)), it.replaces_lock(), it.fails_alone, it.cures.len())
             };
             let best = open.iter_mut().min_by_key(rank)?;
+            let is_of_best = |token: &&Cure| best.cures.iter().any(|it| it.number == token.number);
+            if let Some(place) = untried.iter().position(is_of_best) {
+                let token = untried.remove(place);
+                if can_repeat_token(&token.question, recent.of(&token.question), watch) {
+                    protecting.retain(|it| *it != token.number);
+                }
+                continue;
+            }
             if let Some(found) = best.whole.take() {
                 let lease = best
                     .place_in(&protecting)
                     .and(single.iter().find(|it| it.changes_lease && !it.replaces_lock()));
-                let second_choice = lease.and_then(|it| self.second_choice(it, report, watch));
+                let second_choice = lease.filter(|_| self.has_second_choice).and_then(|it| {
+                    self.under_longer_lease(it, report, recent.of(&it.question), watch)
+                });
                 return Some(Recommendation { second_choice, ..self.recommended(best, found) });
             }
             let (failing, known) =
@@ -128,8 +160,9 @@ impl Check {
             }
             if let Some(place) = failures.iter().position(|name| !best.tried.contains(name)) {
                 best.tried.insert(failures[place]);
+                let memory = recent.of(&best.question);
                 let (level, found) =
-                    self.level_under(failures[place], &best.question, &hints, watch);
+                    self.level_under(failures[place], &best.question, &hints, memory, watch);
                 best.fails_alone = found
                     .cases
                     .iter()
@@ -142,7 +175,9 @@ impl Check {
                 best.level = best.level.max(level);
                 continue;
             }
-            let found = self.search(&best.question, Depth::Whole, watch).run(watch);
+            let mut search = self.search(&best.question, Depth::Whole, watch);
+            search.memory = Some(recent.of(&best.question));
+            let found = search.run(watch);
             // A set that was not judged, or whose failure the whole search misses, is no advice.
             let is_sure =
                 found.finishes_work && found.is_all_judged() && found.level() >= best.level;
@@ -226,6 +261,7 @@ impl Check {
         name: &str,
         question: &Question,
         hints: &[Vec<Hint>],
+        memory: &Memory,
         watch: &Watch,
     ) -> (Level, Findings) {
         // A sum needs all its parts, and a case needs the faults that come with it.
@@ -234,7 +270,7 @@ impl Check {
         let own = |all: &Vec<Hint>| all.iter().filter(|it| is_needed(&it.name)).cloned().collect();
         let hints: Vec<_> = hints.iter().map(own).collect();
         let mut search = Search::new(question, &assumed, Some(0..0), Depth::Short, watch);
-        search.hints = &hints;
+        (search.hints, search.memory) = (&hints, Some(memory));
         search.seeks_lost_lock &= lost_lock::ROWS.iter().any(|row| row.name == name);
         let found = search.run(watch);
         let level = match found.level() {
@@ -246,13 +282,23 @@ impl Check {
     }
 
     /// Says what still loses data under a longer lease.
-    fn second_choice(&self, lease: &Cure, report: &CheckReport, watch: &Watch) -> Option<String> {
+    fn under_longer_lease(
+        &self,
+        lease: &Cure,
+        report: &CheckReport,
+        memory: &Memory,
+        watch: &Watch,
+    ) -> Option<String> {
         let search = |assumed: &Assumed, depth, hints: &[Vec<Hint>]| {
             let mut search = Search::new(&lease.question, assumed, Some(0..0), depth, watch);
             (search.hints, search.seeks_lost_lock, search.tries_long_work) = (hints, false, false);
+            search.memory = Some(memory);
             search.run(watch)
         };
-        let found = search(&self.assumed, Depth::Short, &report.hints);
+        // The other margins matter only as parts of the sum of the user's limits.
+        let others = [SizedFault::Clock, SizedFault::LateWrite].map(SizedFault::as_str);
+        let needed = self.assumed.only(|it| !others.contains(&it) || !self.assumed.sum().is_zero());
+        let found = search(&needed, Depth::Short, &report.hints);
         let sized = |it: &Margin| {
             let row = [table::PAUSE, table::CUT].into_iter().find(|row| row.name == it.fault)?;
             Some((it.lost_data_ms.filter(|size| *size > 0)?, row.name, row.in_words))
@@ -296,12 +342,13 @@ impl Check {
 
 /// Whether a case makes the lock's servers give a token again. The user's limits do not count, because a token is
 /// there for the faults beyond them.
-fn can_repeat_token(fenced: &Question, watch: &Watch) -> bool {
+fn can_repeat_token(fenced: &Question, memory: &Memory, watch: &Watch) -> bool {
     let cases = case::all();
     let assumed = Assumed::default().only(|name| cases.iter().any(|row| row.name == name));
     let shows_it = |depth| {
         let mut search = Search::new(fenced, &assumed, Some(0..0), depth, watch);
         (search.seeks_lost_lock, search.tries_long_work) = (false, false);
+        search.memory = Some(memory);
         search
             .run(watch)
             .kinds

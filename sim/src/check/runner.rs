@@ -68,6 +68,10 @@ impl Watch {
         self.is_stopped.load(Ordering::Relaxed)
     }
 
+    pub fn runs(&self) -> u64 {
+        self.runs.load(Ordering::Relaxed)
+    }
+
     /// Does `work` in the pool, and calls `progress` on this thread meanwhile.
     pub fn over<T: Send>(
         pool: &ThreadPool,
@@ -83,7 +87,7 @@ impl Watch {
         let result = pool.in_place_scope(|scope| {
             scope.spawn(move |_| drop(done.send(work(watch))));
             loop {
-                so_far.seeds = watch.runs.load(Ordering::Relaxed);
+                so_far.seeds = watch.runs();
                 so_far.violating_seeds = watch.has_lost_data.load(Ordering::Relaxed).into();
                 if progress(&so_far) == ControlFlow::Break(()) {
                     watch.is_stopped.store(true, Ordering::Relaxed);
@@ -118,26 +122,30 @@ impl<'w> Runner<'w> {
         self.has_refused.load(Ordering::Relaxed)
     }
 
+    pub fn note_refusal(&self) {
+        self.has_refused.store(true, Ordering::Relaxed);
+    }
+
     /// Runs a scenario under its own seed.
     ///
     /// # Errors
     ///
     /// Why the run has no verdict.
     pub fn run(&self, scenario: &Scenario) -> Result<Outcome, String> {
-        self.run_in_steps(scenario, (&[], Duration::ZERO), &mut until(scenario.duration))
+        self.run_in_steps(scenario, None, &mut until(scenario.duration))
     }
 
-    /// The same as [`Runner::run`], but the history may lack pings between servers.
+    /// The same as [`Runner::run`], but the history may lack pings between servers, and the ticks of idle ones.
     pub fn run_with_rest(&self, scenario: &Scenario) -> Result<Outcome, String> {
         let rest = (&rest::watchers(scenario)[..], Duration::ZERO);
-        self.run_in_steps(scenario, rest, &mut until(scenario.duration))
+        self.run_in_steps(scenario, Some(rest), &mut until(scenario.duration))
     }
 
-    /// See [`Scenario::run_in_steps`].
+    /// See [`Scenario::run_in_steps`]. Without `rest`, the history has every event.
     pub fn run_in_steps(
         &self,
         scenario: &Scenario,
-        rest: (&[NodeId], Duration),
+        rest: Option<(&[NodeId], Duration)>,
         next: Next<'_>,
     ) -> Result<Outcome, String> {
         let own = scenario.limits;
@@ -161,8 +169,15 @@ impl<'w> Runner<'w> {
         };
         // The servers have found each other by then.
         let settled = scenario.backend.as_ref().map(Backend::settles_after).unwrap_or_default();
-        let rest = (rest.0, rest.1.max(settled));
-        let outcome = scenario.clone().but(|s| s.limits = limits).run_in_steps(rest, &mut step);
+        // The error of the user's own limit for the memory names a time, and a skip could move that.
+        let skips_idle_ticks = rest.is_some() && own.memory >= MOST_MEMORY;
+        let (watchers, earliest) = rest.unwrap_or_default();
+        let rest = (watchers, earliest.max(settled));
+        let outcome = scenario.clone().but(|s| s.limits = limits).run_in_steps(
+            rest,
+            skips_idle_ticks,
+            &mut step,
+        );
         if self.watch.is_stopped() {
             return Err(CheckError::Interrupted.to_string());
         }
@@ -176,14 +191,19 @@ impl<'w> Runner<'w> {
             }
             other => other.to_string(),
         })?;
-        if outcome.verdict.max_holders > 1 && outcome.verdict.books.fenced_off > 0 {
-            self.has_refused.store(true, Ordering::Relaxed);
+        if has_refusal(&outcome) {
+            self.note_refusal();
         }
         if !self.counts_tokens {
             outcome.verdict.violations.retain(|one| one.kind != ViolationKind::TokenRegression);
         }
         Ok(outcome)
     }
+}
+
+/// Whether a run has two holders, and the store has refused a request.
+pub const fn has_refusal(outcome: &Outcome) -> bool {
+    outcome.verdict.max_holders > 1 && outcome.verdict.books.fenced_off > 0
 }
 
 fn until(end: Duration) -> impl FnMut(&History, Duration) -> Option<Duration> {

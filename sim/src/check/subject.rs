@@ -7,11 +7,11 @@ use fencepost_faults::Start;
 use fencepost_models::machine::NodeId;
 use fencepost_models::shop::LockUse;
 use fencepost_product::Need;
-use fencepost_search::{Experiment, Facts, NEVER, Next, Ran, Subject, Workload};
+use fencepost_search::{Experiment, Facts, Memory, NEVER, Next, Ran, Subject, Workload};
 
 use super::question::changed;
 use super::rest;
-use super::runner::Runner;
+use super::runner::{Runner, has_refusal};
 use super::times::{self, behaviour, holding, last_until};
 use crate::scenario::{Backend, Fencing, Outcome, Scenario, Shop};
 
@@ -28,6 +28,7 @@ pub struct Simulated<'s> {
     base: &'s Scenario,
     facts: Facts,
     runner: &'s Runner<'s>,
+    memory: &'s Memory,
     watchers: Vec<NodeId>,
     /// Whether the clients do the same at the same times while the watchers rest.
     is_rest_unnoticed: bool,
@@ -37,12 +38,26 @@ pub struct Simulated<'s> {
 }
 
 impl<'s> Simulated<'s> {
-    pub fn new(base: &'s Scenario, is_renewed: bool, runner: &'s Runner<'s>) -> Self {
+    pub fn new(
+        base: &'s Scenario,
+        is_renewed: bool,
+        runner: &'s Runner<'s>,
+        memory: &'s Memory,
+    ) -> Self {
         let watchers = rest::watchers(base);
         let facts = Facts { longest_run: longest_run(base, runner), ..facts(base, is_renewed) };
         let is_rest_unnoticed = !watchers.is_empty() && rest::is_unnoticed(base, runner);
         let with_settings = facts.rows.iter().map(|_| OnceLock::new()).collect();
-        Self { base, facts, runner, watchers, is_rest_unnoticed, with_settings, adjusts: None }
+        Self {
+            base,
+            facts,
+            runner,
+            memory,
+            watchers,
+            is_rest_unnoticed,
+            with_settings,
+            adjusts: None,
+        }
     }
 
     /// Returns an experiment as a user can save it and run it.
@@ -108,6 +123,14 @@ impl Subject for Simulated<'_> {
         &self.facts
     }
 
+    fn memory(&self) -> &Memory {
+        self.memory
+    }
+
+    fn note_refusal(&self) {
+        self.runner.note_refusal();
+    }
+
     fn run(&self, experiment: &Experiment, next: Next<'_>) -> Result<Ran, String> {
         let experiment = Experiment { duration: Duration::ZERO, ..experiment.clone() };
         let scenario = self.scenario(&experiment)?;
@@ -119,10 +142,15 @@ impl Subject for Simulated<'_> {
         let earliest = if self.is_rest_unnoticed { Some(Duration::ZERO) } else { starts.max() };
         let watchers =
             if earliest.is_some() && scenario.load.is_none() { &self.watchers[..] } else { &[] };
-        let outcome =
-            self.runner.run_in_steps(&scenario, (watchers, earliest.unwrap_or_default()), next)?;
+        let outcome = self.runner.run_in_steps(
+            &scenario,
+            Some((watchers, earliest.unwrap_or_default())),
+            next,
+        )?;
         if rest::was_disturbed(&outcome.run.history, watchers) {
-            return self.replay(&Experiment { duration: outcome.run.simulated, ..experiment });
+            let whole =
+                self.replay(&Experiment { duration: outcome.run.simulated, ..experiment })?;
+            return Ok(Ran { has_refusal: whole.has_refusal || has_refusal(&outcome), ..whole });
         }
         Ok(ran(outcome, watchers.is_empty()))
     }
@@ -133,8 +161,9 @@ impl Subject for Simulated<'_> {
 }
 
 fn ran(outcome: Outcome, is_exact: bool) -> Ran {
-    let kinds = outcome.verdict.kinds().into_iter().collect();
-    Ran { kinds, events: outcome.run.events, history: outcome.run.history, is_exact }
+    let (kinds, has_refusal) =
+        (outcome.verdict.kinds().into_iter().collect(), has_refusal(&outcome));
+    Ran { kinds, events: outcome.run.events, history: outcome.run.history, is_exact, has_refusal }
 }
 
 pub fn facts(scenario: &Scenario, is_renewed: bool) -> Facts {

@@ -10,13 +10,14 @@ use std::time::Duration;
 
 use clap::ValueEnum;
 use fencepost::check::{
-    self, Assumed, Check, CheckError, CheckReport, Choice, NoQuestion, Question, TextOptions,
-    Trouble, UnknownLock, known_locks,
+    self, Assumed, Check, CheckError, CheckReport, Choice, GroupReport, NoQuestion, Question,
+    TextOptions, Trouble, UnknownLock, known_locks,
 };
 use fencepost::judge::Level;
 use fencepost::report::html::Besides;
 use fencepost::scenario::{Backend, Scenario};
 use fencepost_faults::toml::same_name;
+use fencepost_report::writing::paint::printable;
 use fencepost_report::writing::words::in_shell;
 use miette::{Report, miette};
 
@@ -180,11 +181,12 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
     arguments
         .write_scenario(&scenario(&question, Trouble::Mixed)?.but(|s| s.random_limits = limits))?;
     // JSON has the keys of the rates in any case.
-    let check = check.rates(arguments.rates || arguments.format == CheckFormat::Json);
+    let is_json = arguments.format == CheckFormat::Json;
+    let check = check.rates(arguments.rates || is_json).second_choice(!is_json);
     answer(arguments, &check, &arguments.command(&question))
 }
 
-/// Prints the level as soon as it is known, then the answer, and the cures last.
+/// Prints the level and each group that loses data as soon as they are known, then the answer, and the cures last.
 fn answer(arguments: &Arguments, check: &Check, command: &str) -> Result<Ending, Failed> {
     let colour = output::wants_colour(&io::stdout());
     let options = TextOptions { colour, command: Some(command) };
@@ -192,13 +194,23 @@ fn answer(arguments: &Arguments, check: &Check, command: &str) -> Result<Ending,
 
     let is_text = arguments.format == CheckFormat::Text;
     let is_full = arguments.full || arguments.rates || !is_text;
-    let mut head = (String::new(), Ok(()));
+    let (mut head, mut told) = ((String::new(), Ok(())), 0);
     let found = watched(|progress, beside| {
         check.troubles_with_level(progress, &mut |early| {
-            if is_text {
-                head.0 = check::head_text(early, &options);
-                beside(&mut || head.1 = print(head.0.clone()));
+            if !is_text {
+                return;
             }
+            if head.0.is_empty() {
+                head.0 = check::head_text(early, &options);
+                head.1 = beside.print(|| print(head.0.clone()));
+            }
+            for GroupReport { name, level, cause, .. } in &early.groups[told..] {
+                beside.tell(&format!(
+                    "{name} {level}, under {}",
+                    cause.as_deref().unwrap_or_default()
+                ));
+            }
+            told = early.groups.len();
         })
     })?;
     head.1?;
@@ -245,21 +257,17 @@ fn side_by_side(arguments: &Arguments, assumed: &Assumed) -> Result<Ending, Fail
         .iter()
         .map(|lock| question(lock, arguments))
         .collect::<Result<Vec<_>, _>>()?;
-    let mut checks = Vec::new();
-    for question in questions {
-        let check = prepared(arguments, Check::new(question)).assume(assumed.clone()).rates(false);
-        let found = watched(|progress, _| {
-            let mut report = check.troubles(progress)?;
-            check.recommend(&mut report, progress).map(|()| report)
-        })?;
-        let Some((mut report, elapsed)) = found else { return Ok(Ending::Interrupted) };
-        report.elapsed_ms = u64::try_from(elapsed.as_millis()).unwrap_or(u64::MAX);
-        checks.push(report);
-    }
-    let choice = Choice::new(
-        arguments.locks().iter().map(|it| it.to_string_lossy().into_owned()).collect(),
-        checks,
-    );
+    let check = |question| {
+        let check = prepared(arguments, Check::new(question)).assume(assumed.clone());
+        check.rates(false).second_choice(arguments.format == CheckFormat::Html)
+    };
+    let checks: Vec<Check> = questions.into_iter().map(check).collect();
+    let names: Vec<String> =
+        arguments.locks().iter().map(|it| it.to_string_lossy().into_owned()).collect();
+    let is_text = arguments.format == CheckFormat::Text;
+    let found = watched(|progress, beside| one_by_one(&checks, &names, is_text, progress, beside))?;
+    let Some((reports, _)) = found else { return Ok(Ending::Interrupted) };
+    let choice = Choice::new(names, reports);
     let options = TextOptions { colour: output::wants_colour(&io::stdout()), command: None };
     let text = match arguments.format {
         CheckFormat::Text => check::choice_text(&choice, &options),
@@ -269,6 +277,41 @@ fn side_by_side(arguments: &Arguments, assumed: &Assumed) -> Result<Ending, Fail
     output::text(arguments.result_file(), &text)?;
     let worst = choice.checks.iter().max_by_key(|it| (!it.passes(), it.level));
     Ok(worst.map_or(Ending::AsExpected, |it| ending(it, arguments.accept)))
+}
+
+/// Checks several locks. The levels of all come before the first recommendation, which takes longer.
+fn one_by_one(
+    checks: &[Check],
+    names: &[String],
+    tells: bool,
+    progress: progress::Progress<'_>,
+    beside: progress::Beside<'_>,
+) -> Result<Vec<CheckReport>, CheckError> {
+    let tell = |name: &str, part: String| {
+        if tells {
+            beside.tell(&format!("{name}: {part}").chars().map(printable).collect::<String>());
+        }
+    };
+    let since =
+        |start: Duration| u64::try_from((beside.elapsed() - start).as_millis()).unwrap_or(u64::MAX);
+    let mut reports = Vec::new();
+    for (check, name) in checks.iter().zip(names) {
+        let start = beside.elapsed();
+        let mut report = check.troubles(progress)?;
+        report.elapsed_ms = since(start);
+        let levels = report.groups.iter().map(|it| format!("{} {}", it.name, it.level));
+        tell(name, levels.collect::<Vec<_>>().join(", "));
+        reports.push(report);
+    }
+    for ((check, name), report) in checks.iter().zip(names).zip(&mut reports) {
+        let start = beside.elapsed();
+        check.recommend(report, progress)?;
+        report.elapsed_ms = report.elapsed_ms.saturating_add(since(start));
+        if let Some(it) = &report.recommendation {
+            tell(name, format!("{} with: {}", it.level, it.changes.join(" + ")));
+        }
+    }
+    Ok(reports)
 }
 
 fn ending(report: &CheckReport, accepted: Option<Accepted>) -> Ending {

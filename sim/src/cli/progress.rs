@@ -1,6 +1,6 @@
 //! Many runs: how far they are, and Ctrl-C.
 
-use std::io::{self, IsTerminal as _};
+use std::io::{self, IsTerminal as _, Write as _};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -16,8 +16,32 @@ use super::INTERRUPTED;
 /// Gets the report ten times a second. It breaks when the user has pressed Ctrl-C.
 pub type Progress<'a> = &'a mut dyn FnMut(&HuntReport) -> ControlFlow<()>;
 
-/// Runs a function that prints, without the progress bar in its way.
-pub type Beside<'a> = &'a dyn Fn(&mut dyn FnMut());
+/// Lets a search print while its progress bar is shown.
+#[derive(Clone, Copy)]
+pub struct Beside<'a>(&'a ProgressBar);
+
+impl Beside<'_> {
+    /// Runs a function that prints, without the bar in its way.
+    pub fn print<T>(self, print: impl FnOnce() -> T) -> T {
+        self.0.suspend(print)
+    }
+
+    /// Shows a part of the answer on standard error. In a terminal it goes away with the bar, since the answer follows.
+    pub fn tell(self, part: &str) {
+        let line = format!("so far: {part}\n");
+        if self.0.is_hidden() {
+            // The answer does not depend on it.
+            _ = io::stderr().write_all(line.as_bytes());
+        } else {
+            self.0.set_prefix(self.0.prefix() + &line);
+        }
+    }
+
+    /// Returns the time since the search has begun.
+    pub fn elapsed(self) -> Duration {
+        self.0.elapsed()
+    }
+}
 
 /// Runs a search with a progress bar, and returns its result with the time that it took.
 pub fn show<T, E>(
@@ -38,9 +62,10 @@ pub fn count<T, E>(
 where
     Result<T, E>: IntoDiagnostic<T, E>,
 {
-    let style = ProgressStyle::with_template("{pos} runs in {elapsed}").into_diagnostic()?;
+    let style =
+        ProgressStyle::with_template("{prefix}{pos} runs in {elapsed}").into_diagnostic()?;
     let bar = bar(0, "")?.with_style(style);
-    watch(&bar, |progress| work(progress, &|print| bar.suspend(print)))
+    watch(&bar, |progress| work(progress, Beside(&bar)))
 }
 
 #[expect(

@@ -1,5 +1,8 @@
 //! `fencepost check`.
 
+use std::io::{BufRead as _, BufReader};
+use std::process::Stdio;
+
 use super::*;
 
 const BROKEN: [&str; 6] = ["check", "redis-py", "--set", "timeout=1", "--set", "work=2s"];
@@ -88,6 +91,31 @@ fn json_has_the_new_keys_beside_the_released_ones_and_the_page_has_bars() {
         page.contains(r#"class="lease" x1="50%""#) && page.contains(r#"class="limit" x1="20%""#),
         "{page}"
     );
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_group_that_loses_data_comes_before_the_answer() {
+    let mut check = command(&["check", "redisson", "--jobs", "1"]);
+    let mut child = check.stdout(Stdio::null()).stderr(Stdio::piped()).spawn().unwrap();
+    let lines = BufReader::new(child.stderr.take().unwrap()).lines();
+    let told: Vec<String> = lines.take(2).map(Result::unwrap).collect();
+    child.kill().unwrap();
+    child.wait().unwrap();
+    let expected = [
+        "so far: long-delays loses-data, under a process pause of 64 s",
+        "so far: outages loses-data, under a killed server",
+    ];
+    assert_eq!(told, expected);
+}
+
+#[test]
+fn a_comparison_in_text_tells_the_levels_of_each_lock_when_it_has_them() {
+    let ask = ["check", "redis-py", "redislock", "--set", "limits.events=10"];
+    let levels = "everyday not-judged, outages not-judged, long-delays not-judged";
+    let expected = format!("so far: redis-py: {levels}\nso far: redislock: {levels}\n");
+    assert_eq!(stderr(&fencepost(&ask)), expected);
+    assert_eq!(stderr(&fencepost(&[&ask[..], &["--format", "json"]].concat())), "");
 }
 
 #[test]

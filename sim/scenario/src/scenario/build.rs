@@ -145,11 +145,12 @@ impl Scenario {
     }
 
     /// Runs the scenario under its own seed for as long as `next` asks for, see [`World::run_in_steps`]. The `watchers`
-    /// may rest from a time on, see [`World::let_rest`].
+    /// may rest from a time on, see [`World::let_rest`] and [`World::skip_idle_ticks`].
     #[doc(hidden)]
     pub fn run_in_steps(
         &self,
         (watchers, earliest): (&[NodeId], Duration),
+        skips_idle_ticks: bool,
         next: &mut (dyn FnMut(&History, Duration) -> Option<Duration> + Send),
     ) -> Result<Outcome, Failure> {
         if self.has_own_code() {
@@ -158,6 +159,10 @@ impl Scenario {
         self.attempt(self.seed, || {
             let (mut world, plan) = self.world(self.seed)?;
             world.let_rest(watchers.to_vec(), earliest);
+            // An invariant sees every record.
+            if skips_idle_ticks && self.invariants.is_empty() {
+                world.skip_idle_ticks();
+            }
             let run = world.run_in_steps(next)?;
             let verdict = judge(&run.history, &self.judge_settings());
             Ok(Outcome { plan, run, verdict })

@@ -4,12 +4,12 @@ use std::time::Duration;
 
 use fencepost_core::machine::NodeId;
 use fencepost_faults::{Action, Fault};
-use fencepost_world::history::History;
 use fencepost_world::{Role, SimTime};
 
 use super::Field;
 use crate::attempt::Tally;
 use crate::base::Base;
+use crate::memory::Kept;
 use crate::place::fault;
 use crate::subject::Experiment;
 
@@ -53,13 +53,23 @@ pub fn are_noticed(field: &Field<'_>, of_servers: bool, size: Duration, tally: &
     noticed
 }
 
-/// Returns all notes of the clients, with their times.
-fn conduct(
-    field: &Field<'_>,
-    experiment: &Experiment,
-    tally: &mut Tally,
-) -> Option<Vec<(SimTime, NodeId, &'static str)>> {
-    let history: History = tally.count(field.subject.replay(experiment))?.history;
-    let of_clients = history.notes().filter(|it| history.role(it.1.node) == Some(Role::Client));
-    Some(of_clients.map(|(_, record, note)| (record.at, record.node, note.kind())).collect())
+/// All notes of the clients, with their times.
+pub type Notes = Vec<(SimTime, NodeId, &'static str)>;
+
+impl Kept for Notes {
+    fn bytes(&self) -> usize {
+        size_of_val(&self[..])
+    }
+}
+
+fn conduct(field: &Field<'_>, experiment: &Experiment, tally: &mut Tally) -> Option<Notes> {
+    let subject = field.subject;
+    subject.memory().notes.recall(subject, (experiment, ()), tally, || {
+        let ran = subject.replay(experiment)?;
+        let of_clients =
+            ran.history.notes().filter(|it| ran.history.role(it.1.node) == Some(Role::Client));
+        let notes =
+            of_clients.map(|(_, record, note)| (record.at, record.node, note.kind())).collect();
+        Ok((notes, ran))
+    })
 }

@@ -110,6 +110,7 @@ struct Search<'s> {
     is_rough: bool,
     /// Where the smallest fault for each goal has begun. Then the faults that gave an overlap and lost no data.
     leads: Vec<Lead>,
+    on_loss: &'s dyn Fn(&Shown),
 }
 
 /// A kind of moment that is worth more seeds.
@@ -124,17 +125,19 @@ struct Lead {
 }
 
 /// Searches the rows of one margin up to a size. `conditions` give further base runs, if the search is to be thorough.
+/// `on_loss` gets each run that has lost data with a smaller fault than all before it.
 pub fn smallest(
     field: Field<'_>,
     rows: &[Row],
     most: Duration,
     conditions: Option<&Conditions<'_>>,
+    on_loss: &dyn Fn(&Shown),
 ) -> Smallest {
     let ladder = ladder(rows, most);
     let hinted: Vec<Base> =
         rows.first().iter().flat_map(|row| field.hinted(row)).cloned().collect();
     let mut search =
-        Search { field, found: Smallest::default(), is_rough: false, leads: Vec::new() };
+        Search { field, found: Smallest::default(), is_rough: false, leads: Vec::new(), on_loss };
     for (place, size) in ladder.iter().enumerate() {
         search.climb(rows, *size, &hinted);
         // A short search tries every third size. So does the whole one where the store is known to save the data.
@@ -407,7 +410,12 @@ impl<'s> Search<'s> {
             (shown.collect(), wanted.lost_data && is_near)
         };
         let goals = all.iter().map(goals).collect();
+        let known = self.found.runs.len();
         all.into_iter().flatten().for_each(|shown| self.found.keep(shown));
+        self.found.runs[known..]
+            .iter()
+            .filter(|it| it.shows(Goal::LostData))
+            .for_each(self.on_loss);
         goals
     }
 }

@@ -59,6 +59,12 @@ fn a_token_comes_before_a_lease_and_a_lock_that_needs_no_change_is_taken() {
     );
     let second = change.second_choice.as_deref();
     assert_eq!(second, Some("lease of 42s, but a process pause of 41 s still loses data"));
+    let plain =
+        advised(&check_of("redis-py", "", "timeout=2 work=1s", LIMITS).second_choice(false));
+    assert_eq!(
+        plain.recommendation,
+        Some(Recommendation { second_choice: None, ..change.clone() })
+    );
     assert_eq!((long.level, &long.recommendation), (Level::Holds, &None));
     let choice = Choice::new(vec!["short".to_owned(), "long".to_owned()], vec![short, long]);
     assert_eq!(choice.why, "Take long. As it is, it holds. The next best, short, still overlaps.");

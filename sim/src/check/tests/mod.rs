@@ -8,6 +8,7 @@ mod recorded;
 mod rest;
 mod search;
 mod sessions;
+mod short_cuts;
 
 use super::margin::SizedFault;
 use super::*;

@@ -294,6 +294,29 @@ fn the_level_comes_before_the_answer_and_with_the_same_words() {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
+fn the_groups_that_come_before_the_answer_lose_data_in_it() {
+    for (settings, assumed, expected) in [
+        ("timeout=3 work=1s", "", &["long-delays", "outages"][..]),
+        ("timeout=3 work=1s", "everyday,pause=1500ms,cut=0s,clock=0s,late-write=0s", &[]),
+        ("timeout=1.5 work=1s", "everyday", &["everyday"]),
+        ("timeout=1 work=2s", "", &["everyday"]),
+    ] {
+        let (check, mut told) =
+            (check_of("redis-py", "", settings, assumed).seeds(0..0), Vec::new());
+        let go_on = &mut |_: &HuntReport| ControlFlow::Continue(());
+        let report =
+            check.troubles_with_level(go_on, &mut |it| told.clone_from(&it.groups)).unwrap();
+        for groups in [&told, &report.groups] {
+            let lost = groups.iter().filter(|it| it.level == Level::LosesData);
+            let mut names = Vec::from_iter(lost.map(|it| it.name));
+            names.sort_unstable();
+            assert_eq!(names, expected, "{settings} {assumed}");
+        }
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_failover_that_outlasts_the_usual_work_is_found_with_the_work_that_it_needs() {
     let case = "master-dies-replica-behind";
     let found = searched(&question("redislock", "cluster", "").unwrap(), &[case], "");

@@ -1,0 +1,124 @@
+//! Remembers what runs have shown, because the strategies often ask for the same run.
+//!
+//! A remembered run counts against the budgets as if it had run again. So no result depends on what the memory has, or on
+//! the thread that has filled it.
+
+use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+
+use fencepost_core::lookup::Lookup;
+use fencepost_faults::Start;
+
+use crate::attempt::{Observed, Tally};
+use crate::base::{Base, mixed};
+use crate::place::Placed;
+use crate::strategy::clocks::Notes;
+use crate::subject::{Experiment, Ran, Subject};
+
+/// A table takes no more entries once they have about this many bytes.
+const MOST_BYTES: usize = 48 << 20;
+
+/// The runs of one lock.
+#[derive(Default)]
+pub struct Memory {
+    pub(crate) bases: Table<BaseKey, Base>,
+    pub(crate) attempts: Table<AttemptKey, Observed>,
+    pub(crate) notes: Table<(), Notes>,
+}
+
+/// The place of the client, and the times at which the run has to go on.
+type BaseKey = (usize, std::ops::Range<Duration>);
+
+/// All that a run with faults depends on, beside its experiment.
+#[derive(PartialEq)]
+pub(crate) struct AttemptKey {
+    /// Its experiment is empty.
+    times: Placed,
+    /// These two decide all of the base run that an attempt reads.
+    calm: Experiment,
+    place: usize,
+    patience: Duration,
+}
+
+impl AttemptKey {
+    pub fn new(placed: &Placed, base: &Base, patience: Duration) -> Self {
+        let times = Placed { experiment: Experiment::default(), ..*placed };
+        Self { times, calm: base.calm.experiment.clone(), place: base.place, patience }
+    }
+}
+
+/// What the search keeps of a run.
+pub(crate) trait Kept: Clone {
+    /// Returns the approximate size of the memory that it points to.
+    fn bytes(&self) -> usize;
+}
+
+pub(crate) struct Table<K, V>(Mutex<Entries<K, V>>);
+
+struct Entries<K, V> {
+    by_hash: Lookup<u64, Vec<Entry<K, V>>>,
+    bytes: usize,
+}
+
+struct Entry<K, V> {
+    experiment: Experiment,
+    key: K,
+    value: V,
+    events: u64,
+    has_refusal: bool,
+}
+
+impl<K, V> Default for Table<K, V> {
+    fn default() -> Self {
+        Self(Mutex::new(Entries { by_hash: Lookup::default(), bytes: 0 }))
+    }
+}
+
+impl<K: PartialEq, V: Kept> Table<K, V> {
+    /// Returns what `run` reads from a run of the experiment, and counts that run. `None` if it has no verdict.
+    pub fn recall(
+        &self,
+        subject: &dyn Subject,
+        (experiment, key): (&Experiment, K),
+        tally: &mut Tally,
+        run: impl FnOnce() -> Result<(V, Ran), String>,
+    ) -> Option<V> {
+        let (hash, lock) =
+            (hash(experiment), || self.0.lock().unwrap_or_else(PoisonError::into_inner));
+        let is_same = |it: &&Entry<K, V>| it.key == key && it.experiment == *experiment;
+        if let Some(known) = lock().by_hash.get(&hash).and_then(|all| all.iter().find(is_same)) {
+            if known.has_refusal {
+                subject.note_refusal();
+            }
+            tally.add(&Tally { runs: 1, events: known.events, ..Tally::default() });
+            return Some(known.value.clone());
+        }
+        let (value, ran) = run().map_err(|why| tally.failure = Some(why)).ok()?;
+        let Ran { events, has_refusal, .. } = tally.count(Ok(ran))?;
+        let mut entries = lock();
+        if entries.bytes < MOST_BYTES {
+            entries.bytes +=
+                size_of::<Entry<K, V>>() + size_of_val(&experiment.faults[..]) + value.bytes();
+            let all = entries.by_hash.get_or_default(hash);
+            all.reserve_exact(1);
+            let (experiment, value) = (experiment.clone(), value.clone());
+            all.push(Entry { experiment, key, value, events, has_refusal });
+        }
+        Some(value)
+    }
+}
+
+/// Only the times count. They tell most experiments apart.
+fn hash(Experiment { workload, faults, .. }: &Experiment) -> u64 {
+    let of_faults = faults.iter().flat_map(|it| {
+        [
+            if let Start::At(at) = it.start { at } else { Duration::ZERO },
+            it.length.unwrap_or_default(),
+        ]
+    });
+    let times = [workload.rivals_come, workload.work, workload.idle.unwrap_or_default().1];
+    times
+        .into_iter()
+        .chain(of_faults)
+        .fold(workload.seed, |hash, it| mixed(hash, it.as_nanos() as u64))
+}

@@ -1,0 +1,82 @@
+//! A check skips idle ticks, and remembers its runs. No result may depend on that.
+
+use fencepost_search::Memory;
+
+use super::super::rest::watchers;
+use super::super::times::{holding, last_until};
+use super::*;
+use crate::scenario::Outcome;
+use crate::world::Role;
+use crate::world::history::{Event, History};
+
+/// Runs in steps that end between two ticks, as those of a search do.
+fn in_steps(scenario: &Scenario, skips: bool) -> Result<Outcome, Failure> {
+    let mut next = |_: &History, now: Duration| {
+        let step = Duration::from_millis(if now.as_secs() % 40 < 20 { 37 } else { 4_321 });
+        (now < scenario.duration).then_some(now + step)
+    };
+    scenario.run_in_steps((&watchers(scenario), Duration::from_secs(20)), skips, &mut next)
+}
+
+fn slow_sale(name: &str, on: &str, settings: &str) -> Scenario {
+    let base = question(name, on, settings).unwrap().scenario;
+    holding(&base, Duration::from_secs(12)).but(|s| last_until(s, Duration::from_secs(100)))
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_run_is_the_same_without_its_idle_ticks() {
+    for (name, on, settings, has_idle_ticks) in [
+        ("etcd", "", "WithTTL=15", true),
+        ("etcd", "", "WithTTL=15 network.latency=20ms", true),
+        ("etcd", "", "WithTTL=15 network.latency=60ms", false),
+        ("redisson", "redis", "", true),
+        ("redisson", "redis", "leaseTime=7s", true),
+        ("redisson", "sentinel", "", true),
+    ] {
+        let mixed = Trouble::Mixed.apply(&slow_sale(name, on, settings)).unwrap();
+        let mut skipped = 0;
+        for seed in 0..12 {
+            let scenario = mixed.clone().but(|s| s.seed = seed);
+            let [short, whole] = [true, false].map(|skips| in_steps(&scenario, skips).unwrap());
+            let seen = |Outcome { run, verdict, .. }: &Outcome| {
+                let history = &run.history;
+                let records = history.records().iter().filter(|it| {
+                    let may_be_idle = matches!(
+                        it.event,
+                        Event::TimerFired | Event::Sent(_) | Event::Delivered(_)
+                    );
+                    !may_be_idle || history.role(it.node) == Some(Role::Client)
+                });
+                let records = Vec::from_iter(records.map(|it| (it.at, it.node, it.event.name())));
+                (run.events, history.delivered(), history.memory(), verdict.kinds(), records)
+            };
+            assert_eq!(seen(&short), seen(&whole), "{name} on {on} with {settings}, seed {seed}");
+            skipped += whole.run.history.records().len() - short.run.history.records().len();
+        }
+        assert_eq!(skipped > 0, has_idle_ticks, "{name} on {on} with {settings}");
+    }
+}
+
+#[test]
+fn skipped_ticks_count_against_the_limit_of_events() {
+    let scenario = slow_sale("etcd", "", "").but(|s| s.limits.events = 1_500);
+    let [short, whole] = [true, false].map(|skips| in_steps(&scenario, skips).unwrap_err());
+    assert_eq!(short.to_string(), whole.to_string());
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_search_from_the_memory_has_the_same_results_and_counts_the_same_runs() {
+    let asked = question("redis-py", "", "timeout=3 work=1s shop.token_from=store").unwrap();
+    let (assumed, memory) = (Assumed::default(), Memory::default());
+    let [(first, made), (second, made_again)] = [(); 2].map(|()| {
+        let watch = Watch::default();
+        let mut search = Search::new(&asked, &assumed, Some(0..0), Depth::Short, &watch);
+        search.memory = Some(&memory);
+        let Findings { margins, cases, tried, protection, .. } = search.run(&watch);
+        ((margins, cases, tried, protection), watch.runs())
+    });
+    assert_eq!(first, second);
+    assert!(made_again < made / 10, "{made_again} of {made}");
+}
