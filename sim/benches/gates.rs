@@ -6,6 +6,8 @@
 //!
 //! Both are absolute paths of programs that were built with the same profile. The READMEs of the shops say what they need.
 
+#![allow(clippy::disallowed_methods, clippy::disallowed_types, reason = "it measures real time")]
+
 use std::error::Error;
 use std::process::Command;
 use std::time::Instant;

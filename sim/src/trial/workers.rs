@@ -136,7 +136,11 @@ impl Runner for Workers<'_> {
     fn run(&self, plan: &Plan) -> Result<Log, RunError> {
         // The strategy says more about a series, or about many seeds, than one run can.
         let is_quiet = plan.series().is_some() || plan.seed != self.trials.program.settings.seed;
-        let on_progress = |status: &str| (!is_quiet).then(|| self.tell(status)).unwrap_or_default();
+        let on_progress = |status: &str| {
+            if !is_quiet {
+                self.tell(status);
+            }
+        };
         Ok(self.trials.carry_out(plan, self.stop, &on_progress)?)
     }
 

@@ -144,9 +144,9 @@ fn assign(
     for operation in operations {
         let Operation::Reply(reply) = operation else { continue };
         // A large batch has left some of its requests and replies out.
-        while let Some(place) =
-            waiting.pop_front_if(|it| exchanges[*it].request.number <= reply.request)
-        {
+        let answered =
+            waiting.iter().take_while(|it| exchanges[**it].request.number <= reply.request).count();
+        for place in waiting.drain(..answered) {
             let is_own = exchanges[place].request.number == reply.request;
             (exchanges[place].reply, exchanges[place].done) =
                 (is_own.then(|| reply.clone()), Some(at));

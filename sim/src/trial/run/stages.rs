@@ -112,7 +112,8 @@ impl<'t> Stages<'t> {
         let has_lost = recorder.observations.shop.has_sold_twice
             || self.verification.as_ref().is_some_and(|it| !it.passed);
         let is_read = has_lost || self.plan.series().is_none() || self.plan.is_saved();
-        let read = is_read.then(|| traffic::read(&run.history, &copies.nodes)).unwrap_or_default();
+        let read =
+            if is_read { traffic::read(&run.history, &copies.nodes) } else { Traffic::default() };
         let waits = tracker.waits(recorder.protocol, &run.history);
         let log = Log {
             traffic: Traffic { calls: recorder.calls.all, is_load_cut_off, ..read },
