@@ -28,6 +28,7 @@
 //! workers    the runner, on all cores                  trials    one plan, on a clock that can judge it
 //! run/       processes, servers, shop and load         record/   writes the log
 //! outcome    the released form of an answer            report/   text, JSON and HTML
+//! servers/   the commands and logins of real servers
 //! passwords, readable       keep secrets and control characters out of reports
 //! ```
 
@@ -41,6 +42,7 @@ mod record;
 mod report;
 mod run;
 mod saved;
+mod servers;
 mod settings;
 mod stop;
 mod trials;

@@ -15,7 +15,7 @@ use super::date::Date;
 use super::numbers::{COMMANDS_NODE, MOST_COPIES, TAKEN};
 use super::passwords;
 use super::readable::readable;
-use super::run::servers::definition::{Choice, Definition};
+use super::servers::definition::{Choice, Definition};
 use super::trouble::Trouble;
 use crate::check::parts::{changed, facts};
 use crate::judge::ViolationKind;

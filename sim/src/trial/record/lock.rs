@@ -19,7 +19,7 @@ use crate::backends::protocol::{ClientProtocol, LockRequest, RequestForm};
 use crate::judge::LockHome;
 use crate::owners::LockChange;
 use crate::trial::readable::readable;
-use crate::trial::run::servers::wire::statement;
+use crate::trial::servers::wire::statement;
 use crate::world::SimTime;
 use crate::world::history::{Envelope, History, Record, RecordId};
 

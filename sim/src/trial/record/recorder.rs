@@ -22,7 +22,7 @@ use super::steps::{Steps, request_of};
 use super::traffic::Calls;
 use crate::backends::protocol::ClientProtocol;
 use crate::trial::readable::readable;
-use crate::trial::run::servers::wire::Chunk;
+use crate::trial::servers::wire::Chunk;
 use crate::world::SimTime;
 use crate::world::history::{Event, History, MessageId, Record, RecordId};
 use crate::world::live::Live;

@@ -13,7 +13,7 @@ use fencepost_wire::Purpose;
 use super::lock::LockTracker;
 use crate::backends::protocol::ClientProtocol;
 use crate::trial::readable::readable;
-use crate::trial::run::servers::wire::Chunk;
+use crate::trial::servers::wire::Chunk;
 use crate::world::SimTime;
 
 /// A request that comes later than this after the last answer follows a timer.

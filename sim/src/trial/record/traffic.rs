@@ -10,7 +10,7 @@ use fencepost_trial::log::{Call, Exchange, Traffic};
 use fencepost_wire::{Access, Decoder, Operation, Purpose, Reply, Request, Statement};
 
 use crate::trial::readable::readable;
-use crate::trial::run::servers::wire::Chunk;
+use crate::trial::servers::wire::Chunk;
 use crate::world::SimTime;
 use crate::world::history::{Envelope, Event, History, MessageId};
 

@@ -5,10 +5,10 @@ use std::net::SocketAddr;
 use std::process::Command;
 
 use super::needs::Application;
-use super::servers::definition::presets;
 use crate::serve::protocols;
 use crate::trial::numbers::port_of_copy;
 use crate::trial::readable::readable;
+use crate::trial::servers::definition::presets;
 
 /// The changes to the environment of fencepost. `None` removes a variable.
 pub struct Environment(BTreeMap<String, Option<String>>);

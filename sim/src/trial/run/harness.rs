@@ -15,7 +15,7 @@ use super::copies::CopyProcess;
 use super::load::Load;
 use super::ports::Ports;
 use super::real_time::GuardedPort;
-use super::servers::running::Servers;
+use super::servers::Servers;
 use super::shop::{HttpRequest, Shop};
 use super::shop_client::ShopClient;
 use super::store::ShopStore;

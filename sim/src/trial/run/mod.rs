@@ -7,7 +7,8 @@
 //! supervised  virtual time                  real_time   guards the user's Redis
 //! copies      their processes               lines       the order of their lines
 //! hooks       the user's commands           load        the requests to a service
-//! servers/    real databases as nodes       needs       what earlier runs have shown
+//! servers     real databases as processes   relay       passes bytes between a node and its process
+//! needs       what earlier runs have shown
 //! shop        the shop over HTTP            store, shop_client  the shop in the simulation
 //! ports, environment   where a program finds its servers
 //! wiring      the state that the simulated copies share       bursts  very many requests in a row
@@ -23,7 +24,8 @@ mod load;
 pub mod needs;
 mod ports;
 pub mod real_time;
-pub mod servers;
+mod relay;
+mod servers;
 mod shop;
 mod shop_client;
 mod stages;

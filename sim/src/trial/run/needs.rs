@@ -2,9 +2,9 @@
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use super::servers::data::Prepared;
-use super::servers::definition::Definition;
-use super::servers::logins::Admission;
+use crate::trial::servers::data::Prepared;
+use crate::trial::servers::definition::Definition;
+use crate::trial::servers::logins::Admission;
 use crate::trial::settings::Settings;
 
 #[derive(Debug, Default)]

@@ -12,10 +12,10 @@ use fencepost_trial::time::Time;
 use fencepost_wire::Statement;
 use rustix::net::{self, AddressFamily, SocketFlags, SocketType};
 
-use super::servers::definition::Definition;
-use super::servers::wire::Wire;
 use crate::backends::protocol::{Codec, Decoded, NoEncoding};
 use crate::trial::numbers::FIRST_FIXED_PORT;
+use crate::trial::servers::definition::Definition;
+use crate::trial::servers::wire::Wire;
 use crate::trial::settings::Settings;
 
 /// Any free port.

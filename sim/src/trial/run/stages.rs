@@ -12,7 +12,7 @@ use super::environment::own_servers;
 use super::harness::{Harness, RunClock};
 use super::hooks::{Hook, Logged, PATIENCE};
 use super::needs::Application;
-use super::servers::running::SETTLES;
+use super::servers::SETTLES;
 use super::waiting::POLL_INTERVAL;
 use crate::check::parts::facts;
 use crate::trial::error::TrialError;

@@ -16,11 +16,11 @@ use fencepost_models::redis::address::REDIS_PORT;
 use fencepost_supervisor::{Error, ProgramId, Supervisor, TcpTimers};
 use fencepost_trial::time::{TICK, rounded_up};
 
-use super::servers::definition::{Definition, presets};
-use super::servers::{logins, mysql_login};
 use crate::processes::{Control, Launcher, Process};
 use crate::trial::error::TrialError;
 use crate::trial::readable::readable;
+use crate::trial::servers::definition::{Definition, presets};
+use crate::trial::servers::{logins, mysql_login};
 use crate::trial::settings::Settings;
 use crate::trial::stop::is_stopped;
 use crate::world::SimTime;

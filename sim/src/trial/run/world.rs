@@ -25,8 +25,7 @@ use super::load::Load;
 use super::needs::Application;
 use super::ports::{self, Ports};
 use super::real_time::GuardedPort;
-use super::servers::data::Prepared;
-use super::servers::running::{Servers, prepare};
+use super::servers::{Servers, prepare};
 use super::shop::Shop;
 use super::stages::Stages;
 use super::stepping::LATENCY;
@@ -41,6 +40,7 @@ use crate::serve::sockets::Sockets;
 use crate::trial::error::TrialError;
 use crate::trial::numbers::{COMMANDS_NODE, port_of_copy};
 use crate::trial::record::recorder::Recorder;
+use crate::trial::servers::data::Prepared;
 use crate::world::{Latency, LinkId, Role, World};
 
 /// The means for a run.

@@ -11,10 +11,10 @@ use bytes::Bytes;
 use fencepost_models::machine::{ConnectionId, Context, Input, Machine, NodeId};
 use fencepost_supervisor::TcpTimers;
 
-use super::definition::Definition;
-use super::wire::Chunk;
+use super::supervised::Supervised;
 use crate::processes::Control;
-use crate::trial::run::supervised::Supervised;
+use crate::trial::servers::definition::Definition;
+use crate::trial::servers::wire::Chunk;
 use crate::world::live::Live;
 use crate::world::{Keepalive, World};
 

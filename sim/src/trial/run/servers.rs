@@ -1,4 +1,8 @@
 //! The processes of the servers in one run, and the making of their data.
+//!
+//! ```text
+//! copy ── gateway ── simulated network ── the node `postgres` ── a private port ── the real server
+//! ```
 
 use std::cell::RefCell;
 use std::ffi::OsStr;
@@ -9,17 +13,17 @@ use std::time::Duration;
 use fencepost_models::machine::NodeId;
 use fencepost_trial::time::Time;
 
-use super::data::{Data, Prepared};
-use super::definition::Definition;
-use super::logins::Admission;
+use super::environment::Environment;
+use super::hooks::{Hook, Logged, PATIENCE, ended_with};
+use super::needs::Application;
+use super::ports::{self, Ports};
 use super::relay::Relay;
+use super::supervised::Supervised;
 use crate::processes::reaper::Reaper;
 use crate::trial::error::TrialError;
-use crate::trial::run::environment::Environment;
-use crate::trial::run::hooks::{Hook, Logged, PATIENCE, ended_with};
-use crate::trial::run::needs::Application;
-use crate::trial::run::ports::{self, Ports};
-use crate::trial::run::supervised::Supervised;
+use crate::trial::servers::data::{Data, Prepared};
+use crate::trial::servers::definition::Definition;
+use crate::trial::servers::logins::Admission;
 use crate::trial::stop::is_stopped;
 use crate::world::World;
 use crate::world::history::{Event, Record};
@@ -230,7 +234,9 @@ impl<'s> Servers<'s> {
                 .iter()
                 .filter_map(|it| it.process.control())
                 .flat_map(|it| it.take_first_answers());
-            let mut lacking = answers.filter_map(|it| Admission::after(it.into(), definition));
+            let mut lacking = answers.filter_map(|it| {
+                Admission::after(it.into(), &definition.name, &definition.admissions)
+            });
             first = first.or(lacking.find(|it| !admissions.contains(it) && is_lacking(it)));
         }
         first

@@ -5,7 +5,6 @@
 use bytes::Bytes;
 use serde::Deserialize;
 
-use super::definition::Definition;
 use super::wire::Chunk;
 
 /// `presets.toml` explains the fields.
@@ -32,18 +31,18 @@ pub fn creates_login(request: &[u8]) -> bool {
 
 impl Admission {
     /// Returns what the server lacks, if this answer refuses a login.
-    pub fn after(answer: Bytes, server: &Definition) -> Option<Self> {
+    pub fn after(answer: Bytes, server: &str, rules: &[Self]) -> Option<Self> {
         // A statement can fail with the same text. MySQL then gives its packet the number 1.
         let ends_login = matches!(answer[..], [_, _, _, 2..=0xff, 0xff, ..])
             || answer.windows(7).any(|it| it == b"VFATAL\0");
         let error = Chunk::answer(answer, false).error().filter(|_| ends_login)?;
-        server.admissions.iter().find_map(|rule| {
+        rules.iter().find_map(|rule| {
             let (before, after) = rule.refusal.split_once("{name}")?;
             let name = error.strip_prefix(before)?.split_once(after)?.0;
             // The name becomes a part of a shell command and of SQL.
             name.chars().all(|c| c.is_alphanumeric() || "_-.@".contains(c)).then(|| Self {
                 create: rule.create.as_ref().map(|it| it.replace("{name}", name)),
-                server: server.name.clone(),
+                server: server.to_owned(),
                 name: name.to_owned(),
                 ..rule.clone()
             })
@@ -74,7 +73,7 @@ mod tests {
         let admitted = |number: u8, name: &str| {
             let text = format!("#42000Unknown database '{name}'");
             let packet = [&[30, 0, 0, number, 0xff, 0x19, 0x04], text.as_bytes()].concat();
-            Admission::after(packet.into(), &mariadb)
+            Admission::after(packet.into(), &mariadb.name, &mariadb.admissions)
         };
         assert_eq!(admitted(2, "my-shop").unwrap().database(), Some("my-shop"));
         assert_eq!((admitted(1, "shop"), admitted(2, "a`b")), (None, None));
