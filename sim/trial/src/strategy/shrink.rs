@@ -56,3 +56,11 @@ pub fn shrink(
     }
     Ok(smallest)
 }
+
+/// A series has a stock that never runs out. Returns its failure with a stock that just lasts, if that shows it too.
+pub fn with_least_stock(runner: &dyn Runner, failed: Arc<Judged>) -> Result<Arc<Judged>, RunError> {
+    let (books, rank) = (&failed.findings.verdict.books, failed.findings.rank());
+    let plan = Plan { stock: books.sold.max(1), ..failed.log.plan.clone() };
+    let run = run_unless_stopped(runner, &plan)?;
+    Ok(run.filter(|it| it.findings.rank() >= rank).map_or(failed, Arc::new))
+}

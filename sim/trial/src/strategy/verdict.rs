@@ -12,7 +12,7 @@ use fencepost_world::judge::Level;
 use super::answer::Answer;
 use super::runner::{self, Judged, RunError, Runner};
 use super::search::Search;
-use super::shrink::shrink;
+use super::shrink::{shrink, with_least_stock};
 use super::sizes;
 use super::summary::{self, GroupResult};
 use super::tried::{Part, Tried, worst};
@@ -216,10 +216,13 @@ pub fn smallest(search: &Search<'_>, mut all: Vec<&Tried>) -> Result<Option<Answ
     all.sort_by_key(|it| (it.size, !it.attempt.moment.is_before_write()));
     let guesses =
         all.into_iter().take(MOST_SUSPECTS).flat_map(|it| alone(it, &search.first.log.plan));
-    let run = match worst.has_failed {
+    let mut run = match worst.has_failed {
         true => shrink(search.runner, run, worst.level(), &Vec::from_iter(guesses), 1)?,
         false => run,
     };
+    if worst.has_failed && run.log.plan.stock > search.first.log.plan.stock {
+        run = with_least_stock(search.runner, run)?;
+    }
     Ok(Some(Answer { doubts: Vec::new(), ..Answer::of(run, search.runner.settings()) }))
 }
 

@@ -299,3 +299,34 @@ fn a_plan_that_follows_the_clock_passes_only_if_its_fault_is_harmless_at_each_mo
     let level = |toy: Toy| replay(&toy.runner(), &saved).unwrap().run.findings.level();
     assert_eq!([EARLY, UNFENCED].map(level), [LosesData, Holds]);
 }
+
+#[test]
+fn a_failure_that_needs_a_series_is_shown_with_a_stock_that_just_lasts() {
+    let (early, fenced) = (EARLY.runner(), FENCED.runner());
+    let runner = Scripted::new(move |_, plan| {
+        run(if plan.attempts().len() > 1 { &early } else { &fenced }, plan).unwrap().log
+    });
+    let scope = (&Scope::Plain, everyday());
+    let shown = verdict(&runner, &first(&runner), scope, &Plan::default()).unwrap().run;
+    let books = &shown.findings.verdict.books;
+    assert_eq!((shown.findings.level(), books.initial), (LosesData, books.sold));
+}
+
+#[test]
+fn only_a_power_loss_of_a_real_server_warns_that_it_keeps_its_writes() {
+    let warns = |real: &str, case| {
+        let runner = with(FENCED.runner(), |it| it.settings.servers.real = names(real));
+        of_cases(&runner, &[case]).warnings.iter().any(|it| it.contains("after a power loss"))
+    };
+    assert!(warns("redis", "server-power-loss"));
+    assert!(!warns("redis", "server-killed") && !warns("", "server-power-loss"));
+}
+
+#[test]
+fn a_warning_of_several_runs_stands_once() {
+    let toy = EARLY.runner();
+    let runner = Scripted::new(move |_, plan| {
+        with(run(&toy, plan).unwrap().log, |it| it.host.warnings = names("slow"))
+    });
+    assert_eq!(plain(&runner).warnings.iter().filter(|it| *it == "slow").count(), 1);
+}
