@@ -87,7 +87,7 @@ pub struct Arguments {
     #[arg(long, value_name = "FILE", conflicts_with_all = ["search", "faults", "assume", "jobs"])]
     plan: Option<PathBuf>,
     /// The number of runs at the same time, in a search or with --seeds. The default is the number of cores,
-    /// or 1 if the program writes files.
+    /// or 1 if the program writes files. `--setup` and `--verify` need a real database for more than 1.
     #[arg(long, value_name = "N", value_parser = hunt::read_jobs, allow_hyphen_values = true)]
     jobs: Option<NonZeroUsize>,
     /// A run ends after this time at the latest. Without it, the limit follows the program's start and its lease.
@@ -106,6 +106,7 @@ pub struct Arguments {
     #[arg(long, value_name = "COMMAND", value_parser = read_command)]
     verify: Option<OsString>,
     /// A plan that fails runs this many times in all. The default is 3, or 2 if the second run is the same as the first.
+    /// With --plan or --margins, it is 1.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000))]
     repeat: Option<u32>,
     /// Runs a real server from your installation: postgres, mariadb, mysql, etcd, consul, or any other as NAME:PORT=COMMAND.
@@ -512,7 +513,7 @@ fn settings(arguments: &Arguments, saved: Option<&SavedPlan>) -> Result<Settings
 fn check_jobs(arguments: &Arguments, trials: &Trials) -> Result<(), Report> {
     if trials.shares_data() && arguments.jobs > Some(NonZeroUsize::MIN) {
         return Err(miette!(
-            "runs with `--setup` or `--verify` share your database: accepted is `--jobs 1`"
+            "runs with `--setup` or `--verify` may share their data, unless `--with` gives each a database: accepted is `--jobs 1`"
         ));
     }
     Ok(())

@@ -52,9 +52,9 @@ pub fn page(start: &Start) -> String {
             p id="solved" role="status" {}
             button type="button" id="next" hidden { "Next task" }
             button type="button" id="next-lesson" hidden {}
-            div id="primer" hidden {}
             p id="missed" hidden {}
             p id="conclusion" hidden {}
+            div id="primer" hidden {}
         }
         div class="bench" {
             div class="knobs" {

@@ -225,7 +225,7 @@ impl Trials {
         }
         if !server {
             let problem = format!(
-                "fails on untouched data too: it ended with {}, and had read no server and no file that the run has changed. {}",
+                "would fail on untouched data too: it ended with {}, and had read no server and no file that the run has changed. {}",
                 failed.ended,
                 printed(&failed.output)
             );

@@ -232,7 +232,7 @@ fn the_advice_fits_the_options_that_are_given() {
 #[test]
 fn a_verify_that_fails_before_it_reads_any_data_is_an_error() {
     let said = error(&tried("--faults none --verify 'no-such-client | grep t'", HOLD, &[]));
-    assert!(said.contains("fails on untouched data") && said.contains("no-such-client"), "{said}");
+    assert!(said.contains("fail on untouched data") && said.contains("no-such-client"), "{said}");
 }
 
 #[test]

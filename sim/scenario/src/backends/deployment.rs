@@ -40,7 +40,12 @@ impl Deployment {
     pub(crate) fn keys(&mut self, keys: &mut Keys<'_, '_>, backend: &Backend) {
         let versions = backend.versions();
         if !versions.is_empty() {
-            let meaning = "the release that the servers run; without it, the model of the oldest one that has the lock's commands";
+            let meaning = match backend.current_version() {
+                Some(Version::Redis(_)) => {
+                    "the release that the servers run; without it, the model of the oldest one that has the lock's commands"
+                }
+                _ => "the release that the servers run",
+            };
             keys.key("version", meaning, Maybe(Versions(versions)), &mut self.version);
         }
         if let Some(Version::Redis(_)) = backend.current_version() {

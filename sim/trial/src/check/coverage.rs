@@ -259,7 +259,7 @@ impl Coverage<'_> {
         let cause = long_computation(self.log)?;
         Some(doubt(
             format!("In this run, {cause}."),
-            "Use `--time real`, or let the copy sleep for as long under test.",
+            "Let the copy sleep for as long under test. Without a search, `--load` or a real database, `--time real` works too.",
         ))
     }
 
