@@ -9,8 +9,8 @@ commands  Each `fencepost` command in a `sh` or `console` block ends with exit c
           `.ci/tries` runs those that the workflow in docs/ci.md has too.
 figures   A number in a sentence or a table is that of an output or a source file, if a comment of its page names it.
           figures.py has the form.
-report    The lock report equals that of `fencepost check --all`, in the rows of the README and in two that --sample chooses.
-table     The README's table agrees with the lock report, and its other cells with new answers.
+report    The lock report equals that of `fencepost check --all`, in four rows that --sample chooses. Two of them are in the README.
+table     Two rows of the README's table agree with the lock report, and their other cells with new answers.
 tokens    The table of the store's token equals new hunts and searches. Only --all and --row run them.
 
 The last three parts write their tables with --write. --row names single rows, and --all takes all. Other tests compare:
@@ -48,7 +48,7 @@ def main():
     parser.add_argument("--all", action="store_true", help="also computes the results that are too slow for CI")
     parser.add_argument("--row", action="append", default=[], metavar="NAME", help="such as redisson@sentinel; it can be repeated")
     parser.add_argument("--part", type=read_part, default=slice(None), metavar="K/N", help="computes only a part of the rows")
-    parser.add_argument("--sample", default="", metavar="TEXT", help="chooses the rows of the lock report")
+    parser.add_argument("--sample", default="", metavar="TEXT", help="chooses the rows of the tables")
     parser.add_argument("--write", action="store_true", help="writes the rows of a table: all, or those of --row")
     options = parser.parse_args()
     if (options.write or options.row) and options.parts not in (["report"], ["table"], ["tokens"]):

@@ -54,7 +54,7 @@ def table_problems(name, head, keys, new, write):
 def sizes():
     guide = files(":(glob)docs/*.md")
     for what, size, most in [
-        ("pages of the guide", len(guide), 11),
+        ("pages of the guide", len(guide), 10),
         ("words of the guide", sum(len(read(page).split()) for page in guide), 12_000),
         ("words of the changelog", len(read("CHANGELOG.md").split()), 700),
     ]:

@@ -8,6 +8,8 @@ import tempfile
 import threading
 
 SLOW_SECONDS = 2
+# `.ci/run` gives these commands the lowest priority, and so at times a tenth of a core.
+TIMEOUT_SECONDS = 3600
 
 
 def cpu_seconds():
@@ -19,7 +21,7 @@ class Program:
         self.path = path
         self.results = {}
 
-    def run(self, command, folder=None, until=None, timeout=1200):
+    def run(self, command, folder=None, until=None, timeout=TIMEOUT_SECONDS):
         """Runs a command, or returns its earlier result. A line that begins with `until` ends it early."""
         if (command, until) not in self.results or ".toml" in command:
             before = cpu_seconds()

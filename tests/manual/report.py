@@ -6,6 +6,7 @@ import shlex
 import tempfile
 from pathlib import Path
 
+from choice import drawn
 from pages import CHECKOUT, read, rows
 
 PAGE = "docs/reference/lock-report.md"
@@ -32,7 +33,7 @@ def problems(fencepost, choice):
     of_readme = [it for it in locks() if re.search(rf"\(`{re.escape(it)}`\)", read("README.md"))]
     listed = re.findall(r"^  (\S+) .*; on (.*)", fencepost.run("fencepost check").stdout, re.MULTILINE)
     known = [f"{name}@{it.removeprefix('redis-')}" for name, servers in listed for it in servers.split(", ")]
-    page = renewed(fencepost, choice.rows(known, of_readme, SAMPLE))
+    page = renewed(fencepost, choice.rows(known, drawn(choice.sample, of_readme, SAMPLE), SAMPLE))
     if choice.writes:
         (CHECKOUT / PAGE).write_text(page, encoding="utf-8")
     if lines := list(difflib.unified_diff(read(PAGE).splitlines(), page.splitlines(), PAGE, PAGE, n=0, lineterm="")):

@@ -4,7 +4,7 @@ import re
 
 from figures import value
 from pages import table_problems
-from report import GROUPS, locks
+from report import GROUPS, SAMPLE, locks
 
 HEAD = """\
 | lock | lease | what makes two holders | no token | the lock's token | the store's token |
@@ -54,7 +54,7 @@ def causes(row):
 
 def problems(fencepost, choice):
     lines = []
-    for lock in choice.rows(LOCKS, LOCKS):
+    for lock in choice.rows(LOCKS, [], SAMPLE):
         row, title = locks()[lock], LOCKS[lock]
         if row["everyday"] != "holds":
             yield f"README.md says that all its locks hold under everyday faults, and {lock} does not"

@@ -12,7 +12,8 @@ from scenario import Table, to_toml
 
 # The start of a process takes as long as this many events.
 CALL_COST = 6000
-TIMEOUT_S = 600
+# `.ci/run` gives these commands the lowest priority, and so at times a tenth of a core.
+TIMEOUT_S = 3600
 
 
 class Refused(Exception):
