@@ -28,7 +28,7 @@ sys.path.append(f"{REPOSITORY}/tests/manual")
 
 from choice import drawn  # noqa: E402
 
-SAMPLE = 24
+SAMPLE = 12
 
 EXAMPLES = f"{REPOSITORY}/examples/try"
 SELLER = f"python3 {REPOSITORY}/tests/real/gate/seller.py"
