@@ -298,6 +298,7 @@ impl Search<'_> {
                     None => {
                         worst.at_more_grants(field, rows, usual);
                         worst.in_replication(field, rows, usual);
+                        worst.at_more_reconnects(field, rows, usual);
                     }
                 }
                 worst

@@ -9,6 +9,7 @@ use super::{BATCH, ENOUGH_EVENTS, Field, label, whole_millis};
 use crate::attempt::{Attempt, Shown, Sum, Tally, Wanted};
 use crate::base::part;
 use crate::choice::{Conditions, GRANT_SEEDS};
+use crate::clients::State;
 use crate::moments::Kind;
 use crate::place::is_cut;
 use crate::spot::Spot;
@@ -103,6 +104,42 @@ impl Worst {
                 });
             }
         }
+    }
+
+    /// Tries the longest outage of a case in a hold that outlasts the session, under many seeds. A client that waits for
+    /// random times between its reconnects comes back too late in only a few of a hundred runs.
+    pub(crate) fn at_more_reconnects(
+        &mut self,
+        field: &Field<'_>,
+        rows: &[Row],
+        usual: &Conditions<'_>,
+    ) -> Option<()> {
+        let facts = field.subject.facts();
+        facts.lease.filter(|it| facts.has_sessions && usual.work > *it)?;
+        let is_outage = |it: &&Row| {
+            matches!(it.sizes, Sizes::Between(..)) && matches!(it.act, Act::Kill | Act::PowerLoss)
+        };
+        let row = rows.iter().filter(is_outage).max_by_key(|it| it.target == Target::Quorum)?;
+        let enough = self.tally.events + 2 * ENOUGH_EVENTS;
+        // In these turns, the client is alone.
+        for seed in MORE_SEEDS.filter(|it| it.is_multiple_of(3)) {
+            if self.is_done(enough) {
+                break;
+            }
+            let base = usual.in_turn(seed, &mut self.tally)?;
+            let spots = field.spots(row, [&base]);
+            let held = spots.iter().position(|it| it.moment.kind.state == State::Holding)?;
+            // The longest block of so many runs would say more about their number than about the lock.
+            let mut one = Self::default();
+            one.sweep(field, &spots[held..=held], &|it| {
+                attempt_at(it, field, row, size_at(&it.spot, row, 0, 0), None);
+            });
+            self.tally.add(&one.tally);
+            if let Some(worse) = one.run.filter(|it| it.level() > self.level()) {
+                self.keep(worse);
+            }
+        }
+        Some(())
     }
 
     /// Cuts the leader off while it replicates a request. The client then tries again on a server that it picks by chance,

@@ -109,6 +109,12 @@ fn quartz_without_a_cluster_has_no_lock() {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
+fn kazoo_seldom_comes_back_after_its_session_when_an_outage_was_shorter_than_that() {
+    assert_eq!(case_on("kazoo", "", "lease=20s work=60s", "server-killed"), Level::LosesData);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn kazoo_comes_back_after_its_session_when_an_outage_was_long() {
     assert_cured("kazoo", "work=60s", "long-outage", Level::LosesData, "a reconnect");
 }
