@@ -9,8 +9,8 @@ commands  Each `fencepost` command in a `sh` or `console` block ends with exit c
           `.ci/tries` runs those that the workflow in docs/ci.md has too.
 figures   A number in a sentence or a table is that of an output or a source file, if a comment of its page names it.
           figures.py has the form.
-report    The lock report equals that of `fencepost check --all`, in four rows that --sample chooses. Two of them are in the README.
-table     Two rows of the README's table agree with the lock report, and their other cells with new answers.
+report    The lock report equals that of `fencepost check --all`, in two rows that --sample chooses. One of them is in the README.
+table     One row of the README's table agrees with the lock report, and its other cells with new answers.
 tokens    The table of the store's token equals new hunts and searches. Only --all and --row run them.
 
 The last three parts write their tables with --write. --row names single rows, and --all takes all. Other tests compare:

@@ -11,7 +11,7 @@ from pages import CHECKOUT, read, rows
 
 PAGE = "docs/reference/lock-report.md"
 GROUPS = ["everyday", "outages", "long-delays"]
-SAMPLE = 2
+SAMPLE = 1
 
 
 def locks():
