@@ -337,6 +337,10 @@ CASES = {
     "consul": partial(
         expect, "loses-data", "--with consul --faults pause -- python3 seller.py consul", "stopped for 20"
     ),
+    # conda-forge's Consul is built with Go 1.13. Its sessions follow the monotonic clock.
+    "consul-clock": partial(
+        expect, "holds", f"--with consul --copies 2 {CLOCK.replace('9s', '60s')} -- python3 seller.py consul"
+    ),
     "worker-advisory": partial(expect, "holds", f"{stock(40)} --faults none -- python3 pg_worker.py advisory"),
     "worker-redis": partial(expect, "loses-data", f"{stock(200)} -- python3 pg_worker.py redis", LONG),
     "host-lost": partial(

@@ -11,6 +11,7 @@ use super::Supervisor;
 use super::calls::{Call, Exit, Outcome, Run, Step};
 use super::table::{Awaited, Next, Pid, Process, State, ThreadId};
 use super::tracee::{Stop, Tracee};
+use super::vdso;
 use crate::ProgramId;
 
 /// The code segment of a 64-bit process.
@@ -77,7 +78,7 @@ impl Supervisor {
         true
     }
 
-    /// Hides the vDSO, so that each clock read is a system call, and seeds the kernel's 16 random
+    /// Hides or replaces the vDSO, so that each clock read is a system call, and seeds the kernel's 16 random
     /// bytes. Returns whether the program has a dynamic loader.
     fn edit_auxiliary_vector(&mut self, call: &Call) -> Option<bool> {
         let (tracee, stack) = (call.tracee, call.registers.rsp);
@@ -92,17 +93,24 @@ impl Supervisor {
                 break;
             }
         }
-        let mut dynamic = false;
+        let (mut dynamic, mut headers, mut of_vdso) = (false, 0, None);
         loop {
             match tracee.read_pair(address)? {
-                (libc::AT_NULL, _) => return Some(dynamic),
-                (libc::AT_SYSINFO_EHDR, _) => tracee.write_pair(address, libc::AT_IGNORE, 0)?,
+                (libc::AT_NULL, _) => break,
+                (libc::AT_SYSINFO_EHDR, image) => of_vdso = Some((address, image)),
+                (libc::AT_PHDR, at) => headers = at,
                 (libc::AT_RANDOM, bytes) => drop(self.fill(call, bytes, 16)),
                 (libc::AT_BASE, loader) => dynamic = loader != 0,
                 _ => {}
             }
             address += 16;
         }
+        if let Some((entry, image)) = of_vdso
+            && !vdso::replace(tracee, image, headers)
+        {
+            tracee.write_pair(entry, libc::AT_IGNORE, 0)?;
+        }
+        Some(dynamic)
     }
 
     pub(super) fn exit_thread(&mut self, call: &Call) -> Step {

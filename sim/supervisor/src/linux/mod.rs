@@ -20,6 +20,7 @@ mod table;
 #[cfg(test)]
 mod tests;
 mod tracee;
+mod vdso;
 mod watchdog;
 mod work;
 

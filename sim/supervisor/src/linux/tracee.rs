@@ -179,6 +179,16 @@ impl Tracee {
         (written == Ok(bytes.len())).then_some(())
     }
 
+    /// Writes whole words into memory that the thread may only read. Returns whether it has.
+    pub fn patch(self, address: u64, bytes: &[u8]) -> bool {
+        bytes.chunks(8).zip((address..).step_by(8)).all(|(part, address)| {
+            let mut word = [0; 8];
+            word[..part.len()].copy_from_slice(part);
+            let address = address as ptrace::AddressType;
+            ptrace::write(self.pid(), address, i64::from_le_bytes(word)).is_ok()
+        })
+    }
+
     pub fn write_pair(self, address: u64, first: u64, second: u64) -> Option<()> {
         self.write(address, &(u128::from(second) << 64 | u128::from(first)).to_le_bytes())
     }

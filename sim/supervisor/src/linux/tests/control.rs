@@ -37,6 +37,29 @@ fn a_step_moves_the_wall_clock_of_one_program_and_its_absolute_waits() {
 }
 
 #[test]
+fn a_go_program_finds_a_monotonic_clock_in_its_vdso() {
+    // The C library reads the vDSO as Go does. Without one, this program takes the wall clock, as Go 1.13 does.
+    let source = r#"
+        #include <stdio.h>
+        #include <sys/auxv.h>
+        #include <time.h>
+        #include <unistd.h>
+        __attribute__((section(".note.go.buildid"), aligned(4), used))
+        static const char note[20] = "\4\0\0\0\4\0\0\0\4\0\0\0Go";
+        int main(void) {
+            clockid_t clock = getauxval(AT_SYSINFO_EHDR) ? CLOCK_MONOTONIC : CLOCK_REALTIME;
+            struct timespec before, after;
+            clock_gettime(clock, &before), sleep(20), clock_gettime(clock, &after);
+            printf("%ld %ld", before.tv_sec, after.tv_sec);
+        }"#;
+    let mut bench = Bench::new(1);
+    let program = bench.start(&Command::new(compiled(source)));
+    bench.run_to(seconds(10));
+    bench.supervisor.step_clock(program, 60_000_000_000);
+    assert_eq!(bench.finish(program).unwrap(), "1000 1020");
+}
+
+#[test]
 fn a_new_rate_moves_a_sleep_in_progress() {
     for (ppm, end) in [(250_000, 90), (-500_000, 210)] {
         let mut bench = Bench::new(1);
