@@ -83,10 +83,13 @@ fn without_ptrace_a_program_runs_in_real_time() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_computation_that_outlasts_the_lease_does_not_pass() {
-    let output = tried("--faults none --stock 1 --time virtual", "lease=300 computes");
+    // The work has to outlast the lease, and to end before virtual time goes on by itself after 2 s. Machines differ.
+    let measure = "import time\nfor _ in range(20): sum(range(400_000))\nprint(int(16 / time.process_time()))";
+    let rounds = Command::new("python3").args(["-S", "-c", measure]).output().expect("it runs");
+    let own = format!("lease=300 computes={}", stdout(&rounds));
+    let output = tried("--faults none --stock 1 --time virtual", &own);
     assert_eq!(output.status.code(), Some(4), "{}", stdout(&output));
-    let report =
-        json(&tried("--faults none --stock 1 --repeat 1 --format json", "lease=300 computes"));
+    let report = json(&tried("--faults none --stock 1 --repeat 1 --format json", &own));
     assert_eq!(
         (&report["time"], &report["level"]),
         (&"real".into(), &"loses-data".into()),
@@ -224,7 +227,7 @@ fn a_restart_harms_a_copy_that_is_slow_within_its_limits() {
     assert_eq!(all["level"], "loses-data", "{all:#}");
     assert!(
         all["cause"].as_str().is_some_and(
-            |it| it.contains("a killed server") && it.contains("stopped before its write")
+            |it| it.contains("a crashed server") && it.contains("stopped before its write")
         ),
         "{all:#}"
     );

@@ -2,7 +2,7 @@
 
 With `token`, it sends fencing tokens. With `keep`, it never gives the lock back. With `brief`, it has a new connection
 for each command. `lease=30000` sets the lease in milliseconds, which is a second otherwise. With `work` it sleeps
-before its order, and with `computes` it keeps the CPU busy there. With `stamps`, the lease ends by the clocks of the copies.
+before its order, and with `computes=100` it computes there for 100 rounds. With `stamps`, the lease ends by the clocks of the copies.
 With `steps`, the third piece from the end takes three steps, and the copy renews its lease after each.
 With `sleeps`, a copy that finds the lock taken sleeps for half a second.
 
@@ -48,6 +48,7 @@ STEAL = "if tonumber(redis.call('GET', 'until') or 0) < tonumber(ARGV[1]) then r
 me = os.getpid()
 keeps = "keep" in sys.argv
 leases = [word.removeprefix("lease=") for word in sys.argv if word.startswith("lease=")]
+rounds = sum(int(word.removeprefix("computes=")) for word in sys.argv if word.startswith("computes="))
 left = None
 while left != 0:
     lease = [] if keeps or "stamps" in sys.argv else ["PX", *(leases or [1000])]
@@ -68,7 +69,7 @@ while left != 0:
         command("PEXPIRE", "lock", 1000)
     if left > 0:
         time.sleep(0.3 if "work" in sys.argv else 0)
-        for _ in range(100 if "computes" in sys.argv else 0):
+        for _ in range(rounds):
             sum(range(400_000))
         print(shop(f"/order?left={left - 1}" + (f"&token={token}" if "token" in sys.argv else ""), "POST"))
     command("EVAL", RELEASE, 1, "lock", me)
