@@ -96,7 +96,7 @@ fn fencepost_seed_replays_one_seed_and_shows_it() {
     let innocent_seed = innocent.to_string();
     let passing = test("the_race_never_oversells", &[("FENCEPOST_SEED", &innocent_seed)]);
     assert!(passing.status.success(), "{}", said(&passing));
-    assert!(said(&passing).contains("verdict"), "a replay shows its run: {}", said(&passing));
+    assert!(said(&passing).contains("\nresult "), "a replay shows its run: {}", said(&passing));
 
     let not_found = test("the_race_oversells", &[("FENCEPOST_SEED", &innocent_seed)]);
     assert!(!not_found.status.success(), "{}", said(&not_found));

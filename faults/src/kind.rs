@@ -13,7 +13,7 @@ use crate::toml::OneOf;
 
 /// The properties and texts of a kind of fault.
 pub(crate) struct Row {
-    /// The name in scenario files and reports.
+    /// The name in scenario files, traces and JSON.
     name: &'static str,
     /// The heading of a column of `fencepost compare`.
     short: &'static str,
@@ -151,7 +151,7 @@ kinds! {
         parts: (groups) => (sides(groups), NOTHING),
         action: |whom, _| Action::Partition(whom),
         name: "partition",
-        short: "part",
+        short: "cut",
         class: FaultClass::CutsLinks,
         aim: Aim::Between,
         detail: Detail::None,
@@ -363,7 +363,7 @@ impl FaultKind {
         self.row().name
     }
 
-    /// Returns an abbreviation of four letters, for places with little room.
+    /// Returns an abbreviation of up to four letters, for places with little room.
     pub const fn short(self) -> &'static str {
         self.row().short
     }

@@ -31,7 +31,7 @@ pub mod toml;
 #[doc(hidden)]
 pub use crate::choices::{Choices, Enumerator, Recorded, Recorder};
 #[doc(hidden)]
-pub use crate::describe::{show, show_signed};
+pub use crate::describe::{in_words, show, show_signed};
 pub use crate::draw::{Focus, RandomFaults, draw_fault};
 #[doc(hidden)]
 pub use crate::kind::FaultClass;

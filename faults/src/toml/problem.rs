@@ -5,6 +5,8 @@ use std::ops::Range;
 
 use fencepost_core::lean::Order as _;
 
+use crate::describe::ALIASES;
+
 /// One error in a file, with its place.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{message}")]
@@ -101,9 +103,6 @@ where
         ALIASES.iter().find_map(|pair| Some(pair[1 - pair.iter().position(|it| *it == name)?]));
     only_alike(name, &mut names.clone()).or_else(|| names.find(|known| Some(*known) == alias))
 }
-
-/// Each pair has the manual's word for a fault, and the name that files and traces have for it.
-const ALIASES: [[&str; 2]; 2] = [["cut", "partition"], ["one-way-cut", "one-way-partition"]];
 
 fn only_alike<'a>(name: &str, names: &mut dyn Iterator<Item = &'a str>) -> Option<&'a str> {
     let mut alike = names.filter(|known| letters(known).eq(letters(name)));

@@ -44,7 +44,7 @@ const CORRECTED: &str = "a client's clock that is corrected by";
 pub const HOLDER_KILLED: Row = Row {
     group: Group::Everyday,
     act: Act::Kill,
-    ..Row::named("holder-killed", "a killed holder")
+    ..Row::named("holder-killed", "a crashed holder")
 };
 
 pub const KILLED_LATE_WRITE: Row = Row {
@@ -53,7 +53,7 @@ pub const KILLED_LATE_WRITE: Row = Row {
     sizes: Sizes::Each(&[Length { fixed: EVERYDAY, ..Length::millis(0) }]),
     then: &[Then::ClientKilled],
     detail: "late by {size}",
-    ..Row::named("holder-killed-late-write", "a killed holder's late write")
+    ..Row::named("holder-killed-late-write", "a crashed holder's late write")
 };
 
 const fn of_master(name: &'static str, in_words: &'static str, act: Act) -> Row {
@@ -95,7 +95,7 @@ pub const KILLED: Row = Row {
     target: Target::Master,
     sizes: RESTARTS,
     detail: "down for {size}",
-    ..Row::named("server-killed", "a killed server")
+    ..Row::named("server-killed", "a crashed server")
 };
 
 const POWER_LOSS: Row = Row {

@@ -53,7 +53,7 @@ impl CheckReport {
         all
     }
 
-    /// Returns a clause such as `a process pause of 20 s or a killed server loses data`.
+    /// Returns a clause such as `a process pause of 20 s or a crashed server loses data`.
     fn causes(&self, level: Level) -> String {
         clause(self.sentences(level))
             .unwrap_or_else(|| "some random faults break the lock".to_owned())

@@ -116,7 +116,9 @@ pub fn random_runs(
                 rows.iter().any(|row| row.group == Group::Outages && cases.contains(&row.name));
             let group =
                 if is_outage { Group::Outages } else { super::groups::delays(known.assumed) };
-            let faults: Vec<String> = fired.map(|it| format!("`{}`", it.fault.action)).collect();
+            let faults: Vec<String> = fired
+                .map(|it| format!("`{}`", fencepost_faults::in_words(&it.fault.action)))
+                .collect();
             let faults = if faults.is_empty() {
                 "ordinary operation".to_owned()
             } else {

@@ -28,7 +28,10 @@ pub struct Fired {
 
 impl Fired {
     pub fn of(scenario: &Scenario) -> Self {
-        let declared = scenario.faults.iter().map(|fault| (fault.to_string(), AtomicU64::new(0)));
+        let declared = scenario
+            .faults
+            .iter()
+            .map(|fault| (fencepost_faults::in_words(fault), AtomicU64::new(0)));
         let kinds = scenario.random_faults.iter().filter(|random| random.max > 0);
         let kinds = kinds.flat_map(|random| &random.kinds);
         Self {

@@ -62,6 +62,8 @@ pub enum Command {
     /// Opens a lab in the browser: change a setting or drag a fault, and see the new run at once.
     ///
     /// It prints its address and serves until Ctrl-C. Only this machine can reach it.
+    ///
+    /// Use `lab` to solve the tasks of a lesson, and `demo` to read it.
     #[command(after_help = "Example: fencepost lab paused-holder")]
     Lab(lab::Arguments),
     /// Lists the scenarios that come with fencepost, or prints one.
@@ -71,6 +73,8 @@ pub enum Command {
     #[command(after_help = "Example: fencepost scenarios paused-holder --out mine.toml")]
     Scenarios(scenarios::Arguments),
     /// Writes a first scenario of your lock, or a first program with your library, for you to change.
+    ///
+    /// Use `new` to start without a failure, `scenarios --out` to start from a known one, and `check --out` from one of your lock.
     #[command(after_help = "Example: fencepost new my-lock.toml --lock redisson --on sentinel")]
     New(new::Arguments),
     /// Prints the JSON schema of scenario files. Editors complete and check keys with it.
@@ -79,6 +83,8 @@ pub enum Command {
     /// Runs a scenario once and shows what happened, as a timeline.
     ///
     /// The exit code is 0 if the run shows exactly the violations that the scenario expects, else 1.
+    ///
+    /// Use `run` for one seed, and `hunt` for many.
     #[command(after_help = "Example: fencepost run paused-holder --format html --out page.html")]
     Run(RunArguments),
     /// Runs a scenario under many seeds and says how often it goes wrong, and how.
@@ -146,6 +152,8 @@ pub enum Command {
     ///
     /// It prints the address of each node and serves until Ctrl-C. To inject a fault, type a line such as `pause node=redis-1 for=5s`.
     /// `node=client` means all programs that connect. `heal` ends all faults, `status` lists the nodes, and `help` lists the commands.
+    ///
+    /// Use `serve` to make faults by hand, and `try` to have your program judged.
     #[command(after_help = "Example: fencepost serve redis-sentinel --control 127.0.0.1:7070")]
     Serve(serve::Arguments),
     /// Judges a real program in any language: runs copies of it against simulated servers and a shop, under faults.
@@ -153,6 +161,8 @@ pub enum Command {
     /// The program prints `fencepost: acquired` when it has the lock, and `fencepost: released` when it no longer has it. These lines
     /// are optional if the shop or --verify judges the data. The exit code is 0
     /// if the run shows no violation, and 1 if it shows one. It is 4 if the run could not have shown a failure; the result then has the cause and the next step.
+    ///
+    /// Use `try` for your own program, `check` for a model of its library, and `serve` for faults by hand.
     #[command(
         after_help = "Examples:\n  fencepost try --assume everyday -- python3 my_worker.py\n  fencepost try --on sentinel --faults pause,failover -- python3 my_worker.py"
     )]

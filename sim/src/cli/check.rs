@@ -38,7 +38,7 @@ pub struct Arguments {
     #[arg(long, value_name = "NAME=VALUE", requires = "lock")]
     set: Vec<String>,
     /// Judges the lock within your own limits: pause=4s,cut=10s,clock=1s,late-write=2s. CASE=never leaves a case out.
-    /// `everyday` judges only faults of up to 1 s, a killed client and a reset connection. With outage=10s, a holder has to keep its
+    /// `everyday` judges only faults of up to 1 s, a crashed client and a reset connection. With outage=10s, a holder has to keep its
     /// lock while the servers are away for that long.
     #[arg(long, value_name = "FAULT=LIMIT,…", requires = "lock")]
     assume: Vec<String>,
@@ -127,6 +127,12 @@ impl Arguments {
         path.map_or(Ok(()), output::refuse_page).map_err(|why| {
             miette!(help = "`--format html` writes the answer as a page", "--out: {why}")
         })?;
+        // A release has written the scenario to such a file, so this is no error.
+        if path.and_then(Path::extension).is_some_and(|it| it.eq_ignore_ascii_case("json")) {
+            eprintln!(
+                "warning: --out gets the scenario as TOML; `--format json` writes the answer"
+            );
+        }
         path.map_or(Ok(()), |path| output::text(Some(path), &scenario.to_toml()))
     }
 

@@ -53,7 +53,7 @@ pub struct Arguments {
     /// The release that the simulated servers run, such as redis-8.4, valkey-9 or zookeeper-3.9.
     #[arg(long, value_name = "VERSION")]
     release: Option<String>,
-    /// The faults, separated by commas: pause, late-write, crash, partition, delay, drop-connection, restart, failover, master-dies,
+    /// The faults, separated by commas: pause, late-write, crash, cut, delay, drop-connection, restart, failover, master-dies,
     /// master-dies-replica-behind, clock, or none. Each begins while a copy has the lock. A case of `fencepost check`, such as
     /// long-outage, begins at each kind of message. Without this option: no fault, the group everyday, then pause and late-write.
     #[arg(long, value_name = "FAULTS", value_parser = read_faults)]

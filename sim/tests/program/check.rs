@@ -12,10 +12,14 @@ fn the_run_behind_a_case_is_a_file_that_fails_in_the_same_way() {
     let file = folder("check-run").join("run.toml");
     let shown = fencepost(&[&BROKEN[..], &["--run", "no-fault", "--out", path(&file)]].concat());
     let verdict = |output: &Output| {
-        stdout(output).lines().find(|it| it.starts_with("verdict")).map(str::to_owned)
+        stdout(output).lines().find(|it| it.starts_with("result ")).map(str::to_owned)
     };
     assert!(verdict(&shown).is_some_and(|it| it.contains("oversell")), "{:?}", said(&shown));
     assert_eq!(verdict(&shown), verdict(&fencepost(&["run", path(&file)])));
+    let misnamed = file.with_extension("json");
+    let warned =
+        fencepost(&[&BROKEN[..], &["--run", "no-fault", "--out", path(&misnamed)]].concat());
+    assert!(stderr(&warned).contains("as TOML") && !stderr(&shown).contains("as TOML"));
     let refused = fencepost(&[&BROKEN[..], &["--run", "master-dies"]].concat());
     assert_eq!(refused.status.code(), Some(2));
     assert!(stderr(&refused).contains("it has: no-fault, pause"), "{}", stderr(&refused));
@@ -104,7 +108,7 @@ fn a_group_that_loses_data_comes_before_the_answer() {
     child.wait().unwrap();
     let expected = [
         "so far: long-delays loses-data, under a process pause of 64 s",
-        "so far: outages loses-data, under a killed server",
+        "so far: outages loses-data, under a crashed server",
     ];
     assert_eq!(told, expected);
 }

@@ -46,7 +46,7 @@ fn the_verdict_on_a_fenced_overlap_begins_with_the_good_news() {
         [("run", ""), ("hunt --seeds 4", ""), ("counterfactual", "with the change, ")]
     {
         let page = line(&format!("{command} {FENCED}"));
-        assert!(stdout(&page).contains(&format!("\nverdict   {start}{news}")), "{}", stdout(&page));
+        assert!(stdout(&page).contains(&format!("\nresult    {start}{news}")), "{}", stdout(&page));
     }
     assert!(!stdout(&line("run paused-holder")).contains("no data was lost"));
     let object = json(&line(&format!("counterfactual {FENCED} --format json")));
@@ -62,7 +62,7 @@ fn lost_data_is_red_even_if_it_is_expected_and_an_overlap_is_amber() {
         let (options, mut page) =
             (report::TextOptions { colour: true, ..Default::default() }, String::new());
         report::write_text(&scenario, &outcome, &options, &mut page).unwrap();
-        assert!(page.contains(&format!("verdict   \u{1b}[1m\u{1b}[{colour}m")), "{page}");
+        assert!(page.contains(&format!("result    \u{1b}[1m\u{1b}[{colour}m")), "{page}");
     }
 }
 
@@ -89,7 +89,7 @@ fn what_could_not_have_shown_a_failure_is_not_judged_and_keeps_its_exit_code() {
             assert_eq!(result(&output), ("not-judged".to_owned(), 0), "{command}");
             assert_eq!(json(&output)["untested"], reason, "{command}");
             let page = with_file(&command, &input("no-token"));
-            let verdict = stdout(&page).lines().find(|line| line.starts_with("verdict")).unwrap();
+            let verdict = stdout(&page).lines().find(|line| line.starts_with("result ")).unwrap();
             assert!(verdict.contains(words), "{verdict}");
         }
     }
@@ -116,7 +116,7 @@ fn an_overlap_in_a_shop_that_refuses_every_order_is_no_good_news() {
     let command = format!("hunt FILE --seeds 2 --accept overlaps --set duration=30s --set {pause}");
     let hunt = with_file(&command, &input("no-token"));
     assert!(
-        stdout(&hunt).contains("verdict   nothing was sold; found: two-holders"),
+        stdout(&hunt).contains("result    nothing was sold; found: two-holders"),
         "{}",
         stdout(&hunt)
     );

@@ -44,8 +44,8 @@ pub fn did(history: &History, event: Event) -> String {
     }
 }
 
-fn fault(history: &History, place: u32) -> &'static str {
-    history.faults.get(place as usize).map_or("?", |kind| kind.as_str())
+fn fault(history: &History, place: u32) -> String {
+    history.faults.get(place as usize).map_or_else(|| "?".to_owned(), fencepost_faults::in_words)
 }
 
 /// Names a message with its sender and receiver: `write of buyer-1 to store`.

@@ -54,7 +54,7 @@ mod tests {
     #[test]
     fn a_hunt_without_faults_names_the_lines_that_add_some() {
         let (report, page, object) = hunted(Scenario::default());
-        assert!(page.contains("\nverdict   no fault was tried\n"), "{page}");
+        assert!(page.contains("\nresult    no fault was tried\n"), "{page}");
         assert!(!page.contains("nothing was wrong"), "{page}");
         assert_eq!(object["untested"], "no-fault-tried");
         assert!(report.is_as_expected(), "the exit code stays");
@@ -71,7 +71,7 @@ mod tests {
         let idle = Scenario::default().under(&[FaultKind::SlowDisk, FaultKind::Failover], 2);
         let (_, page, object) = hunted(idle);
         assert!(
-            page.contains("\nverdict   no fault had an effect: slow-disk, failover\n"),
+            page.contains("\nresult    no fault had an effect: slow-disk, failover\n"),
             "{page}"
         );
         assert_eq!(object["untested"], "no-fault-fired");
@@ -84,7 +84,7 @@ mod tests {
         let (_, _, object) = hunted(sale.clone().but(|s| s.shop.buyers = 1));
         assert_eq!(object["untested"], "no-rival");
         let (report, page, _) = hunted(sale.but(|s| s.faults[0].length = Some(s.duration)));
-        assert!(page.contains("verdict   the time ended before a late write"), "{page}");
+        assert!(page.contains("result    the time ended before a late write"), "{page}");
         assert!(!report.overlaps_at_most());
     }
 
@@ -100,7 +100,7 @@ mod tests {
     fn a_finding_without_faults_is_a_finding() {
         let race = Scenario::default().but(|s| (s.lock, s.backend) = (Recipe::None, None));
         let (report, page, object) = hunted(race);
-        assert!(report.has_findings() && page.contains("\nverdict   found: "), "{page}");
+        assert!(report.has_findings() && page.contains("\nresult    found: "), "{page}");
         assert_eq!(object.get("untested"), None);
     }
 
@@ -109,7 +109,7 @@ mod tests {
         let expecting = Scenario::default().but(|s| s.expect = Some([TwoHolders].into()));
         let (report, page, _) = hunted(expecting);
         assert!(
-            page.contains("verdict   no fault was tried, but expected: two-holders\n"),
+            page.contains("result    no fault was tried, but expected: two-holders\n"),
             "{page}"
         );
         assert!(!report.is_as_expected());

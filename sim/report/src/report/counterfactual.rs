@@ -201,7 +201,7 @@ fn verdict<W: Write>(painter: &mut Painter<'_, W>, compared: &Compared) -> fmt::
     if level == Level::Overlaps && books.sold > 0 {
         said = format!("with the change, {}; {said}", good_news(books.fenced_off));
     }
-    painter.paragraph(&label("verdict"), level.style().bold(), &said)?;
+    painter.paragraph(&label("result"), level.style().bold(), &said)?;
     let unsold = (books.sold == 0).then_some(Untested::NothingSold);
     if let Some(untested) = crate::hunt::untested_by(scenario, changed).or(unsold) {
         let remark = format!("the changed run proves no cure: {}", untested.in_words());

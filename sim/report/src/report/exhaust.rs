@@ -32,6 +32,7 @@ fn write(report: &ExhaustReport, colour: bool, page: &mut String) -> std::fmt::R
          of {moments} moments of the run without faults, seed {seed}",
         counts.seeds,
     )?;
+    let kinds = Vec::from_iter(kinds.iter().map(fencepost_faults::in_words));
     writeln!(page, "kinds     {}", wrap(&kinds.join(", "), 90).join("\n          "))?;
     writeln!(page)?;
     for (kind, number) in &counts.violations_by_kind {
@@ -69,7 +70,7 @@ fn write(report: &ExhaustReport, colour: bool, page: &mut String) -> std::fmt::R
     };
     let mut painter = Painter { out: page, colour, width: PAGE_WIDTH };
     let style = verdict_style(report.level, counts.is_as_expected());
-    painter.paragraph(&label("verdict"), style, &format!("{found}{expectation}"))?;
+    painter.paragraph(&label("result"), style, &format!("{found}{expectation}"))?;
     if counts.interrupted {
         let rest = "interrupted: the other placements did not run";
         painter.paragraph(&label(""), Style::new(), rest)?;

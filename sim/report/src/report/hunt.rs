@@ -3,6 +3,7 @@
 use std::fmt::{self, Write};
 
 use anstyle::{AnsiColor, Style};
+use fencepost_faults::in_words;
 use fencepost_models::lean::{VecMap, VecSet};
 
 use crate::hunt::{HuntReport, HuntWaits, Pace, Part, StoryCount, Untested, good_news, wilson};
@@ -114,7 +115,7 @@ fn faults<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::R
     let head = format!("\n{:<18}{:>14}{:>16}\n", "fault", "runs with it", "fired in runs");
     painter.styled(Style::new().dimmed(), &head)?;
     for (kind, runs) in &report.faults {
-        painter.plain(&format!("{:<18}{:>14}{:>16}", kind.as_str(), runs.planned, runs.fired))?;
+        painter.plain(&format!("{:<18}{:>14}{:>16}", in_words(kind), runs.planned, runs.fired))?;
         if runs.fired == 0 {
             let warning = "  never fired: these runs say nothing about it";
             painter.styled(AnsiColor::Yellow.on_default(), warning)?;
@@ -171,7 +172,7 @@ fn shrunk<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::R
     for (kind, run) in &report.shrunk {
         let left = match run.faults.as_slice() {
             [] => "no fault is needed".to_owned(),
-            faults => faults.join("; "),
+            faults => Vec::from_iter(faults.iter().map(in_words)).join("; "),
         };
         let faults = format!("{} → {}", run.faults_before, run.faults.len());
         let label = format!("{:<18}{faults:>10}{:>10}  ", kind.as_str(), run.runs);
@@ -216,7 +217,7 @@ fn verdict<W: Write>(painter: &mut Painter<'_, W>, report: &HuntReport) -> fmt::
         Some(kinds) => format!(", but expected: {}", words::kinds(kinds)),
     };
     let style = verdict_style(report.level(), is_expected);
-    painter.paragraph(&label("verdict"), style, &format!("{found}{expectation}"))
+    painter.paragraph(&label("result"), style, &format!("{found}{expectation}"))
 }
 
 impl HuntReport {
@@ -300,7 +301,7 @@ fn untested<W: Write>(
 ) -> fmt::Result {
     let found = match why {
         Untested::NoFaultFired => {
-            let kinds: Vec<&str> = report.faults.keys().map(|kind| kind.as_str()).collect();
+            let kinds: Vec<String> = report.faults.keys().map(in_words).collect();
             format!("{}: {}", why.in_words(), kinds.join(", "))
         }
         _ => why.in_words().to_owned(),
@@ -309,7 +310,7 @@ fn untested<W: Write>(
     let expected = expected.map(|kinds| format!(", but expected: {}", words::kinds(kinds)));
     let colour = if report.is_as_expected() { AnsiColor::Yellow } else { AnsiColor::Red };
     let verdict = found + &expected.collect::<String>();
-    painter.paragraph(&label("verdict"), colour.on_default().bold(), &verdict)?;
+    painter.paragraph(&label("result"), colour.on_default().bold(), &verdict)?;
     painter.paragraph(&label(""), Style::new(), why.advice())?;
     let lines: &[&str] = if why == Untested::NoFaultTried { &DRAW } else { &[] };
     // The lines are never wrapped, so that the user can paste them.

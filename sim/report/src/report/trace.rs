@@ -87,7 +87,7 @@ fn describe_run(outcome: &Outcome, lines: &mut Lines) {
     let Ok(()) = walk(outcome, &Roles::of(history), |state, id, record, sentences| {
         let of_record = sentences.iter().filter(|said| is_of_record(said));
         for said in of_record.filter(|said| !is_repetition(state, record, said)) {
-            lines.write_line(record.at, sign(said), said.lasting());
+            lines.write_line(record.at, sign(said), &with_name_of_files(outcome, record, said));
         }
         // The page counts those of a kind after the first: one more would change all that follow.
         while let Some(found) = violations.next_if(|found| found.record <= id) {
@@ -100,6 +100,16 @@ fn describe_run(outcome: &Outcome, lines: &mut Lines) {
         Ok::<(), Infallible>(())
     });
     lines.write_line(SimTime::after(outcome.run.simulated).max(history.end()), " ", "the end");
+}
+
+/// A fault keeps the name that it has in files. Another word would change the snapshots of users.
+fn with_name_of_files(outcome: &Outcome, record: &Record, said: &Sentence) -> String {
+    let (Event::FaultBegan(id) | Event::FaultEnded(id)) = record.event else {
+        return said.lasting().to_owned();
+    };
+    let fault = outcome.run.faults.get(id.0 as usize);
+    let name = fault.map(|it| it.fault.action.to_string()).unwrap_or_default();
+    said.lasting().replacen(&fencepost_faults::in_words(&name), &name, 1)
 }
 
 fn sign(said: &Sentence) -> &'static str {

@@ -46,7 +46,7 @@ pub fn page_body(
         (table(&rows::GROUP_COLUMNS, brief::causes(report).into_iter().map(|(name, level, cause)| (vec![name.to_owned(), level.to_string(), cause], is_bad(level), None))))
         @for remark in brief::remarks(report) { p { (remark) } }
         p class="dim" {
-            "Everyday: delays of up to 1 s, a killed client, a reset connection. Outages: a server or a machine fails. "
+            "Everyday: delays of up to 1 s, a crashed client, a reset connection. Outages: a server or a machine fails. "
             "Long delays: pauses, network cuts, clock steps and late writes above 1 s. " (prose(brief::SCOPE))
         }
         @if let Some(advice) = brief::advice(report) {
@@ -146,7 +146,7 @@ fn cures(report: &CheckReport) -> Markup {
         (table(rows::cure_columns(report), cures.map(|cure| (rows::cure_cells(report, cure), false, None))))
         p class="dim" {
             "Latency: the time to get a free lock. Messages: for each grant. "
-            "Blocked: how long a killed holder keeps the lock from other clients."
+            "Blocked: how long a crashed holder keeps the lock from other clients."
             @if report.lost_lock.is_some() {
                 " Lost-lock: the shortest outage of the servers that costs a healthy holder its lock."
             }

@@ -235,7 +235,7 @@ pub fn cure_columns(report: &CheckReport) -> &'static [&'static str] {
     &CURE_COLUMNS[..CURE_COLUMNS.len() - usize::from(report.lost_lock.is_none())]
 }
 
-/// Returns the latency, the messages, and how long a killed holder blocks the lock.
+/// Returns the latency, the messages, and how long a crashed holder blocks the lock.
 pub fn costs(cost: Cost, cases: &[Case]) -> [String; 3] {
     let tenths = |thousandths: Option<u64>, unit: &str| {
         let tenths = thousandths.map(|it| (it + 50) / 100);

@@ -17,7 +17,7 @@ use crate::writing::web;
 const COLUMNS: [&str; 8] =
     ["lock", "everyday", "outages", "long-delays", "latency", "messages", "blocked", "change"];
 const COSTS: &str =
-    "latency and messages: for each grant; blocked: how long a killed holder keeps the lock";
+    "latency and messages: for each grant; blocked: how long a crashed holder keeps the lock";
 
 fn cells(name: &str, check: &CheckReport) -> Vec<String> {
     let change = match &check.recommendation {

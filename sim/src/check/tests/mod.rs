@@ -121,7 +121,7 @@ fn a_lock_without_an_expiry_outlives_its_crashed_holder() {
     assert!(count(&report, Trouble::Crash, StuckLock) > 0);
     assert_eq!(count(&report, Trouble::Pause, TwoHolders), 0, "no lease can end");
     let answer = report.answer();
-    let crash = answer.split(". ").find(|sentence| sentence.contains("a killed holder"));
+    let crash = answer.split(". ").find(|sentence| sentence.contains("a crashed holder"));
     assert!(crash.is_some_and(|it| it.contains("a lock that no client can get")), "{answer}");
 }
 

@@ -232,7 +232,7 @@ fn verdict<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result
     if !verdict.violations.is_empty() {
         let accepted = if trial.has_failed() { "" } else { ", which you accept" };
         painter.paragraph(
-            &label("verdict"),
+            &label("result"),
             plain,
             &format!("violated: {}{accepted}", words::kinds(&verdict.kinds())),
         )?;

@@ -94,7 +94,7 @@ pub fn verdict<W: Write>(
         untested => untested.map(|untested| why_untested(scenario, untested)),
     };
     let (remark, style) = (remark.unwrap_or_default(), verdict_style(level, is_expected));
-    painter.paragraph(&label("verdict"), style, &format!("{found}{expectation}{remark}"))?;
+    painter.paragraph(&label("result"), style, &format!("{found}{expectation}{remark}"))?;
     for kind in outcome.verdict.kinds() {
         let of_kind: Vec<&Violation> = violations.iter().filter(|one| one.kind == kind).collect();
         let Some(first) = of_kind.first() else { continue };
@@ -226,16 +226,18 @@ fn faults<W: Write>(painter: &mut Painter<'_, W>, outcome: &Outcome) -> fmt::Res
 }
 
 fn what_came_of(outcome: &FaultOutcome) -> String {
-    let fault = &outcome.fault;
+    let (fault, kind) = (fencepost_faults::in_words(&outcome.fault), outcome.fault.kind());
     match outcome.began_at {
         None => format!("{fault}: never began"),
-        Some(began) if matches!(fault.action, Action::HoldMessage { .. }) => match outcome.fired {
-            true => format!("{fault}: armed at {began}, {}", hits(fault.kind(), outcome.hits)),
-            false => format!("{fault}: armed at {began}, no such message came"),
-        },
+        Some(began) if matches!(outcome.fault.action, Action::HoldMessage { .. }) => {
+            match outcome.fired {
+                true => format!("{fault}: armed at {began}, {}", hits(kind, outcome.hits)),
+                false => format!("{fault}: armed at {began}, no such message came"),
+            }
+        }
         Some(began) if !outcome.fired => format!("{fault}: began at {began}, without effect"),
         Some(began) if outcome.hits == 0 => format!("{fault}: struck at {began}"),
-        Some(began) => format!("{fault}: struck at {began}, {}", hits(fault.kind(), outcome.hits)),
+        Some(began) => format!("{fault}: struck at {began}, {}", hits(kind, outcome.hits)),
     }
 }
 

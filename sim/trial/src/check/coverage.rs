@@ -45,7 +45,14 @@ pub fn doubts(
         run.end(),
     ];
     let weak = weak.iter().map(|one| {
-        doubt(format!("The fault {} says little: {}.", one.fault, one.reason), one.next_step)
+        doubt(
+            format!(
+                "The fault {} says little: {}.",
+                fencepost_faults::in_words(one.fault),
+                one.reason
+            ),
+            one.next_step,
+        )
     });
     of_program.into_iter().flatten().chain(weak).chain(run.unmade()).collect()
 }
@@ -161,7 +168,7 @@ impl Coverage<'_> {
         );
         Some(doubt(
             cause,
-            "Copies that change the same data need the same key. Print `fencepost: acquired` for no other lock.",
+            "Copies that change the same data need the same key. Print `fencepost: acquired` for no other lock, and not at all with one lock for each item.",
         ))
     }
 

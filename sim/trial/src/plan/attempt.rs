@@ -204,12 +204,12 @@ impl Attempt {
                 "The server waited {time} for its disk at `{}` of copy {copy}",
                 self.moment.kind.request.name
             ),
-            Act::Kill => format!("Copy {copy} was killed {place}"),
+            Act::Kill => format!("Copy {copy} crashed {place}"),
             Act::PowerLoss => format!("The host of copy {copy} went silent {place}"),
             Act::Reset => format!("The connections of copy {copy} were reset {place}"),
             Act::LateWrite => {
                 let killed =
-                    if self.kills_copy() { ", and the copy was killed meanwhile" } else { "" };
+                    if self.kills_copy() { ", and the copy crashed meanwhile" } else { "" };
                 format!(
                     "`{}` of copy {copy} was late by {time}{killed}",
                     self.moment.kind.request.name

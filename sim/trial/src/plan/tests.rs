@@ -189,8 +189,8 @@ fn a_sentence_says_what_has_happened_to_which_copy_and_where() {
     let late = Sum { late: ms(50), ..Sum::default() };
     for (attempt, expected) in [
         (at_order(&PAUSE), format!("Copy 1 stopped for 4 s {order}.")),
-        (at_order(&HOLDER_KILLED), format!("Copy 1 was killed {order}.")),
-        (at_order(&KILLED), format!("Copy 1 met a killed server (down for 4 s) {order}.")),
+        (at_order(&HOLDER_KILLED), format!("Copy 1 crashed {order}.")),
+        (at_order(&KILLED), format!("Copy 1 met a crashed server (down for 4 s) {order}.")),
         (at_order(&LATE_WRITE), "`POST /order` of copy 1 was late by 4 s.".to_owned()),
         (
             at(&CUT, "0 1 acquired / 0 1 sent UPDATE"),

@@ -167,7 +167,8 @@ fn hits_have_their_unit() {
         (FaultKind::Delay, "3 packets delayed"),
         (FaultKind::SlowDisk, "3 disk operations slowed"),
     ] {
-        let line = page.lines().find(|line| line.contains(&format!("{} ", kind.as_str())));
+        let word = format!("{} ", fencepost_faults::in_words(kind));
+        let line = page.lines().find(|line| line.contains(&word));
         assert!(line.is_some_and(|line| line.ends_with(unit)), "{unit} is missing\n{page}");
     }
 }

@@ -65,7 +65,7 @@ fn a_verdict_says_when_a_fault_did_nothing() {
         s.expect = Some(outcome.verdict.kinds());
         s.faults = outcome.plan.clone();
     });
-    let verdict = |outcome: &Outcome| line(&text(&scenario, outcome), "verdict").to_owned();
+    let verdict = |outcome: &Outcome| line(&text(&scenario, outcome), "result").to_owned();
     assert!(verdict(&outcome).ends_with(", as expected"));
     outcome.run.faults[0].fired = false;
     assert!(verdict(&outcome).ends_with(", as expected, but 1 of 1 fault never fired"));
@@ -74,5 +74,5 @@ fn a_verdict_says_when_a_fault_did_nothing() {
 
     let drawn = scenario.but(|s| s.faults.clear());
     let page = text(&drawn, &outcome);
-    assert!(line(&page, "verdict").ends_with(", as expected"), "drawn faults may come to nothing");
+    assert!(line(&page, "result").ends_with(", as expected"), "drawn faults may come to nothing");
 }

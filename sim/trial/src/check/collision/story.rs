@@ -331,9 +331,9 @@ fn faults(copy: usize, [from, until]: [SimTime; 2], settings: &Settings, log: &L
             Action::Pause { .. } => format!("(paused for {time})"),
             Action::HoldMessage { .. } => format!("(its next request is late by {time})"),
             Action::Partition(_) => format!("(cut off for {time})"),
-            Action::Crash { .. } | Action::PowerLoss { .. } => "(killed)".to_owned(),
+            Action::Crash { .. } | Action::PowerLoss { .. } => "(crashed)".to_owned(),
             Action::DropConnection { .. } => "(its connections are reset)".to_owned(),
-            _ => format!("({})", it.fault.kind()),
+            _ => format!("({})", fencepost_faults::in_words(it.fault.kind())),
         };
         (is_own && at <= until && at + length >= from).then_some((at, words))
     });

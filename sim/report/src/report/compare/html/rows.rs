@@ -9,7 +9,11 @@ use crate::report::compare::text::numbers;
 pub fn details(row: &RowReport) -> Markup {
     let found = |cell: &&Cell| cell.violating_seeds + cell.failed_seeds > 0;
     let columns = |cells: Vec<&Cell>| {
-        cells.iter().map(|cell| cell.cell.column.as_str()).collect::<Vec<_>>().join(", ")
+        cells
+            .iter()
+            .map(|cell| fencepost_faults::in_words(cell.cell.column))
+            .collect::<Vec<_>>()
+            .join(", ")
     };
     let nothing = |fired: bool| {
         let cells = row.cells.iter().filter(|cell| !found(cell) && cell.is_telling() == fired);
@@ -21,7 +25,7 @@ pub fn details(row: &RowReport) -> Markup {
             summary { b { (row.name) } " " span class="dim" { (row.title) } }
             dl id=(row.name) {
                 @for cell in row.cells.iter().filter(found) {
-                    dt id=(cell.cell.to_string()) { (cell.cell.column.as_str()) }
+                    dt id=(cell.cell.to_string()) { (fencepost_faults::in_words(cell.cell.column)) }
                     dd {
                         "of " (cell.seeds) " seeds, " (numbers(cell))
                         @if let Some(replay) = &cell.replay { pre { (replay) } }

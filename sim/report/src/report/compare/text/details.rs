@@ -3,6 +3,7 @@
 use std::fmt::{self, Write};
 
 use anstyle::Style;
+use fencepost_faults::in_words;
 
 use super::quiet;
 use crate::compare::{Cell, Column, CompareReport, RowReport};
@@ -48,7 +49,7 @@ fn numbers_of<W: Write>(
     let (found, nothing): (Vec<&Cell>, Vec<&Cell>) =
         row.cells.iter().partition(|cell| cell.violating_seeds + cell.failed_seeds > 0);
     for (numbers, columns) in grouped(found) {
-        let (first, others) = columns.split_first().map_or(("", &[][..]), |(one, all)| (*one, all));
+        let (first, others) = columns.split_first().map_or(("", &[][..]), |(one, all)| (one, all));
         let same = match others {
             [] => String::new(),
             _ => format!("; the same under {}", others.join(", ")),
@@ -78,10 +79,10 @@ fn numbers_of<W: Write>(
 }
 
 /// Groups the cells with equal numbers, in the order of their first cells.
-fn grouped(cells: Vec<&Cell>) -> Vec<(String, Vec<&'static str>)> {
-    let mut groups: Vec<(String, Vec<&'static str>)> = Vec::new();
+fn grouped(cells: Vec<&Cell>) -> Vec<(String, Vec<String>)> {
+    let mut groups: Vec<(String, Vec<String>)> = Vec::new();
     for cell in cells {
-        let (numbers, column) = (numbers(cell), cell.cell.column.as_str());
+        let (numbers, column) = (numbers(cell), in_words(cell.cell.column));
         match groups.iter_mut().find(|(others, _)| *others == numbers) {
             Some((_, columns)) => columns.push(column),
             None => groups.push((numbers, vec![column])),
@@ -110,7 +111,7 @@ fn list<W: Write>(
     first: &str,
     columns: impl Iterator<Item = Column>,
 ) -> fmt::Result {
-    let columns: Vec<&str> = columns.map(Column::as_str).collect();
+    let columns: Vec<String> = columns.map(in_words).collect();
     if columns.is_empty() {
         return Ok(());
     }
