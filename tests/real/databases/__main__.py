@@ -252,11 +252,12 @@ def oscar():
     hooks = [
         "--setup=python3 oscar_site.py setup",
         f"--load=for url in $FENCEPOST_URLS; do curl {guest} & done; wait",
-        "--verify=sold=$(psql -Atc 'SELECT count(*) FROM order_line'); echo $sold sold; [ $sold = 1 ]",
+        "--verify=sold=$(psql -Atc 'SELECT count(*) FROM order_line'); echo $sold sold; [ $sold -le 1 ]",
     ]
     report = answer(f"--with postgres --copies 2 --faults none {shlex.join(hooks)} -- python3 oscar_site.py")
     found = report["level"], report["verification"]["output"], report["replays"]
     assert found == ("loses-data", ["2 sold"], True), (found, report["copies"])
+    assert "partner_stockrecord" in report["collision"]["read"], report["collision"]
 
 
 def leftovers():

@@ -88,6 +88,19 @@ def packages(wanted):
     return str(folder)
 
 
+def carry_out(command: list[str], folder: str, environment: dict[str, str], stop_at: str | None) -> tuple[int, str, str]:
+    """Returns the exit code and both outputs. The command gets SIGTERM when its standard error has the text `stop_at`."""
+    with tempfile.TemporaryFile("w+") as output:
+        with subprocess.Popen(command, cwd=folder, env=environment, stdout=output, stderr=subprocess.PIPE, text=True) as process:
+            errors = ""
+            for line in process.stderr or []:
+                if stop_at and stop_at in line and stop_at not in errors:
+                    process.terminate()
+                errors += line
+        output.seek(0)
+        return process.returncode, output.read(), errors
+
+
 def of_programs():
     def run(program, fencepost):
         environment = os.environ | {"PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}"}
@@ -97,11 +110,12 @@ def of_programs():
             shutil.copytree(HERE / "programs", folder, dirs_exist_ok=True)
             subprocess.run(["sh", "-ec", program.get("prepare", "")], cwd=folder, check=True)
             command = [fencepost, "try", "--repeat=1", "--format=json", *shlex.split(program["try"])]
-            done = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True)
-        report = json.loads(done.stdout or "{}")
-        result = {0: "passes", 1: report.get("level")}.get(done.returncode, f"exit code {done.returncode}")
+            code, output, errors = carry_out(command, folder, environment, program.get("stop_at"))
+        report = json.loads(output or "{}")
+        level = report.get("level")
+        result = {0: "passes", 1: level, 2: "refused", 4: level, 130: f"stopped, {level}"}.get(code, f"exit code {code}")
         found = result, (report.get("collision") or {}).get("mistake")
-        return [] if found == (program["result"], program.get("mistake")) else [f"{found}: {done.stderr}{report.get('doubts', '')}"]
+        return [] if found == (program["result"], program.get("mistake")) else [f"{found}: {errors}{report.get('doubts', '')}"]
 
     for name, program in tomllib.loads((HERE / "programs.toml").read_text()).items():
         yield single(f"programs/{name}", program["result"], partial(run, program), program.get("quick", False))

@@ -301,7 +301,7 @@ fn a_lock_that_a_fault_has_kept_from_its_release_is_no_misuse() {
 #[test]
 fn each_blind_spot_and_misuse_has_one_warning() {
     let verified = Settings { has_verify: true, ..settings() };
-    let all: [(&Settings, &str, Change, &str); 7] = [
+    let all: [(&Settings, &str, Change, &str); 8] = [
         (
             &settings(),
             SOUND,
@@ -327,7 +327,16 @@ fn each_blind_spot_and_misuse_has_one_warning() {
             &verified,
             SOUND,
             |it| (it.verification, it.host.untouched) = (verification(false), verification(false)),
-            "on untouched data",
+            "same way on untouched data",
+        ),
+        (
+            &verified,
+            SOUND,
+            |it| {
+                (it.verification, it.host.untouched) = (verification(false), verification(false));
+                it.verification.iter_mut().for_each(|it| it.output.push("2 sold".to_owned()));
+            },
+            "Let it pass there",
         ),
     ];
     for (settings, text, change, part) in all {

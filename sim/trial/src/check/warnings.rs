@@ -32,6 +32,11 @@ fn blind_spots(settings: &Settings, log: &Log) -> impl Iterator<Item = String> {
     let mut named = log.made.iter().filter_map(|it| log.plan.named().get(it.entry));
     let has_points = settings.has_verify && !shop.is_used && named.any(|it| it.interrupts_work());
     let has_passed = log.verification.as_ref().is_some_and(|it| it.passed);
+    // Whether it fails there in the same way, if it fails.
+    let fails_untouched =
+        log.verification.as_ref().zip(log.host.untouched.as_ref().filter(|it| !it.passed)).map(
+            |(it, untouched)| (&it.ended, &it.output) == (&untouched.ended, &untouched.output),
+        );
     let others = [
         (
             has_passed && log.host.verify_reads.is_some_and(|it| !it.server && !it.changed_file),
@@ -83,10 +88,12 @@ fn blind_spots(settings: &Settings, log: &Log) -> impl Iterator<Item = String> {
                  the write.",
         ),
         (
-            log.verification.as_ref().zip(log.host.untouched.as_ref()).is_some_and(
-                |(it, untouched)| (&it.ended, &it.output) == (&untouched.ended, &untouched.output),
-            ),
+            fails_untouched == Some(true),
             "`--verify` fails in the same way on untouched data. Check that command, unless it asks for an order.",
+        ),
+        (
+            fails_untouched == Some(false),
+            "`--verify` also fails on untouched data. Let it pass there, so that a replay can confirm the two requests that collided.",
         ),
     ];
     others.into_iter().filter(|(is_so, _)| *is_so).map(|(_, text)| text.to_owned())

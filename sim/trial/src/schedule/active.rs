@@ -13,6 +13,7 @@ use fencepost_world::history::FaultId;
 use super::danger::Danger;
 use super::handover::{Successors, resumes_at};
 use super::injected::{COPY_RESTARTS_AFTER, Injected};
+use super::paused_holder::PausedHolder;
 use super::place::Place;
 use super::recovery::Recovery;
 use super::releases::Race;
@@ -55,6 +56,7 @@ pub struct Active {
     successors: Successors,
     recovery: Recovery,
     danger: Danger,
+    paused_holder: Option<PausedHolder>,
     orders: u32,
     restarts: usize,
     /// How often a copy has waited for a rival after the first pair.
@@ -70,6 +72,7 @@ impl Active {
             successors: Successors::new(&made, view),
             recovery: Recovery::new(begins, turn.is_first, &baseline, view),
             danger: Danger::new(step.copy, &baseline, view),
+            paused_holder: None,
             orders: 0,
             restarts: 0,
             later_waits: 0,
@@ -127,6 +130,7 @@ impl Active {
         }
         has_changed |=
             (has_event || now >= self.faults.begins + self.made.size) && self.end_first_fault(turn);
+        has_changed |= self.resume_holder(activity, turn);
         let has_expired = self.made.attempt.kills_copy() && activity.contains(&Activity::Expired);
         has_changed |= self.restart_rivals(self.danger.is_unprotected || has_expired, turn);
         self.await_recovery(turn) || has_changed
@@ -261,11 +265,32 @@ impl Active {
         let not_before =
             if is_first && attempt.row.act == Act::Pause { pause } else { Duration::ZERO };
         for placed in self.place(step, turn).at_write(not_before) {
-            self.faults.add(placed, attempt, now, turn.commands);
+            let since = now + placed.begins;
+            let fault = self.faults.add(placed, attempt, now, turn.commands);
+            if attempt.row.then.contains(&Then::ClientPauses) && attempt.slow.late.is_zero() {
+                self.paused_holder =
+                    fault.map(|pause| PausedHolder { pause, since, resumes: None });
+            }
         }
         self.made.was_slow = true;
         self.recovery.start_again();
         true
+    }
+
+    /// Ends the holder's pause early, if a rival is in the middle of its work. Returns whether it has.
+    fn resume_holder(&mut self, activity: &[Activity], turn: &mut Turn<'_>) -> bool {
+        let (now, hold) = (turn.view.now, self.baseline.hold);
+        let Some(holder) = self.paused_holder.take_if(|it| it.follow(activity, hold, now)) else {
+            return false;
+        };
+        let (length, lasted) =
+            (&mut self.made.attempt.slow.pause, now.saturating_since(holder.since));
+        let is_early = lasted < *length;
+        if is_early {
+            *length = lasted;
+            turn.commands.end(holder.pause);
+        }
+        is_early
     }
 
     /// Lets the copy go on if a rival is about to send the same statement. Returns whether it is.
@@ -357,7 +382,7 @@ impl Active {
 
     /// Returns when a fault ends if no event comes before.
     pub fn next_time(&self) -> Option<SimTime> {
-        resumes_at(&self.made)
+        resumes_at(&self.made).or_else(|| self.paused_holder?.resumes)
     }
 
     /// Returns the real server that is stalled, and until when.

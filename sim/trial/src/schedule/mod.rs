@@ -8,6 +8,7 @@
 //! place       its faults                      injected  their times
 //! handover    when the first one ends         recovery  when the copies have got over them
 //! danger      finds a near miss               outdated, releases  two kinds of it
+//! paused_holder  when a holder with a token goes on
 //! ending      when the run is over            view      what the runner shows and does
 //! ```
 
@@ -20,6 +21,7 @@ mod holds;
 mod in_holds;
 mod injected;
 mod outdated;
+mod paused_holder;
 mod place;
 mod recovery;
 mod releases;

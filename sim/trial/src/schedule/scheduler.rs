@@ -234,7 +234,7 @@ impl<'p> Scheduler<'p> {
             lease.filter(|it| millis(*it) > 0).map(|it| format!(" (lease {})", seconds(it)));
         let so_far = count(grants, "grant", "grants");
         match (self.current(), next) {
-            _ if grants == 0 => "waiting for the first `fencepost: acquired`".to_owned(),
+            _ if grants == 0 => "no grant and no `fencepost: acquired` so far".to_owned(),
             (Some(made), _) => format!(
                 "{so_far}; {} until another copy has worked{}",
                 made.attempt.row.name,

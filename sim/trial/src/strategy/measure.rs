@@ -7,7 +7,7 @@ use fencepost_product::Need;
 use fencepost_search::table::EVERYDAY;
 use fencepost_search::{Phase, State};
 use fencepost_wire::Purpose;
-use fencepost_world::judge::{self, HoldEnd};
+use fencepost_world::judge::{self, HoldEnd, ViolationKind};
 
 use super::moments::Found;
 use crate::bounds::LEAST_STUCK;
@@ -44,6 +44,11 @@ pub fn baseline(settings: &Settings, log: &Log) -> Baseline {
     let start = steps.partition_point(|it| settings.has_load && it.grants == 0);
     (facts.is_role, facts.round) = (is_role, longest_rest(&steps[start..]));
     facts.has_sessions |= facts.leader_event.is_some();
+    // fencepost does not see a token that goes to the user's database. A user who accepts two holders relies on one.
+    let has_token = lock.has_tokens
+        || shop.has_token_on_order
+        || settings.has_verify && settings.accepts(ViolationKind::TwoHolders);
+    facts.has.extend(has_token.then_some(Need::Fencing));
     facts.stuck_after =
         (lock.expiry.until_taken().min(3 * LONGEST_LEASE) + 2 * facts.round).max(LEAST_STUCK);
     let grants = steps.last().map_or(0, |it| it.grants);

@@ -176,7 +176,7 @@ fn a_fault_that_has_followed_the_clock_comes_again_if_the_program_uses_the_shop_
 #[test]
 fn the_status_says_what_a_run_waits_for() {
     for (text, grants, expected) in [
-        ("0 - wait", 0, "waiting for the first `fencepost: acquired`"),
+        ("0 - wait", 0, "no grant and no `fencepost: acquired` so far"),
         ("0 1 acquired", 1, "1 grant; waiting for the moment of pause"),
         (READS, 1, "1 grant; pause until another copy has worked (lease 2.000s)"),
     ] {

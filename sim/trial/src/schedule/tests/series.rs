@@ -184,6 +184,16 @@ fn the_faults_of_a_sum_follow_each_other_and_the_last_ones_wait_for_the_write() 
 }
 
 #[test]
+fn a_holder_with_a_token_pauses_only_until_the_middle_of_the_next_hold() {
+    let row = Row { then: &[fencepost_product::Then::ClientPauses], ..CUT };
+    let slow = Sum { pause: ms(9_000), ..Sum::default() };
+    let stage = stage(&[Attempt { slow, ..attempt(row, 9_000, "0 1 acquired") }], baseline())
+        .play("0 1 acquired / 0.3 1 before POST /order / 5 2 acquired / 5.15 - wait");
+    assert_eq!(stage.commands[1..], ["0.3 Pause buyer-1 for 9", "5.15 end Pause buyer-1"]);
+    assert_eq!(stage.log().made[0].attempt.slow.pause, ms(4_850));
+}
+
+#[test]
 fn a_copy_waits_until_a_rival_sends_the_same_statement_for_each_pair() {
     let pairs = Some(Pairs { skips: 1, count: 2 });
     let race = attempt(PAUSE, 1_000, "0 1 before UPDATE");

@@ -264,3 +264,20 @@ fn copies_that_wake_up_together_after_different_rests_follow_a_schedule() {
     };
     assert_eq!(["0", "4"].map(is_scheduled), [true, false]);
 }
+
+#[test]
+fn a_program_may_have_a_token_if_verify_judges_it_and_two_holders_are_accepted() {
+    let has_token = |has_verify, accepts: bool| {
+        let mut settings = crate::testing::settings();
+        settings.has_verify = has_verify;
+        settings
+            .accept
+            .extend(accepts.then_some(fencepost_world::judge::ViolationKind::TwoHolders));
+        let log = log(&four("T.0 C acquired / T.5 C released"));
+        super::measure::baseline(&settings, &log).facts.has(fencepost_product::Need::Fencing)
+    };
+    assert_eq!(
+        [has_token(true, true), has_token(true, false), has_token(false, true)],
+        [true, false, false]
+    );
+}
