@@ -132,6 +132,7 @@ impl fmt::Display for Fired {
             writeln!(f, "  fired in {} of {of} runs: {fault}", runs.load(Ordering::Relaxed))?;
         }
         for (kind, runs) in &self.drawn {
+            let kind = fencepost_faults::in_words(kind);
             writeln!(f, "  fired in {} of {of} runs: random {kind}", runs.load(Ordering::Relaxed))?;
         }
         Ok(())

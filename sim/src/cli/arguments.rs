@@ -74,7 +74,7 @@ pub enum Command {
     Scenarios(scenarios::Arguments),
     /// Writes a first scenario of your lock, or a first program with your library, for you to change.
     ///
-    /// Use `new` to start without a failure, `scenarios --out` to start from a known one, and `check --out` from one of your lock.
+    /// Use `new` for a fresh file, `scenarios --out` for a known failure, and `check --out` for a failure of your lock.
     #[command(after_help = "Example: fencepost new my-lock.toml --lock redisson --on sentinel")]
     New(new::Arguments),
     /// Prints the JSON schema of scenario files. Editors complete and check keys with it.

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use fencepost_faults::show;
+use fencepost_faults::{in_words, show};
 use fencepost_search::Phase;
 use fencepost_world::judge::{self, Level, Verdict, ViolationKind};
 
@@ -46,11 +46,7 @@ pub fn doubts(
     ];
     let weak = weak.iter().map(|one| {
         doubt(
-            format!(
-                "The fault {} says little: {}.",
-                fencepost_faults::in_words(one.fault),
-                one.reason
-            ),
+            format!("The fault {} says little: {}.", in_words(one.fault), one.reason),
             one.next_step,
         )
     });
@@ -168,7 +164,7 @@ impl Coverage<'_> {
         );
         Some(doubt(
             cause,
-            "Copies that change the same data need the same key. Print `fencepost: acquired` for no other lock, and not at all with one lock for each item.",
+            "Copies that change the same data need the same key. Print `fencepost: acquired` for no other lock. With one lock for each item, print no lines.",
         ))
     }
 
@@ -284,7 +280,7 @@ impl Coverage<'_> {
     }
 
     fn unmade(&self) -> Option<Doubt> {
-        let missing = Vec::from_iter(self.log.never_began().map(|it| it.name()));
+        let missing = Vec::from_iter(self.log.never_began().map(|it| in_words(it.name())));
         let next_step = match self.log.span.end {
             _ if self.log.plan.reading.infers_jobs => {
                 "Leave out `--faults` and `--seeds`, or print `fencepost: acquired` and `fencepost: released`."

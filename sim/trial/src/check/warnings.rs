@@ -32,11 +32,10 @@ fn blind_spots(settings: &Settings, log: &Log) -> impl Iterator<Item = String> {
     let mut named = log.made.iter().filter_map(|it| log.plan.named().get(it.entry));
     let has_points = settings.has_verify && !shop.is_used && named.any(|it| it.interrupts_work());
     let has_passed = log.verification.as_ref().is_some_and(|it| it.passed);
-    // Whether it fails there in the same way, if it fails.
-    let fails_untouched =
-        log.verification.as_ref().zip(log.host.untouched.as_ref().filter(|it| !it.passed)).map(
-            |(it, untouched)| (&it.ended, &it.output) == (&untouched.ended, &untouched.output),
-        );
+    let fails_untouched = log.host.untouched.as_ref().is_some_and(|it| !it.passed);
+    let fails_alike = log.verification.as_ref().zip(log.host.untouched.as_ref()).is_some_and(
+        |(it, untouched)| (&it.ended, &it.output) == (&untouched.ended, &untouched.output),
+    );
     let others = [
         (
             has_passed && log.host.verify_reads.is_some_and(|it| !it.server && !it.changed_file),
@@ -88,11 +87,11 @@ fn blind_spots(settings: &Settings, log: &Log) -> impl Iterator<Item = String> {
                  the write.",
         ),
         (
-            fails_untouched == Some(true),
+            fails_alike,
             "`--verify` fails in the same way on untouched data. Check that command, unless it asks for an order.",
         ),
         (
-            fails_untouched == Some(false),
+            fails_untouched && !fails_alike,
             "`--verify` also fails on untouched data. Let it pass there, so that a replay can confirm the two requests that collided.",
         ),
     ];

@@ -237,10 +237,13 @@ impl<'p> Scheduler<'p> {
             _ if grants == 0 => "no grant and no `fencepost: acquired` so far".to_owned(),
             (Some(made), _) => format!(
                 "{so_far}; {} until another copy has worked{}",
-                made.attempt.row.name,
+                fencepost_faults::in_words(made.attempt.row.name),
                 lease.unwrap_or_default()
             ),
-            (None, Some(next)) => format!("{so_far}; waiting for the moment of {}", next.1.name()),
+            (None, Some(next)) => format!(
+                "{so_far}; waiting for the moment of {}",
+                fencepost_faults::in_words(next.1.name())
+            ),
             (None, None) => format!("{so_far}; no fault is left, and the copies work on"),
         }
     }
