@@ -47,8 +47,10 @@ const DOUBLINGS: i64 = 10;
 /// A call of a stalled server takes 16 µs.
 const STALLED_DOUBLINGS: i64 = 4;
 
-/// The watchdog looks for a spin after so much CPU time without a call, until [`SHORTEST_QUOTA`] is used up.
+/// The watchdog looks for a spin after so much CPU time without a call, until [`SPIN_SEARCH`] is used up.
 const SPIN_QUOTA: Duration = Duration::from_millis(10);
+/// One look can miss the `pause` of a spinning thread. So much CPU time gives it about 20 looks.
+const SPIN_SEARCH: Duration = Duration::from_millis(500);
 /// The instruction `pause`, which takes nearly all the time of a loop that waits for another thread.
 const PAUSE: [u8; 2] = [0xf3, 0x90];
 
@@ -188,7 +190,7 @@ impl Supervisor {
 
     /// The CPU time after which the watchdog stops a thread.
     pub(super) fn quota(&self, thread: &Thread) -> Duration {
-        match thread.computed < SHORTEST_QUOTA
+        match thread.computed < SPIN_SEARCH.min(self.patience.free)
             || thread.spins > 0 && thread.computed < self.patience.free
         {
             true => SPIN_QUOTA,
