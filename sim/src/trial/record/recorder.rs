@@ -149,7 +149,9 @@ impl Recorder {
                 // `released` may follow, from the end of the same block.
                 Line::Lost => _ = self.copies.losers.insert(copy),
             }
-            self.declare(copy, *line, computed, world);
+            if !self.lock.borrow().infers_jobs {
+                self.declare(copy, *line, computed, world);
+            }
         }
         !lines.is_empty()
     }

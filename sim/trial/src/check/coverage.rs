@@ -156,7 +156,9 @@ impl Coverage<'_> {
     }
 
     fn keys(&self) -> Option<Doubt> {
-        let mut keys = self.log.lock.keys.iter();
+        // The two requests of a loss show whether the keys are its cause.
+        let has_lost = Level::of(self.verdict.kinds()) == Level::LosesData;
+        let mut keys = self.log.lock.keys.iter().filter(|_| !has_lost);
         let cause = format!(
             "The copies use different keys, such as `{}` and `{}`.",
             keys.next()?,
@@ -164,7 +166,7 @@ impl Coverage<'_> {
         );
         Some(doubt(
             cause,
-            "Copies that change the same data need the same key. Print `fencepost: acquired` for no other lock. With one lock for each item, print no lines.",
+            "Copies that change the same data need the same key. Print `fencepost: acquired` for no other lock. With one lock for each item, give `--load` and `--verify`, and no `--faults`.",
         ))
     }
 

@@ -42,7 +42,11 @@ fn blind_spots(settings: &Settings, log: &Log) -> impl Iterator<Item = String> {
             "`--verify` read no server and no file that the run has changed. So it may pass on any data.",
         ),
         (
-            infers_holds && settings.has_load,
+            infers_holds && settings.has_load && !log.is_silent(),
+            "The copies take more than one lock. So only the data was judged, and not their lines.",
+        ),
+        (
+            infers_holds && settings.has_load && log.is_silent(),
             "Only the data was judged. To judge two holders too, print `fencepost: acquired` and `fencepost: released`.",
         ),
         (

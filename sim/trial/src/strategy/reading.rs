@@ -1,5 +1,6 @@
-//! Learns from a first run how to find the holds of a program that prints no lines.
+//! Learns from a first run how to find the holds of a program that prints no lines, or that has many locks.
 
+use crate::check::check;
 use crate::log::{End, Log};
 use crate::plan::{Faults, Reading};
 use crate::settings::Settings;
@@ -19,19 +20,25 @@ pub fn learn_reading(settings: &Settings, log: &Log) -> Option<Reading> {
     let infers_jobs = has_statements && (known.infers_holds || !log.lock.is_asked_of_simulated);
     // One script needs no lock. With a lock for each item, only the first item has a grant that counts.
     let lacks_holds = known.infers_holds && !uses_shop && log.observations.contention.grants < 2;
+    // A search aims at the holds of one lock. A failure without a fault needs no search.
+    let has_many_locks = log.lock.keys.len() > 1
+        && matches!(log.plan.faults, Faults::None)
+        && has_data
+        && !uses_shop
+        && !check(settings, log).has_failed;
     if is_blind && has_data && (!known.infers_holds || infers_jobs && !known.infers_jobs) {
         (learnt.infers_holds, learnt.infers_jobs) = (true, infers_jobs);
         learnt.probes_leases = settings.servers.has_stand_in && !uses_shop && !infers_jobs;
     } else if known.probes_leases && has_statements && log.lock.keys.len() > 1 {
         // A job queue or a rate limit has many keys with a lease. The statements then say more.
         (learnt.probes_leases, learnt.infers_jobs) = (false, true);
-    } else if lacks_holds
+    } else if (lacks_holds || has_many_locks)
         && !known.infers_jobs
         && (has_statements || settings.servers.facts.servers.len() == 1)
         && settings.has_load
     {
-        (learnt.probes_leases, learnt.infers_jobs, learnt.reads_commands) =
-            (false, true, !has_statements);
+        (learnt.infers_holds, learnt.infers_jobs) = (true, true);
+        (learnt.probes_leases, learnt.reads_commands) = (false, !has_statements);
     }
     (learnt != *known && log.span.end != End::Interrupted).then_some(learnt)
 }

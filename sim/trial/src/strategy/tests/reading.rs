@@ -71,3 +71,14 @@ fn only_a_run_without_faults_teaches_hidden_writes() {
     log.plan = named(&[Named::Pause]);
     assert_eq!(learn_reading(&settings(), &log), None);
 }
+
+#[test]
+fn jobs_take_the_place_of_the_lines_of_a_service_with_many_locks_unless_it_has_failed() {
+    let service = with(verified(), |it| it.has_load = true);
+    let with_keys = |text, keys| with(log(text), |it| it.lock.keys = names(keys));
+    let in_turn = "0 1 acquired / 0 1 UPDATE / 1 1 released / 2 2 acquired / 3 2 released";
+    assert_eq!(learnt(&service, &with_keys(in_turn, "a b")), Some([true, true, false]));
+    assert_eq!(learnt(&service, &with_keys(in_turn, "a")), None);
+    let together = "0 1 acquired / 0 1 UPDATE / 1 2 acquired / 2 1 released / 3 2 released";
+    assert_eq!(learnt(&service, &with_keys(together, "a b")), None);
+}
