@@ -46,6 +46,8 @@ pub struct Access<Value = String> {
     pub place: String,
     pub is_write: bool,
     pub is_insert: bool,
+    /// Whether the server will delete what this inserts, after a time that the request names.
+    pub expires: bool,
     /// Whether it reads with `FOR UPDATE`, `FOR SHARE` or the like.
     pub locks_rows: bool,
     /// The values that each of its rows has. Without any, it may touch all rows.
@@ -132,6 +134,7 @@ impl<Value> Access<Value> {
             place: place.to_owned(),
             is_write,
             is_insert: false,
+            expires: false,
             locks_rows: false,
             filter: Vec::new(),
             columns: Vec::new(),

@@ -125,7 +125,7 @@ impl Log {
         self.plan.reading.reads_commands || self.steps.iter().any(Step::is_to_simulated)
     }
 
-    /// Returns the keys of Redis that are locks and no data. On a real Redis, `SET NX` has made them twice or with a lease.
+    /// Returns the keys that are locks and no data. On a real server, the copies have inserted them twice or with a lease.
     pub fn lock_keys(&self) -> BTreeSet<&str> {
         let (mut keys, mut made) =
             (BTreeSet::from_iter(self.lock.keys.iter().map(String::as_str)), BTreeSet::new());
@@ -133,18 +133,12 @@ impl Log {
             let request = &exchange.request;
             let is_granted = exchange.has_written()
                 && exchange.reply.as_ref().is_none_or(|it| it.rows != [["0"]]);
-            let has_lease = || {
-                request
-                    .parameters
-                    .iter()
-                    .skip(2)
-                    .any(|it| ["ex", "px"].contains(&&*it.to_lowercase()))
-            };
             let claims = request
                 .accesses
                 .iter()
                 .filter(|it| it.is_insert && is_granted && !request.statement.is_sql());
-            keys.extend(claims.map(|it| &*it.place).filter(|it| !made.insert(*it) || has_lease()));
+            let locks = claims.filter(|it| !made.insert(&it.place) || it.expires);
+            keys.extend(locks.map(|it| &*it.place));
         }
         keys
     }

@@ -78,11 +78,12 @@ fn a_key_is_a_lock_if_a_claim_has_a_lease_or_has_made_it_twice() {
     let commands = [
         ("SET a 1 NX PX 9", "OK"),
         ("SET b 1 PX 9", "OK"),
+        ("SET e 1 NX PXAT 9", "OK"),
         ("SETNX c 1", "1"),
         ("SETNX c 1", "0"),
         ("SETNX d 1", "1"),
         ("SETNX d 1", "1"),
     ];
     log.traffic.exchanges = commands.map(answered).to_vec();
-    assert_eq!(Vec::from_iter(log.lock_keys()), ["a", "d"]);
+    assert_eq!(Vec::from_iter(log.lock_keys()), ["a", "d", "e"]);
 }

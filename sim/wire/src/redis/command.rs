@@ -36,12 +36,13 @@ fn request(words: &[&[u8]]) -> Request {
         |(at, it): (usize, &&[u8])| if at < shown { text::value(it) } else { HIDDEN.into() };
     let mut arguments: Vec<String> = words.iter().enumerate().map(argument).collect();
     let (purpose, keys) = look_up(&command);
-    let is_insert = match &*command {
-        "set" => arguments.iter().skip(2).any(|it| it.eq_ignore_ascii_case("nx")),
-        other => matches!(other, "setnx" | "msetnx" | "hsetnx"),
+    let sets_with = |option| {
+        command == "set" && arguments.iter().skip(2).any(|it| it.eq_ignore_ascii_case(option))
     };
+    let is_insert = sets_with("nx") || matches!(&*command, "setnx" | "msetnx" | "hsetnx");
     let access = |at: usize| Access {
         is_insert,
+        expires: is_insert && ["ex", "px", "exat", "pxat"].into_iter().any(sets_with),
         columns: columns(&command, &arguments[at + 1..]),
         ..Access::new(&arguments[at], purpose == Purpose::Write)
     };
