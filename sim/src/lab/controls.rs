@@ -76,7 +76,7 @@ pub fn controls(
         wanted.extend(["masters", "replicas", "processes"].map(|key| ("backend", key, "")));
     }
     wanted.extend([
-        ("lock", scenario.lock.lease_key(), "Lease"),
+        ("lock", scenario.lock.lease_key(), lease_words(scenario)[0]),
         ("shop", "work", "Work time"),
         ("shop", "buyers", "Buyers"),
         ("shop", "stock", "Pieces for sale"),
@@ -172,19 +172,22 @@ fn running_version(scenario: &Scenario) -> Option<String> {
     Some(scenario.version().or(oldest)?.as_str().to_owned())
 }
 
+/// Returns the label, the phrase and the unit of the time after which a lock ends.
+pub fn lease_words(scenario: &Scenario) -> [&'static str; 3] {
+    match scenario.lock.lease_key() {
+        "session_timeout" => ["Session timeout", "With a session timeout of #", "s"],
+        _ => ["Lease", "With a lease of #", "s"],
+    }
+}
+
 /// Returns the settings whose whole range the page can try.
 pub fn sliders(scenario: &Scenario, keeps: &[String]) -> Vec<Slider> {
     let slider = |key: String, [label, said, unit]: [&'static str; 3], [least, most]: [u32; 2]| {
         let is_kept = is_kept(keeps, &key);
         Slider { key, label, said, unit, least, most, is_kept }
     };
-    let lease = || {
-        slider(
-            format!("lock.{}", scenario.lock.lease_key()),
-            ["Lease", "With a lease of #", "s"],
-            [1, 60],
-        )
-    };
+    let lease =
+        || slider(format!("lock.{}", scenario.lock.lease_key()), lease_words(scenario), [1, 60]);
     let work = ["Work time", "If the work of a buyer takes #", "s"];
     let buyers = ["Buyers", "If the number of buyers is #", ""];
     let others = [

@@ -7,6 +7,7 @@ use std::time::Duration;
 use fencepost_faults::{Fault, Start};
 use serde::{Deserialize, Serialize};
 
+use super::controls::lease_words;
 use super::moments;
 use super::state::Edited;
 use crate::judge::ViolationKind;
@@ -120,7 +121,7 @@ fn cause(change: &str, edited: &Edited) -> String {
             _ => "if the store checks the token of each read and write".to_owned(),
         },
         _ if key.strip_prefix("lock.") == Some(scenario.lock.lease_key()) => {
-            format!("with a lease of {}", with_space(value))
+            lease_words(scenario)[1].to_lowercase().replace('#', &with_space(value))
         }
         _ if number.is_some() => fault(number).unwrap_or_else(|| "now".to_owned()),
         _ => format!("with `{key} = {value}`"),
@@ -145,7 +146,9 @@ fn with_times(fault: &Fault) -> String {
         Start::When(trigger) => format!(" {}", moments::in_words(trigger)),
         Start::At(_) => String::new(),
     };
-    clause(&Fault { length: None, ..fault.clone() }) + &begin + &end + &event
+    // The event begins the crash, and not the restart.
+    let times = if is_down { event + &end } else { end + &event };
+    clause(&Fault { length: None, ..fault.clone() }) + &begin + &times
 }
 
 /// A duration as the user typed it, with a space before the unit.
