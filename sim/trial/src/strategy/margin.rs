@@ -14,16 +14,20 @@ use super::sizes::{at_other_renewals, everywhere, reach, sized, until_rival};
 use super::timers;
 use super::tried::Tried;
 use crate::lease::{Expiry, LONGEST_LEASE};
-use crate::plan::{Attempt, Until};
+use crate::plan::{Attempt, Baseline, Until};
 
 /// The search goes below a margin at so many moments, one after the other.
 const MOST_DESCENTS: usize = 3;
 
-/// Goes up through the sizes, each at all moments. For a whole answer, it then finds the margins.
-pub fn search(runs: &mut Runs<'_>, rows: &[Row], limit: Option<Duration>) -> Result<(), RunError> {
-    let baseline = &**runs.baseline;
+/// Returns the largest size, and all sizes from the smallest on.
+fn sizes(
+    rows: &[Row],
+    limit: Option<Duration>,
+    is_whole: bool,
+    baseline: &Baseline,
+) -> (Duration, Vec<Duration>) {
     let most = match limit {
-        Some(limit) if !runs.is_whole => limit,
+        Some(limit) if !is_whole => limit,
         _ => reach(&rows[0], baseline).max(limit.unwrap_or_default()),
     };
     let mut sizes = ladder(rows, most);
@@ -31,6 +35,24 @@ pub fn search(runs: &mut Runs<'_>, rows: &[Row], limit: Option<Duration>) -> Res
     sizes.retain(|size| !size.is_zero());
     sizes.sort();
     sizes.dedup();
+    (most, sizes)
+}
+
+/// Returns each size at all moments.
+pub fn planned(
+    rows: &[Row],
+    limit: Option<Duration>,
+    is_whole: bool,
+    baseline: &Baseline,
+) -> Vec<Attempt> {
+    let sizes = sizes(rows, limit, is_whole, baseline).1.into_iter();
+    sizes.flat_map(|size| everywhere(rows, size, baseline)).collect()
+}
+
+/// Goes up through the sizes, each at all moments. For a whole answer, it then finds the margins.
+pub fn search(runs: &mut Runs<'_>, rows: &[Row], limit: Option<Duration>) -> Result<(), RunError> {
+    let baseline = &**runs.baseline;
+    let (most, sizes) = sizes(rows, limit, runs.is_whole, baseline);
     for &size in &sizes {
         let lost = runs.part.least(Goal::LostData).map(|it| it.size);
         let has_failed = !runs.is_whole
@@ -52,6 +74,7 @@ pub fn search(runs: &mut Runs<'_>, rows: &[Row], limit: Option<Duration>) -> Res
             runs.make(until_rival(&rows[0], unseen.unwrap_or(most), baseline))?;
         }
     }
+    runs.progress.finish_part(runs.part.name);
     runs.part.reach = most;
     timers::doubt_beyond_real_timeout(runs, rows, &sizes)?;
     if runs.is_whole {

@@ -6,7 +6,7 @@
 //! answer     the run that a report shows             shrink    makes its plan smaller
 //! confirm    the two requests that have lost data    ahead     tasks on spare cores
 //! search     each row of the table within limits     summary   what its results add up to
-//! sweep      the rows of one margin or case
+//! sweep      the rows of one margin or case          progress  counts the planned faults
 //! margin     the sizes of one fault                  timers    a pass on a real server
 //! runs       makes a list of attempts                tried     the result of one
 //! sizes, cases, races, near_misses   list attempts   relevance which moments a fault meets
@@ -23,6 +23,7 @@ mod margins;
 mod measure;
 mod moments;
 mod near_misses;
+mod progress;
 mod races;
 mod reading;
 mod relevance;

@@ -6,6 +6,7 @@ use fencepost_search::{Limits, Phase};
 use fencepost_wire::Purpose;
 
 use super::answer::Answer;
+use super::progress::Progress;
 use super::relevance::moments_of;
 use super::runner::{self, RunError, Runner, run_unless_stopped};
 use super::search::Search;
@@ -15,6 +16,8 @@ use crate::check::{Doubt, doubt};
 use crate::log::{Log, Made};
 use crate::plan::{Attempt, Faults, Moment, Plan};
 use crate::settings::Settings;
+
+const GONE: &str = "The failure of the saved plan did not come again.";
 
 /// Returns the answer for the run of a saved plan. A pass counts only if each of its attempts could have done harm.
 pub fn replay(runner: &dyn Runner, plan: &Plan) -> Result<Answer, RunError> {
@@ -31,10 +34,14 @@ pub fn replay(runner: &dyn Runner, plan: &Plan) -> Result<Answer, RunError> {
         });
     }
     let is_timed = |it: &&Attempt| it.began_after.is_some() && !it.moment.delay.is_zero();
-    match plan.attempts().iter().rfind(is_timed) {
-        Some(timed) if !run.findings.has_failed => at_all_moments(runner, plan, timed, answer),
-        _ => Ok(answer),
+    if let Some(timed) = plan.attempts().iter().rfind(is_timed).filter(|_| !run.findings.has_failed)
+    {
+        answer = at_all_moments(runner, plan, timed, answer)?;
     }
+    let has_passed =
+        !answer.run.findings.has_failed && answer.doubts.is_empty() && !runner.is_stopped();
+    answer.causes.extend(has_passed.then(|| GONE.to_owned()));
+    Ok(answer)
 }
 
 /// An attempt that follows the clock misses its step after the least change of the program. So its fault meets all
@@ -51,11 +58,13 @@ fn at_all_moments(
     if first.findings.has_failed {
         return Ok(Answer::of(Arc::new(first), runner.settings()));
     }
-    let search = Search::new(runner, &first, Limits::default(), false);
+    let mut search = Search::new(runner, &first, Limits::default(), false);
     let moved =
         |moment: &Moment| Attempt { moment: moment.clone(), began_after: None, ..timed.clone() };
+    let attempts = Vec::from_iter(moments_of(&search.baseline, &timed.row).map(moved));
+    search.progress = Progress::new([(timed.row.name, attempts.clone())]);
     let mut runs = search.runs(timed.row.name);
-    runs.make(moments_of(&search.baseline, &timed.row).map(moved).collect())?;
+    runs.make(attempts)?;
     let tried = &runs.part.tried;
     let doubts = Vec::from_iter(tried.iter().find_map(|it| it.doubt.clone()));
     let failure = smallest(&search, tried.iter().filter(|it| it.has_failed).collect())?;

@@ -7,6 +7,7 @@ use fencepost_search::table::PAUSE;
 use fencepost_world::judge::Level;
 
 use super::near_misses;
+use super::progress::Progress;
 use super::runner::{Judged, RunError, Runner, run_unless_stopped};
 use super::tried::{Part, Tried, doubt_of};
 use crate::check::VERIFY;
@@ -43,14 +44,14 @@ pub struct Runs<'r> {
     pub is_whole: bool,
     /// Whether the user's limits allow a stall.
     pub may_stall: bool,
-    /// Says how far the search is.
-    pub stage: &'r str,
+    pub progress: &'r Progress,
     pub part: Part,
 }
 
 impl Runs<'_> {
     /// Makes the attempts, or as many as the answer needs.
     pub fn make(&mut self, mut left: Vec<Attempt>) -> Result<(), RunError> {
+        let all = left.clone();
         let is_known = |it: &Attempt| self.part.tried.iter().any(|tried| tried.attempt == *it);
         left.retain(|it| self.is_whole || !is_known(it));
         let (usual, before, baseline) = (self.first.stock, self.part.tried.len(), self.baseline);
@@ -63,8 +64,7 @@ impl Runs<'_> {
         };
         let (mut repeated, mut stalls) = (Vec::new(), 0);
         while !left.is_empty() && !self.runner.is_stopped() && !self.is_decided(before) {
-            let (stage, name, done) = (self.stage, self.part.name, self.part.tried.len());
-            self.runner.tell(&format!("{stage}`{name}`: {done} faults made, {} left", left.len()));
+            self.runner.tell(&self.progress.status(self.part.name));
             let Some(run) = self.run_to_loss(&left, setup)? else { break };
             if setup.times_rivals && self.fails_by_timing(&run, setup)? {
                 setup.times_rivals = false;
@@ -82,7 +82,8 @@ impl Runs<'_> {
             let stalled = Vec::from_iter(near_misses::stalled(&run.log.made).take(room));
             stalls += stalled.len();
             let (done, mut places) = (self.take(run), 0..);
-            left.retain(|_| places.next().is_some_and(|it| !done.contains(&it)));
+            let made = left.extract_if(.., |_| places.next().is_some_and(|it| done.contains(&it)));
+            self.progress.finish(&Vec::from_iter(made));
             left.splice(..0, stalled);
             for attempt in sharper {
                 if repeated.len() < MOST_AT_RISK && !repeated.contains(&attempt) {
@@ -90,6 +91,10 @@ impl Runs<'_> {
                     left.insert(0, attempt);
                 }
             }
+        }
+        if !self.runner.is_stopped() {
+            self.progress.finish(&all);
+            self.runner.tell(&self.progress.status(self.part.name));
         }
         Ok(())
     }

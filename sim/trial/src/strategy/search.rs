@@ -8,6 +8,7 @@ use fencepost_search::table::{self, ALL_LIMITS, CUT, EVERYDAY, PAUSE};
 use fencepost_search::{Goal, Limits, State, is_of_clock};
 use fencepost_world::judge::Level;
 
+use super::progress::Progress;
 use super::runner::{Judged, RunError, Runner, each};
 use super::runs::{Runs, is_decided};
 use super::sweep::Shared;
@@ -35,6 +36,7 @@ pub struct Search<'s> {
     pub left: Vec<&'static str>,
     /// Why no fault was tried.
     pub obstacle: Option<Doubt>,
+    pub progress: Progress,
 }
 
 impl<'s> Search<'s> {
@@ -55,6 +57,7 @@ impl<'s> Search<'s> {
             parts: Vec::new(),
             left: Vec::new(),
             obstacle,
+            progress: Progress::default(),
         }
     }
 
@@ -70,18 +73,23 @@ impl<'s> Search<'s> {
             can_try(row) && (only.is_empty() || only.iter().any(|it| it == row.name))
         });
         let by_name: Vec<&[Row]> = rows.chunk_by(|one, next| one.name == next.name).collect();
+        let planned = by_name.iter().map(|rows| (rows[0].name, self.shared().planned(rows)));
+        self.progress =
+            Progress::new(planned.chain([(ALL_LIMITS.name, self.sums(&by_name, |_| true))]));
         let mut sums = None;
         if self.is_whole {
             let shared = self.shared();
             self.parts = each(self.runner, by_name.len(), |runner, task| {
-                shared.sweep(runner, &by_name, task, Vec::new())
+                shared.sweep(runner, by_name[task], Vec::new())
             })?;
         } else {
             let early;
             (early, sums) = self.everyday(&by_name)?;
             self.sweep_after(early, &by_name)?;
         }
-        self.add_sums(&by_name, sums)
+        self.add_sums(&by_name, sums)?;
+        self.progress.finish_part(ALL_LIMITS.name);
+        Ok(())
     }
 
     fn shared(&self) -> Shared<'_> {
@@ -90,6 +98,7 @@ impl<'s> Search<'s> {
             baseline: &self.baseline,
             limits: &self.limits,
             is_whole: self.is_whole,
+            progress: &self.progress,
         }
     }
 
@@ -101,7 +110,7 @@ impl<'s> Search<'s> {
         }));
         let (shared, count) = (self.shared(), if has_lost { 0 } else { by_name.len() });
         let sweep = |runner: &dyn Runner, task: usize| {
-            Ok((shared.sweep(runner, by_name, task, known[task].clone())?, runner.is_stopped()))
+            Ok((shared.sweep(runner, by_name[task], known[task].clone())?, runner.is_stopped()))
         };
         let rules_out = |(part, _): &(Part, bool), task: usize| {
             let groups = [Group::Everyday, by_name[task][0].group];
@@ -113,6 +122,7 @@ impl<'s> Search<'s> {
                 (Part { name: rows[0].name, tried, ..Part::default() }, self.runner.is_stopped())
             };
             let (part, is_left) = swept.next().flatten().unwrap_or_else(unswept);
+            self.progress.finish_part(part.name);
             self.left.extend(is_left.then_some(part.name));
             self.parts.push(part);
         }

@@ -6,11 +6,12 @@ use fencepost_product::Row;
 use fencepost_search::Limits;
 use fencepost_search::table::{self, ALL_LIMITS};
 
+use super::progress::Progress;
 use super::runner::{RunError, Runner};
 use super::runs::Runs;
 use super::tried::{Part, Tried};
 use super::{cases, margin, near_misses};
-use crate::plan::{Baseline, Plan, STALL};
+use crate::plan::{Attempt, Baseline, Plan, STALL};
 
 /// What the tasks of one search share. [`Runs`] explains the fields.
 #[derive(Clone, Copy)]
@@ -19,11 +20,12 @@ pub struct Shared<'s> {
     pub baseline: &'s Arc<Baseline>,
     pub limits: &'s Limits,
     pub is_whole: bool,
+    pub progress: &'s Progress,
 }
 
 impl<'s> Shared<'s> {
     pub fn runs(self, runner: &'s dyn Runner, name: &'static str) -> Runs<'s> {
-        let Self { first, baseline, limits, is_whole } = self;
+        let Self { first, baseline, limits, is_whole, progress } = self;
         // A stall is a pause, and adds to another fault.
         let may_stall = limits.sizes.pause.is_none_or(|it| it >= STALL)
             && !limits.never.contains(ALL_LIMITS.name);
@@ -33,28 +35,35 @@ impl<'s> Shared<'s> {
             baseline,
             is_whole,
             may_stall,
-            stage: "",
+            progress,
             part: Part { name, ..Part::default() },
         }
     }
 
-    /// Tries the rows at one place of `by_name`. `known` are the results that they have already.
+    /// Returns the attempts that [`Self::sweep`] makes unless a result rules them out.
+    pub fn planned(self, rows: &[Row]) -> Vec<Attempt> {
+        match table::has_margin(&rows[0]) {
+            true => {
+                margin::planned(rows, self.limits.of(rows[0].name), self.is_whole, self.baseline)
+            }
+            false => cases::attempts(rows, self.limits, self.baseline),
+        }
+    }
+
+    /// `known` are the results that the rows have already.
     pub fn sweep(
         self,
         runner: &dyn Runner,
-        by_name: &[&[Row]],
-        place: usize,
+        rows: &[Row],
         known: Vec<Tried>,
     ) -> Result<Part, RunError> {
-        let (rows, stage) =
-            (by_name[place], &format!("{} of {} kinds of faults, ", place + 1, by_name.len()));
-        let mut runs = Runs { stage, ..self.runs(runner, rows[0].name) };
+        let mut runs = self.runs(runner, rows[0].name);
         runs.part.tried = known;
         if table::has_margin(&rows[0]) {
             margin::search(&mut runs, rows, self.limits.of(rows[0].name))?;
             return Ok(runs.part);
         }
-        runs.make(cases::attempts(rows, self.limits, runs.baseline))?;
+        runs.make(self.planned(rows))?;
         // Only one attempt of a run meets its first hold.
         for attempt in near_misses::in_first_hold(&runs.part.tried, runs.baseline) {
             if !runs.part.tried.iter().any(Tried::has_lost_data) {

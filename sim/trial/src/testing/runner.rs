@@ -16,6 +16,8 @@ pub struct Scripted {
     pub settings: Settings,
     /// The plans that it has run.
     pub plans: RefCell<Vec<Plan>>,
+    /// The lines about its progress.
+    pub told: RefCell<Vec<String>>,
     /// The order in which it does shared tasks. Without one, it does them in turn.
     pub order: Option<Vec<usize>>,
     script: Script,
@@ -26,6 +28,7 @@ impl Scripted {
         Self {
             settings: super::settings(),
             plans: RefCell::default(),
+            told: RefCell::default(),
             order: None,
             script: Box::new(script),
         }
@@ -47,7 +50,9 @@ impl Runner for Scripted {
         false
     }
 
-    fn tell(&self, _: &str) {}
+    fn tell(&self, status: &str) {
+        self.told.borrow_mut().push(status.to_owned());
+    }
 
     fn share(&self, count: usize, task: Task<'_>) -> Result<(), RunError> {
         let order = self.order.clone().unwrap_or_else(|| (0..count).collect());

@@ -102,13 +102,15 @@ fn a_write_after_the_release_loses_data_in_one_short_pause_and_its_fix_passes_th
         (fixed.run.findings.level(), fixed.run.log.made.len(), fixed.doubts),
         (Holds, 1, vec![])
     );
+    assert_eq!(fixed.causes, ["The failure of the saved plan did not come again."]);
 
     let without_orders = Scripted::new(|settings, plan| {
         Stage::new(settings, plan)
             .play("0 1 SET / 0 1 acquired / 1 1 released / 2 2 acquired")
             .log()
     });
-    let doubts = replayed(&without_orders, &answer.run).doubts;
+    let Answer { doubts, causes, .. } = replayed(&without_orders, &answer.run);
+    assert!(causes.is_empty(), "{causes:?}");
     let expected = "The plan begins `pause` at `POST /order`, and that moment did not come.";
     assert_eq!(Vec::from_iter(doubts.iter().map(|it| &it.cause)), [expected]);
 }
@@ -329,4 +331,26 @@ fn a_warning_of_several_runs_stands_once() {
         with(run(&toy, plan).unwrap().log, |it| it.host.warnings = names("slow"))
     });
     assert_eq!(plain(&runner).warnings.iter().filter(|it| *it == "slow").count(), 1);
+}
+
+#[test]
+fn the_progress_rises_to_one_total_for_the_whole_search() {
+    let counts = |runner: &Scripted| {
+        let parse = |status: &String| {
+            let (done, total) = status.split_once(" planned")?.0.split_once(" of ")?;
+            Some((done.parse::<usize>().ok()?, total.parse::<usize>().ok()?))
+        };
+        let all = Vec::from_iter(runner.told.borrow().iter().filter_map(parse));
+        assert!(all.is_sorted() && all.iter().all(|it| it.1 == all[0].1), "{all:?}");
+        assert_eq!(all[0].0, 0);
+        assert_eq!(all[all.len() - 1].0, all[0].1);
+        all
+    };
+    let runner = UNFENCED.runner();
+    let faults = plain(&runner).evidence.faults;
+    assert_eq!(counts(&runner)[0].1 as u64, faults);
+
+    let runner = UNFENCED.runner();
+    margins_of(&runner, "pause late-write holder-killed");
+    assert!(counts(&runner).iter().any(|it| (1..it.1).contains(&it.0)));
 }

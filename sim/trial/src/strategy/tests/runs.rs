@@ -11,6 +11,7 @@ use super::{AT_SHOP, IN_DATABASE, four, measured_on_real};
 use crate::check::check;
 use crate::log::{Aftermath, Log, Made, NearMiss, Verification};
 use crate::plan::{Arrival, Attempt, Baseline, Faults, Moment, Named, Plan, Until};
+use crate::strategy::progress::Progress;
 use crate::strategy::runs::Runs;
 use crate::strategy::search::Search;
 use crate::strategy::shrink::shrink;
@@ -56,7 +57,7 @@ fn with_runs(runner: &Scripted, baseline: Baseline, work: impl FnOnce(&mut Runs<
         baseline,
         is_whole: false,
         may_stall: true,
-        stage: "",
+        progress: &Progress::default(),
         part: Part::default(),
     };
     work(&mut runs);
