@@ -130,10 +130,6 @@ fn cause(change: &str, edited: &Edited) -> String {
 
 /// Describes a fault and its times: `buyer-1 stops at 2 s for 15 s`.
 fn with_times(fault: &Fault) -> String {
-    let begin = match &fault.start {
-        Start::At(at) => format!(" at {}", spaced(*at)),
-        Start::When(_) => String::new(),
-    };
     let is_down = fault.kind().restarts();
     let end = match fault.length {
         Some(length) if is_down => format!(" and restarts after {}", spaced(length)),
@@ -142,13 +138,13 @@ fn with_times(fault: &Fault) -> String {
         None if fault.is_instant() => String::new(),
         None => " until the end".to_owned(),
     };
-    let event = match &fault.start {
-        Start::When(trigger) => format!(" {}", moments::in_words(trigger)),
-        Start::At(_) => String::new(),
+    let times = match &fault.start {
+        Start::At(at) => format!(" at {}{end}", spaced(*at)),
+        // The event begins the crash, and not the restart.
+        Start::When(trigger) if is_down => format!(" {},{end}", moments::in_words(trigger)),
+        Start::When(trigger) => format!("{end} {}", moments::in_words(trigger)),
     };
-    // The event begins the crash, and not the restart.
-    let times = if is_down { event + &end } else { end + &event };
-    clause(&Fault { length: None, ..fault.clone() }) + &begin + &times
+    clause(&Fault { length: None, ..fault.clone() }) + &times
 }
 
 /// A duration as the user typed it, with a space before the unit.
