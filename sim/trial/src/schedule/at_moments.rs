@@ -66,14 +66,18 @@ impl<'p> AtMoments<'p> {
             return None;
         }
         let is_at_leader = view.lock.home.is_some() && view.lock.home == step.server;
+        let is_saved = series.attempts.iter().any(|it| it.began_after.is_some());
         let found = self.due.iter_mut().position(|due| {
             let attempt = &series.attempts[due.entry];
             let misses = is_at_leader && attempt.needs_copy_at_follower(&series.baseline);
             // The pairs need all orders of a run.
             let is_late = attempt.pairs.is_some() && self.made > 0;
+            // In a changed program, it would take the turn of an attempt that the failure needs.
+            let is_spare = is_saved && attempt.began_after.is_none();
             let is_at = (attempt.moment.is_at(step) || due.may_move && has_moved(attempt, step))
                 && !misses
-                && !is_late;
+                && !is_late
+                && !is_spare;
             let passes = is_at && due.skips > 0;
             due.skips -= u32::from(passes);
             is_at && !passes

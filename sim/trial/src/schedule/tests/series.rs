@@ -35,6 +35,13 @@ fn a_fault_begins_before_a_request_or_while_it_or_its_answer_is_on_the_way() {
 }
 
 #[test]
+fn a_saved_plan_makes_only_the_attempts_that_its_failure_has_made() {
+    let made = Attempt { began_after: Some(1), ..short_pause() };
+    let log = stage(&[short_pause(), made], baseline()).play(&holds(0, "11111")).log();
+    assert_eq!(Vec::from_iter(log.made.iter().map(|it| it.entry)), [1]);
+}
+
+#[test]
 fn no_fault_begins_without_a_rival() {
     let stage = stage(&[short_pause()], baseline()).play("0 2 ends").play(&holds(0, "11"));
     assert_eq!(begins(stage), [0_u64; 0]);
