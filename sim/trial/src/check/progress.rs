@@ -14,7 +14,7 @@ use fencepost_world::judge::ViolationKind::{LongWait, StuckLock};
 use fencepost_world::judge::{LockHome, Unjudged, Verdict, Violation, judge};
 
 use super::findings::{Part, Patience};
-use super::safety::NO_LINES;
+use super::safety::why_no_holds;
 use crate::bounds::{Bounds, LEAST_STUCK};
 use crate::lease::{Expiry, LONGEST_LEASE};
 use crate::log::{Leftover, Log, kept};
@@ -76,7 +76,7 @@ fn why_waits_are_unseen(log: &Log) -> Option<&'static str> {
     {
         return Some("fencepost cannot see the lease, or tell a copy that waits from an idle one");
     }
-    log.plan.reading.infers_jobs.then_some(NO_LINES)
+    log.plan.reading.infers_jobs.then_some(why_no_holds(log))
 }
 
 fn waits(settings: &Settings, log: &Log, judged: &Verdict, patience: Patience) -> Part {

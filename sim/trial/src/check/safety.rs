@@ -12,7 +12,13 @@ use crate::log::Log;
 /// The violation of a run after which `--verify` fails.
 pub const VERIFY: ViolationKind = ViolationKind::Own("verify");
 
-pub const NO_LINES: &str = "no copy printed `fencepost: acquired`";
+/// Returns why the holds are inferred.
+pub const fn why_no_holds(log: &Log) -> &'static str {
+    match log.is_silent() {
+        true => "no copy printed `fencepost: acquired`",
+        false => "the copies take more than one lock",
+    }
+}
 
 /// `judged` is the verdict on the notes of the run. Some notes of a copy are inferred from its requests.
 pub fn check(log: &Log, judged: &Verdict) -> Part {
@@ -29,7 +35,7 @@ pub fn check(log: &Log, judged: &Verdict) -> Part {
     let violations = violations.filter(|it| it.kind != StaleWrite || has_writes).cloned();
     let unjudged = judged.unjudged.iter().filter(|it| is_own(it.kind)).cloned();
     let unused = (!shop.is_used).then_some((Oversell, "the shop was never used"));
-    let reasons = open.iter().map(|kind| (*kind, NO_LINES)).chain(unused);
+    let reasons = open.iter().map(|kind| (*kind, why_no_holds(log))).chain(unused);
     Part {
         violations: violations.chain(failed_verify(log)).collect(),
         unjudged: unjudged.chain(reasons.map(|it| Unjudged::new(it.0, it.1.to_owned()))).collect(),

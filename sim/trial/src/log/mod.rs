@@ -11,6 +11,7 @@ mod traffic;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use fencepost_wire::Access;
 use fencepost_world::{Run, SimTime};
 use serde::Serialize;
 
@@ -127,20 +128,25 @@ impl Log {
 
     /// Returns the keys that are locks and no data. On a real server, the copies have inserted them twice or with a lease.
     pub fn lock_keys(&self) -> BTreeSet<&str> {
-        let (mut keys, mut made) =
-            (BTreeSet::from_iter(self.lock.keys.iter().map(String::as_str)), BTreeSet::new());
-        for exchange in &self.traffic.exchanges {
-            let request = &exchange.request;
-            let is_granted = exchange.has_written()
-                && exchange.reply.as_ref().is_none_or(|it| it.rows != [["0"]]);
-            let claims = request
-                .accesses
-                .iter()
-                .filter(|it| it.is_insert && is_granted && !request.statement.is_sql());
-            let locks = claims.filter(|it| !made.insert(&it.place) || it.expires);
-            keys.extend(locks.map(|it| &*it.place));
-        }
-        keys
+        let mut made = BTreeSet::new();
+        let locks = self.claims().filter(|it| !made.insert(&it.place) || it.expires);
+        self.lock.keys.iter().map(String::as_str).chain(locks.map(|it| &*it.place)).collect()
+    }
+
+    /// Returns a lock that the copies take without a lease, if it is one of several.
+    pub fn unleased_among_many(&self) -> Option<&str> {
+        let keys = Some(self.lock_keys()).filter(|it| it.len() > 1)?;
+        self.claims().filter(|it| !it.expires).find_map(|it| keys.get(&*it.place).copied())
+    }
+
+    /// Returns each insert of a key that has succeeded.
+    fn claims(&self) -> impl Iterator<Item = &Access> {
+        let granted = self.traffic.exchanges.iter().filter(|it| {
+            it.has_written()
+                && it.reply.as_ref().is_none_or(|it| it.rows != [["0"]])
+                && !it.request.statement.is_sql()
+        });
+        granted.flat_map(|it| &it.request.accesses).filter(|it| it.is_insert)
     }
 
     /// Whether no copy has printed a line of the protocol.

@@ -4,7 +4,7 @@ use fencepost_core::machine::ConnectionId;
 use fencepost_wire::{Dialect, Purpose, Statement};
 
 use super::Jobs;
-use crate::testing::at;
+use crate::testing::{answered, at};
 
 const FIRST: ConnectionId = ConnectionId(1);
 
@@ -62,19 +62,6 @@ fn the_release_of_a_session_lock_on_another_connection_is_a_stray_one() {
 fn a_key_is_a_lock_if_a_claim_has_a_lease_or_has_made_it_twice() {
     let mut log = crate::testing::log("1 - wait");
     log.lock.keys.clear();
-    let answered = |(text, answer): (&str, &str)| super::Exchange {
-        copy: 0,
-        connection: FIRST,
-        request: fencepost_wire::Request::of_redis(&Vec::from_iter(text.split(' '))),
-        reply: Some(fencepost_wire::Reply {
-            rows: vec![vec![answer.to_owned()]],
-            count: 1,
-            ..Default::default()
-        }),
-        sent: at(0),
-        done: Some(at(0)),
-        is_of_shop: false,
-    };
     let commands = [
         ("SET a 1 NX PX 9", "OK"),
         ("SET b 1 PX 9", "OK"),
@@ -86,4 +73,9 @@ fn a_key_is_a_lock_if_a_claim_has_a_lease_or_has_made_it_twice() {
     ];
     log.traffic.exchanges = commands.map(answered).to_vec();
     assert_eq!(Vec::from_iter(log.lock_keys()), ["a", "d", "e"]);
+    assert_eq!(log.unleased_among_many(), Some("d"));
+    for others in [&commands[..4], &commands[4..]] {
+        log.traffic.exchanges = others.iter().copied().map(answered).collect();
+        assert_eq!(log.unleased_among_many(), None);
+    }
 }

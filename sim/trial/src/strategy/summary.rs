@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use fencepost_product::{Act, Group};
-use fencepost_search::table::{self, ALL_LIMITS, NO_FAULT};
+use fencepost_search::table::{self, ALL_LIMITS, HOLDER_KILLED, NO_FAULT};
 use fencepost_search::words::{about, clause, millis, result};
 use fencepost_world::judge::Level;
 use fencepost_world::words::count;
@@ -100,10 +100,23 @@ fn general_doubts(search: &Search<'_>) -> Vec<Doubt> {
         .runner
         .is_stopped()
         .then(|| doubt(format!("The search was broken off.{left}"), "Give it more time."));
-    [stopped, search.obstacle.clone(), untried, close_limits(search)]
+    [stopped, search.obstacle.clone(), untried, close_limits(search), unwatched_lock(search)]
         .into_iter()
         .flatten()
         .collect()
+}
+
+/// The work under the other locks goes on if a crash leaves this one behind, so no run shows that it is stuck.
+fn unwatched_lock(search: &Search<'_>) -> Option<Doubt> {
+    let log = &search.first.log;
+    let may_crash = search.within().any(|it| it.attempt.row.name == HOLDER_KILLED.name);
+    let key = log.unleased_among_many().filter(|_| may_crash && log.plan.reading.infers_holds)?;
+    Some(doubt(
+        format!(
+            "The copies take `{key}` without a lease, so a crash can leave it behind. With several locks, fencepost does not judge the waits for each."
+        ),
+        "Set a lease in the command that takes the lock. If the program frees an old lock by itself, test it with one item.",
+    ))
 }
 
 /// Whether two holders lose data can depend on a millisecond.

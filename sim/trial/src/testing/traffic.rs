@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use fencepost_core::machine::ConnectionId;
-use fencepost_wire::{Decoder, Operation};
+use fencepost_wire::{Decoder, Operation, Reply, Request};
 
 use super::{LEASE, at, log, ms};
 use crate::log::{Exchange, Log};
@@ -84,4 +84,17 @@ pub fn shop(text: &str) -> Log {
         })
     });
     sql(&Vec::from_iter(lines).join("\n"))
+}
+
+/// Returns a command of the first copy to Redis, with its answer.
+pub fn answered((text, answer): (&str, &str)) -> Exchange {
+    Exchange {
+        copy: 0,
+        connection: ConnectionId(1),
+        request: Request::of_redis(&Vec::from_iter(text.split(' '))),
+        reply: Some(Reply { rows: vec![vec![answer.to_owned()]], count: 1, ..Default::default() }),
+        sent: at(0),
+        done: Some(at(0)),
+        is_of_shop: false,
+    }
 }

@@ -12,7 +12,8 @@ use crate::log::End;
 use crate::plan::{Attempt, Faults, Moment, Named, Plan, Until};
 use crate::strategy::{Answer, Judged, Margins, Scope, margins, replay, run, seeds, verdict};
 use crate::testing::{
-    Scripted, Stage, Toy, baseline, event_of, moment, ms, named, names, plan, row, series, with,
+    Scripted, Stage, Toy, answered, baseline, event_of, moment, ms, named, names, plan, row,
+    series, with,
 };
 use crate::time::Time;
 
@@ -353,4 +354,24 @@ fn the_progress_rises_to_one_total_for_the_whole_search() {
     let runner = UNFENCED.runner();
     margins_of(&runner, "pause late-write holder-killed");
     assert!(counts(&runner).iter().any(|it| (1..it.1).contains(&it.0)));
+}
+
+#[test]
+fn a_crash_does_not_pass_if_one_of_several_locks_has_no_lease() {
+    for (claim, case, is_doubted) in [
+        ("SET b 1 NX", "holder-killed", true),
+        ("SET b 1 NX PX 9", "holder-killed", false),
+        ("SET b 1 NX", "connection-reset", false),
+    ] {
+        let runner = Scripted::new(move |_, plan| {
+            with(run(&UNFENCED.runner(), plan).unwrap().log, |it| {
+                it.plan.reading.infers_holds = true;
+                it.traffic.exchanges =
+                    ["SET a 1 NX PX 9", claim, claim].map(|it| answered((it, "OK"))).to_vec();
+            })
+        });
+        let doubts = of_cases(&runner, &[case]).doubts;
+        let found = doubts.iter().any(|it| it.cause.contains("`b` without a lease"));
+        assert_eq!(found, is_doubted, "{claim}, {case}: {doubts:?}");
+    }
 }
