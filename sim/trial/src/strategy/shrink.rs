@@ -3,12 +3,13 @@
 use std::sync::Arc;
 
 use fencepost_world::judge::Level;
+use fencepost_world::words::count;
 
 use super::runner::{Judged, RunError, Runner, run_unless_stopped};
 use crate::plan::Plan;
 
-/// A series stays as it is after so many passing runs in a row. Its failure then depends on the phase of the copies,
-/// which any change shifts.
+/// After so many passing runs in a row, only single faults are left out. The failure then depends on the phase of the
+/// copies, which any change shifts.
 const MOST_PASSES: usize = 8;
 
 /// Returns a run that fails with this level at least. `guesses` are small plans that may, the best one first.
@@ -35,24 +36,29 @@ pub fn shrink(
     kept.extend(&smallest.log.unmade);
     kept.sort_unstable();
     kept.dedup();
-    // It leaves out half of the faults, then a quarter, and at last each single one.
-    let allowed = 0..plan.series().map_or(usize::MAX, |_| MOST_PASSES);
-    let mut runs = allowed.clone();
-    let mut chunk = kept.len().div_ceil(2);
+    // It leaves out half of the faults, then a quarter, and at last each single one until all that are left are needed.
+    let (mut chunk, mut passes) = (kept.len().div_ceil(2), 0);
     while chunk > 0 {
         let mut end = kept.len();
-        while end > 0 {
+        while end > 0 && passes < if chunk > 1 { MOST_PASSES } else { kept.len() } {
             let start = end.saturating_sub(chunk);
             let fewer = [&kept[..start], &kept[end..]].concat();
+            let left = count(kept.len() as u64, "fault", "faults");
+            runner.tell(&format!("shrinking a failure with {left}"));
+            passes += 1;
             if fewer.len() >= least
-                && runs.next().is_some()
                 && let Some(run) = failing(&plan.keeping(&fewer))?
             {
-                (kept, smallest, runs) = (fewer, run, allowed.clone());
+                (kept, smallest, passes) = (fewer, run, 0);
             }
             end = start;
         }
-        chunk = if chunk == 1 { 0 } else { chunk.div_ceil(2) };
+        (chunk, passes) = match chunk {
+            1 if passes >= kept.len() => (0, passes),
+            1 => (1, passes),
+            _ if chunk == 2 || passes >= MOST_PASSES => (1, 0),
+            _ => (chunk.div_ceil(2), passes),
+        };
     }
     Ok(smallest)
 }

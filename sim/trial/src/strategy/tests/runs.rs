@@ -328,7 +328,7 @@ fn shrinking_keeps_only_the_faults_that_the_failure_needs() {
 }
 
 #[test]
-fn shrinking_a_series_drops_the_attempts_that_were_not_made_and_ends_after_eight_passes() {
+fn shrinking_a_series_drops_the_attempts_that_were_not_made_and_tries_each_of_the_others() {
     let runner = Scripted::new(|_, plan| {
         log_of(if plan.attempts().contains(&pauses(1)[0]) { OVERLAPS } else { PASSES }, plan, 32)
     });
@@ -339,7 +339,21 @@ fn shrinking_a_series_drops_the_attempts_that_were_not_made_and_ends_after_eight
         log_of(if plan.attempts().len() == 40 { OVERLAPS } else { PASSES }, plan, 40)
     });
     assert_eq!(shrunk(&fickle, &all, Level::Overlaps, &[], 1).attempts(), pauses(40));
-    assert_eq!(fickle.plans.borrow().len(), 9);
+    assert_eq!(fickle.plans.borrow().len(), 1 + 8 + 40);
+}
+
+#[test]
+fn shrinking_ends_only_when_each_fault_is_needed() {
+    // The first fault is needless. The last one is needed only beside it.
+    let all = pauses(12);
+    let (first, middle, last) = (all[0].clone(), all[1..11].to_vec(), all[11].clone());
+    let runner = Scripted::new(move |_, plan| {
+        let has = |it: &Attempt| plan.attempts().contains(it);
+        let fails = middle.iter().all(has) && (has(&last) || !has(&first));
+        log_of(if fails { OVERLAPS } else { PASSES }, plan, 12)
+    });
+    let plan = plan(Faults::AtMoments(series(&all, baseline())));
+    assert_eq!(shrunk(&runner, &plan, Level::Overlaps, &[], 1).attempts(), &all[1..11]);
 }
 
 /// Searches a case of a program that holds its lock like this. Each run makes one attempt, and has this text.
