@@ -65,6 +65,14 @@ impl Request {
         self.form == Some(RequestForm::Queue)
     }
 
+    /// Whether it does more than keep a connection or a transaction going.
+    pub fn is_work(&self) -> bool {
+        !self.is_ping
+            && !self.opens_connection
+            && !self.loads_script
+            && !matches!(self.purpose(), Some(Purpose::Session | Purpose::Commit))
+    }
+
     pub fn is_order(&self) -> bool {
         self.is_of_shop && self.name != READ
     }
@@ -94,6 +102,10 @@ pub struct Step {
     pub servers_before: usize,
     /// The number of writes to real servers so far.
     pub writes: u32,
+    /// The locks of single items that this request may take or give back. A program with lines has none.
+    pub items: Vec<String>,
+    /// Whether the copy's last request has named one of them too, so that no work lies between the two.
+    pub follows_item: bool,
 }
 
 impl Step {

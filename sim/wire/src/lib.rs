@@ -5,6 +5,7 @@
 //! postgres, mysql, redis, http    one protocol each
 //! sql        the purpose, the text and the data of an SQL statement
 //! operation  what comes out           statement  a request without its values
+//! items      the keys and rows that a request may lock
 //! buffer     collects one message     fields     reads its parts        text  makes bytes fit for a report
 //! ```
 //!
@@ -14,6 +15,7 @@ mod buffer;
 mod decoder;
 mod fields;
 mod http;
+mod items;
 mod mysql;
 mod operation;
 mod postgres;
@@ -23,6 +25,6 @@ mod statement;
 mod text;
 
 pub use self::decoder::{Decoder, Protocol, sql_error};
-pub use self::operation::{Access, Lock, NOT_RUN, Operation, Reply, Request, Unreadable};
+pub use self::operation::{Access, Lock, NOT_RUN, Operation, Reply, Request, Ttl, Unreadable};
 pub use self::sql::Dialect;
 pub use self::statement::{Batch, Purpose, Statement};

@@ -5,6 +5,7 @@
 
 use std::collections::VecDeque;
 use std::fmt;
+use std::time::Duration;
 
 use crate::statement::{Purpose, Statement};
 use crate::text;
@@ -46,14 +47,21 @@ pub struct Access<Value = String> {
     pub place: String,
     pub is_write: bool,
     pub is_insert: bool,
-    /// Whether the server will delete what this inserts, after a time that the request names.
-    pub expires: bool,
+    /// When the server will delete what this inserts.
+    pub ttl: Option<Ttl>,
     /// Whether it reads with `FOR UPDATE`, `FOR SHARE` or the like.
     pub locks_rows: bool,
     /// The values that each of its rows has. Without any, it may touch all rows.
     pub filter: Vec<(String, Value)>,
     /// The columns that it reads or assigns. `*` stands for all. Only an assigned literal or parameter has a value.
     pub columns: Vec<(String, Option<Value>)>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Ttl {
+    After(Duration),
+    /// At a time on the server's clock.
+    At,
 }
 
 /// A call of a function that takes or releases a lock.
@@ -126,6 +134,11 @@ impl Request {
     pub(crate) fn of_unknown_sql(name: &str) -> Self {
         Self::new(Statement::new(name, Purpose::Write), name)
     }
+
+    /// Whether the reply says that the key of an insert was there already. `SETNX` answers 0 then, and `SET` nil.
+    pub fn is_refused_by(&self, reply: &Reply) -> bool {
+        !self.statement.is_sql() && (reply.count == 0 || reply.rows == [["0"]])
+    }
 }
 
 impl<Value> Access<Value> {
@@ -134,7 +147,7 @@ impl<Value> Access<Value> {
             place: place.to_owned(),
             is_write,
             is_insert: false,
-            expires: false,
+            ttl: None,
             locks_rows: false,
             filter: Vec::new(),
             columns: Vec::new(),

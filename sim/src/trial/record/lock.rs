@@ -203,8 +203,10 @@ impl LockTracker {
         facts: Facts,
         place: LockHome,
         waits: Vec<(usize, Option<usize>)>,
+        leases: BTreeMap<String, Expiry>,
     ) -> LockRecord {
         LockRecord {
+            leases,
             waits,
             last,
             name: self.lock(),

@@ -5,10 +5,12 @@
 //! lock      who has the lock        znodes    the queue of ZooKeeper
 //! steps     requests and answers    commands  whom a Redis command would free
 //! faults    what the faults did     traffic   statements with their answers
+//! items     the locks of single items, and their leases
 //! ```
 
 mod commands;
 pub mod faults;
+mod items;
 pub mod lock;
 pub mod protocol;
 pub mod recorder;

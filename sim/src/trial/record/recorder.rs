@@ -12,13 +12,13 @@ use fencepost_models::shop::ShopRequest;
 use fencepost_search::{Phase, State};
 use fencepost_trial::log::{LockCommands, Observations};
 use fencepost_trial::schedule::{Activity, Transit};
-use fencepost_trial::step::Request;
 use fencepost_wire::Purpose;
 
 use super::commands::command;
+use super::items::{self, Leases};
 use super::lock::{Change, LockTracker};
 use super::protocol::{self, Line};
-use super::steps::{Steps, request_of};
+use super::steps::{Asked, Steps, request_of};
 use super::traffic::Calls;
 use crate::backends::protocol::ClientProtocol;
 use crate::trial::readable::readable;
@@ -47,6 +47,7 @@ pub struct Recorder {
     pub commands: LockCommands,
     pub observations: Observations,
     pub calls: Calls,
+    pub leases: Leases,
     /// What the scheduler has not heard yet.
     pub activity: Vec<Activity>,
     pub transits: Vec<Transit>,
@@ -100,6 +101,7 @@ impl Recorder {
             copies: Copies::default(),
             has_baseline,
             calls: Calls::default(),
+            leases: Leases::default(),
             data_server: None,
         }
     }
@@ -108,7 +110,7 @@ impl Recorder {
         Self { data_server: server.cloned(), ..self }
     }
 
-    pub fn request_of(&self, message: &Message) -> Request {
+    pub fn request_of(&self, message: &Message) -> Asked {
         let mut request = request_of(self.protocol, message);
         if let (Message::Redis(words), Some(server), false) =
             (message, &self.data_server, request.watches_servers)
@@ -116,7 +118,9 @@ impl Recorder {
             request.statement =
                 Some((server.clone(), fencepost_wire::Request::of_redis(words).statement));
         }
-        request
+        // With lines, the judge follows the one lock of the program.
+        let is_read = self.lock.borrow().infers_holds;
+        (request, if is_read { items::named_by(message) } else { Vec::new() })
     }
 
     /// Returns whether the line is one of the protocol.
@@ -306,6 +310,9 @@ impl Recorder {
         let (Some(note), mut lock) = (history.note_of(record), self.lock.borrow_mut()) else {
             return;
         };
+        if lock.infers_holds {
+            self.leases.hear_server(note, unix_time);
+        }
         self.observations.shop.has_sold_twice |=
             matches!(note, Note::WriteTaken { before, after, .. } if after >= before);
         match lock.on_note(self.protocol, (history, record), note, unix_time, &mut self.commands) {
@@ -398,7 +405,10 @@ impl Recorder {
     /// Returns whether the request is work.
     fn hear_request(&mut self, copy: usize, id: MessageId, history: &History, at: SimTime) -> bool {
         let (sent, lock, protocol) = (history.message(id), self.lock.borrow(), self.protocol);
-        let (request, name) = (self.request_of(&sent.message), lock.lock());
+        let ((request, items), name) = (self.request_of(&sent.message), lock.lock());
+        if !items.is_empty() {
+            self.leases.hear_request(&sent.message);
+        }
         let is_write = request.purpose() == Some(Purpose::Write);
         if let Some((_, statement)) = &request.statement {
             self.observations.jobs.sent(copy, sent.connection, statement, at);
@@ -406,7 +416,7 @@ impl Recorder {
                 self.unnoted.statements.push((sent.from, statement.name.clone()));
             }
         }
-        self.steps.sent(copy, request, sent.connection, history.name(sent.to), &lock);
+        self.steps.sent(copy, (request, items), sent.connection, history.name(sent.to), &lock);
         if self.has_baseline {
             self.commands.all.extend(command(
                 id,

@@ -19,6 +19,9 @@ use crate::world::SimTime;
 /// A request that comes later than this after the last answer follows a timer.
 const AT_ONCE: Duration = Duration::from_millis(5);
 
+/// A request, and the locks of single items that it names.
+pub type Asked = (Request, Vec<String>);
+
 pub fn request_of(protocol: &dyn ClientProtocol, message: &Message) -> Request {
     let name = match message {
         Message::Shop(ShopRequest::Read { .. }) => READ.to_owned(),
@@ -56,6 +59,8 @@ struct Latest {
     has_loaded: bool,
     follows_timer: bool,
     unread_answers: usize,
+    /// The items of its last request that was work.
+    items: Vec<String>,
     /// For each request, the servers that have got it in turn.
     turns: BTreeMap<Request, Vec<String>>,
 }
@@ -96,16 +101,17 @@ impl Steps {
         self.add(copy, lock.now, phase, Request::default(), lock);
     }
 
-    pub fn before(&mut self, copy: usize, request: Request, lock: &LockTracker) {
+    pub fn before(&mut self, copy: usize, (request, items): Asked, lock: &LockTracker) {
         if !request.watches_servers {
             self.add(copy, lock.now, Phase::BeforeSending, request, lock);
+            self.name_items(items);
         }
     }
 
     pub fn sent(
         &mut self,
         copy: usize,
-        request: Request,
+        (request, items): Asked,
         connection: ConnectionId,
         to: &str,
         lock: &LockTracker,
@@ -126,6 +132,7 @@ impl Steps {
         self.requests.insert(connection, self.all.len());
         self.copies.entry(copy).or_default().ask(&request, to, lock.now);
         self.add(copy, lock.now, Phase::Sent, request, lock);
+        self.name_items(items);
         if !is_of_shop {
             let latest = self.copies.entry(copy).or_default();
             (latest.asked, latest.server) = (lock.now, Some(to.to_owned()));
@@ -153,6 +160,17 @@ impl Steps {
         if let Some(step) = self.all.iter_mut().rfind(is_it) {
             step.is_release = true;
         }
+    }
+
+    /// Gives the last step its items.
+    fn name_items(&mut self, items: Vec<String>) {
+        let Some(step) = self.all.last_mut() else { return };
+        let latest = self.copies.entry(step.copy).or_default();
+        step.follows_item = items.iter().any(|it| latest.items.contains(it));
+        if step.kind.phase == Phase::Sent && step.kind.request.is_work() {
+            latest.items.clone_from(&items);
+        }
+        step.items = items;
     }
 
     fn add(
@@ -208,6 +226,8 @@ impl Steps {
             writes: self.writes,
             held_for: since(latest.granted),
             silent_for: since(latest.asked.max(latest.granted)),
+            items: Vec::new(),
+            follows_item: false,
         });
         &mut self.all[place]
     }

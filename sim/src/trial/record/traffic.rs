@@ -167,7 +167,7 @@ fn of_shop(request: ShopRequest) -> Request {
         place: "/stock".to_owned(),
         is_write: written.is_some(),
         is_insert: false,
-        expires: false,
+        ttl: None,
         locks_rows: false,
         filter: Vec::new(),
         columns: vec![("left".to_owned(), written.flatten())],

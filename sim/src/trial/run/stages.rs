@@ -127,6 +127,7 @@ impl<'t> Stages<'t> {
                 facts(&scenario, is_renewed),
                 scenario.judge_settings().locks,
                 waits,
+                recorder.leases.all(),
             ),
             observations: recorder.observations,
             copies: copies.processes.into_iter().map(|it| it.report()).collect(),

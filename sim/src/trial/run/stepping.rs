@@ -57,7 +57,7 @@ impl Harness<'_> {
     ) -> Vec<HttpRequest> {
         for http in new {
             let request = self.recorder.request_of(&Message::Shop(http.request));
-            self.note_escape(&http, request.is_order());
+            self.note_escape(&http, request.0.is_order());
             self.recorder.steps.before(http.copy, request, &self.recorder.lock.borrow());
             self.stepping.requests.push(http);
         }

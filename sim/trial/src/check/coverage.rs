@@ -127,7 +127,7 @@ impl Coverage<'_> {
             ))
         } else if !self.log.lock.is_asked && !is_data_judged(self.log, self.verdict) {
             Some(doubt(
-                "No server of the run saw a lock, and nothing judged the data.",
+                "fencepost saw no request for a lock, and nothing judged the data.",
                 format!("{USE_SERVERS} Or use the shop or `--verify`."),
             ))
         } else {

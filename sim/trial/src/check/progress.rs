@@ -150,10 +150,13 @@ fn missing_releases(settings: &Settings, log: &Log) -> Vec<(SimTime, String)> {
 fn stopped_work(log: &Log) -> Option<(SimTime, String)> {
     let made = log.made.iter().find(|it| it.aftermath.has_stopped)?;
     let length = size_in_words(made.length(log.span.closed));
-    let detail = format!(
-        "the copies placed no further order in the {length} after the fault. Without it, they go on"
-    );
-    Some((made.ended?, detail))
+    let work = match made.attempt.moment.item.as_ref().filter(|_| made.aftermath.has_blocked_item) {
+        Some(item) => format!("asked for `{item}` in vain"),
+        None => "placed no further order".to_owned(),
+    };
+    let detail =
+        format!("the copies {work} in the {length} after the fault. Without it, they go on");
+    Some((made.ended.unwrap_or(log.span.closed), detail))
 }
 
 /// Returns the end of a program's work without any fault: a copy waits for another one that does nothing.

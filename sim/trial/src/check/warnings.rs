@@ -43,7 +43,7 @@ fn blind_spots(settings: &Settings, log: &Log) -> impl Iterator<Item = String> {
         ),
         (
             infers_holds && settings.has_load && !log.is_silent(),
-            "The copies take more than one lock. So only the data was judged, and not their lines.",
+            "The copies take more than one lock. So fencepost ignored their lines, and did not judge two holders.",
         ),
         (
             infers_holds && settings.has_load && log.is_silent(),

@@ -1,5 +1,6 @@
 //! The lock as the copies and the servers see it.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use fencepost_core::note::Name;
@@ -91,6 +92,8 @@ pub struct LockRecord {
     /// The first lock that a copy has had, and the names of all of them.
     pub name: Name,
     pub keys: Vec<String>,
+    /// The lease with which the copies take each key of [`Step::items`](crate::step::Step::items), if it shows.
+    pub leases: BTreeMap<String, Expiry>,
     /// The form of the command that has brought a copy the lock.
     pub form: Option<RequestForm>,
     /// The simulated servers, and what they make of this lock.

@@ -60,6 +60,8 @@ pub struct Aftermath {
     pub has_finished: bool,
     /// Whether they have asked on and on without an order, although they had orders left without a fault.
     pub has_stopped: bool,
+    /// Whether no copy has had the lock of the attempt's item again.
+    pub has_blocked_item: bool,
     pub near_miss: Option<NearMiss>,
     /// How long after the fault's beginning the copy has sent a late release, and has asked again behind it.
     pub behind: Option<[Duration; 2]>,

@@ -129,21 +129,15 @@ impl Log {
     /// Returns the keys that are locks and no data. On a real server, the copies have inserted them twice or with a lease.
     pub fn lock_keys(&self) -> BTreeSet<&str> {
         let mut made = BTreeSet::new();
-        let locks = self.claims().filter(|it| !made.insert(&it.place) || it.expires);
+        let locks = self.claims().filter(|it| !made.insert(&it.place) || it.ttl.is_some());
         self.lock.keys.iter().map(String::as_str).chain(locks.map(|it| &*it.place)).collect()
-    }
-
-    /// Returns a lock that the copies take without a lease, if it is one of several.
-    pub fn unleased_among_many(&self) -> Option<&str> {
-        let keys = Some(self.lock_keys()).filter(|it| it.len() > 1)?;
-        self.claims().filter(|it| !it.expires).find_map(|it| keys.get(&*it.place).copied())
     }
 
     /// Returns each insert of a key that has succeeded.
     fn claims(&self) -> impl Iterator<Item = &Access> {
         let granted = self.traffic.exchanges.iter().filter(|it| {
             it.has_written()
-                && it.reply.as_ref().is_none_or(|it| it.rows != [["0"]])
+                && it.reply.as_ref().is_none_or(|reply| !it.request.is_refused_by(reply))
                 && !it.request.statement.is_sql()
         });
         granted.flat_map(|it| &it.request.accesses).filter(|it| it.is_insert)
@@ -165,7 +159,8 @@ impl Log {
         let begins = made.began + attempt.moment.delay;
         let past = self.steps.partition_point(|it| it.at < begins).max(made.step + 1);
         let steps = if attempt.kills_copy() { &self.steps[..past] } else { &self.steps[..] };
-        let place = whereabouts(steps, copy, past);
+        let item = attempt.moment.item.as_ref().map(|it| format!(", with the lock `{it}`"));
+        let place = whereabouts(steps, copy, past) + &item.unwrap_or_default();
         let rivals = match attempt.new_rival {
             _ if self.plan.series().is_some_and(|it| it.times_rivals) => {
                 " The other copies woke up at that moment."

@@ -73,9 +73,4 @@ fn a_key_is_a_lock_if_a_claim_has_a_lease_or_has_made_it_twice() {
     ];
     log.traffic.exchanges = commands.map(answered).to_vec();
     assert_eq!(Vec::from_iter(log.lock_keys()), ["a", "d", "e"]);
-    assert_eq!(log.unleased_among_many(), Some("d"));
-    for others in [&commands[..4], &commands[4..]] {
-        log.traffic.exchanges = others.iter().copied().map(answered).collect();
-        assert_eq!(log.unleased_among_many(), None);
-    }
 }

@@ -7,6 +7,7 @@ use fencepost_search::table::EVERYDAY;
 use fencepost_search::{Facts, Phase, State};
 use serde::{Deserialize, Serialize};
 
+use super::item::Item;
 use super::moment::Moment;
 use super::writes::Writes;
 use crate::format;
@@ -49,6 +50,11 @@ pub struct Baseline {
     pub real_servers: Vec<String>,
     /// `None` unless the data is on a real server whose protocol fencepost reads.
     pub writes: Option<Writes>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub items: Vec<Item>,
+    /// A lock that a crash would leave behind, and that the copies take too seldom to show it.
+    #[serde(skip)]
+    pub unwatched_lock: Option<String>,
     pub steps_of_grant: usize,
     /// The longest time for which a holder has sent nothing to the servers.
     #[serde(with = "format::time")]

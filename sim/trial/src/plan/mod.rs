@@ -2,6 +2,7 @@
 
 mod attempt;
 mod baseline;
+mod item;
 mod moment;
 mod named;
 mod writes;
@@ -15,6 +16,7 @@ use serde::{Deserialize, Serialize};
 
 pub use self::attempt::{Arrival, Attempt, Pairs, SLOWER_WAY, STALL, Stall, Trigger, Until};
 pub use self::baseline::{Baseline, ORDERS_OF_LEADER};
+pub use self::item::{Blocked, Item};
 pub use self::moment::Moment;
 pub use self::named::{MOST_LOOKS, Named, POINTS, WrongClock};
 pub use self::writes::{Orders, Writes};
@@ -84,10 +86,16 @@ pub struct Reading {
     pub hidden_writes: BTreeSet<Statement>,
 }
 
-impl Plan {
-    /// Whether it is a series that a user has kept from an earlier failure.
+impl Series {
+    /// Whether a user has kept it from an earlier failure.
     pub fn is_saved(&self) -> bool {
-        self.attempts().iter().any(|it| it.began_after.is_some())
+        self.attempts.iter().any(|it| it.began_after.is_some())
+    }
+}
+
+impl Plan {
+    pub fn is_saved(&self) -> bool {
+        self.series().is_some_and(Series::is_saved)
     }
 
     #[must_use]

@@ -24,6 +24,11 @@ pub struct Moment {
     /// The number of such steps in the run without faults.
     #[serde(skip)]
     pub count: usize,
+    /// The [`Item`](super::Item) that the step names, and whether other work has to come just before it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub item: Option<String>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_after_work: bool,
     /// The least values that a step must have.
     pub is_next: bool,
     pub unread_answers: usize,
@@ -48,10 +53,17 @@ impl Moment {
     /// Whether a step has the same request, inside of a hold or outside. A fix often moves a request into the hold.
     pub fn resembles(&self, step: &Step) -> bool {
         (step.kind.phase, &step.kind.request.name) == (self.kind.phase, &self.kind.request.name)
+            && self.has_item_of(step)
+    }
+
+    fn has_item_of(&self, step: &Step) -> bool {
+        self.item.as_ref().is_none_or(|it| step.items.contains(it))
+            && !(self.is_after_work && step.follows_item)
     }
 
     pub fn is_at(&self, step: &Step) -> bool {
         step.kind == self.kind
+            && self.has_item_of(step)
             && (step.is_next || !self.is_next)
             && step.unread_answers >= self.unread_answers
             && step.grants >= self.grants
@@ -85,7 +97,9 @@ impl Moment {
 
     /// Whether the copy is about to send a statement that a rival may send at the same time.
     pub fn can_race(&self) -> bool {
-        self.is_unlocked_statement() && self.kind.phase == Phase::BeforeSending
+        self.is_unlocked_statement()
+            && self.kind.phase == Phase::BeforeSending
+            && self.item.is_none()
     }
 
     pub fn later_by(&self, delay: Duration) -> Self {

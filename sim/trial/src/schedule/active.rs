@@ -18,7 +18,7 @@ use super::place::Place;
 use super::recovery::Recovery;
 use super::releases::Race;
 use super::view::{Activity, Commands, Transit, View};
-use crate::bounds::{Bounds, RECOVERY};
+use crate::bounds::{Bounds, LEAST_STUCK, RECOVERY};
 use crate::log::{LONGEST_LAG, Made};
 use crate::plan::{Arrival, Baseline, Until};
 use crate::step::Step;
@@ -70,7 +70,7 @@ impl Active {
         let mut active = Self {
             faults: Injected::new(begins),
             successors: Successors::new(&made, view),
-            recovery: Recovery::new(begins, turn.is_first, &baseline, view),
+            recovery: Recovery::new(&made, turn.is_first, &baseline, view),
             danger: Danger::new(step.copy, &baseline, view),
             paused_holder: None,
             orders: 0,
@@ -145,6 +145,7 @@ impl Active {
                 has_event |= self.successors.follow_statement(step, self.made.attempt.until);
             }
         }
+        self.recovery.blocked.take_if(|it| steps.iter().any(|step| it.follow(step)));
         for &one in activity {
             self.orders += u32::from(matches!(one, Activity::Ordered(_)));
             if matches!(one, Activity::Acquired(_)) && self.made.aftermath.first_grant.is_none() {
@@ -207,11 +208,13 @@ impl Active {
             aftermath.blocked = now.saturating_since(self.recovery.last_change);
         }
         if is_over {
-            aftermath.has_finished =
-                !is_settled && written.is_some_and(|it| it.have_gone_on(self.faults.over));
+            aftermath.has_blocked_item = self.recovery.blocked.is_some();
+            aftermath.has_finished = !is_settled
+                && !aftermath.has_blocked_item
+                && written.is_some_and(|it| it.have_gone_on(self.faults.over));
             // A service has no work once its load has ended.
             aftermath.has_stopped = !is_settled
-                && view.load.is_none_or(|it| it.ended.is_none())
+                && (view.load.is_none_or(|it| it.ended.is_none()) || aftermath.has_blocked_item)
                 && self.recovery.has_stopped(&self.faults, &self.baseline, view);
             (self.made.ended, aftermath.is_settled) = (Some(now), is_settled);
         }
@@ -416,6 +419,13 @@ impl Active {
                     || steps > self.made.step.saturating_add(requests))
     }
 
+    /// Whether the load has to wait, so that it does not use up its requests for an item that is still blocked.
+    pub fn awaits_item(&self, now: SimTime) -> bool {
+        // The judge would take a longer wait for a stuck lock, if it sees one.
+        let longest = if self.baseline.has_jobs { Duration::MAX } else { LEAST_STUCK / 2 };
+        self.recovery.blocked.as_ref().is_some_and(|it| now < it.next_request(longest))
+    }
+
     /// A copy has ended with an error. Returns when it starts again, as it would under systemd.
     pub fn restart(&mut self, copies: usize, now: SimTime) -> Option<SimTime> {
         self.restarts += 1;
@@ -433,7 +443,11 @@ impl Active {
             Some(written) => written.have_gone_on(self.faults.over),
             None => self.made.aftermath.first_grant.is_some(),
         };
-        self.made.aftermath.has_finished = have_all_ended && now >= self.faults.over && has_gone_on;
+        let aftermath = &mut self.made.aftermath;
+        aftermath.has_blocked_item = self.recovery.blocked.is_some();
+        aftermath.has_stopped = self.recovery.is_item_stuck();
+        aftermath.has_finished =
+            have_all_ended && now >= self.faults.over && has_gone_on && !aftermath.has_blocked_item;
         if self.made.attempt.is_named() && self.made.attempt.size.is_none() {
             self.made.size = self.made.length(now);
         }

@@ -24,6 +24,7 @@ struct Due {
 
 pub struct AtMoments<'p> {
     series: &'p Series,
+    is_saved: bool,
     due: Vec<Due>,
     rivals: Rivals,
     /// The number of tries that the last attempt has had, and the number of all attempts so far.
@@ -42,6 +43,7 @@ impl<'p> AtMoments<'p> {
         };
         Self {
             series,
+            is_saved: series.is_saved(),
             due: attempts.map(due).collect(),
             rivals: Rivals::default(),
             tries: 0,
@@ -55,7 +57,7 @@ impl<'p> AtMoments<'p> {
 
     /// Returns the attempt that begins at this step, if there is one.
     pub fn next(&mut self, place: usize, view: &View<'_>, commands: &mut Commands) -> Option<Made> {
-        let (series, step) = (self.series, &view.steps[place]);
+        let (series, is_saved, step) = (self.series, self.is_saved, &view.steps[place]);
         // A line and the request that follows it come in one turn. So a line is never too old for a fault.
         let is_current = step.at == view.now || step.kind.phase == Phase::Start;
         // A service that does not listen yet is no rival.
@@ -66,7 +68,6 @@ impl<'p> AtMoments<'p> {
             return None;
         }
         let is_at_leader = view.lock.home.is_some() && view.lock.home == step.server;
-        let is_saved = series.attempts.iter().any(|it| it.began_after.is_some());
         let found = self.due.iter_mut().position(|due| {
             let attempt = &series.attempts[due.entry];
             let misses = is_at_leader && attempt.needs_copy_at_follower(&series.baseline);
@@ -87,7 +88,8 @@ impl<'p> AtMoments<'p> {
         self.tries = tries + 1;
         let mut attempt = series.attempts[entry].clone();
         if !attempt.moment.is_at(step) {
-            attempt.moment = Moment::of(step).later_by(attempt.moment.delay);
+            let Moment { item, delay, .. } = attempt.moment;
+            attempt.moment = Moment { item, delay, ..Moment::of(step) };
         }
         Some(Made::new(attempt, entry, place, view.now))
     }

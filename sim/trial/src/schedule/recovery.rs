@@ -12,7 +12,7 @@ use super::view::{Activity, View};
 use crate::bounds::RECOVERY;
 use crate::lease::LONGEST_LEASE;
 use crate::log::{LockState, Made};
-use crate::plan::{Baseline, Orders};
+use crate::plan::{Baseline, Blocked, Orders};
 
 /// The copies have recovered after this many grants without an overlap.
 const CLEAN_GRANTS: u32 = 2;
@@ -28,6 +28,8 @@ pub struct Recovery {
     served: BTreeSet<usize>,
     pub last_change: SimTime,
     pub written: Option<Orders>,
+    /// The item that the fault has hit, until a copy has its lock again.
+    pub blocked: Option<Blocked>,
     /// How many more orders the run without faults has placed at the shop.
     orders_left: usize,
     /// Whether this is the first attempt of its run, so that the copies have all their work before them.
@@ -35,7 +37,10 @@ pub struct Recovery {
 }
 
 impl Recovery {
-    pub fn new(begins: SimTime, is_first: bool, baseline: &Baseline, view: &View<'_>) -> Self {
+    pub fn new(made: &Made, is_first: bool, baseline: &Baseline, view: &View<'_>) -> Self {
+        let (moment, items) = (&made.attempt.moment, &baseline.items);
+        let begins = made.began + moment.delay;
+        let item = items.iter().find(|it| moment.item.as_ref() == Some(&it.name));
         let written = baseline.writes.as_ref().map(|it| it.orders(view.steps));
         let orders = view
             .steps
@@ -47,6 +52,7 @@ impl Recovery {
             served: BTreeSet::new(),
             last_change: begins,
             written,
+            blocked: item.and_then(|it| Blocked::new(it, view.steps, begins)),
             orders_left: baseline.orders.saturating_sub(orders.count()),
             is_first,
         }
@@ -92,7 +98,9 @@ impl Recovery {
     ) -> bool {
         let (now, facts) = (view.now, &baseline.facts);
         let has_gone_on = self.clean_grants >= CLEAN_GRANTS || self.grants >= MOST_GRANTS;
-        if self.written.as_ref().is_some_and(|it| it.last() <= faults.over) {
+        if self.blocked.is_some()
+            || self.written.as_ref().is_some_and(|it| it.last() <= faults.over)
+        {
             return false;
         }
         // No message shows when a client of a real server looks at its clock. It does so within a lease.
@@ -118,6 +126,9 @@ impl Recovery {
     /// Whether the copies have stopped their orders, although they have work left. The judge sees neither the lock of a
     /// job, nor a holder that keeps its lock and does nothing.
     pub fn has_stopped(&self, faults: &Injected, baseline: &Baseline, view: &View<'_>) -> bool {
+        if self.blocked.is_some() {
+            return self.is_item_stuck();
+        }
         // A holder may have ended an order or two since the faults. The deadline counts from the last of them.
         let has_work = match &self.written {
             Some(written) => {
@@ -129,6 +140,10 @@ impl Recovery {
         self.is_first && has_work && (baseline.has_jobs || is_kept)
     }
 
+    pub fn is_item_stuck(&self) -> bool {
+        self.is_first && self.blocked.as_ref().is_some_and(Blocked::is_stuck)
+    }
+
     /// Returns the time after which the attempt no longer waits for the copies.
     pub fn deadline(
         &self,
@@ -137,6 +152,9 @@ impl Recovery {
         baseline: &Baseline,
         view: &View<'_>,
     ) -> SimTime {
+        if let Some(blocked) = &self.blocked {
+            return blocked.stuck_from() + baseline.facts.stuck_after;
+        }
         let servers = if made.attempt.hits_servers() { RECOVERY } else { Duration::ZERO };
         let unseen_lease =
             if self.has_stopped(faults, baseline, view) { LONGEST_LEASE } else { Duration::ZERO };

@@ -206,6 +206,7 @@ impl<'p> Scheduler<'p> {
         match (&self.active, &self.source) {
             _ if self.plan.ends_at.is_some_and(|at| now >= at) => LoadPace::Stopped,
             (None, Source::AtMoments(it)) if misses_copy && it.has_more() => LoadPace::Stopped,
+            (Some(active), _) if active.awaits_item(now) => LoadPace::Stopped,
             (Some(active), _) if active.has_enough_load(steps, now) => LoadPace::Slow,
             _ => LoadPace::Full,
         }

@@ -18,6 +18,7 @@ mod ahead;
 mod answer;
 mod cases;
 mod confirm;
+mod items;
 mod margin;
 mod margins;
 mod measure;

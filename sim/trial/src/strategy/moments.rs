@@ -197,6 +197,8 @@ fn first_and_last(steps: &[&Step], is_role: bool) -> Vec<Moment> {
                 is_after_release,
                 is_of_start: false,
                 is_before_keepalive: false,
+                item: None,
+                is_after_work: false,
                 count: same.len(),
                 is_next: false,
                 unread_answers: 0,

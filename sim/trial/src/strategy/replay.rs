@@ -75,7 +75,9 @@ fn weakness(made: &Made, settings: &Settings, log: &Log) -> Option<Doubt> {
     // A fix may change the writes by which the plan knows an order. So any write shows that the copies go on.
     let over = made.began + made.attempt.moment.delay + made.size;
     let has_written = log.steps.iter().any(|it| it.at > over && it.is(Phase::Sent, Purpose::Write));
-    let has_recovered = made.aftermath.is_settled || has_written || made.attempt.pairs.is_some();
+    let has_recovered = made.aftermath.is_settled
+        || has_written && !made.aftermath.has_blocked_item
+        || made.attempt.pairs.is_some();
     let is_weak = made.aftermath.near_miss.is_some() || !has_recovered;
     is_weak.then(|| doubt_of(made, settings, log)).flatten()
 }

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use fencepost_product::{Act, Group};
-use fencepost_search::table::{self, ALL_LIMITS, HOLDER_KILLED, NO_FAULT};
+use fencepost_search::table::{self, ALL_LIMITS, NO_FAULT};
 use fencepost_search::words::{about, clause, millis, result};
 use fencepost_world::judge::Level;
 use fencepost_world::words::count;
@@ -106,16 +106,14 @@ fn general_doubts(search: &Search<'_>) -> Vec<Doubt> {
         .collect()
 }
 
-/// The work under the other locks goes on if a crash leaves this one behind, so no run shows that it is stuck.
 fn unwatched_lock(search: &Search<'_>) -> Option<Doubt> {
-    let log = &search.first.log;
-    let may_crash = search.within().any(|it| it.attempt.row.name == HOLDER_KILLED.name);
-    let key = log.unleased_among_many().filter(|_| may_crash && log.plan.reading.infers_holds)?;
+    let may_crash = search.within().any(|it| it.attempt.kills_copy());
+    let key = search.baseline.unwatched_lock.as_ref().filter(|_| may_crash)?;
     Some(doubt(
         format!(
-            "The copies take `{key}` without a lease, so a crash can leave it behind. With several locks, fencepost does not judge the waits for each."
+            "The copies take `{key}` without a lease of at most 10 minutes, and too seldom to show whether a crash leaves it behind."
         ),
-        "Set a lease in the command that takes the lock. If the program frees an old lock by itself, test it with one item.",
+        "Set such a lease in the command that takes the lock, or let the copies work on that item more often.",
     ))
 }
 

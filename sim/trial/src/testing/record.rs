@@ -9,6 +9,7 @@
 //!
 //! `SET` asks for the lock, and `DEL` frees it. `GET /stock` and `POST /order` go to the shop. `BEGIN`, `LOCK`, `SELECT`,
 //! `INSERT`, `UPDATE` and `TLS` go to the real server `db`. All others go to `redis`, or to `b` as in `SET@b`.
+//! `UPDATE#a` names the lock of the item `a`.
 //!
 //! The events of the run have `-` in place of a copy: `expired`, `master NAME`, `lease never`, `lease unknown`,
 //! `load runs`, `load ends`, `full`, and `wait`, which only lets the time pass.
@@ -43,6 +44,7 @@ struct Latest {
     server: Option<String>,
     is_renewal: bool,
     stock: u64,
+    items: Vec<String>,
 }
 
 pub struct Record {
@@ -55,6 +57,8 @@ pub struct Record {
     pub activity: Vec<Activity>,
     pub stock: u64,
     steps: Vec<Step>,
+    /// The items of the current event.
+    items: Vec<String>,
     observations: Observations,
     copies: Vec<CopyReport>,
     latest: Vec<Latest>,
@@ -107,6 +111,7 @@ impl Record {
             activity: Vec::new(),
             stock,
             steps: Vec::new(),
+            items: Vec::new(),
             observations: Observations::default(),
             copies: settings.copies.iter().cloned().map(CopyReport::new).collect(),
             latest: vec![Latest::default(); count],
@@ -153,6 +158,7 @@ impl Record {
             last: self.lock,
             name: Name::from(LOCK),
             keys: vec![LOCK.to_owned()],
+            leases: Default::default(),
             form: None,
             facts: settings.servers.facts.clone(),
             place: LockHome::Servers(vec![REDIS]),
@@ -200,6 +206,8 @@ impl Record {
 
     /// Returns `false` if the event is a whole request, which has three steps.
     pub fn of_copy(&mut self, copy: usize, event: &str) -> bool {
+        let (event, item) = event.split_once('#').map_or((event, None), |it| (it.0, Some(it.1)));
+        self.items = Vec::from_iter(item.map(str::to_owned));
         match event.split_once(' ').unwrap_or((event, "")) {
             ("acquired", token) => self.acquire(copy, token == "token"),
             ("released", "") => {
@@ -315,6 +323,10 @@ impl Record {
         let is_taken = self.lock.owner.is_some_and(|it| it != copy);
         let is_queued = state == State::Waiting && (phase == Phase::BeforeSending || is_taken);
         let since = |then| if is_holding { at.saturating_since(then) } else { Duration::ZERO };
+        let follows_item = !self.items.is_empty() && self.items == latest.items;
+        if phase == Phase::Sent {
+            latest.items.clone_from(&self.items);
+        }
         self.steps.push(Step {
             copy,
             at,
@@ -328,6 +340,8 @@ impl Record {
             held_for: since(latest.granted),
             silent_for: since(latest.asked.max(latest.granted)),
             writes: self.writes,
+            items: self.items.clone(),
+            follows_item,
             ..Step::default()
         });
     }

@@ -1,7 +1,9 @@
 //! Makes a request from the words of a command to Redis.
 
+use std::time::Duration;
+
 use super::table::{Keys, look_up};
-use crate::operation::{Access, MOST_ITEMS, Request};
+use crate::operation::{Access, MOST_ITEMS, Request, Ttl};
 use crate::statement::{Purpose, Statement};
 use crate::text::{self, HIDDEN};
 
@@ -42,13 +44,12 @@ fn request(words: &[&[u8]]) -> Request {
     let is_insert = sets_with("nx") || matches!(&*command, "setnx" | "msetnx" | "hsetnx");
     let access = |at: usize| Access {
         is_insert,
-        expires: is_insert && ["ex", "px", "exat", "pxat"].into_iter().any(sets_with),
+        ttl: ttl(&arguments).filter(|_| sets_with("nx")),
         columns: columns(&command, &arguments[at + 1..]),
         ..Access::new(&arguments[at], purpose == Purpose::Write)
     };
     let accesses = Vec::from_iter(places(keys, &arguments).take(MOST_ITEMS).map(access));
-    let is_script = command.starts_with("eval") || command.starts_with("fcall");
-    let kind = if is_script {
+    let kind = if is_script(&command) {
         words.first().copied()
     } else {
         accesses.first().map(|it| kind_of_key(&it.place))
@@ -61,6 +62,23 @@ fn request(words: &[&[u8]]) -> Request {
     }
     arguments.truncate(MOST_ITEMS);
     Request { parameters: arguments, accesses, ..Request::new(statement, &text) }
+}
+
+pub fn is_script(command: &str) -> bool {
+    command.starts_with("eval") || command.starts_with("fcall")
+}
+
+/// `arguments` are those of `SET`.
+fn ttl(arguments: &[String]) -> Option<Ttl> {
+    arguments.get(2..)?.windows(2).find_map(|it| {
+        let number = it[1].parse().ok()?;
+        match &*it[0].to_ascii_lowercase() {
+            "ex" => Some(Ttl::After(Duration::from_secs(number))),
+            "px" => Some(Ttl::After(Duration::from_millis(number))),
+            "exat" | "pxat" => Some(Ttl::At),
+            _ => None,
+        }
+    })
 }
 
 /// Returns what the keys of all items have in common, such as `stock` for `stock:17`.

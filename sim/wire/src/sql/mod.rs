@@ -174,7 +174,7 @@ impl Parsed {
             place: it.place.clone(),
             is_write: it.is_write,
             is_insert: it.is_insert,
-            expires: it.expires,
+            ttl: it.ttl,
             locks_rows: it.locks_rows,
             filter: it.filter.iter().filter_map(|it| Some((it.0.clone(), value(&it.1)?))).collect(),
             columns: it

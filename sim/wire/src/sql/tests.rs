@@ -212,3 +212,19 @@ fn any_words_are_a_statement() {
     }
     request(Postgres, &"(SELECT a FROM ".repeat(10_000));
 }
+
+#[test]
+fn the_statements_that_take_and_give_back_a_lock_name_the_same_item() {
+    for (take, give_back, item) in [
+        (
+            "UPDATE t SET busy = 1 WHERE id = $1",
+            "UPDATE t SET busy = 0 WHERE id = 7",
+            "t.busy WHERE id = 7",
+        ),
+        ("INSERT INTO t (name) VALUES ('a')", "DELETE FROM t WHERE name = 'a'", "t WHERE name = a"),
+        ("SELECT pg_advisory_lock($1)", "SELECT pg_advisory_unlock(7)", "lock 7"),
+    ] {
+        assert_eq!([take, give_back].map(|it| request(Postgres, it).items()), [[item]; 2]);
+    }
+    assert_eq!(request(Postgres, "SELECT busy FROM t WHERE id = 7").items(), [""; 0]);
+}

@@ -1,6 +1,6 @@
 //! Streams that are too large for a recording, or that no client at hand sends.
 
-use fencepost_wire::{Operation, Purpose, Request, Unreadable};
+use fencepost_wire::{Operation, Purpose, Request, Ttl, Unreadable};
 
 use crate::recordings::turns;
 use crate::{Turn, decode, line};
@@ -144,4 +144,26 @@ fn an_update_of_mysql_has_written_the_rows_that_had_its_value_already() {
     let ok = b"\x30\0\0\x01\0\0\0\x02\0\0\0\x28Rows matched: 1  Changed: 0  Warnings: 0";
     turns.extend([client(b"\x13\0\0\0\x03UPDATE a SET n = 9"), server(ok)]);
     assert!(matches!(decode(&turns, &[]).last(), Some(Operation::Reply(it)) if it.count == 1));
+}
+
+#[test]
+fn a_command_that_may_lock_a_key_names_it_with_its_lease() {
+    let after = |millis| Some(Ttl::After(std::time::Duration::from_millis(millis)));
+    for (command, items, ttl) in [
+        ("SET a 1 NX PX 9", "a", after(9)),
+        ("set a 1 ex 9 nx", "a", after(9_000)),
+        ("SET a 1 NX PXAT 9", "a", Some(Ttl::At)),
+        ("SETNX a 1", "a", None),
+        ("EVALSHA f 2 a b 9", "ab", None),
+        ("DEL a", "a", None),
+        ("SET a 1 PX 9", "", None),
+        ("INCR a", "", None),
+    ] {
+        let request = Request::of_redis(&Vec::from_iter(command.split(' ')));
+        assert_eq!(
+            (&*request.items().concat(), request.accesses[0].ttl),
+            (items, ttl),
+            "{command}"
+        );
+    }
 }

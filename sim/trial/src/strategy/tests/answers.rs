@@ -8,12 +8,12 @@ use fencepost_search::table::ROWS;
 use fencepost_world::judge::Level::{self, Holds, LosesData, NotJudged, Overlaps};
 use fencepost_world::judge::ViolationKind::{StaleWrite, TwoHolders};
 
+use crate::lease::Expiry;
 use crate::log::End;
 use crate::plan::{Attempt, Faults, Moment, Named, Plan, Until};
 use crate::strategy::{Answer, Judged, Margins, Scope, margins, replay, run, seeds, verdict};
 use crate::testing::{
-    Scripted, Stage, Toy, answered, baseline, event_of, moment, ms, named, names, plan, row,
-    series, with,
+    Scripted, Stage, Toy, baseline, event_of, moment, ms, named, names, plan, row, series, with,
 };
 use crate::time::Time;
 
@@ -357,21 +357,21 @@ fn the_progress_rises_to_one_total_for_the_whole_search() {
 }
 
 #[test]
-fn a_crash_does_not_pass_if_one_of_several_locks_has_no_lease() {
-    for (claim, case, is_doubted) in [
-        ("SET b 1 NX", "holder-killed", true),
-        ("SET b 1 NX PX 9", "holder-killed", false),
-        ("SET b 1 NX", "connection-reset", false),
+fn a_crash_does_not_pass_if_a_lock_without_a_lease_is_taken_too_seldom() {
+    for (lease, case, is_doubted) in [
+        (Expiry::Never, "holder-killed", true),
+        (Expiry::After(ms(9)), "holder-killed", false),
+        (Expiry::Never, "connection-reset", false),
     ] {
         let runner = Scripted::new(move |_, plan| {
-            with(run(&UNFENCED.runner(), plan).unwrap().log, |it| {
-                it.plan.reading.infers_holds = true;
-                it.traffic.exchanges =
-                    ["SET a 1 NX PX 9", claim, claim].map(|it| answered((it, "OK"))).to_vec();
-            })
+            let mut log = run(&UNFENCED.runner(), plan).unwrap().log;
+            log.observations.shop.is_used = false;
+            log.steps.splice(..0, crate::testing::log("0 1 sent SET#b / 0 1 sent DEL#b").steps);
+            log.lock.leases.insert("b".to_owned(), lease);
+            log
         });
         let doubts = of_cases(&runner, &[case]).doubts;
         let found = doubts.iter().any(|it| it.cause.contains("`b` without a lease"));
-        assert_eq!(found, is_doubted, "{claim}, {case}: {doubts:?}");
+        assert_eq!(found, is_doubted, "{lease:?}, {case}: {doubts:?}");
     }
 }

@@ -1,0 +1,76 @@
+//! Records the locks of single items that the requests name, and the leases of those in Redis.
+
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use fencepost_models::message::Message;
+use fencepost_models::note::{Freed, Note};
+use fencepost_trial::lease::Expiry;
+use fencepost_wire::{Operation, Request, Ttl};
+
+use crate::owners::LockChange;
+use crate::trial::readable::readable;
+use crate::trial::servers::wire::Chunk;
+
+fn requests(message: &Message) -> Vec<Cow<'_, Request>> {
+    if let Message::Redis(words) = message {
+        return vec![Cow::Owned(Request::of_redis(words))];
+    }
+    let operations = message.get::<Chunk>().map_or(&[][..], Chunk::operations).iter();
+    let requests = operations.filter_map(|operation| match operation {
+        Operation::Request(request) => Some(Cow::Borrowed(request)),
+        _ => None,
+    });
+    requests.collect()
+}
+
+pub fn named_by(message: &Message) -> Vec<String> {
+    requests(message).iter().flat_map(|it| it.items()).map(|it| readable(&it)).collect()
+}
+
+#[derive(Default)]
+pub struct Leases {
+    /// The lease that the first `SET NX` or `SETNX` of each key has asked for. A later `PEXPIRE` may never come.
+    asked: BTreeMap<String, Expiry>,
+    /// The longest lease that a server has given each key, as after a script, and the keys that a command has deleted.
+    given: BTreeMap<String, Option<Duration>>,
+    deleted: BTreeSet<String>,
+}
+
+impl Leases {
+    pub fn hear_request(&mut self, message: &Message) {
+        for request in requests(message).iter().filter(|it| !it.statement.is_sql()) {
+            for insert in request.accesses.iter().filter(|it| it.is_insert) {
+                let expiry = match insert.ttl {
+                    Some(Ttl::After(lease)) => Expiry::After(lease),
+                    Some(Ttl::At) => continue,
+                    None => Expiry::Never,
+                };
+                self.asked.entry(readable(&insert.place)).or_insert(expiry);
+            }
+        }
+    }
+
+    /// `unix_time` is the time on the server's clock, if that is known.
+    pub fn hear_server(&mut self, note: &Note, unix_time: Option<Duration>) {
+        let Some(((key, change), now)) = LockChange::of(note).zip(unix_time) else { return };
+        let key = readable(&String::from_utf8_lossy(key));
+        match change {
+            LockChange::Granted { until_ms, .. } => {
+                let longest = self.given.entry(key).or_default();
+                let lease = until_ms.map(|it| Duration::from_millis(it).saturating_sub(now));
+                *longest = lease.max(*longest);
+            }
+            LockChange::Freed { cause: Freed::Released, .. } => _ = self.deleted.insert(key),
+            _ => {}
+        }
+    }
+
+    /// A key that no command deletes is data.
+    pub fn all(&self) -> BTreeMap<String, Expiry> {
+        let given = self.given.iter().filter(|it| self.deleted.contains(it.0));
+        let given = given.map(|(key, it)| (key.clone(), it.map_or(Expiry::Never, Expiry::After)));
+        given.chain(self.asked.clone()).collect()
+    }
+}
