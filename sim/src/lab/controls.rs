@@ -135,7 +135,10 @@ pub fn controls(
         let is_main =
             !is_kept && (MAIN.contains(&dotted.as_str()) || is_lease || is_special && !is_pace);
         let label = if label.is_empty() { sentence(key) } else { label.to_owned() };
-        let value = written.or(default).unwrap_or_default();
+        // A store that issues tokens checks them, whatever the file says.
+        let is_implied = dotted == "shop.fencing" && scenario.fencing() != scenario.shop.fencing;
+        let in_effect = is_implied.then(|| "reads-and-writes".to_owned());
+        let value = in_effect.or(written).or(default).unwrap_or_default();
         let (change, groups) = match dotted.as_str() {
             "lock.recipe" => ("lock", Recipe::list().iter().map(family).collect()),
             "backend.kind" => ("servers", Vec::new()),

@@ -74,10 +74,13 @@ pub fn check(
             others.run(&other, seed, &what)?;
         }
     }
-    for seed in (0..SEEDS).filter(|seed| *seed != scenario.seed) {
-        others.run(&scenario, seed, &format!("With seed {seed}"))?;
-    }
+    others.seeds(&scenario)?;
     Ok(others.runs)
+}
+
+/// Checks that other seeds avoid these violations too.
+pub fn under_other_seeds(scenario: &Scenario, avoids: &[ViolationKind]) -> Result<(), String> {
+    Others { avoids, runs: 0, records: 0 }.seeds(&limited(scenario))
 }
 
 pub fn not_judged(failure: impl std::fmt::Display) -> String {
@@ -140,6 +143,11 @@ struct Others<'a> {
 }
 
 impl Others<'_> {
+    fn seeds(&mut self, scenario: &Scenario) -> Result<(), String> {
+        let mut seeds = (0..SEEDS).filter(|seed| *seed != scenario.seed);
+        seeds.try_for_each(|seed| self.run(scenario, seed, &format!("With seed {seed}")))
+    }
+
     /// Tries a fault at the start of the buyers, and at their steps in the run without it.
     fn moments(&mut self, scenario: &Scenario, place: usize) -> Result<(), String> {
         if self.records > MOST_RECORDS {

@@ -1,36 +1,52 @@
-//! Says why the student's last fault has not sold a piece twice.
+//! Says what has come of the student's last fault, if it has not done what the task is about.
 
 use fencepost_faults::FaultKind;
 use fencepost_models::note::Note;
 
 use super::moments;
 use crate::judge::ViolationKind;
-use crate::report::html::drawing::spaced;
-use crate::scenario::{Outcome, Scenario};
-use crate::world::Role;
+use crate::report::html::drawing::{capitalised, spaced};
+use crate::scenario::{Backend, Fencing, Outcome, Scenario};
 use crate::world::history::{History, RecordId};
+use crate::world::{FaultOutcome, Role};
 
-/// Returns the reason as a sentence without its full stop. `None` if the scenario has no fault.
-pub fn why(scenario: &Scenario, outcome: &Outcome) -> Option<String> {
-    let (history, place) = (&outcome.run.history, scenario.faults.len().checked_sub(1)?);
-    let fault = outcome.run.faults.get(place)?;
-    let Some(begin) = moments::begin(history, place) else {
-        return Some("The fault does not begin in this run".to_owned());
-    };
-    for (id, _, note) in history.notes() {
-        match note {
-            Note::WriteTaken { after: 0, .. } if id < begin => {
-                return Some("The last piece is sold before the fault begins".to_owned());
-            }
-            Note::Fenced { from, write, .. } => {
-                let what = if *write { "order" } else { "read" };
-                return Some(format!(
-                    "The store refuses the {what} of {} because of its token",
-                    history.name(*from)
-                ));
-            }
-            _ => {}
+/// Returns a short sentence, and the reason without its full stop. `None` if there is nothing to explain.
+pub fn why(scenario: &Scenario, outcome: &Outcome) -> Option<(&'static str, String)> {
+    let (history, kinds) = (&outcome.run.history, outcome.verdict.kinds());
+    if kinds.contains(&ViolationKind::Oversell) {
+        let has_failed =
+            scenario.fencing() != Fencing::Off && kinds.contains(&ViolationKind::TokenRegression);
+        let why = "The lock's token does not grow after this fault. The lesson `failover` has one that does";
+        return has_failed.then(|| ("You broke the token.", why.to_owned()));
+    }
+    let place = scenario.faults.len().checked_sub(1)?;
+    let (fault, begin) = (outcome.run.faults.get(place)?, moments::begin(history, place));
+    let refusal = history.notes().find_map(|(id, _, note)| match note {
+        Note::Fenced { from, write, .. } if begin.is_some_and(|it| it < id) => {
+            Some((*from, *write))
         }
+        _ => None,
+    });
+    if let Some((buyer, is_write)) = refusal {
+        let (what, name) = (if is_write { "order" } else { "read" }, history.name(buyer));
+        return Some(("The token holds.", format!("The store refuses the {what} of {name}")));
+    }
+    let never = || "The fault does not begin in this run".to_owned();
+    Some(("Your fault missed.", begin.map_or_else(never, |it| miss(scenario, outcome, fault, it))))
+}
+
+fn miss(scenario: &Scenario, outcome: &Outcome, fault: &FaultOutcome, begin: RecordId) -> String {
+    let history = &outcome.run.history;
+    if history.notes().any(|it| it.0 < begin && matches!(it.2, Note::WriteTaken { after: 0, .. })) {
+        return "The last piece is sold before the fault begins".to_owned();
+    }
+    let (kind, hit) = (fault.fault.kind(), moments::clients(scenario, &fault.fault));
+    let resumes = fault.began_at.zip(fault.fault.length).map(|(at, length)| at + length);
+    // A buyer reads, writes and releases.
+    let is_done = resumes.is_some_and(|it| it + 2 * scenario.shop.buyer.work.1 < history.end());
+    if let Some(buyer) = hit.first().filter(|_| kind == FaultKind::Pause && !is_done) {
+        let end = spaced(scenario.duration);
+        return format!("The run ends after {end}, before {buyer} can order. Try a shorter pause");
     }
     if outcome.verdict.first(ViolationKind::TwoHolders).is_some() {
         let late = history.notes().find(|it| matches!(it.2, Note::StockSeen { stock: 0, .. }));
@@ -40,14 +56,13 @@ pub fn why(scenario: &Scenario, outcome: &Outcome) -> Option<String> {
                 history.name(it.1.node)
             )
         });
-        return Some(format!("Two buyers hold the lock at once, but {but}"));
+        return format!("Two buyers hold the lock at once, but {but}");
     }
     let Some(holder) = moments::holders(history, begin).pop() else {
-        return Some("No buyer holds the lock when the fault begins".to_owned());
+        return "No buyer holds the lock when the fault begins".to_owned();
     };
-    let (kind, hit) = (fault.fault.kind(), moments::clients(scenario, &fault.fault));
-    let lease = scenario.granted_lease();
-    Some(match (hit.first(), fault.fault.length.zip(lease)) {
+    let alone = format!("no other buyer gets the lock while {holder} holds it");
+    match (hit.first(), fault.fault.length.zip(scenario.granted_lease())) {
         (Some(other), _) if !hit.contains(&holder) => {
             format!("The fault hits {other}, but {holder} holds the lock")
         }
@@ -62,17 +77,42 @@ pub fn why(scenario: &Scenario, outcome: &Outcome) -> Option<String> {
                 spaced(pause)
             )
         }
-        (None, _) if is_copied(history, begin) => {
-            format!(
-                "A replica has the lock before the fault begins, and no other buyer gets it while {holder} holds it"
-            )
-        }
-        _ => format!("No other buyer gets the lock while {holder} holds it"),
-    })
+        _ => match at_server(scenario, history, fault, begin) {
+            Some(why) => format!("{why}, and {alone}"),
+            None => capitalised(&alone),
+        },
+    }
 }
 
-/// Whether a replica has set a key since the master has.
-fn is_copied(history: &History, at: RecordId) -> bool {
-    let sets = history.notes().filter(|it| it.0 < at && matches!(it.2, Note::KeySet { .. }));
-    sets.last().is_some_and(|it| history.role(it.1.node) == Some(Role::Replica))
+/// Says why the fault of a server has not freed the lock.
+fn at_server(
+    scenario: &Scenario,
+    history: &History,
+    fault: &FaultOutcome,
+    begin: RecordId,
+) -> Option<String> {
+    let [name] = fault.fault.action.nodes()[..] else { return None };
+    let role = scenario.nodes().into_iter().find(|it| it.0 == name).map_or(Role::Server, |it| it.1);
+    let of_role = |role| {
+        let sets = history.notes().filter(|it| matches!(it.2, Note::KeySet { .. }));
+        sets.filter(move |it| history.role(it.1.node) == Some(role)).map(|it| it.0)
+    };
+    let granted = of_role(Role::Server).take_while(|it| *it < begin).last();
+    let copied = granted.and_then(|at| of_role(Role::Replica).find(|it| *it > at));
+    let is_delayed = matches!(&scenario.backend, Some(Backend::RedisIndependent(it)) if !it.restart_delay.is_zero());
+    Some(match (role, copied) {
+        (Role::Store | Role::Replica | Role::Sentinel, _) => {
+            format!("{name} does not grant the lock")
+        }
+        (Role::Server, Some(at)) if at < begin => {
+            "A replica has the lock before the fault begins".to_owned()
+        }
+        (Role::Server, Some(_)) if fault.fault.kind() == FaultKind::Crash => {
+            format!("The host of {name} survives the crash and still sends the lock to a replica")
+        }
+        (Role::Server, _) if is_delayed && fault.fault.kind().restarts() => {
+            format!("{name} stays away after its restart")
+        }
+        _ => return None,
+    })
 }

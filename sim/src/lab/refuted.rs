@@ -10,9 +10,12 @@ use super::run::limited;
 use crate::judge::ViolationKind;
 use crate::lessons::{self, Lesson};
 use crate::scenario::{Backend, Fencing, Scenario};
+use crate::world::Role;
 
 /// A lock counts as stuck if a dead holder keeps it for this time.
 const STUCK_AFTER: Duration = Duration::from_secs(600);
+
+const RESTART: Duration = Duration::from_millis(100);
 
 /// Random tokens are almost never in order for so many turns.
 const TURNS: u64 = 12;
@@ -25,7 +28,7 @@ struct Experiment {
     of: fn(&Scenario, &Scenario) -> Option<Scenario>,
 }
 
-const EXPERIMENTS: [Experiment; 6] = [
+const EXPERIMENTS: [Experiment; 7] = [
     Experiment {
         lesson: "jvm",
         what: "If each buyer has a process of its own",
@@ -62,6 +65,12 @@ const EXPERIMENTS: [Experiment; 6] = [
         kind: ViolationKind::Oversell,
         of: two_pauses,
     },
+    Experiment {
+        lesson: "failover",
+        what: "If these servers restart",
+        kind: ViolationKind::TokenRegression,
+        of: restart_of_other_servers,
+    },
 ];
 
 /// Returns a sentence that says why the answer is no cure.
@@ -85,11 +94,8 @@ pub fn by_any_lesson(own: &Lesson, began: &Scenario, answer: &Scenario) -> Resul
             let has_failed =
                 run.fencing() != Fencing::Off && kinds.contains(&ViolationKind::TokenRegression);
             let why = if has_failed { "the lock's token does not grow, and " } else { "" };
-            let (name, result) = (
-                step.file.trim_end_matches(".toml"),
-                ViolationKind::Oversell.sentence(|row| row.clause),
-            );
-            return Err(format!("In the run `{name}`, {why}{result}"));
+            let result = ViolationKind::Oversell.sentence(|row| row.clause);
+            return Err(format!("In the run \"{}\", {why}{result}", run.title));
         }
     }
     EXPERIMENTS.iter().try_for_each(|it| it.run(began, answer))
@@ -178,6 +184,17 @@ fn two_pauses(_: &Scenario, answer: &Scenario) -> Option<Scenario> {
         s.faults = vec![pause(1), pause(2)];
         s.duration = s.duration.saturating_add(length.saturating_mul(2));
     }))
+}
+
+/// The faults of a task are aimed at its own servers. Other servers have to keep their token too.
+fn restart_of_other_servers(began: &Scenario, answer: &Scenario) -> Option<Scenario> {
+    let kind = |it: &Scenario| it.backend.as_ref().map(Backend::as_str);
+    let mut restarted = many_turns(began, answer).filter(|_| kind(began) != kind(answer))?;
+    let servers =
+        answer.nodes().into_iter().filter(|it| matches!(it.1, Role::Server | Role::Replica));
+    let restart = |(node, _)| after_read(2, Some(RESTART), Action::Crash { node });
+    restarted.faults = servers.map(restart).collect();
+    Some(restarted)
 }
 
 fn after_read(nth: u32, length: Option<Duration>, action: Action) -> Fault {

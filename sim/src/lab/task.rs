@@ -25,7 +25,8 @@ pub struct Shown<'s> {
     pub is_narrowed: bool,
     /// Says what the student has reached. Empty while a goal is open.
     status: &'static str,
-    /// The reason why the student's last fault has not sold a piece twice.
+    /// What has come of the student's last fault, and why.
+    attempt: Option<&'static str>,
     missed: Option<String>,
     /// The number of the fault whose place a new one takes.
     replaces: Option<usize>,
@@ -65,8 +66,12 @@ pub fn shown<'s>(edited: &'s Edited, outcome: &Outcome) -> Option<Shown<'s>> {
         });
     // The page locks what the task keeps, so this is news only if it fails.
     let changed = changed(edited, &task.keeps);
+    let has_other_lease = edited.began.as_ref().is_some_and(|it| {
+        it.lock.as_str() != edited.scenario.lock.as_str() && changed.contains(&&*lease_key(it))
+    });
+    let why = if has_other_lease { ". This lock has another lease, or none." } else { "" };
     let keeps = (!changed.is_empty())
-        .then(|| Goal { text: format!("Unchanged: {}", changed.join(", ")), is_met: false });
+        .then(|| Goal { text: format!("Unchanged: {}{why}", changed.join(", ")), is_met: false });
     let mut goals: Vec<Goal> = shows.chain(avoids).chain(most).chain(keeps).collect();
     if goals.iter().all(|goal| goal.is_met) {
         goals.extend(is_cure(edited, task, outcome));
@@ -82,7 +87,7 @@ pub fn shown<'s>(edited: &'s Edited, outcome: &Outcome) -> Option<Shown<'s>> {
     let is_about_sale =
         task.shows.iter().chain(&task.avoids).any(|it| *it == ViolationKind::Oversell);
     let is_attempt = is_about_sale && task.most_faults.is_some() && edited.are_faults_edited;
-    let has_missed = is_attempt && !kinds.contains(&ViolationKind::Oversell);
+    let (attempt, missed) = missed::why(&edited.scenario, outcome).filter(|_| is_attempt).unzip();
     Some(Shown {
         number: edited.task,
         of: edited.scenario.tasks.len(),
@@ -92,7 +97,8 @@ pub fn shown<'s>(edited: &'s Edited, outcome: &Outcome) -> Option<Shown<'s>> {
         is_solved: is_passed && !is_narrowed,
         is_narrowed,
         status,
-        missed: has_missed.then(|| missed::why(&edited.scenario, outcome)).flatten(),
+        attempt,
+        missed,
         replaces: replaced(edited),
     })
 }
@@ -130,6 +136,7 @@ fn other_runs(
     let mut what = "If the buyers come back";
     // The student may attack the answer. It still has to stop the fault that has broken the remedy.
     if edited.are_faults_edited {
+        cure::under_other_seeds(&edited.scenario, &task.avoids)?;
         answer.faults.clone_from(&began.faults);
         what = "With the fault from the beginning of the task";
     }

@@ -45,7 +45,7 @@ fn play(lesson: &str, window: Window, moves: &[(Move, &str)]) {
         assert!(task.contains(words), "{lesson}, {act:?}: {task}");
         let is_end = task.contains(SOLVED);
         assert!(
-            !is_end || [SOLVED, "missed"].iter().any(|it| words.contains(it)),
+            !is_end || [SOLVED, "missed", "holds"].iter().any(|it| words.contains(it)),
             "{lesson}, {act:?}: {task}"
         );
         assert_eq!(browser.run("return !document.getElementById('conclusion').hidden"), is_end);
@@ -72,7 +72,7 @@ fn a_longer_lease_falls_to_a_longer_pause_and_a_token_does_not() {
         (Set("shop.fencing", "reads-and-writes"), SOLVED),
         (
             Add("buyer-1 stops", "buyer-1 gets the lock"),
-            "missed. The store refuses the read of buyer-1",
+            "The token holds. The store refuses the read of buyer-1",
         ),
     ];
     play("paused-holder", DESK, &moves);

@@ -27,6 +27,11 @@ class FaultList {
     this.offers.replaceChildren(...grouped(offers.map(({ text, fault, group }) => ({ text, group: group.replace("partition", "cut"), value: fault }))));
   }
 
+  // Another scenario begins with its first moment.
+  forgetMoment() {
+    this.when.replaceChildren();
+  }
+
   // The choice stays if the new run has its moment too.
   showMoments(moments) {
     const chosen = this.when.options.length > 0 ? this.when.value : null;

@@ -62,6 +62,7 @@ class Lab {
   // Another scenario has nothing to do with the run before.
   open(state, isOld = false) {
     this.before = null;
+    if (state.from !== this.state?.from) this.list.forgetMoment();
     this.go(begun(state), { isOld });
   }
 
@@ -136,6 +137,7 @@ class Lab {
     byId("left-out").hidden = !answer.left_out;
     if (isSame) return this.player.refine(answer.data);
     Object.assign(this, { state, answer });
+    this.others.dim(true);
     if (isText) this.keepDraft(null);
     byId("refusal").hidden = true;
     byId("problem").textContent = answer.lesson?.problem ?? "";

@@ -38,7 +38,12 @@ class Others {
   }
 
   // The cells of the state before would look like those of this one.
+  dim(isOld) {
+    for (const part of [this.text, this.cells]) part.classList.toggle("old", isOld);
+  }
+
   say(text) {
+    this.dim(false);
     this.count.textContent = text;
     this.cells.replaceChildren();
     this.examples.hidden = true;
@@ -58,6 +63,7 @@ class Others {
       // "0 lose data" is good news only if a run could have lost some.
       const isJudged = seen.some(({ level }) => level !== "not-judged");
       if (!isJudged && own.isCalm) return this.say("Add a fault. This line then says what it does under other seeds.");
+      this.dim(false);
       const counts = tally(seen).filter(({ count }) => count > 0 || isJudged);
       const said = counts.map(({ level, count, does }) => html("span", { class: count > 0 ? "" : "none", "data-level": level }, html("strong", {}, String(count)), ` ${does}`));
       this.count.replaceChildren(`This run and ${seen.length - 1} with other seeds, which change the delays of messages and the pace of buyers: `, ...said.flatMap((one, place) => (place > 0 ? [", ", one] : one)), ".");

@@ -13,7 +13,7 @@ class Task {
   show(task, lesson) {
     this.section.hidden = !task;
     if (!task) return;
-    const { number, of, text, hint, goals, is_solved, is_narrowed, status, missed } = task;
+    const { number, of, text, hint, goals, is_solved, is_narrowed, status, attempt, missed } = task;
     const isPassed = is_solved || is_narrowed;
     const isOpen = this.text === text && this.goals.querySelector("details")?.open;
     if (JSON.stringify(lesson) !== JSON.stringify(this.lesson)) this.explain(lesson);
@@ -27,7 +27,7 @@ class Task {
     // Screen readers announce the new text of an element that was there before, and nothing twice.
     if (this.solved.textContent !== status) this.solved.textContent = status;
     this.missed.hidden = !missed;
-    this.missed.replaceChildren(html("b", {}, "Your fault missed. "), `${missed}.`);
+    this.missed.replaceChildren(html("b", {}, `${attempt} `), ...prose(`${missed}.`));
     this.conclusion.hidden = !is_solved || number < of || !lesson;
     this.conclusion.replaceChildren(...prose(lesson?.conclusion ?? ""));
     const focused = [this.next, this.onward].find((button) => button === document.activeElement);

@@ -26,6 +26,8 @@ fn an_attempt_that_misses_says_why() {
             "The last piece is sold before the fault begins",
         ),
         ("pause node=buyer-1 for=5s", "stock-seen", "The lease of 10 s outlasts the pause of 5 s"),
+        ("pause node=buyer-1 for=59s", "stock-seen", "The run ends after 60 s, before buyer-1"),
+        ("crash node=store", "stock-seen", "store does not grant the lock"),
         ("crash node=buyer-1", "stock-seen", "buyer-1 dies, and a dead holder sends no order"),
         (
             "pause node=buyer-1 for=15s",
@@ -101,4 +103,43 @@ fn a_lock_whose_rival_asks_only_once_does_not_solve_the_last_task() {
     let pause = fault("pause node=buyer-1 for=15s", "stock-seen");
     let task = task("paused-holder", &["task=1", &pause, "task=4", "lock=shedlock"]);
     assert!(task["goals"].to_string().contains("If the buyers come back"), "{task}");
+}
+
+#[test]
+fn a_miss_at_a_server_names_what_has_kept_the_lock() {
+    for (lesson, changes, what, why) in [
+        ("failover", &["task=1"][..], "crash node=redis-1", "survives the crash"),
+        ("failover", &["task=1"], "crash node=redis-2", "redis-2 does not grant the lock"),
+        (
+            "redlock",
+            &["backend.restart_delay=9s", "task=3", "remove=faults.2"],
+            "crash node=redis-3 for=100ms",
+            "redis-3 stays away",
+        ),
+    ] {
+        let task = task(lesson, &[changes, &[&fault(what, "acquired")]].concat());
+        assert!(task["missed"].as_str().is_some_and(|it| it.contains(why)), "{what}: {task}");
+    }
+}
+
+#[test]
+fn the_token_of_one_redis_does_not_solve_the_lesson_on_zookeeper() {
+    let token = ["task=4", "shop.fencing=reads-and-writes"];
+    assert_eq!(task("sessions", &token)["is_solved"], true);
+    let moved = task("sessions", &[&token[..], &["lock=set-nx"]].concat());
+    assert!(moved["goals"].to_string().contains("If these servers restart"), "{moved}");
+}
+
+#[test]
+fn an_attack_that_breaks_the_token_under_any_seed_opens_the_last_task_again() {
+    let pause = fault("pause node=buyer-1 for=15s", "stock-seen");
+    let cured = ["task=1", &pause, "task=4", "shop.fencing=reads-and-writes", "remove=faults.1"];
+    let attacked = |event| {
+        task(
+            "paused-holder",
+            &[&cured[..], &[&fault("crash node=redis for=100ms", event)]].concat(),
+        )
+    };
+    assert!(attacked("stock-seen")["goals"].to_string().contains("No cure yet. With seed"));
+    assert_eq!(attacked("acquired")["attempt"], "You broke the token.");
 }

@@ -59,7 +59,10 @@ class Diagram {
 
   draw(parting) {
     const field = svg("g", { "clip-path": `url(#${this.clip()})` });
-    field.append(this.overlaps(), this.spansOf(), this.arrows.draw(), this.marks(), this.violations());
+    const spans = this.spansOf();
+    // The labels of the spans lie above the arrows.
+    const labels = [...spans.querySelectorAll("text")].map((text) => svg("g", { class: text.parentNode.getAttribute("class"), "pointer-events": "none" }, text));
+    field.append(this.overlaps(), spans, this.arrows.draw(), ...labels, this.marks(), this.violations());
     if (parting !== null && parting !== undefined) field.append(this.partingLine(parting));
     field.append(this.cursor());
     const defs = svg("defs", {}, svg("clipPath", { id: this.clip() },
