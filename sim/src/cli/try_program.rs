@@ -83,7 +83,7 @@ pub struct Arguments {
     #[arg(long, value_name = "LIMITS", conflicts_with_all = ["seeds", "faults", "max_wait"])]
     assume: Vec<String>,
     /// Runs the plan of an earlier failure once. The file is the output of `--format json`. The plan keeps the options,
-    /// apart from --with, --worker, --setup, --load and --verify. It starts no search, so it takes no --faults, --assume, --margins, --seeds or --jobs.
+    /// apart from --with, --worker, --setup, --load and --verify. It has its own faults, so it takes no --faults, --assume, --margins, --seeds or --jobs.
     #[arg(long, value_name = "FILE", conflicts_with_all = ["search", "faults", "assume", "jobs"])]
     plan: Option<PathBuf>,
     /// The number of runs at the same time, in a search or with --seeds. The default is the number of cores,

@@ -166,7 +166,7 @@ impl Coverage<'_> {
         );
         Some(doubt(
             cause,
-            "Copies that change the same data need the same key. Print `fencepost: acquired` for no other lock. With one lock for each item, give `--load` and `--verify`, and no `--faults`.",
+            "Copies that change the same data need the same key. Print `fencepost: acquired` for no other lock. With one lock for each item, give `--load` and `--verify`, and in `--faults` only cases.",
         ))
     }
 

@@ -19,8 +19,6 @@ const BACKOFF: u32 = 3;
 #[serde(deny_unknown_fields)]
 pub struct Item {
     pub name: String,
-    /// The request that asks for the lock.
-    pub take: Request,
     /// Whether a holder sends other requests before it gives the lock back. Some clients also give back a refused lock.
     pub has_work: bool,
     /// The number of steps that show a holder in the run without faults.
@@ -28,11 +26,9 @@ pub struct Item {
 }
 
 impl Item {
-    /// Whether the step is a request that only a holder of the lock sends.
-    pub fn shows_holder(&self, step: &Step) -> bool {
-        self.is_sent(step)
-            && step.kind.request != self.take
-            && !(self.has_work && step.follows_item)
+    /// Whether the step is a request that only a holder of the lock sends. `take` is the first request that names the item.
+    pub fn shows_holder(&self, step: &Step, take: &Request) -> bool {
+        self.is_sent(step) && step.kind.request != *take && !(self.has_work && step.follows_item)
     }
 
     fn is_sent(&self, step: &Step) -> bool {
@@ -43,6 +39,8 @@ impl Item {
 /// An item whose holder has crashed, until another holder shows.
 pub struct Blocked {
     item: Item,
+    /// A fix may have changed this request, so it is no part of a plan.
+    take: Request,
     since: SimTime,
     last_asked: SimTime,
 }
@@ -50,8 +48,9 @@ pub struct Blocked {
 impl Blocked {
     /// `steps` are those of the run so far. `None` if the item has no work left after the hold of the crash.
     pub fn new(item: &Item, steps: &[Step], since: SimTime) -> Option<Self> {
-        let done = steps.iter().filter(|it| item.shows_holder(it)).count();
-        (done + 1 < item.holds).then(|| Self { item: item.clone(), since, last_asked: since })
+        let take = steps.iter().find(|it| item.is_sent(it))?.kind.request.clone();
+        let done = steps.iter().filter(|it| item.shows_holder(it, &take)).count();
+        (done + 1 < item.holds).then(|| Self { item: item.clone(), take, since, last_asked: since })
     }
 
     /// Returns whether the step shows a new holder.
@@ -59,7 +58,7 @@ impl Blocked {
         if self.item.is_sent(step) {
             self.last_asked = step.at;
         }
-        self.item.shows_holder(step)
+        self.item.shows_holder(step, &self.take)
     }
 
     /// Returns the time after which no lease can explain a refusal.

@@ -75,6 +75,11 @@ impl Writes {
         self.counts.iter().filter_map(|it| Some(&it.0.statement.as_ref()?.1)).collect()
     }
 
+    /// Whether a run has each of them.
+    pub fn are_all_in(&self, steps: &[Step]) -> bool {
+        self.counts.iter().all(|it| sent(steps, &it.0).next().is_some())
+    }
+
     /// Begins to follow an attempt. `steps` are those of its run so far.
     pub fn orders(&self, steps: &[Step]) -> Orders {
         let write = |(request, count): &(Request, usize)| {

@@ -48,9 +48,9 @@ impl Items {
             }
         }
         let mut items = Self::default();
-        for (lease, item) in worst.into_values() {
+        for (take, (lease, item)) in worst {
             if item.holds >= FEWEST_HOLDS {
-                items.moments.extend(moments(&item, &log.steps));
+                items.moments.extend(moments(&item, take, &log.steps));
                 items.watched.push(item);
             } else if lease.is_some() {
                 items.unwatched.get_or_insert(item.name);
@@ -62,18 +62,18 @@ impl Items {
 
 /// `steps` are the requests that name the item.
 fn measure(name: &str, steps: &[&Step]) -> Item {
-    let take = steps[0].kind.request.clone();
-    let has_work = steps.iter().any(|it| it.kind.request != take && !it.follows_item);
-    let item = Item { name: name.to_owned(), take, has_work, holds: 0 };
-    Item { holds: steps.iter().filter(|it| item.shows_holder(it)).count(), ..item }
+    let take = &steps[0].kind.request;
+    let has_work = steps.iter().any(|it| it.kind.request != *take && !it.follows_item);
+    let item = Item { name: name.to_owned(), has_work, holds: 0 };
+    Item { holds: steps.iter().filter(|it| item.shows_holder(it, take)).count(), ..item }
 }
 
 /// Returns the moment before each kind of request that follows the take, such as `PEXPIRE` and `DEL`.
-fn moments(item: &Item, steps: &[Step]) -> Vec<Moment> {
+fn moments(item: &Item, take: &Request, steps: &[Step]) -> Vec<Moment> {
     let mut own = Vec::from_iter(steps.iter().filter(|it| {
         it.kind.phase == Phase::BeforeSending
             && it.items.contains(&item.name)
-            && it.kind.request != item.take
+            && it.kind.request != *take
     }));
     own.sort_by_key(|it| it.follows_item);
     let mut seen = BTreeSet::new();

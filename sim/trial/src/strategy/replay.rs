@@ -14,14 +14,18 @@ use super::tried::doubt_of;
 use super::verdict::smallest;
 use crate::check::{Doubt, doubt};
 use crate::log::{Log, Made};
-use crate::plan::{Attempt, Faults, Moment, Plan};
+use crate::plan::{Attempt, Baseline, Faults, Moment, Plan, Series, Writes};
 use crate::settings::Settings;
 
 const GONE: &str = "The failure of the saved plan did not come again.";
 
 /// Returns the answer for the run of a saved plan. A pass counts only if each of its attempts could have done harm.
 pub fn replay(runner: &dyn Runner, plan: &Plan) -> Result<Answer, RunError> {
-    let (run, settings) = (Arc::new(runner::run(runner, plan)?), runner.settings());
+    let (mut run, settings) = (runner::run(runner, plan)?, runner.settings());
+    if let Some(renewed) = with_new_writes(runner, &run.log)? {
+        run = runner::run(runner, &renewed)?;
+    }
+    let run = Arc::new(run);
     let (mut answer, log) = (Answer::of(run.clone(), settings), &run.log);
     let attempts = log.plan.attempts().iter().enumerate();
     // The run of the failure has ended before the others.
@@ -42,6 +46,21 @@ pub fn replay(runner: &dyn Runner, plan: &Plan) -> Result<Answer, RunError> {
         !answer.run.findings.has_failed && answer.doubts.is_empty() && !runner.is_stopped();
     answer.causes.extend(has_passed.then(|| GONE.to_owned()));
     Ok(answer)
+}
+
+/// A fix may change the writes by which the plan knows an order. The copies then only seem to have stopped.
+fn with_new_writes(runner: &dyn Runner, log: &Log) -> Result<Option<Plan>, RunError> {
+    let has_stopped = log.made.iter().any(|it| it.aftermath.has_stopped);
+    let is_outdated = |it: &&Series| {
+        has_stopped && it.baseline.writes.as_ref().is_some_and(|it| !it.are_all_in(&log.steps))
+    };
+    let Some(series) = log.plan.series().filter(is_outdated) else { return Ok(None) };
+    let first = run_unless_stopped(runner, &log.plan.with(Faults::None))?;
+    Ok(first.map(|first| {
+        let writes = Writes::of(&first.log.steps);
+        let baseline = Arc::new(Baseline { writes, ..Baseline::clone(&series.baseline) });
+        log.plan.with(Faults::AtMoments(Series { baseline, ..series.clone() }))
+    }))
 }
 
 /// An attempt that follows the clock misses its step after the least change of the program. So its fault meets all

@@ -10,8 +10,7 @@ use crate::testing::{Stage, at, baseline, moment, settings};
 
 /// The first copy crashes after 1 s with the lock of `a`. The run without faults has so many holds of it.
 fn crashed(holds: usize) -> Stage<'static> {
-    let take = moment("0 1 sent LOCK").kind.request;
-    let items = vec![Item { name: "a".to_owned(), take, has_work: true, holds }];
+    let items = vec![Item { name: "a".to_owned(), has_work: true, holds }];
     let item = Some("a".to_owned());
     let aim = Moment { item, is_after_work: true, ..moment("0 1 before UPDATE") };
     let attempts = [Attempt::new(&HOLDER_KILLED, None, &aim)];

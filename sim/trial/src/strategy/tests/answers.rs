@@ -10,7 +10,7 @@ use fencepost_world::judge::ViolationKind::{StaleWrite, TwoHolders};
 
 use crate::lease::Expiry;
 use crate::log::End;
-use crate::plan::{Attempt, Faults, Moment, Named, Plan, Until};
+use crate::plan::{Attempt, Baseline, Faults, Moment, Named, Plan, Until, Writes};
 use crate::strategy::{Answer, Judged, Margins, Scope, margins, replay, run, seeds, verdict};
 use crate::testing::{
     Scripted, Stage, Toy, baseline, event_of, moment, ms, named, names, plan, row, series, with,
@@ -373,5 +373,26 @@ fn a_crash_does_not_pass_if_a_lock_without_a_lease_is_taken_too_seldom() {
         let doubts = of_cases(&runner, &[case]).doubts;
         let found = doubts.iter().any(|it| it.cause.contains("`b` without a lease"));
         assert_eq!(found, is_doubted, "{lease:?}, {case}: {doubts:?}");
+    }
+}
+
+#[test]
+fn a_fix_that_changes_the_writes_of_an_order_does_not_get_a_saved_plan_stuck() {
+    let work = |write: &str, last: u64| {
+        let hold = |at| {
+            format!("{at} 1 acquired / {at} 1 {write} / {at}.1 1 SELECT / {at}.1 1 released\n")
+        };
+        (0..last).map(hold).collect::<String>() + "700 - wait"
+    };
+    let writes = Writes::of(&crate::testing::log(&work("UPDATE", 9)).steps);
+    let reset = Attempt::new(&row("connection-reset"), None, &moment("0 1 acquired / 0 1 SELECT"));
+    let attempts = [Attempt { began_after: Some(1), ..reset }];
+    let baseline = Baseline { writes, has_jobs: true, uses_shop: false, ..baseline() };
+    let saved = plan(Faults::AtMoments(series(&attempts, baseline)));
+    for (text, has_failed, runs) in [(work("UPDATE", 1), true, 1), (work("INSERT", 9), false, 3)] {
+        let runner =
+            Scripted::new(move |settings, plan| Stage::new(settings, plan).play(&text).log());
+        assert_eq!(replay(&runner, &saved).unwrap().run.findings.has_failed, has_failed);
+        assert_eq!(runner.plans.borrow().len(), runs);
     }
 }
