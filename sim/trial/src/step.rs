@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use fencepost_product::protocol::RequestForm;
 use fencepost_search::{Phase, State};
-use fencepost_wire::{Purpose, Statement};
+use fencepost_wire::{Mention, Purpose, Statement};
 use fencepost_world::SimTime;
 use serde::{Deserialize, Serialize};
 
@@ -102,13 +102,18 @@ pub struct Step {
     pub servers_before: usize,
     /// The number of writes to real servers so far.
     pub writes: u32,
-    /// The locks of single items that this request may take or give back. A program with lines has none.
-    pub items: Vec<String>,
-    /// Whether the copy's last request has named one of them too, so that no work lies between the two.
+    /// The locks of single items that this request may use. A program with lines has none.
+    pub items: Vec<Mention>,
+    /// Whether the copy's last request has written one of them too, so that no work lies between the two.
     pub follows_item: bool,
 }
 
 impl Step {
+    /// Returns the names of the items that it writes.
+    pub fn written_items(&self) -> Vec<String> {
+        self.items.iter().filter(|it| it.is_write).map(|it| it.name.clone()).collect()
+    }
+
     /// Whether it is a request to the servers of `--on`.
     pub fn is_to_simulated(&self) -> bool {
         self.kind.phase == Phase::Sent

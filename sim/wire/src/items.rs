@@ -1,34 +1,62 @@
-//! Says which locks of single items a request may take or give back.
+//! Says which locks of single items a request may take, give back or look at.
 
 use crate::operation::{Access, Request};
 use crate::statement::Purpose;
 
+/// A key, a row, a column of a row, a field of a hash, or an advisory lock.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Mention {
+    /// The request that takes such a lock and the one that gives it back have the same name for it.
+    pub name: String,
+    pub is_write: bool,
+    /// The value that it assigns, if that shows.
+    pub value: Option<String>,
+}
+
 impl Request {
-    /// Returns the names of keys, rows, columns of rows and advisory locks. The request that takes such a lock and the
-    /// one that gives it back have a name in common.
-    pub fn items(&self) -> Vec<String> {
-        let writes = self.accesses.iter().filter(|it| it.is_write);
-        if self.statement.is_sql() {
-            let is_lock = matches!(self.statement.purpose, Purpose::Lock | Purpose::Release);
-            let locks = self.locks.iter().filter(|_| is_lock).filter_map(|it| it.name.as_ref());
-            return writes.flat_map(of_rows).chain(locks.map(|it| format!("lock {it}"))).collect();
-        }
-        let command = self.statement.name.to_ascii_lowercase();
-        let may_lock = ["del", "unlink", "getdel", "hdel", "expire", "pexpire"]
-            .contains(&&*command)
-            || crate::redis::is_script(&command);
-        writes.filter(|it| it.is_insert || may_lock).map(|it| it.place.clone()).collect()
+    pub fn items(&self) -> Vec<Mention> {
+        let is_lock = matches!(self.statement.purpose, Purpose::Lock | Purpose::Release);
+        let locks = self.locks.iter().filter(|_| is_lock).filter_map(|it| it.name.as_ref());
+        let of_access = |access| match self.statement.is_sql() {
+            true => of_rows(access),
+            false => of_key(&self.statement.name.to_ascii_lowercase(), access),
+        };
+        let all = self.accesses.iter().flat_map(of_access);
+        all.chain(locks.map(|it| whole(format!("lock {it}")))).collect()
     }
 }
 
-/// An `INSERT` and a `DELETE` meet at a row. Two `UPDATE`s meet at a column of a row.
-fn of_rows(access: &Access) -> Vec<String> {
-    let places = match access.is_insert || access.columns.is_empty() {
-        true => vec![access.place.clone()],
-        false => access.columns.iter().map(|it| format!("{}.{}", access.place, it.0)).collect(),
+const fn whole(name: String) -> Mention {
+    Mention { name, is_write: true, value: None }
+}
+
+/// `suffix` tells the rows of a table apart.
+fn of_columns(access: &Access, suffix: &str) -> Vec<Mention> {
+    let mention = |(column, value): &(String, Option<String>)| Mention {
+        name: format!("{}.{column}{suffix}", access.place),
+        is_write: access.is_write,
+        value: value.clone(),
     };
-    let of_place = |place: &String| {
-        Vec::from_iter(access.filter.iter().map(|(key, it)| format!("{place} WHERE {key} = {it}")))
+    access.columns.iter().map(mention).collect()
+}
+
+fn of_key(command: &str, access: &Access) -> Vec<Mention> {
+    let may_lock = ["del", "unlink", "getdel", "hdel", "expire", "pexpire"].contains(&command)
+        || crate::redis::is_script(command);
+    match access.is_insert || access.is_write && may_lock {
+        true => vec![whole(access.place.clone())],
+        false => of_columns(access, ""),
+    }
+}
+
+/// An `INSERT` and a `DELETE` meet at a row. Other statements meet at a column of a row.
+fn of_rows(access: &Access) -> Vec<Mention> {
+    let of_row = |(key, value): &(String, String)| {
+        let suffix = format!(" WHERE {key} = {value}");
+        match access.is_insert || access.is_write && access.columns.is_empty() {
+            true => vec![whole(format!("{}{suffix}", access.place))],
+            false => of_columns(access, &suffix),
+        }
     };
-    places.iter().flat_map(of_place).collect()
+    access.filter.iter().flat_map(of_row).collect()
 }

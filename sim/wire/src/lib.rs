@@ -25,6 +25,7 @@ mod statement;
 mod text;
 
 pub use self::decoder::{Decoder, Protocol, sql_error};
+pub use self::items::Mention;
 pub use self::operation::{Access, Lock, NOT_RUN, Operation, Reply, Request, Ttl, Unreadable};
 pub use self::sql::Dialect;
 pub use self::statement::{Batch, Purpose, Statement};

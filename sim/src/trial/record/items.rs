@@ -7,7 +7,8 @@ use std::time::Duration;
 use fencepost_models::message::Message;
 use fencepost_models::note::{Freed, Note};
 use fencepost_trial::lease::Expiry;
-use fencepost_wire::{Operation, Request, Ttl};
+use fencepost_trial::log::ItemLease;
+use fencepost_wire::{Mention, Operation, Request, Ttl};
 
 use crate::owners::LockChange;
 use crate::trial::readable::readable;
@@ -25,8 +26,13 @@ fn requests(message: &Message) -> Vec<Cow<'_, Request>> {
     requests.collect()
 }
 
-pub fn named_by(message: &Message) -> Vec<String> {
-    requests(message).iter().flat_map(|it| it.items()).map(|it| readable(&it)).collect()
+pub fn named_by(message: &Message) -> Vec<Mention> {
+    let shown = |it: Mention| Mention {
+        name: readable(&it.name),
+        value: it.value.as_deref().map(readable),
+        ..it
+    };
+    requests(message).iter().flat_map(|it| it.items()).map(shown).collect()
 }
 
 #[derive(Default)]
@@ -68,9 +74,13 @@ impl Leases {
     }
 
     /// A key that no command deletes is data.
-    pub fn all(&self) -> BTreeMap<String, Expiry> {
+    pub fn all(&self) -> BTreeMap<String, ItemLease> {
         let given = self.given.iter().filter(|it| self.deleted.contains(it.0));
-        let given = given.map(|(key, it)| (key.clone(), it.map_or(Expiry::Never, Expiry::After)));
-        given.chain(self.asked.clone()).collect()
+        let given = given.map(|(key, it)| (key, it.map_or(Expiry::Never, Expiry::After)));
+        let lease = |(key, at_take): (&String, Expiry)| {
+            let later = self.given.get(key).copied().flatten().filter(|_| at_take == Expiry::Never);
+            (key.clone(), ItemLease { at_take, later })
+        };
+        given.chain(self.asked.iter().map(|it| (it.0, *it.1))).map(lease).collect()
     }
 }

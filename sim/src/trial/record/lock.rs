@@ -203,7 +203,7 @@ impl LockTracker {
         facts: Facts,
         place: LockHome,
         waits: Vec<(usize, Option<usize>)>,
-        leases: BTreeMap<String, Expiry>,
+        leases: BTreeMap<String, log::ItemLease>,
     ) -> LockRecord {
         LockRecord {
             leases,

@@ -8,7 +8,7 @@ use fencepost_models::message::{Message, Sort};
 use fencepost_models::shop::ShopRequest;
 use fencepost_search::{Phase, State};
 use fencepost_trial::step::{Kind, READ, Request, Step};
-use fencepost_wire::Purpose;
+use fencepost_wire::{Mention, Purpose};
 
 use super::lock::LockTracker;
 use crate::backends::protocol::ClientProtocol;
@@ -20,7 +20,7 @@ use crate::world::SimTime;
 const AT_ONCE: Duration = Duration::from_millis(5);
 
 /// A request, and the locks of single items that it names.
-pub type Asked = (Request, Vec<String>);
+pub type Asked = (Request, Vec<Mention>);
 
 pub fn request_of(protocol: &dyn ClientProtocol, message: &Message) -> Request {
     let name = match message {
@@ -59,7 +59,7 @@ struct Latest {
     has_loaded: bool,
     follows_timer: bool,
     unread_answers: usize,
-    /// The items of its last request that was work.
+    /// The items that its last request has written, of those requests that are work.
     items: Vec<String>,
     /// For each request, the servers that have got it in turn.
     turns: BTreeMap<Request, Vec<String>>,
@@ -163,14 +163,14 @@ impl Steps {
     }
 
     /// Gives the last step its items.
-    fn name_items(&mut self, items: Vec<String>) {
+    fn name_items(&mut self, items: Vec<Mention>) {
         let Some(step) = self.all.last_mut() else { return };
         let latest = self.copies.entry(step.copy).or_default();
-        step.follows_item = items.iter().any(|it| latest.items.contains(it));
-        if step.kind.phase == Phase::Sent && step.kind.request.is_work() {
-            latest.items.clone_from(&items);
-        }
+        step.follows_item = items.iter().any(|it| latest.items.contains(&it.name));
         step.items = items;
+        if step.kind.phase == Phase::Sent && step.kind.request.is_work() {
+            latest.items = step.written_items();
+        }
     }
 
     fn add(

@@ -15,7 +15,7 @@ use fencepost_world::judge::{LockHome, Unjudged, Verdict, Violation, judge};
 
 use super::findings::{Part, Patience};
 use super::safety::why_no_holds;
-use crate::bounds::{Bounds, LEAST_STUCK};
+use crate::bounds::{Bounds, LEAST_STUCK, LONGEST_LOAD_WAIT};
 use crate::lease::{Expiry, LONGEST_LEASE};
 use crate::log::{Leftover, Log, kept};
 use crate::plan::Faults;
@@ -32,7 +32,9 @@ pub fn patience(settings: &Settings, log: &Log) -> Patience {
     let stuck_after = match &log.plan.faults {
         Faults::AtMoments(series) => {
             let facts = &series.baseline.facts;
-            bounds.stuck_after(facts.lease.max(lease)).max(facts.stuck_after)
+            let has_item = series.attempts.iter().any(|it| it.moment.item.is_some());
+            let load = if has_item { LONGEST_LOAD_WAIT } else { Duration::ZERO };
+            (bounds.stuck_after(facts.lease.max(lease)) + load).max(facts.stuck_after)
         }
         Faults::None if log.span.time == Time::Virtual => {
             bounds.stuck_after(lease).max(LEAST_STUCK + 2 * longest_rest(&log.steps))
@@ -52,7 +54,12 @@ pub fn patience(settings: &Settings, log: &Log) -> Patience {
 pub fn check(settings: &Settings, log: &Log, judged: &Verdict, patience: Patience) -> Part {
     let mut part = match why_waits_are_unseen(log) {
         Some(reason) => {
-            let unjudged = [StuckLock, LongWait].map(|it| Unjudged::new(it, reason.to_owned()));
+            // A search has this run in its report.
+            let is_of_search = log.plan.reading.infers_jobs && log.plan.is_of_search();
+            let but =
+                if is_of_search { "; a search still judges whether the work goes on" } else { "" };
+            let unjudged = [(StuckLock, but), (LongWait, "")]
+                .map(|(kind, but)| Unjudged::new(kind, format!("{reason}{but}")));
             Part { unjudged: unjudged.to_vec(), ..Part::default() }
         }
         None => waits(settings, log, judged, patience),
@@ -151,7 +158,12 @@ fn stopped_work(log: &Log) -> Option<(SimTime, String)> {
     let made = log.made.iter().find(|it| it.aftermath.has_stopped)?;
     let length = size_in_words(made.length(log.span.closed));
     let work = match made.attempt.moment.item.as_ref().filter(|_| made.aftermath.has_blocked_item) {
-        Some(item) => format!("asked for `{item}` in vain"),
+        Some(item) => match log.lock.leases.get(item).map(|it| it.at_take) {
+            Some(Expiry::After(lease)) => {
+                format!("asked for `{item}`, whose lease is {}, in vain", size_in_words(lease))
+            }
+            _ => format!("asked for `{item}` in vain"),
+        },
         None => "placed no further order".to_owned(),
     };
     let detail =

@@ -17,7 +17,7 @@ use serde::Serialize;
 
 pub use self::commands::{LockCommand, LockCommands};
 pub use self::jobs::Jobs;
-pub use self::lock::{Client, Leftover, LockRecord, LockState};
+pub use self::lock::{Client, ItemLease, Leftover, LockRecord, LockState};
 pub use self::made::{Aftermath, Handover, LONGEST_LAG, Made, NearMiss, kept};
 pub use self::observations::{Contention, Lines, Observations, ShopUse};
 pub use self::output::{CopyReport, LAST_LINES, OutputLine, Verification};
@@ -159,8 +159,12 @@ impl Log {
         let begins = made.began + attempt.moment.delay;
         let past = self.steps.partition_point(|it| it.at < begins).max(made.step + 1);
         let steps = if attempt.kills_copy() { &self.steps[..past] } else { &self.steps[..] };
-        let item = attempt.moment.item.as_ref().map(|it| format!(", with the lock `{it}`"));
-        let place = whereabouts(steps, copy, past) + &item.unwrap_or_default();
+        let place = match &attempt.moment.item {
+            Some(item) => {
+                format!("with the lock `{item}`, before `{}`", attempt.moment.kind.request.name)
+            }
+            None => whereabouts(steps, copy, past),
+        };
         let rivals = match attempt.new_rival {
             _ if self.plan.series().is_some_and(|it| it.times_rivals) => {
                 " The other copies woke up at that moment."

@@ -101,6 +101,10 @@ impl Baseline {
         })
     }
 
+    pub fn item_of(&self, moment: &Moment) -> Option<&Item> {
+        self.items.iter().find(|it| moment.item.as_ref() == Some(&it.name))
+    }
+
     pub const fn locks_on_real_server(&self) -> bool {
         self.home.is_none() && !self.real_servers.is_empty()
     }

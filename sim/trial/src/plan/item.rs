@@ -3,76 +3,85 @@
 //! Such a lock is a key, a row or a column that one request takes and another one gives back. A crash between the two
 //! can leave it behind. The orders for the other items would hide that, so an attempt follows this item alone.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use fencepost_search::Phase;
-use fencepost_world::SimTime;
 use serde::{Deserialize, Serialize};
 
-use crate::lease::LONGEST_LEASE;
+use crate::format;
 use crate::step::{Request, Step};
 
-/// After a request for a blocked item, the load waits for so many times as long as the item has been blocked.
-const BACKOFF: u32 = 3;
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
 pub struct Item {
     pub name: String,
+    /// The value that gives the lock back, if one statement writes both values.
+    pub free: Option<String>,
     /// Whether a holder sends other requests before it gives the lock back. Some clients also give back a refused lock.
     pub has_work: bool,
-    /// The number of steps that show a holder in the run without faults.
+    /// The lease that a later request sets, if the first one sets none.
+    #[serde(with = "format::optional_time")]
+    pub later_lease: Option<Duration>,
+    /// The number of its holds in the run without faults.
     pub holds: usize,
 }
 
+/// What a request does with the lock of an item.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Use {
+    /// It reads the value that may refuse the copy.
+    Looks,
+    Takes,
+    /// It follows the take at once, perhaps also a refused one.
+    Follows,
+    /// Only a holder sends it.
+    Holds,
+}
+
 impl Item {
-    /// Whether the step is a request that only a holder of the lock sends. `take` is the first request that names the item.
-    pub fn shows_holder(&self, step: &Step, take: &Request) -> bool {
-        self.is_sent(step) && step.kind.request != *take && !(self.has_work && step.follows_item)
+    /// Returns the first request that writes the item. A fix may change it, so it is no part of a plan.
+    pub fn take<'s>(&self, steps: &'s [Step]) -> Option<&'s Request> {
+        let writes = |it: &&Step| it.items.iter().any(|it| it.is_write && it.name == self.name);
+        Some(&steps.iter().find(writes)?.kind.request)
     }
 
-    fn is_sent(&self, step: &Step) -> bool {
-        step.kind.phase == Phase::Sent && step.items.contains(&self.name)
-    }
-}
-
-/// An item whose holder has crashed, until another holder shows.
-pub struct Blocked {
-    item: Item,
-    /// A fix may have changed this request, so it is no part of a plan.
-    take: Request,
-    since: SimTime,
-    last_asked: SimTime,
-}
-
-impl Blocked {
-    /// `steps` are those of the run so far. `None` if the item has no work left after the hold of the crash.
-    pub fn new(item: &Item, steps: &[Step], since: SimTime) -> Option<Self> {
-        let take = steps.iter().find(|it| item.is_sent(it))?.kind.request.clone();
-        let done = steps.iter().filter(|it| item.shows_holder(it, &take)).count();
-        (done + 1 < item.holds).then(|| Self { item: item.clone(), take, since, last_asked: since })
+    pub fn use_of(&self, step: &Step, take: &Request) -> Option<Use> {
+        let own = step.items.iter().filter(|it| it.name == self.name);
+        let mention = own.max_by_key(|it| it.is_write)?;
+        Some(match &self.free {
+            None if !mention.is_write => return None,
+            None if step.kind.request == *take => Use::Takes,
+            None if self.has_work && step.follows_item => Use::Follows,
+            None => Use::Holds,
+            Some(_) if !mention.is_write => Use::Looks,
+            free if mention.value == *free => Use::Holds,
+            Some(_) => Use::Takes,
+        })
     }
 
-    /// Returns whether the step shows a new holder.
-    pub fn follow(&mut self, step: &Step) -> bool {
-        if self.item.is_sent(step) {
-            self.last_asked = step.at;
+    /// Returns how many holds the run without faults has after that of the last step.
+    pub fn holds_left(&self, steps: &[Step]) -> usize {
+        let holder = steps.last().map(|it| it.copy);
+        let done = self.take(steps).map_or(0, |take| self.holds_in(steps, take, holder));
+        self.holds.saturating_sub(done)
+    }
+
+    /// Counts the takes after which their copy has shown that it is a holder. The last take of `holder` counts anyway.
+    pub fn holds_in<'s>(
+        &self,
+        steps: impl IntoIterator<Item = &'s Step>,
+        take: &Request,
+        holder: Option<usize>,
+    ) -> usize {
+        let (mut asking, mut holds) = (BTreeSet::new(), 0);
+        for step in steps.into_iter().filter(|it| it.kind.phase == Phase::Sent) {
+            match self.use_of(step, take) {
+                Some(Use::Takes) => _ = asking.insert(step.copy),
+                Some(Use::Holds) => holds += usize::from(asking.remove(&step.copy)),
+                _ => {}
+            }
         }
-        self.item.shows_holder(step, &self.take)
-    }
-
-    /// Returns the time after which no lease can explain a refusal.
-    pub fn stuck_from(&self) -> SimTime {
-        self.since + LONGEST_LEASE
-    }
-
-    pub fn is_stuck(&self) -> bool {
-        self.last_asked >= self.stuck_from()
-    }
-
-    /// Returns until when the load waits, so that a few requests for the item outlast any lease.
-    pub fn next_request(&self, longest_wait: Duration) -> SimTime {
-        let wait = self.last_asked.saturating_since(self.since) * BACKOFF;
-        (self.last_asked + wait.min(longest_wait)).min(self.stuck_from())
+        holds + usize::from(holder.is_some_and(|it| asking.contains(&it)))
     }
 }

@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 
 pub use self::attempt::{Arrival, Attempt, Pairs, SLOWER_WAY, STALL, Stall, Trigger, Until};
 pub use self::baseline::{Baseline, ORDERS_OF_LEADER};
-pub use self::item::{Blocked, Item};
+pub use self::item::{Item, Use};
 pub use self::moment::Moment;
 pub use self::named::{MOST_LOOKS, Named, POINTS, WrongClock};
 pub use self::writes::{Orders, Writes};

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use fencepost_search::{self as search, Phase, State};
-use fencepost_wire::Purpose;
+use fencepost_wire::{Mention, Purpose};
 use serde::{Deserialize, Serialize};
 
 use crate::format;
@@ -24,9 +24,11 @@ pub struct Moment {
     /// The number of such steps in the run without faults.
     #[serde(skip)]
     pub count: usize,
-    /// The [`Item`](super::Item) that the step names, and whether other work has to come just before it.
+    /// The [`Item`](super::Item) that the step writes, its new value, and whether other work has to come just before it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub item: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub value: Option<String>,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_after_work: bool,
     /// The least values that a step must have.
@@ -57,7 +59,12 @@ impl Moment {
     }
 
     fn has_item_of(&self, step: &Step) -> bool {
-        self.item.as_ref().is_none_or(|it| step.items.contains(it))
+        let is_it = |it: &Mention| {
+            it.is_write
+                && Some(&it.name) == self.item.as_ref()
+                && (self.value.is_none() || it.value == self.value)
+        };
+        (self.item.is_none() || step.items.iter().any(is_it))
             && !(self.is_after_work && step.follows_item)
     }
 

@@ -130,8 +130,10 @@ impl Orders {
         self.0.values().any(|it| it.left > 1 && it.last < since)
     }
 
-    /// Whether each write has come since then, or has no work left.
+    /// Whether each write has come since then, or has no work left. A fault may also cost the last one of a rare write,
+    /// such as a mail for each item. Then more than a refused request for the lock has to go on.
     pub fn have_gone_on(&self, since: SimTime) -> bool {
-        self.0.values().all(|it| it.left == 0 || it.last >= since)
+        let lost = usize::from(self.0.values().filter(|it| it.last >= since).count() > 2);
+        self.0.values().all(|it| it.left <= lost || it.last >= since)
     }
 }

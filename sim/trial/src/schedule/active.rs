@@ -18,7 +18,7 @@ use super::place::Place;
 use super::recovery::Recovery;
 use super::releases::Race;
 use super::view::{Activity, Commands, Transit, View};
-use crate::bounds::{Bounds, LEAST_STUCK, RECOVERY};
+use crate::bounds::{Bounds, RECOVERY};
 use crate::log::{LONGEST_LAG, Made};
 use crate::plan::{Arrival, Baseline, Until};
 use crate::step::Step;
@@ -421,9 +421,7 @@ impl Active {
 
     /// Whether the load has to wait, so that it does not use up its requests for an item that is still blocked.
     pub fn awaits_item(&self, now: SimTime) -> bool {
-        // The judge would take a longer wait for a stuck lock, if it sees one.
-        let longest = if self.baseline.has_jobs { Duration::MAX } else { LEAST_STUCK / 2 };
-        self.recovery.blocked.as_ref().is_some_and(|it| now < it.next_request(longest))
+        self.recovery.blocked.as_ref().is_some_and(|it| now < it.next_request())
     }
 
     /// A copy has ended with an error. Returns when it starts again, as it would under systemd.

@@ -75,10 +75,13 @@ impl<'p> AtMoments<'p> {
             let is_late = attempt.pairs.is_some() && self.made > 0;
             // In a changed program, it would take the turn of an attempt that the failure needs.
             let is_spare = is_saved && attempt.began_after.is_none();
+            // Only a later hold shows whether an item is blocked.
+            let item = series.baseline.item_of(&attempt.moment);
             let is_at = (attempt.moment.is_at(step) || due.may_move && has_moved(attempt, step))
                 && !misses
                 && !is_late
-                && !is_spare;
+                && !is_spare
+                && item.is_none_or(|it| it.holds_left(&view.steps[..=place]) > 0);
             let passes = is_at && due.skips > 0;
             due.skips -= u32::from(passes);
             is_at && !passes
@@ -88,8 +91,8 @@ impl<'p> AtMoments<'p> {
         self.tries = tries + 1;
         let mut attempt = series.attempts[entry].clone();
         if !attempt.moment.is_at(step) {
-            let Moment { item, delay, .. } = attempt.moment;
-            attempt.moment = Moment { item, delay, ..Moment::of(step) };
+            let Moment { item, value, delay, is_after_work, .. } = attempt.moment;
+            attempt.moment = Moment { item, value, delay, is_after_work, ..Moment::of(step) };
         }
         Some(Made::new(attempt, entry, place, view.now))
     }

@@ -9,11 +9,13 @@
 //! handover    when the first one ends         recovery  when the copies have got over them
 //! danger      finds a near miss               outdated, releases  two kinds of it
 //! paused_holder  when a holder with a token goes on
+//! blocked     when the item of a crashed holder has another one
 //! ending      when the run is over            view      what the runner shows and does
 //! ```
 
 mod active;
 mod at_moments;
+mod blocked;
 mod danger;
 mod ending;
 mod handover;

@@ -7,12 +7,13 @@ use fencepost_search::table::EVERYDAY;
 use fencepost_search::{Phase, is_of_clock};
 use fencepost_world::SimTime;
 
+use super::blocked::Blocked;
 use super::injected::Injected;
 use super::view::{Activity, View};
 use crate::bounds::RECOVERY;
 use crate::lease::LONGEST_LEASE;
 use crate::log::{LockState, Made};
-use crate::plan::{Baseline, Blocked, Orders};
+use crate::plan::{Baseline, Orders};
 
 /// The copies have recovered after this many grants without an overlap.
 const CLEAN_GRANTS: u32 = 2;
@@ -38,9 +39,7 @@ pub struct Recovery {
 
 impl Recovery {
     pub fn new(made: &Made, is_first: bool, baseline: &Baseline, view: &View<'_>) -> Self {
-        let (moment, items) = (&made.attempt.moment, &baseline.items);
-        let begins = made.began + moment.delay;
-        let item = items.iter().find(|it| moment.item.as_ref() == Some(&it.name));
+        let begins = made.began + made.attempt.moment.delay;
         let written = baseline.writes.as_ref().map(|it| it.orders(view.steps));
         let orders = view
             .steps
@@ -52,7 +51,7 @@ impl Recovery {
             served: BTreeSet::new(),
             last_change: begins,
             written,
-            blocked: item.and_then(|it| Blocked::new(it, view.steps, begins)),
+            blocked: Blocked::new(made, baseline, view.steps),
             orders_left: baseline.orders.saturating_sub(orders.count()),
             is_first,
         }
@@ -153,7 +152,7 @@ impl Recovery {
         view: &View<'_>,
     ) -> SimTime {
         if let Some(blocked) = &self.blocked {
-            return blocked.stuck_from() + baseline.facts.stuck_after;
+            return blocked.stuck_from + baseline.facts.stuck_after;
         }
         let servers = if made.attempt.hits_servers() { RECOVERY } else { Duration::ZERO };
         let unseen_lease =

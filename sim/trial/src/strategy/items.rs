@@ -6,12 +6,15 @@ use std::time::Duration;
 use fencepost_search::Phase;
 
 use crate::lease::{Expiry, LONGEST_LEASE};
-use crate::log::Log;
-use crate::plan::{Item, Moment};
+use crate::log::{ItemLease, Log};
+use crate::plan::{Item, Moment, Use};
 use crate::step::{Request, Step};
 
-/// A crash needs so many holds of an item: its own, and those that show whether the work goes on.
-pub const FEWEST_HOLDS: usize = 3;
+/// A crash needs its own hold of an item, and one that shows whether the work goes on.
+const FEWEST_HOLDS: usize = 2;
+
+/// A lock is given back within so many holds of any request for it.
+const MOST_HOLDS_OF_WAIT: u32 = 3;
 
 #[derive(Default)]
 pub struct Items {
@@ -25,25 +28,35 @@ pub struct Items {
 
 impl Items {
     pub fn of(log: &Log) -> Self {
-        let mut requests: BTreeMap<&str, Vec<&Step>> = BTreeMap::new();
+        let mut writes: BTreeMap<&str, Vec<&Step>> = BTreeMap::new();
+        let mut senders: BTreeMap<&Request, BTreeSet<usize>> = BTreeMap::new();
         for step in log.steps.iter().filter(|it| it.kind.phase == Phase::Sent) {
-            step.items.iter().for_each(|it| requests.entry(it).or_default().push(step));
+            senders.entry(&step.kind.request).or_default().insert(step.copy);
+            for mention in step.items.iter().filter(|it| it.is_write) {
+                writes.entry(&mention.name).or_default().push(step);
+            }
         }
         let mut worst: BTreeMap<&Request, (Option<Duration>, Item)> = BTreeMap::new();
-        for (name, steps) in requests {
-            let lease = match log.lock.leases.get(name).copied().unwrap_or_default() {
+        for (name, steps) in writes {
+            let ItemLease { at_take, later } =
+                log.lock.leases.get(name).copied().unwrap_or_default();
+            let lease = match at_take {
                 Expiry::After(lease) if lease <= LONGEST_LEASE => continue,
                 Expiry::After(lease) => Some(lease),
                 Expiry::Never => Some(Duration::MAX),
-                // A row of a single copy, such as its heartbeat, blocks no other one.
-                Expiry::Unknown if steps.iter().all(|it| it.copy == steps[0].copy) => continue,
+                // Each copy has a row of its own, such as its heartbeat. That blocks no other one.
+                Expiry::Unknown
+                    if steps.iter().all(|it| it.copy == steps[0].copy)
+                        && senders[&steps[0].kind.request].len() > 1 =>
+                {
+                    continue;
+                }
                 Expiry::Unknown => None,
             };
-            let (take, item) = (&steps[0].kind.request, measure(name, &steps));
-            let rank = |lease, item: &Item| (lease, item.holds);
-            if worst.get(take).map_or((None, 0), |it| rank(it.0, &it.1)) < rank(lease, &item)
-                && item.holds > 0
-            {
+            let take = &steps[0].kind.request;
+            let item = Item { later_lease: later, ..measure(name, take, &steps) };
+            let known = worst.get(take).map(|it| (it.0, it.1.holds));
+            if known < Some((lease, item.holds)) && is_lock(&item, take, &steps) {
                 worst.insert(take, (lease, item));
             }
         }
@@ -60,26 +73,54 @@ impl Items {
     }
 }
 
-/// `steps` are the requests that name the item.
-fn measure(name: &str, steps: &[&Step]) -> Item {
-    let take = &steps[0].kind.request;
-    let has_work = steps.iter().any(|it| it.kind.request != *take && !it.follows_item);
-    let item = Item { name: name.to_owned(), has_work, holds: 0 };
-    Item { holds: steps.iter().filter(|it| item.shows_holder(it, take)).count(), ..item }
+/// `steps` are the requests that write the item.
+fn measure(name: &str, take: &Request, steps: &[&Step]) -> Item {
+    let others = || steps.iter().filter(|it| it.kind.request != *take);
+    let last =
+        steps.last().and_then(|it| it.items.iter().find(|it| it.name == name && it.is_write));
+    let item = Item {
+        name: name.to_owned(),
+        free: last.and_then(|it| it.value.clone()).filter(|_| others().count() == 0),
+        has_work: others().any(|it| !it.follows_item),
+        ..Item::default()
+    };
+    Item { holds: item.holds_in(steps.iter().copied(), take, None), ..item }
+}
+
+/// Whether a holder follows each take soon. Two writes of data, such as a sale and a delivery, have no such order.
+fn is_lock(item: &Item, take: &Request, steps: &[&Step]) -> bool {
+    let (mut asked, mut first) = (BTreeMap::new(), None);
+    let (mut longest_hold, mut longest_wait) = (Duration::ZERO, Duration::ZERO);
+    for step in steps {
+        let since = |at| step.at.saturating_since(at);
+        match item.use_of(step, take) {
+            Some(Use::Takes) => {
+                asked.insert(step.copy, step.at);
+                first.get_or_insert(step.at);
+            }
+            Some(Use::Holds) => {
+                longest_hold =
+                    longest_hold.max(asked.remove(&step.copy).map(since).unwrap_or_default());
+                longest_wait = longest_wait.max(first.take().map(since).unwrap_or_default());
+            }
+            _ => {}
+        }
+    }
+    item.holds > 0 && longest_wait <= longest_hold * MOST_HOLDS_OF_WAIT
 }
 
 /// Returns the moment before each kind of request that follows the take, such as `PEXPIRE` and `DEL`.
 fn moments(item: &Item, take: &Request, steps: &[Step]) -> Vec<Moment> {
     let mut own = Vec::from_iter(steps.iter().filter(|it| {
         it.kind.phase == Phase::BeforeSending
-            && it.items.contains(&item.name)
-            && it.kind.request != *take
+            && matches!(item.use_of(it, take), Some(Use::Follows | Use::Holds))
     }));
     own.sort_by_key(|it| it.follows_item);
     let mut seen = BTreeSet::new();
     own.retain(|it| seen.insert(&it.kind.request));
     let moment = |step: &Step| Moment {
         item: Some(item.name.clone()),
+        value: item.free.clone(),
         is_after_work: !step.follows_item,
         ..Moment::of(step)
     };

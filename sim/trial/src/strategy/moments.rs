@@ -198,6 +198,7 @@ fn first_and_last(steps: &[&Step], is_role: bool) -> Vec<Moment> {
                 is_of_start: false,
                 is_before_keepalive: false,
                 item: None,
+                value: None,
                 is_after_work: false,
                 count: same.len(),
                 is_next: false,

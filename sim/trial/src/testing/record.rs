@@ -9,7 +9,7 @@
 //!
 //! `SET` asks for the lock, and `DEL` frees it. `GET /stock` and `POST /order` go to the shop. `BEGIN`, `LOCK`, `SELECT`,
 //! `INSERT`, `UPDATE` and `TLS` go to the real server `db`. All others go to `redis`, or to `b` as in `SET@b`.
-//! `UPDATE#a` names the lock of the item `a`.
+//! `UPDATE#a` writes the item `a`, `UPDATE#a=1` gives it a value, and `SELECT#a` reads it.
 //!
 //! The events of the run have `-` in place of a copy: `expired`, `master NAME`, `lease never`, `lease unknown`,
 //! `load runs`, `load ends`, `full`, and `wait`, which only lets the time pass.
@@ -20,7 +20,7 @@ use fencepost_core::machine::NodeId;
 use fencepost_core::note::{Name, Note};
 use fencepost_faults::{Action, Fault, Groups};
 use fencepost_search::{Phase, State, fault};
-use fencepost_wire::{Purpose, Statement};
+use fencepost_wire::{Mention, Purpose, Statement};
 use fencepost_world::history::Event;
 use fencepost_world::judge::LockHome;
 use fencepost_world::judge::testing::{A, LOCK, REDIS, TestRun};
@@ -58,7 +58,7 @@ pub struct Record {
     pub stock: u64,
     steps: Vec<Step>,
     /// The items of the current event.
-    items: Vec<String>,
+    items: Vec<Mention>,
     observations: Observations,
     copies: Vec<CopyReport>,
     latest: Vec<Latest>,
@@ -207,7 +207,11 @@ impl Record {
     /// Returns `false` if the event is a whole request, which has three steps.
     pub fn of_copy(&mut self, copy: usize, event: &str) -> bool {
         let (event, item) = event.split_once('#').map_or((event, None), |it| (it.0, Some(it.1)));
-        self.items = Vec::from_iter(item.map(str::to_owned));
+        self.items = Vec::from_iter(item.map(|item| {
+            let (name, value) =
+                item.split_once('=').map_or((item, None), |it| (it.0, Some(it.1.into())));
+            Mention { name: name.to_owned(), is_write: !event.ends_with("SELECT"), value }
+        }));
         match event.split_once(' ').unwrap_or((event, "")) {
             ("acquired", token) => self.acquire(copy, token == "token"),
             ("released", "") => {
@@ -323,9 +327,10 @@ impl Record {
         let is_taken = self.lock.owner.is_some_and(|it| it != copy);
         let is_queued = state == State::Waiting && (phase == Phase::BeforeSending || is_taken);
         let since = |then| if is_holding { at.saturating_since(then) } else { Duration::ZERO };
-        let follows_item = !self.items.is_empty() && self.items == latest.items;
+        let follows_item = self.items.iter().any(|it| latest.items.contains(&it.name));
         if phase == Phase::Sent {
-            latest.items.clone_from(&self.items);
+            latest.items =
+                self.items.iter().filter(|it| it.is_write).map(|it| it.name.clone()).collect();
         }
         self.steps.push(Step {
             copy,

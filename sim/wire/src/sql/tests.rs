@@ -224,7 +224,18 @@ fn the_statements_that_take_and_give_back_a_lock_name_the_same_item() {
         ("INSERT INTO t (name) VALUES ('a')", "DELETE FROM t WHERE name = 'a'", "t WHERE name = a"),
         ("SELECT pg_advisory_lock($1)", "SELECT pg_advisory_unlock(7)", "lock 7"),
     ] {
-        assert_eq!([take, give_back].map(|it| request(Postgres, it).items()), [[item]; 2]);
+        for sql in [take, give_back] {
+            assert_eq!(
+                Vec::from_iter(request(Postgres, sql).items().into_iter().map(|it| it.name)),
+                [item]
+            );
+        }
     }
-    assert_eq!(request(Postgres, "SELECT busy FROM t WHERE id = 7").items(), [""; 0]);
+    for (sql, value) in
+        [("SELECT a FROM t WHERE id = 7", None), ("UPDATE t SET a = $2 WHERE id = 7", Some("it's"))]
+    {
+        let (name, is_write) = ("t.a WHERE id = 7".to_owned(), value.is_some());
+        let expected = crate::Mention { name, is_write, value: value.map(str::to_owned) };
+        assert_eq!(request(Postgres, sql).items(), [expected]);
+    }
 }

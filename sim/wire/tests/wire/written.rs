@@ -156,14 +156,12 @@ fn a_command_that_may_lock_a_key_names_it_with_its_lease() {
         ("SETNX a 1", "a", None),
         ("EVALSHA f 2 a b 9", "ab", None),
         ("DEL a", "a", None),
-        ("SET a 1 PX 9", "", None),
-        ("INCR a", "", None),
+        ("SET a 1 PX 9", "a.value", None),
+        ("HGET a state", "a.state", None),
+        ("LPUSH a 1", "", None),
     ] {
         let request = Request::of_redis(&Vec::from_iter(command.split(' ')));
-        assert_eq!(
-            (&*request.items().concat(), request.accesses[0].ttl),
-            (items, ttl),
-            "{command}"
-        );
+        let names: String = request.items().into_iter().map(|it| it.name).collect();
+        assert_eq!((&*names, request.accesses[0].ttl), (items, ttl), "{command}");
     }
 }

@@ -1,16 +1,22 @@
 //! A crash with the lock of one item, while the work on another one goes on.
 
+use std::time::Duration;
+
 use fencepost_search::table::HOLDER_KILLED;
 
 use super::stage;
 use crate::check::check;
-use crate::plan::{Attempt, Baseline, Item, Moment};
+use crate::plan::{Attempt, Baseline, Item, Moment, Writes};
 use crate::schedule::LoadPace;
-use crate::testing::{Stage, at, baseline, moment, settings};
+use crate::testing::{Stage, at, baseline, log, moment, ms, settings};
 
 /// The first copy crashes after 1 s with the lock of `a`. The run without faults has so many holds of it.
 fn crashed(holds: usize) -> Stage<'static> {
-    let items = vec![Item { name: "a".to_owned(), has_work: true, holds }];
+    crashed_with(holds, None)
+}
+
+fn crashed_with(holds: usize, later_lease: Option<Duration>) -> Stage<'static> {
+    let items = vec![Item { name: "a".to_owned(), free: None, has_work: true, later_lease, holds }];
     let item = Some("a".to_owned());
     let aim = Moment { item, is_after_work: true, ..moment("0 1 before UPDATE") };
     let attempts = [Attempt::new(&HOLDER_KILLED, None, &aim)];
@@ -23,32 +29,58 @@ fn crashed(holds: usize) -> Stage<'static> {
 const OTHER_WORK: &str = "3 2 acquired / 3 2 released / 4 2 acquired / 4 2 released";
 
 #[test]
-fn an_attempt_lasts_until_its_item_has_a_new_holder_or_has_no_work_left() {
+fn an_attempt_lasts_until_its_item_has_a_new_holder() {
     let (refused, taken) = ("5 2 LOCK#a / 5 2 UPDATE#a", "5 2 LOCK#a / 5 2 INSERT / 5 2 UPDATE#a");
-    for (holds, text, ended) in [(9, refused, None), (9, taken, Some(5_000)), (1, "", Some(4_000))]
-    {
-        let made = &crashed(holds).play(OTHER_WORK).play(text).play("9 - wait").log().made[0];
+    for (text, ended) in [(refused, None), (taken, Some(5_000))] {
+        let made = &crashed(9).play(OTHER_WORK).play(text).play("9 - wait").log().made[0];
         assert_eq!((made.began, made.ended), (at(1_000), ended.map(at)), "{text}");
         assert_eq!(made.aftermath.has_blocked_item, ended.is_none());
     }
 }
 
 #[test]
-fn an_item_is_stuck_only_if_a_copy_asks_for_it_in_vain_after_the_longest_lease() {
-    for (asked, is_stuck) in [(600, false), (601, true)] {
+fn no_crash_is_spent_on_the_last_hold_of_an_item() {
+    assert_eq!([1, 2].map(|holds| crashed(holds).log().made.len()), [0, 1]);
+}
+
+#[test]
+fn an_item_with_work_left_is_stuck_if_a_copy_asks_for_it_in_vain_after_the_longest_lease() {
+    let lease = Some(ms(10_000));
+    for (holds, lease, asked, is_stuck) in
+        [(9, None, 600, false), (9, None, 601, true), (2, None, 601, false), (9, lease, 61, true)]
+    {
         let text = format!("{asked} 2 LOCK#a / 700 - wait");
-        let verdict = check(&settings(), &crashed(9).play(OTHER_WORK).play(&text).log()).verdict;
+        let log = crashed_with(holds, lease).play(OTHER_WORK).play(&text).log();
+        let verdict = check(&settings(), &log).verdict;
         let found = verdict.violations.iter().any(|it| it.detail.contains("asked for `a` in vain"));
-        assert_eq!(found, is_stuck, "{asked}");
+        assert_eq!(found, is_stuck, "{holds}, {asked}");
     }
 }
 
 #[test]
-fn the_load_waits_ever_longer_after_a_request_for_a_blocked_item() {
-    for (asked, goes_on) in [(5, 17), (201, 601)] {
-        let stage = crashed(9).play(OTHER_WORK).play(&format!("{asked} 2 LOCK#a"));
+fn the_load_waits_so_that_its_requests_for_a_blocked_item_outlast_the_lease() {
+    let lease = Some(ms(10_000));
+    for (holds, lease, asked, goes_on) in
+        [(9, None, 5, 17), (9, None, 201, 601), (3, None, 5, 151), (9, lease, 5, 10)]
+    {
+        let stage = crashed_with(holds, lease).play(OTHER_WORK).play(&format!("{asked} 2 LOCK#a"));
         let paces =
             [goes_on - 1, goes_on].map(|it| stage.scheduler.load_pace(false, 0, at(it * 1_000)));
-        assert_eq!(paces, [LoadPace::Stopped, LoadPace::Full]);
+        assert_eq!(paces, [LoadPace::Stopped, LoadPace::Full], "{holds}, {asked}");
+    }
+}
+
+#[test]
+fn a_fault_may_cost_the_last_of_a_rare_write_if_more_than_a_take_and_a_release_goes_on() {
+    let write = |name: &str| {
+        let mut step = log("2 1 sent UPDATE").steps.remove(0);
+        step.kind.request.name = name.to_owned();
+        step
+    };
+    let writes = Writes::of(&["take", "sell", "mail", "release"].map(write)).unwrap();
+    for (later, has_gone_on) in [("take release", false), ("take sell release", true)] {
+        let mut orders = writes.orders(&["take", "sell", "release"].map(write));
+        later.split(' ').for_each(|it| orders.follow(&write(it)));
+        assert_eq!(orders.have_gone_on(at(1_000)), has_gone_on, "{later}");
     }
 }

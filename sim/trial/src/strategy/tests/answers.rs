@@ -9,7 +9,7 @@ use fencepost_world::judge::Level::{self, Holds, LosesData, NotJudged, Overlaps}
 use fencepost_world::judge::ViolationKind::{StaleWrite, TwoHolders};
 
 use crate::lease::Expiry;
-use crate::log::End;
+use crate::log::{End, ItemLease};
 use crate::plan::{Attempt, Baseline, Faults, Moment, Named, Plan, Until, Writes};
 use crate::strategy::{Answer, Judged, Margins, Scope, margins, replay, run, seeds, verdict};
 use crate::testing::{
@@ -367,7 +367,7 @@ fn a_crash_does_not_pass_if_a_lock_without_a_lease_is_taken_too_seldom() {
             let mut log = run(&UNFENCED.runner(), plan).unwrap().log;
             log.observations.shop.is_used = false;
             log.steps.splice(..0, crate::testing::log("0 1 sent SET#b / 0 1 sent DEL#b").steps);
-            log.lock.leases.insert("b".to_owned(), lease);
+            log.lock.leases.insert("b".to_owned(), ItemLease { at_take: lease, later: None });
             log
         });
         let doubts = of_cases(&runner, &[case]).doubts;

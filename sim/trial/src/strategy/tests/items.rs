@@ -3,6 +3,7 @@
 use fencepost_search::table::{HOLDER_KILLED, PAUSE};
 
 use crate::lease::Expiry;
+use crate::log::ItemLease;
 use crate::plan::Baseline;
 use crate::strategy::measure;
 use crate::strategy::relevance::moments_of;
@@ -17,7 +18,9 @@ fn measured(hold: &str, items: &str, copies: usize, leases: &[(&str, Expiry)]) -
         hold.split(' ').map(move |it| format!("{turn} {} {}\n", turn % copies + 1, request(it)))
     });
     let mut log = log(&lines.collect::<String>());
-    log.lock.leases.extend(leases.iter().map(|it| (it.0.to_owned(), it.1)));
+    log.lock.leases.extend(
+        leases.iter().map(|it| (it.0.to_owned(), ItemLease { at_take: it.1, later: None })),
+    );
     measure::baseline(&settings(), &log)
 }
 
@@ -42,15 +45,15 @@ fn a_crash_aims_at_the_item_with_the_longest_lease_and_then_at_the_busiest() {
 #[test]
 fn a_rare_item_is_a_doubt_only_if_its_lease_is_known_to_be_too_long() {
     let (unknown, never) = ([], [("a", Expiry::Never)]);
-    assert_eq!(measured(HOLD, "aabbb", 2, &unknown).unwatched_lock, None);
-    assert_eq!(measured(HOLD, "aabbb", 2, &never).unwatched_lock.as_deref(), Some("a"));
+    assert_eq!(measured(HOLD, "abbb", 2, &unknown).unwatched_lock, None);
+    assert_eq!(measured(HOLD, "abbb", 2, &never).unwatched_lock.as_deref(), Some("a"));
 }
 
 #[test]
-fn a_key_that_nothing_gives_back_or_that_one_copy_has_alone_is_no_lock() {
+fn a_key_that_nothing_gives_back_or_that_each_copy_has_for_itself_is_no_lock() {
     let kept = measured("SET#I INSERT", "aaaa", 2, &[("a", Expiry::Never)]);
     assert_eq!((watched(&kept), kept.unwatched_lock), (String::new(), None));
-    assert_eq!(watched(&measured(HOLD, "aaaa", 1, &[])), "");
+    assert_eq!([2, 1].map(|copies| watched(&measured(HOLD, "ababa", copies, &[]))), ["", "a"]);
 }
 
 #[test]
@@ -63,4 +66,20 @@ fn only_a_crash_meets_the_moments_before_the_requests_of_a_holder() {
     let expected = [("before DEL".to_owned(), true), ("before EXPIRE".to_owned(), false)];
     assert_eq!(of_item(&HOLDER_KILLED), expected);
     assert_eq!(of_item(&PAUSE), []);
+}
+
+#[test]
+fn one_statement_takes_a_lock_and_gives_it_back_if_its_values_take_turns() {
+    let baseline = measured("SELECT#I UPDATE#I=busy INSERT UPDATE#I=free", "aaa", 2, &[]);
+    let values = Vec::from_iter(baseline.moments.iter().filter_map(|it| it.value.as_deref()));
+    assert_eq!((baseline.items[0].holds, values), (3, vec!["free"]));
+    assert_eq!(watched(&measured("SELECT#I UPDATE#I=1", "aaa", 2, &[])), "");
+}
+
+#[test]
+fn writes_of_data_that_do_not_come_in_pairs_are_no_lock() {
+    let sales = |at: usize| (at..at + 5).map(|it| format!("{it} {} UPDATE#a\n", it % 2 + 1));
+    let round = |at| sales(at).collect::<String>() + &format!("{} 1 INSERT#a\n", at + 5);
+    let log = log(&[0, 6, 12].map(round).concat());
+    assert_eq!(watched(&measure::baseline(&settings(), &log)), "");
 }
