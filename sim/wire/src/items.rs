@@ -41,11 +41,15 @@ fn of_columns(access: &Access, suffix: &str) -> Vec<Mention> {
 }
 
 fn of_key(command: &str, access: &Access) -> Vec<Mention> {
-    let may_lock = ["del", "unlink", "getdel", "hdel", "expire", "pexpire"].contains(&command)
-        || crate::redis::is_script(command);
-    match access.is_insert || access.is_write && may_lock {
-        true => vec![whole(access.place.clone())],
-        false => of_columns(access, ""),
+    let key = whole(access.place.clone());
+    let fields = || of_columns(access, "").into_iter().map(|it| whole(it.name));
+    match command {
+        // One hash can have the locks of all items. `DEL` may give back a field too.
+        "hsetnx" => fields().chain([key]).collect(),
+        "hdel" => fields().collect(),
+        "del" | "unlink" | "getdel" | "expire" | "pexpire" => vec![key],
+        _ if access.is_insert || access.is_write && crate::redis::is_script(command) => vec![key],
+        _ => of_columns(access, ""),
     }
 }
 

@@ -4,8 +4,9 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use fencepost_models::machine::NodeId;
 use fencepost_models::message::Message;
-use fencepost_models::note::{Freed, Note};
+use fencepost_models::note::Freed;
 use fencepost_trial::lease::Expiry;
 use fencepost_trial::log::ItemLease;
 use fencepost_wire::{Mention, Operation, Request, Ttl};
@@ -13,6 +14,7 @@ use fencepost_wire::{Mention, Operation, Request, Ttl};
 use crate::owners::LockChange;
 use crate::trial::readable::readable;
 use crate::trial::servers::wire::Chunk;
+use crate::world::history::{History, Record};
 
 fn requests(message: &Message) -> Vec<Cow<'_, Request>> {
     if let Message::Redis(words) = message {
@@ -42,6 +44,9 @@ pub struct Leases {
     /// The longest lease that a server has given each key, as after a script, and the keys that a command has deleted.
     given: BTreeMap<String, Option<Duration>>,
     deleted: BTreeSet<String>,
+    /// The client that has made each key on each server, and the keys whose lease another client has set again.
+    makers: BTreeMap<(NodeId, String), NodeId>,
+    renewed_by_rival: BTreeSet<String>,
 }
 
 impl Leases {
@@ -59,17 +64,26 @@ impl Leases {
     }
 
     /// `unix_time` is the time on the server's clock, if that is known.
-    pub fn hear_server(&mut self, note: &Note, unix_time: Option<Duration>) {
-        let Some(((key, change), now)) = LockChange::of(note).zip(unix_time) else { return };
+    pub fn hear_server(&mut self, history: &History, record: &Record, unix_time: Option<Duration>) {
+        let change = history.note_of(record).and_then(LockChange::of);
+        let Some(((key, change), now)) = change.zip(unix_time) else { return };
         let key = readable(&String::from_utf8_lossy(key));
         match change {
             LockChange::Granted { until_ms, .. } => {
+                if let Some(sender) = history.brought_by(record).map(|it| history.message(it).from)
+                    && *self.makers.entry((record.node, key.clone())).or_insert(sender) != sender
+                {
+                    self.renewed_by_rival.insert(key.clone());
+                }
                 let longest = self.given.entry(key).or_default();
                 let lease = until_ms.map(|it| Duration::from_millis(it).saturating_sub(now));
                 *longest = lease.max(*longest);
             }
-            LockChange::Freed { cause: Freed::Released, .. } => _ = self.deleted.insert(key),
-            _ => {}
+            LockChange::Freed { cause, .. } => {
+                self.makers.remove(&(record.node, key.clone()));
+                self.deleted.extend(matches!(cause, Freed::Released).then_some(key));
+            }
+            LockChange::Shared => {}
         }
     }
 
@@ -77,7 +91,9 @@ impl Leases {
     pub fn all(&self) -> BTreeMap<String, ItemLease> {
         let given = self.given.iter().filter(|it| self.deleted.contains(it.0));
         let given = given.map(|(key, it)| (key, it.map_or(Expiry::Never, Expiry::After)));
-        let lease = |(key, at_take): (&String, Expiry)| {
+        let lease = |(key, first): (&String, Expiry)| {
+            // Such a lease does not end while a rival keeps asking.
+            let at_take = if self.renewed_by_rival.contains(key) { Expiry::Never } else { first };
             let later = self.given.get(key).copied().flatten().filter(|_| at_take == Expiry::Never);
             (key.clone(), ItemLease { at_take, later })
         };

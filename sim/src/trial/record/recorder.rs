@@ -311,7 +311,7 @@ impl Recorder {
             return;
         };
         if lock.infers_holds {
-            self.leases.hear_server(note, unix_time);
+            self.leases.hear_server(history, record, unix_time);
         }
         self.observations.shop.has_sold_twice |=
             matches!(note, Note::WriteTaken { before, after, .. } if after >= before);

@@ -156,6 +156,8 @@ fn a_command_that_may_lock_a_key_names_it_with_its_lease() {
         ("SETNX a 1", "a", None),
         ("EVALSHA f 2 a b 9", "ab", None),
         ("DEL a", "a", None),
+        ("HSETNX a 7 1", "a.7a", None),
+        ("HDEL a 7", "a.7", None),
         ("SET a 1 PX 9", "a.value", None),
         ("HGET a state", "a.state", None),
         ("LPUSH a 1", "", None),
