@@ -8,6 +8,15 @@ pub const MICROSECOND: Nanos = 1_000;
 pub const MILLISECOND: Nanos = 1_000_000;
 pub const SECOND: Nanos = 1_000_000_000;
 
+/// A read takes this time, because some event loops wait until the clock has moved.
+pub const READ: Nanos = MICROSECOND;
+
+/// A bit for the id of each wall clock.
+pub const WALL_CLOCKS: u32 = 1 << libc::CLOCK_REALTIME
+    | 1 << libc::CLOCK_REALTIME_COARSE
+    | 1 << libc::CLOCK_REALTIME_ALARM
+    | 1 << libc::CLOCK_TAI;
+
 /// The monotonic clock at virtual time zero. Some programs take a reading near zero for "never".
 const UPTIME: Nanos = 1_000 * SECOND;
 const MILLION: i128 = 1_000_000;
@@ -24,13 +33,8 @@ pub enum Scale {
 
 impl Scale {
     pub fn of(clock_id: u64) -> Self {
-        match clock_id as libc::clockid_t {
-            libc::CLOCK_REALTIME
-            | libc::CLOCK_REALTIME_COARSE
-            | libc::CLOCK_REALTIME_ALARM
-            | libc::CLOCK_TAI => Self::Wall,
-            _ => Self::Monotonic,
-        }
+        let is_wall = WALL_CLOCKS.checked_shr(clock_id as u32).is_some_and(|it| it & 1 == 1);
+        if is_wall { Self::Wall } else { Self::Monotonic }
     }
 }
 
@@ -59,11 +63,10 @@ impl Clock {
         self.uncharged(now).max(self.charged).saturating_add(self.offset(scale))
     }
 
-    /// A read takes 1 µs, because some event loops wait until the clock has moved. All processes of
-    /// the program share the charge, so none of them sees an earlier time than another has seen.
+    /// All processes of the program share the charge of a read, so none of them sees an earlier time than another has seen.
     pub fn read(&mut self, now: Nanos, scale: Scale) -> Nanos {
         let reading = self.peek(now, scale);
-        self.charged = self.peek(now, Scale::Monotonic).saturating_add(MICROSECOND);
+        self.charged = self.peek(now, Scale::Monotonic).saturating_add(READ);
         reading.max(0)
     }
 

@@ -45,9 +45,9 @@ impl Supervisor {
         if flags & libc::CLONE_THREAD as u64 != 0 {
             self.threads.add(child, call.process, call.program);
         } else {
-            let parent = self.process(&call);
-            let (mapped, dynamic) = (parent.mapped, parent.dynamic);
-            let process = Process { mapped, dynamic, ..Process::new(call.program, call.process) };
+            let Process { mapped, dynamic, vdso_without_page, .. } = *self.process(&call);
+            let new = Process::new(call.program, call.process);
+            let process = Process { mapped, dynamic, vdso_without_page, ..new };
             self.processes.insert(tid, process);
             self.threads.add(child, tid, call.program);
             let show = |it: &mut Self, _: &Call, pid| Outcome::Return(it.ids.shown(pid));
@@ -68,19 +68,19 @@ impl Supervisor {
             self.give_up(id, cause);
             return false;
         }
-        let dynamic = self.edit_auxiliary_vector(&call).unwrap_or(false);
+        let (dynamic, vdso) = self.edit_auxiliary_vector(&call).unwrap_or_default();
         let process = self.process(&call);
         process.descriptors.clear();
         process.timer_fds.clear();
         process.posix_timers.clear();
-        (process.mapped, process.dynamic) = (0, dynamic);
+        (process.mapped, process.dynamic, process.vdso_without_page) = (0, dynamic, vdso);
         self.let_go(call.process);
         true
     }
 
-    /// Hides or replaces the vDSO, so that each clock read is a system call, and seeds the kernel's 16 random
-    /// bytes. Returns whether the program has a dynamic loader.
-    fn edit_auxiliary_vector(&mut self, call: &Call) -> Option<bool> {
+    /// Replaces or else hides the kernel's vDSO, and seeds the kernel's 16 random bytes. Returns whether the program has
+    /// a dynamic loader, and the address of its new vDSO.
+    fn edit_auxiliary_vector(&mut self, call: &Call) -> Option<(bool, Option<u64>)> {
         let (tracee, stack) = (call.tracee, call.registers.rsp);
         // The stack holds the number of arguments, two lists that end with null, and the vector.
         let mut address = stack + 8 * (tracee.read_u64(stack)? + 2);
@@ -93,24 +93,19 @@ impl Supervisor {
                 break;
             }
         }
-        let (mut dynamic, mut headers, mut of_vdso) = (false, 0, None);
+        let (mut dynamic, mut of_vdso) = (false, None);
         loop {
             match tracee.read_pair(address)? {
                 (libc::AT_NULL, _) => break,
-                (libc::AT_SYSINFO_EHDR, image) => of_vdso = Some((address, image)),
-                (libc::AT_PHDR, at) => headers = at,
+                (libc::AT_SYSINFO_EHDR, at) if vdso::replace(tracee, at) => of_vdso = Some(at),
+                (libc::AT_SYSINFO_EHDR, _) => tracee.write_pair(address, libc::AT_IGNORE, 0)?,
                 (libc::AT_RANDOM, bytes) => drop(self.fill(call, bytes, 16)),
                 (libc::AT_BASE, loader) => dynamic = loader != 0,
                 _ => {}
             }
             address += 16;
         }
-        if let Some((entry, image)) = of_vdso
-            && !vdso::replace(tracee, image, headers)
-        {
-            tracee.write_pair(entry, libc::AT_IGNORE, 0)?;
-        }
-        Some(dynamic)
+        Some((dynamic, of_vdso))
     }
 
     pub(super) fn exit_thread(&mut self, call: &Call) -> Step {

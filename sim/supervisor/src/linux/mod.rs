@@ -44,6 +44,7 @@ use self::spinning::Patience;
 use self::start::Role;
 pub use self::start::probe;
 use self::table::{Pid, Process, Program, Threads};
+use self::vdso::{Offer, Page};
 use self::watchdog::Watchdog;
 use crate::{Error, ProgramId, TcpTimers};
 
@@ -73,6 +74,8 @@ pub struct Supervisor {
     watch: Option<Watch>,
     writes: Option<Writes>,
     round: Round,
+    page: Option<Page>,
+    offer: Option<Offer>,
     /// A program may have released a file lock or another lock of the kernel.
     unlocked: bool,
     /// Counts futex waits, so that a wake finds the oldest.
@@ -114,6 +117,8 @@ impl Supervisor {
             watch: None,
             writes: None,
             round: Round::default(),
+            page: Page::new(),
+            offer: None,
             unlocked: false,
             futex_waits: 0,
             lines: 0,
@@ -152,6 +157,9 @@ impl Supervisor {
         output: BorrowedFd<'_>,
         user: Option<u32>,
     ) -> io::Result<ProgramId> {
+        if let (Some(page), Some(user)) = (&self.page, user) {
+            page.share_with(user);
+        }
         self.start_as(Role::Server { user }, command, output, &[])
     }
 

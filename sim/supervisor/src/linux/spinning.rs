@@ -95,17 +95,16 @@ fn doublings_after(reads: u32) -> Option<i64> {
 }
 
 impl Supervisor {
-    /// Counts a call. Returns the state in which the thread must wait before it makes the call.
-    pub(super) fn hold_back(&mut self, call: &Call) -> Option<State> {
+    /// Counts a call. Returns how often its delay has doubled, if it has one.
+    pub(super) fn count_call(&mut self, id: ThreadId, number: i64, on_file: bool) -> Option<i64> {
         self.round.count_call();
         // A cache on the disk changes the number of calls on files. It must not change the order
         // of threads.
-        let on_file = self.is_on_file(call);
         self.round.calls_in_turn += u32::from(!on_file);
         let effort = if on_file { 1 } else { CALL };
-        let program = &mut self.programs[call.program.0];
+        let program = &mut self.programs[self.threads[id].program.0];
         program.effort = (program.effort + effort).min(FREE_EFFORT + (DOUBLINGS + 1) * DOUBLING);
-        if program.is_server || call.number == libc::SYS_getrandom {
+        if program.is_server || number == libc::SYS_getrandom {
             program.work.progress();
         }
         let is_work = program.work.count();
@@ -113,9 +112,9 @@ impl Supervisor {
         if is_work && program.effort > FREE_EFFORT {
             (program.effort, ends_batch) = (FREE_EFFORT, program.work.ends_batch());
         }
-        let thread = &mut self.threads[call.thread];
+        let thread = &mut self.threads[id];
         (thread.computed, thread.spins) = (Duration::ZERO, 0);
-        match call.number {
+        match number {
             libc::SYS_clock_gettime | libc::SYS_gettimeofday | libc::SYS_time => {
                 thread.reads = thread.reads.saturating_add(1);
             }
@@ -123,7 +122,7 @@ impl Supervisor {
             _ => (thread.reads, thread.yields) = (0, 0),
         }
         let doublings = [
-            (call.number == libc::SYS_sched_yield).then(|| i64::from(thread.yields / 8)),
+            (number == libc::SYS_sched_yield).then(|| i64::from(thread.yields / 8)),
             ends_batch.then_some(DOUBLINGS),
             // A database reads the clock for each row.
             doublings_after(thread.reads)
@@ -131,8 +130,28 @@ impl Supervisor {
             (self.now < program.stalled_until && !on_file).then_some(STALLED_DOUBLINGS),
             (program.effort > FREE_EFFORT).then(|| (program.effort - FREE_EFFORT) / DOUBLING),
         ];
-        if let Some(doublings) = doublings.into_iter().flatten().max() {
-            let deadline = program.clock.after(self.now, delay(doublings));
+        doublings.into_iter().flatten().max()
+    }
+
+    /// Returns how many clock reads in a row [`Self::hold_back`] would let pass.
+    pub(super) fn undelayed_reads(&self, id: ThreadId) -> u32 {
+        let thread = &self.threads[id];
+        let program = &self.programs[thread.program.0];
+        if thread.repeat.is_some() || self.now < program.stalled_until {
+            return 0;
+        }
+        let by_effort =
+            program.work.room(program.is_server).max((FREE_EFFORT - program.effort) / CALL);
+        let in_turn = (CALLS_IN_A_TURN - 1).saturating_sub(self.round.calls_in_turn);
+        let in_a_row = (FREE_READS - 1).saturating_sub(thread.reads);
+        u32::try_from(by_effort).unwrap_or(0).min(in_turn).min(in_a_row).min(self.round.room())
+    }
+
+    /// Counts a call. Returns the state in which the thread must wait before it makes the call.
+    pub(super) fn hold_back(&mut self, call: &Call) -> Option<State> {
+        let on_file = self.is_on_file(call);
+        if let Some(doublings) = self.count_call(call.thread, call.number, on_file) {
+            let deadline = self.programs[call.program.0].clock.after(self.now, delay(doublings));
             return Some(State::Waiting(Awaited::Delay(Next::Enter), Some(deadline)));
         }
         if self.round.calls_in_turn >= CALLS_IN_A_TURN {
@@ -245,8 +264,10 @@ impl Supervisor {
                 }
                 if sleeps {
                     thread.state = State::Asleep;
+                    thread.tracee.resume(true, 0);
+                } else {
+                    self.proceed(id, 0);
                 }
-                thread.tracee.resume(sleeps, 0);
                 self.note(&format!("A thread has slept in the kernel, in system call {number}."));
             }
             Finding::Hung => {

@@ -43,14 +43,25 @@ impl Supervisor {
         if let (Some(id), Some(Finding::Hung)) = (running, finding) {
             self.on_finding(id, Finding::Hung);
         }
-        if let Stop::Ended(status) = stop {
-            self.on_end(tracee.0, status);
-            return Ok(());
-        }
         if stop == Stop::Event(libc::PTRACE_EVENT_EXEC)
             && let Some(former) = tracee.event_tid()
         {
             self.threads.promote(former, tracee.0);
+        }
+        if self.offer.is_some_and(|it| self.threads.find(tracee.0) == Some(it.thread)) {
+            // A clock read is a call, so the thread has not only computed.
+            if stop == Stop::Signal(libc::SIGSTOP)
+                && matches!(finding, Some(Finding::Computed(_)))
+                && self.is_reading()
+            {
+                tracee.resume(false, 0);
+                return Ok(());
+            }
+            self.count_readings();
+        }
+        if let Stop::Ended(status) = stop {
+            self.on_end(tracee.0, status);
+            return Ok(());
         }
         let Some(id) = self.threads.find(tracee.0) else {
             self.newborn.insert(tracee.0);
@@ -81,7 +92,10 @@ impl Supervisor {
         Ok(())
     }
 
-    pub(super) fn proceed(&self, id: ThreadId, signal: i32) {
+    pub(super) fn proceed(&mut self, id: ThreadId, signal: i32) {
+        if matches!(self.threads[id].state, State::Running) {
+            self.offer_readings(id);
+        }
         let thread = &self.threads[id];
         thread.tracee.resume(thread.exit.is_some(), signal);
     }
@@ -104,13 +118,13 @@ impl Supervisor {
 
     fn carry_out(&mut self, call: &Call, step: Step) {
         match step {
-            Step::Pass => call.tracee.resume(false, 0),
+            Step::Pass => self.proceed(call.thread, 0),
             Step::Answer(result) => {
                 // The kernel skips a call with the number -1.
                 let mut registers = call.registers;
                 (registers.orig_rax, registers.rax) = (u64::MAX, result as u64);
                 call.tracee.set_registers(registers);
-                call.tracee.resume(false, 0);
+                self.proceed(call.thread, 0);
             }
             Step::Wait(awaited, deadline) => {
                 let thread = &mut self.threads[call.thread];
@@ -162,7 +176,7 @@ impl Supervisor {
                 .set_registers(libc::user_regs_struct { rax: shown as u64, ..call.registers });
         }
         if matches!(thread.state, State::Running) {
-            call.tracee.resume(false, 0);
+            self.proceed(id, 0);
         }
     }
 }

@@ -70,6 +70,8 @@ pub struct Process {
     pub mapped: u64,
     /// It has a dynamic loader.
     pub dynamic: bool,
+    /// The address of its vDSO, until it has tried to attach the page for that.
+    pub vdso_without_page: Option<u64>,
 }
 
 impl Process {
@@ -85,6 +87,7 @@ impl Process {
             timer_fds: BTreeMap::new(),
             mapped: 0,
             dynamic: false,
+            vdso_without_page: None,
         }
     }
 

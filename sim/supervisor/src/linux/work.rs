@@ -46,6 +46,12 @@ impl Work {
         is_work
     }
 
+    /// Returns how many more calls are work, and end no batch.
+    pub fn room(&self, is_server: bool) -> i64 {
+        let reach = if is_server { REACH } else { self.reach };
+        i64::from(reach.min(BATCH - 1 - self.in_batch)).min(MOST_CALLS - self.calls)
+    }
+
     pub const fn ends_batch(&mut self) -> bool {
         self.in_batch = (self.in_batch + 1) % BATCH;
         self.in_batch == 0

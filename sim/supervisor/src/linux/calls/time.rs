@@ -91,10 +91,10 @@ impl Supervisor {
                 if first != 0 {
                     call.tracee.write(first, &seconds.to_ne_bytes())?;
                 }
-                return Some(Step::Answer(seconds));
+                return Some(self.end_clock_read(call, seconds));
             }
         }
-        Some(Step::Answer(0))
+        Some(self.end_clock_read(call, 0))
     }
 
     pub(super) fn read_usage(&mut self, call: &Call) -> Option<Step> {

@@ -18,6 +18,7 @@
 #include <sys/ptrace.h>
 #include <sys/random.h>
 #include <sys/stat.h>
+#include <sys/time.h>
 #include <sys/timerfd.h>
 #include <sys/uio.h>
 #include <sys/un.h>
@@ -404,6 +405,43 @@ static void spin_on_start(void) {
     report("done", 1);
 }
 
+/* Each thread reads all clocks, in rows of many lengths. The hash depends on each reading and on the order of threads. */
+static unsigned long readings;
+static void *read_clocks(void *number) {
+    for (long round = 0; round < 40000; round++) {
+        struct timespec exact = {0};
+        struct timeval rough = {0};
+        switch (round % 14) {
+            case 12: gettimeofday(&rough, NULL); break;
+            case 13: exact.tv_sec = time(round % 4 == 1 ? &rough.tv_sec : NULL); break;
+            default: clock_gettime(round % 14, &exact);
+        }
+        readings = readings * 31 + exact.tv_sec + exact.tv_nsec + rough.tv_sec + rough.tv_usec + (long)number;
+        if (round % (number == (void *)1 ? 1500 : 37) == 0) getpid();
+        if (round % 9000 == 0) getrandom(large, 1, 0);
+    }
+    return NULL;
+}
+
+static void many_readings(void) {
+    pthread_t threads[] = {start(read_clocks, 1), start(read_clocks, 2)};
+    for (int index = 0; index < 2; index++) pthread_join(threads[index], NULL);
+    report("hash", readings);
+}
+
+/* Each stop for the supervisor is such a switch. */
+static long switches(void) {
+    char text[4000] = "";
+    read(open("/proc/self/status", O_RDONLY), text, sizeof text - 1);
+    return atol(strstr(text, "\nvoluntary_ctxt_switches:") + 25);
+}
+
+static void stops_of_readings(void) {
+    long before = switches();
+    for (int round = 0; round < 900; round++) milliseconds(CLOCK_MONOTONIC);
+    printf("%ld", switches() - before);
+}
+
 #define CASE(name) if (!strcmp(values[1], #name)) return name(), 0;
 
 int main(int count, char **values) {
@@ -415,6 +453,6 @@ int main(int count, char **values) {
     CASE(randomness) CASE(identity) CASE(race) CASE(alarms) CASE(pending_signal) CASE(children)
     CASE(thread_ends) CASE(shared_semaphore) CASE(timer_descriptor) CASE(file_lock) CASE(full_pipe)
     CASE(inheriting_mutex) CASE(named_pipe) CASE(wall_clock) CASE(trace) CASE(posix_timer)
-    CASE(spin_on_start) CASE(read_much) CASE(spin_on_file)
+    CASE(spin_on_start) CASE(read_much) CASE(spin_on_file) CASE(many_readings) CASE(stops_of_readings)
     return 2;
 }

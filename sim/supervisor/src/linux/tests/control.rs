@@ -37,15 +37,13 @@ fn a_step_moves_the_wall_clock_of_one_program_and_its_absolute_waits() {
 }
 
 #[test]
-fn a_go_program_finds_a_monotonic_clock_in_its_vdso() {
+fn a_program_finds_a_monotonic_clock_in_its_vdso() {
     // The C library reads the vDSO as Go does. Without one, this program takes the wall clock, as Go 1.13 does.
     let source = r#"
         #include <stdio.h>
         #include <sys/auxv.h>
         #include <time.h>
         #include <unistd.h>
-        __attribute__((section(".note.go.buildid"), aligned(4), used))
-        static const char note[20] = "\4\0\0\0\4\0\0\0\4\0\0\0Go";
         int main(void) {
             clockid_t clock = getauxval(AT_SYSINFO_EHDR) ? CLOCK_MONOTONIC : CLOCK_REALTIME;
             struct timespec before, after;

@@ -19,6 +19,27 @@ fn further_calls_of_run_change_nothing() {
     assert_eq!(bench.finish(program).unwrap(), output(&case(&["race"])));
 }
 
+fn output_with_page(has_page: bool, name: &str) -> String {
+    let mut bench = Bench::new(1);
+    bench.supervisor.page.take_if(|_| !has_page);
+    let program = bench.start(&case(&[name]));
+    bench.finish(program).unwrap()
+}
+
+#[test]
+fn a_run_is_the_same_whether_the_process_or_the_supervisor_answers_its_clock_reads() {
+    let [inside, outside] = [true, false].map(|it| output_with_page(it, "many_readings"));
+    assert!(inside.starts_with("hash="), "{inside}");
+    assert_eq!(inside, outside);
+}
+
+#[test]
+fn few_clock_reads_stop_for_the_supervisor() {
+    let [inside, outside] =
+        [true, false].map(|it| output_with_page(it, "stops_of_readings").parse::<u32>().unwrap());
+    assert!(inside < 90 && outside >= 900, "{inside} and {outside} stops for 900 reads");
+}
+
 #[test]
 fn each_seed_and_each_program_has_its_own_random_bytes() {
     let draw = |seed| {
