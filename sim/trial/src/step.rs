@@ -104,14 +104,19 @@ pub struct Step {
     pub writes: u32,
     /// The locks of single items that this request may use. A program with lines has none.
     pub items: Vec<Mention>,
-    /// Whether the copy's last request has written one of them too, so that no work lies between the two.
-    pub follows_item: bool,
+    /// Those of them that the copy's last request has written.
+    pub earlier_items: Vec<String>,
 }
 
 impl Step {
     /// Returns the names of the items that it writes.
     pub fn written_items(&self) -> Vec<String> {
         self.items.iter().filter(|it| it.is_write).map(|it| it.name.clone()).collect()
+    }
+
+    /// Whether no work lies between the copy's last write of the item and this step.
+    pub fn follows(&self, item: &str) -> bool {
+        self.earlier_items.iter().any(|it| it == item)
     }
 
     /// Whether it is a request to the servers of `--on`.

@@ -1,9 +1,10 @@
 //! Says which locks of single items a request may take, give back or look at.
 
-use crate::operation::{Access, Request};
+use crate::operation::{Access, MOST_ITEMS, Request};
+use crate::redis::{VALUE, is_script};
 use crate::statement::Purpose;
 
-/// A key, a row, a column of a row, a field of a hash, or an advisory lock.
+/// A key, a part of a key, a row, a column of a row, or an advisory lock.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mention {
     /// The request that takes such a lock and the one that gives it back have the same name for it.
@@ -17,50 +18,67 @@ impl Request {
     pub fn items(&self) -> Vec<Mention> {
         let is_lock = matches!(self.statement.purpose, Purpose::Lock | Purpose::Release);
         let locks = self.locks.iter().filter(|_| is_lock).filter_map(|it| it.name.as_ref());
-        let of_access = |access| match self.statement.is_sql() {
-            true => of_rows(access),
-            false => of_key(&self.statement.name.to_ascii_lowercase(), access),
+        let all = match self.statement.is_sql() {
+            true => Vec::from_iter(self.accesses.iter().flat_map(of_rows)),
+            false => self.keys_and_parts(),
         };
-        let all = self.accesses.iter().flat_map(of_access);
-        all.chain(locks.map(|it| whole(format!("lock {it}")))).collect()
+        all.into_iter().chain(locks.map(|it| mention(format!("lock {it}"), true, None))).collect()
     }
-}
 
-const fn whole(name: String) -> Mention {
-    Mention { name, is_write: true, value: None }
-}
-
-/// `suffix` tells the rows of a table apart.
-fn of_columns(access: &Access, suffix: &str) -> Vec<Mention> {
-    let mention = |(column, value): &(String, Option<String>)| Mention {
-        name: format!("{}.{column}{suffix}", access.place),
-        is_write: access.is_write,
-        value: value.clone(),
-    };
-    access.columns.iter().map(mention).collect()
-}
-
-fn of_key(command: &str, access: &Access) -> Vec<Mention> {
-    let key = whole(access.place.clone());
-    let fields = || of_columns(access, "").into_iter().map(|it| whole(it.name));
-    match command {
-        // One hash can have the locks of all items. `DEL` may give back a field too.
-        "hsetnx" => fields().chain([key]).collect(),
-        "hdel" => fields().collect(),
-        "del" | "unlink" | "getdel" | "expire" | "pexpire" => vec![key],
-        _ if access.is_insert || access.is_write && crate::redis::is_script(command) => vec![key],
-        _ => of_columns(access, ""),
-    }
-}
-
-/// An `INSERT` and a `DELETE` meet at a row. Other statements meet at a column of a row.
-fn of_rows(access: &Access) -> Vec<Mention> {
-    let of_row = |(key, value): &(String, String)| {
-        let suffix = format!(" WHERE {key} = {value}");
-        match access.is_insert || access.is_write && access.columns.is_empty() {
-            true => vec![whole(format!("{}{suffix}", access.place))],
-            false => of_columns(access, &suffix),
+    /// One key can have the locks of all items: as fields, as members or as bits. So any argument may name a part.
+    fn keys_and_parts(&self) -> Vec<Mention> {
+        // A script can also make its keys from its arguments.
+        if self.accesses.is_empty() && is_script(&self.statement.name.to_ascii_lowercase()) {
+            let arguments = Vec::from_iter(self.parameters.iter().skip(2));
+            return parts("", self.statement.purpose == Purpose::Write, &arguments).collect();
         }
-    };
-    access.filter.iter().flat_map(of_row).collect()
+        let is_key = |word: &&String| self.accesses.iter().any(|it| it.place == **word);
+        let arguments = self.parameters.iter().skip_while(|it| !is_key(it));
+        let arguments = Vec::from_iter(arguments.filter(|it| !is_key(it)));
+        self.accesses.iter().flat_map(|it| of_key(it, &arguments)).take(MOST_ITEMS).collect()
+    }
+}
+
+fn mention(name: String, is_write: bool, value: Option<&String>) -> Mention {
+    Mention { name, is_write, value: value.cloned() }
+}
+
+/// The value of a part is the argument after it.
+fn parts(prefix: &str, is_write: bool, arguments: &[&String]) -> impl Iterator<Item = Mention> {
+    let next = |place: usize| arguments.get(place + 1).copied();
+    let part = move |(place, it)| mention(format!("{prefix}{it}"), is_write, next(place));
+    arguments.iter().enumerate().map(part)
+}
+
+fn of_key(access: &Access, arguments: &[&String]) -> Vec<Mention> {
+    let Access { place, is_write, is_insert, columns, .. } = access;
+    let first = arguments.first().copied();
+    // A write to a known column neither makes the key nor removes it.
+    let is_whole = columns.is_empty() || *is_insert || !is_write;
+    let mut all = Vec::from_iter(is_whole.then(|| mention(place.clone(), *is_write, first)));
+    let string = |value| mention(format!("{place}.{VALUE}"), *is_write, value);
+    match &columns[..] {
+        [(column, value)] if column == VALUE => {
+            all.extend((!is_insert).then(|| string(value.as_ref().or(first))));
+        }
+        // `DEL` also gives back a lock that `INCR` or `GETSET` has taken.
+        _ if arguments.is_empty() => all.push(string(None)),
+        _ => all.extend(parts(&format!("{place}."), *is_write, arguments)),
+    }
+    all
+}
+
+/// An `INSERT` and a `DELETE` meet at a row. Other writes meet at a column of a row. A read looks at both.
+fn of_rows(access: &Access) -> Vec<Mention> {
+    let Access { place, is_write, is_insert, columns, filter, .. } = access;
+    let mut all = Vec::new();
+    for (key, value) in filter {
+        let of = |part: &str, new| mention(format!("{part} WHERE {key} = {value}"), *is_write, new);
+        if columns.is_empty() || *is_insert || !is_write {
+            all.push(of(place, None));
+        }
+        let columns = columns.iter().filter(|_| !is_insert);
+        all.extend(columns.map(|(column, new)| of(&format!("{place}.{column}"), new.as_ref())));
+    }
+    all
 }

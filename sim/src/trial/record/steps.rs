@@ -166,7 +166,8 @@ impl Steps {
     fn name_items(&mut self, items: Vec<Mention>) {
         let Some(step) = self.all.last_mut() else { return };
         let latest = self.copies.entry(step.copy).or_default();
-        step.follows_item = items.iter().any(|it| latest.items.contains(&it.name));
+        let is_named = |name: &&String| items.iter().any(|it| it.name == **name);
+        step.earlier_items = latest.items.iter().filter(is_named).cloned().collect();
         step.items = items;
         if step.kind.phase == Phase::Sent && step.kind.request.is_work() {
             latest.items = step.written_items();
@@ -227,7 +228,7 @@ impl Steps {
             held_for: since(latest.granted),
             silent_for: since(latest.asked.max(latest.granted)),
             items: Vec::new(),
-            follows_item: false,
+            earlier_items: Vec::new(),
         });
         &mut self.all[place]
     }

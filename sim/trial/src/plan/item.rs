@@ -1,6 +1,6 @@
 //! The lock of one item, in a program whose other work goes on without it.
 //!
-//! Such a lock is a key, a row or a column that one request takes and another one gives back. A crash between the two
+//! Such a lock is a key, a part of a key, a row or a column that one request takes and another one gives back. A crash between the two
 //! can leave it behind. The orders for the other items would hide that, so an attempt follows this item alone.
 
 use std::collections::BTreeSet;
@@ -50,11 +50,10 @@ impl Item {
         let own = step.items.iter().filter(|it| it.name == self.name);
         let mention = own.max_by_key(|it| it.is_write)?;
         Some(match &self.free {
-            None if !mention.is_write => return None,
+            _ if !mention.is_write => Use::Looks,
             None if step.kind.request == *take => Use::Takes,
-            None if self.has_work && step.follows_item => Use::Follows,
+            None if self.has_work && step.follows(&self.name) => Use::Follows,
             None => Use::Holds,
-            Some(_) if !mention.is_write => Use::Looks,
             free if mention.value == *free => Use::Holds,
             Some(_) => Use::Takes,
         })

@@ -64,8 +64,8 @@ impl Moment {
                 && Some(&it.name) == self.item.as_ref()
                 && (self.value.is_none() || it.value == self.value)
         };
-        (self.item.is_none() || step.items.iter().any(is_it))
-            && !(self.is_after_work && step.follows_item)
+        let is_too_soon = |item| self.is_after_work && step.follows(item);
+        self.item.as_ref().is_none_or(|it| step.items.iter().any(is_it) && !is_too_soon(it))
     }
 
     pub fn is_at(&self, step: &Step) -> bool {

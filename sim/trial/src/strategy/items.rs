@@ -1,6 +1,7 @@
 //! Finds the locks of single items that a crash may leave behind, in a run without faults.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ptr;
 use std::time::Duration;
 
 use fencepost_search::Phase;
@@ -18,7 +19,8 @@ const MOST_HOLDS_OF_WAIT: u32 = 3;
 
 #[derive(Default)]
 pub struct Items {
-    /// For each request that takes locks, the item that a crash blocks for longest.
+    /// For each request that takes locks and each place of a name in it, the item that a crash blocks for longest.
+    /// One place may name all items together, as the key of a set does.
     pub watched: Vec<Item>,
     /// The moments at which a copy has the lock of such an item.
     pub moments: Vec<Moment>,
@@ -33,11 +35,20 @@ impl Items {
         for step in log.steps.iter().filter(|it| it.kind.phase == Phase::Sent) {
             senders.entry(&step.kind.request).or_default().insert(step.copy);
             for mention in step.items.iter().filter(|it| it.is_write) {
-                writes.entry(&mention.name).or_default().push(step);
+                let steps = writes.entry(&mention.name).or_default();
+                steps.extend(steps.last().is_none_or(|it| !ptr::eq(*it, step)).then_some(step));
             }
         }
-        let mut worst: BTreeMap<&Request, (Option<Duration>, Item)> = BTreeMap::new();
+        let mut worst: BTreeMap<_, (Option<Duration>, Item)> = BTreeMap::new();
+        // Locks with the same requests are one. The name of a key comes before those of its parts, and has the lease.
+        let mut known = BTreeSet::new();
         for (name, steps) in writes {
+            let take = &steps[0].kind.request;
+            let item = measure(name, take, &steps);
+            let requests = steps.iter().map(|it| ptr::from_ref(*it));
+            if !is_lock(&item, take, &steps) || !known.insert(Vec::from_iter(requests)) {
+                continue;
+            }
             let ItemLease { at_take, later } =
                 log.lock.leases.get(name).copied().unwrap_or_default();
             let lease = match at_take {
@@ -47,21 +58,19 @@ impl Items {
                 // Each copy has a row of its own, such as its heartbeat. That blocks no other one.
                 Expiry::Unknown
                     if steps.iter().all(|it| it.copy == steps[0].copy)
-                        && senders[&steps[0].kind.request].len() > 1 =>
+                        && senders[take].len() > 1 =>
                 {
                     continue;
                 }
                 Expiry::Unknown => None,
             };
-            let take = &steps[0].kind.request;
-            let item = Item { later_lease: later, ..measure(name, take, &steps) };
-            let known = worst.get(take).map(|it| (it.0, it.1.holds));
-            if known < Some((lease, item.holds)) && is_lock(&item, take, &steps) {
-                worst.insert(take, (lease, item));
+            let place = (take, steps[0].items.iter().position(|it| it.name == name));
+            if worst.get(&place).map(|it| (it.0, it.1.holds)) < Some((lease, item.holds)) {
+                worst.insert(place, (lease, Item { later_lease: later, ..item }));
             }
         }
         let mut items = Self::default();
-        for (take, (lease, item)) in worst {
+        for ((take, _), (lease, item)) in worst {
             if item.holds >= FEWEST_HOLDS {
                 items.moments.extend(moments(&item, take, &log.steps));
                 items.watched.push(item);
@@ -81,7 +90,7 @@ fn measure(name: &str, take: &Request, steps: &[&Step]) -> Item {
     let item = Item {
         name: name.to_owned(),
         free: last.and_then(|it| it.value.clone()).filter(|_| others().count() == 0),
-        has_work: others().any(|it| !it.follows_item),
+        has_work: others().any(|it| !it.follows(name)),
         ..Item::default()
     };
     Item { holds: item.holds_in(steps.iter().copied(), take, None), ..item }
@@ -115,13 +124,13 @@ fn moments(item: &Item, take: &Request, steps: &[Step]) -> Vec<Moment> {
         it.kind.phase == Phase::BeforeSending
             && matches!(item.use_of(it, take), Some(Use::Follows | Use::Holds))
     }));
-    own.sort_by_key(|it| it.follows_item);
+    own.sort_by_key(|it| it.follows(&item.name));
     let mut seen = BTreeSet::new();
     own.retain(|it| seen.insert(&it.kind.request));
     let moment = |step: &Step| Moment {
         item: Some(item.name.clone()),
         value: item.free.clone(),
-        is_after_work: !step.follows_item,
+        is_after_work: !step.follows(&item.name),
         ..Moment::of(step)
     };
     own.into_iter().map(moment).collect()

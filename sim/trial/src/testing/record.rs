@@ -207,7 +207,7 @@ impl Record {
     /// Returns `false` if the event is a whole request, which has three steps.
     pub fn of_copy(&mut self, copy: usize, event: &str) -> bool {
         let (event, item) = event.split_once('#').map_or((event, None), |it| (it.0, Some(it.1)));
-        self.items = Vec::from_iter(item.map(|item| {
+        self.items = Vec::from_iter(item.into_iter().flat_map(|it| it.split('#')).map(|item| {
             let (name, value) =
                 item.split_once('=').map_or((item, None), |it| (it.0, Some(it.1.into())));
             Mention { name: name.to_owned(), is_write: !event.ends_with("SELECT"), value }
@@ -327,7 +327,7 @@ impl Record {
         let is_taken = self.lock.owner.is_some_and(|it| it != copy);
         let is_queued = state == State::Waiting && (phase == Phase::BeforeSending || is_taken);
         let since = |then| if is_holding { at.saturating_since(then) } else { Duration::ZERO };
-        let follows_item = self.items.iter().any(|it| latest.items.contains(&it.name));
+        let earlier_items = latest.items.clone();
         if phase == Phase::Sent {
             latest.items =
                 self.items.iter().filter(|it| it.is_write).map(|it| it.name.clone()).collect();
@@ -346,7 +346,7 @@ impl Record {
             silent_for: since(latest.asked.max(latest.granted)),
             writes: self.writes,
             items: self.items.clone(),
-            follows_item,
+            earlier_items,
             ..Step::default()
         });
     }

@@ -7,8 +7,11 @@ use crate::operation::{Access, MOST_ITEMS, Request, Ttl};
 use crate::statement::{Purpose, Statement};
 use crate::text::{self, HIDDEN};
 
+/// The only column of a string. The columns of a hash are its fields.
+pub const VALUE: &str = "value";
+
 impl Request {
-    /// The request has the number 0. The column of a string is `value`, and the columns of a hash are its fields.
+    /// The request has the number 0.
     pub fn of_redis(words: &[impl AsRef<[u8]>]) -> Self {
         request(&Vec::from_iter(words.iter().take(super::MOST_WORDS).map(AsRef::as_ref)))
     }
@@ -110,7 +113,7 @@ fn places(keys: Keys, arguments: &[String]) -> impl Iterator<Item = usize> {
 
 /// `rest` has the arguments after the key.
 fn columns(command: &str, rest: &[String]) -> Vec<(String, Option<String>)> {
-    let string = |value: Option<&String>| vec![("value".to_owned(), value.cloned())];
+    let string = |value: Option<&String>| vec![(VALUE.to_owned(), value.cloned())];
     let fields = |count: usize| rest.iter().take(count).map(|it| (it.clone(), None)).collect();
     match command {
         "set" | "setnx" | "getset" | "mset" | "msetnx" => string(rest.first()),

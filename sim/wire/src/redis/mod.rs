@@ -8,7 +8,7 @@ mod table;
 
 use std::collections::VecDeque;
 
-pub use self::command::is_script;
+pub use self::command::{VALUE, is_script};
 use self::resp::{Item, Stream, Value};
 use crate::decoder::Reader;
 use crate::operation::{MOST_ITEMS, MOST_ROWS, Output, Reply, Request, Unreadable, check_length};

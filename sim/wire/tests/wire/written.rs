@@ -154,16 +154,34 @@ fn a_command_that_may_lock_a_key_names_it_with_its_lease() {
         ("set a 1 ex 9 nx", "a", after(9_000)),
         ("SET a 1 NX PXAT 9", "a", Some(Ttl::At)),
         ("SETNX a 1", "a", None),
-        ("EVALSHA f 2 a b 9", "ab", None),
-        ("DEL a", "a", None),
-        ("HSETNX a 7 1", "a.7a", None),
+        ("EVALSHA f 2 a b 9", "a a.9 b b.9", None),
+        ("EVALSHA f 0 a", "a", None),
+        ("DEL a", "a a.value", None),
+        ("HSETNX a 7 1", "a a.7 a.1", None),
         ("HDEL a 7", "a.7", None),
         ("SET a 1 PX 9", "a.value", None),
-        ("HGET a state", "a.state", None),
-        ("LPUSH a 1", "", None),
+        ("HGET a state", "a a.state", None),
+        ("SADD a 7", "a a.7", None),
+        ("PUBLISH a 7", "", None),
     ] {
         let request = Request::of_redis(&Vec::from_iter(command.split(' ')));
-        let names: String = request.items().into_iter().map(|it| it.name).collect();
-        assert_eq!((&*names, request.accesses[0].ttl), (items, ttl), "{command}");
+        let names = Vec::from_iter(request.items().into_iter().map(|it| it.name)).join(" ");
+        let found = request.accesses.first().and_then(|it| it.ttl);
+        assert_eq!((&*names, found), (items, ttl), "{command}");
+    }
+}
+
+#[test]
+fn one_command_that_takes_a_lock_and_gives_it_back_shows_its_value() {
+    for (command, item) in [
+        ("SETBIT a 7 9", "a.7"),
+        ("HINCRBY a 7 9", "a.7"),
+        ("INCRBY a 9", "a.value"),
+        ("SETEX a 1 9", "a.value"),
+        ("EVALSHA f 1 a 9", "a"),
+    ] {
+        let items = Request::of_redis(&Vec::from_iter(command.split(' '))).items();
+        let found = items.iter().find(|it| it.name == item);
+        assert_eq!(found.and_then(|it| it.value.as_deref()), Some("9"), "{command}");
     }
 }

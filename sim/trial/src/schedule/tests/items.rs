@@ -58,6 +58,12 @@ fn an_item_with_work_left_is_stuck_if_a_copy_asks_for_it_in_vain_after_the_longe
 }
 
 #[test]
+fn a_copy_that_only_reads_a_blocked_item_asks_for_it_too() {
+    let log = crashed(9).play(OTHER_WORK).play("601 2 SELECT#a / 700 - wait").log();
+    assert!(log.made[0].aftermath.has_stopped);
+}
+
+#[test]
 fn the_load_waits_so_that_its_requests_for_a_blocked_item_outlast_the_lease() {
     let lease = Some(ms(10_000));
     for (holds, lease, asked, goes_on) in

@@ -43,6 +43,18 @@ fn a_crash_aims_at_the_item_with_the_longest_lease_and_then_at_the_busiest() {
 }
 
 #[test]
+fn a_name_that_all_items_share_hides_none_of_them() {
+    let shared = measured("SET#s#I INSERT DEL#s#I", "aaabbbb", 2, &[]);
+    assert_eq!(watched(&shared), "sb");
+}
+
+#[test]
+fn a_part_with_the_requests_of_its_key_has_the_lease_of_that_key() {
+    let leases = [("a", Expiry::After(ms(1_000)))];
+    assert_eq!(watched(&measured("SET#I#I.1 INSERT DEL#I#I.1", "aaa", 2, &leases)), "");
+}
+
+#[test]
 fn a_rare_item_is_a_doubt_only_if_its_lease_is_known_to_be_too_long() {
     let (unknown, never) = ([], [("a", Expiry::Never)]);
     assert_eq!(measured(HOLD, "abbb", 2, &unknown).unwatched_lock, None);
