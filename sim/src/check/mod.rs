@@ -97,6 +97,7 @@ pub struct Check {
     has_rates: bool,
     accepted: Level,
     has_second_choice: bool,
+    is_brief: bool,
 }
 
 /// The reasons why a check has no answer.
@@ -124,6 +125,7 @@ impl Check {
             has_rates: true,
             accepted: Level::Holds,
             has_second_choice: true,
+            is_brief: false,
         }
     }
 
@@ -162,6 +164,13 @@ impl Check {
     #[doc(hidden)]
     pub const fn second_choice(mut self, has_second_choice: bool) -> Self {
         self.has_second_choice = has_second_choice;
+        self
+    }
+
+    /// Sets whether only the brief text shows the recommendation. A change that protects the data then gets a short search.
+    #[doc(hidden)]
+    pub const fn brief(mut self, is_brief: bool) -> Self {
+        self.is_brief = is_brief;
         self
     }
 

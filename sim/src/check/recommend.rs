@@ -5,19 +5,21 @@
 //!
 //! A search can only raise the level of a set. So the set that looks best gets the next and dearer search, until the
 //! whole search has confirmed one. Most sets drop out at a run that has broken another set.
+//!
+//! That search takes longer than all else. So a brief answer ends with a short one if the set protects the data, and says so.
+
+mod second_choice;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_search::table::{self, ALL_LIMITS, NO_FAULT};
+use fencepost_search::table::{ALL_LIMITS, NO_FAULT};
 use fencepost_search::{Depth, Hint, Memory};
 use serde::Serialize;
 
 use super::cure::{Cure, cures};
 use super::findings::{Findings, Search};
-use super::margin::{Margin, SizedFault};
 use super::report::{CheckReport, GroupReport};
 use super::runner::Watch;
-use super::times::about;
 use super::{Assumed, Check, Question, case, groups, lost_lock};
 use crate::judge::{Level, ViolationKind};
 use crate::scenario::Scenario;
@@ -43,6 +45,11 @@ pub struct Recommendation {
     pub catch: String,
     #[serde(skip)]
     pub(super) replaces_lock: bool,
+    /// Whether the whole search has given the level. Only a brief answer may have had a short one.
+    #[serde(skip)]
+    pub(super) is_confirmed: bool,
+    #[serde(skip)]
+    pub(super) has_token_of_store: bool,
     #[serde(skip)]
     pub(super) after: Box<CheckReport>,
     /// A longer lease in the place of a token, with the faults that still lose data.
@@ -61,7 +68,9 @@ struct Candidate {
     tried: BTreeSet<&'static str>,
     /// How many failing runs of other sets it has survived.
     replayed: usize,
-    whole: Option<Findings>,
+    /// The last search of all faults, and its findings if they can be the answer.
+    searched: Option<Depth>,
+    found: Option<Findings>,
 }
 
 impl Candidate {
@@ -116,7 +125,7 @@ impl Check {
         let mut failing = BTreeMap::from([(alike(&self.question), report.failing.clone())]);
         let mut searches = 0;
         loop {
-            open.retain(|it| it.whole.is_some() || searches < MOST_WHOLE_SEARCHES);
+            open.retain(|it| it.found.is_some() || searches < MOST_WHOLE_SEARCHES);
             open.retain(|it| it.level < report.level && !watch.is_stopped());
             let goal = |it: &Candidate| {
                 it.place_in(&protecting).map_or(self.accepted, |_| Level::Overlaps)
@@ -136,7 +145,7 @@ impl Check {
                 }
                 continue;
             }
-            if let Some(found) = best.whole.take() {
+            if let Some(found) = best.found.take() {
                 let lease = best
                     .place_in(&protecting)
                     .and(single.iter().find(|it| it.changes_lease && !it.replaces_lock()));
@@ -175,13 +184,23 @@ impl Check {
                 best.level = best.level.max(level);
                 continue;
             }
-            let mut search = self.search(&best.question, Depth::Whole, watch);
+            let is_short = self.is_brief
+                && best.searched.is_none()
+                && best.level <= Level::Overlaps
+                && best.place_in(&protecting).is_some();
+            let depth = *best.searched.insert(if is_short { Depth::Short } else { Depth::Whole });
+            let mut search = self.search(&best.question, depth, watch);
             search.memory = Some(recent.of(&best.question));
+            search.hints = if is_short { &hints } else { &[] };
             let found = search.run(watch);
             // A set that was not judged, or whose failure the whole search misses, is no advice.
             let is_sure =
                 found.finishes_work && found.is_all_judged() && found.level() >= best.level;
-            best.level = if is_sure { found.level() } else { Level::LosesData };
+            best.level = match (is_sure, is_short) {
+                (true, _) => found.level(),
+                (false, true) => best.level,
+                (false, false) => Level::LosesData,
+            };
             for (known, new) in hints.iter_mut().zip(&found.hints) {
                 known.extend(
                     new.iter().filter(|it| !known.contains(it)).cloned().collect::<Vec<_>>(),
@@ -194,8 +213,9 @@ impl Check {
                 .chain(found.margins.iter().map(|it| (it.fault, it.level)));
             failures.splice(..0, worst.filter(|it| it.1 == best.level).map(|it| it.0));
             failing.extend_from_slice(&found.failing);
-            best.whole = Some(found);
-            searches += 1;
+            // `holds` needs the whole search.
+            best.found = (!is_short || is_sure && best.level == Level::Overlaps).then_some(found);
+            searches += usize::from(!is_short);
         }
     }
 
@@ -208,7 +228,8 @@ impl Check {
             tried: BTreeSet::new(),
             replayed: 0,
             fails_alone: false,
-            whole: None,
+            searched: None,
+            found: None,
         };
         let (mut all, mut known) = (vec![new(Vec::new(), self.question.clone())], BTreeSet::new());
         for place in 0.. {
@@ -281,44 +302,6 @@ impl Check {
         (level, found)
     }
 
-    /// Says what still loses data under a longer lease.
-    fn under_longer_lease(
-        &self,
-        lease: &Cure,
-        report: &CheckReport,
-        memory: &Memory,
-        watch: &Watch,
-    ) -> Option<String> {
-        let search = |assumed: &Assumed, depth, hints: &[Vec<Hint>]| {
-            let mut search = Search::new(&lease.question, assumed, Some(0..0), depth, watch);
-            (search.hints, search.seeks_lost_lock, search.tries_long_work) = (hints, false, false);
-            search.memory = Some(memory);
-            search.run(watch)
-        };
-        // The other margins matter only as parts of the sum of the user's limits.
-        let others = [SizedFault::Clock, SizedFault::LateWrite].map(SizedFault::as_str);
-        let needed = self.assumed.only(|it| !others.contains(&it) || !self.assumed.sum().is_zero());
-        let found = search(&needed, Depth::Short, &report.hints);
-        let sized = |it: &Margin| {
-            let row = [table::PAUSE, table::CUT].into_iter().find(|row| row.name == it.fault)?;
-            Some((it.lost_data_ms.filter(|size| *size > 0)?, row.name, row.in_words))
-        };
-        let least = |found: &Findings| found.margins.iter().filter_map(sized).min();
-        // Readers take the size for a margin, so it needs the whole search.
-        let margin = least(&found).map(|short @ (_, name, fault)| {
-            let whole = least(&search(&self.assumed.only(|it| it == name), Depth::Whole, &[]));
-            format!("{fault} {}", about(whole.unwrap_or(short).min(short).0))
-        });
-        let case = found
-            .cases
-            .iter()
-            .find(|it| it.level == Level::LosesData)
-            .map(|it| it.sentence.0.to_owned());
-        let faults = Vec::from_iter(margin.into_iter().chain(case));
-        (!faults.is_empty())
-            .then(|| format!("{}, but {} still loses data", lease.change, faults.join(" or ")))
-    }
-
     fn recommended(&self, best: &Candidate, found: Findings) -> Recommendation {
         let mut after =
             Self { question: best.question.clone(), ..self.clone() }.report(found, best.level);
@@ -334,6 +317,8 @@ impl Check {
             code: each(|it| &it.code).join("\n"),
             catch: each(|it| &it.catch).join(" "),
             replaces_lock: best.replaces_lock(),
+            is_confirmed: best.searched == Some(Depth::Whole),
+            has_token_of_store: best.question.scenario.store_issues_tokens(),
             after: Box::new(after),
             second_choice: None,
         }

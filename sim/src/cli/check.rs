@@ -110,6 +110,11 @@ impl Arguments {
         self.lock.iter().flat_map(split).collect()
     }
 
+    /// Whether the answer has all margins, cases and cures.
+    fn is_full(&self) -> bool {
+        self.full || self.rates || self.format != CheckFormat::Text
+    }
+
     /// The file for the result. Other files get the scenario.
     fn result_file(&self) -> Option<&Path> {
         let ending = match self.format {
@@ -189,7 +194,7 @@ pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
     // JSON has the keys of the rates in any case.
     let is_json = arguments.format == CheckFormat::Json;
     let check = check.rates(arguments.rates || is_json).second_choice(!is_json);
-    answer(arguments, &check, &arguments.command(&question))
+    answer(arguments, &check.brief(!arguments.is_full()), &arguments.command(&question))
 }
 
 /// Prints the level and each group that loses data as soon as they are known, then the answer, and the cures last.
@@ -199,7 +204,7 @@ fn answer(arguments: &Arguments, check: &Check, command: &str) -> Result<Ending,
     let print = |text: String| output::text(arguments.result_file(), &text);
 
     let is_text = arguments.format == CheckFormat::Text;
-    let is_full = arguments.full || arguments.rates || !is_text;
+    let is_full = arguments.is_full();
     let (mut head, mut told) = ((String::new(), Ok(())), 0);
     let found = watched(|progress, beside| {
         check.troubles_with_level(progress, &mut |early| {

@@ -129,7 +129,10 @@ pub fn advice(report: &CheckReport) -> Option<Advice<'_>> {
         .and_then(|it| it.cause.as_ref())
     {
         _ if it.level == Level::Overlaps => {
-            format!("Then it loses no data{}", it.after.protection.in_words())
+            // The store's token protects the data under any lock.
+            let is_sure = it.is_confirmed || it.has_token_of_store;
+            let subject = if is_sure { "it" } else { "a short search" };
+            format!("Then {subject} loses no data{}", it.after.protection.in_words())
         }
         Some(cause) => format!("That repairs only a part, and leaves {}: {cause}.", it.level),
         None => "Then it holds.".to_owned(),
@@ -195,7 +198,9 @@ pub fn passing(report: &CheckReport) -> Option<String> {
 }
 
 fn next(report: &CheckReport, command: &str) -> String {
-    let passing = passing(report).map(|more| wrapped("This passes:", &format!("{command}{more}")));
+    let is_open = report.recommendation.as_ref().is_some_and(|it| !it.is_confirmed);
+    let label = if is_open && !is_protected(report) { "Confirm it:" } else { "This passes:" };
+    let passing = passing(report).map(|more| wrapped(label, &format!("{command}{more}")));
     let (label, command) = match report.worst_run() {
         _ if report.passes() => {
             ("Next, your code:", "fencepost try --assume everyday -- YOUR-PROGRAM".to_owned())

@@ -72,6 +72,30 @@ fn a_token_comes_before_a_lease_and_a_lock_that_needs_no_change_is_taken() {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_brief_answer_says_what_only_a_short_search_has_shown() {
+    let own_token = "work=1s lease=3s persistence=aof-always";
+    for (lock, settings, subject) in
+        [("redis-py", "timeout=2 work=1s", "it"), ("redisson", own_token, "a short search")]
+    {
+        let [whole, brief] =
+            [false, true].map(|it| advised(&check_of(lock, "", settings, LIMITS).brief(it)));
+        let [of_whole, of_brief] = [&whole, &brief].map(|it| it.recommendation.as_ref().unwrap());
+        assert_eq!((&of_brief.settings, of_brief.level), (&of_whole.settings, Level::Overlaps));
+        assert!(2 * of_brief.after.search.runs < of_whole.after.search.runs, "{lock}");
+        let options = TextOptions { colour: false, command: Some("check") };
+        let [whole, brief] = [whole, brief].map(|it| advice_text(&it, &options));
+        for (in_whole, in_brief) in [
+            ("This passes: check", "Confirm it: check"),
+            ("Then it loses no data", &format!("Then {subject} loses no data")),
+        ] {
+            assert!(whole.contains(in_whole) && brief.contains(in_brief), "{whole}{brief}");
+        }
+        assert!(brief.contains(" of at most ") && !whole.contains("at most"), "{whole}{brief}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_margin_says_whether_it_is_only_the_time_out_for_the_store() {
     let is_timeout =
         |settings| margin_on("redis-py", "", settings, SizedFault::LateWrite).is_store_timeout;

@@ -1,0 +1,56 @@
+//! Says what still loses data if the user takes a longer lease in the place of a token.
+
+use fencepost_search::table::{CUT, PAUSE};
+use fencepost_search::{Depth, Hint, Memory};
+
+use crate::check::cure::Cure;
+use crate::check::findings::{Findings, Search};
+use crate::check::margin::{Margin, SizedFault};
+use crate::check::report::CheckReport;
+use crate::check::runner::Watch;
+use crate::check::times::about;
+use crate::check::{Assumed, Check};
+use crate::judge::Level;
+
+impl Check {
+    pub(super) fn under_longer_lease(
+        &self,
+        lease: &Cure,
+        report: &CheckReport,
+        memory: &Memory,
+        watch: &Watch,
+    ) -> Option<String> {
+        let search = |assumed: &Assumed, depth, hints: &[Vec<Hint>]| {
+            let mut search = Search::new(&lease.question, assumed, Some(0..0), depth, watch);
+            (search.hints, search.seeks_lost_lock, search.tries_long_work) = (hints, false, false);
+            search.memory = Some(memory);
+            search.run(watch)
+        };
+        // A case needs the faults that come with it. The other faults matter only as parts of the sum of the user's limits.
+        let is_needed = |name: &str| {
+            let mut lost = report.cases.iter().filter(|it| it.level == Level::LosesData);
+            [SizedFault::Pause, SizedFault::Cut].map(SizedFault::as_str).contains(&name)
+                || lost.any(|it| it.name.starts_with(name))
+                || !self.assumed.sum().is_zero()
+        };
+        let found = search(&self.assumed.only(is_needed), Depth::Short, &report.hints);
+        let sized = |it: &Margin| {
+            let row = [PAUSE, CUT].into_iter().find(|row| row.name == it.fault)?;
+            Some((it.lost_data_ms.filter(|size| *size > 0)?, row.name, row.in_words))
+        };
+        let least = |found: &Findings| found.margins.iter().filter_map(sized).min();
+        let margin = least(&found).map(|short @ (size, name, fault)| {
+            if self.is_brief {
+                return format!("{fault} at most {}", about(size));
+            }
+            // Readers take a bare size for a margin, so it needs the whole search.
+            let whole = least(&search(&self.assumed.only(|it| it == name), Depth::Whole, &[]));
+            format!("{fault} {}", about(whole.unwrap_or(short).min(short).0))
+        });
+        let case = found.cases.iter().find(|it| it.level == Level::LosesData);
+        let faults =
+            Vec::from_iter(margin.into_iter().chain(case.map(|it| it.sentence.0.to_owned())));
+        (!faults.is_empty())
+            .then(|| format!("{}, but {} still loses data", lease.change, faults.join(" or ")))
+    }
+}
