@@ -148,7 +148,8 @@ fn describe(history: &History, write: Write, own: &Hold, newer: &Hold) -> String
          got it at {}{}, by then",
         write.took,
         own.holder_name(history),
-        own.lock,
+        // A lock without a name is called "the lock".
+        own.lock.to_string().trim_start_matches("the "),
         own.from,
         newer.holder_name(history),
         newer.from,
