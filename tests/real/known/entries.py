@@ -50,12 +50,12 @@ def lost(known, found):
     ]
 
 
-def lost_by(lock, run, recording, rows=()):
+def lost_by(lock, run, recording, rows=(), is_retired=lambda key: False):
     """Compares a recording with the list: all of it, or only these margins and cases."""
     assert set(rows) <= {name_of(row) for part in PARTS for row in recording[part]}
     own = {
         key: value
         for key, value in read().items()
-        if key[0] == f"drivers/{lock}/{run}" and (not rows or key[1].split(",")[0] in rows)
+        if key[0] == f"drivers/{lock}/{run}" and (not rows or key[1].split(",")[0] in rows) and not is_retired(key)
     }
     return lost(own, of_recording(lock, run, recording))

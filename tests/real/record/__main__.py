@@ -19,7 +19,7 @@ from pathlib import Path
 
 sys.path[0] = str(Path(__file__).resolve().parents[1])
 
-from known import entries  # noqa: E402
+from known import entries, history  # noqa: E402
 from record import recordings, running  # noqa: E402
 from record.recordings import PARTS, REPOSITORY, name_of  # noqa: E402
 
@@ -67,7 +67,9 @@ def record(fencepost, lock, driver, run, rows):
     """Returns the known failures that the new recording loses. It is written only if there are none."""
     began = time.monotonic()
     new = renewed(fencepost, lock, driver, run, rows)
-    lost = entries.lost_by(lock, run["name"], new, rows)
+    # The list keeps a retired result for as long as the old recording has it.
+    old = "".join(git("log", "--max-count=1", "--format=%H", "--", recordings.path_of(lock)))
+    lost = entries.lost_by(lock, run["name"], new, rows, lambda key: history.is_retired(key, old))
     if not lost:
         recordings.path_of(lock).write_text(recordings.text(driver, recordings.read(lock) | {run["name"]: new}))
     print(f"{lock}, {run['name']}: {'refused' if lost else 'recorded'} in {time.monotonic() - began:.0f} s", file=sys.stderr)
