@@ -104,7 +104,7 @@ pub struct Step {
     pub writes: u32,
     /// The locks of single items that this request may use. A program with lines has none.
     pub items: Vec<Mention>,
-    /// Those of them that the copy's last request has written.
+    /// Those of them that the copy has written, and has only read since then.
     pub earlier_items: Vec<String>,
 }
 
@@ -112,6 +112,10 @@ impl Step {
     /// Returns the names of the items that it writes.
     pub fn written_items(&self) -> Vec<String> {
         self.items.iter().filter(|it| it.is_write).map(|it| it.name.clone()).collect()
+    }
+
+    pub fn writes_item(&self, name: &str) -> bool {
+        self.items.iter().any(|it| it.is_write && it.name == name)
     }
 
     /// Whether no work lies between the copy's last write of the item and this step.

@@ -19,10 +19,24 @@ impl Request {
         let is_lock = matches!(self.statement.purpose, Purpose::Lock | Purpose::Release);
         let locks = self.locks.iter().filter(|_| is_lock).filter_map(|it| it.name.as_ref());
         let all = match self.statement.is_sql() {
+            true if self.accesses.is_empty() => self.of_call(),
             true => Vec::from_iter(self.accesses.iter().flat_map(of_rows)),
             false => self.keys_and_parts(),
         };
         all.into_iter().chain(locks.map(|it| mention(format!("lock {it}"), true, None))).collect()
+    }
+
+    /// A stored function shows only its arguments.
+    fn of_call(&self) -> Vec<Mention> {
+        if self.statement.purpose != Purpose::Write {
+            return Vec::new();
+        }
+        let (prefix, arguments) =
+            (format!("{} ", self.statement.name), Vec::from_iter(&self.parameters));
+        [mention(self.text.clone(), true, None)]
+            .into_iter()
+            .chain(parts(&prefix, true, &arguments))
+            .collect()
     }
 
     /// One key can have the locks of all items: as fields, as members or as bits. So any argument may name a part.

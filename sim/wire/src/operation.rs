@@ -47,7 +47,7 @@ pub struct Access<Value = String> {
     pub place: String,
     pub is_write: bool,
     pub is_insert: bool,
-    /// When the server will delete what this inserts.
+    /// When the server will delete the key, if this inserts it or only sets that time.
     pub ttl: Option<Ttl>,
     /// Whether it reads with `FOR UPDATE`, `FOR SHARE` or the like.
     pub locks_rows: bool,

@@ -41,6 +41,8 @@ pub fn named_by(message: &Message) -> Vec<Mention> {
 pub struct Leases {
     /// The lease that the first `SET NX` or `SETNX` of each key has asked for. A later `PEXPIRE` may never come.
     asked: BTreeMap<String, Expiry>,
+    /// The longest lease that a `PEXPIRE` has asked for. A real server does not say what it gives.
+    set_later: BTreeMap<String, Duration>,
     /// The longest lease that a server has given each key, as after a script, and the keys that a command has deleted.
     given: BTreeMap<String, Option<Duration>>,
     deleted: BTreeSet<String>,
@@ -52,13 +54,18 @@ pub struct Leases {
 impl Leases {
     pub fn hear_request(&mut self, message: &Message) {
         for request in requests(message).iter().filter(|it| !it.statement.is_sql()) {
-            for insert in request.accesses.iter().filter(|it| it.is_insert) {
-                let expiry = match insert.ttl {
-                    Some(Ttl::After(lease)) => Expiry::After(lease),
-                    Some(Ttl::At) => continue,
-                    None => Expiry::Never,
+            for access in &request.accesses {
+                let expiry = match (access.is_insert, access.ttl) {
+                    (true, Some(Ttl::After(lease))) => Expiry::After(lease),
+                    (true, None) => Expiry::Never,
+                    (false, Some(Ttl::After(lease))) => {
+                        let longest = self.set_later.entry(readable(&access.place)).or_default();
+                        *longest = lease.max(*longest);
+                        continue;
+                    }
+                    _ => continue,
                 };
-                self.asked.entry(readable(&insert.place)).or_insert(expiry);
+                self.asked.entry(readable(&access.place)).or_insert(expiry);
             }
         }
     }
@@ -94,9 +101,11 @@ impl Leases {
         let lease = |(key, first): (&String, Expiry)| {
             // Such a lease does not end while a rival keeps asking.
             let at_take = if self.renewed_by_rival.contains(key) { Expiry::Never } else { first };
-            let later = self.given.get(key).copied().flatten().filter(|_| at_take == Expiry::Never);
+            let later = self.given.get(key).copied().flatten().or(self.set_later.get(key).copied());
+            let later = later.filter(|_| !matches!(at_take, Expiry::After(_)));
             (key.clone(), ItemLease { at_take, later })
         };
-        given.chain(self.asked.iter().map(|it| (it.0, *it.1))).map(lease).collect()
+        let others = self.set_later.keys().map(|key| (key, Expiry::Unknown));
+        others.chain(given).chain(self.asked.iter().map(|it| (it.0, *it.1))).map(lease).collect()
     }
 }

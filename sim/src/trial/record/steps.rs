@@ -1,6 +1,6 @@
 //! Records the steps of the copies.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use fencepost_models::machine::ConnectionId;
@@ -59,8 +59,8 @@ struct Latest {
     has_loaded: bool,
     follows_timer: bool,
     unread_answers: usize,
-    /// The items that its last request has written, of those requests that are work.
-    items: Vec<String>,
+    /// The items that it has written, and has worked on alone since then.
+    items: BTreeSet<String>,
     /// For each request, the servers that have got it in turn.
     turns: BTreeMap<Request, Vec<String>>,
 }
@@ -170,7 +170,8 @@ impl Steps {
         step.earlier_items = latest.items.iter().filter(is_named).cloned().collect();
         step.items = items;
         if step.kind.phase == Phase::Sent && step.kind.request.is_work() {
-            latest.items = step.written_items();
+            latest.items =
+                step.written_items().into_iter().chain(step.earlier_items.clone()).collect();
         }
     }
 

@@ -18,13 +18,20 @@ pub struct Item {
     pub name: String,
     /// The value that gives the lock back, if one statement writes both values.
     pub free: Option<String>,
+    /// The item that a holder writes next, if no request gives the lock back under its name.
+    pub work: Option<String>,
     /// Whether a holder sends other requests before it gives the lock back. Some clients also give back a refused lock.
     pub has_work: bool,
     /// The lease that a later request sets, if the first one sets none.
     #[serde(with = "format::optional_time")]
     pub later_lease: Option<Duration>,
+    /// Whether that is the lease of a key that has other items too.
+    pub shares_lease: bool,
     /// The number of its holds in the run without faults.
     pub holds: usize,
+    /// The mean time between two of them.
+    #[serde(with = "format::time")]
+    pub every: Duration,
 }
 
 /// What a request does with the lock of an item.
@@ -42,11 +49,13 @@ pub enum Use {
 impl Item {
     /// Returns the first request that writes the item. A fix may change it, so it is no part of a plan.
     pub fn take<'s>(&self, steps: &'s [Step]) -> Option<&'s Request> {
-        let writes = |it: &&Step| it.items.iter().any(|it| it.is_write && it.name == self.name);
-        Some(&steps.iter().find(writes)?.kind.request)
+        Some(&steps.iter().find(|it| it.writes_item(&self.name))?.kind.request)
     }
 
     pub fn use_of(&self, step: &Step, take: &Request) -> Option<Use> {
+        if self.work.as_ref().is_some_and(|it| step.writes_item(it)) {
+            return Some(Use::Holds);
+        }
         let own = step.items.iter().filter(|it| it.name == self.name);
         let mention = own.max_by_key(|it| it.is_write)?;
         Some(match &self.free {

@@ -31,6 +31,9 @@ pub struct Moment {
     pub value: Option<String>,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_after_work: bool,
+    /// The step writes this in the place of its item. See [`Item::work`](super::Item::work).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub work: Option<String>,
     /// The least values that a step must have.
     pub is_next: bool,
     pub unread_answers: usize,
@@ -61,7 +64,7 @@ impl Moment {
     fn has_item_of(&self, step: &Step) -> bool {
         let is_it = |it: &Mention| {
             it.is_write
-                && Some(&it.name) == self.item.as_ref()
+                && Some(&it.name) == self.work.as_ref().or(self.item.as_ref())
                 && (self.value.is_none() || it.value == self.value)
         };
         let is_too_soon = |item| self.is_after_work && step.follows(item);

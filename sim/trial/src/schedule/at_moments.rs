@@ -91,8 +91,8 @@ impl<'p> AtMoments<'p> {
         self.tries = tries + 1;
         let mut attempt = series.attempts[entry].clone();
         if !attempt.moment.is_at(step) {
-            let Moment { item, value, delay, is_after_work, .. } = attempt.moment;
-            attempt.moment = Moment { item, value, delay, is_after_work, ..Moment::of(step) };
+            let Moment { item, value, work, delay, is_after_work, .. } = attempt.moment;
+            attempt.moment = Moment { item, value, work, delay, is_after_work, ..Moment::of(step) };
         }
         Some(Made::new(attempt, entry, place, view.now))
     }

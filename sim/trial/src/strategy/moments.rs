@@ -199,6 +199,7 @@ fn first_and_last(steps: &[&Step], is_role: bool) -> Vec<Moment> {
                 is_before_keepalive: false,
                 item: None,
                 value: None,
+                work: None,
                 is_after_work: false,
                 count: same.len(),
                 is_next: false,

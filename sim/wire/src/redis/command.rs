@@ -47,7 +47,14 @@ fn request(words: &[&[u8]]) -> Request {
     let is_insert = sets_with("nx") || matches!(&*command, "setnx" | "msetnx" | "hsetnx");
     let access = |at: usize| Access {
         is_insert,
-        ttl: ttl(&arguments).filter(|_| sets_with("nx")),
+        ttl: match &*command {
+            "expire" => ttl("ex", arguments.get(1)),
+            "pexpire" => ttl("px", arguments.get(1)),
+            _ if sets_with("nx") => {
+                (2..arguments.len()).find_map(|it| ttl(&arguments[it], arguments.get(it + 1)))
+            }
+            _ => None,
+        },
         columns: columns(&command, &arguments[at + 1..]),
         ..Access::new(&arguments[at], purpose == Purpose::Write)
     };
@@ -71,17 +78,15 @@ pub fn is_script(command: &str) -> bool {
     command.starts_with("eval") || command.starts_with("fcall")
 }
 
-/// `arguments` are those of `SET`.
-fn ttl(arguments: &[String]) -> Option<Ttl> {
-    arguments.get(2..)?.windows(2).find_map(|it| {
-        let number = it[1].parse().ok()?;
-        match &*it[0].to_ascii_lowercase() {
-            "ex" => Some(Ttl::After(Duration::from_secs(number))),
-            "px" => Some(Ttl::After(Duration::from_millis(number))),
-            "exat" | "pxat" => Some(Ttl::At),
-            _ => None,
-        }
-    })
+/// Reads an option of `SET`.
+fn ttl(option: &str, number: Option<&String>) -> Option<Ttl> {
+    let number = number?.parse().ok()?;
+    match &*option.to_ascii_lowercase() {
+        "ex" => Some(Ttl::After(Duration::from_secs(number))),
+        "px" => Some(Ttl::After(Duration::from_millis(number))),
+        "exat" | "pxat" => Some(Ttl::At),
+        _ => None,
+    }
 }
 
 /// Returns what the keys of all items have in common, such as `stock` for `stock:17`.

@@ -238,6 +238,7 @@ fn the_statements_that_take_and_give_back_a_lock_name_the_same_item() {
         let expected = crate::Mention { name, is_write, value: value.map(str::to_owned) };
         assert_eq!(request(Postgres, sql).items().last(), Some(&expected));
     }
+    assert_eq!(request(Postgres, "SELECT take($1)").items()[0].name, "SELECT take(7)");
     let look = request(Postgres, "SELECT 1 FROM t WHERE name = 'a'").items().remove(0);
     assert_eq!((&*look.name, look.is_write), ("t WHERE name = a", false));
 }

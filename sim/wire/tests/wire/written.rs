@@ -161,6 +161,7 @@ fn a_command_that_may_lock_a_key_names_it_with_its_lease() {
         ("HDEL a 7", "a.7", None),
         ("SET a 1 PX 9", "a.value", None),
         ("HGET a state", "a a.state", None),
+        ("EXPIRE a 9", "a a.9", after(9_000)),
         ("SADD a 7", "a a.7", None),
         ("PUBLISH a 7", "", None),
     ] {

@@ -16,7 +16,11 @@ fn crashed(holds: usize) -> Stage<'static> {
 }
 
 fn crashed_with(holds: usize, later_lease: Option<Duration>) -> Stage<'static> {
-    let items = vec![Item { name: "a".to_owned(), free: None, has_work: true, later_lease, holds }];
+    crashed_at(Item { later_lease, holds, ..Item::default() })
+}
+
+fn crashed_at(item: Item) -> Stage<'static> {
+    let items = vec![Item { name: "a".to_owned(), has_work: true, every: ms(5_000), ..item }];
     let item = Some("a".to_owned());
     let aim = Moment { item, is_after_work: true, ..moment("0 1 before UPDATE") };
     let attempts = [Attempt::new(&HOLDER_KILLED, None, &aim)];
@@ -73,6 +77,24 @@ fn the_load_waits_so_that_its_requests_for_a_blocked_item_outlast_the_lease() {
         let paces =
             [goes_on - 1, goes_on].map(|it| stage.scheduler.load_pace(false, 0, at(it * 1_000)));
         assert_eq!(paces, [LoadPace::Stopped, LoadPace::Full], "{holds}, {asked}");
+    }
+}
+
+#[test]
+fn the_load_also_waits_if_another_lock_keeps_the_copies_from_the_item() {
+    for (refused, pace) in [(10, LoadPace::Full), (12, LoadPace::Stopped)] {
+        let stage = crashed(9).play(OTHER_WORK).play(&format!("{refused} 2 LOCK#b"));
+        assert_eq!(stage.scheduler.load_pace(false, 0, at(13_000)), pace, "{refused}");
+    }
+}
+
+#[test]
+fn the_load_waits_less_for_a_lease_that_other_items_renew() {
+    for (shares_lease, pace) in [(false, LoadPace::Stopped), (true, LoadPace::Full)] {
+        let item =
+            Item { later_lease: Some(ms(12_000)), shares_lease, holds: 9, ..Item::default() };
+        let stage = crashed_at(item).play(OTHER_WORK).play("5 2 LOCK#a");
+        assert_eq!(stage.scheduler.load_pace(false, 0, at(7_000)), pace);
     }
 }
 

@@ -1,5 +1,7 @@
 //! Finds the locks of single items that a crash may leave behind, in a run without faults.
 
+mod work;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::ptr;
 use std::time::Duration;
@@ -7,7 +9,7 @@ use std::time::Duration;
 use fencepost_search::Phase;
 
 use crate::lease::{Expiry, LONGEST_LEASE};
-use crate::log::{ItemLease, Log};
+use crate::log::Log;
 use crate::plan::{Item, Moment, Use};
 use crate::step::{Request, Step};
 
@@ -28,51 +30,61 @@ pub struct Items {
     pub unwatched: Option<String>,
 }
 
+/// A name with the requests that write it.
+struct Written<'l> {
+    item: Item,
+    steps: Vec<&'l Step>,
+    /// Whether the copies give it back under this name. Otherwise only their work can show a holder.
+    is_lock: bool,
+}
+
+impl Written<'_> {
+    fn take(&self) -> &Request {
+        &self.steps[0].kind.request
+    }
+
+    /// Whether the copy of this step has taken the lock before it, and gives it back later.
+    fn covers(&self, step: &Step) -> bool {
+        let mut own = self.steps.iter().filter(|it| it.copy == step.copy);
+        let next = own.find(|it| ptr::from_ref(**it) >= step);
+        self.is_lock && next.is_some_and(|it| self.item.use_of(it, self.take()) == Some(Use::Holds))
+    }
+}
+
 impl Items {
     pub fn of(log: &Log) -> Self {
-        let mut writes: BTreeMap<&str, Vec<&Step>> = BTreeMap::new();
-        let mut senders: BTreeMap<&Request, BTreeSet<usize>> = BTreeMap::new();
+        let mut senders: BTreeMap<&Request, Vec<usize>> = BTreeMap::new();
         for step in log.steps.iter().filter(|it| it.kind.phase == Phase::Sent) {
-            senders.entry(&step.kind.request).or_default().insert(step.copy);
-            for mention in step.items.iter().filter(|it| it.is_write) {
-                let steps = writes.entry(&mention.name).or_default();
-                steps.extend(steps.last().is_none_or(|it| !ptr::eq(*it, step)).then_some(step));
-            }
+            senders.entry(&step.kind.request).or_default().push(step.copy);
         }
-        let mut worst: BTreeMap<_, (Option<Duration>, Item)> = BTreeMap::new();
-        // Locks with the same requests are one. The name of a key comes before those of its parts, and has the lease.
-        let mut known = BTreeSet::new();
-        for (name, steps) in writes {
-            let take = &steps[0].kind.request;
-            let item = measure(name, take, &steps);
-            let requests = steps.iter().map(|it| ptr::from_ref(*it));
-            if !is_lock(&item, take, &steps) || !known.insert(Vec::from_iter(requests)) {
-                continue;
-            }
-            let ItemLease { at_take, later } =
-                log.lock.leases.get(name).copied().unwrap_or_default();
-            let lease = match at_take {
+        let (all, mut worst) = (written(log), BTreeMap::new());
+        for one in &all {
+            let (Written { item, steps, is_lock }, senders) = (one, &senders[one.take()]);
+            let lease = match log.lock.leases.get(&item.name).copied().unwrap_or_default().at_take {
                 Expiry::After(lease) if lease <= LONGEST_LEASE => continue,
-                Expiry::After(lease) => Some(lease),
-                Expiry::Never => Some(Duration::MAX),
+                // Without other items, all work would stop. Each attempt looks for that.
+                _ if !is_lock && steps.len() >= senders.len() => continue,
+                Expiry::After(lease) if *is_lock => Some(lease),
+                Expiry::Never if *is_lock => Some(Duration::MAX),
                 // Each copy has a row of its own, such as its heartbeat. That blocks no other one.
-                Expiry::Unknown
-                    if steps.iter().all(|it| it.copy == steps[0].copy)
-                        && senders[take].len() > 1 =>
+                _ if steps.iter().all(|it| it.copy == steps[0].copy)
+                    && senders.iter().any(|it| *it != steps[0].copy) =>
                 {
                     continue;
                 }
-                Expiry::Unknown => None,
+                _ => None,
             };
-            let place = (take, steps[0].items.iter().position(|it| it.name == name));
-            if worst.get(&place).map(|it| (it.0, it.1.holds)) < Some((lease, item.holds)) {
-                worst.insert(place, (lease, Item { later_lease: later, ..item }));
+            let place = (one.take(), steps[0].items.iter().position(|it| it.name == item.name));
+            let rank = (*is_lock, lease, if *is_lock { item.holds } else { steps.len() });
+            if worst.get(&place).is_none_or(|it: &(_, _)| it.0 < rank) {
+                worst.insert(place, (rank, one));
             }
         }
         let mut items = Self::default();
-        for ((take, _), (lease, item)) in worst {
+        for ((_, lease, _), one) in worst.into_values() {
+            let Some(item) = watched(one, &all, log) else { continue };
             if item.holds >= FEWEST_HOLDS {
-                items.moments.extend(moments(&item, take, &log.steps));
+                items.moments.extend(moments(&item, one.take(), &log.steps));
                 items.watched.push(item);
             } else if lease.is_some() {
                 items.unwatched.get_or_insert(item.name);
@@ -80,6 +92,43 @@ impl Items {
         }
         items
     }
+}
+
+/// Returns the locks, and the names that only one kind of request writes.
+fn written(log: &Log) -> Vec<Written<'_>> {
+    let mut writes: BTreeMap<String, Vec<&Step>> = BTreeMap::new();
+    for step in log.steps.iter().filter(|it| it.kind.phase == Phase::Sent) {
+        let names = BTreeSet::from_iter(step.written_items());
+        names.into_iter().for_each(|it| writes.entry(it).or_default().push(step));
+    }
+    let all = writes.into_iter().map(|(name, steps)| {
+        let item = measure(&name, &steps[0].kind.request, &steps);
+        Written { is_lock: is_lock(&item, &steps[0].kind.request, &steps), item, steps }
+    });
+    let (mut all, others): (Vec<_>, Vec<_>) = all.partition(|it| it.is_lock);
+    let is_plain = |it: &Written<'_>| it.steps.iter().all(|step| step.kind.request == *it.take());
+    all.extend(others.into_iter().filter(is_plain));
+    // Names with the same requests are one. The name of a key comes before those of its parts, and has the lease.
+    let mut known = BTreeSet::new();
+    all.retain(|it| known.insert(Vec::from_iter(it.steps.iter().map(|it| ptr::from_ref(*it)))));
+    all
+}
+
+/// `None` if it is only a write of data.
+fn watched(one: &Written<'_>, all: &[Written<'_>], log: &Log) -> Option<Item> {
+    let (mut item, first) = (one.item.clone(), one.steps[0]);
+    if !one.is_lock {
+        let is_under_lock = all.iter().any(|it| it.covers(first));
+        let work = work::work_after(first, &item.name, &log.steps).filter(|_| !is_under_lock)?;
+        (item.work, item.free) = (Some(work), None);
+        item.holds = item.holds_in(&log.steps, one.take(), None);
+    }
+    let later = |name: &str| log.lock.leases.get(name)?.later;
+    // A part of a key ends with that key.
+    let of_key = item.name.rmatch_indices('.').find_map(|it| later(&item.name[..it.0]));
+    (item.later_lease, item.shares_lease) = (later(&item.name).or(of_key), of_key.is_some());
+    let span = one.steps.last()?.at.saturating_since(first.at);
+    Some(Item { every: span / u32::try_from(item.holds).ok()?.max(1), ..item })
 }
 
 /// `steps` are the requests that write the item.
@@ -130,6 +179,7 @@ fn moments(item: &Item, take: &Request, steps: &[Step]) -> Vec<Moment> {
     let moment = |step: &Step| Moment {
         item: Some(item.name.clone()),
         value: item.free.clone(),
+        work: item.work.clone(),
         is_after_work: !step.follows(&item.name),
         ..Moment::of(step)
     };

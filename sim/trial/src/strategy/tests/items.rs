@@ -11,10 +11,12 @@ use crate::testing::{event_of, log, ms, settings};
 
 const HOLD: &str = "SET#I INSERT DEL#I";
 
-/// Each letter of `items` is one hold of that item. The copies take turns, unless there is only one.
+/// Each letter of `items` is one hold of that item, and has a token `T`. The copies take turns, unless there is only one.
 fn measured(hold: &str, items: &str, copies: usize, leases: &[(&str, Expiry)]) -> Baseline {
     let lines = items.chars().enumerate().flat_map(|(turn, item)| {
-        let request = move |it: &str| it.replace("#I", &format!("#{item}"));
+        let request = move |it: &str| {
+            it.replace("#I", &format!("#{item}")).replace("#T", &format!("#token{turn}"))
+        };
         hold.split(' ').map(move |it| format!("{turn} {} {}\n", turn % copies + 1, request(it)))
     });
     let mut log = log(&lines.collect::<String>());
@@ -52,6 +54,31 @@ fn a_name_that_all_items_share_hides_none_of_them() {
 fn a_part_with_the_requests_of_its_key_has_the_lease_of_that_key() {
     let leases = [("a", Expiry::After(ms(1_000)))];
     assert_eq!(watched(&measured("SET#I#I.1 INSERT DEL#I#I.1", "aaa", 2, &leases)), "");
+}
+
+#[test]
+fn the_work_on_an_item_shows_its_holder_if_its_lock_is_given_back_under_another_name() {
+    let hold = "INSERT#I#T SET#sum UPDATE#I.n DELETE#T";
+    let baseline = measured(hold, "aabbaabaa", 2, &[]);
+    let item = &baseline.items[0];
+    assert_eq!((&*item.name, item.work.as_deref(), item.holds), ("a", Some("a.n"), 6));
+    let moments = baseline.moments.iter().filter(|it| it.item.as_deref() == Some("a"));
+    assert_eq!(Vec::from_iter(moments.map(event_of)), ["before UPDATE"]);
+    // The only item needs no crash of its own, and nor does a write under a known lock.
+    assert_eq!(watched(&measured(hold, "aaaa", 2, &[])), "");
+    let under_lock = format!("LOCK#all {hold} DEL#all");
+    let leases = [("all", Expiry::After(ms(1_000)))];
+    assert_eq!(watched(&measured(&under_lock, "aabbaabaa", 2, &leases)), "");
+}
+
+#[test]
+fn a_part_of_a_key_has_the_lease_that_the_key_gets_later() {
+    let mut log = log("0 1 SET#k.a / 0 1 DEL#k.a / 1 2 SET#k.a / 1 2 DEL#k.a");
+    log.lock
+        .leases
+        .insert("k".to_owned(), ItemLease { later: Some(ms(9)), ..ItemLease::default() });
+    let item = measure::baseline(&settings(), &log).items.remove(0);
+    assert_eq!((item.later_lease, item.shares_lease), (Some(ms(9)), true));
 }
 
 #[test]
