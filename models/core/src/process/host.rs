@@ -115,6 +115,18 @@ impl Host {
         Sleep { host: self.clone(), deadline, registered: false }
     }
 
+    /// The same for a future that waits for nothing else. The start or the end of another future then does not poll it.
+    #[doc(hidden)]
+    pub async fn only_sleep(&self, duration: Duration) {
+        let mut sleep = self.sleep(duration);
+        poll_fn(|context| {
+            let poll = Pin::new(&mut sleep).poll(context);
+            self.mailbox().waits.only_sleeps = poll.is_pending();
+            poll
+        })
+        .await;
+    }
+
     /// Waits for a random time, which stands for the work of the code between two requests. Without
     /// it, no pause could fall between a check and the action that depends on it.
     pub fn work(&self, range: RangeInclusive<Duration>) -> Sleep {

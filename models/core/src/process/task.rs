@@ -26,6 +26,8 @@ pub(super) struct Waits {
     /// The first of those moments.
     until: Option<Mono>,
     anything: bool,
+    /// See [`Host::only_sleep`].
+    pub(super) only_sleeps: bool,
 }
 
 impl Waits {
@@ -42,7 +44,7 @@ impl Waits {
     fn clear(&mut self) {
         self.connections.clear();
         self.until = None;
-        self.anything = false;
+        (self.anything, self.only_sleeps) = (false, false);
     }
 
     const fn is_empty(&self) -> bool {
@@ -116,6 +118,10 @@ impl Task {
     /// Returns whether the future has to be polled in each round.
     pub(super) const fn waits_for_anything(&self) -> bool {
         self.waits.anything
+    }
+
+    pub(super) const fn only_sleeps(&self) -> bool {
+        self.waits.only_sleeps
     }
 
     /// Whether the future waits for nothing at its host and has not passed on its waker. Each input

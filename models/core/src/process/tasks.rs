@@ -36,6 +36,8 @@ struct Chunk {
     roused: u64,
     /// The futures that want to be polled in each round.
     anything: u64,
+    /// The futures that only their time can wake.
+    sleeping: u64,
     /// The futures that have not ended. A waker may outlive its future.
     live: u64,
     /// `None` for a future that has ended.
@@ -87,7 +89,7 @@ impl Tasks {
     }
 
     pub(super) fn wake_all(&mut self) {
-        self.chunks.iter_mut().for_each(|chunk| chunk.roused = chunk.live);
+        self.chunks.iter_mut().for_each(|chunk| chunk.roused = chunk.live & !chunk.sleeping);
     }
 
     pub(super) fn is_any_woken(&self) -> bool {
@@ -132,7 +134,7 @@ impl Tasks {
         let place = chunk.live.trailing_zeros();
         debug_assert!(chunk.live.is_power_of_two(), "the only task has the only bit");
         chunk.woken.store(0, Ordering::Relaxed);
-        chunk.roused = 0;
+        (chunk.roused, chunk.sleeping) = (0, 0);
         let task = chunk.tasks[place as usize].as_mut();
         let has_ended = task.is_some_and(|task| task.poll_alone().is_ready());
         if has_ended {
@@ -155,7 +157,15 @@ impl Tasks {
 
 impl Chunk {
     fn new(first: TaskId) -> Self {
-        Self { first, woken: Arc::default(), roused: 0, anything: 0, live: 0, tasks: Vec::new() }
+        Self {
+            first,
+            woken: Arc::default(),
+            roused: 0,
+            anything: 0,
+            sleeping: 0,
+            live: 0,
+            tasks: Vec::new(),
+        }
     }
 
     fn woken(&self) -> u64 {
@@ -191,6 +201,7 @@ impl Chunk {
         } else {
             self.anything &= !bit;
         }
+        self.sleeping = if task.only_sleeps() { self.sleeping | bit } else { self.sleeping & !bit };
         if let Some(until) = task.until() {
             *next_until = Some(next_until.map_or(until, |next| next.min(until)));
         }

@@ -206,6 +206,26 @@ async fn counted(polls: Rc<Cell<u32>>, future: impl Future) {
 }
 
 #[test]
+fn a_future_that_only_sleeps_is_polled_at_its_start_and_at_its_time() {
+    let polls = Rc::new(Cell::new(0));
+    let seen = polls.clone();
+    let mut bench = process(move |host| async move {
+        let inner = host.clone();
+        host.spawn(counted(seen, async move { inner.only_sleep(Duration::from_millis(9)).await }));
+        loop {
+            host.sleep(Duration::from_millis(1)).await;
+            host.spawn(async {});
+        }
+    });
+    bench.handle(Input::Started);
+    for now_ms in 1..=9 {
+        bench.at(now_ms);
+        bench.handle(Input::Timer(TimerId(0)));
+        assert_eq!(polls.get(), if now_ms < 9 { 1 } else { 2 }, "{now_ms}");
+    }
+}
+
+#[test]
 fn of_several_futures_those_are_polled_that_wait_for_what_has_come() {
     let polls: [Rc<Cell<u32>>; 3] = Default::default();
     let [main, first, second] = polls.clone();

@@ -68,7 +68,8 @@ impl Renewal {
 
     async fn watch(self: Rc<Self>) {
         loop {
-            self.host.sleep(self.period).await;
+            // A busy client has dozens of these timers.
+            self.host.only_sleep(self.period).await;
             if self.entered.get() > 0 {
                 self.renew().await;
             }
