@@ -159,6 +159,14 @@ mod tests {
     }
 
     #[test]
+    fn the_orders_count_although_the_lock_has_the_name_of_the_stock() {
+        let mut log = shop("1 WRITE 9 / 2 WRITE 8");
+        log.traffic.exchanges.iter_mut().for_each(|it| it.is_of_shop = true);
+        log.lock.keys = vec![log.traffic.exchanges[0].request.accesses[0].place.clone()];
+        assert_eq!(evidence(&settings(), &log).writes, 2);
+    }
+
+    #[test]
     fn a_load_shows_nothing_if_all_of_it_is_refused_or_a_copy_only_fails() {
         let all = "All requests of the load were answered with";
         for (text, statuses, cause) in [

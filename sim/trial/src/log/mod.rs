@@ -130,7 +130,13 @@ impl Log {
     pub fn lock_keys(&self) -> BTreeSet<&str> {
         let mut made = BTreeSet::new();
         let locks = self.claims().filter(|it| !made.insert(&it.place) || it.ttl.is_some());
-        self.lock.keys.iter().map(String::as_str).chain(locks.map(|it| &*it.place)).collect()
+        // A node of ZooKeeper can have the name of the shop's stock.
+        let of_servers = self.traffic.exchanges.iter().filter(|it| !it.is_of_shop);
+        let named = BTreeSet::from_iter(
+            of_servers.flat_map(|it| &it.request.accesses).map(|it| &*it.place),
+        );
+        let held = self.lock.keys.iter().map(String::as_str).filter(|it| named.contains(it));
+        held.chain(locks.map(|it| &*it.place)).collect()
     }
 
     /// Returns each insert of a key that has succeeded.
