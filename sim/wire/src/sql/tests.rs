@@ -236,7 +236,9 @@ fn the_statements_that_take_and_give_back_a_lock_name_the_same_item() {
     {
         let (name, is_write) = ("t.a WHERE id = 7".to_owned(), value.is_some());
         let expected = crate::Mention { name, is_write, value: value.map(str::to_owned) };
-        assert_eq!(request(Postgres, sql).items().last(), Some(&expected));
+        let row = crate::Mention { name: "t WHERE id = 7".to_owned(), is_write, value: None };
+        let all = Vec::from_iter((!is_write).then_some(row).into_iter().chain([expected]));
+        assert_eq!(request(Postgres, sql).items(), all);
     }
     assert_eq!(request(Postgres, "SELECT take($1)").items()[0].name, "SELECT take(7)");
     let look = request(Postgres, "SELECT 1 FROM t WHERE name = 'a'").items().remove(0);
