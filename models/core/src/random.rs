@@ -102,14 +102,17 @@ impl Random {
     /// ```
     pub fn uuid(&mut self) -> String {
         let (high, low) = (self.bits(), self.bits());
-        format!(
-            "{:08x}-{:04x}-4{:03x}-{:04x}-{:012x}",
-            high >> 32,
-            (high >> 16) & 0xffff,
-            high & 0xfff,
-            0x8000 | ((low >> 48) & 0x3fff),
-            low & 0xffff_ffff_ffff,
-        )
+        let (version, variant) = (0x4000 | (high & 0xfff), 0x8000 | ((low >> 48) & 0x3fff));
+        // `format!` with widths would take 1 % of a run of Redisson.
+        let mut text = String::with_capacity(36);
+        for (group, digits) in
+            [(high >> 32, 8), (high >> 16, 4), (version, 4), (variant, 4), (low, 12)]
+        {
+            let digit = |place: u32| b"0123456789abcdef"[(group >> (4 * place)) as usize % 16];
+            text.extend((!text.is_empty()).then_some('-'));
+            text.extend((0..digits).rev().map(digit).map(char::from));
+        }
+        text
     }
 
     /// Returns 64 random bits.

@@ -49,6 +49,7 @@ pub(super) struct Mailbox {
     next_connection: u32,
     next_hold: u32,
     threads: u32,
+    /// The earliest one is last. Most sleeps are short, so they begin and end there.
     deadlines: Vec<Mono>,
     armed: Option<Mono>,
     spawned: Vec<BoxedFuture>,
@@ -257,7 +258,8 @@ impl Mailbox {
 
     #[inline]
     pub fn add_deadline(&mut self, deadline: Mono) {
-        self.deadlines.push(deadline);
+        let later = self.deadlines.iter().rposition(|&one| one >= deadline);
+        self.deadlines.insert(later.map_or(0, |place| place + 1), deadline);
         if let Some(outside) = &self.outside {
             outside.has_effects();
         }
@@ -269,8 +271,8 @@ impl Mailbox {
             self.deadlines.contains(&deadline),
             "a sleep keeps its deadline until it ends"
         );
-        if let Some(place) = self.deadlines.iter().position(|&one| one == deadline) {
-            self.deadlines.swap_remove(place);
+        if let Some(place) = self.deadlines.iter().rposition(|&one| one == deadline) {
+            self.deadlines.remove(place);
         }
     }
 
@@ -278,7 +280,7 @@ impl Mailbox {
     /// does not cost a timer event then, and the timer moves on when it fires.
     #[inline]
     fn arm(&mut self) {
-        let Some(earliest) = self.deadlines.iter().copied().min() else {
+        let Some(&earliest) = self.deadlines.last() else {
             return;
         };
         if self.armed.is_none_or(|armed| earliest < armed) {

@@ -50,19 +50,6 @@ impl Waits {
     const fn is_empty(&self) -> bool {
         self.connections.is_empty() && self.until.is_none()
     }
-
-    /// Whether an input, or the moment at which it comes, is among that.
-    fn are_met_by(&self, input: Input<'_>, now: Mono) -> bool {
-        if self.until.is_some_and(|until| until <= now) {
-            return true;
-        }
-        match input {
-            Input::Message { connection, .. }
-            | Input::Connected { connection }
-            | Input::Closed { connection, .. } => self.connections.contains(&connection),
-            _ => false,
-        }
-    }
 }
 
 /// A future of a process. A poll goes through all its nested calls, so a process polls only the
@@ -93,21 +80,21 @@ impl Wake for Woken {
 }
 
 impl Task {
-    /// Creates a future that has not been polled yet, with the place of its bit. It is woken.
+    /// Creates a future that has not been polled yet, with the place of its bit.
     pub(super) fn new(future: BoxedFuture, (bits, bit): (Arc<AtomicU64>, u64)) -> Self {
         let woken = Arc::new(Woken { bits, bit });
-        woken.wake_by_ref();
         let waker = Waker::from(Arc::clone(&woken));
         Self { future, waits: Box::default(), woken, waker }
     }
 
-    /// Returns whether the future waits for an input, or for the moment at which it comes.
-    pub(super) fn hears(&self, input: Input<'_>, now: Mono) -> bool {
-        self.waits.are_met_by(input, now)
-    }
-
-    pub(super) fn wake(&self) {
-        self.woken.wake_by_ref();
+    /// Returns whether the future waits for the connection of an input.
+    pub(super) fn hears(&self, input: Input<'_>) -> bool {
+        match input {
+            Input::Message { connection, .. }
+            | Input::Connected { connection }
+            | Input::Closed { connection, .. } => self.waits.connections.contains(&connection),
+            _ => false,
+        }
     }
 
     /// Returns the first moment that the future waits for.

@@ -23,8 +23,6 @@ pub(super) struct Tasks {
     chunks: Vec<Chunk>,
     len: usize,
     spawned: TaskId,
-    /// No future waits for an earlier moment than this.
-    next_until: Option<Mono>,
 }
 
 /// The futures with the numbers from `first` on. Each has a bit in each of these numbers.
@@ -40,6 +38,8 @@ struct Chunk {
     sleeping: u64,
     /// The futures that have not ended. A waker may outlive its future.
     live: u64,
+    /// None of these futures waits for an earlier moment.
+    next_until: Option<Mono>,
     /// `None` for a future that has ended.
     tasks: Vec<Option<Task>>,
 }
@@ -64,26 +64,24 @@ impl Tasks {
         if let Some(chunk) = self.chunks.last_mut() {
             let bit = 1 << (id - chunk.first);
             chunk.live |= bit;
+            chunk.roused |= bit;
             chunk.tasks.push(Some(Task::new(future, (Arc::clone(&chunk.woken), bit))));
         }
     }
 
     /// Wakes the futures that wait for an input, or for the moment at which it comes.
     pub(super) fn hear(&mut self, input: Input<'_>, now: Mono, listeners: Listeners) {
-        let is_time = self.next_until.is_some_and(|until| until <= now);
-        if is_time {
-            let later = |task: &Task| task.until().filter(|until| *until > now);
-            self.next_until = self.iter().filter_map(later).min();
-        }
-        match if is_time { Listeners::Several } else { listeners } {
-            Listeners::None => {}
-            Listeners::One(id) => {
-                if let Some(task) = self.get(id).filter(|task| task.hears(input, now)) {
-                    task.wake();
-                }
+        for chunk in &mut self.chunks {
+            if chunk.next_until.is_some_and(|until| until <= now) {
+                chunk.hear_time(now);
             }
-            Listeners::Several => {
-                self.iter().filter(|task| task.hears(input, now)).for_each(Task::wake);
+            let listening = match listeners {
+                Listeners::None => 0,
+                Listeners::One(id) => 1_u64.unbounded_shl(id.wrapping_sub(chunk.first)),
+                Listeners::Several => u64::MAX,
+            };
+            for (bit, task) in among(&chunk.tasks, listening & chunk.live) {
+                chunk.roused |= if task.hears(input) { bit } else { 0 };
             }
         }
     }
@@ -111,7 +109,7 @@ impl Tasks {
                 }
                 let place = due.trailing_zeros();
                 passed = u64::MAX >> (PER_CHUNK - 1 - place);
-                self.len -= usize::from(chunk.poll(place, host, &mut self.next_until));
+                self.len -= usize::from(chunk.poll(place, host));
             }
         }
         debug_assert!(
@@ -143,16 +141,6 @@ impl Tasks {
         }
         has_ended
     }
-
-    fn get(&self, id: TaskId) -> Option<&Task> {
-        let after = self.chunks.partition_point(|chunk| chunk.first <= id);
-        let chunk = self.chunks.get(after.checked_sub(1)?)?;
-        chunk.tasks.get((id - chunk.first) as usize)?.as_ref()
-    }
-
-    fn iter(&self) -> impl Iterator<Item = &Task> {
-        self.chunks.iter().flat_map(Chunk::live_tasks)
-    }
 }
 
 impl Chunk {
@@ -164,6 +152,7 @@ impl Chunk {
             anything: 0,
             sleeping: 0,
             live: 0,
+            next_until: None,
             tasks: Vec::new(),
         }
     }
@@ -172,18 +161,19 @@ impl Chunk {
         (self.woken.load(Ordering::Relaxed) | self.roused) & self.live
     }
 
-    /// Most futures of a busy client have ended, so this goes by the bits.
-    fn live_tasks(&self) -> impl Iterator<Item = &Task> {
-        let mut left = self.live;
-        std::iter::from_fn(move || {
-            let task = self.tasks.get(left.trailing_zeros() as usize)?;
-            left &= left - 1;
-            task.as_ref()
-        })
+    /// Wakes the futures whose moment has come.
+    fn hear_time(&mut self, now: Mono) {
+        self.next_until = None;
+        for (bit, task) in among(&self.tasks, self.live) {
+            match task.until() {
+                Some(until) if until <= now => self.roused |= bit,
+                until => self.next_until = earlier(self.next_until, until),
+            }
+        }
     }
 
     /// Polls the future at a place. Returns whether it has ended.
-    fn poll(&mut self, place: u32, host: &Host, next_until: &mut Option<Mono>) -> bool {
+    fn poll(&mut self, place: u32, host: &Host) -> bool {
         let (bit, id) = (1 << place, self.first + place);
         self.roused &= !bit;
         if self.woken.load(Ordering::Relaxed) & bit != 0 {
@@ -202,9 +192,7 @@ impl Chunk {
             self.anything &= !bit;
         }
         self.sleeping = if task.only_sleeps() { self.sleeping | bit } else { self.sleeping & !bit };
-        if let Some(until) = task.until() {
-            *next_until = Some(next_until.map_or(until, |next| next.min(until)));
-        }
+        self.next_until = earlier(self.next_until, task.until());
         false
     }
 
@@ -215,6 +203,20 @@ impl Chunk {
         self.live &= !bit;
         self.tasks[place as usize] = None;
     }
+}
+
+/// Returns the futures that have these bits, each with its own. Most futures of a busy client have ended.
+fn among(tasks: &[Option<Task>], mut bits: u64) -> impl Iterator<Item = (u64, &Task)> {
+    std::iter::from_fn(move || {
+        let place = bits.trailing_zeros();
+        let task = tasks.get(place as usize)?.as_ref()?;
+        bits &= bits - 1;
+        Some((1 << place, task))
+    })
+}
+
+fn earlier(one: Option<Mono>, other: Option<Mono>) -> Option<Mono> {
+    one.zip(other).map(|(one, other)| one.min(other)).or(one).or(other)
 }
 
 /// The futures that may wait for a connection.

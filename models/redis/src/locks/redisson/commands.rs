@@ -74,6 +74,7 @@ pub(super) struct Commands {
     settings: RedissonSettings,
     pub retries: Cell<Retries>,
     has_replicas: bool,
+    pub has_sentinels: bool,
     /// Sharded channels are used where there are shards. Source:
     /// `PublishSubscribeService.getPublishCommand`.
     pub pub_sub: PubSub,
@@ -98,6 +99,7 @@ impl Commands {
             checks_role: false,
         };
         Self {
+            has_sentinels: matches!(address, Address::Sentinels { .. }),
             first: Client::new(host.clone(), address, client),
             idle: RefCell::default(),
             retries: Cell::default(),

@@ -68,10 +68,10 @@ impl Renewal {
 
     async fn watch(self: Rc<Self>) {
         loop {
-            // A busy client has dozens of these timers.
+            // A busy client has dozens of these timers. Few of them renew, so the others need no room for that.
             self.host.only_sleep(self.period).await;
             if self.entered.get() > 0 {
-                self.renew().await;
+                Box::pin(self.renew()).await;
             }
             if !self.is_running.get() {
                 return;

@@ -16,6 +16,7 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use fencepost_core::released::redis::Decimal;
 
 use super::commands::{Answer, Commands, Failure, Resend};
 use super::fair::{FairLockSettings, Queue};
@@ -59,6 +60,8 @@ pub struct RLock {
     key: Bytes,
     channel: Bytes,
     counter: Bytes,
+    /// The keys that keep the answers to releases begin with this.
+    latches: Bytes,
     /// The holder's name on the server: the ids of the object and of the thread.
     holder: Bytes,
     /// The caller's own lease; `None` has the watchdog renew it.
@@ -222,6 +225,7 @@ impl RLock {
             wakeups,
             key,
             channel,
+            latches: prefixed("redisson_unlock_latch", &settings.key),
             counter: prefixed("redisson_lock_token", &settings.key),
             holder,
             own_lease: settings.lease,
@@ -403,8 +407,7 @@ impl RLock {
     /// this thread's. The answer that the server keeps for the request is removed behind the caller's back.
     /// Source: `RedissonBaseLock.unlockInnerAsync`.
     async fn leave(&self, request: &str) -> Result<Option<i64>, Failure> {
-        let latch = prefixed("redisson_unlock_latch", &self.settings.key);
-        let latch = Bytes::from([&latch[..], b":", request.as_bytes()].concat());
+        let latch = Bytes::from([&self.latches[..], b":", request.as_bytes()].concat());
         let attempts = self.commands.retry_attempts();
         let answer_kept = (self.settings.timeout + self.commands.retry_delay(attempts))
             .saturating_mul(attempts)
@@ -474,5 +477,6 @@ fn time_left(left_ms: i64) -> Option<Duration> {
 }
 
 pub(super) fn millis(duration: Duration) -> Bytes {
-    Bytes::from(duration.as_millis().to_string())
+    let millis = i64::try_from(duration.as_millis()).unwrap_or(i64::MAX);
+    Bytes::copy_from_slice(Decimal::new(millis).as_bytes())
 }

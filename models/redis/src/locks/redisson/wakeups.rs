@@ -149,7 +149,7 @@ impl Waiting {
             if is_so(&mut entry) {
                 return Poll::Ready(());
             }
-            entry.waiter = Some(context.waker().clone());
+            keep(&mut entry.waiter, context.waker());
             Poll::Pending
         })
         .await;
@@ -211,7 +211,13 @@ impl Listener {
         let node = subscription.node();
         let has_moved = || self.commands.heard().is_some_and(|master| master != node);
         loop {
-            match self.host.unless(has_moved, subscription.message()).await {
+            // Each input of the process has to look at `has_moved`, and only Sentinels can make it true.
+            let message = if self.commands.has_sentinels {
+                self.host.unless(has_moved, subscription.message()).await
+            } else {
+                Some(subscription.message().await)
+            };
+            match message {
                 Some(Ok(text)) if text == UNLOCK_MESSAGE => self.pass(|entry| entry.permits += 1),
                 // This wakes only the threads that sleep already: `release(getQueueLength())`.
                 Some(Ok(text)) if text == WRITE_UNLOCK_MESSAGE => {
@@ -242,7 +248,7 @@ impl Listener {
                 if !entry.is_wanted || entry.wait != self.wait {
                     return Poll::Ready(None);
                 }
-                entry.listener = Some(context.waker().clone());
+                keep(&mut entry.listener, context.waker());
             }
             future.as_mut().poll(context).map(Some)
         })
@@ -256,4 +262,9 @@ enum Moved {
     Broken,
     /// Another server is the master now.
     Elsewhere,
+}
+
+/// A copy of a waker takes two atomic operations, and most polls have the same one.
+fn keep(kept: &mut Option<Waker>, waker: &Waker) {
+    kept.get_or_insert_with(|| waker.clone()).clone_from(waker);
 }

@@ -73,9 +73,9 @@ impl From<TimedOut> for CallError {
 ///
 /// The errors of [`Client::call`], and [`CallError::Refused`] for an error reply.
 pub fn unless_refused(answer: Result<Reply, CallError>) -> Result<Reply, CallError> {
-    match answer? {
-        Reply::Error(_) => Err(CallError::Refused),
-        reply => Ok(reply),
+    match answer {
+        Ok(Reply::Error(_)) => Err(CallError::Refused),
+        answer => answer,
     }
 }
 
@@ -269,15 +269,15 @@ impl Client {
         if let Finder::Cluster(cluster) = &mut self.finder {
             return cluster.call(&command).await;
         }
-        let reply = self.wire().await?.call(command).await?;
+        let answer = self.wire().await?.call(command).await;
         if matches!(self.finder, Finder::Sentinels(_))
-            && let Reply::Error(text) = &reply
+            && let Ok(Reply::Error(text)) = &answer
             && text.starts_with(b"READONLY")
         {
             self.wire = None;
             return Err(CallError::Refused);
         }
-        Ok(reply)
+        answer
     }
 
     /// Sends one command on the connection of the last call, and on no other.
@@ -305,11 +305,11 @@ impl Client {
     ///
     /// The errors of [`Client::call`].
     pub async fn run(&mut self, script: &ScriptCall) -> Result<Reply, CallError> {
-        match self.call(script.by_digest.clone()).await? {
-            Reply::Error(error) if error.starts_with(b"NOSCRIPT") => {
+        match self.call(script.by_digest.clone()).await {
+            Ok(Reply::Error(error)) if error.starts_with(b"NOSCRIPT") => {
                 self.call(script.by_source()).await
             }
-            reply => Ok(reply),
+            answer => answer,
         }
     }
 

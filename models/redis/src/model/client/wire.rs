@@ -76,10 +76,11 @@ impl Wire {
                 .ok_or(CallError::NotConnected)?,
         };
         connection.send(Message::Redis(command));
-        let answer = self.host.timeout(self.timeout, connection.receive()).await?;
-        let reply = reply(answer)?;
-        self.connection = Some(connection);
-        Ok(reply)
+        let answer = reply(self.host.timeout(self.timeout, connection.receive()).await?);
+        if answer.is_ok() {
+            self.connection = Some(connection);
+        }
+        answer
     }
 
     /// Sends a command and does not wait for its answer, if the connection is open.

@@ -158,11 +158,43 @@ pub(crate) fn lookup_in(release: Release, arguments: &[Bytes]) -> Option<&'stati
 /// follows it.
 pub(crate) fn lookup(arguments: &[Bytes]) -> Option<&'static Command> {
     let (name, rest) = arguments.split_first()?;
-    let command = row(COMMANDS, name)?;
+    let key = key(name);
+    let mut slot = first_slot(key);
+    let command = loop {
+        match COMMANDS.get(usize::from(PLACES[slot]))? {
+            command if command.key == key => break command,
+            _ => slot = (slot + 1) % SLOTS,
+        }
+    };
     match rest.first() {
         Some(name) if !command.subcommands.is_empty() => row(command.subcommands, name),
         _ => Some(command),
     }
+}
+
+const SLOTS: usize = 1024;
+
+/// A hash table with the place of each command in [`COMMANDS`]. A search by halves would take 3 % of a run.
+static PLACES: [u8; SLOTS] = {
+    const FREE: u8 = u8::MAX;
+    assert!(COMMANDS.len() <= FREE as usize, "a free slot has the place of no command");
+    let (mut places, mut place) = ([FREE; SLOTS], 0);
+    while place < COMMANDS.len() {
+        let mut slot = first_slot(COMMANDS[place].key);
+        while places[slot] != FREE {
+            slot = (slot + 1) % SLOTS;
+        }
+        places[slot] = place as u8;
+        place += 1;
+    }
+    places
+};
+
+/// Source: Knuth's multiplicative hashing.
+const fn first_slot(key: u128) -> usize {
+    let folded = (key >> u64::BITS) as u64 ^ key as u64;
+    ((folded ^ folded >> 32).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> (u64::BITS - SLOTS.ilog2()))
+        as usize
 }
 
 fn row(table: &'static [Command], name: &[u8]) -> Option<&'static Command> {

@@ -64,9 +64,9 @@ impl Retry {
 
 async fn send(client: &mut Client, key: &[u8], script: &ScriptCall) -> Result<Reply, CallError> {
     client.ensure_connection(key).await?;
-    match client.run(script).await? {
+    match client.run(script).await {
         // `BusyLoadingError` is a `ConnectionError`.
-        Reply::Error(error) if error.starts_with(b"LOADING") => Err(CallError::Refused),
-        reply => Ok(reply),
+        Ok(Reply::Error(error)) if error.starts_with(b"LOADING") => Err(CallError::Refused),
+        answer => answer,
     }
 }
