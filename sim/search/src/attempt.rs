@@ -384,7 +384,9 @@ impl Attempt<'_> {
             ..Shown::of(placed.experiment.clone(), duration, kinds)
         };
         if !is_exact && self.wanted.is_met_by(&shown) {
-            shown.kinds = self.tally.count(self.subject.replay(&shown.experiment))?.kinds;
+            let (replays, experiment) = (&subject.memory().replays, &shown.experiment);
+            let replay = || subject.replay(experiment).map(|ran| (ran.kinds.clone(), ran));
+            shown.kinds = replays.recall(subject, (experiment, ()), &mut self.tally, replay)?;
         }
         Some((shown, conduct))
     }

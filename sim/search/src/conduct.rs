@@ -54,16 +54,7 @@ impl Spot<'_> {
         let hold = own.map(|place| &all[place]);
         let left = hold.filter(|it| it.ended_by != HoldEnd::Open).map(|it| time(it.until));
         let from = hold.map(|it| time(it.from)).unwrap_or_default().max(placed.begins);
-        let all_writes = history.records().iter().filter_map(|record| {
-            let Event::Delivered(id) = record.event else { return None };
-            let message = history.message(id);
-            let is_own = history.role(message.from) == Some(Role::Client)
-                && is_write(&message.message)
-                && history.name(message.from) == base.client;
-            let sent = is_own.then(|| time(history.sent_at(message)))?;
-            Some((sent, time(record.at), history.name(message.to).to_owned()))
-        });
-        let all_writes: Vec<_> = all_writes.collect();
+        let all_writes = self.writes(history);
         let next = own.and_then(|own| all.get(own + 1)).map(|it| time(it.from));
         let with_slowest_write = left.zip(next).and_then(|(left, next)| {
             let is_racing = |at: Duration| left < at && (at..at + base.lead).contains(&next);
@@ -102,6 +93,23 @@ impl Spot<'_> {
             with_shorter_work,
             rival_is_early_by,
         }
+    }
+
+    /// Returns all writes of the client that have arrived, see [`Conduct::write`].
+    fn writes(&self, history: &History) -> Vec<(Duration, Duration, String)> {
+        let client = history.nodes.iter().position(|it| *it == self.base.client);
+        let mut all = Vec::new();
+        for record in history.records() {
+            if let Event::Delivered(id) = record.event
+                && let message = history.message(id)
+                && Some(usize::from(message.from.0)) == client
+                && is_write(&message.message)
+            {
+                let store = history.name(message.to).to_owned();
+                all.push((time(history.sent_at(message)), time(record.at), store));
+            }
+        }
+        all
     }
 
     fn straggler(&self, placed: &Placed, history: &History) -> Option<(Duration, Duration)> {

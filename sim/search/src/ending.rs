@@ -72,7 +72,14 @@ impl<'e> Ending<'e> {
     /// See [`Next`](crate::Next).
     pub fn next(&mut self, history: &History, now: Duration) -> Option<Duration> {
         let mut clients = self.clients.take().unwrap_or_else(|| Clients::of(history));
-        history.records()[self.read..].iter().for_each(|it| self.follow(&mut clients, history, it));
+        for record in &history.records()[self.read..] {
+            // Nearly all records are of these kinds.
+            let is_usual =
+                matches!(record.event, Event::Sent(_) | Event::TimerFired | Event::Delivered(_));
+            if !is_usual || !self.delayed.is_empty() {
+                self.follow(&mut clients, history, record);
+            }
+        }
         self.read = history.records().len();
         if now > self.delays_until() {
             self.delayed.clear();

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use fencepost_core::lookup::Lookup;
 use fencepost_faults::Start;
+use fencepost_world::judge::ViolationKind;
 
 use crate::attempt::{Observed, Tally};
 use crate::base::{Base, mixed};
@@ -24,6 +25,7 @@ pub struct Memory {
     pub(crate) bases: Table<BaseKey, Base>,
     pub(crate) attempts: Table<AttemptKey, Observed>,
     pub(crate) notes: Table<(), Notes>,
+    pub(crate) replays: Table<(), Vec<ViolationKind>>,
 }
 
 /// The place of the client, and the times at which the run has to go on.
@@ -51,6 +53,12 @@ impl AttemptKey {
 pub(crate) trait Kept: Clone {
     /// Returns the approximate size of the memory that it points to.
     fn bytes(&self) -> usize;
+}
+
+impl Kept for Vec<ViolationKind> {
+    fn bytes(&self) -> usize {
+        size_of_val(&self[..])
+    }
 }
 
 pub(crate) struct Table<K, V>(Mutex<Entries<K, V>>);

@@ -1,6 +1,7 @@
 //! The whole search for one length of the work: the base runs, each margin, each case, and their sums.
 
 use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use fencepost_faults::{Action, FaultLimits};
@@ -115,11 +116,13 @@ impl Findings {
 pub type OnLoss<'l> = &'l (dyn Fn(Option<&Shown>) + Sync);
 
 /// Searches a lock whose clients work for this time.
+///
+/// With `ends_above`, the caller needs only the first case above that level. The findings then lack the later cases.
 pub fn search(
     subject: &dyn Subject,
     work: Duration,
     limits: &Limits,
-    depth: Depth,
+    (depth, ends_above): (Depth, Option<Level>),
     hints: &[Hint],
     on_loss: OnLoss<'_>,
 ) -> Findings {
@@ -151,6 +154,7 @@ pub fn search(
     calm.blocked = (Duration::ZERO, false);
     found.cases.push((NO_FAULT, calm));
     if is_worth {
+        let field = Field { ends_above, ..field };
         Search { field, usual, limits, depth, on_loss }.add_faults(&mut found);
     }
     let tallies =
@@ -203,7 +207,16 @@ impl Bases {
 
     fn field<'f>(&'f self, subject: &'f dyn Subject, limits: &'f Limits) -> Field<'f> {
         let Self { pairs, extra, races, hinted, is_short } = self;
-        Field { subject, limits, pairs, extra, races, hinted, is_short: *is_short }
+        Field {
+            subject,
+            limits,
+            pairs,
+            extra,
+            races,
+            hinted,
+            is_short: *is_short,
+            ends_above: None,
+        }
     }
 }
 
@@ -234,8 +247,7 @@ impl Search<'_> {
         let search = |margins: &[&[Row]]| -> Vec<_> {
             margins.par_iter().map(|rows| (rows[0].name, self.margin(rows, clocks))).collect()
         };
-        let all_cases =
-            || -> Vec<Worst> { cases.par_iter().map(|rows| self.case(rows, None)).collect() };
+        let all_cases = || self.cases(&cases);
         // Most locks lose data under a pause and in some case. With these first, even one thread soon knows both groups.
         let (first, others) = margins.split_at(margins.len().min(1));
         let (first, (worst, others)) =
@@ -278,6 +290,20 @@ impl Search<'_> {
             found.largest = Some(self.field.pairs[0][1].calm.clone());
         }
         found
+    }
+
+    /// Other threads may have begun cases after the last one that counts. Their results are dropped.
+    fn cases(&self, cases: &[&[Row]]) -> Vec<Worst> {
+        let count = AtomicUsize::new(cases.len());
+        let case = |(place, rows): (usize, &&[Row])| {
+            let worst = (place < count.load(Ordering::Relaxed)).then(|| self.case(rows, None))?;
+            if self.field.ends_above.is_some_and(|it| worst.level() > it) {
+                count.fetch_min(place + 1, Ordering::Relaxed);
+            }
+            Some(worst)
+        };
+        let all: Vec<_> = cases.par_iter().enumerate().map(case).collect();
+        all.into_iter().take(count.into_inner()).flatten().collect()
     }
 
     fn case(&self, rows: &[Row], slow: Option<Sum>) -> Worst {

@@ -96,6 +96,8 @@ pub struct Search<'s> {
     is_alone: bool,
     pub seeks_lost_lock: bool,
     pub tries_long_work: bool,
+    /// Set if only the first case above this level matters.
+    pub ends_above: Option<Level>,
     pub adjusts: Option<Adjust<'s>>,
     /// The hints of the same lock before a change.
     pub hints: &'s [Vec<Hint>],
@@ -128,6 +130,7 @@ impl<'s> Search<'s> {
             is_alone: question.is_alone,
             seeks_lost_lock: is_renewed,
             tries_long_work: !is_renewed && question.hold().is_none(),
+            ends_above: None,
             adjusts: None,
             hints: &[],
             memory: None,
@@ -263,8 +266,8 @@ impl<'s> Search<'s> {
                 early.add(run, self.assumed);
             }
         };
-        let limits = self.assumed.for_search();
-        let found = fencepost_search::search(subject, hold, &limits, self.depth, hints, &on_loss);
+        let (limits, reach) = (self.assumed.for_search(), (self.depth, self.ends_above));
+        let found = fencepost_search::search(subject, hold, &limits, reach, hints, &on_loss);
         let cases = found
             .cases
             .iter()

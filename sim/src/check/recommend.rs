@@ -64,7 +64,7 @@ struct Candidate {
     level: Level,
     /// Whether it overlaps without any fault.
     fails_alone: bool,
-    /// The margins and cases that have had a short search.
+    /// The margins and cases whose short search has shown nothing above its level.
     tried: BTreeSet<&'static str>,
     /// How many failing runs of other sets it has survived.
     replayed: usize,
@@ -168,10 +168,14 @@ impl Check {
                 continue;
             }
             if let Some(place) = failures.iter().position(|name| !best.tried.contains(name)) {
-                best.tried.insert(failures[place]);
                 let memory = recent.of(&best.question);
-                let (level, found) =
-                    self.level_under(failures[place], &best.question, &hints, memory, watch);
+                let (level, found) = self.level_under(
+                    (failures[place], known),
+                    &best.question,
+                    &hints,
+                    memory,
+                    watch,
+                );
                 best.fails_alone = found
                     .cases
                     .iter()
@@ -180,6 +184,8 @@ impl Check {
                     failing.extend(found.failing);
                     // The next set most likely fails in the same way.
                     failures[..=place].rotate_right(1);
+                } else {
+                    best.tried.insert(failures[place]);
                 }
                 best.level = best.level.max(level);
                 continue;
@@ -276,10 +282,10 @@ impl Check {
         all.split_off(1)
     }
 
-    /// Makes a short search of one margin or case.
+    /// Makes a short search of one margin or case. A case ends at its first run above the `known` level.
     fn level_under(
         &self,
-        name: &str,
+        (name, known): (&str, Level),
         question: &Question,
         hints: &[Vec<Hint>],
         memory: &Memory,
@@ -291,7 +297,7 @@ impl Check {
         let own = |all: &Vec<Hint>| all.iter().filter(|it| is_needed(&it.name)).cloned().collect();
         let hints: Vec<_> = hints.iter().map(own).collect();
         let mut search = Search::new(question, &assumed, Some(0..0), Depth::Short, watch);
-        (search.hints, search.memory) = (&hints, Some(memory));
+        (search.hints, search.memory, search.ends_above) = (&hints, Some(memory), Some(known));
         search.seeks_lost_lock &= lost_lock::ROWS.iter().any(|row| row.name == name);
         let found = search.run(watch);
         let level = match found.level() {
@@ -333,7 +339,7 @@ fn can_repeat_token(fenced: &Question, memory: &Memory, watch: &Watch) -> bool {
     let shows_it = |depth| {
         let mut search = Search::new(fenced, &assumed, Some(0..0), depth, watch);
         (search.seeks_lost_lock, search.tries_long_work) = (false, false);
-        search.memory = Some(memory);
+        (search.memory, search.ends_above) = (Some(memory), Some(Level::GetsStuck));
         search
             .run(watch)
             .kinds

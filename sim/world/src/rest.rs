@@ -83,7 +83,8 @@ impl Running {
         let gone: Vec<NodeId> = gone.map(|(_, id)| id).collect();
         let servers = nodes().filter(|(_, id)| !self.is_outside(*id));
         let mut servers = servers.filter_map(|(node, _)| node.machine.as_ref());
-        self.injector.faults.iter().all(|fault| is_over(fault) || self.spares_servers(fault))
+        let is_harmless = |fault| is_over(fault, &gone) || self.spares_servers(fault);
+        self.injector.faults.iter().all(is_harmless)
             && servers.all(|server| server.finds_all_well(&gone))
     }
 
@@ -102,10 +103,14 @@ impl Running {
     }
 }
 
-/// Whether a fault has done all that it does. A server that is gone for good changes no more.
-const fn is_over(armed: &Armed) -> bool {
+/// Whether a fault has done all that it does. A server that is gone for good changes no more, and its slow links carry nothing.
+fn is_over(armed: &Armed, gone: &[NodeId]) -> bool {
     let fault = &armed.fault;
     let kills = matches!(fault.action, Action::Crash { .. } | Action::PowerLoss { .. });
+    let slows_only_the_dead = matches!(fault.action, Action::Delay { .. })
+        && armed.links.iter().all(|it| gone.contains(&it.from) || gone.contains(&it.to));
     armed.began_at.is_some()
-        && (armed.has_ended || fault.is_instant() || (kills && fault.length.is_none()))
+        && (armed.has_ended
+            || fault.is_instant()
+            || (kills || slows_only_the_dead) && fault.length.is_none())
 }

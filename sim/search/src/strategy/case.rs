@@ -56,7 +56,12 @@ impl Worst {
         self.tally.events > enough || self.level() == Level::LosesData
     }
 
-    /// Makes an attempt at each spot, until one loses data.
+    /// Whether no result can be worse, or the caller needs no worse one.
+    pub(crate) fn has_ended(&self, field: &Field<'_>) -> bool {
+        self.level() > field.ends_above.unwrap_or(Level::GetsStuck)
+    }
+
+    /// Makes an attempt at each spot, until the case has ended.
     pub(crate) fn sweep<'s>(
         &mut self,
         field: &Field<'s>,
@@ -64,10 +69,11 @@ impl Worst {
         make: &(dyn Fn(&mut Attempt<'s>) + Sync),
     ) {
         for batch in spots.chunks(BATCH) {
-            if self.level() == Level::LosesData {
+            if self.has_ended(field) {
                 return;
             }
-            let wanted = Wanted { two_holders: false, lost_data: true, above: self.level() };
+            let above = self.level().max(field.ends_above.unwrap_or(Level::Holds));
+            let wanted = Wanted { two_holders: false, lost_data: true, above };
             let all = field.attempts(batch, wanted, &mut self.tally, make);
             for (spot, runs) in batch.iter().zip(all) {
                 if let Some(near) = runs.iter().find(|it| is_near_miss(spot, it)) {
@@ -236,7 +242,7 @@ pub fn worst(field: &Field<'_>, rows: &[Row], slow: Option<Sum>) -> Worst {
             let is_needed = round == 0 || round == 1 && is_by_chance && slow.is_none();
             let is_near = worst.level() == Level::Overlaps && !worst.near_misses.is_empty();
             let enough = if is_near { 4 * ENOUGH_EVENTS } else { ENOUGH_EVENTS / 2 };
-            if !is_needed && worst.tally.events > enough || worst.level() == Level::LosesData {
+            if !is_needed && worst.tally.events > enough || worst.has_ended(field) {
                 return worst;
             }
             worst.tally.pairs = round + 1;

@@ -9,6 +9,7 @@ pub mod sums;
 use std::time::Duration;
 
 use fencepost_product::Row;
+use fencepost_world::judge::Level;
 use rayon::prelude::*;
 
 use crate::attempt::{Attempt, Shown, Tally, Wanted};
@@ -42,6 +43,8 @@ pub struct Field<'f> {
     pub hinted: &'f [(&'static str, Base)],
     /// Whether the search is a short one.
     pub is_short: bool,
+    /// A case ends at its first run above this level, and seeks no result up to it.
+    pub ends_above: Option<Level>,
 }
 
 impl<'f> Field<'f> {

@@ -23,7 +23,7 @@ impl Check {
         let search = |assumed: &Assumed, depth, hints: &[Vec<Hint>]| {
             let mut search = Search::new(&lease.question, assumed, Some(0..0), depth, watch);
             (search.hints, search.seeks_lost_lock, search.tries_long_work) = (hints, false, false);
-            search.memory = Some(memory);
+            (search.memory, search.ends_above) = (Some(memory), Some(Level::GetsStuck));
             search.run(watch)
         };
         // A case needs the faults that come with it. The other faults matter only as parts of the sum of the user's limits.

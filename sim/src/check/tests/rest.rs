@@ -61,6 +61,22 @@ fn clients_do_the_same_whether_watchers_rest_or_not() {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
+fn watchers_rest_beside_a_slow_link_only_if_its_server_is_dead() {
+    let saved = |slow: &str| {
+        let groups = Groups { one: vec![slow.to_owned()], other: vec!["redis-3".to_owned()] };
+        let delay = Action::Delay { groups, by: Duration::from_millis(50) };
+        let death = Action::PowerLoss { node: "redis-1".to_owned() };
+        let faults = vec![fault(seconds(40), None, delay), fault(seconds(45), None, death)];
+        let (checked, whole) = both_runs("sentinel", "", faults);
+        assert_eq!(checked.verdict.kinds(), whole.verdict.kinds());
+        whole.run.events - checked.run.events
+    };
+    assert!(saved("redis-1") > 0);
+    assert_eq!(saved("redis-2"), 0);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn watchers_stay_awake_where_a_client_could_notice_their_rest() {
     for (on, settings) in [
         ("sentinel", "backend.down_after=1s"),

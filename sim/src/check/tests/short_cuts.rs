@@ -80,3 +80,24 @@ fn a_search_from_the_memory_has_the_same_results_and_counts_the_same_runs() {
     assert_eq!(first, second);
     assert!(made_again < made / 10, "{made_again} of {made}");
 }
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_search_that_ends_above_a_level_has_the_cases_up_to_the_first_such_one() {
+    let (asked, assumed) = (question("redis-py", "", "work=1s").unwrap(), Assumed::default());
+    let levels = |ends_above| {
+        let watch = Watch::default();
+        let mut search = Search::new(&asked, &assumed, Some(0..0), Depth::Short, &watch);
+        search.ends_above = ends_above;
+        Vec::from_iter(search.run(&watch).cases.iter().map(|it| (it.name, it.level)))
+    };
+    let all = levels(None);
+    for (level, last) in [(Level::Overlaps, "holder-killed"), (Level::GetsStuck, "server-killed")] {
+        let (first, expected) =
+            (levels(Some(level)), all.iter().position(|it| it.1 > level).unwrap());
+        assert_eq!(
+            (first.len(), first[expected], all[expected].0),
+            (expected + 1, all[expected], last)
+        );
+    }
+}
