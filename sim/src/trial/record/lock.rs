@@ -14,6 +14,7 @@ use fencepost_wire::Purpose;
 
 use super::commands::sort;
 use super::protocol::Line;
+use super::reentries::Reentries;
 use super::znodes::Znodes;
 use crate::backends::protocol::{ClientProtocol, LockRequest, RequestForm};
 use crate::judge::LockHome;
@@ -57,6 +58,8 @@ pub struct LockTracker {
     keys: BTreeSet<Name>,
     /// The scripts that a copy has sent before its first hold. A renewal can have the same form, but is none of them.
     first_scripts: BTreeSet<bytes::Bytes>,
+    /// The other scripts that have freed the lock. A release can have the same form too.
+    releasing_scripts: BTreeSet<bytes::Bytes>,
     /// The forms of the commands that have brought a copy the lock.
     forms: BTreeSet<RequestForm>,
     /// Each key that a copy has asked for. A job queue has locks of its own.
@@ -80,6 +83,7 @@ pub struct LockTracker {
     ungranted: u32,
     /// How often a copy has needed a new session.
     lost_sessions: u32,
+    reentries: Reentries,
     /// The copy that has the lock on the servers, and since when.
     owner: Option<(usize, SimTime)>,
     /// The locks that have stayed after the line `released`. Only the last one can still be there.
@@ -177,6 +181,8 @@ impl LockTracker {
             unprotected: self.unprotected,
             ungranted: self.ungranted,
             lost_sessions: self.lost_sessions,
+            reentries: self.reentries.count,
+            kept_for: self.reentries.kept_for,
         }
     }
 
@@ -352,10 +358,9 @@ impl LockTracker {
                 || *lock == IN_DATABASE
                     && statement(message).is_some_and(|it| it.purpose == Purpose::Release)
         };
-        let script = match (message, request.as_ref().map(|it| it.form)) {
-            (Message::Redis(words), Some(RequestForm::Script(_))) => words.get(1),
-            _ => None,
-        };
+        let script = script(protocol, message);
+        let request =
+            request.filter(|_| script.is_none_or(|it| !self.releasing_scripts.contains(it)));
         self.first_scripts.extend(script.filter(|_| self.copies[number].holds == 0).cloned());
         let asks_anew =
             request.as_ref().is_some_and(|it| it.lock == lock && self.forms.contains(&it.form))
@@ -451,6 +456,7 @@ impl LockTracker {
         // A second `acquired` implies a release.
         self.release(copy, context);
         self.leftovers.pop_if(|it| it.until.is_none() && it.copy == copy);
+        self.reentries.acquire(copy, self.now);
         self.has_tokens |= token.is_some();
         let granted = self.granted(copy);
         if let Some(request) = &granted {
@@ -505,6 +511,8 @@ impl LockTracker {
     /// A copy gives the lock back, if it takes itself for the holder.
     pub fn release(&mut self, copy: usize, context: &mut Context<'_>) {
         if let Some((lock, hold)) = self.copies[copy].hold.take() {
+            let servers = self.requested.get(&lock).map(|key| &key.taken_on);
+            self.reentries.release(copy, self.now, servers.into_iter().flatten().copied());
             context.note(Note::Releasing { lock, hold });
             if let Some((_, granted)) =
                 self.owner.filter(|it| it.0 == copy && self.lease().is_some())
@@ -609,6 +617,7 @@ impl LockTracker {
             self.copies
                 .iter_mut()
                 .for_each(|it| _ = it.granted_on.take_if(|on| *on == record.node));
+            self.reentries.free(record.node);
         }
         if let (LockChange::Freed { .. }, Some(key)) = (&lock_change, self.requested.get_mut(&name))
         {
@@ -636,13 +645,19 @@ impl LockTracker {
                 if key.taken_on.insert(record.node) && granted.is_some() {
                     commands.granting.extend(request.and_then(sort));
                 }
-                granted.into_iter().for_each(|copy| self.grant(copy, record.at));
+                if let Some(copy) = granted {
+                    self.reentries.grant(copy, record.node);
+                    self.grant(copy, record.at);
+                }
                 None
             }
             LockChange::Freed { cause: Freed::Released, .. } => {
                 let is_lock = self.keys.contains(&name);
                 if is_lock || self.lock.is_none() {
                     commands.freeing.extend(request.and_then(sort));
+                    let script = request.and_then(|it| script(protocol, &it.message));
+                    self.releasing_scripts
+                        .extend(script.filter(|it| !self.first_scripts.contains(*it)).cloned());
                     self.free(None);
                 }
                 let client = &mut self.copies[by?];
@@ -686,6 +701,14 @@ impl LockTracker {
                 client.pending = Pending::Expiry;
             }
         }
+    }
+}
+
+/// Returns the text or the digest of a script that may ask for a lock.
+fn script<'m>(protocol: &dyn ClientProtocol, message: &'m Message) -> Option<&'m bytes::Bytes> {
+    match (message, protocol.lock_request(message)?.form) {
+        (Message::Redis(words), RequestForm::Script(_)) => words.get(1),
+        _ => None,
     }
 }
 

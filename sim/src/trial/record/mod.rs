@@ -14,6 +14,7 @@ mod items;
 pub mod lock;
 pub mod protocol;
 pub mod recorder;
+mod reentries;
 mod steps;
 pub mod traffic;
 mod znodes;

@@ -67,6 +67,7 @@ pub fn check(settings: &Settings, log: &Log, judged: &Verdict, patience: Patienc
     for (at, detail) in missing_releases(settings, log)
         .into_iter()
         .chain(stopped_work(log))
+        .chain(lockout(log))
         .chain(hang(settings, log))
     {
         let record = log.run.history.records().partition_point(|it| it.at < at);
@@ -169,6 +170,16 @@ fn stopped_work(log: &Log) -> Option<(SimTime, String)> {
     let detail =
         format!("the copies {work} in the {length} after the fault. Without it, they go on");
     Some((made.ended.unwrap_or(log.span.closed), detail))
+}
+
+/// Returns the end of an attempt after which only one copy has got the lock.
+fn lockout(log: &Log) -> Option<(SimTime, String)> {
+    let made = log.made.iter().find(|it| it.aftermath.is_locked_out)?;
+    let length = size_in_words(made.length(log.span.closed));
+    let detail = format!(
+        "one copy failed to free the lock, and took it again and again. No lease ended it, so no other copy got it in the {length} after the fault"
+    );
+    Some((made.ended?, detail))
 }
 
 /// Returns the end of a program's work without any fault: a copy waits for another one that does nothing.

@@ -34,6 +34,10 @@ pub struct LockState {
     pub ungranted: u32,
     /// How often a copy has needed a new session.
     pub lost_sessions: u32,
+    /// How often a copy has got the lock from a server that still had it from that copy's last hold.
+    pub reentries: u32,
+    /// If the last hold has begun so, the time between the two holds.
+    pub kept_for: Option<Duration>,
 }
 
 #[derive(Clone, Copy, Debug, Default)]

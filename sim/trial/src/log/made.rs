@@ -62,6 +62,10 @@ pub struct Aftermath {
     pub has_stopped: bool,
     /// Whether no copy has had the lock of the attempt's item again.
     pub has_blocked_item: bool,
+    /// If a copy still takes a lock again that it has failed to free, its longest time between two such holds.
+    pub kept_for: Option<Duration>,
+    /// Whether that lock keeps the rivals out for good.
+    pub is_locked_out: bool,
     pub near_miss: Option<NearMiss>,
     /// How long after the fault's beginning the copy has sent a late release, and has asked again behind it.
     pub behind: Option<[Duration; 2]>,

@@ -61,6 +61,8 @@ pub struct Baseline {
     pub silence: Duration,
     /// Whether each hold has followed a grant that fencepost has seen.
     pub are_grants_seen: bool,
+    /// Whether the servers have freed the lock between any two holds of a copy.
+    pub frees_lock: bool,
     /// Whether a silent copy may be waiting under a session of a real server.
     pub has_unseen_queue: bool,
     /// The lease on a real server. fencepost cannot see from when it counts.

@@ -208,6 +208,8 @@ impl Active {
             aftermath.blocked = now.saturating_since(self.recovery.last_change);
         }
         if is_over {
+            aftermath.kept_for = self.recovery.kept_for;
+            aftermath.is_locked_out = self.recovery.is_locked_out(view);
             aftermath.has_blocked_item = self.recovery.blocked.is_some();
             aftermath.has_finished = !is_settled
                 && !aftermath.has_blocked_item

@@ -128,11 +128,13 @@ impl<'p> AtMoments<'p> {
         }
         // A failover and a counter that has gone back would change the results of later attempts.
         // So would a server that is still away: TCP can need as long to recover as its cut has lasted.
+        // A lock that its copy has failed to free would keep the rivals out.
         let has_memory = is_cut(made.attempt.row.act)
             || facts.has(Need::Replicas)
             || view.lock.has_tokens && !facts.has_sessions;
         let has_lost = self.series.ends_at_loss && view.observations.shop.has_sold_twice;
         let is_last = !aftermath.is_settled
+            || aftermath.kept_for.is_some()
             || made.has_target() && made.attempt.hits_servers() && has_memory
             || aftermath.has_overlap && (settings.has_verify || has_lost)
             || made.pairs > 1

@@ -11,7 +11,7 @@ use super::blocked::Blocked;
 use super::injected::Injected;
 use super::view::{Activity, View};
 use crate::bounds::RECOVERY;
-use crate::lease::LONGEST_LEASE;
+use crate::lease::{Expiry, LONGEST_LEASE};
 use crate::log::{LockState, Made};
 use crate::plan::{Baseline, Orders};
 
@@ -27,6 +27,8 @@ pub struct Recovery {
     pub clean_grants: u32,
     /// The copies that have got these grants.
     served: BTreeSet<usize>,
+    /// See [`Aftermath::kept_for`](crate::log::Aftermath::kept_for).
+    pub kept_for: Option<Duration>,
     pub last_change: SimTime,
     pub written: Option<Orders>,
     /// The item that the fault has hit, until a copy has its lock again.
@@ -49,6 +51,7 @@ impl Recovery {
             grants: 0,
             clean_grants: 0,
             served: BTreeSet::new(),
+            kept_for: None,
             last_change: begins,
             written,
             blocked: Blocked::new(made, baseline, view.steps),
@@ -78,10 +81,12 @@ impl Recovery {
         if is_progress && is_over {
             if let Activity::Acquired(copy) = activity {
                 self.served.insert(copy);
+                let kept_for = view.lock.kept_for.filter(|_| baseline.frees_lock);
+                self.kept_for = kept_for.and(self.kept_for.max(kept_for));
             }
             self.grants += 1;
-            self.clean_grants =
-                if is_in_order(&view.lock, baseline) { self.clean_grants + 1 } else { 0 };
+            let is_clean = is_in_order(&view.lock, baseline) && self.kept_for.is_none();
+            self.clean_grants = if is_clean { self.clean_grants + 1 } else { 0 };
         }
         if is_progress || matches!(activity, Activity::Left(_)) {
             self.last_change = view.now;
@@ -137,6 +142,20 @@ impl Recovery {
         };
         let is_kept = view.lock.is_held() && view.lock.waits_since().is_some();
         self.is_first && has_work && (baseline.has_jobs || is_kept)
+    }
+
+    /// Whether a copy renews a lock that it has failed to free, so that only this copy gets it. A lease ends such a
+    /// lock as soon as its copy stays away, unless it has outlasted that lease already.
+    pub fn is_locked_out(&self, view: &View<'_>) -> bool {
+        let is_endless = |kept: Duration| match view.lock.expiry {
+            Expiry::After(lease) => kept > lease,
+            expiry => expiry == Expiry::Never,
+        };
+        let has_rival = view.lock.waiting().any(|it| !self.served.contains(&it));
+        self.grants >= MOST_GRANTS
+            && self.served.len() == 1
+            && has_rival
+            && self.kept_for.is_some_and(is_endless)
     }
 
     pub fn is_item_stuck(&self) -> bool {

@@ -41,7 +41,11 @@ pub fn attempts(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<Attem
                 let new_rival = (moment.kind.phase == Phase::Start).then_some(Arrival::AtRisk);
                 all.push(Attempt { spares_own_server: true, new_rival, ..attempt.clone() });
             }
-            if moment.is_central() || place % variants.len() == turn {
+            // A copy that misses this answer does not know its node, and only some outages leave it its session.
+            let names_node = moment.kind.request.joins_queue()
+                && moment.kind.phase == Phase::Coming
+                && baseline.facts.leader_event.is_some();
+            if moment.is_central() || names_node || place % variants.len() == turn {
                 all.push(attempt);
             }
         }

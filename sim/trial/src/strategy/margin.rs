@@ -11,8 +11,8 @@ use fencepost_world::judge::Level;
 use super::runner::RunError;
 use super::runs::Runs;
 use super::sizes::{at_other_renewals, everywhere, reach, sized, until_rival};
-use super::timers;
 use super::tried::Tried;
+use super::{near_misses, timers};
 use crate::lease::{Expiry, LONGEST_LEASE};
 use crate::plan::{Attempt, Baseline, Until};
 
@@ -81,6 +81,7 @@ pub fn search(runs: &mut Runs<'_>, rows: &[Row], limit: Option<Duration>) -> Res
         // A smaller size keeps the stop of the attempt that has failed.
         runs.may_stall = false;
         descend(runs, rows, Goal::TwoHolders)?;
+        runs.make(near_misses::in_hold_of_overlap(&runs.part, baseline).unwrap_or_default())?;
         descend(runs, rows, Goal::LostData)?;
     }
     Ok(())

@@ -57,6 +57,7 @@ pub fn baseline(settings: &Settings, log: &Log) -> Baseline {
     let grants = steps.last().map_or(0, |it| it.grants);
     Baseline {
         are_grants_seen: lock.ungranted == 0 && !facts.has(Need::IndependentServers),
+        frees_lock: lock.reentries == 0,
         has_unseen_queue: lock.home.is_none() && has_unseen_queue(steps),
         real_lease: None,
         facts,

@@ -1,13 +1,14 @@
-//! Varies the attempts of a case that have nearly done harm. One run has only one order of the copies' timers.
+//! Varies the attempts that have nearly done harm. One run has only one order of the copies' timers.
 
 use std::iter::successors;
 
 use fencepost_product::{Need, Sizes};
-use fencepost_search::{Phase, State};
+use fencepost_search::{Goal, Phase, State, tolerance};
 use fencepost_world::judge::Level;
 
 use super::relevance::{moments_of, other_renewals_of};
-use super::tried::Tried;
+use super::sizes::sized;
+use super::tried::{Part, Tried};
 use crate::log::{Made, NearMiss};
 use crate::plan::{Attempt, Baseline, Moment, STALL, Stall};
 use crate::time::TICK;
@@ -73,6 +74,21 @@ pub fn in_first_hold(tried: &[Tried], baseline: &Baseline) -> Vec<Attempt> {
     }
     all.truncate(if has_only_overlaps && !baseline.has_unfenced_order { MOST_FAULTS } else { 0 });
     all
+}
+
+/// Returns the attempts that have led to the smallest overlap. The last one has the moment of a larger fault that has lost data.
+///
+/// The earlier attempts decide which server a copy uses, and when that server's next tick ends a session.
+pub fn in_hold_of_overlap(part: &Part, baseline: &Baseline) -> Option<Vec<Attempt>> {
+    let (two, lost) = (part.least(Goal::TwoHolders)?, part.least(Goal::LostData)?);
+    let made = two.plan.as_ref()?.attempts().iter();
+    let made =
+        made.filter_map(|it| Some((it.began_after?, Attempt { began_after: None, ..it.clone() })));
+    let (grants, _) = made.clone().find(|it| it.1 == two.attempt)?;
+    let mut all = Vec::from_iter(made.filter(|it| it.0 < grants).map(|it| it.1));
+    let moment = Moment { grants, ..lost.attempt.moment.clone() };
+    all.push(sized(&lost.attempt.row, two.size, &moment, baseline));
+    (all.len() > 1 && lost.size > two.size + 2 * tolerance(lost.size)).then_some(all)
 }
 
 /// Returns the first attempts that differ in more than their moment.

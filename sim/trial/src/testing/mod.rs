@@ -85,6 +85,7 @@ pub fn baseline() -> Baseline {
         uses_shop: true,
         has_unfenced_order: true,
         are_grants_seen: true,
+        frees_lock: true,
         ..Baseline::default()
     }
 }

@@ -7,7 +7,9 @@ use fencepost_search::table::{CUT, HOLDER_KILLED, KILLED, LATE_WRITE, PAUSE};
 use super::{AT_ORDER, attempt, holds, stage};
 use crate::plan::{Arrival, Attempt, Baseline, Faults, Pairs, Series, Stall, Until, Writes};
 use crate::schedule::LoadPace;
-use crate::testing::{Stage, at, baseline, log, ms, names, plan, row, series, settings, with};
+use crate::testing::{
+    LEASE, Stage, at, baseline, log, ms, names, plan, row, series, settings, with,
+};
 
 fn short_pause() -> Attempt {
     attempt(PAUSE, 50, AT_ORDER)
@@ -74,6 +76,22 @@ fn a_fault_that_the_servers_remember_is_the_last_of_its_run() {
         let stage = stage(&[attempt(first, 50, AT_ORDER), short_pause()], baseline);
         assert_eq!(begins(stage.play(&holds(0, &"12".repeat(30)))).len(), count, "{first:?}");
     }
+}
+
+#[test]
+fn a_lock_that_its_copy_has_failed_to_free_ends_the_run_and_is_stuck_if_no_lease_ends_it() {
+    let result = |frees_lock, kept_for, rival: &str| {
+        let baseline = with(baseline(), |it| it.frees_lock = frees_lock);
+        let mut stage = stage(&[short_pause(), short_pause()], baseline).play(&holds(0, "1"));
+        stage.record.lock.kept_for = Some(kept_for);
+        let log = stage.play(rival).play(&holds(1, &"1".repeat(30))).log();
+        (log.made.len(), log.made[0].aftermath.is_locked_out)
+    };
+    let (asks, longer) = ("0.5 2 sent SET", LEASE + ms(1));
+    assert_eq!(result(true, longer, asks), (1, true));
+    assert_eq!(result(true, LEASE, asks), (1, false), "its lease may end it");
+    assert_eq!(result(true, longer, ""), (1, false), "no rival wants it");
+    assert_eq!(result(false, longer, asks), (2, false), "it does so without a fault");
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! The lists of attempts for a case, for a size, and after a near miss.
 
+use fencepost_product::protocol::RequestForm;
 use fencepost_product::{Act, Need, Row, Target};
 use fencepost_search::table::{self, CUT, HOLDER_KILLED, KILLED, LATE_WRITE, PAUSE, SERVER_AHEAD};
 use fencepost_search::{Limits, Sum};
@@ -9,7 +10,7 @@ use super::{AT_SHOP, IN_DATABASE, four, measured, measured_on_real};
 use crate::check::doubt;
 use crate::log::{Made, NearMiss};
 use crate::plan::{Arrival, Attempt, Baseline, Faults, Moment};
-use crate::strategy::tried::Tried;
+use crate::strategy::tried::{Part, Tried};
 use crate::strategy::{cases, near_misses, races, run, sizes};
 use crate::testing::{Scripted, Stage, at, event_of, moment, ms, plan, row, series, with, written};
 
@@ -64,6 +65,43 @@ fn each_size_of_an_outage_meets_the_grant_and_the_sizes_take_turns_at_the_other_
         "5 sent DEL",
     ];
     assert_eq!(listed(&of_case(&[KILLED], &on_redis()), |it| it.new_rival.is_none()), expected);
+}
+
+#[test]
+fn each_size_of_an_outage_meets_the_answer_that_names_a_copys_node() {
+    let mut baseline = on_redis();
+    let asks = baseline.moments.iter_mut().filter(|it| it.kind.request.name == "SET");
+    asks.for_each(|it| it.kind.request.form = Some(RequestForm::Queue));
+    let at_set =
+        |it: &Baseline| listed(&of_case(&[KILLED], it), |it| it.moment.kind.request.name == "SET");
+    assert_eq!(at_set(&baseline), ["0.1 sent SET", "5 answer SET"]);
+    baseline.facts.leader_event = Some("leader");
+    assert_eq!(at_set(&baseline), ["0.1 sent SET", "0.1 answer SET", "5 answer SET"]);
+}
+
+#[test]
+fn the_run_of_the_smallest_overlap_comes_again_with_the_moment_that_has_lost_data() {
+    let overlap = |earlier: &[u32]| {
+        let mut it = tried(CUT, 4_000, &[TwoHolders]);
+        it.attempt.moment = moment("0 1 acquired");
+        let other =
+            |grants: &u32| Attempt { began_after: Some(*grants), ..tried(CUT, 10, &[]).attempt };
+        let own = Attempt { began_after: Some(7), ..it.attempt.clone() };
+        let all = Vec::from_iter(earlier.iter().map(other).chain([own, other(&9)]));
+        Tried { plan: Some(plan(Faults::AtMoments(series(&all, on_redis()))).into()), ..it }
+    };
+    let again = |earlier, lost| {
+        let tried = vec![overlap(earlier), tried(PAUSE, lost, &[Oversell])];
+        near_misses::in_hold_of_overlap(&Part { tried, ..Part::default() }, &on_redis())
+    };
+    let all = again(&[3], 5_000).unwrap();
+    assert_eq!(
+        listed(&all, |it| it.began_after.is_none()),
+        ["0.01 before POST /order", "4 before POST /order"]
+    );
+    assert_eq!((all[1].row, all[1].moment.grants), (PAUSE, 7));
+    assert_eq!(again(&[], 5_000), None, "the search has tried that already");
+    assert_eq!(again(&[3], 4_010), None, "the margins are the same");
 }
 
 #[test]
