@@ -23,7 +23,7 @@ fencepost try --with postgres --assume everyday --setup './manage.py migrate' --
 ];
 
 /// `perf` also counts the processes that a fault has killed, and `time` does not.
-const MEASURE: &str = r#"rm -rf gate && cp -r "$SHOP" gate && cd gate && mkdir bin && ln -s "$PROGRAM" bin/fencepost &&
+const MEASURE: &str = r#"rm -rf gate && cp -a "$SHOP" gate && cd gate && mkdir bin && ln -s "$PROGRAM" bin/fencepost &&
 PATH="$PWD/bin:$PATH" perf stat -e task-clock -x , -o time sh -c "$GATE" > /dev/null && grep task-clock time"#;
 
 fn main() -> Result<(), Box<dyn Error>> {
