@@ -58,7 +58,7 @@ pub struct LockTracker {
     keys: BTreeSet<Name>,
     /// The scripts that a copy has sent before its first hold. A renewal can have the same form, but is none of them.
     first_scripts: BTreeSet<bytes::Bytes>,
-    /// The other scripts that have freed the lock. A release can have the same form too.
+    /// The other scripts that have freed the lock.
     releasing_scripts: BTreeSet<bytes::Bytes>,
     /// The forms of the commands that have brought a copy the lock.
     forms: BTreeSet<RequestForm>,
@@ -325,6 +325,12 @@ impl LockTracker {
         }
     }
 
+    /// Whether a script is known as the release, although it has the form of one that takes the lock.
+    pub fn is_release_like_take(&self, protocol: &dyn ClientProtocol, message: &Message) -> bool {
+        script(protocol, message).is_some_and(|it| self.releasing_scripts.contains(it))
+            && protocol.lock_request(message).is_some_and(|it| self.forms.contains(&it.form))
+    }
+
     pub fn on_request(
         &mut self,
         protocol: &dyn ClientProtocol,
@@ -359,8 +365,7 @@ impl LockTracker {
                     && statement(message).is_some_and(|it| it.purpose == Purpose::Release)
         };
         let script = script(protocol, message);
-        let request =
-            request.filter(|_| script.is_none_or(|it| !self.releasing_scripts.contains(it)));
+        let request = request.filter(|_| !self.is_release_like_take(protocol, message));
         self.first_scripts.extend(script.filter(|_| self.copies[number].holds == 0).cloned());
         let asks_anew =
             request.as_ref().is_some_and(|it| it.lock == lock && self.forms.contains(&it.form))

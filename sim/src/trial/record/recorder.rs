@@ -112,6 +112,8 @@ impl Recorder {
 
     pub fn request_of(&self, message: &Message) -> Asked {
         let mut request = request_of(self.protocol, message);
+        // Otherwise the release would be no moment of its own.
+        request.form.take_if(|_| self.lock.borrow().is_release_like_take(self.protocol, message));
         if let (Message::Redis(words), Some(server), false) =
             (message, &self.data_server, request.watches_servers)
         {

@@ -67,7 +67,7 @@ pub fn check(settings: &Settings, log: &Log, judged: &Verdict, patience: Patienc
     for (at, detail) in missing_releases(settings, log)
         .into_iter()
         .chain(stopped_work(log))
-        .chain(lockout(log))
+        .chain(lockout(log, true))
         .chain(hang(settings, log))
     {
         let record = log.run.history.records().partition_point(|it| it.at < at);
@@ -172,12 +172,18 @@ fn stopped_work(log: &Log) -> Option<(SimTime, String)> {
     Some((made.ended.unwrap_or(log.span.closed), detail))
 }
 
-/// Returns the end of an attempt after which only one copy has got the lock.
-fn lockout(log: &Log) -> Option<(SimTime, String)> {
-    let made = log.made.iter().find(|it| it.aftermath.is_locked_out)?;
+/// Returns the end of an attempt after which only one copy has got the lock. `is_endless` asks for a lock that has
+/// outlasted its lease between two holds. The lease may end any other one, as soon as its copy stays away.
+pub fn lockout(log: &Log, is_endless: bool) -> Option<(SimTime, String)> {
+    let outlasts = |kept: Duration| match log.lock.last.expiry {
+        Expiry::After(lease) => kept > lease,
+        expiry => expiry == Expiry::Never,
+    };
+    let mut all = log.made.iter().filter(|it| it.aftermath.is_locked_out);
+    let made = all.find(|it| it.aftermath.kept_for.is_some_and(outlasts) == is_endless)?;
     let length = size_in_words(made.length(log.span.closed));
     let detail = format!(
-        "one copy failed to free the lock, and took it again and again. No lease ended it, so no other copy got it in the {length} after the fault"
+        "one copy failed to free the lock, and took it again and again. No other copy got it in the {length} after the fault"
     );
     Some((made.ended?, detail))
 }

@@ -1,7 +1,7 @@
 //! What the user should know about a run besides its verdict.
 
 use super::coverage::{deaths, has_trigger};
-use super::progress::{describe, forgotten_locks};
+use super::progress::{describe, forgotten_locks, lockout};
 use crate::log::Log;
 use crate::plan::Trigger;
 use crate::settings::Settings;
@@ -109,5 +109,8 @@ pub fn misuses(settings: &Settings, log: &Log) -> Vec<String> {
         format!("{name} sent `POST /order` at {at}, outside of a hold. Finish each write before the release.")
     });
     let stays = forgotten_locks(log).next().map(|it| describe(it, settings, log) + ".");
-    outside.into_iter().chain(stays).collect()
+    let kept = lockout(log, false).map(|(_, detail)| {
+        format!("Under a fault, {detail}. Let the copies rest for longer than the lease to see whether such a lock ends.")
+    });
+    outside.into_iter().chain(stays).chain(kept).collect()
 }

@@ -64,7 +64,7 @@ pub struct Aftermath {
     pub has_blocked_item: bool,
     /// If a copy still takes a lock again that it has failed to free, its longest time between two such holds.
     pub kept_for: Option<Duration>,
-    /// Whether that lock keeps the rivals out for good.
+    /// Whether that lock has kept the rivals out.
     pub is_locked_out: bool,
     pub near_miss: Option<NearMiss>,
     /// How long after the fault's beginning the copy has sent a late release, and has asked again behind it.

@@ -11,7 +11,7 @@ use super::blocked::Blocked;
 use super::injected::Injected;
 use super::view::{Activity, View};
 use crate::bounds::RECOVERY;
-use crate::lease::{Expiry, LONGEST_LEASE};
+use crate::lease::LONGEST_LEASE;
 use crate::log::{LockState, Made};
 use crate::plan::{Baseline, Orders};
 
@@ -144,18 +144,10 @@ impl Recovery {
         self.is_first && has_work && (baseline.has_jobs || is_kept)
     }
 
-    /// Whether a copy renews a lock that it has failed to free, so that only this copy gets it. A lease ends such a
-    /// lock as soon as its copy stays away, unless it has outlasted that lease already.
+    /// Whether a copy has taken all grants with a lock that it has failed to free, while a rival waits.
     pub fn is_locked_out(&self, view: &View<'_>) -> bool {
-        let is_endless = |kept: Duration| match view.lock.expiry {
-            Expiry::After(lease) => kept > lease,
-            expiry => expiry == Expiry::Never,
-        };
         let has_rival = view.lock.waiting().any(|it| !self.served.contains(&it));
-        self.grants >= MOST_GRANTS
-            && self.served.len() == 1
-            && has_rival
-            && self.kept_for.is_some_and(is_endless)
+        self.grants >= MOST_GRANTS && self.served.len() == 1 && has_rival && self.kept_for.is_some()
     }
 
     pub fn is_item_stuck(&self) -> bool {

@@ -5,6 +5,7 @@ use fencepost_search::Sum;
 use fencepost_search::table::{CUT, HOLDER_KILLED, KILLED, LATE_WRITE, PAUSE};
 
 use super::{AT_ORDER, attempt, holds, stage};
+use crate::check;
 use crate::plan::{Arrival, Attempt, Baseline, Faults, Pairs, Series, Stall, Until, Writes};
 use crate::schedule::LoadPace;
 use crate::testing::{
@@ -85,13 +86,16 @@ fn a_lock_that_its_copy_has_failed_to_free_ends_the_run_and_is_stuck_if_no_lease
         let mut stage = stage(&[short_pause(), short_pause()], baseline).play(&holds(0, "1"));
         stage.record.lock.kept_for = Some(kept_for);
         let log = stage.play(rival).play(&holds(1, &"1".repeat(30))).log();
-        (log.made.len(), log.made[0].aftermath.is_locked_out)
+        let findings = check::check(&settings(), &log);
+        let is_stuck =
+            findings.verdict.violations.iter().any(|it| it.detail.contains("failed to free"));
+        (log.made.len(), is_stuck, findings.misuses.iter().any(|it| it.contains("failed to free")))
     };
     let (asks, longer) = ("0.5 2 sent SET", LEASE + ms(1));
-    assert_eq!(result(true, longer, asks), (1, true));
-    assert_eq!(result(true, LEASE, asks), (1, false), "its lease may end it");
-    assert_eq!(result(true, longer, ""), (1, false), "no rival wants it");
-    assert_eq!(result(false, longer, asks), (2, false), "it does so without a fault");
+    assert_eq!(result(true, longer, asks), (1, true, false));
+    assert_eq!(result(true, LEASE, asks), (1, false, true), "its lease may end it");
+    assert_eq!(result(true, longer, ""), (1, false, false), "no rival wants it");
+    assert_eq!(result(false, longer, asks), (2, false, false), "it does so without a fault");
 }
 
 #[test]
