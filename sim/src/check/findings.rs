@@ -138,6 +138,11 @@ impl<'s> Search<'s> {
         }
     }
 
+    pub fn at_all_moments_of_shortest_hold(self) -> Self {
+        let holds = Vec::from_iter(self.holds.iter().copied().min());
+        Self { holds, depth: Depth::Pair, hints: &[], tries_long_work: false, ..self }
+    }
+
     /// Returns what is known without a search.
     pub fn untried(&self) -> Findings {
         let of_fault = |kind| {

@@ -299,7 +299,14 @@ impl Check {
         let mut search = Search::new(question, &assumed, Some(0..0), Depth::Short, watch);
         (search.hints, search.memory, search.ends_above) = (&hints, Some(memory), Some(known));
         search.seeks_lost_lock &= lost_lock::ROWS.iter().any(|row| row.name == name);
-        let found = search.run(watch);
+        let mut found = search.run(watch);
+        // A case ends at its first lost data, which can hide a stuck lock at another moment. A brief answer has no whole
+        // search that would show it.
+        let is_case = name != ALL_LIMITS.name && case::all().iter().any(|row| row.name == name);
+        if self.is_brief && is_case && found.level() <= known {
+            let wider = search.at_all_moments_of_shortest_hold().run(watch);
+            found = if wider.level() > known { wider } else { found };
+        }
         let level = match found.level() {
             _ if !found.finishes_work || found.failure.is_some() => Level::LosesData,
             Level::NotJudged => Level::Holds,

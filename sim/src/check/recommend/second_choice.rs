@@ -1,6 +1,6 @@
 //! Says what still loses data if the user takes a longer lease in the place of a token.
 
-use fencepost_search::table::{CUT, PAUSE};
+use fencepost_search::table::{CUT, NO_FAULT, PAUSE};
 use fencepost_search::{Depth, Hint, Memory};
 
 use crate::check::cure::Cure;
@@ -8,7 +8,7 @@ use crate::check::findings::{Findings, Search};
 use crate::check::margin::{Margin, SizedFault};
 use crate::check::report::CheckReport;
 use crate::check::runner::Watch;
-use crate::check::times::about;
+use crate::check::times::{about, millis};
 use crate::check::{Assumed, Check};
 use crate::judge::Level;
 
@@ -29,8 +29,9 @@ impl Check {
         // A case needs the faults that come with it. The other faults matter only as parts of the sum of the user's limits.
         let is_needed = |name: &str| {
             let mut lost = report.cases.iter().filter(|it| it.level == Level::LosesData);
+            // A lock that loses data without a fault has met no other case.
             [SizedFault::Pause, SizedFault::Cut].map(SizedFault::as_str).contains(&name)
-                || lost.any(|it| it.name.starts_with(name))
+                || lost.any(|it| it.name.starts_with(name) || it.name == NO_FAULT.name)
                 || !self.assumed.sum().is_zero()
         };
         let found = search(&self.assumed.only(is_needed), Depth::Short, &report.hints);
@@ -40,12 +41,16 @@ impl Check {
         };
         let least = |found: &Findings| found.margins.iter().filter_map(sized).min();
         let margin = least(&found).map(|short @ (size, name, fault)| {
+            let limit = self.assumed.for_search().of(name).map(millis);
+            let beyond =
+                |size| if limit.is_some_and(|it| it < size) { " (above your limit)" } else { "" };
             if self.is_brief {
-                return format!("{fault} at most {}", about(size));
+                return format!("{fault} at most {}{}", about(size), beyond(size));
             }
             // Readers take a bare size for a margin, so it needs the whole search.
             let whole = least(&search(&self.assumed.only(|it| it == name), Depth::Whole, &[]));
-            format!("{fault} {}", about(whole.unwrap_or(short).min(short).0))
+            let size = whole.unwrap_or(short).min(short).0;
+            format!("{fault} {}{}", about(size), beyond(size))
         });
         let case = found.cases.iter().find(|it| it.level == Level::LosesData);
         let faults =

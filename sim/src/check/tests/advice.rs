@@ -96,6 +96,27 @@ fn a_brief_answer_says_what_only_a_short_search_has_shown() {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_brief_answer_finds_a_stuck_lock_that_lost_data_has_hidden() {
+    let report = advised(&check_of("django-pglock", "", "work=1s", "").brief(true));
+    let changes = report.recommendation.unwrap().changes;
+    assert_eq!(changes, ["store checks a fencing token", "client time-out of 30s"]);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn the_second_choice_marks_a_fault_above_a_limit_and_has_cases_that_the_lock_has_not_met() {
+    for (settings, limits, part) in [
+        ("timeout=2 work=1500ms", "everyday", " (above your limit) still loses data"),
+        ("timeout=2 work=3s", "", " or a crashed server still loses data"),
+    ] {
+        let report = advised(&check_of("redis-py", "", settings, limits).brief(true));
+        let second = report.recommendation.unwrap().second_choice.unwrap();
+        assert!(second.ends_with(part), "{second}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_margin_says_whether_it_is_only_the_time_out_for_the_store() {
     let is_timeout =
         |settings| margin_on("redis-py", "", settings, SizedFault::LateWrite).is_store_timeout;
