@@ -271,7 +271,9 @@ impl Mailbox {
             self.deadlines.contains(&deadline),
             "a sleep keeps its deadline until it ends"
         );
-        if let Some(place) = self.deadlines.iter().rposition(|&one| one == deadline) {
+        if self.deadlines.pop_if(|one| *one == deadline).is_none()
+            && let Some(place) = self.deadlines.iter().rposition(|&one| one == deadline)
+        {
             self.deadlines.remove(place);
         }
     }

@@ -80,7 +80,7 @@ impl Tasks {
                 Listeners::One(id) => 1_u64.unbounded_shl(id.wrapping_sub(chunk.first)),
                 Listeners::Several => u64::MAX,
             };
-            for (bit, task) in among(&chunk.tasks, listening & chunk.live) {
+            for (bit, task) in among(&chunk.tasks, listening & chunk.live & !chunk.sleeping) {
                 chunk.roused |= if task.hears(input) { bit } else { 0 };
             }
         }
