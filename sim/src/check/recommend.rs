@@ -343,15 +343,22 @@ impl Check {
 fn can_repeat_token(fenced: &Question, memory: &Memory, watch: &Watch) -> bool {
     let cases = case::all();
     let assumed = Assumed::default().only(|name| cases.iter().any(|row| row.name == name));
-    let shows_it = |depth| {
+    let search = |depth, ends_above| {
         let mut search = Search::new(fenced, &assumed, Some(0..0), depth, watch);
         (search.seeks_lost_lock, search.tries_long_work) = (false, false);
-        (search.memory, search.ends_above) = (Some(memory), Some(Level::GetsStuck));
-        search
-            .run(watch)
+        (search.memory, search.ends_above) = (Some(memory), ends_above);
+        search.run(watch)
+    };
+    let repeats = |found: &Findings| {
+        found
             .kinds
             .iter()
             .any(|it| matches!(it, ViolationKind::TokenRegression | ViolationKind::Oversell))
+    };
+    let shows_it = |depth| {
+        let first = search(depth, Some(Level::GetsStuck));
+        // A torn read ends that search too, and says nothing about the token.
+        repeats(&first) || first.level() == Level::LosesData && repeats(&search(depth, None))
     };
     let is_of_lock = !fenced.scenario.store_issues_tokens() && !fenced.scenario.lock.has_stock();
     is_of_lock && (shows_it(Depth::Short) || shows_it(Depth::Pair))
