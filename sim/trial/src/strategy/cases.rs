@@ -41,11 +41,7 @@ pub fn attempts(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<Attem
                 let new_rival = (moment.kind.phase == Phase::Start).then_some(Arrival::AtRisk);
                 all.push(Attempt { spares_own_server: true, new_rival, ..attempt.clone() });
             }
-            // A copy that misses this answer does not know its node, and only some outages leave it its session.
-            let names_node = moment.kind.request.joins_queue()
-                && moment.kind.phase == Phase::Coming
-                && baseline.facts.leader_event.is_some();
-            if moment.is_central() || names_node || place % variants.len() == turn {
+            if moment.is_central() || place % variants.len() == turn {
                 all.push(attempt);
             }
         }
@@ -62,6 +58,22 @@ pub fn attempts(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<Attem
         let row =
             Row { name: HOLDER_KILLED.name, in_words: HOLDER_KILLED.in_words, ..KILLED_LATE_WRITE };
         all.extend(moments_of(baseline, &row).map(|it| Attempt::new(&row, Some(SLOWER_WAY), it)));
+    }
+    all
+}
+
+/// Returns each size of a case at the answer that names a copy's node on ZooKeeper. A copy that misses it can leave that
+/// node behind, but only some outages leave it its session.
+pub fn at_new_node(rows: &[Row], limits: &Limits, baseline: &Baseline) -> Vec<Attempt> {
+    let mut all = Vec::new();
+    for row in rows.iter().filter(|_| baseline.facts.leader_event.is_some()) {
+        let answers = moments_of(baseline, row)
+            .filter(|it| it.kind.request.joins_queue() && it.kind.phase == Phase::Coming);
+        for moment in answers {
+            all.extend(
+                sizes(row, limits, baseline).into_iter().map(|it| Attempt::new(row, it, moment)),
+            );
+        }
     }
     all
 }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use fencepost_product::Row;
 use fencepost_search::Limits;
 use fencepost_search::table::{self, ALL_LIMITS};
+use fencepost_world::judge::Level;
 
 use super::progress::Progress;
 use super::runner::{RunError, Runner};
@@ -73,6 +74,11 @@ impl<'s> Shared<'s> {
         }
         if runs.is_whole {
             runs.make(near_misses::attempts(&runs.part.tried, runs.baseline))?;
+        }
+        if runs.part.tried.iter().all(|it| it.level() < Level::GetsStuck) {
+            let mut more = cases::at_new_node(rows, self.limits, self.baseline);
+            more.retain(|it| runs.part.tried.iter().all(|tried| tried.attempt != *it));
+            runs.make(more)?;
         }
         Ok(runs.part)
     }

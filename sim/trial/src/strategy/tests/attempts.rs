@@ -72,11 +72,11 @@ fn each_size_of_an_outage_meets_the_answer_that_names_a_copys_node() {
     let mut baseline = on_redis();
     let asks = baseline.moments.iter_mut().filter(|it| it.kind.request.name == "SET");
     asks.for_each(|it| it.kind.request.form = Some(RequestForm::Queue));
-    let at_set =
-        |it: &Baseline| listed(&of_case(&[KILLED], it), |it| it.moment.kind.request.name == "SET");
-    assert_eq!(at_set(&baseline), ["0.1 sent SET", "5 answer SET"]);
+    let all =
+        |it: &Baseline| listed(&cases::at_new_node(&[KILLED], &Limits::default(), it), |_| true);
+    assert_eq!(all(&baseline), [""; 0]);
     baseline.facts.leader_event = Some("leader");
-    assert_eq!(at_set(&baseline), ["0.1 sent SET", "0.1 answer SET", "5 answer SET"]);
+    assert_eq!(all(&baseline), ["0.1 answer SET", "5 answer SET"]);
 }
 
 #[test]
