@@ -58,7 +58,10 @@ fn a_token_comes_before_a_lease_and_a_lock_that_needs_no_change_is_taken() {
         ("shop.token_from=store", Level::Overlaps)
     );
     let second = change.second_choice.as_deref();
-    assert_eq!(second, Some("lease of 42s, but a process pause of 41 s still loses data"));
+    assert_eq!(
+        second,
+        Some("lease of 42s, but a process pause of 41 s (above your limit) still loses data")
+    );
     let plain =
         advised(&check_of("redis-py", "", "timeout=2 work=1s", LIMITS).second_choice(false));
     assert_eq!(
