@@ -6,6 +6,7 @@
 //! steps     requests and answers    commands  whom a Redis command would free
 //! faults    what the faults did     traffic   statements with their answers
 //! items     the locks of single items, and their leases
+//! reentries a lock that its copy has failed to free, and takes again
 //! ```
 
 mod commands;
