@@ -246,6 +246,39 @@ pub trait Machine {
     /// other input, so the process may leave stale what they overwrite. For `fencepost` alone: no promise.
     #[doc(hidden)]
     fn skip_ticks(&mut self, _count: u64) {}
+
+    /// Describes the next poll of a client that waits for nothing else. For `fencepost` alone: no promise.
+    #[doc(hidden)]
+    fn polling(&self) -> Option<Polling> {
+        None
+    }
+
+    /// Takes the place of that poll, and of its refusal at this time. Returns the time of the poll after it. For `fencepost`
+    /// alone: no promise.
+    #[doc(hidden)]
+    fn skip_poll(&mut self, answered: Mono) -> Mono {
+        answered
+    }
+
+    /// Returns how long a server would refuse this request again and do nothing else, unless it gets other news. `None` if
+    /// it has not refused it. For `fencepost` alone: no promise.
+    #[doc(hidden)]
+    fn refuses_for(&self, _request: InputId, _clock: LocalClock) -> Option<Duration> {
+        None
+    }
+}
+
+/// A client that sends the same request again and again, for as long as its server refuses it.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Polling {
+    /// It starts the next poll, and then limits the wait for the answer to `timeout`.
+    pub timer: TimerId,
+    pub timeout: Duration,
+    /// The answer to the last request.
+    pub answer: InputId,
+    /// The least and the most time from an answer until the next request.
+    pub wait: (Duration, Duration),
 }
 
 /// The ticks of a server that has nothing to do, until it gets any other input.

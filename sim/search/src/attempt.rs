@@ -4,6 +4,8 @@ use std::time::Duration;
 
 use fencepost_faults::Action;
 use fencepost_product::Row;
+use fencepost_world::Skips;
+use fencepost_world::history::History;
 use fencepost_world::judge::{Level, ViolationKind};
 
 use crate::base::{AT_ONCE, Hint, JUST_BEFORE, part};
@@ -399,10 +401,12 @@ fn observe(
     patience: Duration,
 ) -> Result<(Observed, Ran), String> {
     let mut ending = Ending::new(spot.facts, spot.base, placed, patience);
-    let ran = subject.run(&placed.experiment, &mut |history, now| ending.next(history, now))?;
+    let mut next = |history: &History, now| ending.next(history, now);
+    let ran = subject.run(&placed.experiment, Skips::TicksAndPolls, &mut next)?;
     let duration = time(ran.history.end());
-    let whole = || {
-        Some(subject.replay(&Experiment { duration, ..placed.experiment.clone() }).ok()?.history)
+    let before_faults = || {
+        let mut next = |_: &History, now| (now < placed.begins).then_some(placed.begins);
+        Some(subject.run(&placed.experiment, Skips::Nothing, &mut next).ok()?.history)
     };
     let observed = Observed {
         duration,
@@ -410,7 +414,7 @@ fn observe(
         is_exact: ran.is_exact,
         blocked: ending.blocked,
         stays_blocked: ending.stays_blocked,
-        conduct: spot.conduct(placed, &ran.history, &whole),
+        conduct: spot.conduct(placed, &ran.history, &before_faults),
     };
     Ok((observed, ran))
 }

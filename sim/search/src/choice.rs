@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use fencepost_faults::{Action, Fault, Groups};
 use fencepost_product::Need;
+use fencepost_world::Skips;
 use fencepost_world::history::History;
 
 use crate::attempt::{Shown, Tally};
@@ -380,7 +381,8 @@ impl Conditions<'_> {
             Experiment { workload, faults: self.faults.to_vec(), ..Experiment::default() };
         let key = (&experiment, (place, times.clone()));
         self.subject.memory().bases.recall(self.subject, key, tally, || {
-            let ran = self.subject.run(&experiment, &mut next)?;
+            // A poll is a moment too.
+            let ran = self.subject.run(&experiment, Skips::Ticks, &mut next)?;
             let calm = Shown::of(experiment.clone(), time(ran.history.end()), ran.kinds.clone());
             Ok((Base::of(facts, calm, &ran.history, place, times.start), ran))
         })

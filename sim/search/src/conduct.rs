@@ -39,12 +39,12 @@ pub struct Conduct {
 }
 
 impl Spot<'_> {
-    /// `whole` repeats the run with all its heartbeats.
+    /// `before_faults` repeats the run until its faults begin, with all its messages.
     pub fn conduct(
         &self,
         placed: &Placed,
         history: &History,
-        whole: &dyn Fn() -> Option<History>,
+        before_faults: &dyn Fn() -> Option<History>,
     ) -> Conduct {
         let (base, is_role) = (self.base, self.facts.is_role);
         let all = holds(history);
@@ -59,8 +59,8 @@ impl Spot<'_> {
         let with_slowest_write = left.zip(next).and_then(|(left, next)| {
             let is_racing = |at: Duration| left < at && (at..at + base.lead).contains(&next);
             let (sent, _, store) = all_writes.iter().find(|it| is_racing(it.1))?;
-            // The slowest message may be a heartbeat.
-            let whole = if history.lacks_heartbeats() { Some(whole()?) } else { None };
+            // The slowest message may be a heartbeat or a poll.
+            let whole = if history.lacks_messages() { Some(before_faults()?) } else { None };
             self.slowed(placed, whole.as_ref().unwrap_or(history), *sent, store)
         });
         let mut writes = all_writes.into_iter().filter(|(sent, ..)| {

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use fencepost_faults::Fault;
 use fencepost_product::{Length, Need, Row, Target};
+use fencepost_world::Skips;
 use fencepost_world::history::History;
 use fencepost_world::judge::ViolationKind;
 
@@ -37,7 +38,7 @@ pub trait Subject: Sync {
     /// # Errors
     ///
     /// The reason why the run has no verdict.
-    fn run(&self, experiment: &Experiment, next: Next<'_>) -> Result<Ran, String>;
+    fn run(&self, experiment: &Experiment, skips: Skips, next: Next<'_>) -> Result<Ran, String>;
 
     /// Runs an experiment for its duration, as a user would.
     ///

@@ -16,6 +16,7 @@ use super::times::{self, about, behaviour, holding, last_until, millis, pace};
 use crate::judge::{Hold, HoldEnd, Level, ViolationKind, holds};
 use crate::owners::{End, Grant, Owners};
 use crate::scenario::{Backend, Outcome, Scenario};
+use crate::world::Skips;
 use crate::world::history::History;
 
 /// The cases that a limit for outages adds.
@@ -218,7 +219,8 @@ struct Runs<'r> {
 
 impl Runs<'_> {
     fn run(&mut self, scenario: &Scenario) -> Option<Outcome> {
-        let outcome = self.tally.failure.is_none().then(|| self.runner.run_with_rest(scenario))?;
+        let run = || self.runner.run_with_rest(scenario, Skips::TicksAndPolls);
+        let outcome = self.tally.failure.is_none().then(run)?;
         let outcome = outcome.map_err(|why| self.tally.failure = Some(why)).ok()?;
         self.tally.events += outcome.run.events;
         Some(outcome)

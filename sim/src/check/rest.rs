@@ -9,8 +9,8 @@ use fencepost_models::machine::NodeId;
 use super::runner::Runner;
 use super::times::{holding, last_until};
 use crate::scenario::{Backend, NetworkSettings, Outcome, Scenario};
-use crate::world::Role;
 use crate::world::history::{Event, History};
+use crate::world::{Role, Skips};
 
 /// With a shorter time-out, a server that is well may look down.
 const PATIENT: Duration = Duration::from_secs(3);
@@ -60,7 +60,7 @@ pub fn is_unnoticed(scenario: &Scenario, runner: &Runner<'_>) -> bool {
             .map(|it| it.at)
             .collect()
     };
-    runner.run_with_rest(&busy).map(times) == runner.run(&busy).map(times)
+    runner.run_with_rest(&busy, Skips::Ticks).map(times) == runner.run(&busy).map(times)
 }
 
 /// Whether a client has given a watcher something to do while it rested.

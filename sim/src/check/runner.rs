@@ -17,7 +17,7 @@ use crate::hunt::{HuntError, HuntReport, pool_of};
 use crate::judge::ViolationKind;
 use crate::scenario::{Backend, Failure, Outcome, Scenario};
 use crate::world::history::History;
-use crate::world::{LimitReached, Limits, RunError};
+use crate::world::{LimitReached, Limits, RunError, Skips};
 
 /// The budget of one run.
 const MOST_EVENTS: u64 = 1_000_000;
@@ -132,20 +132,26 @@ impl<'w> Runner<'w> {
     ///
     /// Why the run has no verdict.
     pub fn run(&self, scenario: &Scenario) -> Result<Outcome, String> {
-        self.run_in_steps(scenario, None, &mut until(scenario.duration))
+        self.run_in_steps(
+            scenario,
+            (&[], Duration::ZERO),
+            Skips::Nothing,
+            &mut until(scenario.duration),
+        )
     }
 
-    /// The same as [`Runner::run`], but the history may lack pings between servers, and the ticks of idle ones.
-    pub fn run_with_rest(&self, scenario: &Scenario) -> Result<Outcome, String> {
+    /// The same as [`Runner::run`], but the history may lack pings between servers, and what it `skips`.
+    pub fn run_with_rest(&self, scenario: &Scenario, skips: Skips) -> Result<Outcome, String> {
         let rest = (&rest::watchers(scenario)[..], Duration::ZERO);
-        self.run_in_steps(scenario, Some(rest), &mut until(scenario.duration))
+        self.run_in_steps(scenario, rest, skips, &mut until(scenario.duration))
     }
 
-    /// See [`Scenario::run_in_steps`]. Without `rest`, the history has every event.
+    /// See [`Scenario::run_in_steps`].
     pub fn run_in_steps(
         &self,
         scenario: &Scenario,
-        rest: Option<(&[NodeId], Duration)>,
+        (watchers, earliest): (&[NodeId], Duration),
+        skips: Skips,
         next: Next<'_>,
     ) -> Result<Outcome, String> {
         let own = scenario.limits;
@@ -170,14 +176,10 @@ impl<'w> Runner<'w> {
         // The servers have found each other by then.
         let settled = scenario.backend.as_ref().map(Backend::settles_after).unwrap_or_default();
         // The error of the user's own limit for the memory names a time, and a skip could move that.
-        let skips_idle_ticks = rest.is_some() && own.memory >= MOST_MEMORY;
-        let (watchers, earliest) = rest.unwrap_or_default();
+        let skips = if own.memory >= MOST_MEMORY { skips } else { Skips::Nothing };
         let rest = (watchers, earliest.max(settled));
-        let outcome = scenario.clone().but(|s| s.limits = limits).run_in_steps(
-            rest,
-            skips_idle_ticks,
-            &mut step,
-        );
+        let outcome =
+            scenario.clone().but(|s| s.limits = limits).run_in_steps(rest, skips, &mut step);
         if self.watch.is_stopped() {
             return Err(CheckError::Interrupted.to_string());
         }

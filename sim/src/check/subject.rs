@@ -14,6 +14,7 @@ use super::rest;
 use super::runner::{Runner, has_refusal};
 use super::times::{self, behaviour, holding, last_until};
 use crate::scenario::{Backend, Fencing, Outcome, Scenario, Shop};
+use crate::world::Skips;
 
 /// A client that does not wait for the lock asks about this often within its work and one lease.
 const MOST_TRIES: u32 = 400;
@@ -131,7 +132,7 @@ impl Subject for Simulated<'_> {
         self.runner.note_refusal();
     }
 
-    fn run(&self, experiment: &Experiment, next: Next<'_>) -> Result<Ran, String> {
+    fn run(&self, experiment: &Experiment, skips: Skips, next: Next<'_>) -> Result<Ran, String> {
         let experiment = Experiment { duration: Duration::ZERO, ..experiment.clone() };
         let scenario = self.scenario(&experiment)?;
         // The times of a base run have to hold until the last fault has begun.
@@ -144,7 +145,8 @@ impl Subject for Simulated<'_> {
             if earliest.is_some() && scenario.load.is_none() { &self.watchers[..] } else { &[] };
         let outcome = self.runner.run_in_steps(
             &scenario,
-            Some((watchers, earliest.unwrap_or_default())),
+            (watchers, earliest.unwrap_or_default()),
+            skips,
             next,
         )?;
         if rest::was_disturbed(&outcome.run.history, watchers) {
@@ -255,7 +257,7 @@ fn longest_run(scenario: &Scenario, runner: &Runner<'_>) -> Duration {
             s.shop.opens = Some(NEVER);
             last_until(s, length);
         });
-        runner.run_with_rest(&idle).map(|it| it.run.events).unwrap_or_default()
+        runner.run_with_rest(&idle, Skips::Ticks).map(|it| it.run.events).unwrap_or_default()
     };
     let idle = u32::try_from(events(2 * SAMPLE).saturating_sub(events(SAMPLE))).unwrap_or(u32::MAX);
     (SAMPLE * EVENTS).checked_div(idle).unwrap_or(Duration::MAX).max(times::TEN_MINUTES)

@@ -365,17 +365,18 @@ impl History {
         (records + messages + notes) as u64 + self.payload_bytes
     }
 
-    /// Counts idle ticks and their heartbeats as if they were recorded, so that a run reaches its limits all the same.
-    pub(super) const fn count_skipped(&mut self, ticks: u64, messages: u64) {
+    /// Counts idle timers and messages as if they were recorded, so that a run reaches its limits all the same.
+    pub(super) const fn count_skipped(&mut self, timers: u64, messages: u64, payload_bytes: u64) {
         self.skipped_messages += messages;
         self.delivered += messages;
-        self.payload_bytes += (ticks + 2 * messages) * size_of::<Record>() as u64
+        self.payload_bytes += payload_bytes
+            + (timers + 2 * messages) * size_of::<Record>() as u64
             + messages * size_of::<Envelope>() as u64;
     }
 
-    /// Returns whether the run has skipped heartbeats, see [`World::skip_idle_ticks`](crate::World::skip_idle_ticks).
+    /// Returns whether the run has skipped heartbeats or polls, see [`World::let_skip`](crate::World::let_skip).
     #[doc(hidden)]
-    pub const fn lacks_heartbeats(&self) -> bool {
+    pub const fn lacks_messages(&self) -> bool {
         self.skipped_messages > 0
     }
 
@@ -547,7 +548,7 @@ fn command_bytes(arguments: &[bytes::Bytes]) -> u64 {
 
 /// About how much memory a message points to; a number and the shop's requests point nowhere.
 #[inline]
-fn payload_bytes(message: &Message) -> u64 {
+pub(super) fn payload_bytes(message: &Message) -> u64 {
     match message {
         Message::Bytes(bytes) => bytes.len() as u64,
         Message::Redis(arguments) => command_bytes(arguments),

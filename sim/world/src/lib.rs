@@ -92,6 +92,8 @@ use self::fork::Ahead;
 pub use self::fork::Fork;
 use self::history::History;
 use self::idle::Idle;
+#[doc(hidden)]
+pub use self::idle::Skips;
 use self::injector::Injector;
 pub use self::injector::{FaultOutcome, UnknownNode};
 use self::kernel::Kernel;
@@ -145,7 +147,7 @@ pub struct World {
     watchers: Vec<NodeId>,
     /// The earliest time at which they rest.
     rest_from: SimTime,
-    skips_idle_ticks: bool,
+    skips: Skips,
     /// Why it cannot run, if so.
     missing: Option<RunError>,
 }
@@ -171,7 +173,7 @@ impl World {
             ends_when_decided: false,
             watchers: Vec::new(),
             rest_from: SimTime::ZERO,
-            skips_idle_ticks: false,
+            skips: Skips::Nothing,
             missing: None,
         }
     }
@@ -369,7 +371,7 @@ impl World {
         self,
         next: &mut dyn FnMut(&History, Duration) -> Option<Duration>,
     ) -> Result<Run, RunError> {
-        let idle = Idle::new(self.skips_idle_ticks && self.fork.is_none());
+        let idle = Idle::new(if self.fork.is_none() { self.skips } else { Skips::Nothing });
         let (mut running, mut now) = (Running { idle, ..self.start()? }, Duration::ZERO);
         while let Some(end) = next(&running.kernel.history, now) {
             running.run_step(SimTime::after(end))?;
@@ -421,7 +423,7 @@ impl World {
             future: None,
             next_look: SimTime::from_nanos(if self.ends_when_decided { 0 } else { u64::MAX }),
             rest: Rest::new(self.watchers, self.rest_from),
-            idle: Idle::new(false),
+            idle: Idle::new(Skips::Nothing),
         })
     }
 

@@ -132,6 +132,11 @@ impl Node {
         self.machine.is_some() && !self.is_paused()
     }
 
+    /// Returns whether the process gets each input at once, and its clock has the right rate.
+    pub fn is_undisturbed(&self) -> bool {
+        self.runs() && self.backlog.is_empty() && !self.rests && self.clock.get().drift_ppm() == 0
+    }
+
     pub fn is_paused(&self) -> bool {
         !self.pauses.is_empty()
     }

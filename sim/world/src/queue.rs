@@ -149,8 +149,15 @@ impl Queue {
 
     /// Returns all future events with their times and turns, in no order.
     pub fn with_times(&self) -> impl Iterator<Item = ((SimTime, Turn), &Upcoming)> {
-        let turn = |key: u128| Turn(key as u64 >> PLACE_BITS);
-        self.heap.iter().map(move |key| ((at(key.0), turn(key.0)), &self.upcoming[place(key.0)]))
+        self.heap.iter().map(|key| (due(key.0), &self.upcoming[place(key.0)]))
+    }
+
+    pub fn remove(&mut self, is_meant: impl Fn((SimTime, Turn), &Upcoming) -> bool) {
+        self.heap.retain(|key| {
+            let goes = is_meant(due(key.0), &self.upcoming[place(key.0)]);
+            self.free.extend(goes.then_some(place(key.0) as u32));
+            !goes
+        });
     }
 
     /// Gets memory for the next events. Returns false if there is none.
@@ -175,6 +182,10 @@ impl Queue {
 #[inline]
 const fn at(key: u128) -> SimTime {
     SimTime::from_nanos((key >> 64) as u64)
+}
+
+const fn due(key: u128) -> (SimTime, Turn) {
+    (at(key), Turn(key as u64 >> PLACE_BITS))
 }
 
 #[inline]

@@ -65,7 +65,7 @@ impl Running {
                 self.look_at_servers(next);
             }
             if next >= self.idle.next_look {
-                if self.look_for_idle_ticks(next, end).is_break() {
+                if self.look_for_silence(next, end).is_break() {
                     return Ok(());
                 }
                 continue;

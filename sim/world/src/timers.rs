@@ -104,6 +104,26 @@ impl Timers {
         (self.alarms.last() == Some(&timer.due)).then_some((timer.at, timer.due))
     }
 
+    /// Returns when a timer is due, if it is the only one.
+    pub fn due_if_only(&self, id: TimerId) -> Option<Due> {
+        matches!(self.set[..], [timer] if timer.id == id && !timer.rung).then(|| self.set[0].due)
+    }
+
+    /// Lets the alarms go off up to `end` without the queue, and returns their number.
+    pub fn ring_until(&mut self, end: Due) -> u64 {
+        let mut count = 0;
+        while self.alarms.last().is_some_and(|it| *it <= end) {
+            self.ring();
+            count += 1;
+        }
+        count
+    }
+
+    /// Returns the alarms that the queue has to have.
+    pub fn alarms(&self) -> &[Due] {
+        &self.alarms
+    }
+
     /// Returns when the first of the other timers is due.
     pub fn first_beside(&self, id: TimerId) -> Option<SimTime> {
         self.set.iter().filter(|timer| timer.id != id).map(|timer| timer.due.0).min()

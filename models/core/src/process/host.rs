@@ -288,8 +288,8 @@ impl Drop for Connection {
 /// A wait on the host's monotonic clock, created by [`Host::sleep`].
 #[must_use = "a sleep does nothing until it is awaited"]
 pub struct Sleep {
-    host: Host,
-    deadline: Mono,
+    pub(super) host: Host,
+    pub(super) deadline: Mono,
     registered: bool,
 }
 

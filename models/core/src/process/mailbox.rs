@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 use std::task::{Poll, Waker};
 
+use super::polling::NextPoll;
 use super::task::{Wait, Waits};
 use super::tasks::{Listeners, TaskId};
 use super::{BoxedFuture, EARLIEST_DEADLINE, Outside};
@@ -52,6 +53,7 @@ pub(super) struct Mailbox {
     /// The earliest one is last. Most sleeps are short, so they begin and end there.
     deadlines: Vec<Mono>,
     armed: Option<Mono>,
+    pub next_poll: Option<NextPoll>,
     spawned: Vec<BoxedFuture>,
     /// How many futures of [`Host::spawn_daemon`](super::Host::spawn_daemon) have not ended.
     pub daemons: usize,
@@ -81,6 +83,7 @@ impl Mailbox {
             threads: 0,
             deadlines: Vec::new(),
             armed: None,
+            next_poll: None,
             spawned: Vec::new(),
             daemons: 0,
             waits: Box::default(),
@@ -276,6 +279,20 @@ impl Mailbox {
         {
             self.deadlines.remove(place);
         }
+    }
+
+    /// Whether this is the only deadline, and no connection has news.
+    pub fn waits_only_until(&self, deadline: Mono) -> bool {
+        let is_silent = |it: &Socket| it.inbox.is_empty() && it.state == SocketState::Open;
+        self.armed == Some(deadline)
+            && self.deadlines == [deadline]
+            && self.sockets.iter().all(is_silent)
+    }
+
+    /// The world moves the timer.
+    pub fn move_only_deadline(&mut self, to: Mono) {
+        self.deadlines.fill(to);
+        self.armed = Some(to);
     }
 
     /// Keeps a timer set to the earliest deadline, or to an earlier moment: an answer in time

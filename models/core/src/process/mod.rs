@@ -22,6 +22,7 @@
 
 mod host;
 mod mailbox;
+mod polling;
 mod task;
 mod tasks;
 #[doc(hidden)]
@@ -35,8 +36,8 @@ use std::rc::Rc;
 pub use self::host::{Connection, Host, Sleep, TimedOut};
 use self::mailbox::Mailbox;
 use self::tasks::Tasks;
-use crate::machine::{Boot, ConnectionId, Context, Input, Machine, TimerId};
-use crate::time::LocalClock;
+use crate::machine::{Boot, ConnectionId, Context, Input, Machine, Polling, TimerId};
+use crate::time::{LocalClock, Mono};
 
 /// The one timer that a process sets, always to its earliest deadline.
 const EARLIEST_DEADLINE: TimerId = TimerId(0);
@@ -104,6 +105,14 @@ impl Machine for Process {
 
     fn is_finished(&self) -> bool {
         self.tasks.len() == self.host.mailbox().daemons
+    }
+
+    fn polling(&self) -> Option<Polling> {
+        self.host.mailbox().polling().filter(|_| self.tasks.len() == 1)
+    }
+
+    fn skip_poll(&mut self, answered: Mono) -> Mono {
+        self.host.mailbox().skip_poll(answered)
     }
 }
 

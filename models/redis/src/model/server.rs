@@ -6,6 +6,8 @@ mod idle;
 mod loading;
 mod migration;
 
+use std::time::Duration;
+
 use bytes::Bytes;
 
 pub use super::settings::{
@@ -13,6 +15,7 @@ pub use super::settings::{
 };
 
 use self::cron::{Cron, Need};
+use self::idle::Quiet;
 use self::loading::Found;
 use super::cluster::{Cluster, ClusterSettings};
 use super::engine::{Change, Engine, MemberChange, MemberFate};
@@ -51,8 +54,7 @@ pub struct Server {
     held_back: Vec<Effect>,
     /// The process has ended: it could not read a file of its own.
     is_gone: bool,
-    /// The clocks at the last input, if that was a run of `serverCron` with no effect but its next timer.
-    idle_at: Option<LocalClock>,
+    quiet: Quiet,
 }
 
 impl Server {
@@ -103,7 +105,7 @@ impl Server {
             waiting: Vec::new(),
             held_back: Vec::new(),
             is_gone: false,
-            idle_at: None,
+            quiet: Quiet::default(),
         }
     }
 
@@ -427,7 +429,7 @@ impl Turn {
 
 impl Machine for Server {
     fn handle(&mut self, input: Input<'_>, context: &mut Context<'_>) {
-        self.idle_at = None;
+        let (quiet, dirty) = (std::mem::take(&mut self.quiet), self.engine.dirty());
         match input {
             Input::Accepted { connection, .. } | Input::Message { connection, .. }
                 if self.is_gone =>
@@ -454,10 +456,8 @@ impl Machine for Server {
         if self.take(input, context) {
             self.end_turn(turn, context);
         }
-        if matches!(input, Input::Timer(Cron::TIMER))
-            && matches!(context.parts().1[turn.outbox_length..], [Effect::SetTimer { .. }])
-        {
-            self.idle_at = Some(context.clock);
+        if self.engine.dirty() == dirty {
+            self.quiet = quiet.after(input, turn, context);
         }
     }
 
@@ -476,6 +476,10 @@ impl Machine for Server {
 
     fn skip_ticks(&mut self, count: u64) {
         self.skip_cron(count);
+    }
+
+    fn refuses_for(&self, request: InputId, clock: LocalClock) -> Option<Duration> {
+        self.repeats_nil_for(request, clock)
     }
 }
 

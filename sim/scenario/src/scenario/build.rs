@@ -23,7 +23,7 @@ use crate::judge::{Verdict, ViolationKind, judge};
 use crate::own::{Node, OwnRecipe};
 use crate::quiet;
 use crate::world::history::{History, RecordId};
-use crate::world::{Fork, LinkId, Run, RunError, World};
+use crate::world::{Fork, LinkId, Run, RunError, Skips, World};
 
 /// A run and the judge's verdict on it.
 ///
@@ -145,12 +145,12 @@ impl Scenario {
     }
 
     /// Runs the scenario under its own seed for as long as `next` asks for, see [`World::run_in_steps`]. The `watchers`
-    /// may rest from a time on, see [`World::let_rest`] and [`World::skip_idle_ticks`].
+    /// may rest from a time on, see [`World::let_rest`] and [`World::let_skip`].
     #[doc(hidden)]
     pub fn run_in_steps(
         &self,
         (watchers, earliest): (&[NodeId], Duration),
-        skips_idle_ticks: bool,
+        skips: Skips,
         next: &mut (dyn FnMut(&History, Duration) -> Option<Duration> + Send),
     ) -> Result<Outcome, Failure> {
         if self.has_own_code() {
@@ -160,8 +160,8 @@ impl Scenario {
             let (mut world, plan) = self.world(self.seed)?;
             world.let_rest(watchers.to_vec(), earliest);
             // An invariant sees every record.
-            if skips_idle_ticks && self.invariants.is_empty() {
-                world.skip_idle_ticks();
+            if self.invariants.is_empty() {
+                world.let_skip(skips);
             }
             let run = world.run_in_steps(next)?;
             let verdict = judge(&run.history, &self.judge_settings());

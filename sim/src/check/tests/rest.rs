@@ -23,7 +23,8 @@ fn both_runs(on: &str, settings: &str, faults: Vec<Fault>) -> (Outcome, Outcome)
         last_until(s, seconds(300));
     });
     let watch = Watch::default();
-    let checked = Runner::new(&watch, true).run_with_rest(&scenario).unwrap();
+    let checked =
+        Runner::new(&watch, true).run_with_rest(&scenario, crate::world::Skips::Ticks).unwrap();
     (checked, scenario.run(scenario.seed).unwrap())
 }
 

@@ -1,4 +1,4 @@
-//! A check skips idle ticks, and remembers its runs. No result may depend on that.
+//! A check skips idle ticks and polls, and remembers its runs. No result may depend on that.
 
 use fencepost_search::Memory;
 
@@ -6,11 +6,11 @@ use super::super::rest::watchers;
 use super::super::times::{holding, last_until};
 use super::*;
 use crate::scenario::Outcome;
-use crate::world::Role;
 use crate::world::history::{Event, History};
+use crate::world::{Role, Skips};
 
 /// Runs in steps that end between two ticks, as those of a search do.
-fn in_steps(scenario: &Scenario, skips: bool) -> Result<Outcome, Failure> {
+fn in_steps(scenario: &Scenario, skips: Skips) -> Result<Outcome, Failure> {
     let mut next = |_: &History, now: Duration| {
         let step = Duration::from_millis(if now.as_secs() % 40 < 20 { 37 } else { 4_321 });
         (now < scenario.duration).then_some(now + step)
@@ -23,46 +23,77 @@ fn slow_sale(name: &str, on: &str, settings: &str) -> Scenario {
     holding(&base, Duration::from_secs(12)).but(|s| last_until(s, Duration::from_secs(100)))
 }
 
+/// Compares runs under random faults with and without the skips. Returns the roles whose records they have skipped.
+fn compare(skips: Skips, (name, on, settings): (&str, &str, &str)) -> Vec<Role> {
+    let mixed = Trouble::Mixed.apply(&slow_sale(name, on, settings)).unwrap();
+    let count = |it: &Outcome, role| {
+        let history = &it.run.history;
+        history.records().iter().filter(|it| history.role(it.node) == Some(role)).count()
+    };
+    let seen = |Outcome { run, verdict, .. }: &Outcome| {
+        let history = &run.history;
+        let records = history.records().iter().filter(|it| {
+            !matches!(it.event, Event::TimerFired | Event::Sent(_) | Event::Delivered(_))
+                || skips == Skips::Ticks && history.role(it.node) == Some(Role::Client)
+        });
+        let records = Vec::from_iter(records.map(|it| (it.at, it.node, it.event.name())));
+        (run.events, history.delivered(), history.memory(), verdict.kinds(), records)
+    };
+    let mut skipped = [(Role::Server, false), (Role::Client, false)];
+    for seed in 0..12 {
+        let scenario = mixed.clone().but(|s| s.seed = seed);
+        let [short, whole] = [skips, Skips::Nothing].map(|it| in_steps(&scenario, it).unwrap());
+        assert_eq!(seen(&short), seen(&whole), "{name} on {on} with {settings}, seed {seed}");
+        skipped.iter_mut().for_each(|it| it.1 |= count(&short, it.0) < count(&whole, it.0));
+    }
+    skipped.into_iter().filter(|it| it.1).map(|it| it.0).collect()
+}
+
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_run_is_the_same_without_its_idle_ticks() {
-    for (name, on, settings, has_idle_ticks) in [
-        ("etcd", "", "WithTTL=15", true),
-        ("etcd", "", "WithTTL=15 network.latency=20ms", true),
-        ("etcd", "", "WithTTL=15 network.latency=60ms", false),
-        ("redisson", "redis", "", true),
-        ("redisson", "redis", "leaseTime=7s", true),
-        ("redisson", "sentinel", "", true),
+    for (lock, skipped) in [
+        (("etcd", "", "WithTTL=15"), &[Role::Server][..]),
+        (("etcd", "", "WithTTL=15 network.latency=20ms"), &[Role::Server]),
+        (("etcd", "", "WithTTL=15 network.latency=60ms"), &[]),
+        (("redisson", "redis", ""), &[Role::Server]),
+        (("redisson", "redis", "leaseTime=7s"), &[Role::Server]),
+        (("redisson", "sentinel", ""), &[Role::Server]),
+        (("redis-py", "redis", "sleep=3"), &[Role::Server]),
     ] {
-        let mixed = Trouble::Mixed.apply(&slow_sale(name, on, settings)).unwrap();
-        let mut skipped = 0;
-        for seed in 0..12 {
-            let scenario = mixed.clone().but(|s| s.seed = seed);
-            let [short, whole] = [true, false].map(|skips| in_steps(&scenario, skips).unwrap());
-            let seen = |Outcome { run, verdict, .. }: &Outcome| {
-                let history = &run.history;
-                let records = history.records().iter().filter(|it| {
-                    let may_be_idle = matches!(
-                        it.event,
-                        Event::TimerFired | Event::Sent(_) | Event::Delivered(_)
-                    );
-                    !may_be_idle || history.role(it.node) == Some(Role::Client)
-                });
-                let records = Vec::from_iter(records.map(|it| (it.at, it.node, it.event.name())));
-                (run.events, history.delivered(), history.memory(), verdict.kinds(), records)
-            };
-            assert_eq!(seen(&short), seen(&whole), "{name} on {on} with {settings}, seed {seed}");
-            skipped += whole.run.history.records().len() - short.run.history.records().len();
-        }
-        assert_eq!(skipped > 0, has_idle_ticks, "{name} on {on} with {settings}");
+        assert_eq!(compare(Skips::Ticks, lock), skipped, "{lock:?}");
     }
 }
 
 #[test]
-fn skipped_ticks_count_against_the_limit_of_events() {
-    let scenario = slow_sale("etcd", "", "").but(|s| s.limits.events = 1_500);
-    let [short, whole] = [true, false].map(|skips| in_steps(&scenario, skips).unwrap_err());
-    assert_eq!(short.to_string(), whole.to_string());
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_run_is_the_same_without_its_refused_polls() {
+    for (lock, skips_polls) in [
+        (("redis-py", "redis", ""), true),
+        (("redis-py", "redis", "timeout=7"), true),
+        (("redis-py", "redis", "timeout=7 network.latency=20ms"), true),
+        (("redis-py", "redis", "socket_timeout=0.25 shop.buyers=5"), true),
+        (("redis-py", "sentinel", "timeout=15"), true),
+        (("set-nx", "redis", "lock.ttl=9s"), true),
+        (("set-nx", "redis", "lock.ttl=9s backend.hz=1"), true),
+        (("set-nx", "redis", "lock.ttl=9s lock.poll=1900ms"), true),
+        (("set-nx", "redis", "lock.ttl=9s lock.poll=2s"), false),
+        (("set-nx", "redis", "backend.maxmemory_policy=allkeys-lfu"), false),
+        (("set-nx", "cluster", ""), false),
+    ] {
+        let skipped = compare(Skips::TicksAndPolls, lock);
+        assert_eq!(skipped.contains(&Role::Client), skips_polls, "{lock:?}");
+    }
+}
+
+#[test]
+fn skipped_events_count_against_the_limit() {
+    for name in ["etcd", "redis-py"] {
+        let scenario = slow_sale(name, "", "").but(|s| s.limits.events = 1_500);
+        let [short, whole] = [Skips::TicksAndPolls, Skips::Nothing]
+            .map(|skips| in_steps(&scenario, skips).unwrap_err());
+        assert_eq!(short.to_string(), whole.to_string());
+    }
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! The links of heartbeats that a run skips, see [`idle`](crate::idle).
+//! The links of heartbeats and polls that a run skips, see [`idle`](crate::idle).
 
 use std::time::Duration;
 
@@ -22,16 +22,19 @@ impl Network {
         let is_clear = [link.from, link.to].iter().all(|node| one.end_of(*node) == End::Open)
             && one.streams().iter().all(|stream| stream.is_empty_at(now))
             && self.links.is_usual(link.from, link.to)
-            && self.links.way(link.from, link.to).latency().longest() < within
+            && self.longest(link) < within
             && !self.holds.are_on(link)
             && !self.keepalives.are_used();
         is_clear.then_some(link)
     }
 
-    /// Draws the latencies of so many messages, so that later messages get theirs.
-    pub fn skip_messages(&mut self, link: LinkId, count: u64) {
-        for _ in 0..count {
-            self.links.usual_arrival(SimTime::ZERO, link.from, link.to);
-        }
+    /// Returns the longest time of a message that no fault slows.
+    pub fn longest(&self, link: LinkId) -> Duration {
+        self.links.way(link.from, link.to).latency().longest()
+    }
+
+    /// Draws the latency of a message, so that later messages get theirs. Returns when it would arrive.
+    pub fn skip_message(&mut self, link: LinkId, sent: SimTime) -> SimTime {
+        self.links.usual_arrival(sent, link.from, link.to)
     }
 }

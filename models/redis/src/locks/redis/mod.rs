@@ -196,8 +196,20 @@ impl Contender {
         matches!(reply, Ok(Reply::Int(replicas)) if replicas >= i64::from(wanted))
     }
 
+    fn between_tries(&self) -> RangeInclusive<Duration> {
+        self.settings.poll..=self.settings.poll + self.settings.poll_jitter
+    }
+
     async fn wait(&self) {
-        let settings = &self.settings;
-        self.host.work(settings.poll..=settings.poll + settings.poll_jitter).await;
+        self.host.work(self.between_tries()).await;
+    }
+
+    /// The same wait, for a loop that answers a nil reply only with the same command.
+    async fn wait_to_repeat(&self) {
+        if self.client.is_connected() {
+            self.host.between_polls(self.between_tries(), self.settings.timeout).await;
+        } else {
+            self.wait().await;
+        }
     }
 }

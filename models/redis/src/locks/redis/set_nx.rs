@@ -148,7 +148,7 @@ impl Lock for SetNx {
                 // The command may have succeeded, but no hold uses that value.
                 Err(_) => attempt = self.attempt(),
             }
-            self.contender.wait().await;
+            self.contender.wait_to_repeat().await;
         }
     }
 

@@ -325,6 +325,11 @@ impl Client {
         self.wire().await?.open().await
     }
 
+    /// Whether the next command goes straight to an open connection.
+    pub(crate) fn is_connected(&self) -> bool {
+        !self.resends && self.wire.as_ref().is_some_and(Wire::is_open)
+    }
+
     /// Drops each idle connection that the server or the network has closed. The next command opens a new one.
     pub(crate) async fn close_broken(&mut self) {
         if let Finder::Cluster(cluster) = &mut self.finder {

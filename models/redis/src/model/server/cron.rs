@@ -98,11 +98,14 @@ impl Cron {
         }
     }
 
-    /// Returns the time between two runs, if the timer is set for the next one and `hz` has not changed.
-    pub(super) fn each_run(&self, hz: u32) -> Option<Duration> {
-        let is_steady =
-            self.armed == Some((self.next, self.runs)) && self.period == Self::period(hz);
-        is_steady.then_some(self.period)
+    /// Returns the time between two timers, if the last one was set for the same need and `hz` has not changed.
+    pub(super) fn steady_period(&self, need: Need, hz: u32) -> Option<Duration> {
+        let runs = if need == Need::EveryRun { 1 } else { Self::runs_in(1000, self.period) };
+        let (at, run) = self.armed?;
+        let period = Duration::from_nanos(runs * nanos(self.period));
+        let is_steady = (at + self.period, run + 1) == (self.next + period, self.runs + runs)
+            && self.period == Self::period(hz);
+        is_steady.then_some(period)
     }
 
     /// Returns the time of the next run that does the work of each second.
@@ -111,12 +114,14 @@ impl Cron {
         self.next + Duration::from_nanos(before * nanos(self.period))
     }
 
-    /// Goes past some runs whose timer the world has moved. Returns how many of them do the work of each second.
-    pub(super) fn pass(&mut self, runs: u64) -> u64 {
+    /// Goes past some timers that the world has skipped. Returns how many of them do the work of each second.
+    pub(super) fn pass(&mut self, timers: u64) -> u64 {
+        let Some((at, run)) = self.armed else { return 0 };
+        let runs = timers * (run + 1 - self.runs);
         let a_second = Self::runs_in(1000, self.period);
         let seconds = (self.runs + runs).div_ceil(a_second) - self.runs.div_ceil(a_second);
         self.skip(runs);
-        self.armed = Some((self.next, self.runs));
+        self.armed = Some((at + Duration::from_nanos(runs * nanos(self.period)), run + runs));
         seconds
     }
 

@@ -157,7 +157,7 @@ impl Lock for RedisPyLock {
         loop {
             match self.try_once(&mut attempt).await {
                 Some(grant) => return grant,
-                None => self.lock.contender.wait().await,
+                None => self.lock.contender.wait_to_repeat().await,
             }
         }
     }
