@@ -243,7 +243,8 @@ pub trait Machine {
     }
 
     /// Takes the place of so many of the [`Machine::idle_ticks`]. One more tick and its heartbeats follow before any
-    /// other input, so the process may leave stale what they overwrite. For `fencepost` alone: no promise.
+    /// input but a poll that it [refuses](Machine::refuses_for). So the process may leave stale what they overwrite. For
+    /// `fencepost` alone: no promise.
     #[doc(hidden)]
     fn skip_ticks(&mut self, _count: u64) {}
 
@@ -281,7 +282,7 @@ pub struct Polling {
     pub wait: (Duration, Duration),
 }
 
-/// The ticks of a server that has nothing to do, until it gets any other input.
+/// The ticks of a server that has nothing to do, until an input changes its state.
 #[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct IdleTicks {

@@ -1,10 +1,12 @@
 //! A check skips idle ticks and polls, and remembers its runs. No result may depend on that.
 
+use fencepost_faults::{Action, Fault, Start};
 use fencepost_search::Memory;
 
 use super::super::rest::watchers;
 use super::super::times::{holding, last_until};
 use super::*;
+use crate::judge::holds;
 use crate::scenario::Outcome;
 use crate::world::history::{Event, History};
 use crate::world::{Role, Skips};
@@ -73,7 +75,7 @@ fn a_run_is_the_same_without_its_refused_polls() {
         (("redis-py", "redis", "timeout=7"), true),
         (("redis-py", "redis", "timeout=7 network.latency=20ms"), true),
         (("redis-py", "redis", "socket_timeout=0.25 shop.buyers=5"), true),
-        (("redis-py", "sentinel", "timeout=15"), true),
+        (("redis-py", "sentinel", "timeout=15"), false),
         (("set-nx", "redis", "lock.ttl=9s"), true),
         (("set-nx", "redis", "lock.ttl=9s backend.hz=1"), true),
         (("set-nx", "redis", "lock.ttl=9s lock.poll=1900ms"), true),
@@ -83,6 +85,26 @@ fn a_run_is_the_same_without_its_refused_polls() {
     ] {
         let skipped = compare(Skips::TicksAndPolls, lock);
         assert_eq!(skipped.contains(&Role::Client), skips_polls, "{lock:?}");
+    }
+}
+
+/// A paused server answers its rivals at the same instant, and they poll together from then on.
+#[test]
+fn rivals_that_poll_at_the_same_instant_keep_their_order() {
+    let pause = |node: &str, at_ms| Fault {
+        start: Start::At(Duration::from_millis(at_ms)),
+        length: Some(Duration::from_secs(1)),
+        action: Action::Pause { node: node.to_owned() },
+    };
+    let scenario = slow_sale("redis-py", "", "network.latency=20ms shop.buyers=3").but(|s| {
+        s.faults = vec![pause("buyer-2", 2_500), pause("redis", 3_000)];
+        s.shop.buyer.browse = (Duration::from_secs(5), Duration::from_secs(5));
+        s.duration = Duration::from_secs(15);
+    });
+    for skips in [Skips::Nothing, Skips::TicksAndPolls] {
+        let history = in_steps(&scenario, skips).unwrap().run.history;
+        let holders = Vec::from_iter(holds(&history).iter().map(|it| history.name(it.node)));
+        assert_eq!(holders, ["buyer-1", "buyer-3"], "{skips:?}");
     }
 }
 

@@ -4,7 +4,7 @@
 //! next events are such ones. If no other event is near, the world moves its timer past them.
 //!
 //! The run stays the same. Each link draws the latencies of the skipped messages, and the skipped events count against the
-//! limits. Only the history lacks their records.
+//! limits. The history lacks their records, and they do not count as hits of a wrong clock.
 
 mod polls;
 mod ticks;
@@ -12,7 +12,6 @@ mod ticks;
 use std::ops::ControlFlow;
 use std::time::Duration;
 
-use fencepost_core::machine::NodeId;
 use fencepost_core::time::nanos;
 
 use self::polls::Poller;
@@ -139,9 +138,7 @@ impl Running {
         {
             return None;
         }
-        let nodes = (0..).map(NodeId).take(self.nodes.len());
-        let clients = Vec::from_iter(nodes.filter_map(|node| self.poller(node, now)));
-        let servers = self.ticking_servers(now)?;
+        let (servers, clients) = (self.ticking_servers(now)?, self.pollers(now));
         let ends =
             servers.iter().map(|it| it.ends).chain(clients.iter().map(|it| it.ends)).min()?;
         let silence = Silence { servers, clients, ends };

@@ -50,7 +50,16 @@ impl Running {
         machine.filter(|_| self.idle.skips == Skips::TicksAndPolls)?.polling()
     }
 
-    pub(super) fn poller(&self, id: NodeId, now: SimTime) -> Option<Poller> {
+    /// Returns the clients whose polls are refused. Under a fixed latency they can poll at the same instant, and keep their order.
+    pub(super) fn pollers(&self, now: SimTime) -> Vec<Poller> {
+        let mut all: Vec<Poller> = Vec::new();
+        for client in (0..self.nodes.len()).filter_map(|it| self.poller(NodeId(it as u16), now)) {
+            all.insert(all.partition_point(|it| it.due < client.due), client);
+        }
+        all
+    }
+
+    fn poller(&self, id: NodeId, now: SimTime) -> Option<Poller> {
         let (polling, client) = (self.poll_of(id)?, &self.nodes[usize::from(id.0)]);
         let due = client.timers.due_if_only(polling.timer).filter(|_| client.is_undisturbed())?;
         let (_, answer) = self.delivery(RecordId(polling.answer.0))?;
@@ -83,8 +92,7 @@ impl Running {
     pub(super) fn skip_polls(&mut self, poller: &Poller, end: SimTime) {
         let Poller { link, polling: Polling { timer, timeout, .. }, mut due, .. } = *poller;
         let Self { kernel, network, nodes, events, .. } = self;
-        let places = [link.from, link.to].map(|it| usize::from(it.0));
-        let Ok([client, server]) = nodes.get_disjoint_mut(places) else { return };
+        let client = &mut nodes[usize::from(link.from.0)];
         let (Some(machine), clock) = (&mut client.machine, client.clock.get()) else { return };
         let (timers, back) = (&mut client.timers, LinkId { from: link.to, to: link.from });
         let mut polls = 0;
@@ -99,9 +107,6 @@ impl Running {
             let next = machine.skip_poll(clock.read(answered).mono);
             due = (clock.when(next, answered), kernel.queue.reserve());
             _ = timers.set(timer, next, due);
-            for faults in [&client.clock_faults, &server.clock_faults, &client.clock_faults] {
-                kernel.hit(faults);
-            }
             polls += 1;
         }
         kernel.queue.remove(|_, event| poller.owns(event));

@@ -10,7 +10,7 @@ use crate::message::Message;
 use crate::model::resp::Reply;
 use crate::time::LocalClock;
 
-/// The inputs since the last one that has changed anything.
+/// The inputs since the last one that was neither an idle run of `serverCron` nor a command without an effect.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Quiet {
     /// The clocks at the last run of `serverCron`. Such a run leaves nothing for the next turn of the event loop.
@@ -64,7 +64,9 @@ impl Server {
     pub(super) fn repeats_nil_for(&self, request: InputId, clock: LocalClock) -> Option<Duration> {
         // Each command uses its key, and that decides which key an eviction takes.
         let evicts = self.sessions.settings().maxmemory_policy != MaxmemoryPolicy::NoEviction;
-        self.quiet.since.filter(|since| since.0 <= request.0 && !evicts)?;
+        // A run of `serverCron` can find too few replicas. The server then answers with an error.
+        let counts_replicas = self.sessions.need_replication_cron();
+        self.quiet.since.filter(|since| since.0 <= request.0 && !evicts && !counts_replicas)?;
         self.time_without_work(clock)
     }
 
