@@ -65,6 +65,7 @@ pub struct Arguments {
     #[arg(long, value_name = "N")]
     stock: Option<u64>,
     /// The clock of the copies. `auto` takes virtual time, and real time where that cannot judge the program.
+    /// --assume, --margins and a case never take real time.
     #[arg(long, value_enum, ignore_case = true, default_value_t = Clock::Auto)]
     time: Clock,
     /// Decides the moments of the faults. In virtual time, also the order of the threads and the program's random numbers.
@@ -496,15 +497,15 @@ fn settings(arguments: &Arguments, saved: Option<&SavedPlan>) -> Result<Settings
         (has_limits, "`--assume`"),
         (case.is_some(), "a case in `--faults`"),
     ];
-    if let Some((_, search)) = searches.into_iter().find(|it| it.0 && arguments.time == Clock::Real)
-    {
-        return Err(TrialError::NeedsVirtualTime(search)).into_diagnostic();
+    if let Some((_, search)) = searches.into_iter().find(|it| it.0) {
+        if arguments.time == Clock::Real {
+            return Err(TrialError::NeedsVirtualTime(search)).into_diagnostic();
+        }
+        // A run in real time could not answer, and would reach the user's own servers.
+        settings.time = Some(trial::Time::Virtual);
     }
     if arguments.margins || has_limits {
         settings.troubles.clear();
-    }
-    if arguments.margins {
-        settings.time = Some(trial::Time::Virtual);
     }
     saved.map_or(Ok(()), |it| it.check(&settings)).map_err(|why| miette!("--plan: {why}"))?;
     Ok(settings)
@@ -566,10 +567,14 @@ fn run(
         jobs: NonZeroUsize::MIN,
         stop,
         on_progress,
-        on_failure: on_progress,
+        on_failure: &|text| announce(&line, text),
     });
     line.finish_and_clear();
     trial.into_diagnostic()
+}
+
+fn announce(spinner: &ProgressBar, line: &str) {
+    spinner.suspend(|| _ = writeln!(io::stderr(), "{line}"));
 }
 
 fn spinner(name: &str) -> Result<ProgressBar, Report> {

@@ -1,10 +1,11 @@
 //! Carries out a plan on a clock that can judge the program.
 
 use std::cell::{OnceCell, RefCell};
+use std::io::{self, Write as _};
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
-use std::sync::Arc;
+use std::sync::{Arc, Once};
 
 use fencepost_trial::check::{check, has_nothing_to_judge, long_computation};
 use fencepost_trial::log::{End, Log, Reads, Verification};
@@ -18,7 +19,7 @@ use super::passwords;
 use super::run::hooks::printed;
 use super::run::needs::{Application, SharedNeeds};
 use super::run::world::Means;
-use super::run::{real_time, supervised};
+use super::run::{outside, real_time, supervised};
 use super::settings::Settings;
 use crate::judge::Level;
 use crate::processes::reaper::Reaper;
@@ -32,6 +33,8 @@ pub(super) struct Program {
     pub given: fencepost_trial::settings::Settings,
     needs: SharedNeeds,
     fencepost: PathBuf,
+    /// The user hears of real time before the first such run.
+    notice: Once,
 }
 
 /// Runs trials of one program.
@@ -77,7 +80,13 @@ impl Trials {
         let (given, needs, fencepost) =
             (settings.given(), SharedNeeds::default(), fencepost.to_owned());
         Self::on_core(
-            Arc::new(Program { settings: Arc::new(settings), given, needs, fencepost }),
+            Arc::new(Program {
+                settings: Arc::new(settings),
+                given,
+                needs,
+                fencepost,
+                notice: Once::new(),
+            }),
             None,
         )
     }
@@ -101,7 +110,8 @@ impl Trials {
     ///
     /// The program does not start, [`Settings::setup`] fails, or the operating system refuses something.
     pub fn run(&self, stop: &UnixStream) -> Result<Trial, TrialError> {
-        let log = self.carry_out(&self.program.settings.plan(), stop, &|_| {})?;
+        let announce = &|line: &str| _ = writeln!(io::stderr(), "{line}");
+        let log = self.carry_out(&self.program.settings.plan(), stop, &|_| {}, announce)?;
         let run = Arc::new(Judged { findings: check(&self.program.given, &log), log });
         Ok(self.trial(Answer::of(run, &self.program.given)))
     }
@@ -130,7 +140,11 @@ impl Trials {
         plan: &Plan,
         stop: &UnixStream,
         on_progress: &dyn Fn(&str),
+        announce: &dyn Fn(&str),
     ) -> Result<Log, TrialError> {
+        let before_real_time = &|reason: Option<&str>| {
+            self.program.notice.call_once(|| announce(&outside::notice(reason)))
+        };
         let means = Means {
             application: self.application(),
             given: &self.program.given,
@@ -139,7 +153,12 @@ impl Trials {
             time_reason: self.needs_real_time.get(),
             stop,
             on_progress,
+            before_real_time,
         };
+        self.log_of(means, plan).map_err(|it| outside::with_advice(it, &self.program.settings))
+    }
+
+    fn log_of(&self, means: Means<'_>, plan: &Plan) -> Result<Log, TrialError> {
         if plan.series().is_some() {
             return means.carry_out(plan, Time::Virtual);
         }
@@ -182,7 +201,7 @@ impl Trials {
         };
         let mut log =
             read(&Means { time_reason: Some(reason), on_progress, ..means }, plan, Time::Real)?;
-        log.host.warnings.extend(reason.ends_with(supervised::OUTSIDE).then(|| {
+        log.host.warnings.extend(outside::peer_in(reason).map(|_| {
             format!(
                 "The run may have changed your own data: {reason}. `--time virtual` rules that out."
             )

@@ -33,7 +33,7 @@ pub struct Workers<'w> {
     pub jobs: NonZeroUsize,
     pub stop: &'w UnixStream,
     pub on_progress: &'w (dyn Fn(&str) + Sync),
-    /// Gets a line about a failure as soon as a run shows one.
+    /// Gets a line about a failure as soon as a run shows one, and the warning before a run in real time.
     pub on_failure: &'w (dyn Fn(&str) + Sync),
 }
 
@@ -141,7 +141,7 @@ impl Runner for Workers<'_> {
                 self.tell(status);
             }
         };
-        Ok(self.trials.carry_out(plan, self.stop, &on_progress)?)
+        Ok(self.trials.carry_out(plan, self.stop, &on_progress, self.on_failure)?)
     }
 
     fn is_stopped(&self) -> bool {

@@ -152,11 +152,12 @@ fn an_application_finds_redis_at_its_usual_port_with_its_own_login() {
 }
 
 #[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_program_that_has_used_the_usual_port_does_not_go_on_in_real_time() {
     let (own, address) = own_server();
     let setup =
         format!("ADDRESS=127.0.0.1:6379 $APP send PING && ADDRESS={address} $APP send PING");
-    let said = error(&tried(&format!("--assume everyday --setup '{setup}'"), HOLD, &[]));
+    let said = error(&tried(&format!("--with redis --setup '{setup}'"), HOLD, &[]));
     assert!(said.contains("your own Redis on port 6379") && said.contains(&address), "{said}");
     assert!(own.accept().is_err());
 }
@@ -174,7 +175,7 @@ fn a_run_that_falls_back_to_real_time_never_reaches_the_usual_port() {
     let (outside, usual) = (knock(&address), knock("localhost:6379"));
     let both = format!("{outside}; {usual}");
     for (options, program, name) in [
-        (format!("--assume everyday --setup '{both}'"), HOLD, "`--setup`"),
+        (format!("--with redis --setup '{both}'"), HOLD, "`--setup`"),
         ("--with redis".to_owned(), &*both, "buyer-"),
         (format!("--with redis --faults none --verify '{both}; true'"), HOLD, "`--verify`"),
     ] {
@@ -184,7 +185,7 @@ fn a_run_that_falls_back_to_real_time_never_reaches_the_usual_port() {
     }
     let mut command = Command::new("python3");
     command.arg(worker_path().with_file_name("without_ptrace.py")).arg(FENCEPOST);
-    command.args(["try", "--assume", "everyday", "--", "sh", "-c", &usual]);
+    command.args(["try", "--with", "redis", "--", "sh", "-c", &usual]);
     assert!(error(&command.output().expect("starts")).contains("could use your own Redis"));
 
     while own.accept().is_ok() {}
@@ -394,5 +395,45 @@ fn a_load_that_is_refused_or_cut_off_is_not_judged() {
             (&report["level"], &report["doubts"][0]["cause"]),
             (&"not-judged".into(), &cause.into())
         );
+    }
+}
+
+#[test]
+fn a_command_that_needs_virtual_time_stops_before_the_users_server() {
+    let (own, address) = own_server();
+    let knock = format!("bash -c \": > /dev/tcp/{}\"", address.replace(':', "/"));
+    let option = format!("`--with postgres:{}`", address.trim_start_matches("127.0.0.1:"));
+    for search in ["--assume everyday", "--margins", "--faults pause,holder-killed"] {
+        for (hook, program) in [("--setup", HOLD), ("--verify", HOLD), ("--worker", &knock)] {
+            let said = error(&tried(&format!("{search} {hook} '{knock}'"), program, &[]));
+            assert!(said.contains(&address) && said.contains(&option), "{said}");
+        }
+        // A failed start is a reason for real time too. Only there would this copy get to its server.
+        error(&tried(search, &format!("test $(date +%Y) != 2025 && {knock}"), &[]));
+    }
+    assert!(own.accept().is_err());
+}
+
+#[test]
+fn the_user_reads_of_a_server_before_a_run_in_real_time_connects_to_it() {
+    let (own, address) = own_server();
+    let errors = folder("notice").join("errors");
+    let knock = format!("bash -c ': > /dev/tcp/{}'", address.replace(':', "/"));
+    let verify = format!("grep -c {address} {}; {knock}", path(&errors));
+    for (time, url) in [("auto", String::new()), ("real", format!("postgresql://{address}/mine"))] {
+        let output = python_command(&[
+            "try",
+            "--copies=1",
+            "--faults=none",
+            "--format=json",
+            "--time",
+            time,
+        ])
+        .args(["--verify", &verify, "--", "sh", "-c", HOLD])
+        .env("DATABASE_URL", url)
+        .stderr(std::fs::File::create(&errors).expect("a folder"))
+        .output();
+        assert_eq!(json(&output.expect("starts"))["verification"]["output"][0], "1", "{time}");
+        assert!(own.accept().is_ok());
     }
 }

@@ -11,7 +11,7 @@ use fencepost::judge::Level;
 use fencepost::trial::{self, Scope, Settings, Trial, Trials, Workers};
 use miette::{IntoDiagnostic as _, Report};
 
-use super::{Arguments, Ending, Faults, TrialFormat, output, replay, spinner};
+use super::{Arguments, Ending, Faults, TrialFormat, announce, output, replay, spinner};
 
 /// A search that has had its first run.
 pub struct Search<'s> {
@@ -95,7 +95,7 @@ impl Search<'_> {
             jobs: self.arguments.jobs.or(cores).unwrap_or(NonZeroUsize::MIN),
             stop: self.stop,
             on_progress: &on_progress,
-            on_failure: &|failure| line.suspend(|| _ = writeln!(std::io::stderr(), "{failure}")),
+            on_failure: &|failure| announce(&line, failure),
         });
         line.finish_and_clear();
         Ok(result)

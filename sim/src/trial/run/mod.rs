@@ -8,7 +8,7 @@
 //! copies      their processes               lines       the order of their lines
 //! hooks       the user's commands           load        the requests to a service
 //! servers     real databases as processes   relay       passes bytes between a node and its process
-//! needs       what earlier runs have shown
+//! needs       what earlier runs have shown  outside     names the servers that a run lacks
 //! shop        the shop over HTTP            store, shop_client  the shop in the simulation
 //! ports, environment   where a program finds its servers
 //! wiring      the state that the simulated copies share       bursts  very many requests in a row
@@ -22,6 +22,7 @@ pub mod hooks;
 mod lines;
 mod load;
 pub mod needs;
+pub mod outside;
 mod ports;
 pub mod real_time;
 mod relay;

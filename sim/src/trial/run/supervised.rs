@@ -12,10 +12,10 @@ use std::rc::Rc;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use fencepost_models::redis::address::REDIS_PORT;
 use fencepost_supervisor::{Error, ProgramId, Supervisor, TcpTimers};
 use fencepost_trial::time::{TICK, rounded_up};
 
+use super::outside::{self, option_for};
 use crate::processes::{Control, Launcher, Process};
 use crate::trial::error::TrialError;
 use crate::trial::readable::readable;
@@ -27,9 +27,6 @@ use crate::world::SimTime;
 
 /// The length of a [`TICK`] during a [burst](super::bursts), as on one machine.
 const QUICK_TICK: Duration = Duration::from_micros(50);
-
-/// Ends the reason for real time if a program has a peer of the user.
-pub const OUTSIDE: &str = "which is outside the run";
 
 /// A report names so many ports that have refused a connection.
 const MOST_REFUSALS: usize = 5;
@@ -186,33 +183,10 @@ fn name_sockets(supervisor: &mut Supervisor, server: &Definition) {
     }
 }
 
-/// Rounds a time up to a tick.
-/// Names the option that puts a server on this port.
-fn option_for(port: u16, settings: &Settings) -> String {
-    let mut names: Vec<String> =
-        presets().into_iter().filter(|it| it.port == port).map(|it| it.name).collect();
-    names.extend((port == REDIS_PORT).then(|| "redis-server".to_owned()));
-    let moved = settings.servers.iter().find(|it| names.contains(&it.name));
-    let redis = settings.redis_port.filter(|_| port == REDIS_PORT).map(|it| ("redis", it));
-    if let Some((name, moved)) = moved.map(|it| (&*it.name, it.port)).or(redis) {
-        return format!("`--with {name}:{moved}` has moved that server to port {moved}.");
-    }
-    if names.is_empty() {
-        names = vec![
-            format!("postgres:{port}"),
-            format!("redis:{port}"),
-            format!("'NAME:{port}=COMMAND'"),
-        ];
-    }
-    format!("`--with {}` starts one there.", names.join("` or `--with "))
-}
-
 fn explained(error: Error, names: &BTreeMap<ProgramId, String>) -> TrialError {
     let name = |program| names.get(&program).map_or("a program", String::as_str);
     TrialError::NoVirtualTime(match error {
-        Error::Outside { program, peer } => {
-            format!("{} talks to {}, {OUTSIDE}", name(program), readable(&peer))
-        }
+        Error::Outside { program, peer } => outside::reason(name(program), &readable(&peer)),
         Error::Stuck { program, cause } => format!("{} {cause}", name(program)),
         other => other.to_string(),
     })
@@ -288,18 +262,5 @@ impl Control for Program {
 
     fn computed(&self) -> Option<Duration> {
         Some(self.shared.borrow().supervisor.computed(self.id))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_usual_port_of_a_moved_server_leads_to_its_new_one() {
-        let mut settings = Settings::new(Vec::new());
-        settings.servers = vec![presets().remove(0)];
-        settings.servers[0].port = 5435;
-        assert!(option_for(5432, &settings).contains("moved that server to port 5435"));
     }
 }

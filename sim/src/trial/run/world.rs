@@ -56,6 +56,8 @@ pub struct Means<'m> {
     pub time_reason: Option<&'m String>,
     pub stop: &'m UnixStream,
     pub on_progress: &'m dyn Fn(&str),
+    /// Gets `time_reason` before a process starts in real time.
+    pub before_real_time: &'m dyn Fn(Option<&str>),
 }
 
 impl Means<'_> {
@@ -117,6 +119,9 @@ impl Means<'_> {
             (Time::Real, Some(port), Some(reason)) => GuardedPort::new(port, reason)?,
             _ => None,
         };
+        if time == Time::Real {
+            (self.before_real_time)(self.time_reason.map(String::as_str));
+        }
         let launcher = |name: &str, routes, host| match (&clock, &guarded_port) {
             (RunClock::Real(_), Some(guarded)) => guarded.launcher(name, self.reaper),
             (RunClock::Real(_), None) => Process::launcher(self.reaper),
