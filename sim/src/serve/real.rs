@@ -19,6 +19,7 @@ use bytes::Bytes;
 use fencepost_faults::{Fault, Start};
 use fencepost_models::machine::{ConnectionId, Context, Input, Machine, NodeId};
 use fencepost_models::message::Message;
+use fencepost_models::note::Name;
 use fencepost_models::redis::resp::encode_command;
 
 use super::leases::Probes;
@@ -27,6 +28,7 @@ use super::sockets::Sockets;
 use crate::processes::folder::Folder;
 use crate::processes::reaper::Reaper;
 use crate::processes::{Control, Launcher, Process};
+use crate::world::SimTime;
 use crate::world::history::{Event, Record};
 use crate::world::live::Live;
 
@@ -48,6 +50,8 @@ pub struct RealServer {
     inbox: Rc<RefCell<Inbox>>,
     connections: BTreeMap<ConnectionId, Upstream>,
     monitor: Monitor,
+    /// Each change of a key so far. `None` if nobody needs them.
+    pub changes: Option<Vec<(SimTime, Name)>>,
 }
 
 /// The items that the simulated node has received for the real server.
@@ -91,6 +95,7 @@ impl RealServer {
             inbox: Rc::default(),
             connections: BTreeMap::new(),
             monitor: Monitor::default(),
+            changes: None,
         };
         real.run()?;
         Ok(real)
@@ -178,8 +183,12 @@ impl RealServer {
             }
         }
         acted |= !answers.is_empty();
+        let events = self.monitor.events(&socket, sockets, self.changes.is_some());
+        if let Some(changes) = &mut self.changes {
+            changes.extend(events.changed.into_iter().map(|key| (world.now(), key)));
+        }
         // The notes come first, because an answer may follow from the deletion of a key.
-        for (request, note) in self.monitor.notes(&socket, sockets) {
+        for (request, note) in events.notes {
             world.speak_as(self.node, |context| {
                 context.because(request);
                 context.note(note);

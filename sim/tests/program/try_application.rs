@@ -437,3 +437,24 @@ fn the_user_reads_of_a_server_before_a_run_in_real_time_connects_to_it() {
         assert!(own.accept().is_ok());
     }
 }
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_script_is_a_write_if_it_changes_a_key_whatever_it_returns() {
+    for redis in ["", "--with redis"] {
+        for (script, writes) in [
+            ("redis.call('incr', KEYS[1])", 2),
+            ("redis.call('hincrby', 'other', 'n', 1)", 2),
+            ("redis.call('get', KEYS[1])", 0),
+            ("return 1", 0),
+        ] {
+            let options =
+                format!("--faults none --format json --verify '$APP send GET sold' {redis}");
+            let program = format!(
+                "sleep $FENCEPOST_COPY; $APP send SET lock 1 NX PX 500; {HOLD}; $APP send EVAL \"{script}\" 1 sold"
+            );
+            let report = json(&tried(&options, &program, &[]));
+            assert_eq!(report["evidence"]["writes"], writes, "{script} {redis}");
+        }
+    }
+}

@@ -1,7 +1,7 @@
 //! Says which locks of single items a request may take, give back or look at.
 
 use crate::operation::{Access, MOST_ITEMS, Request};
-use crate::redis::{VALUE, is_script};
+use crate::redis::VALUE;
 use crate::statement::Purpose;
 
 /// A key, a part of a key, a row, a column of a row, or an advisory lock.
@@ -42,7 +42,7 @@ impl Request {
     /// One key can have the locks of all items: as fields, as members or as bits. So any argument may name a part.
     fn keys_and_parts(&self) -> Vec<Mention> {
         // A script can also make its keys from its arguments.
-        if self.accesses.is_empty() && is_script(&self.statement.name.to_ascii_lowercase()) {
+        if self.accesses.is_empty() && self.is_script() {
             let arguments = Vec::from_iter(self.parameters.iter().skip(2));
             return parts("", self.statement.purpose == Purpose::Write, &arguments).collect();
         }

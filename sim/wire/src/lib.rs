@@ -6,6 +6,7 @@
 //! sql        the purpose, the text and the data of an SQL statement
 //! operation  what comes out           statement  a request without its values
 //! items      the keys and rows that a request may lock
+//! effect     what it does to the data and to its transaction
 //! buffer     collects one message     fields     reads its parts        text  makes bytes fit for a report
 //! ```
 //!
@@ -13,6 +14,7 @@
 
 mod buffer;
 mod decoder;
+mod effect;
 mod fields;
 mod http;
 mod items;
@@ -25,6 +27,7 @@ mod statement;
 mod text;
 
 pub use self::decoder::{Decoder, Protocol, sql_error};
+pub use self::effect::{Control, Unchanged};
 pub use self::items::Mention;
 pub use self::operation::{Access, Lock, NOT_RUN, Operation, Reply, Request, Ttl, Unreadable};
 pub use self::sql::Dialect;

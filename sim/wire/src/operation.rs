@@ -7,6 +7,7 @@ use std::collections::VecDeque;
 use std::fmt;
 use std::time::Duration;
 
+use crate::effect::{Control, Unchanged};
 use crate::statement::{Purpose, Statement};
 use crate::text;
 
@@ -38,6 +39,8 @@ pub struct Request {
     pub locks: Vec<Lock>,
     /// Whether the end of its SQL was too long to read. It then counts as a write.
     pub is_cut: bool,
+    pub control: Option<Control>,
+    pub unchanged: Unchanged,
 }
 
 /// The data that a request touches in one place.
@@ -86,7 +89,7 @@ pub struct Reply {
     pub status: Option<u16>,
     /// Whether a transaction is open afterwards. PostgreSQL has one between the statements of a batch, too.
     pub is_in_transaction: bool,
-    /// Whether PostgreSQL has answered `COMMIT` with `ROLLBACK`. It does so without an error.
+    /// Whether a commit has failed without an error. PostgreSQL then answers `ROLLBACK`, and Redis answers `EXEC` with nil.
     pub is_rolled_back: bool,
 }
 
@@ -114,7 +117,7 @@ impl fmt::Display for Unreadable {
 }
 
 impl Request {
-    pub(crate) fn new(statement: Statement, text: &str) -> Self {
+    pub fn new(statement: Statement, text: &str) -> Self {
         Self {
             number: 0,
             statement,
@@ -123,6 +126,8 @@ impl Request {
             accesses: Vec::new(),
             locks: Vec::new(),
             is_cut: false,
+            control: None,
+            unchanged: Unchanged::Unsaid,
         }
     }
 
@@ -133,11 +138,6 @@ impl Request {
     /// A request that the server runs, and whose SQL is unknown.
     pub(crate) fn of_unknown_sql(name: &str) -> Self {
         Self::new(Statement::new(name, Purpose::Write), name)
-    }
-
-    /// Whether the reply says that the key of an insert was there already. `SETNX` answers 0 then, and `SET` nil.
-    pub fn is_refused_by(&self, reply: &Reply) -> bool {
-        !self.statement.is_sql() && (reply.count == 0 || reply.rows == [["0"]])
     }
 }
 

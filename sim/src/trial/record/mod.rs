@@ -16,6 +16,7 @@ pub mod lock;
 pub mod protocol;
 pub mod recorder;
 mod reentries;
+pub mod scripts;
 mod steps;
 pub mod traffic;
 mod znodes;

@@ -4,11 +4,15 @@ use std::collections::{BTreeMap, VecDeque};
 
 use fencepost_models::machine::{ConnectionId, NodeId};
 use fencepost_models::message::Message;
+use fencepost_models::note::Name;
 use fencepost_models::redis::resp::{Reply as RedisReply, encode_command};
 use fencepost_models::shop::{ShopReply, ShopRequest};
 use fencepost_trial::log::{Call, Exchange, Traffic};
-use fencepost_wire::{Access, Decoder, Operation, Purpose, Reply, Request, Statement};
+use fencepost_wire::{
+    Access, Control, Decoder, Operation, Purpose, Reply, Request, Statement, Unchanged,
+};
 
+use super::scripts;
 use crate::trial::readable::readable;
 use crate::trial::servers::wire::Chunk;
 use crate::world::SimTime;
@@ -30,9 +34,12 @@ struct Reader {
     decoders: BTreeMap<ConnectionId, Decoder>,
     /// The commands to Redis that no decoder has seen, by the places of their requests.
     commands: BTreeMap<usize, Message>,
+    /// The places of the scripts for the Redis of the run.
+    scripts: Vec<usize>,
 }
 
-pub fn read(history: &History, copies: &[NodeId]) -> Traffic {
+/// `changes` has those of the keys in the Redis of the run, if they are known.
+pub fn read(history: &History, copies: &[NodeId], changes: Option<&[(SimTime, Name)]>) -> Traffic {
     let mut reader = Reader::default();
     for record in history.records() {
         match record.event {
@@ -49,6 +56,15 @@ pub fn read(history: &History, copies: &[NodeId]) -> Traffic {
                 }
             }
             _ => {}
+        }
+    }
+    let exchanges = &mut reader.traffic.exchanges;
+    // A program can turn the events of a real Redis off.
+    let sets_events =
+        |it: &Exchange| it.request.parameters.iter().any(|it| it == "notify-keyspace-events");
+    if let Some(changes) = changes.filter(|_| !exchanges.iter().any(sets_events)) {
+        for place in reader.scripts {
+            exchanges[place].is_idle_script = scripts::is_idle(exchanges, place, changes);
         }
     }
     reader.traffic
@@ -81,6 +97,7 @@ impl Reader {
             let place = self.traffic.exchanges.len();
             if matches!(sent.message, Message::Redis(_)) {
                 self.commands.insert(place, sent.message.clone());
+                self.scripts.extend(request.is_script().then_some(place));
             }
             self.on_way.entry(id).or_default().push(place);
             self.unanswered.entry(connection).or_default().push_back(place);
@@ -92,6 +109,7 @@ impl Reader {
                 sent: at,
                 done: None,
                 is_of_shop,
+                is_idle_script: false,
             });
         }
     }
@@ -123,13 +141,11 @@ impl Reader {
         let Some(place) = waiting.pop_front() else { return };
         self.commands.remove(&place);
         let exchange = &mut exchanges[place];
-        let (is_open, name) = (
-            self.queues.entry(sent.connection).or_default(),
-            exchange.request.statement.name.to_uppercase(),
-        );
-        *is_open = name == "MULTI" || *is_open && !["EXEC", "DISCARD"].contains(&name.as_str());
+        let (is_open, control) =
+            (self.queues.entry(sent.connection).or_default(), &exchange.request.control);
+        *is_open = control.as_ref().map_or(*is_open, |it| *it == Control::Begin);
         (reply.is_in_transaction, reply.is_rolled_back) =
-            (*is_open, name == "EXEC" && reply.count == 0);
+            (*is_open, *control == Some(Control::Commit) && reply.count == 0);
         (exchange.reply, exchange.done) = (Some(reply), Some(at));
     }
 }
@@ -175,13 +191,9 @@ fn of_shop(request: ShopRequest) -> Request {
     let purpose = if access.is_write { Purpose::Write } else { Purpose::Read };
     let statement = Statement::new(text.split('?').next().unwrap_or_default(), purpose);
     Request {
-        number: 0,
-        statement,
-        text,
-        parameters: Vec::new(),
         accesses: vec![access],
-        locks: Vec::new(),
-        is_cut: false,
+        unchanged: Unchanged::NoRows,
+        ..Request::new(statement, &text)
     }
 }
 

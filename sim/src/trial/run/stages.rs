@@ -18,7 +18,7 @@ use crate::check::parts::facts;
 use crate::trial::error::TrialError;
 use crate::trial::readable::readable;
 use crate::trial::record::recorder::USE_REAL_REDIS;
-use crate::trial::record::{faults, traffic};
+use crate::trial::record::{faults, scripts, traffic};
 use crate::world::history::{Event, History, Record};
 use crate::world::live::{Live, Outside};
 use crate::world::{Run, SimTime, World};
@@ -92,6 +92,7 @@ impl<'t> Stages<'t> {
         let now = run.history.end();
         harness.copies.processes.iter_mut().for_each(|copy| copy.kill(now));
         let is_load_cut_off = harness.load.as_ref().is_some_and(|it| it.ended.is_none());
+        let real_changes = harness.real.as_mut().map(|it| it.changes.take());
         let Harness { scheduler, recorder, copies, progress, .. } = harness;
         faults::complete(&mut run, &progress.ends);
         let (began, end) =
@@ -112,8 +113,12 @@ impl<'t> Stages<'t> {
         let has_lost = recorder.observations.shop.has_sold_twice
             || self.verification.as_ref().is_some_and(|it| !it.passed);
         let is_read = has_lost || self.plan.series().is_none() || self.plan.is_saved();
-        let read =
-            if is_read { traffic::read(&run.history, &copies.nodes) } else { Traffic::default() };
+        let read = if is_read {
+            let changes = real_changes.unwrap_or_else(|| Some(scripts::changes_in(&run.history)));
+            traffic::read(&run.history, &copies.nodes, changes.as_deref())
+        } else {
+            Traffic::default()
+        };
         let waits = tracker.waits(recorder.protocol, &run.history);
         let log = Log {
             traffic: Traffic { calls: recorder.calls.all, is_load_cut_off, ..read },

@@ -135,7 +135,10 @@ impl Means<'_> {
         let real = match &settings.with {
             Some(program) => {
                 let launcher = launcher(&program.to_string_lossy(), Vec::new(), None);
-                Some(serve::add_real(&mut world, program, self.reaper, launcher)?)
+                let mut real = serve::add_real(&mut world, program, self.reaper, launcher)?;
+                // The events cost time, and a search takes its evidence from the run without faults.
+                real.changes = (time == Time::Virtual && plan.series().is_none()).then(Vec::new);
+                Some(real)
             }
             None => {
                 settings.backend.add(&settings.deployment, &mut world);

@@ -64,14 +64,12 @@ impl Chunk {
 }
 
 impl Content {
-    /// If it is full, the latest of the least important operations makes room for a more important one.
+    /// If it is full, the latest of the least important operations makes room. The last one of a batch always stays, since
+    /// its reply says whether the batch is committed.
     fn add(&mut self, operation: Operation) {
         if self.operations.len() == MOST_OPERATIONS {
             let kept = self.operations.iter().map(importance).enumerate().rev();
-            match kept.min_by_key(|it| it.1).filter(|it| it.1 < importance(&operation)) {
-                Some((at, _)) => _ = self.operations.remove(at),
-                None => return,
-            }
+            self.operations.remove(kept.min_by_key(|it| it.1).map_or(0, |it| it.0));
         }
         self.operations.push(operation);
     }
@@ -81,6 +79,7 @@ impl Content {
 fn importance(operation: &Operation) -> u8 {
     match operation {
         Operation::Unreadable(_) => 4,
+        Operation::Request(request) if request.control.is_some() => 3,
         Operation::Request(request) => match request.statement.purpose {
             Purpose::Commit | Purpose::Lock | Purpose::Release => 3,
             Purpose::Write | Purpose::Unknown => 2,

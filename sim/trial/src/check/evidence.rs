@@ -1,8 +1,8 @@
 //! Counts what a pass rests on, and finds a load that has shown nothing.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_wire::Unreadable;
+use fencepost_wire::{Purpose, Request, Unreadable};
 
 use super::findings::{Doubt, Evidence, doubt};
 use crate::log::{End, Log};
@@ -23,8 +23,9 @@ pub fn evidence(settings: &Settings, log: &Log) -> Evidence {
     }
     let (mut writes, mut meetings, mut writers) = (0, 0, BTreeMap::new());
     let keys = log.lock_keys();
-    for exchange in log.traffic.exchanges.iter().filter(|it| it.has_succeeded()) {
-        let (mut has_data, mut has_met) = (false, false);
+    let committed = log.traffic.committed().into_iter().map(|it| &log.traffic.exchanges[it.0]);
+    for exchange in committed.filter(|it| !written_data(&it.request, &keys).is_empty()) {
+        let mut has_met = false;
         for access in exchange.request.accesses.iter().filter(|it| !keys.contains(&*it.place)) {
             // A new row is one that the other copies have not written.
             let data = (&access.place, if access.is_insert { &[][..] } else { &access.filter[..] });
@@ -32,13 +33,12 @@ pub fn evidence(settings: &Settings, log: &Log) -> Evidence {
             has_met |= [data, whole]
                 .iter()
                 .any(|it| writers.get(it).is_some_and(|it| *it != exchange.copy));
-            if access.is_write && exchange.has_written() {
+            if access.is_write {
                 writers.insert(data, exchange.copy);
-                has_data = true;
             }
         }
-        writes += u64::from(has_data);
-        meetings += u64::from(has_data && has_met);
+        writes += 1;
+        meetings += u64::from(has_met);
     }
     Evidence {
         requests,
@@ -48,11 +48,31 @@ pub fn evidence(settings: &Settings, log: &Log) -> Evidence {
     }
 }
 
+/// Returns the places and columns that a write changes, without the locks. The name of a procedure or a script stands for
+/// the data that it does not name.
+fn written_data<'r>(request: &'r Request, lock_keys: &BTreeSet<&str>) -> Vec<(&'r str, &'r str)> {
+    let written = request.accesses.iter().filter(|it| it.is_write);
+    if !request.statement.is_sql() && request.statement.purpose != Purpose::Write {
+        return Vec::new();
+    }
+    if written.clone().next().is_none() {
+        return vec![(&request.statement.name, "")];
+    }
+    let mut all = Vec::new();
+    for access in written.filter(|it| !lock_keys.contains(&*it.place)) {
+        let columns = access.columns.iter().filter(|_| !access.is_insert).map(|it| &*it.0);
+        all.extend(columns.chain([""]).map(|it| (&*access.place, it)));
+    }
+    all
+}
+
 pub fn doubts(settings: &Settings, log: &Log, evidence: &Evidence) -> Vec<Doubt> {
     [
         refused(evidence),
         cut_off(settings, log),
-        unreadable(settings, log).or_else(|| unwritten(log, evidence)),
+        unreadable(settings, log)
+            .or_else(|| uncommitted(settings, log, evidence))
+            .or_else(|| unwritten(log, evidence)),
     ]
     .into_iter()
     .flatten()
@@ -61,7 +81,7 @@ pub fn doubts(settings: &Settings, log: &Log, evidence: &Evidence) -> Vec<Doubt>
 
 fn refused(Evidence { requests, writes, .. }: &Evidence) -> Option<Doubt> {
     let listed = |statuses: Vec<&u16>| {
-        let distinct = std::collections::BTreeSet::from_iter(statuses);
+        let distinct = BTreeSet::from_iter(statuses);
         Vec::from_iter(distinct.iter().map(ToString::to_string)).join(" or ")
     };
     let all = Vec::from_iter(requests.values().flat_map(BTreeMap::keys));
@@ -105,14 +125,47 @@ fn unreadable(settings: &Settings, log: &Log) -> Option<Doubt> {
     ))
 }
 
+/// The orders can all roll back while a lease row, a token or a log is committed.
+fn uncommitted(settings: &Settings, log: &Log, evidence: &Evidence) -> Option<Doubt> {
+    if !settings.has_verify || log.observations.shop.is_used || !has_whole_traffic(log) {
+        return None;
+    }
+    let (exchanges, keys) = (&log.traffic.exchanges, log.lock_keys());
+    let committed =
+        Vec::from_iter(log.traffic.committed().iter().map(|it| &exchanges[it.0].request));
+    let data = BTreeSet::from_iter(committed.iter().flat_map(|it| written_data(it, &keys)));
+    let statements = BTreeSet::from_iter(committed.iter().map(|it| &it.statement));
+    let mut undone = BTreeMap::<_, u64>::new();
+    for request in exchanges.iter().filter(|it| it.has_written()).map(|it| &it.request) {
+        if !statements.contains(&request.statement)
+            && written_data(request, &keys).iter().any(|it| !data.contains(it))
+        {
+            *undone.entry(&request.statement).or_default() += 1;
+        }
+    }
+    // Each fault, and the end of the run, can undo a rare write once.
+    let by_chance = if evidence.writes == 0 { 0 } else { evidence.faults + 1 };
+    let (statement, _) = undone.into_iter().find(|it| it.1 > by_chance)?;
+    Some(doubt(
+        format!(
+            "No `{}` took effect: the copies rolled it back or never committed it.",
+            statement.name
+        ),
+        "Check that the program commits its orders, and that `--setup` creates all that they need.",
+    ))
+}
+
+/// The other runs of a search have no exchanges unless they lose data.
+fn has_whole_traffic(log: &Log) -> bool {
+    log.plan.series().is_none() || log.plan.is_saved()
+}
+
 /// A service can refuse an order with the status 200, and a worker can find no work.
 fn unwritten(log: &Log, evidence: &Evidence) -> Option<Doubt> {
     let is_data_seen = log.host.verify_reads.is_some_and(|it| it.server && !it.changed_file)
         && log.traffic.unreadable.is_empty()
-        && log.plan.series().is_none();
-    // The text of a stored procedure names no table.
-    let has_written = evidence.writes > 0 || log.steps.last().is_some_and(|it| it.writes > 0);
-    (is_data_seen && !has_written && !log.observations.shop.is_used).then(|| {
+        && has_whole_traffic(log);
+    (is_data_seen && evidence.writes == 0 && !log.observations.shop.is_used).then(|| {
         doubt(
             "No copy wrote any data, so `--verify` had nothing to find.",
             "Let `--setup` leave work to do, and check that the program accepts the orders.",
@@ -156,6 +209,17 @@ mod tests {
             format!("{:?}", found.requests),
             r#"{"buyer-1": {200: 2}, "buyer-2": {409: 1}}"#
         );
+    }
+
+    #[test]
+    fn orders_that_all_roll_back_show_nothing_although_a_token_is_committed() {
+        let order = "1 BEGIN / 1 WRITE 9 / 1 ROLLBACK";
+        assert_eq!(evidence(&settings(), &shop(order)).writes, 0);
+        let with_token = format!("1 UPDATE item SET token = token + 1 / {order} / {order}");
+        for text in [order, &with_token, "1 BEGIN / 1 WRITE 9"] {
+            assert!(causes(&shop(text)).starts_with("No `UPDATE item` took effect"), "{text}");
+        }
+        assert_eq!(causes(&shop(&format!("{with_token} / 2 WRITE 9"))), "");
     }
 
     #[test]

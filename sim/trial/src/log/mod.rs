@@ -7,6 +7,7 @@ mod made;
 mod observations;
 mod output;
 mod traffic;
+mod transactions;
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -141,11 +142,11 @@ impl Log {
 
     /// Returns each insert of a key that has succeeded.
     fn claims(&self) -> impl Iterator<Item = &Access> {
-        let granted = self.traffic.exchanges.iter().filter(|it| {
-            it.has_written()
-                && it.reply.as_ref().is_none_or(|reply| !it.request.is_refused_by(reply))
-                && !it.request.statement.is_sql()
-        });
+        let granted = self
+            .traffic
+            .exchanges
+            .iter()
+            .filter(|it| it.has_written() && !it.request.statement.is_sql());
         granted.flat_map(|it| &it.request.accesses).filter(|it| it.is_insert)
     }
 

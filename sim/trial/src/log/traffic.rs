@@ -29,6 +29,8 @@ pub struct Exchange {
     pub done: Option<SimTime>,
     /// Whether it is about the stock of the shop.
     pub is_of_shop: bool,
+    /// Whether it is a script that has changed no key. Only its server can say so.
+    pub is_idle_script: bool,
 }
 
 impl Exchange {
@@ -38,11 +40,13 @@ impl Exchange {
             && self.reply.as_ref().is_none_or(|it| it.error.is_none() && !it.is_rolled_back)
     }
 
-    /// Whether it has changed something. A conditional write can succeed and change nothing.
+    /// Whether it has changed something, at least until the end of its transaction. A conditional write can succeed and
+    /// change nothing.
     pub fn has_written(&self) -> bool {
-        self.request.accesses.iter().any(|it| it.is_write)
+        self.request.may_write()
             && self.has_succeeded()
-            && self.reply.as_ref().is_none_or(|it| it.count > 0)
+            && !self.is_idle_script
+            && self.reply.as_ref().is_none_or(|it| !self.request.is_refused_by(it))
     }
 }
 

@@ -22,7 +22,7 @@ use fencepost_world::SimTime;
 pub use self::runner::Scripted;
 pub use self::stage::Stage;
 pub use self::toy::Toy;
-pub use self::traffic::{answered, shop};
+pub use self::traffic::{answered, redis, shop};
 use crate::lease::Expiry;
 use crate::log::Log;
 use crate::plan::{Attempt, Baseline, Faults, Moment, Named, Plan, Series};

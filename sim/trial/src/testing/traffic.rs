@@ -9,7 +9,7 @@ use fencepost_core::machine::ConnectionId;
 use fencepost_wire::{Decoder, Operation, Reply, Request};
 
 use super::{LEASE, at, log, ms};
-use crate::log::{Exchange, Log};
+use crate::log::{Exchange, Log, Traffic};
 
 fn message(kind: u8, parts: &[&[u8]]) -> Vec<u8> {
     let body = parts.concat();
@@ -49,7 +49,9 @@ fn sql(text: &str) -> Log {
         let (statement, result) = rest.split_once(" -> ").unwrap_or((rest, ""));
         let copy = copy.parse::<usize>().unwrap() - 1;
         let (decoder, is_open) = copies.entry(copy).or_insert_with(connected);
-        *is_open = statement == "BEGIN" || *is_open && !["COMMIT", "ROLLBACK"].contains(&statement);
+        let ends = ["COMMIT", "ROLLBACK", "ABORT"].contains(&statement)
+            || statement.starts_with("PREPARE");
+        *is_open = statement == "BEGIN" || *is_open && !ends;
         let sent = decoder.from_client(&message(b'Q', &[statement.as_bytes(), &[0]]));
         let got = decoder.from_server(&answer(statement, result, *is_open));
         let ([Operation::Request(request)], [Operation::Reply(reply)]) = (&sent[..], &got[..])
@@ -64,6 +66,7 @@ fn sql(text: &str) -> Log {
             sent: now,
             done: Some(now),
             is_of_shop: false,
+            is_idle_script: false,
         });
     }
     log
@@ -96,5 +99,19 @@ pub fn answered((text, answer): (&str, &str)) -> Exchange {
         sent: at(0),
         done: Some(at(0)),
         is_of_shop: false,
+        is_idle_script: false,
     }
+}
+
+/// Returns commands to a real Redis, as in `SET a 1 -> +OK / EXEC -> *1 :0`. A blank in a reply ends a line of RESP.
+pub fn redis(text: &str) -> Traffic {
+    let mut decoder = Decoder::default();
+    let exchange = |line: &str| {
+        let (command, answer) = line.split_once(" -> ").unwrap();
+        decoder.from_client(format!("{command}\r\n").as_bytes());
+        let mut got = decoder.from_server(format!("{answer} ").replace(' ', "\r\n").as_bytes());
+        let Some(Operation::Reply(reply)) = got.pop() else { panic!("`{line}` has no reply") };
+        Exchange { reply: Some(reply), ..answered((command, "")) }
+    };
+    Traffic { exchanges: text.split(" / ").map(exchange).collect(), ..Traffic::default() }
 }

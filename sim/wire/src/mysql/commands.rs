@@ -6,6 +6,7 @@ use std::mem::take;
 use super::capabilities::{self, COMPRESS, PROTOCOL_41, QUERY_ATTRIBUTES, SSL, ZSTD};
 use super::packets::Message;
 use super::{Answer, Awaited, Mysql, Prepared, Shared, values};
+use crate::effect::Control;
 use crate::fields::Fields;
 use crate::operation::Unreadable::{LostFraming, UnknownProtocol};
 use crate::operation::{Access, MOST_ROWS, Output, Request, Unreadable};
@@ -51,7 +52,8 @@ impl Mysql {
             return Ok(());
         }
         let is_cut = message.body.is_cut();
-        let (text, answer) = match fields.byte().ok_or(LostFraming)? {
+        let command = fields.byte().ok_or(LostFraming)?;
+        let (text, answer) = match command {
             QUERY => return self.query(fields, is_cut, output).ok_or(LostFraming),
             EXECUTE => return self.execute(fields, output).ok_or(LostFraming),
             BULK_EXECUTE => return self.execute_bulk(fields, output).ok_or(LostFraming),
@@ -77,7 +79,14 @@ impl Mysql {
             0..=0x20 => ("command", Answer::Short),
             _ => return Err(LostFraming),
         };
-        self.send(Request::of_connection(text), Traits::default(), answer, output);
+        let control =
+            matches!(command, CHANGE_USER | RESET_CONNECTION).then_some(Control::Rollback);
+        self.send(
+            Request { control, ..Request::of_connection(text) },
+            Traits::default(),
+            answer,
+            output,
+        );
         Ok(())
     }
 

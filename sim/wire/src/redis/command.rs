@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use super::table::{Keys, look_up};
+use super::table::{self, Keys, look_up};
+use crate::effect::Unchanged;
 use crate::operation::{Access, MOST_ITEMS, Request, Ttl};
 use crate::statement::{Purpose, Statement};
 use crate::text::{self, HIDDEN};
@@ -70,8 +71,20 @@ fn request(words: &[&[u8]]) -> Request {
         let quote = if argument.is_empty() || argument.contains(' ') { "\"" } else { "" };
         text.extend([" ", quote, argument, quote]);
     }
+    // With `GET`, the reply is the old value.
+    let unchanged = if sets_with("get") && !sets_with("xx") {
+        Unchanged::Unsaid
+    } else {
+        table::unchanged(&command)
+    };
     arguments.truncate(MOST_ITEMS);
-    Request { parameters: arguments, accesses, ..Request::new(statement, &text) }
+    Request {
+        parameters: arguments,
+        accesses,
+        unchanged,
+        control: table::control(&command),
+        ..Request::new(statement, &text)
+    }
 }
 
 pub fn is_script(command: &str) -> bool {

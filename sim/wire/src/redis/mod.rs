@@ -99,7 +99,9 @@ impl Redis {
 
     fn answer(&mut self, value: &Value, output: &mut Output) {
         let Some(asked) = self.unanswered.pop_front() else { return };
-        let error = value.leaves.iter().find(|it| matches!(it.kind, b'-' | b'!'));
+        // The other commands of a transaction take effect although one has failed.
+        let has_committed = asked.command == "exec" && value.elements.is_some();
+        let error = value.leaves.iter().find(|it| !has_committed && matches!(it.kind, b'-' | b'!'));
         let error = error.and_then(|it| it.bytes.as_deref()).map(text::message);
         match &*asked.command {
             "multi" if error.is_none() => self.is_in_transaction = true,
@@ -120,6 +122,7 @@ impl Redis {
             request: asked.request,
             rows: (0..shown).map(row).collect(),
             count,
+            is_rolled_back: asked.command == "exec" && !has_committed && error.is_none(),
             error,
             is_in_transaction: self.is_in_transaction,
             ..Reply::default()

@@ -1,5 +1,6 @@
 //! What each command of Redis does, and where its keys stand. Source: the flags and key specifications of `COMMAND`.
 
+use crate::effect::{Control, Unchanged};
 use crate::statement::Purpose;
 
 /// Which arguments are keys.
@@ -54,6 +55,29 @@ pub fn look_up(command: &str) -> (Purpose, Keys) {
         _ => (Write, Keys::First),
     }
 }
+
+pub fn control(command: &str) -> Option<Control> {
+    match command {
+        "multi" => Some(Control::Begin),
+        "exec" => Some(Control::Commit),
+        "discard" | "reset" => Some(Control::Rollback),
+        _ => None,
+    }
+}
+
+/// Source: the reply of each command in the reference. `HSET` and `ZADD` answer 0 for a changed value too.
+pub fn unchanged(command: &str) -> Unchanged {
+    match command {
+        "getset" => Unchanged::Unsaid,
+        _ if super::is_script(command) => Unchanged::Unsaid,
+        _ if COUNT_CHANGES.split(' ').any(|it| it == command) => Unchanged::Zero,
+        _ => Unchanged::NoRows,
+    }
+}
+
+const COUNT_CHANGES: &str = "copy del delex delifeq expire expireat hdel hsetnx lpushx lrem move msetnx persist pexpire \
+    pexpireat pfadd renamenx rpushx sadd setnx smove srem unlink xack xdel xtrim zrem zremrangebylex zremrangebyrank \
+    zremrangebyscore";
 
 const READS: &str = "bitcount bitfield_ro bitpos dump expiretime geodist geohash geopos georadius_ro \
     georadiusbymember_ro geosearch getbit getrange hexists hexpiretime hget hgetall hkeys hlen hmget hpexpiretime hpttl \

@@ -3,10 +3,12 @@
 //! ```text
 //! tokens → split → tree → purpose  the name and the purpose
 //!            │        └─→ access   the tables, rows and columns
+//!            ├─→ control           its step of a transaction
 //!            └─→ template          the text for people
 //! ```
 
 mod access;
+mod control;
 mod purpose;
 mod split;
 mod template;
@@ -20,6 +22,7 @@ use std::collections::BTreeMap;
 use self::template::Template;
 use self::tokens::{Kind, Token, Tokens};
 use self::tree::{Node, key_at};
+use crate::effect::{Control, Unchanged};
 use crate::operation::{Access, Lock, MOST_ITEMS, Request};
 use crate::statement::{Batch, Purpose, Statement};
 use crate::text;
@@ -78,6 +81,8 @@ pub struct Parsed {
     accesses: Vec<Access<Term>>,
     locks: Vec<(String, Vec<Term>)>,
     is_cut: bool,
+    control: Option<Control>,
+    unchanged: Unchanged,
 }
 
 impl Statement {
@@ -143,10 +148,17 @@ impl Parsed {
         }
         let verb = key_at(nodes, 0);
         let goes_on = nodes.iter().any(|it| matches!(it.key(), "to" | "chain"));
+        let control = control::control(tokens, syntax.dialect);
+        let prepares = matches!(control, Some(Control::Prepare(_)));
+        let counts_rows = matches!(
+            verb,
+            "insert" | "replace" | "update" | "delete" | "merge" | "copy" | "load" | "with"
+        );
         let traits = Traits {
             has_password: template::has_password(tokens),
-            is_commit: statement.purpose == Purpose::Commit,
-            ends_transaction: matches!(verb, "commit" | "end" | "rollback" | "abort") && !goes_on,
+            is_commit: statement.purpose == Purpose::Commit || prepares,
+            ends_transaction: matches!(verb, "commit" | "end" | "rollback" | "abort") && !goes_on
+                || prepares,
             is_procedure: matches!(verb, "call" | "execute" | "begin"),
         };
         let locks = purpose::lock_calls(nodes).into_iter().take(MOST_ITEMS);
@@ -158,6 +170,8 @@ impl Parsed {
             accesses: access::accesses(nodes),
             locks: locks.map(|it| (it.function.to_owned(), it.name())).collect(),
             is_cut,
+            control,
+            unchanged: if counts_rows { Unchanged::NoRows } else { Unchanged::Unsaid },
         }
     }
 
@@ -197,6 +211,8 @@ impl Parsed {
             accesses: self.accesses.iter().map(access).collect(),
             locks: self.locks.iter().map(lock).collect(),
             is_cut: self.is_cut,
+            control: self.control.clone(),
+            unchanged: self.unchanged,
         }
     }
 }

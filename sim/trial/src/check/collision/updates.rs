@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_wire::{Access, Purpose};
+use fencepost_wire::Access;
 use fencepost_world::SimTime;
 
 use crate::log::{Exchange, Log};
@@ -79,23 +79,13 @@ pub fn commits(log: &Log) -> Vec<(&Exchange, &Exchange)> {
 }
 
 fn committed(log: &Log) -> Vec<(usize, &Exchange)> {
-    let (mut all, mut open, keys) = (Vec::new(), BTreeMap::<_, Vec<usize>>::new(), log.lock_keys());
-    for (place, exchange) in log.traffic.exchanges.iter().enumerate() {
-        let writes = open.entry(exchange.connection).or_default();
-        let was_open = !writes.is_empty();
-        let is_data =
-            exchange.request.accesses.iter().any(|it| it.is_write && !keys.contains(&*it.place));
-        writes.extend((is_data && exchange.has_written()).then_some(place));
-        let is_commit = exchange.request.statement.purpose == Purpose::Commit;
-        // Without a reply, only a `COMMIT` is sure to end a transaction.
-        if exchange.reply.as_ref().map_or(is_commit || !was_open, |it| !it.is_in_transaction) {
-            let is_rollback = exchange.request.statement.name.contains("ROLLBACK")
-                || exchange.request.statement.name.eq_ignore_ascii_case("DISCARD");
-            let has_effect = exchange.has_succeeded() && !is_rollback;
-            all.extend(writes.drain(..).filter(|_| has_effect).map(|it| (it, exchange)));
-        }
-    }
-    all.sort_by_key(|it| done(it.1));
+    let (mut all, keys) = (log.traffic.committed(), log.lock_keys());
+    all.retain(|(place, _)| {
+        let Exchange { request, reply, .. } = &log.traffic.exchanges[*place];
+        // fencepost reads no body of HTTP, so all its reads would seem to have the same value.
+        reply.as_ref().is_none_or(|it| it.status.is_none())
+            && request.accesses.iter().any(|it| it.is_write && !keys.contains(&*it.place))
+    });
     all
 }
 

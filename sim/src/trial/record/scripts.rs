@@ -1,0 +1,43 @@
+//! Finds the Lua scripts that have changed nothing. The reply of a script does not show that, but Redis reports each
+//! change of a key.
+
+use fencepost_models::note::{Name, Note};
+use fencepost_trial::log::Exchange;
+use fencepost_wire::Request;
+
+use crate::world::SimTime;
+use crate::world::history::History;
+
+/// Returns the changes of keys in the simulated Redis, in the order of their times.
+pub fn changes_in(history: &History) -> Vec<(SimTime, Name)> {
+    let changes = history.notes().filter_map(|(_, record, note)| match note {
+        Note::KeySet { key, .. }
+        | Note::KeyDeleted { key }
+        | Note::MemberSet { key, .. }
+        | Note::MemberRemoved { key, .. } => Some((record.at, key.clone())),
+        _ => None,
+    });
+    changes.collect()
+}
+
+/// Whether no key has changed while a script ran, apart from the keys that other commands have written meanwhile.
+pub fn is_idle(exchanges: &[Exchange], place: usize, changes: &[(SimTime, Name)]) -> bool {
+    let script @ Exchange { sent, done: Some(done), reply: Some(reply), .. } = &exchanges[place]
+    else {
+        return false;
+    };
+    // A queued script runs at `EXEC`.
+    if reply.is_in_transaction {
+        return false;
+    }
+    let from = exchanges.partition_point(|it| it.sent < *sent);
+    let beside = exchanges[from..].iter().take_while(|it| it.sent <= *done);
+    let writes = |exchange: &Exchange, key: &str| {
+        exchange.request.accesses.iter().any(|it| it.is_write && it.place == key)
+    };
+    let since = &changes[changes.partition_point(|it| it.0 <= *sent)..];
+    since.iter().take_while(|it| it.0 <= *done).all(|(_, key)| {
+        let key = &Request::of_redis(&[&b"DEL"[..], key.as_bytes()]).parameters[0];
+        !writes(script, key) && beside.clone().any(|it| writes(it, key))
+    })
+}
