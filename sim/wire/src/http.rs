@@ -139,8 +139,10 @@ impl Reader for Http {
                 let mut parsed = httparse::Request::new(&mut headers);
                 parsed.parse(&head).or(Err(LostFraming))?;
                 let (method, target) = parsed.method.zip(parsed.path).ok_or(LostFraming)?;
-                self.unfinished = Some((request(method, target), method == "HEAD"));
                 self.client.part = body(parsed.headers)?.unwrap_or(Part::Body(0));
+                let is_streamed = self.client.part == Part::ChunkSize;
+                self.unfinished =
+                    Some((Request { is_streamed, ..request(method, target) }, method == "HEAD"));
             }
             // A body in chunks may never end, as that of etcd's keepalive. Its head then is the request.
             if !matches!(self.client.part, Part::Body(_)) {
@@ -158,8 +160,13 @@ impl Reader for Http {
             let mut parsed = httparse::Response::new(&mut headers);
             parsed.parse(&head).or(Err(LostFraming))?;
             let status = parsed.code.ok_or(LostFraming)?;
-            if status < 200 && status != 101 {
-                continue;
+            match status {
+                101 if parsed.headers.iter().any(|it| it.value == b"h2c") => {
+                    return Err(Unreadable::Http2);
+                }
+                101 => return Err(Unreadable::UnknownProtocol),
+                ..200 => continue,
+                _ => {}
             }
             // A server can refuse a request before its body has come.
             if self.unanswered.is_empty() {
@@ -172,7 +179,6 @@ impl Reader for Http {
                 output.reply(Reply { request, status: Some(status), error, ..Reply::default() });
             }
             self.server.part = match status {
-                101 => return Err(Unreadable::UnknownProtocol),
                 204 | 304 => Part::Head,
                 _ if answered.is_some_and(|(_, is_head)| is_head) => Part::Head,
                 _ => body(parsed.headers)?.unwrap_or(Part::UntilClose),

@@ -39,6 +39,8 @@ pub struct Request {
     pub locks: Vec<Lock>,
     /// Whether the end of its SQL was too long to read. It then counts as a write.
     pub is_cut: bool,
+    /// Whether its data follows it, as that of `COPY` does. Only a reply then shows that the server has got all of it.
+    pub is_streamed: bool,
     pub control: Option<Control>,
     pub unchanged: Unchanged,
 }
@@ -126,6 +128,7 @@ impl Request {
             accesses: Vec::new(),
             locks: Vec::new(),
             is_cut: false,
+            is_streamed: false,
             control: None,
             unchanged: Unchanged::Unsaid,
         }

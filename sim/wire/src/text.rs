@@ -5,6 +5,8 @@ use std::fmt::Write as _;
 use xxhash_rust::xxh3::xxh3_64;
 
 pub const HIDDEN: &str = "REDACTED";
+/// Stands for a parameter of a bulk whose value the server chooses.
+pub const DEFAULT: &str = "DEFAULT";
 pub const NULL: &str = "NULL";
 
 pub const MOST_CHARACTERS: usize = 500;

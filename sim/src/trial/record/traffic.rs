@@ -45,8 +45,15 @@ pub fn read(history: &History, copies: &[NodeId], changes: Option<&[(SimTime, Na
         match record.event {
             Event::Sent(id) => {
                 let sent = history.message(id);
+                let server = if copies.contains(&sent.from) { sent.to } else { sent.from };
+                // Either side can turn to another protocol.
+                if let Some([.., Operation::Unreadable(why)]) =
+                    sent.message.get::<Chunk>().map(Chunk::operations)
+                {
+                    reader.traffic.unreadable.push((history.name(server).to_owned(), *why));
+                }
                 match copies.iter().position(|it| *it == sent.from) {
-                    Some(copy) => reader.request(copy, (id, sent), record.at, history),
+                    Some(copy) => reader.request(copy, (id, sent), record.at),
                     None => reader.answer(sent, record.at),
                 }
             }
@@ -71,25 +78,15 @@ pub fn read(history: &History, copies: &[NodeId], changes: Option<&[(SimTime, Na
 }
 
 impl Reader {
-    fn request(
-        &mut self,
-        copy: usize,
-        (id, sent): (MessageId, &Envelope),
-        at: SimTime,
-        history: &History,
-    ) {
+    fn request(&mut self, copy: usize, (id, sent): (MessageId, &Envelope), at: SimTime) {
         let mut requests = match &sent.message {
             Message::Redis(words) => vec![Request::of_redis(words)],
             Message::Shop(request) => vec![of_shop(*request)],
             _ => Vec::new(),
         };
         for operation in sent.message.get::<Chunk>().map_or(&[][..], Chunk::operations) {
-            match operation {
-                Operation::Request(request) => requests.push(request.clone()),
-                Operation::Unreadable(why) => {
-                    self.traffic.unreadable.push((history.name(sent.to).to_owned(), *why))
-                }
-                Operation::Reply(_) => {}
+            if let Operation::Request(request) = operation {
+                requests.push(request.clone());
             }
         }
         let (connection, is_of_shop) = (sent.connection, matches!(sent.message, Message::Shop(_)));

@@ -34,10 +34,13 @@ pub struct Exchange {
 }
 
 impl Exchange {
-    /// A request that has arrived counts as carried out, unless its reply says otherwise.
+    /// A request that has arrived whole counts as carried out, unless its reply says otherwise.
     pub fn has_succeeded(&self) -> bool {
         self.done.is_some()
-            && self.reply.as_ref().is_none_or(|it| it.error.is_none() && !it.is_rolled_back)
+            && self
+                .reply
+                .as_ref()
+                .map_or(!self.request.is_streamed, |it| it.error.is_none() && !it.is_rolled_back)
     }
 
     /// Whether it has changed something, at least until the end of its transaction. A conditional write can succeed and

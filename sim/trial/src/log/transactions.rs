@@ -146,8 +146,8 @@ mod tests {
 
     #[test]
     fn a_write_whose_reply_is_lost_stays_in_its_transaction() {
-        let mut traffic = shop("1 WRITE 1 / 2 BEGIN / 2 WRITE 2").traffic;
-        (traffic.exchanges[0].reply, traffic.exchanges[2].reply) = (None, None);
+        let mut traffic = shop("1 WRITE 1 / 2 BEGIN / 2 WRITE 2 / 1 COPY item FROM STDIN").traffic;
+        [0, 2, 3].into_iter().for_each(|it| traffic.exchanges[it].reply = None);
         assert_eq!(values(&traffic), "1");
     }
 

@@ -174,10 +174,12 @@ impl Mysql {
 
     /// The request has the text of the first row, and the accesses of the first few.
     fn execute_bulk(&mut self, mut fields: Fields<'_>, output: &mut Output) -> Option<()> {
+        const UNIT_RESULTS: u64 = 0x40;
         const HAS_TYPES: u64 = 0x80;
         let shared = self.statement(&mut fields)?;
         let prepared = &mut *shared.borrow_mut();
-        if fields.little_endian(2)? & HAS_TYPES != 0 {
+        let flags = fields.little_endian(2)?;
+        if flags & HAS_TYPES != 0 {
             prepared.types = values::types(&mut fields, prepared.parameters, false);
         }
         let parsed = prepared.parsed.as_ref();
@@ -192,7 +194,10 @@ impl Mysql {
                 sql::execution(parsed, &values::bulk_row(&mut fields, types)).accesses;
             request.accesses.extend(more);
         }
-        let traits = parsed.map(|it| it.traits).unwrap_or_default();
+        let traits = Traits {
+            has_unit_results: flags & UNIT_RESULTS != 0,
+            ..parsed.map(|it| it.traits).unwrap_or_default()
+        };
         self.send(request, traits, Answer::Binary(shared.clone()), output);
         Some(())
     }

@@ -105,6 +105,11 @@ impl Mysql {
             }
             // A procedure can return several results. The reply has the first.
             (_, Part::Rows) if !self.reply.columns.is_empty() => {}
+            (Answer::Binary(_), _) if awaited.traits.has_unit_results => {
+                let count =
+                    values::binary_row(fields, &self.columns).get(1).and_then(|it| it.parse().ok());
+                self.reply.count = self.reply.count.saturating_add(count.unwrap_or(1));
+            }
             (Answer::Binary(_), _) => {
                 self.reply.add_row(|| values::binary_row(fields, &self.columns));
             }

@@ -88,7 +88,7 @@ pub fn bulk_row(fields: &mut Fields<'_>, types: &[Type]) -> Vec<Parameter> {
     let value = |kind: &Type| match fields.byte()? {
         0 => binary(fields, *kind).map(Some),
         1 => Some(None),
-        _ => Some(Some("DEFAULT".to_owned())),
+        _ => Some(Some(text::DEFAULT.to_owned())),
     };
     types.iter().map_while(value).collect()
 }

@@ -45,6 +45,17 @@ pub struct Postgres {
     /// After an error the server skips all until `Sync`.
     has_failed: bool,
     is_in_transaction: bool,
+    copy: CopyIn,
+}
+
+/// A `COPY … FROM STDIN` in the extended protocol. The server ignores each `Sync` until the end of its data.
+#[derive(Default, PartialEq, Eq)]
+enum CopyIn {
+    #[default]
+    None,
+    Open,
+    /// The client has sent all data before the server has asked for it.
+    Sent,
 }
 
 #[derive(Default)]
@@ -191,6 +202,8 @@ impl Postgres {
                 (Some(b'S'), name) => _ = self.prepared.remove(name),
                 (_, name) => _ = self.portals.remove(name),
             },
+            b'c' | b'f' => self.end_copy(),
+            b'S' if self.copy == CopyIn::Open => {}
             b'S' => match self.awaited.back() {
                 Some(Awaited::Result { request: Some(_), .. }) => {
                     self.awaited.push_back(Awaited::Ready(None));
@@ -200,6 +213,17 @@ impl Postgres {
             b'F' => self.await_ready(Request::of_unknown_sql("FunctionCall"), output),
             b'X' => _ = output.request(Request::of_connection("quit")),
             _ => {}
+        }
+    }
+
+    fn end_copy(&mut self) {
+        let last = self.awaited.iter().rposition(|it| !matches!(it, Awaited::Ready(_)));
+        if take(&mut self.copy) != CopyIn::Open
+            && let Some(at) = last
+            && matches!(self.awaited[at], Awaited::Result { portal: Some(_), .. })
+        {
+            self.awaited.truncate(at + 1);
+            self.copy = CopyIn::Sent;
         }
     }
 
@@ -242,8 +266,9 @@ impl Postgres {
                 }
                 None => values::row(fields, &self.columns, &[]),
             }),
-            // The server ignores a `Sync` while it takes the data of `COPY`.
+            (b'G', _) if self.copy == CopyIn::Sent => self.copy = CopyIn::None,
             (b'G', Some(Awaited::Result { portal: Some(_), .. })) => {
+                self.copy = CopyIn::Open;
                 while let Some(Awaited::Ready(_)) = self.awaited.get(1) {
                     self.awaited.remove(1);
                 }
@@ -290,7 +315,7 @@ impl Postgres {
 
     fn fail(&mut self, body: &[u8], output: &mut Output) {
         let error = Some(field(body, b'M').map(text::message).unwrap_or_default());
-        self.has_failed = true;
+        (self.has_failed, self.copy) = (true, CopyIn::None);
         if let Some((reply, _)) = &mut self.held {
             // The commit at the end of a batch can fail.
             reply.error = error;

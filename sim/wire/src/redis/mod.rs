@@ -31,6 +31,8 @@ pub struct Redis {
     is_silent: bool,
     skips_next: bool,
     is_subscribed: bool,
+    /// Further confirmations can follow that of the last channel, since a bare `UNSUBSCRIBE` gets any number of them.
+    has_left_channels: bool,
     is_in_transaction: bool,
 }
 
@@ -87,10 +89,10 @@ impl Redis {
         }
         let first = word(0).unwrap_or_default();
         if !first.ends_with(b"subscribe") {
-            return value.kind == b'>' || first.ends_with(b"message");
+            return value.kind == b'>' || first.ends_with(b"message") && !self.has_left_channels;
         }
         // RESP3 has a type for messages, so its arrays are always replies.
-        self.is_subscribed = value.kind == b'*' && word(2) != Some(b"0");
+        (self.is_subscribed, self.has_left_channels) = (value.kind == b'*', word(2) == Some(b"0"));
         awaited.filter(|it| it.command.as_bytes() == first).is_none_or(|it| {
             it.channels = it.channels.saturating_sub(1);
             it.channels > 0
@@ -99,6 +101,7 @@ impl Redis {
 
     fn answer(&mut self, value: &Value, output: &mut Output) {
         let Some(asked) = self.unanswered.pop_front() else { return };
+        self.is_subscribed &= !self.has_left_channels || asked.command.ends_with("subscribe");
         // The other commands of a transaction take effect although one has failed.
         let has_committed = asked.command == "exec" && value.elements.is_some();
         let error = value.leaves.iter().find(|it| !has_committed && matches!(it.kind, b'-' | b'!'));

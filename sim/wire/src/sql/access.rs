@@ -110,8 +110,8 @@ pub fn accesses(nodes: Nodes<'_>) -> Vec<Access<Term>> {
 
 /// Returns the nodes from the table or procedure on that a statement changes or calls.
 pub fn target<'a, 'b>(nodes: &'a [Node<'b>]) -> &'a [Node<'b>] {
-    const MODIFIERS: [&str; 7] =
-        ["low_priority", "high_priority", "delayed", "ignore", "into", "table", "only"];
+    const MODIFIERS: [&str; 8] =
+        ["low_priority", "high_priority", "delayed", "ignore", "into", "table", "only", "binary"];
     let start = match key_at(nodes, 0) {
         "delete" => nodes.iter().position(|it| it.key() == "from"),
         "load" => nodes.iter().position(|it| it.key() == "into"),
@@ -154,10 +154,7 @@ impl<'a> Finder<'a> {
                     self.change(&self.tables(&list[..end]), &list[end..], part, &[]);
                 }
                 "insert" | "replace" => self.insert(part),
-                "merge" => {
-                    let tables = self.tables(target(part)).into_iter().enumerate();
-                    self.accesses.extend(tables.map(|(at, it)| Access::new(it.name, at == 0)));
-                }
+                "merge" => self.merge(part),
                 _ => {}
             }
         }
@@ -204,6 +201,21 @@ impl<'a> Finder<'a> {
             let is_write = !columns.is_empty() || assigned.is_empty() && at < changed.len();
             let filter = filter(nodes, table, is_alone);
             self.accesses.push(Access { filter, columns, ..Access::new(table.name, is_write) });
+        }
+    }
+
+    /// The target has the columns of each `WHEN MATCHED THEN UPDATE`.
+    fn merge(&mut self, nodes: Nodes<'a>) {
+        let mut parts = nodes.split(|it| it.key() == "when");
+        let tables = self.tables(target(parts.next().unwrap_or_default()));
+        let assigned = parts.flat_map(|it| assignments(clause(it, "set")));
+        let mut columns =
+            assigned.take(MOST_ITEMS).map(|it| (it.0.name.to_owned(), it.1)).collect();
+        for (at, table) in tables.iter().enumerate() {
+            self.accesses.push(Access {
+                columns: std::mem::take(&mut columns),
+                ..Access::new(table.name, at == 0)
+            });
         }
     }
 

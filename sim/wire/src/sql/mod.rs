@@ -70,6 +70,8 @@ pub struct Traits {
     pub ends_transaction: bool,
     /// Whether MySQL can return several results for it, and then an OK.
     pub is_procedure: bool,
+    /// Whether MariaDB answers with an id and a count for each row of a bulk.
+    pub has_unit_results: bool,
 }
 
 /// A statement that lacks only its parameters.
@@ -81,6 +83,7 @@ pub struct Parsed {
     accesses: Vec<Access<Term>>,
     locks: Vec<(String, Vec<Term>)>,
     is_cut: bool,
+    is_streamed: bool,
     control: Option<Control>,
     unchanged: Unchanged,
 }
@@ -160,6 +163,7 @@ impl Parsed {
             ends_transaction: matches!(verb, "commit" | "end" | "rollback" | "abort") && !goes_on
                 || prepares,
             is_procedure: matches!(verb, "call" | "execute" | "begin"),
+            has_unit_results: false,
         };
         let locks = purpose::lock_calls(nodes).into_iter().take(MOST_ITEMS);
         Self {
@@ -170,6 +174,7 @@ impl Parsed {
             accesses: access::accesses(nodes),
             locks: locks.map(|it| (it.function.to_owned(), it.name())).collect(),
             is_cut,
+            is_streamed: matches!(verb, "copy" | "load"),
             control,
             unchanged: if counts_rows { Unchanged::NoRows } else { Unchanged::Unsaid },
         }
@@ -181,7 +186,8 @@ impl Parsed {
             _ if hides => None,
             Term::Literal(value) => Some(value.clone()),
             Term::Parameter(at) => {
-                Some(parameters.get(*at)?.as_deref().unwrap_or(text::NULL).into())
+                let value = parameters.get(*at)?.as_deref().unwrap_or(text::NULL);
+                (value != text::DEFAULT).then(|| value.into())
             }
         };
         let access = |it: &Access<Term>| Access {
@@ -211,6 +217,7 @@ impl Parsed {
             accesses: self.accesses.iter().map(access).collect(),
             locks: self.locks.iter().map(lock).collect(),
             is_cut: self.is_cut,
+            is_streamed: self.is_streamed,
             control: self.control.clone(),
             unchanged: self.unchanged,
         }

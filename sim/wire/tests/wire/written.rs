@@ -186,3 +186,75 @@ fn one_command_that_takes_a_lock_and_gives_it_back_shows_its_value() {
         assert_eq!(found.and_then(|it| it.value.as_deref()), Some("9"), "{command}");
     }
 }
+
+#[test]
+fn postgres_ignores_only_the_syncs_within_the_data_of_a_copy() {
+    let start = [
+        postgres(b'P', b"\0COPY BINARY t FROM STDIN\0\0\0"),
+        postgres(b'B', &[0; 8]),
+        postgres(b'E', &[0; 5]),
+    ]
+    .concat();
+    let (sync, asks) = (client(postgres(b'S', b"")), server(postgres(b'G', &[0; 3])));
+    let data = client([postgres(b'd', b"1"), postgres(b'c', b"")].concat());
+    let done = |tag| server([postgres(b'C', tag), postgres(b'Z', b"I")].concat());
+    for middle in
+        [[&sync, &asks, &data, &sync], [&asks, &sync, &data, &sync], [&sync, &data, &sync, &asks]]
+    {
+        let mut turns =
+            [postgres_login(), vec![client(&start)], middle.map(Clone::clone).into()].concat();
+        turns.extend([
+            done(b"COPY 1\0"),
+            client(postgres(b'Q', b"PREPARE TRANSACTION 'a'\0")),
+            done(b"ROLLBACK\0"),
+        ]);
+        assert_eq!(
+            lines(&turns)[2..],
+            [
+                "1 > COPY BINARY t FROM STDIN | Write COPY t | inserts t",
+                "1 < 1",
+                "2 > PREPARE TRANSACTION 'a' | Session PREPARE",
+                "2 < 0 | rolled back"
+            ]
+        );
+    }
+}
+
+#[test]
+fn a_merge_writes_the_columns_of_its_update() {
+    let sql =
+        b"MERGE INTO t USING s ON t.id = s.id WHEN MATCHED THEN UPDATE SET a = 1, b = b - 1\0";
+    let found = lines(&[postgres_login(), vec![client(postgres(b'Q', sql))]].concat());
+    assert!(found[2].ends_with("| writes t [(a, Some(1)), (b, None)] | reads s"), "{found:?}");
+}
+
+#[test]
+fn a_bulk_of_mariadb_has_the_sum_of_its_unit_results() {
+    let packet = |body: &[u8]| [&(body.len() as u32).to_le_bytes(), body].concat();
+    let column = packet(b"\x03def\0\0\0\x01n\0\x0c\x3f\0\x14\0\0\0\x08\0\0\0\0\0");
+    let row = |count: u64| packet(&[&[0; 10][..], &count.to_le_bytes()].concat());
+    let end = packet(b"\xfe\0\0\x02\0");
+    let mut turns = turns("pymysql")[..3].to_vec();
+    turns.push(client(packet(b"\xfa\x01\0\0\0\x40\0")));
+    turns.push(server(
+        [packet(b"\x02"), column.repeat(2), end.clone(), row(0), row(7), end].concat(),
+    ));
+    assert!(matches!(decode(&turns, &[]).last(), Some(Operation::Reply(it)) if it.count == 7));
+}
+
+#[test]
+fn a_spare_confirmation_of_unsubscribe_answers_no_command() {
+    let left = |count| format!("*3\r\n+unsubscribe\r\n+a\r\n:{count}\r\n");
+    let turns = [
+        client("UNSUBSCRIBE\nUNSUBSCRIBE\nGET k\n"),
+        server([1, 0, 0].map(left).concat() + ":7\r\n"),
+    ];
+    assert_eq!(lines(&turns).last().unwrap(), "2 < 1 [[7]]");
+}
+
+#[test]
+fn an_upgrade_to_http_2_is_no_reply() {
+    let turns =
+        [client("PUT /a HTTP/1.1\r\n\r\n"), server("HTTP/1.1 101 \r\nUpgrade: h2c\r\n\r\n")];
+    assert_eq!(lines(&turns)[1..], [format!("! {}", Unreadable::Http2)]);
+}
