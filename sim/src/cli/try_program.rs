@@ -338,7 +338,8 @@ fn judge(arguments: &Arguments, fencepost: &Path, stop: &UnixStream) -> Result<E
     }
     search.explain(&mut first)?;
     let is_text = arguments.format == TrialFormat::Text && arguments.out.is_none();
-    let replay = replay(arguments, settings.seed, arguments.faults.as_ref(), settings.stock);
+    let replay =
+        replay(arguments, &first, settings.seed, arguments.faults.as_ref(), settings.stock);
     if is_text {
         let colour = output::wants_colour(&io::stdout());
         output::to_stdout(|out| write_text(out, &first, &replay, arguments.full, colour))?;
@@ -599,11 +600,17 @@ fn check_writable(path: &Path) -> Result<(), Report> {
 }
 
 /// The command that runs a seed with these faults again.
-fn replay(arguments: &Arguments, seed: u64, faults: Option<&Faults>, stock: u64) -> String {
+fn replay(
+    arguments: &Arguments,
+    trial: &Trial,
+    seed: u64,
+    faults: Option<&Faults>,
+    stock: u64,
+) -> String {
     // The result of a hunt is not to be written over.
     let is_single = arguments.seeds.is_none();
     let time = arguments.time.to_possible_value().filter(|_| arguments.time != Clock::Auto);
-    let text = |value: &OsString| trial::hidden_words(std::slice::from_ref(value)).concat();
+    let text = |value: &OsString| trial.hidden_words(std::slice::from_ref(value)).concat();
     let accept: Vec<&str> = arguments.accept.iter().map(|one| one.name).collect();
     let format = arguments
         .format
@@ -655,7 +662,7 @@ fn replay(arguments: &Arguments, seed: u64, faults: Option<&Faults>, stock: u64)
     words.extend(arguments.with.iter().flat_map(|it| ["--with".to_owned(), text(it)]));
     words.extend(arguments.worker.iter().flat_map(|it| ["--worker".to_owned(), text(it)]));
     words.push("--".to_owned());
-    words.extend(trial::hidden_words(&arguments.command));
+    words.extend(trial.hidden_words(&arguments.command));
     let line = shlex::try_join(words.iter().map(String::as_str));
     line.unwrap_or_else(|_| words.join(" "))
 }

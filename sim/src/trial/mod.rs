@@ -29,19 +29,19 @@
 //! run/       processes, servers, shop and load         record/   writes the log
 //! outcome    the released form of an answer            report/   text, JSON and HTML
 //! servers/   the commands and logins of real servers
-//! passwords, readable       keep secrets and control characters out of reports
+//! secrets, readable         keep secrets and control characters out of reports
 //! ```
 
 mod date;
 mod error;
 mod numbers;
 mod outcome;
-mod passwords;
 mod readable;
 mod record;
 mod report;
 mod run;
 mod saved;
+mod secrets;
 mod servers;
 mod settings;
 mod stop;
@@ -62,8 +62,6 @@ pub use fencepost_trial::time::Time;
 pub use self::date::Date;
 pub use self::error::TrialError;
 pub use self::outcome::Trial;
-#[doc(hidden)]
-pub use self::passwords::hidden_words;
 pub use self::report::json::{Repeats, TrialReport, json};
 pub use self::report::page::page;
 pub use self::report::text::closing;

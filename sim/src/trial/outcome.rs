@@ -1,5 +1,6 @@
 //! An answer in the form that programs and reports read.
 
+use std::ffi::OsString;
 use std::sync::Arc;
 
 use fencepost_models::machine::NodeId;
@@ -10,6 +11,8 @@ use fencepost_trial::strategy::{Answer, GroupResult, Judged};
 use fencepost_trial::time::Time;
 
 use super::date::Date;
+use super::readable::shortened;
+use super::secrets::Secrets;
 use super::settings::Settings;
 use super::trouble::Trouble;
 use crate::check::GroupReport;
@@ -46,6 +49,7 @@ pub struct Trial {
     pub(super) settings: Arc<Settings>,
     pub(super) run: Arc<Judged>,
     pub(super) context: Context,
+    pub(super) secrets: Arc<Secrets>,
 }
 
 /// What other runs say about a run.
@@ -65,8 +69,9 @@ pub(super) struct Context {
 impl Trial {
     pub(super) fn of(answer: Answer, settings: Arc<Settings>) -> Self {
         let Answer { run, causes, doubts, warnings, evidence, groups, extent } = answer;
-        let (log, scenario) = (&run.log, scenario(&run, &settings));
-        let mut shown = log.run.clone();
+        let (log, secrets) = (&run.log, Arc::new(Secrets::of(&run.log)));
+        let (scenario, mut shown) = (scenario(&run, &settings, &secrets), log.run.clone());
+        secrets.hide_in(&mut shown.history);
         if !settings.servers.is_empty() || settings.load.is_some() {
             drop_unused_lanes(&mut shown, log);
         }
@@ -93,7 +98,30 @@ impl Trial {
             scenario,
             settings,
             run,
+            secrets,
         }
+        .without_secrets()
+    }
+
+    /// Only the log keeps the true values.
+    fn without_secrets(mut self) -> Self {
+        let of_copies =
+            self.copies.iter_mut().flat_map(|it| it.output.iter_mut().chain(&mut it.last_output));
+        let of_verify = self.verification.iter_mut().flat_map(|it| &mut it.output);
+        for line in of_copies.map(|it| &mut it.text).chain(of_verify) {
+            *line = shortened(&self.secrets.hidden(line));
+        }
+        self.secrets.hide(self.outcome.verdict.violations.iter_mut().map(|it| &mut it.detail));
+        self.secrets.hide(self.context.groups.iter_mut().flat_map(|it| &mut it.cause));
+        self.secrets.hide(&mut self.context.causes);
+        self.secrets.hide_remarks(&mut self.doubts, &mut self.warnings);
+        self
+    }
+
+    /// Returns the words of a command line as the report of this run may show them.
+    #[doc(hidden)]
+    pub fn hidden_words(&self, words: &[OsString]) -> Vec<String> {
+        self.secrets.hidden_words(words)
     }
 
     /// Returns whether the program went through all that the trial was about. If not, a run without
@@ -119,7 +147,7 @@ impl Trial {
     #[doc(hidden)]
     pub fn compare_with(&mut self, again: &Self) -> bool {
         if self.time == Time::Virtual {
-            let is_same = self.outcome.run.history.digest() == again.outcome.run.history.digest()
+            let is_same = self.log().run.history.digest() == again.log().run.history.digest()
                 && self.run.findings.rank() == again.run.findings.rank();
             self.context.replays = Some(is_same && self.context.replays != Some(false));
         }
@@ -152,10 +180,13 @@ pub fn reports(groups: Vec<GroupResult>) -> Vec<GroupReport> {
     groups.into_iter().map(report).collect()
 }
 
-fn scenario(Judged { log, findings }: &Judged, settings: &Settings) -> Scenario {
+fn scenario(Judged { log, findings }: &Judged, settings: &Settings, secrets: &Secrets) -> Scenario {
     let (found, accepted) = (findings.verdict.kinds(), settings.accept.iter().copied().collect());
-    let scenario = settings.scenario_of(&log.lock.name, &log.lock.last, &log.observations.shop);
+    let (name, shown) = (log.lock.name.to_string(), secrets.hidden(&log.lock.name.to_string()));
+    let name = if shown == name { log.lock.name.clone() } else { bytes::Bytes::from(shown).into() };
+    let scenario = settings.scenario_of(&name, &log.lock.last, &log.observations.shop);
     scenario.but(|s| {
+        s.title = settings.title(secrets);
         (s.seed, s.shop.stock) = (log.plan.seed, log.plan.stock);
         (s.stuck_after, s.max_wait) =
             (Some(findings.patience.stuck_after), findings.patience.max_wait);

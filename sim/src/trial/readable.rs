@@ -1,17 +1,29 @@
 //! Makes the text of a program fit for a report.
 
-use super::passwords;
+use super::secrets::Secrets;
 
 /// The number of characters that are kept of each line.
 const MOST_CHARACTERS: usize = 500;
 
-/// Returns a line without colours, control characters and passwords, and not too long.
+/// Returns a line without colours, control characters and secrets, and not too long.
 pub fn readable(line: &str) -> String {
+    shortened(&Secrets::default().hidden(&plain(line)))
+}
+
+pub fn shortened(line: &str) -> String {
+    line.chars().take(MOST_CHARACTERS).collect()
+}
+
+/// Returns a line for the log, which keeps its secrets. It is longer than in a report, since half of a secret would not show as one.
+pub fn plain(line: &str) -> String {
     // These change the direction of the text that follows them.
     let is_direction = |c: &char| matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
     let plain = without_colours(line).replace('\t', "    ");
-    let plain: String = plain.chars().filter(|c| !c.is_control() && !is_direction(c)).collect();
-    passwords::hidden(&plain).chars().take(MOST_CHARACTERS).collect()
+    plain
+        .chars()
+        .filter(|c| !c.is_control() && !is_direction(c))
+        .take(2 * MOST_CHARACTERS)
+        .collect()
 }
 
 /// Removes the codes for a terminal. Source: ECMA-48, 5.4 for `ESC [`, and 5.6 for `ESC ]`, which xterm also ends with BEL.

@@ -11,6 +11,7 @@ use fencepost_trial::time::Time;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use super::outcome::Trial;
 use super::settings::Settings;
 use super::trouble::Trouble;
 use crate::judge::ViolationKind;
@@ -52,7 +53,9 @@ fn needs(settings: &Settings) -> Vec<String> {
 }
 
 impl SavedPlan {
-    pub(super) fn of(plan: &Plan, settings: &Settings) -> Self {
+    pub(super) fn of(plan: &Plan, Trial { settings, secrets, .. }: &Trial) -> Self {
+        let mut run = plan.clone();
+        secrets.hide(run.data_mut());
         let options = Options {
             copies: settings.copies,
             servers: settings.servers_as_scenario().to_toml(),
@@ -63,7 +66,7 @@ impl SavedPlan {
             has_limits: settings.has_limits,
             needs: needs(settings),
         };
-        Self { options, run: plan.clone() }
+        Self { options, run }
     }
 
     /// Reads the JSON of a failure, of a hunt or of margins, or only its plan.

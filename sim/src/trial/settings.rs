@@ -13,8 +13,8 @@ use fencepost_trial::time::Time;
 
 use super::date::Date;
 use super::numbers::{COMMANDS_NODE, MOST_COPIES, TAKEN};
-use super::passwords;
-use super::readable::readable;
+use super::readable::{plain, readable, shortened};
+use super::secrets::Secrets;
 use super::servers::definition::{Choice, Definition};
 use super::trouble::Trouble;
 use crate::check::parts::{changed, facts};
@@ -299,11 +299,14 @@ impl Settings {
         })
     }
 
+    /// Returns the program with its arguments.
+    pub(super) fn title(&self, secrets: &Secrets) -> String {
+        shortened(&plain(&secrets.hidden_words(&self.command).join(" ")))
+    }
+
     /// The scenario of which this trial is a run, without its lock.
     pub(super) fn scenario(&self) -> Scenario {
-        let words = passwords::hidden_words(&self.command);
         Scenario::default().but(|s| {
-            s.title = readable(&words.join(" "));
             s.seed = self.seed;
             s.duration = self.limit;
             s.backend = Some(self.backend.clone());

@@ -15,11 +15,11 @@ use fencepost_trial::time::Time;
 
 use super::error::TrialError;
 use super::outcome::Trial;
-use super::passwords;
 use super::run::hooks::printed;
 use super::run::needs::{Application, SharedNeeds};
 use super::run::world::Means;
 use super::run::{outside, real_time, supervised};
+use super::secrets;
 use super::settings::Settings;
 use crate::judge::Level;
 use crate::processes::reaper::Reaper;
@@ -75,7 +75,7 @@ impl Trials {
         {
             return Err(TrialError::NeedsVirtualTime(setting));
         }
-        passwords::learn_from(&settings.command, settings.scripts());
+        secrets::learn_from(&settings.command, settings.scripts());
         serve::raise_descriptor_limit();
         let (given, needs, fencepost) =
             (settings.given(), SharedNeeds::default(), fencepost.to_owned());

@@ -16,6 +16,7 @@ use fencepost_trial::strategy::{self, Answer, RunError, Runner, Scope, Task};
 
 use super::error::TrialError;
 use super::outcome::Trial;
+use super::readable::readable;
 use super::report::collision;
 use super::report::hunt::Hunt;
 use super::report::margins::Margins;
@@ -87,7 +88,7 @@ impl Workers<'_> {
     /// Adds the two requests that have lost data to a failure, if the shop or a replay confirms them.
     pub fn explain(&self, trial: &mut Trial) {
         let found = trial.has_failed().then(|| strategy::collision(self, &trial.run));
-        trial.context.collision = found.flatten().map(collision::hidden);
+        trial.context.collision = found.flatten().map(|it| collision::hidden(it, &trial.secrets));
     }
 
     /// If `only` has names, the other margins and cases are not tried.
@@ -153,7 +154,7 @@ impl Runner for Workers<'_> {
     }
 
     fn announce(&self, failure: &str) {
-        (self.on_failure)(failure);
+        (self.on_failure)(&readable(failure));
     }
 
     fn share(&self, count: usize, task: Task<'_>) -> Result<(), RunError> {

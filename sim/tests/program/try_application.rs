@@ -458,3 +458,19 @@ fn a_script_is_a_write_if_it_changes_a_key_whatever_it_returns() {
         }
     }
 }
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn no_report_has_a_key_a_token_or_a_cookie_and_each_keeps_the_lock() {
+    let program = "echo $STRIPE_KEY GET /?access_token=${M}2; $APP send SET session:${M}3 ${M}4; $APP send HGET user api_token; \
+        $APP send SET sku-12345 1 NX PX 9000; echo key=sku-12345 fence token=41; echo fencepost: acquired; sleep 1";
+    for format in ["--full", "--format json", "--format html", "--format html --with redis"] {
+        let options = format!(
+            "--faults none {format} --setup '$APP send HSET user api_token ${{M}}5; : curl -H \"Cookie: a=b; c=made-up-6\"'"
+        );
+        let output = tried(&options, program, &[("M", "made-up-"), ("STRIPE_KEY", "made-up-1")]);
+        let all = [stdout(&output), stderr(&output)].concat();
+        assert!(all.contains("key=sku-12345 fence token=41"), "{format}: {all}");
+        assert_eq!(all.split("made-up").nth(1).and_then(|it| it.get(..40)), None, "{format}");
+    }
+}

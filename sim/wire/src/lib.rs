@@ -6,6 +6,7 @@
 //! sql        the purpose, the text and the data of an SQL statement
 //! operation  what comes out           statement  a request without its values
 //! items      the keys and rows that a request may lock
+//! secrecy    the values that no report may show
 //! effect     what it does to the data and to its transaction
 //! buffer     collects one message     fields     reads its parts        text  makes bytes fit for a report
 //! ```
@@ -22,6 +23,7 @@ mod mysql;
 mod operation;
 mod postgres;
 mod redis;
+mod secrecy;
 mod sql;
 mod statement;
 mod text;
@@ -30,5 +32,8 @@ pub use self::decoder::{Decoder, Protocol, sql_error};
 pub use self::effect::{Control, Unchanged};
 pub use self::items::Mention;
 pub use self::operation::{Access, Lock, NOT_RUN, Operation, Reply, Request, Ttl, Unreadable};
+pub use self::redis::secrecy_of_arguments;
+pub use self::secrecy::Secrecy;
 pub use self::sql::Dialect;
 pub use self::statement::{Batch, Purpose, Statement};
+pub use self::text::HIDDEN;

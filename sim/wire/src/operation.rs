@@ -8,6 +8,7 @@ use std::fmt;
 use std::time::Duration;
 
 use crate::effect::{Control, Unchanged};
+use crate::secrecy::Secrecy;
 use crate::statement::{Purpose, Statement};
 use crate::text;
 
@@ -32,8 +33,10 @@ pub struct Request {
     /// The requests of a connection count from 0. Each statement of a query is a request.
     pub number: u64,
     pub statement: Statement,
-    /// One line for people, with its parameters and without passwords.
+    /// One line for people, with its parameters and without secrets. All other fields have the true values.
     pub text: String,
+    /// The values that the text leaves out.
+    pub secrets: Vec<String>,
     pub parameters: Vec<String>,
     pub accesses: Vec<Access>,
     pub locks: Vec<Lock>,
@@ -124,6 +127,7 @@ impl Request {
             number: 0,
             statement,
             text: text::line(text),
+            secrets: Vec::new(),
             parameters: Vec::new(),
             accesses: Vec::new(),
             locks: Vec::new(),
@@ -132,6 +136,16 @@ impl Request {
             control: None,
             unchanged: Unchanged::Unsaid,
         }
+    }
+
+    /// Returns the secrecy of a column that it reads or writes. A key of Redis names all its values.
+    pub fn secrecy_of(&self, column: &str) -> Secrecy {
+        let Some(Access { place, columns, .. }) = self.accesses.first() else {
+            return Secrecy::of(column);
+        };
+        let names =
+            columns.iter().map(|it| &*it.0).chain([&**place]).filter(|_| !self.statement.is_sql());
+        names.chain([column]).map(|it| Secrecy::of_column(place, it)).max().unwrap_or_default()
     }
 
     pub(crate) fn of_connection(text: &str) -> Self {
@@ -167,18 +181,11 @@ impl Reply {
         }
     }
 
-    /// An error or the name of a column can quote its statement. A query can also return a column of passwords.
-    pub(crate) fn hide_passwords(&mut self, has_password: bool) {
-        for text in self.error.iter_mut().chain(&mut self.columns).filter(|_| has_password) {
+    /// An error or the name of a column can quote its statement.
+    pub(crate) fn hide_quoted_secrets(&mut self, has_secret: bool) {
+        for text in self.error.iter_mut().chain(&mut self.columns).filter(|_| has_secret) {
             if let Some(quote) = text.find(['\'', '"', '`']) {
                 text.replace_range(quote.., text::HIDDEN);
-            }
-        }
-        for row in &mut self.rows {
-            for (value, column) in row.iter_mut().zip(&self.columns) {
-                if text::names_password(column) {
-                    text::HIDDEN.clone_into(value);
-                }
             }
         }
     }

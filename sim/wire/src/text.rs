@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use xxhash_rust::xxh3::xxh3_64;
 
+/// A shell and a URL take this word as it is, so that a printed command still runs.
 pub const HIDDEN: &str = "REDACTED";
 /// Stands for a parameter of a bulk whose value the server chooses.
 pub const DEFAULT: &str = "DEFAULT";
@@ -66,8 +67,4 @@ pub fn hex(bytes: &[u8]) -> String {
 pub fn time_of_day(hour: i64, minute: i64, second: i64, microseconds: i64) -> String {
     let time = format!("{hour:02}:{minute:02}:{second:02}.{microseconds:06}");
     time.trim_end_matches('0').trim_end_matches('.').to_owned()
-}
-
-pub fn names_password(text: &str) -> bool {
-    text.as_bytes().windows(5).any(|it| it.eq_ignore_ascii_case(b"passw"))
 }

@@ -319,6 +319,13 @@ impl History {
         self.roles = roles;
     }
 
+    /// Changes the messages and the notes of a finished run, so that its report has no secrets.
+    #[doc(hidden)]
+    pub fn rewrite(&mut self, message: &dyn Fn(&mut Message), note: &dyn Fn(&mut Note)) {
+        self.lists.messages.iter_mut().for_each(|it| message(&mut it.message));
+        self.lists.notes.iter_mut().for_each(note);
+    }
+
     /// Returns the token of a grant, unless the clients ignore it because they claim theirs from the store.
     #[doc(hidden)]
     pub fn lock_token(&self, token: Option<u64>) -> Option<u64> {

@@ -27,7 +27,7 @@ impl Search<'_> {
     pub fn hunt(&self, first: &Trial, seeds: &Range<u64>) -> Result<Ending, Report> {
         let replay = |seed, troubles: &[_]| {
             let faults = Faults { troubles: troubles.to_vec(), ..Faults::default() };
-            replay(self.arguments, seed, Some(&faults), self.settings.stock)
+            replay(self.arguments, first, seed, Some(&faults), self.settings.stock)
         };
         let hunt =
             self.watched(|workers| workers.hunt(first, seeds, &replay))?.into_diagnostic()?;

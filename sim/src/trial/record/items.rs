@@ -12,7 +12,7 @@ use fencepost_trial::log::ItemLease;
 use fencepost_wire::{Mention, Operation, Request, Ttl};
 
 use crate::owners::LockChange;
-use crate::trial::readable::readable;
+use crate::trial::readable::plain;
 use crate::trial::servers::wire::Chunk;
 use crate::world::history::{History, Record};
 
@@ -30,8 +30,8 @@ fn requests(message: &Message) -> Vec<Cow<'_, Request>> {
 
 pub fn named_by(message: &Message) -> Vec<Mention> {
     let shown = |it: Mention| Mention {
-        name: readable(&it.name),
-        value: it.value.as_deref().map(readable),
+        name: plain(&it.name),
+        value: it.value.as_deref().map(plain),
         ..it
     };
     requests(message).iter().flat_map(|it| it.items()).map(shown).collect()
@@ -59,13 +59,13 @@ impl Leases {
                     (true, Some(Ttl::After(lease))) => Expiry::After(lease),
                     (true, None) => Expiry::Never,
                     (false, Some(Ttl::After(lease))) => {
-                        let longest = self.set_later.entry(readable(&access.place)).or_default();
+                        let longest = self.set_later.entry(plain(&access.place)).or_default();
                         *longest = lease.max(*longest);
                         continue;
                     }
                     _ => continue,
                 };
-                self.asked.entry(readable(&access.place)).or_insert(expiry);
+                self.asked.entry(plain(&access.place)).or_insert(expiry);
             }
         }
     }
@@ -74,7 +74,7 @@ impl Leases {
     pub fn hear_server(&mut self, history: &History, record: &Record, unix_time: Option<Duration>) {
         let change = history.note_of(record).and_then(LockChange::of);
         let Some(((key, change), now)) = change.zip(unix_time) else { return };
-        let key = readable(&String::from_utf8_lossy(key));
+        let key = plain(&String::from_utf8_lossy(key));
         match change {
             LockChange::Granted { until_ms, .. } => {
                 if let Some(sender) = history.brought_by(record).map(|it| history.message(it).from)

@@ -19,7 +19,7 @@ use super::znodes::Znodes;
 use crate::backends::protocol::{ClientProtocol, LockRequest, RequestForm};
 use crate::judge::LockHome;
 use crate::owners::LockChange;
-use crate::trial::readable::readable;
+use crate::trial::readable::plain;
 use crate::trial::servers::wire::statement;
 use crate::world::SimTime;
 use crate::world::history::{Envelope, History, Record, RecordId};
@@ -216,7 +216,7 @@ impl LockTracker {
             waits,
             last,
             name: self.lock(),
-            keys: self.keys.iter().map(|key| readable(&key.to_string())).collect(),
+            keys: self.keys.iter().map(|key| plain(&key.to_string())).collect(),
             form: self.form(),
             facts,
             place,

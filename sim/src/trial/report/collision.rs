@@ -4,7 +4,8 @@ use fencepost_trial::check::Evidence;
 use fencepost_trial::check::collision::{Collision, Row};
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::trial::readable::readable;
+use crate::trial::readable::{plain, shortened};
+use crate::trial::secrets::Secrets;
 use crate::writing::paint::wrap;
 use crate::writing::words;
 
@@ -15,18 +16,15 @@ const MOST_LINES: usize = 2;
 const MOST_ROWS: usize = 24;
 const GAP: usize = 3;
 
-/// Returns the collision without passwords and control characters.
-pub fn hidden(collision: Collision) -> Collision {
-    Collision {
-        read: collision.read.as_deref().map(readable),
-        write: readable(&collision.write),
-        rows: collision
-            .rows
-            .iter()
-            .map(|it| Row { side: it.side, text: readable(&it.text) })
-            .collect(),
-        ..collision
+/// Returns the collision without secrets and control characters.
+pub fn hidden(mut collision: Collision, secrets: &Secrets) -> Collision {
+    let Collision { summary, read, write, sides, rows, .. } = &mut collision;
+    for text in
+        rows.iter_mut().map(|it| &mut it.text).chain(sides).chain(read).chain([write, summary])
+    {
+        *text = shortened(&secrets.hidden(&plain(text)));
     }
+    collision
 }
 
 /// Returns the lines between the summary and the fix.

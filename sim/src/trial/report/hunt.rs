@@ -81,7 +81,7 @@ impl Hunt {
                 faults: troubles.iter().map(|trouble| trouble.as_str()).collect(),
                 replays: trial.context.replays,
                 replay: replay(plan.seed, &troubles),
-                plan: SavedPlan::of(plan, &trial.settings),
+                plan: SavedPlan::of(plan, trial),
                 kinds: trial.outcome.verdict.kinds(),
                 second_run: replayed(trial),
             }
@@ -105,6 +105,7 @@ impl Hunt {
             is_whole: all.len() as u64 == seeds.end - seeds.start,
         };
         all.into_iter().for_each(|run| hunt.add(run));
+        first.secrets.hide_remarks(&mut hunt.doubts, &mut hunt.warnings);
         hunt.level = match hunt.failure {
             None if hunt.not_judged_seeds == hunt.seeds => Level::NotJudged,
             _ => Level::of(hunt.first.keys().copied()),

@@ -13,8 +13,8 @@ use crate::judge::Level;
 use crate::report::RunReport;
 use crate::scenario::Scenario;
 use crate::trial::outcome::Trial;
-use crate::trial::passwords::hidden_in_urls;
 use crate::trial::saved::SavedPlan;
+use crate::trial::secrets::hidden_in_urls;
 
 /// How often the same plan has failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -95,7 +95,7 @@ pub fn json(
         evidence: &trial.context.evidence,
         collision: trial.context.collision.as_ref(),
         simulated: simulated.map(Scenario::to_toml),
-        plan: trial.has_failed().then(|| SavedPlan::of(&trial.log().saved_plan(), &trial.settings)),
+        plan: trial.has_failed().then(|| SavedPlan::of(&trial.log().saved_plan(), trial)),
     };
     // A value has each key once: the trial's own keys take the place of those of its run.
     let text = serde_json::to_string_pretty(&serde_json::to_value(report)?)?;

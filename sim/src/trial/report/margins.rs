@@ -56,7 +56,16 @@ pub struct Lock {
 
 impl Margins {
     /// `first` is the run without faults.
-    pub(in crate::trial) fn of(found: strategy::Margins, first: &Trial, assumed: &Assumed) -> Self {
+    pub(in crate::trial) fn of(
+        mut found: strategy::Margins,
+        first: &Trial,
+        assumed: &Assumed,
+    ) -> Self {
+        first.secrets.hide_remarks(&mut found.doubts, &mut found.warnings);
+        first.secrets.hide(found.groups.iter_mut().flat_map(|it| &mut it.cause));
+        first
+            .secrets
+            .hide(found.cases.iter_mut().flat_map(|it| &mut it.cause).chain(&mut found.sentence));
         let margin = |(fault, it): (SizedFault, MarginResult)| {
             let mut margin = Margin::untried(fault, found.hold, assumed.limit(fault));
             (margin.two_holders_ms, margin.lost_data_ms) =
@@ -87,7 +96,7 @@ impl Margins {
             warnings: found.warnings,
             time: first.time,
             date: first.date(),
-            plan: found.plan.map(|it| SavedPlan::of(&it, &first.settings)),
+            plan: found.plan.map(|it| SavedPlan::of(&it, first)),
             kinds: found.kinds,
             has_limits: *assumed != Assumed::default(),
             judges_data: first.is_data_judged(),

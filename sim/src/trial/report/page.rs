@@ -9,7 +9,7 @@ use crate::judge::Level;
 use crate::report::html::{self, Shown};
 use crate::scenario::Scenario;
 use crate::trial::outcome::Trial;
-use crate::trial::passwords::hidden_in_urls;
+use crate::trial::secrets::hidden_in_urls;
 use crate::writing::words;
 
 /// A page shows an output of so many lines at once.

@@ -13,8 +13,8 @@ use super::collision::{evidence, table};
 use crate::judge::{self, Hold, HoldEnd, Level, ViolationKind};
 use crate::report::parts;
 use crate::trial::outcome::Trial;
-use crate::trial::passwords::hidden_in_urls;
-use crate::trial::readable::readable;
+use crate::trial::readable::{plain, readable};
+use crate::trial::secrets::hidden_in_urls;
 use crate::writing::paint::{PAGE_WIDTH, Painter, Styled as _, label, printable};
 use crate::writing::words;
 
@@ -289,7 +289,7 @@ fn remarks<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result
     list(painter, "workers", &workers.collect::<Vec<_>>())?;
     let kept = never_released(trial).into_iter().map(|hold| {
         let (name, lock) =
-            (trial.outcome.run.history.name(hold.node), readable(&hold.lock.to_string()));
+            (trial.outcome.run.history.name(hold.node), plain(&hold.lock.to_string()));
         format!("{name} got {lock} at {} and never gave it back", hold.from)
     });
     list(painter, "kept", &kept.collect::<Vec<_>>())?;

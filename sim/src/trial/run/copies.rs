@@ -9,9 +9,9 @@ use std::time::Duration;
 use fencepost_trial::log::{CopyReport, LAST_LINES, OutputLine};
 
 use super::environment::Environment;
+use super::hooks::printed;
 use crate::processes::{Control, Launcher, Process};
-use crate::trial::passwords;
-use crate::trial::readable::readable;
+use crate::trial::readable::{plain, readable};
 use crate::world::SimTime;
 use crate::world::history::Event;
 
@@ -87,16 +87,8 @@ impl CopyProcess {
             .collect()
     }
 
-    pub fn last_lines(&self) -> Vec<&str> {
-        self.report.last_lines()
-    }
-
-    pub fn shows_password(&self) -> bool {
-        self.report
-            .output
-            .iter()
-            .chain(&self.report.last_output)
-            .any(|it| passwords::has_known(&it.text))
+    pub fn printed(&self) -> String {
+        printed(&Vec::from_iter(self.report.last_lines().into_iter().map(str::to_owned)))
     }
 
     /// Returns the CPU time of a process in virtual time.
@@ -142,7 +134,7 @@ impl CopyProcess {
     }
 
     fn keep(&mut self, line: &str, now: SimTime) {
-        let line = OutputLine::new(now.as_millis(), readable(line));
+        let line = OutputLine::new(now.as_millis(), plain(line));
         if !self.is_full() {
             self.report.output.push(line);
             return;

@@ -12,7 +12,7 @@ use super::copies::describe;
 use super::environment::Environment;
 use crate::processes::{Launcher, Process};
 use crate::trial::error::TrialError;
-use crate::trial::readable::readable;
+use crate::trial::readable::{plain, readable};
 
 /// A command may take this long.
 pub const PATIENCE: Duration = Duration::from_secs(600);
@@ -58,7 +58,7 @@ impl Logged {
     pub fn poll(&mut self) -> Option<ExitStatus> {
         let (status, lines) = (self.process.ended(), self.process.lines());
 
-        self.output.extend(lines.iter().map(|line| readable(line)));
+        self.output.extend(lines.iter().map(|line| plain(line)));
         self.output.drain(..self.output.len().saturating_sub(LAST_LINES));
         status
     }
@@ -92,7 +92,10 @@ impl Logged {
 pub fn printed(lines: &[String]) -> String {
     match lines {
         [] => "It printed nothing.".to_owned(),
-        lines => format!("It printed:\n{}", lines.join("\n")),
+        lines => format!(
+            "It printed:\n{}",
+            Vec::from_iter(lines.iter().map(|it| readable(it))).join("\n")
+        ),
     }
 }
 

@@ -77,8 +77,7 @@ impl<'t> Stages<'t> {
         }
     }
 
-    /// Returns the log, and whether the output of a copy has a password.
-    pub fn run(mut self, world: World) -> Result<(Log, bool), TrialError> {
+    pub fn run(mut self, world: World) -> Result<Log, TrialError> {
         let whole = world.run_recorded(self.harness.copies.nodes[0], &mut self)?;
         let host = self.host();
         // These keep the supervisor alive, which has to end with the harness.
@@ -109,7 +108,6 @@ impl<'t> Stages<'t> {
             .all
             .iter()
             .any(|it| it.kind.is_renewal && it.kind.phase == Phase::Sent && !it.is_release);
-        let shows_password = copies.processes.iter().any(|it| it.shows_password());
         let has_lost = recorder.observations.shop.has_sold_twice
             || self.verification.as_ref().is_some_and(|it| !it.passed);
         let is_read = has_lost || self.plan.series().is_none() || self.plan.is_saved();
@@ -120,7 +118,7 @@ impl<'t> Stages<'t> {
             Traffic::default()
         };
         let waits = tracker.waits(recorder.protocol, &run.history);
-        let log = Log {
+        Ok(Log {
             traffic: Traffic { calls: recorder.calls.all, is_load_cut_off, ..read },
             plan: self.plan.clone(),
             run,
@@ -142,8 +140,7 @@ impl<'t> Stages<'t> {
                 warnings: [scenario.misplaced_settings(), host.warnings].concat(),
                 ..host
             },
-        };
-        Ok((log, shows_password))
+        })
     }
 
     fn host(&self) -> Host {

@@ -9,7 +9,7 @@ use super::lines::{Lines, Output};
 use super::shop::HttpRequest;
 use crate::trial::error::TrialError;
 use crate::trial::numbers::port_of_copy;
-use crate::trial::readable::readable;
+use crate::trial::readable::plain;
 use crate::world::history::{Event, History, Record, RecordId};
 use crate::world::live::{Health, Live};
 
@@ -85,7 +85,7 @@ impl Harness<'_> {
         if !self.recorder.line(copy, line, &|it| processes[it].computed(), world)
             && !processes[copy].is_full()
         {
-            let note = Note::Event { event: "prints", detail: readable(line) };
+            let note = Note::Event { event: "prints", detail: plain(line) };
             world.speak_as(self.copies.nodes[copy], |context| context.note(note));
         }
     }
@@ -174,9 +174,9 @@ impl Harness<'_> {
                 }
             };
             let problem = format!(
-                "cannot begin: copy {} does not listen on the port in `PORT` ({port}){others}. It printed:\n{}",
+                "cannot begin: copy {} does not listen on the port in `PORT` ({port}){others}. {}",
                 copy + 1,
-                self.copies.processes[copy].last_lines().join("\n")
+                self.copies.processes[copy].printed()
             );
             return Err(TrialError::Command { option: "load", problem });
         }

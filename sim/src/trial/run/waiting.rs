@@ -8,7 +8,7 @@ use fencepost_trial::time::TICK;
 use super::harness::{Harness, RunClock, Turn};
 use super::real_time::GuardedPort;
 use crate::serve::sockets::SocketEvent;
-use crate::trial::passwords;
+use crate::trial::secrets;
 use crate::world::SimTime;
 
 /// The longest time between two polls of the processes.
@@ -92,7 +92,7 @@ impl Harness<'_> {
                 let (copy, server) = links.ports.of(listener);
                 self.recorder.note_activity(copy, self.stepping.polled);
                 let codec = links.ports.wire(server).unwrap_or_else(|| {
-                    links.ports.translated(copy, passwords::guarded(gateway.protocol.codec()))
+                    links.ports.translated(copy, secrets::guarded(gateway.protocol.codec()))
                 });
                 gateway.accept(
                     id,

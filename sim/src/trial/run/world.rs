@@ -63,17 +63,14 @@ pub struct Means<'m> {
 impl Means<'_> {
     /// Runs the copies, and starts again whenever that shows a new need of the application.
     pub fn carry_out(&self, plan: &Plan, time: Time) -> Result<Log, TrialError> {
-        let (needs, mut has_hidden) = (self.application.needs, false);
+        let needs = self.application.needs;
         loop {
             let before = needs.get().changes;
             let keeps_copies = plan.keeps_copies || needs.get().keeps_copies;
             let result =
                 self.run_once(&Plan { time: Some(time), keeps_copies, ..plan.clone() }, time);
-            // A copy can print its password before a login shows that it is one.
-            let shows_password =
-                result.as_ref().is_ok_and(|it| it.1) && !std::mem::replace(&mut has_hidden, true);
-            if needs.get().changes == before && !shows_password {
-                return result.map(|it| it.0);
+            if needs.get().changes == before {
+                return result;
             }
         }
     }
@@ -90,8 +87,7 @@ impl Means<'_> {
         Ok(prepared)
     }
 
-    /// Returns the log, and whether the output of a copy has a password.
-    fn run_once(&self, plan: &Plan, time: Time) -> Result<(Log, bool), TrialError> {
+    fn run_once(&self, plan: &Plan, time: Time) -> Result<Log, TrialError> {
         let (application, settings, stop) =
             (self.application, self.application.settings, self.stop);
         let protocol = settings.backend.protocol();

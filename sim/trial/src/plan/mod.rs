@@ -119,6 +119,20 @@ impl Plan {
         !matches!(self.faults, Faults::InHolds(_))
     }
 
+    /// Returns the names and the values of its items, which come from the program's data.
+    pub fn data_mut(&mut self) -> Vec<&mut String> {
+        let Faults::AtMoments(Series { attempts, baseline, .. }) = &mut self.faults else {
+            return Vec::new();
+        };
+        let moments = attempts.iter_mut().map(|it| &mut it.moment);
+        let of_moments =
+            moments.flat_map(|it| [it.item.as_mut(), it.value.as_mut(), it.work.as_mut()]);
+        let items = Arc::make_mut(baseline).items.iter_mut();
+        let of_items =
+            items.flat_map(|it| [Some(&mut it.name), it.free.as_mut(), it.work.as_mut()]);
+        of_moments.chain(of_items).flatten().collect()
+    }
+
     /// Returns the plan with only the faults at these places.
     #[must_use]
     pub fn keeping(&self, places: &[usize]) -> Self {

@@ -221,7 +221,7 @@ impl Mysql {
         if let Some(awaited) = self.awaited.pop_front() {
             let is_in_transaction = self.status & IN_TRANSACTION != 0;
             let mut reply = Reply { request: awaited.request, is_in_transaction, ..reply };
-            reply.hide_passwords(awaited.traits.has_password);
+            reply.hide_quoted_secrets(awaited.traits.has_secret);
             output.reply(reply);
         }
     }

@@ -308,7 +308,7 @@ impl Postgres {
 
     fn release(&mut self, output: &mut Output) {
         if let Some((mut reply, traits)) = self.held.take() {
-            reply.hide_passwords(traits.has_password);
+            reply.hide_quoted_secrets(traits.has_secret);
             output.reply(reply);
         }
     }

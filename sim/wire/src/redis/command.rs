@@ -5,6 +5,7 @@ use std::time::Duration;
 use super::table::{self, Keys, look_up};
 use crate::effect::Unchanged;
 use crate::operation::{Access, MOST_ITEMS, Request, Ttl};
+use crate::secrecy::Secrecy;
 use crate::statement::{Purpose, Statement};
 use crate::text::{self, HIDDEN};
 
@@ -66,8 +67,10 @@ fn request(words: &[&[u8]]) -> Request {
         accesses.first().map(|it| kind_of_key(&it.place))
     };
     let statement = Statement::new(&name, purpose).with_words(kind.unwrap_or_default());
-    let mut text = name.clone();
-    for argument in &arguments {
+    let (mut text, mut secrets) = (name.clone(), Vec::new());
+    for (argument, secrecy) in arguments.iter().zip(secrecy_of_arguments(&command, &arguments)) {
+        secrets.extend(secrecy.covers(argument).then(|| argument.clone()));
+        let argument = secrecy.shown(argument);
         let quote = if argument.is_empty() || argument.contains(' ') { "\"" } else { "" };
         text.extend([" ", quote, argument, quote]);
     }
@@ -79,12 +82,38 @@ fn request(words: &[&[u8]]) -> Request {
     };
     arguments.truncate(MOST_ITEMS);
     Request {
+        secrets,
         parameters: arguments,
         accesses,
         unchanged,
         control: table::control(&command),
         ..Request::new(statement, &text)
     }
+}
+
+/// A value has the secrecy of its key, and of the field before it. The command is in lower case.
+pub fn secrecy_of_arguments(command: &str, arguments: &[String]) -> Vec<Secrecy> {
+    let (purpose, keys) = look_up(command);
+    let mut all = vec![Secrecy::None; arguments.len()];
+    let mut keys = places(keys, arguments).filter(|_| purpose == Purpose::Write).peekable();
+    while let Some(at) = keys.next() {
+        let end = keys.peek().copied().unwrap_or(arguments.len());
+        let of_key = Secrecy::of(&arguments[at]);
+        // The other arguments of these commands are options and times.
+        let values = match command {
+            "set" => at + 1..end.min(at + 2),
+            "setex" | "psetex" => at + 2..end,
+            _ if command.contains("expire") => continue,
+            _ => at + 1..end,
+        };
+        let has_fields = command.starts_with('h');
+        for value in values.filter(|it| !has_fields || (it - at).is_multiple_of(2)) {
+            let field = Some(&arguments[value - 1]).filter(|_| has_fields || command == "xadd");
+            all[value] =
+                field.map_or(of_key, |it| of_key.max(Secrecy::of_column(&arguments[at], it)));
+        }
+    }
+    all
 }
 
 pub fn is_script(command: &str) -> bool {

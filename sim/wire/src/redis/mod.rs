@@ -8,7 +8,7 @@ mod table;
 
 use std::collections::VecDeque;
 
-pub use self::command::{VALUE, is_script};
+pub use self::command::{VALUE, is_script, secrecy_of_arguments};
 use self::resp::{Item, Stream, Value};
 use crate::decoder::Reader;
 use crate::operation::{MOST_ITEMS, MOST_ROWS, Output, Reply, Request, Unreadable, check_length};
@@ -41,7 +41,7 @@ struct Unanswered {
     command: String,
     /// `SUBSCRIBE` and the like get one reply for each channel.
     channels: usize,
-    has_password: bool,
+    has_secret: bool,
 }
 
 impl Redis {
@@ -64,10 +64,10 @@ impl Redis {
         }
         if !self.is_silent && !is_skipped && !self.is_foreign {
             // `CONFIG GET *` and `ACL LIST` return passwords.
-            let has_password = matches!(&*command, "config" | "acl")
+            let has_secret = matches!(&*command, "config" | "acl")
                 || command::first_secret(&command, arguments).is_some();
             let channels = arguments.len();
-            self.unanswered.push_back(Unanswered { request, command, channels, has_password });
+            self.unanswered.push_back(Unanswered { request, command, channels, has_secret });
         }
     }
 
@@ -120,7 +120,7 @@ impl Redis {
                 leaves.map(|it| it.bytes.as_deref().map_or(text::NULL.into(), text::value)),
             )
         };
-        let shown = if asked.has_password { 0 } else { count.min(MOST_ROWS as u64) };
+        let shown = if asked.has_secret { 0 } else { count.min(MOST_ROWS as u64) };
         let mut reply = Reply {
             request: asked.request,
             rows: (0..shown).map(row).collect(),
@@ -130,7 +130,7 @@ impl Redis {
             is_in_transaction: self.is_in_transaction,
             ..Reply::default()
         };
-        reply.hide_passwords(asked.has_password);
+        reply.hide_quoted_secrets(asked.has_secret);
         output.reply(reply);
     }
 }

@@ -4,12 +4,13 @@
 //! tokens → split → tree → purpose  the name and the purpose
 //!            │        └─→ access   the tables, rows and columns
 //!            ├─→ control           its step of a transaction
-//!            └─→ template          the text for people
+//!            └─→ secrets → template    the text for people
 //! ```
 
 mod access;
 mod control;
 mod purpose;
+mod secrets;
 mod split;
 mod template;
 #[cfg(test)]
@@ -65,7 +66,7 @@ enum Term {
 /// What the reader of a reply must know of its statement.
 #[derive(Clone, Copy, Default)]
 pub struct Traits {
-    pub has_password: bool,
+    pub has_secret: bool,
     pub is_commit: bool,
     pub ends_transaction: bool,
     /// Whether MySQL can return several results for it, and then an OK.
@@ -157,8 +158,11 @@ impl Parsed {
             verb,
             "insert" | "replace" | "update" | "delete" | "merge" | "copy" | "load" | "with"
         );
+        let accesses = access::accesses(nodes);
+        let table = accesses.first().map_or("", |it| &it.place);
+        let template = Template::new(tokens, &secrets::of_tokens(tokens, table, syntax));
         let traits = Traits {
-            has_password: template::has_password(tokens),
+            has_secret: template.has_secret(),
             is_commit: statement.purpose == Purpose::Commit || prepares,
             ends_transaction: matches!(verb, "commit" | "end" | "rollback" | "abort") && !goes_on
                 || prepares,
@@ -170,8 +174,8 @@ impl Parsed {
             statement,
             traits,
             parameters: tokens.iter().filter(|it| matches!(it.kind, Kind::Parameter(_))).count(),
-            template: Template::new(tokens, traits.has_password),
-            accesses: access::accesses(nodes),
+            template,
+            accesses,
             locks: locks.map(|it| (it.function.to_owned(), it.name())).collect(),
             is_cut,
             is_streamed: matches!(verb, "copy" | "load"),
@@ -181,9 +185,7 @@ impl Parsed {
     }
 
     pub fn request(&self, parameters: &[Parameter]) -> Request {
-        let hides = self.traits.has_password;
         let value = |term: &Term| match term {
-            _ if hides => None,
             Term::Literal(value) => Some(value.clone()),
             Term::Parameter(at) => {
                 let value = parameters.get(*at)?.as_deref().unwrap_or(text::NULL);
@@ -208,12 +210,14 @@ impl Parsed {
             let name = values.filter(|it| !it.is_empty()).map(|it| text::line(&it.join(", ")));
             Lock { function: function.clone(), name }
         };
-        let shown = |at| value(&Term::Parameter(at)).unwrap_or_else(|| text::HIDDEN.to_owned());
+        let (text, secrets) = self.template.filled(parameters);
+        let parameter = |it: &Parameter| it.as_deref().unwrap_or(text::NULL).to_owned();
         Request {
             number: 0,
             statement: self.statement.clone(),
-            text: self.template.filled(parameters),
-            parameters: (0..parameters.len().min(MOST_ITEMS)).map(shown).collect(),
+            text,
+            secrets,
+            parameters: parameters.iter().take(MOST_ITEMS).map(parameter).collect(),
             accesses: self.accesses.iter().map(access).collect(),
             locks: self.locks.iter().map(lock).collect(),
             is_cut: self.is_cut,

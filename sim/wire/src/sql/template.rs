@@ -1,79 +1,89 @@
-//! Writes a statement for people: on one line, with its parameters, and without passwords.
+//! Writes a statement for people: on one line, with its parameters, and without secrets.
 
 use super::Parameter;
 use super::tokens::{Kind, Token};
+use crate::secrecy::Secrecy;
 use crate::text::{self, HIDDEN, MOST_CHARACTERS};
 
+#[derive(Default)]
 pub struct Template {
     text: String,
-    /// The place in the text and the number of each parameter.
-    gaps: Vec<(usize, usize)>,
+    gaps: Vec<Gap>,
+    /// The literals that the text leaves out.
+    secrets: Vec<String>,
 }
 
-/// Whether any string or parameter of this statement may be a password.
-pub fn has_password(tokens: &[Token<'_>]) -> bool {
-    // A query may name such a column only to read it, as each query for Django's users does.
-    let is_query = tokens.first().is_some_and(|it| it.is("select"));
-    tokens.iter().enumerate().any(|(at, token)| match token.kind {
-        Kind::Word | Kind::QuotedName if text::names_password(token.raw) => {
-            let ends_item = |it: &Token<'_>| it.is_any(&[",", "as", "from"]);
-            !is_query || !tokens.get(at + 1).is_none_or(ends_item)
-        }
-        Kind::Word => token.is("identified"),
-        Kind::Text(_) => {
-            let is_identified = |it: &[u8]| it.eq_ignore_ascii_case(b"identified ");
-            text::names_password(token.raw) || token.raw.as_bytes().windows(11).any(is_identified)
-        }
-        _ => false,
-    })
+struct Gap {
+    place: usize,
+    parameter: usize,
+    secrecy: Secrecy,
 }
 
 impl Template {
-    pub fn new(tokens: &[Token<'_>], has_password: bool) -> Self {
-        let mut template = Self { text: String::new(), gaps: Vec::new() };
-        template.add(tokens, has_password);
+    /// `secrecies` has that of each token.
+    pub fn new(tokens: &[Token<'_>], secrecies: &[Secrecy]) -> Self {
+        let mut template = Self::default();
+        template.add(tokens, secrecies);
         // The columns of an ORM would leave no room for the table and the condition.
         if template.text.len() > MOST_CHARACTERS
             && tokens[0].is("select")
             && let Some(from) = outer_from(tokens)
         {
-            template = Self { text: "SELECT …".to_owned(), gaps: Vec::new() };
-            template.add(&tokens[from..], has_password);
+            template = Self { text: "SELECT …".to_owned(), ..Self::default() };
+            template.add(&tokens[from..], &secrecies[from..]);
         }
         template
     }
 
-    fn add(&mut self, tokens: &[Token<'_>], has_password: bool) {
-        for token in tokens {
+    /// Whether an error that quotes the statement could show a secret.
+    pub fn has_secret(&self) -> bool {
+        !self.secrets.is_empty() || self.gaps.iter().any(|it| it.secrecy == Secrecy::Certain)
+    }
+
+    fn add(&mut self, tokens: &[Token<'_>], secrecies: &[Secrecy]) {
+        for (token, &secrecy) in tokens.iter().zip(secrecies) {
             if self.text.len() + self.gaps.len() > 4 * MOST_CHARACTERS {
                 return self.text.push('…');
             }
             if token.follows_space && !(self.text.is_empty() && self.gaps.is_empty()) {
                 self.text.push(' ');
             }
+            let value = || text::value(token.content().as_bytes());
             match token.kind {
-                Kind::Text(_) | Kind::Parameter(_) if has_password => self.text.push_str(HIDDEN),
-                Kind::Parameter(at) => self.gaps.push((self.text.len(), at.into())),
-                Kind::Text(_) => self.text += &quoted(&text::value(token.content().as_bytes())),
+                Kind::Text(_) | Kind::Number
+                    if secrecy != Secrecy::None && secrecy.covers(&value()) =>
+                {
+                    self.text += HIDDEN;
+                    self.secrets.push(value());
+                }
+                Kind::Parameter(at) => {
+                    self.gaps.push(Gap { place: self.text.len(), parameter: at.into(), secrecy })
+                }
+                Kind::Text(_) => self.text += &quoted(&value()),
                 Kind::QuotedName => self.text += &text::line(&token.content()),
                 _ => self.text += &text::line(token.raw),
             }
         }
     }
 
-    pub fn filled(&self, parameters: &[Parameter]) -> String {
-        let (mut filled, mut done) = (String::new(), 0);
-        for &(place, at) in &self.gaps {
+    /// Returns the text, and the secrets that it leaves out.
+    pub fn filled(&self, parameters: &[Parameter]) -> (String, Vec<String>) {
+        let (mut filled, mut done, mut secrets) = (String::new(), 0, self.secrets.clone());
+        for &Gap { place, parameter, secrecy } in &self.gaps {
             filled += &self.text[done..place];
             done = place;
-            match parameters.get(at) {
+            match parameters.get(parameter) {
                 None => filled.push('?'),
                 Some(None) => filled += text::NULL,
+                Some(Some(value)) if secrecy.covers(value) => {
+                    filled += HIDDEN;
+                    secrets.push(value.clone());
+                }
                 Some(Some(value)) if needs_no_quotes(value) => filled += value,
                 Some(Some(value)) => filled += &quoted(value),
             }
         }
-        text::line(&(filled + &self.text[done..]))
+        (text::line(&(filled + &self.text[done..])), secrets)
     }
 }
 

@@ -185,7 +185,7 @@ fn a_text_is_one_short_line_with_its_parameters() {
 }
 
 #[test]
-fn no_part_of_a_request_has_a_password() {
+fn the_text_of_a_request_has_no_password() {
     for (dialect, sql) in [
         (Postgres, "ALTER ROLE a WITH ENCRYPTED PASSWORD $$it's$$"),
         (Postgres, "DO $$ BEGIN CREATE ROLE a PASSWORD 'it''s'; END $$"),
@@ -194,7 +194,7 @@ fn no_part_of_a_request_has_a_password() {
         (Mysql, "CREATE USER a IDENTIFIED WITH x BY \"it's\""),
         (Mysql, "SET PASSWORD FOR a = 'it''s'"),
     ] {
-        assert!(!format!("{:?}", request(dialect, sql)).contains("it'"), "{sql}");
+        assert!(!request(dialect, sql).text.contains("it'"), "{sql}");
     }
 }
 
@@ -243,4 +243,22 @@ fn the_statements_that_take_and_give_back_a_lock_name_the_same_item() {
     assert_eq!(request(Postgres, "SELECT take($1)").items()[0].name, "SELECT take(7)");
     let look = request(Postgres, "SELECT 1 FROM t WHERE name = 'a'").items().remove(0);
     assert_eq!((&*look.name, look.is_write), ("t WHERE name = a", false));
+}
+
+#[test]
+fn only_the_values_of_secret_columns_leave_the_text() {
+    for sql in [
+        "UPDATE a SET password = %, name = 'x', token = 7 WHERE a.api_key = % AND id = 1",
+        "UPDATE a SET password = crypt(%, %), name = 'x'",
+        "INSERT INTO api_keys (name, key, n) VALUES ('x', %, 1), (lower('y'), md5(%), 2)",
+        "INSERT INTO a (n, token) SELECT 1, %",
+        "INSERT INTO a (n) VALUES ('x') ON DUPLICATE KEY UPDATE n = 'x', cookie = %",
+        "SELECT tokens.secret, 'x' FROM tokens WHERE lower(token) IN (%, %) OR % = token OR tokens.n = 'x'",
+        "UPDATE a SET (n, token) = (1, %)",
+        "DELETE FROM cache_locks WHERE key = 'stock' AND token = 'me'",
+    ] {
+        let found = request(Postgres, &sql.replace('%', "'s3'"));
+        assert_eq!(found.text, sql.replace('%', "REDACTED"));
+        assert_eq!(found.secrets, vec!["s3"; sql.matches('%').count()]);
+    }
 }

@@ -33,7 +33,8 @@ pub fn turns(name: &str) -> Vec<Turn> {
 fn each_recording_has_its_operations_and_no_password() {
     for name in NAMES {
         let operations = decode(&turns(name), &[]);
-        assert!(!format!("{operations:?}").contains("hunter2"), "{name}");
-        insta::assert_snapshot!(name, Vec::from_iter(operations.iter().map(line)).join("\n"));
+        let lines = Vec::from_iter(operations.iter().map(line)).join("\n");
+        assert!(!lines.contains("hunter2"), "{name}");
+        insta::assert_snapshot!(name, lines);
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use fencepost_faults::Action;
-use fencepost_wire::{Access, Statement};
+use fencepost_wire::{Access, HIDDEN, Secrecy, Statement};
 use fencepost_world::SimTime;
 use serde::Serialize;
 
@@ -267,20 +267,24 @@ fn differs(update: Update<'_>, column: &str) -> bool {
 }
 
 fn result(read: &Exchange, column: Option<&str>) -> String {
-    match (
-        column.and_then(|it| value(read, it)),
-        read.reply.as_ref().and_then(|it| it.rows.first()),
-    ) {
-        (Some(value), _) => value.clone(),
-        (_, Some(row)) => row.join(", "),
+    let shown = |column: &str, value: &str| read.request.secrecy_of(column).shown(value).to_owned();
+    let first_row = read.reply.as_ref().and_then(|it| Some((it.rows.first()?, &it.columns)));
+    match (column.and_then(|it| Some(shown(it, value(read, it)?))), first_row) {
+        (Some(value), _) => value,
+        (_, Some((row, columns))) => {
+            let names = columns.iter().map(String::as_str).chain(std::iter::repeat(""));
+            Vec::from_iter(names.zip(row).map(|it| shown(it.0, it.1))).join(", ")
+        }
         (_, None) if read.request.statement.is_sql() => "no row".to_owned(),
         (_, None) => "nil".to_owned(),
     }
 }
 
 fn filter(access: &Access) -> String {
-    let terms =
-        Vec::from_iter(access.filter.iter().map(|(column, value)| format!("{column} = {value}")));
+    let term = |(column, value): &(String, String)| {
+        format!("{column} = {}", Secrecy::of_column(&access.place, column).shown(value))
+    };
+    let terms = Vec::from_iter(access.filter.iter().map(term));
     if terms.is_empty() { String::new() } else { format!(" WHERE {}", terms.join(" AND ")) }
 }
 
@@ -303,7 +307,7 @@ fn short_write(write: &Exchange, access: &Access, column: Option<&str>) -> Strin
             format!(
                 "UPDATE {} SET {column} = {}{}",
                 access.place,
-                value.as_deref().unwrap_or("…"),
+                value.as_deref().map_or("…", |it| write.request.secrecy_of(column).shown(it)),
                 filter(access)
             )
         }
@@ -311,11 +315,10 @@ fn short_write(write: &Exchange, access: &Access, column: Option<&str>) -> Strin
         _ if !write.request.statement.is_sql()
             && write.request.parameters.first() != Some(&access.place) =>
         {
-            format!(
-                "{} … {}",
-                write.request.statement.name,
-                write.request.parameters.get(1..).unwrap_or_default().join(" ")
-            )
+            let arguments = write.request.parameters.iter().skip(1);
+            let shown =
+                arguments.map(|it| if write.request.secrets.contains(it) { HIDDEN } else { it });
+            format!("{} … {}", write.request.statement.name, Vec::from_iter(shown).join(" "))
         }
         _ => write.request.text.clone(),
     }

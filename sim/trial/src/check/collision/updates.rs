@@ -97,7 +97,12 @@ pub fn pairs(log: &Log) -> Vec<Pair<'_>> {
         for second in updates(log, &keys, write, commit) {
             let Some(reply) = &second.read.reply else { continue };
             let earlier = by_value
-                .entry((&second.access.place, &second.read.request.text, &reply.rows))
+                .entry((
+                    &second.access.place,
+                    &second.read.request.text,
+                    &second.read.request.secrets,
+                    &reply.rows,
+                ))
                 .or_default();
             let seen_at = done(second.snapshot.unwrap_or(second.read));
             let missed =

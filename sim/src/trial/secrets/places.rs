@@ -1,6 +1,8 @@
-//! Finds the places at which a text has passwords.
+//! Finds the places at which a text has secrets.
 
 use std::ops::Range;
+
+use fencepost_wire::Secrecy;
 
 /// Separates the arguments of a program. No argument can have it.
 pub const END_OF_ARGUMENT: char = '\0';
@@ -8,27 +10,13 @@ pub const END_OF_ARGUMENT: char = '\0';
 const QUOTES: [char; 2] = ['\'', '"'];
 const ENDS_OF_COMMAND: [char; 4] = [';', '|', '&', '\n'];
 
-/// Whether a variable, a key or an option of this name has a password.
-pub fn names_password(name: &str) -> bool {
-    let lower = name.to_ascii_lowercase();
-    let last = lower.rsplit(['_', '-', '.']).next().unwrap_or_default();
-    let endings = [
-        "password",
-        "passwd",
-        "passphrase",
-        "secret",
-        "requirepass",
-        "masterauth",
-        "rediscli_auth",
-    ];
-    // The shell has `PWD`, and a test runner prints `PASS:`.
-    matches!(last, "pass" | "pwd" | "pw") && !matches!(name, "PWD" | "PASS")
-        || endings.iter().any(|it| lower.ends_with(it))
-}
+/// These can follow a value in a sentence.
+pub const PUNCTUATION: [char; 6] = [',', '.', ':', ')', '}', ']'];
 
-pub fn all(text: &str) -> Vec<Range<usize>> {
+pub fn all(text: &str) -> Vec<(Range<usize>, Secrecy)> {
     let is_of_name = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | '-' | '.');
-    let (mut places, mut client, mut end) = (in_urls(text), "", 0);
+    let mut places = Vec::from_iter(in_urls(text).into_iter().map(|it| (it, Secrecy::Certain)));
+    let (mut client, mut end) = ("", 0);
     while let Some(gap) = text[end..].find(is_of_name) {
         let start = end + gap;
         if text[end..start].contains(ENDS_OF_COMMAND) {
@@ -41,17 +29,36 @@ pub fn all(text: &str) -> Vec<Range<usize>> {
             name if name.starts_with("mysql") || name.starts_with("mariadb") => client = "mysql",
             _ => {}
         }
-        places.extend(
-            after_name(text, start..end, client).filter(|it| is_literal(&text[it.clone()])),
-        );
+        let secrecy = Secrecy::of(&text[start..end]);
+        let place = after_name(text, start..end, secrecy, client)
+            .filter(|it| is_literal(&text[it.clone()]));
+        places.extend(place.and_then(|it| match secrecy {
+            Secrecy::Likely => {
+                is_likely_secret(text, start..end, it.clone()).then_some((it, secrecy))
+            }
+            _ => Some((it, Secrecy::Certain)),
+        }));
     }
     places
 }
 
-/// Returns the password that a name announces, if it does. `client` is the program whose option it may be.
+/// The bare words token, key and session also stand in sentences, and in the line `acquired`.
+fn is_likely_secret(text: &str, name: Range<usize>, value: Range<usize>) -> bool {
+    let (joint, before) = (&text[name.end..value.start], &text[..name.start]);
+    let value = text[value].split(',').next().unwrap_or_default().trim_end_matches(PUNCTUATION);
+    let is_word = |it: &str| it.chars().all(char::is_alphabetic) && !super::is_unique(it);
+    let is_sentence = is_word(&text[name]) && joint.trim() == ":" && is_word(value);
+    Secrecy::Likely.covers(value)
+        && value.len() > 1
+        && !is_sentence
+        && !before.trim_end().ends_with("acquired")
+}
+
+/// Returns the secret that a name announces, if it does. `client` is the program whose option it may be.
 fn after_name(
     text: &str,
     Range { start, end }: Range<usize>,
+    secrecy: Secrecy,
     client: &str,
 ) -> Option<Range<usize>> {
     let (name, rest) = (&text[start..end], &text[end..]);
@@ -66,13 +73,34 @@ fn after_name(
         Some(value(text, text.len() - after.len(), is_argument))
     };
     let last_of_two = |first: Range<usize>| next_word(text, first.end).unwrap_or(first);
+    // A list of headers has pairs such as `('X-Api-Key', '…')`.
+    let paired = || {
+        let after = rest.strip_prefix(QUOTES)?.strip_prefix(',')?.trim_start_matches([' ', 'b']);
+        let is_pair = text[..start].trim_end_matches(['\'', '"', 'b']).ends_with(['(', '[']);
+        (is_pair && after.starts_with(QUOTES)).then(|| value(text, text.len() - after.len(), false))
+    };
+    let whole_header = |first: Range<usize>| {
+        let length = text[first.end..].find(|c: char| c.is_control() || QUOTES.contains(&c));
+        first.start..length.map_or(text.len(), |it| first.end + it)
+    };
+    let is_secret = secrecy != Secrecy::None;
     match (client, name) {
-        _ if names_password(name) && (name.starts_with('-') || is("requirepass")) => {
+        _ if is("authorization") || is("proxy-authorization") => {
+            assigned().or_else(paired).map(last_of_two)
+        }
+        _ if (is("cookie") || is("set-cookie")) && rest.starts_with(':') => {
+            assigned().map(whole_header)
+        }
+        _ if is_secret && (name.starts_with('-') || is("requirepass")) => {
             assigned().or_else(|| next_word(text, end))
         }
         ("mysql", _) if name.starts_with("-p") => Some(value(text, start + 2, is_argument)),
-        _ if names_password(name) => assigned().or_else(quoted),
-        ("redis", "-a") => next_word(text, end),
+        _ if is_secret => {
+            assigned().or_else(paired).or_else(|| quoted().filter(|_| secrecy == Secrecy::Certain))
+        }
+        ("redis", "-a") | (_, "Bearer") => next_word(text, end),
+        // Other values of this option are files.
+        ("curl", "-b") => next_word(text, end).filter(|it| text[it.clone()].contains('=')),
         ("redis", _) if is("auth") => next_word(text, end).map(last_of_two),
         ("curl", _) if name.starts_with("-u") || name == "--user" => {
             let login = match name {
@@ -82,7 +110,6 @@ fn after_name(
             let login = login.unwrap_or_else(|| value(text, start + 2, is_argument));
             Some(login.start + text[login.clone()].find(':')? + 1..login.end)
         }
-        _ if is("authorization") => assigned().map(last_of_two),
         _ if is("by") && text[..start].to_ascii_lowercase().contains("identified") => quoted(),
         _ => None,
     }
@@ -109,7 +136,7 @@ fn value(text: &str, start: usize, is_argument: bool) -> Range<usize> {
     start..start + rest.find(|c| ends_word(c) || ENDS_OF_COMMAND.contains(&c)).unwrap_or(rest.len())
 }
 
-fn ends_word(c: char) -> bool {
+pub fn ends_word(c: char) -> bool {
     c.is_whitespace() || c.is_control() || matches!(c, '\'' | '"' | '`' | '<' | '>')
 }
 
