@@ -1,9 +1,10 @@
 //! `fencepost try`.
 
+mod plans;
 mod search;
 
 use std::ffi::OsString;
-use std::io::{self, Read as _, Write as _};
+use std::io::{self, Write as _};
 use std::num::NonZeroUsize;
 use std::ops::Range;
 use std::os::unix::net::UnixStream;
@@ -35,9 +36,6 @@ const MOST_SEEDS: u64 = 100_000;
 
 /// A fault of this length takes minutes if a copy polls meanwhile.
 const LONGEST_LIMIT: Duration = Duration::from_secs(2 * 3600);
-
-/// The JSON of a run with the most output is smaller than this.
-const LARGEST_REPORT: u64 = 256 << 20;
 
 #[derive(clap::Args)]
 #[command(group = clap::ArgGroup::new("search").args(["seeds", "margins"]))]
@@ -83,10 +81,13 @@ pub struct Arguments {
     /// Tries all faults within these limits, as `fencepost check` takes them: everyday, or pause=4s,clock=1s,long-outage=never.
     #[arg(long, value_name = "LIMITS", conflicts_with_all = ["seeds", "faults", "max_wait"])]
     assume: Vec<String>,
-    /// Runs the plan of an earlier failure once. The file is the output of `--format json`. The plan keeps the options,
+    /// Runs the plan of an earlier failure again. The file is that of --save-plan, or a report of `--format json`. The plan keeps the options,
     /// apart from --with, --worker, --setup, --load and --verify. It has its own faults, so it takes no --faults, --assume, --margins, --seeds or --jobs.
     #[arg(long, value_name = "FILE", conflicts_with_all = ["search", "faults", "assume", "jobs"])]
     plan: Option<PathBuf>,
+    /// Writes the plan of a failure to this file, for --plan. It has the options and the faults, and no output or data.
+    #[arg(long, value_name = "FILE")]
+    save_plan: Option<PathBuf>,
     /// The number of runs at the same time, in a search or with --seeds. The default is the number of cores,
     /// or 1 if the program writes files. `--setup` and `--verify` need a real database for more than 1.
     #[arg(long, value_name = "N", value_parser = hunt::read_jobs, allow_hyphen_values = true)]
@@ -275,6 +276,7 @@ fn read_time(text: &str) -> Result<Time, String> {
 
 pub fn main(arguments: &Arguments) -> Result<Ending, Failed> {
     arguments.out.as_deref().map_or(Ok(()), check_writable)?;
+    plans::check_files(arguments)?;
     let fencepost = std::env::current_exe().into_diagnostic().wrap_err("cannot find fencepost")?;
     let stop = serve::stop_signal().into_diagnostic().wrap_err("cannot listen for Ctrl-C")?;
     // A server that is broken off while it starts gives an error.
@@ -301,7 +303,7 @@ fn judge(arguments: &Arguments, fencepost: &Path, stop: &UnixStream) -> Result<E
             miette!("--assume: a program takes limits of up to {}", show(LONGEST_LIMIT)).into()
         );
     }
-    let saved = arguments.plan.as_deref().map(read_plan).transpose()?;
+    let saved = arguments.plan.as_deref().map(plans::read).transpose()?;
     let settings = settings(arguments, saved.as_ref())?;
     let trials = Trials::open(settings.clone(), fencepost).into_diagnostic()?;
     check_jobs(arguments, &trials)?;
@@ -390,24 +392,13 @@ fn judge(arguments: &Arguments, fencepost: &Path, stop: &UnixStream) -> Result<E
         Some(path) => output::to_file(path, write)?,
         None => output::to_stdout(write)?,
     }
+    plans::save(arguments, SavedPlan::of_failure(&first).as_ref())?;
     Ok(match has_failed {
         _ if trial::is_stopped(stop) => Ending::Interrupted,
         true => Ending::NotAsExpected,
         false if first.is_conclusive() => Ending::AsExpected,
         false => Ending::NotJudged,
     })
-}
-
-fn read_plan(path: &Path) -> Result<SavedPlan, Report> {
-    let failure = |why: &dyn fmt::Display| miette!("--plan {}: {why}", path.display());
-    let (file, mut bytes) = (fs::File::open(path).map_err(|why| failure(&why))?, Vec::new());
-    if file.take(LARGEST_REPORT).read_to_end(&mut bytes).map_err(|why| failure(&why))? as u64
-        == LARGEST_REPORT
-    {
-        return Err(failure(&"accepted are up to 256 MiB"));
-    }
-    let text = str::from_utf8(&bytes).map_err(|_| failure(&"save it as UTF-8"))?;
-    SavedPlan::read(text.trim_start_matches('\u{feff}')).map_err(|why| failure(&why))
 }
 
 /// The options of the command line take the place of those of a saved plan.

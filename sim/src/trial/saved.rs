@@ -2,26 +2,47 @@
 //!
 //! A plan has no command, because people share reports. The user gives the program and its scripts again.
 
+mod file;
+
 use std::ffi::OsString;
 
 use fencepost_faults::show;
 use fencepost_faults::toml::parse_duration;
-use fencepost_trial::plan::Plan;
+use fencepost_trial::plan::{Plan, Reading};
+use fencepost_trial::strategy::Measuring;
 use fencepost_trial::time::Time;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::value::RawValue;
 
 use super::outcome::Trial;
+use super::readable::readable;
 use super::settings::Settings;
 use super::trouble::Trouble;
 use crate::judge::ViolationKind;
 use crate::scenario::Scenario;
+
+/// A plan with thousands of faults is smaller. The report around a plan may be larger.
+const LARGEST_PLAN: usize = 16 << 20;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SavedPlan {
     options: Options,
     run: Plan,
+    /// `None` unless the plan rests on a run without faults. The plan in a report has the measurements themselves.
+    #[serde(skip)]
+    measuring: Option<Measuring>,
+}
+
+/// The keys that show where a file has its plan. All else is skipped, so a large report takes no memory.
+#[derive(Deserialize)]
+struct Keys<'t> {
+    #[serde(borrow)]
+    plan: Option<&'t RawValue>,
+    failure: Option<Box<Keys<'t>>>,
+    options: Option<&'t RawValue>,
+    run: Option<&'t RawValue>,
+    version: Option<&'t RawValue>,
 }
 
 /// The settings on which the run depends.
@@ -53,7 +74,7 @@ fn needs(settings: &Settings) -> Vec<String> {
 }
 
 impl SavedPlan {
-    pub(super) fn of(plan: &Plan, Trial { settings, secrets, .. }: &Trial) -> Self {
+    pub(super) fn of(plan: &Plan, Trial { settings, secrets, context, .. }: &Trial) -> Self {
         let mut run = plan.clone();
         secrets.hide(run.data_mut());
         let options = Options {
@@ -66,21 +87,47 @@ impl SavedPlan {
             has_limits: settings.has_limits,
             needs: needs(settings),
         };
-        Self { options, run }
+        // The named faults after a search find the holds as that search has learnt it.
+        let is_measured = plan.is_of_search()
+            || settings.has_limits
+            || context.extent.is_some() && plan.reading != Reading::default();
+        Self { options, run, measuring: is_measured.then(|| Measuring::of(plan, settings.stock)) }
     }
 
-    /// Reads the JSON of a failure, of a hunt or of margins, or only its plan.
+    /// Returns the plan of a run, if that has failed.
+    pub fn of_failure(trial: &Trial) -> Option<Self> {
+        trial.has_failed().then(|| Self::of(&trial.log().saved_plan(), trial))
+    }
+
+    /// Reads a plan file, or the JSON of a failure, of a hunt or of margins, or only the plan in that JSON.
     pub fn read(text: &str) -> Result<Self, String> {
-        const HOW: &str = "`fencepost try --format json` writes a plan if the program fails";
-        let mut json: Value =
-            serde_json::from_str(text).map_err(|why| format!("it is no JSON ({why}). {HOW}"))?;
-        let place = ["/plan", "/failure/plan"]
-            .into_iter()
-            .find(|it| json.pointer(it).is_some_and(Value::is_object));
-        let place = place.or(json.get("options").map(|_| ""));
-        let plan =
-            place.and_then(|it| json.pointer_mut(it)).ok_or(format!("it has no plan. {HOW}"))?;
-        serde_json::from_value(plan.take()).map_err(|why| format!("its plan is not valid: {why}"))
+        const HOW: &str = "`fencepost try --save-plan FILE` writes one if the program fails";
+        let keys =
+            text.trim_start().starts_with('{').then(|| serde_json::from_str::<Keys<'_>>(text));
+        let inner = keys
+            .iter()
+            .flatten()
+            .find_map(|it| it.plan.or(it.failure.as_ref().and_then(|it| it.plan)));
+        let plan = inner.map_or(text, RawValue::get);
+        if plan.len() > LARGEST_PLAN {
+            return Err(format!("accepted is a plan of up to {} MiB", LARGEST_PLAN >> 20));
+        }
+        let read = match keys {
+            Some(Err(why)) => return Err(format!("it is no JSON of a plan ({why}). {HOW}")),
+            Some(Ok(keys)) if inner.is_some() || keys.run.is_some() && keys.version.is_none() => {
+                serde_json::from_str(plan).map_err(|why| why.to_string())
+            }
+            Some(Ok(Keys { options: Some(_), version, .. })) => {
+                file::read(plan, version.map(RawValue::get))
+            }
+            _ => return Err(format!("it has no plan. {HOW}")),
+        };
+        read.map_err(|why| format!("its plan is not valid: {}", readable(&why)))
+    }
+
+    /// Returns the stock that the user has given.
+    fn stock(&self) -> u64 {
+        self.measuring.as_ref().map_or(self.run.stock, |it| it.stock)
     }
 
     /// Returns the settings of the run, without its scripts and real servers.
@@ -96,7 +143,7 @@ impl SavedPlan {
         settings.backend = servers.backend.ok_or("`servers` has no [backend]")?;
         settings.deployment = servers.deployment;
         (settings.copies, settings.has_limits) = (options.copies, options.has_limits);
-        (settings.seed, settings.stock) = (self.run.seed, self.run.stock);
+        (settings.seed, settings.stock) = (self.run.seed, self.stock());
         settings.troubles = self.run.named().iter().copied().filter_map(Trouble::of).collect();
         settings.date = options.date.as_deref().map(str::parse).transpose()?;
         let limit = time(&options.limit)?;
@@ -132,8 +179,10 @@ impl SavedPlan {
     }
 
     /// Only the user can ask for real time, in which a program reaches the user's own servers.
-    pub(super) fn plan_for(&self, settings: &Settings) -> Plan {
+    pub(super) fn plan_for(&self, settings: &Settings) -> (Plan, Option<Measuring>) {
         let time = settings.time.or(self.run.time.filter(|it| *it == Time::Virtual));
-        Plan { seed: settings.seed, stock: settings.stock, time, ..self.run.clone() }
+        let stock = if settings.stock == self.stock() { self.run.stock } else { settings.stock };
+        let measuring = self.measuring.clone().map(|it| Measuring { stock: settings.stock, ..it });
+        (Plan { seed: settings.seed, stock, time, ..self.run.clone() }, measuring)
     }
 }

@@ -55,8 +55,11 @@ impl Workers<'_> {
     }
 
     pub fn saved(&self, saved: &SavedPlan) -> Result<Trial, TrialError> {
-        let plan = saved.plan_for(&self.trials.program.settings);
-        Ok(self.trials.trial(strategy::replay(self, &plan).map_err(own)?))
+        let answer = match saved.plan_for(&self.trials.program.settings) {
+            (plan, Some(how)) => strategy::measure_and_replay(self, &plan, &how),
+            (plan, None) => strategy::replay(self, &plan),
+        };
+        Ok(self.trials.trial(answer.map_err(own)?))
     }
 
     /// Stops the first holder for a fixed time, for the benchmark. `first` has begun a search.

@@ -220,6 +220,41 @@ written_as!(
     read_row
 );
 
+/// A plan file has the keys of a row without its empty lists.
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Effect {
+    #[serde(with = "ActName")]
+    act: Act,
+    #[serde(with = "TargetName")]
+    target: Target,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    then: Vec<String>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    needs: Vec<String>,
+}
+
+impl Effect {
+    pub fn of(row: &Row) -> Self {
+        Self {
+            act: row.act,
+            target: row.target,
+            then: names(&SEQUELS, row.then),
+            needs: names(&NEEDS, row.needs),
+        }
+    }
+
+    pub fn row(self, name: String) -> Result<Row, String> {
+        let Self { act, target, then, needs } = self;
+        read_row(RowKeys { name, act, target, then, needs })
+    }
+}
+
+/// A plan file leaves such a value out.
+pub fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
+}
+
 /// The facts that the scheduler reads.
 #[derive(Default, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]

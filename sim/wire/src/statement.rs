@@ -66,6 +66,23 @@ impl Statement {
         self.is_sql
     }
 
+    /// Returns the text that tells it from other statements of its name and purpose, such as `sql-1f3a`.
+    pub fn id(&self) -> String {
+        let kind = match (self.is_sql, self.is_of_session_lock) {
+            (_, true) => "lock",
+            (true, _) => "sql",
+            _ => "request",
+        };
+        self.words.map_or(kind.to_owned(), |it| format!("{kind}-{it:x}"))
+    }
+
+    pub fn with_id(self, id: &str) -> Option<Self> {
+        let (kind, words) = id.split_once('-').unwrap_or((id, ""));
+        let words = u64::from_str_radix(words, 16).ok();
+        Some(Self { words, is_sql: kind != "request", is_of_session_lock: kind == "lock", ..self })
+            .filter(|it| it.id() == id)
+    }
+
     /// The paths are those of etcd's JSON gateway and of Consul.
     pub fn of_http(method: &str, target: &str) -> Self {
         let (path, query) = target.split_once('?').unwrap_or((target, ""));

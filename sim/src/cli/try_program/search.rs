@@ -11,7 +11,7 @@ use fencepost::judge::Level;
 use fencepost::trial::{self, Scope, Settings, Trial, Trials, Workers};
 use miette::{IntoDiagnostic as _, Report};
 
-use super::{Arguments, Ending, Faults, TrialFormat, announce, output, replay, spinner};
+use super::{Arguments, Ending, Faults, TrialFormat, announce, output, plans, replay, spinner};
 
 /// A search that has had its first run.
 pub struct Search<'s> {
@@ -35,6 +35,7 @@ impl Search<'_> {
             &|colour| hunt.text(colour, output::width()),
             serde_json::to_string_pretty(&hunt),
         )?;
+        plans::save(self.arguments, hunt.failure.as_ref().map(|it| &it.plan))?;
         Ok(match hunt.level {
             _ if trial::is_stopped(self.stop) => Ending::Interrupted,
             _ if hunt.failure.is_some() => Ending::NotAsExpected,
@@ -69,6 +70,7 @@ impl Search<'_> {
             return Ok(Ending::Interrupted);
         }
         self.write(&|colour| answer.text(colour), serde_json::to_string_pretty(&answer))?;
+        plans::save(self.arguments, answer.plan.as_ref())?;
         Ok(match answer.kinds.iter().all(|kind| self.settings.accept.contains(kind)) {
             false => Ending::NotAsExpected,
             true if answer.doubts.is_empty() => Ending::AsExpected,

@@ -95,7 +95,7 @@ pub fn json(
         evidence: &trial.context.evidence,
         collision: trial.context.collision.as_ref(),
         simulated: simulated.map(Scenario::to_toml),
-        plan: trial.has_failed().then(|| SavedPlan::of(&trial.log().saved_plan(), trial)),
+        plan: SavedPlan::of_failure(trial),
     };
     // A value has each key once: the trial's own keys take the place of those of its run.
     let text = serde_json::to_string_pretty(&serde_json::to_value(report)?)?;

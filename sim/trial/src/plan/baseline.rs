@@ -107,6 +107,12 @@ impl Baseline {
         self.items.iter().find(|it| moment.item.as_ref() == Some(&it.name))
     }
 
+    /// Returns the moments of items that have the step of this one. A plan file names an item by its place among them,
+    /// since the name has values from the program's data.
+    pub fn like_moments(&self, moment: &Moment) -> impl Iterator<Item = &Moment> {
+        self.moments.iter().filter(|it| it.item.is_some() && it.kind == moment.kind)
+    }
+
     pub const fn locks_on_real_server(&self) -> bool {
         self.home.is_none() && !self.real_servers.is_empty()
     }

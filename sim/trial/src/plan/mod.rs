@@ -6,6 +6,7 @@ mod item;
 mod moment;
 mod named;
 mod writes;
+mod written;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -20,6 +21,8 @@ pub use self::item::{Item, Use};
 pub use self::moment::Moment;
 pub use self::named::{MOST_LOOKS, Named, POINTS, WrongClock};
 pub use self::writes::{Orders, Writes};
+pub use self::written::WrittenFault;
+pub use crate::format::is_default;
 use crate::time::Time;
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]

@@ -5,7 +5,9 @@ use fencepost_search::Sum;
 use fencepost_search::table::{self, CUT, HOLDER_KILLED, KILLED, LATE_WRITE, PAUSE};
 use serde_json::{Value, json};
 
-use super::{Arrival, Attempt, Baseline, Faults, Moment, Named, Pairs, Plan, Stall, Until};
+use super::{
+    Arrival, Attempt, Baseline, Faults, Moment, Named, Pairs, Plan, Stall, Until, WrittenFault,
+};
 use crate::lease::Expiry;
 use crate::testing::{
     Stage, baseline, log, moment, ms, named, names, plan, series, settings, with,
@@ -65,6 +67,12 @@ fn each_kind_of_attempt_gives_the_same_commands_after_a_round_trip() {
     for plan in series.chain([named(&[Named::LateWrite, Named::Crash])]) {
         let (again, expected) = (reread(&plan), commands(plan.clone()));
         assert!(!expected.is_empty(), "{:?}", plan.attempts());
+        for attempt in again.attempts() {
+            let saved = Attempt { began_after: Some(2), ..attempt.clone() };
+            let written = json!(WrittenFault::of_attempt(&saved, Some(3)));
+            let read: WrittenFault = serde_json::from_value(written).unwrap();
+            assert_eq!(read.attempt(), Ok((saved, Some(3))));
+        }
         assert_eq!(commands(again), expected, "{:?}", plan.attempts());
     }
 }

@@ -46,7 +46,7 @@ pub use self::confirm::collision;
 pub use self::margins::{CaseResult, MarginResult, Margins, margins};
 pub use self::measure::baseline;
 pub use self::reading::learn_reading;
-pub use self::replay::replay;
+pub use self::replay::{Measuring, measure_and_replay, replay};
 pub use self::runner::{Judged, RunError, Runner, Task, run};
 pub use self::seeds::{Seed, Seeds, seeds};
 pub use self::summary::GroupResult;

@@ -12,15 +12,88 @@ use super::runner::{self, RunError, Runner, run_unless_stopped};
 use super::search::Search;
 use super::tried::doubt_of;
 use super::verdict::smallest;
-use crate::check::{Doubt, doubt};
+use crate::check::{Doubt, doubt, has_nothing_to_judge};
 use crate::log::{Log, Made};
 use crate::plan::{Attempt, Baseline, Faults, Moment, Plan, Series, Writes};
 use crate::settings::Settings;
 
 const GONE: &str = "The failure of the saved plan did not come again.";
 
+/// How a search has measured the program. A plan file has this in the place of the measurements.
+#[derive(Clone, Debug, Default)]
+pub struct Measuring {
+    /// The stock of the run without faults.
+    pub stock: u64,
+    /// See [`Baseline::is_scheduled`].
+    pub keeps_schedule: bool,
+    pub needs_lease: bool,
+    /// The item of each attempt, as a place among [`Baseline::like_moments`].
+    pub items: Vec<Option<usize>>,
+}
+
+impl Measuring {
+    pub fn of(plan: &Plan, stock: u64) -> Self {
+        let Some(Series { attempts, baseline, .. }) = plan.series() else {
+            return Self { stock, ..Self::default() };
+        };
+        let item = |Attempt { moment, .. }: &Attempt| {
+            let is_it = |it: &Moment| {
+                (&it.item, &it.value, &it.work) == (&moment.item, &moment.value, &moment.work)
+            };
+            moment.item.as_ref().map(|_| baseline.like_moments(moment).position(is_it).unwrap_or(0))
+        };
+        Self {
+            stock,
+            keeps_schedule: baseline.is_scheduled,
+            needs_lease: baseline.real_lease.is_some(),
+            items: attempts.iter().map(item).collect(),
+        }
+    }
+}
+
+/// Measures the program in a run without faults, and then runs a plan that lacks these measurements.
+pub fn measure_and_replay(
+    runner: &dyn Runner,
+    plan: &Plan,
+    how: &Measuring,
+) -> Result<Answer, RunError> {
+    if matches!(plan.faults, Faults::None) {
+        return replay(runner, plan);
+    }
+    let first = runner::run(runner, &Plan { stock: how.stock, ..plan.with(Faults::None) })?;
+    // The named faults of a search also follow a first run with a lesser failure.
+    let has_failed = first.findings.has_failed && plan.series().is_some();
+    if has_failed || has_nothing_to_judge(&first.log) || runner.is_stopped() {
+        return Ok(Answer::of(Arc::new(first), runner.settings()));
+    }
+    let mut plan = Plan { reading: first.log.plan.reading.clone(), ..plan.clone() };
+    if let Faults::AtMoments(series) = &mut plan.faults {
+        let mut search = Search::new(runner, &first, Limits::default(), false);
+        Arc::make_mut(&mut search.baseline).is_scheduled = how.keeps_schedule;
+        if how.needs_lease {
+            search.measure_lease()?;
+        }
+        for (Attempt { moment, .. }, place) in series.attempts.iter_mut().zip(&how.items) {
+            if let Some(like) =
+                place.and_then(|it| search.baseline.like_moments(moment).nth(it).cloned())
+            {
+                (moment.item, moment.value, moment.work) = (like.item, like.value, like.work);
+            }
+        }
+        series.baseline = search.baseline;
+    }
+    // In a changed program, the place of an item may stand for another one.
+    let of_item = how.items.iter().rposition(Option::is_some).map(|it| &plan.attempts()[it]);
+    answer(runner, &plan, of_item)
+}
+
 /// Returns the answer for the run of a saved plan. A pass counts only if each of its attempts could have done harm.
 pub fn replay(runner: &dyn Runner, plan: &Plan) -> Result<Answer, RunError> {
+    answer(runner, plan, None)
+}
+
+/// `unsure` is an attempt that may miss its step without a sign.
+fn answer(runner: &dyn Runner, plan: &Plan, unsure: Option<&Attempt>) -> Result<Answer, RunError> {
     let (mut run, settings) = (runner::run(runner, plan)?, runner.settings());
     if let Some(renewed) = with_new_writes(runner, &run.log)? {
         run = runner::run(runner, &renewed)?;
@@ -38,7 +111,8 @@ pub fn replay(runner: &dyn Runner, plan: &Plan) -> Result<Answer, RunError> {
         });
     }
     let is_timed = |it: &&Attempt| it.began_after.is_some() && !it.moment.delay.is_zero();
-    if let Some(timed) = plan.attempts().iter().rfind(is_timed).filter(|_| !run.findings.has_failed)
+    if let Some(timed) =
+        plan.attempts().iter().rfind(is_timed).or(unsure).filter(|_| !run.findings.has_failed)
     {
         answer = at_all_moments(runner, plan, timed, answer)?;
     }
@@ -85,7 +159,14 @@ fn at_all_moments(
     let mut runs = search.runs(timed.row.name);
     runs.make(attempts)?;
     let tried = &runs.part.tried;
-    let doubts = Vec::from_iter(tried.iter().find_map(|it| it.doubt.clone()));
+    let untried = tried.is_empty().then(|| never_came(timed));
+    let doubts = Vec::from_iter(
+        search
+            .obstacle
+            .clone()
+            .or(untried)
+            .or_else(|| tried.iter().find_map(|it| it.doubt.clone())),
+    );
     let failure = smallest(&search, tried.iter().filter(|it| it.has_failed).collect())?;
     Ok(failure.unwrap_or(Answer { doubts, ..passed }))
 }

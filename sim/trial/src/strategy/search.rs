@@ -67,7 +67,9 @@ impl<'s> Search<'s> {
         if self.obstacle.is_some() || self.first.findings.has_failed {
             return Ok(());
         }
-        self.measure_lease()?;
+        if self.needs_lease() {
+            self.measure_lease()?;
+        }
         let mut rows = self.limits.rows(&self.baseline.facts);
         rows.retain(|row| {
             can_try(row) && (only.is_empty() || only.iter().any(|it| it == row.name))
@@ -134,17 +136,20 @@ impl<'s> Search<'s> {
         self.shared().runs(self.runner, name)
     }
 
-    /// A real server does not show its lease, and outages, wrong clocks and long cuts depend on it. A pause shows it.
-    fn measure_lease(&mut self) -> Result<(), RunError> {
-        let baseline = &self.baseline;
+    /// A real server does not show its lease, and outages, wrong clocks and long cuts depend on it.
+    fn needs_lease(&self) -> bool {
         let needs_lease = |row: &Row| {
             matches!(row.sizes, Sizes::Between(..) | Sizes::Each(_)) && row.group == Group::Outages
                 || (is_of_clock(row.act) || *row == CUT)
                     && self.limits.of(row.name).is_none_or(|it| it > EVERYDAY)
         };
-        if !self.limits.rows(&baseline.facts).iter().any(needs_lease)
-            || !baseline.locks_on_real_server()
-        {
+        self.limits.rows(&self.baseline.facts).iter().any(needs_lease)
+    }
+
+    /// A pause shows the lease on a real server.
+    pub fn measure_lease(&mut self) -> Result<(), RunError> {
+        let baseline = &self.baseline;
+        if !baseline.locks_on_real_server() {
             return Ok(());
         }
         let mut runs = self.runs(PAUSE.name);
