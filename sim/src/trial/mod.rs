@@ -18,22 +18,19 @@
 //! assert!(!trial.outcome.verdict.kinds().contains(&TwoHolders));
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
-//!
-//! # Source files
-//!
-//! The crate `fencepost-trial` decides and judges. This module carries out, records and reports.
-//!
-//! ```text
-//! settings, trouble, date   what the user has said     saved     a plan as a file
-//! workers    the runner, on all cores                  trials    one plan, on a clock that can judge it
-//! run/       processes, servers, shop and load         record/   writes the log
-//! outcome    the released form of an answer            report/   text, JSON and HTML
-//! servers/   the commands and logins of real servers
-//! secrets, readable         keep secrets and control characters out of reports
-//! ```
+
+// The crate `fencepost-trial` decides and judges. This module carries out, records and reports.
+//
+// settings, trouble, date   what the user has said     saved     a plan as a file
+// workers    the runner, on all cores                  trials    one plan, on a clock that can judge it
+// run/       processes, servers, shop and load         record/   writes the log
+// outcome    the released form of an answer            report/   text, JSON and HTML
+// servers/   the commands and logins of real servers
+// secrets, readable, excerpt   make the text of a program fit for a report
 
 mod date;
 mod error;
+mod excerpt;
 mod numbers;
 mod outcome;
 mod readable;

@@ -244,9 +244,10 @@ impl Trials {
         }
         if !server {
             let problem = format!(
-                "would fail on untouched data too: it ended with {}, and had read no server and no file that the run has changed. {}",
+                "would fail on untouched data too: it ended with {}, and had read no server and no file that the run has changed. {}\n{}",
                 failed.ended,
-                printed(&failed.output)
+                printed(&failed.output),
+                log.host.variables
             );
             return Err(
                 TrialError::Command { option: "verify", problem }.after(&log.host.closed_ports)

@@ -474,3 +474,20 @@ fn no_report_has_a_key_a_token_or_a_cookie_and_each_keeps_the_lock() {
         assert_eq!(all.split("made-up").nth(1).and_then(|it| it.get(..40)), None, "{format}");
     }
 }
+
+#[test]
+fn a_failed_start_has_its_first_and_last_lines_and_the_variables() {
+    let fails = "printf \"the %s\\n\" cause; seq -f \"  frame %g\" 70; false";
+    for (options, program) in [(&*format!("--setup '{fails}'"), HOLD), ("", fails)] {
+        let said = error(&tried(
+            &format!("--assume everyday {options}"),
+            program,
+            &[("REDIS_URL", "mine")],
+        ));
+        for part in
+            ["the cause", "frame 70", "REDIS_URL=redis://127.0.0.1:", "(in the place of yours)"]
+        {
+            assert!(said.contains(part), "{part}: {said}");
+        }
+    }
+}

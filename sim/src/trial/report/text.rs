@@ -12,6 +12,7 @@ use fencepost_trial::time::Time;
 use super::collision::{evidence, table};
 use crate::judge::{self, Hold, HoldEnd, Level, ViolationKind};
 use crate::report::parts;
+use crate::trial::excerpt;
 use crate::trial::outcome::Trial;
 use crate::trial::readable::{plain, readable};
 use crate::trial::secrets::hidden_in_urls;
@@ -118,7 +119,7 @@ pub fn complaint(trial: &Trial) -> Option<(String, String)> {
     let refusal = refusal
         .map(|(error, next_step)| format!("The model refused a command ({error}).\n{next_step}"));
     let closed_ports = [&log.host.refused_before[..], &log.host.closed_ports].concat();
-    let lines = copy.last_lines();
+    let lines = excerpt::of_copy(copy);
     let printed = match lines.is_empty() {
         true => format!("{} printed nothing", copy.name),
         false => format!("{} printed:\n{}", copy.name, lines.join("\n")),
@@ -138,7 +139,15 @@ pub fn complaint(trial: &Trial) -> Option<(String, String)> {
     let refusal = refusal.chain(closed_ports).chain(hint);
     let reason =
         trial.time_reason.iter().map(|reason| format!("The run took real time, because {reason}."));
-    Some((message, reason.chain(refusal).chain([printed]).collect::<Vec<_>>().join("\n")))
+    Some((
+        message,
+        reason
+            .chain(refusal)
+            .chain([printed])
+            .chain(failed.map(|_| log.host.variables.clone()))
+            .collect::<Vec<_>>()
+            .join("\n"),
+    ))
 }
 
 pub fn written(
@@ -301,7 +310,7 @@ fn remarks<W: Write>(painter: &mut Painter<'_, W>, trial: &Trial) -> fmt::Result
     }
     for copy in trial.copies.iter().filter(|copy| copy.failed) {
         list(painter, "output", &[format!("of {}:", copy.name)])?;
-        quote(painter, copy.last_lines().into_iter())?;
+        quote(painter, excerpt::of_copy(copy).into_iter())?;
     }
     Ok(())
 }

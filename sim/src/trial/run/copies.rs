@@ -11,6 +11,7 @@ use fencepost_trial::log::{CopyReport, LAST_LINES, OutputLine};
 use super::environment::Environment;
 use super::hooks::printed;
 use crate::processes::{Control, Launcher, Process};
+use crate::trial::excerpt;
 use crate::trial::readable::{plain, readable};
 use crate::world::SimTime;
 use crate::world::history::Event;
@@ -88,7 +89,11 @@ impl CopyProcess {
     }
 
     pub fn printed(&self) -> String {
-        printed(&Vec::from_iter(self.report.last_lines().into_iter().map(str::to_owned)))
+        printed(&excerpt::of_copy(&self.report))
+    }
+
+    pub fn variables(&self) -> String {
+        self.variables.described()
     }
 
     /// Returns the CPU time of a process in virtual time.

@@ -8,7 +8,14 @@ use super::needs::Application;
 use crate::serve::protocols;
 use crate::trial::numbers::port_of_copy;
 use crate::trial::readable::readable;
+use crate::trial::servers::database_url;
 use crate::trial::servers::definition::presets;
+use crate::trial::settings::Settings;
+
+/// There is no person at the terminal.
+const OF_TERMINAL: [(&str, &str); 2] = [("TERM", "dumb"), ("NO_COLOR", "1")];
+
+const PROXIES: [&str; 2] = ["no_proxy", "NO_PROXY"];
 
 /// The changes to the environment of fencepost. `None` removes a variable.
 pub struct Environment(BTreeMap<String, Option<String>>);
@@ -37,13 +44,16 @@ impl Environment {
             let database =
                 admissions.iter().find_map(|it| it.database()).unwrap_or(&server.database);
             for (name, value) in &server.variables {
-                all.set(name, value.replace("{database}", database));
+                if !server.kept.contains(name)
+                    || std::env::var_os(name).is_none_or(|it| it.is_empty())
+                {
+                    all.set(name, value.replace("{database}", database));
+                }
             }
         }
-        // There is no person at the terminal.
-        all.set("TERM", "dumb");
-        all.set("NO_COLOR", 1);
-        for name in ["no_proxy", "NO_PROXY"] {
+        all.keep_database(settings);
+        OF_TERMINAL.iter().for_each(|(name, value)| all.set(name, value));
+        for name in PROXIES {
             let others = std::env::var(name).map(|others| format!("{others},")).unwrap_or_default();
             all.set(name, format!("{others}127.0.0.1,localhost"));
         }
@@ -62,6 +72,48 @@ impl Environment {
             all.set("FENCEPOST_URLS", (0..settings.copies).map(url).collect::<Vec<_>>().join(" "));
         }
         all
+    }
+
+    /// Puts the application's own driver, user and database in the place of the usual ones.
+    fn keep_database(&mut self, settings: &Settings) {
+        let Some(value) = self.0.get_mut(database_url::NAME) else { return };
+        if let Some(own) = database_url::of_user() {
+            *value = settings
+                .servers
+                .iter()
+                .find_map(|it| database_url::leading_to(it, &own))
+                .or(value.take());
+            return;
+        }
+        let program = settings.command.iter().map(|it| it.to_string_lossy().into_owned());
+        let commands = Vec::from_iter(program.chain(settings.scripts()));
+        let words = commands.iter().flat_map(|it| it.split([' ', ';', '&', '"', '\'']));
+        if database_url::would_override(words) {
+            *value = None;
+        }
+    }
+
+    /// Names the variables that may be the cause of a failed start.
+    pub fn described(&self) -> String {
+        let line = |(name, value): (&String, &Option<String>)| {
+            let own = std::env::var(name).ok();
+            let line = match (value, &own) {
+                _ if *value == own
+                    || OF_TERMINAL.iter().any(|it| it.0 == name)
+                    || PROXIES.contains(&&**name) =>
+                {
+                    return None;
+                }
+                (None, _) => format!("{name} is removed"),
+                (Some(value), None) => format!("{name}={value}"),
+                (Some(value), Some(_)) => format!("{name}={value} (in the place of yours)"),
+            };
+            Some(format!("\n  {}", readable(&line)))
+        };
+        format!(
+            "fencepost has set these variables:{}",
+            String::from_iter(self.0.iter().filter_map(line))
+        )
     }
 
     pub fn set(&mut self, name: &str, value: impl ToString) {

@@ -12,13 +12,17 @@ use super::copies::describe;
 use super::environment::Environment;
 use crate::processes::{Launcher, Process};
 use crate::trial::error::TrialError;
+use crate::trial::excerpt::excerpt;
 use crate::trial::readable::{plain, readable};
 
 /// A command may take this long.
 pub const PATIENCE: Duration = Duration::from_secs(600);
 
-/// The number of lines that are kept, up to the last.
+/// A report shows so many lines from the end of the output.
 const LAST_LINES: usize = 50;
+
+/// So many lines are kept from each end of the output, since a trace can be long.
+const KEPT_LINES: usize = 1_000;
 
 /// The exit codes with which a shell says that it cannot run a command.
 const NOT_STARTED: [i32; 2] = [126, 127];
@@ -27,6 +31,7 @@ const NOT_STARTED: [i32; 2] = [126, 127];
 pub struct Hook {
     command: Command,
     launcher: Launcher,
+    variables: String,
 }
 
 impl Hook {
@@ -35,23 +40,28 @@ impl Hook {
         // The output goes to a terminal, at which `psql` and others would wait in a pager.
         command.arg("-c").arg(script).envs([("PAGER", "cat"), ("PSQL_PAGER", "cat")]);
         variables.apply(&mut command);
-        Self { command, launcher }
+        Self { command, launcher, variables: variables.described() }
     }
 
     pub fn start(&self) -> Result<Logged, TrialError> {
-        Ok(Logged::new((self.launcher)(&self.command)?))
+        Ok(Logged {
+            variables: self.variables.clone(),
+            ..Logged::new((self.launcher)(&self.command)?)
+        })
     }
 }
 
-/// A process and the last lines that it has printed.
+/// A process and the lines that it has printed.
 pub struct Logged {
     pub process: Process,
     output: Vec<String>,
+    /// See [`Environment::described`].
+    variables: String,
 }
 
 impl Logged {
     pub const fn new(process: Process) -> Self {
-        Self { process, output: Vec::new() }
+        Self { process, output: Vec::new(), variables: String::new() }
     }
 
     /// Reads the new lines. Returns how the process has ended, if it has.
@@ -59,12 +69,19 @@ impl Logged {
         let (status, lines) = (self.process.ended(), self.process.lines());
 
         self.output.extend(lines.iter().map(|line| plain(line)));
-        self.output.drain(..self.output.len().saturating_sub(LAST_LINES));
+        if self.output.len() > 2 * KEPT_LINES {
+            self.output.drain(KEPT_LINES..self.output.len() - KEPT_LINES);
+        }
         status
     }
 
     pub fn printed(&self) -> String {
-        printed(&self.output)
+        printed(&self.excerpt())
+    }
+
+    fn excerpt(&self) -> Vec<String> {
+        let all = Vec::from_iter(self.output.iter().map(String::as_str));
+        excerpt(&all, LAST_LINES).into_iter().map(str::to_owned).collect()
     }
 
     pub fn succeeded(mut self, option: &'static str) -> Result<(), TrialError> {
@@ -77,7 +94,7 @@ impl Logged {
     pub fn verification(mut self) -> Result<Verification, TrialError> {
         match self.poll() {
             Some(status) if !status.code().is_some_and(|code| NOT_STARTED.contains(&code)) => {
-                Ok(Verification::new(status.success(), describe(status), self.output))
+                Ok(Verification::new(status.success(), describe(status), self.excerpt()))
             }
             other => Err(self.failure("verify", other)),
         }
@@ -85,16 +102,19 @@ impl Logged {
 
     fn failure(&self, option: &'static str, status: Option<ExitStatus>) -> TrialError {
         let problem = status.map_or_else(|| "did not end within 10 minutes".to_owned(), ended_with);
-        TrialError::Command { option, problem: format!("{problem}. {}", self.printed()) }
+        TrialError::Command {
+            option,
+            problem: format!("{problem}. {}\n{}", self.printed(), self.variables),
+        }
     }
 }
 
-pub fn printed(lines: &[String]) -> String {
+pub fn printed(lines: &[impl AsRef<str>]) -> String {
     match lines {
         [] => "It printed nothing.".to_owned(),
         lines => format!(
             "It printed:\n{}",
-            Vec::from_iter(lines.iter().map(|it| readable(it))).join("\n")
+            Vec::from_iter(lines.iter().map(|it| readable(it.as_ref()))).join("\n")
         ),
     }
 }

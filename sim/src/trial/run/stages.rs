@@ -146,7 +146,10 @@ impl<'t> Stages<'t> {
     fn host(&self) -> Host {
         let Application { settings, needs } = self.application;
         let shares_data = self.application.shares_data();
-        let known = Host { date: self.harness.progress.date, shares_data, ..Host::default() };
+        let copy = self.harness.copies.processes.iter().min_by_key(|it| !it.has_failed());
+        let variables = copy.map(|it| it.variables()).unwrap_or_default();
+        let known =
+            Host { variables, date: self.harness.progress.date, shares_data, ..Host::default() };
         let RunClock::Virtual(supervised) = &self.harness.clock else {
             let port = settings.usual_port().filter(|_| settings.time.is_some()).map(|port| {
                 format!(

@@ -174,9 +174,10 @@ impl Harness<'_> {
                 }
             };
             let problem = format!(
-                "cannot begin: copy {} does not listen on the port in `PORT` ({port}){others}. {}",
+                "cannot begin: copy {} does not listen on the port in `PORT` ({port}){others}. {}\n{}",
                 copy + 1,
-                self.copies.processes[copy].printed()
+                self.copies.processes[copy].printed(),
+                self.copies.processes[copy].variables()
             );
             return Err(TrialError::Command { option: "load", problem });
         }

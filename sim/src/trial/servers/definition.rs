@@ -52,6 +52,8 @@ pub struct Definition {
     pub loss_probes: bool,
     pub create: Option<String>,
     pub start: String,
+    pub schemes: Vec<String>,
+    pub kept: Vec<String>,
     pub unset: Vec<String>,
     pub variables: BTreeMap<String, String>,
     /// The folder of a preset's program.

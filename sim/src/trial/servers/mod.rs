@@ -9,6 +9,7 @@
 //! ```
 
 pub mod data;
+pub mod database_url;
 pub mod definition;
 pub mod logins;
 pub mod mysql_login;

@@ -89,6 +89,8 @@ pub struct Host {
     /// The same from the run in virtual time that this one has replaced.
     pub refused_before: Vec<String>,
     pub warnings: Vec<String>,
+    /// The lines that name the variables which the runner has set for the first failed copy, or else for the first one.
+    pub variables: String,
     /// Whether the run has left data that the next one finds.
     pub shares_data: bool,
     /// Whether the user's programs have written a file that another run would use too. Only virtual time shows that.

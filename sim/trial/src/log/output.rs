@@ -63,7 +63,7 @@ pub struct Verification {
     pub passed: bool,
     /// How it ended, for example `exit status 1`.
     pub ended: String,
-    /// The last 50 lines that it printed.
+    /// The lines that it printed. A long output keeps its first lines and its last 50, with `…` between them.
     pub output: Vec<String>,
 }
 
