@@ -18,7 +18,7 @@
 //! ```
 //!
 //! It works on Linux on x86-64, and needs no privileges. These stay real: the times and contents
-//! of files, most of `/proc`, the port that the kernel picks for a listener, and the instruction `rdrand`.
+//! of files, the list of processes, the port that the kernel picks for a listener, and the instruction `rdrand`.
 
 use std::io;
 use std::time::Duration;

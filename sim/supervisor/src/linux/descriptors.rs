@@ -4,7 +4,7 @@ use std::fs;
 use std::os::unix::fs::MetadataExt;
 
 use super::Supervisor;
-use super::calls::{Call, path_index};
+use super::calls::{Call, STAND_IN, path_index};
 use super::work::STREAMING;
 use crate::Error;
 
@@ -68,7 +68,8 @@ impl Supervisor {
             self.programs[call.program.0].failure = Some(error);
         }
         // The files of `/proc` are empty, and have other inodes in each run.
-        if kind == Kind::File && file.size() > 0 {
+        let is_of_kernel = file.size() == 0 || file.nlink() == 0 && target().contains(STAND_IN);
+        if kind == Kind::File && !is_of_kernel {
             self.programs[call.program.0].work.open((file.dev(), file.ino()));
         }
         let descriptor =
@@ -117,6 +118,8 @@ impl Supervisor {
             libc::SYS_mmap
             | libc::SYS_mremap
             | libc::SYS_brk
+            | libc::SYS_statfs
+            | libc::SYS_fstatfs
             | libc::SYS_mkdir
             | libc::SYS_mkdirat
             | libc::SYS_fsync

@@ -9,6 +9,7 @@ use nix::sys::signal::Signal;
 
 use super::Supervisor;
 use super::calls::{Call, Exit, Outcome, Run, Step};
+use super::sanitizers::has_sanitizer;
 use super::table::{Awaited, Next, Pid, Process, State, ThreadId};
 use super::tracee::{Stop, Tracee};
 use super::vdso;
@@ -45,9 +46,10 @@ impl Supervisor {
         if flags & libc::CLONE_THREAD as u64 != 0 {
             self.threads.add(child, call.process, call.program);
         } else {
-            let Process { mapped, dynamic, vdso_without_page, .. } = *self.process(&call);
+            let Process { mapped, dynamic, has_sanitizer, vdso_without_page, .. } =
+                *self.process(&call);
             let new = Process::new(call.program, call.process);
-            let process = Process { mapped, dynamic, vdso_without_page, ..new };
+            let process = Process { mapped, dynamic, has_sanitizer, vdso_without_page, ..new };
             self.processes.insert(tid, process);
             self.threads.add(child, tid, call.program);
             let show = |it: &mut Self, _: &Call, pid| Outcome::Return(it.ids.shown(pid));
@@ -73,6 +75,9 @@ impl Supervisor {
         process.descriptors.clear();
         process.timer_fds.clear();
         process.posix_timers.clear();
+        process.has_sanitizer = dynamic && has_sanitizer(call.process);
+        // The page of the clock has a fixed address too.
+        let vdso = vdso.filter(|_| !process.has_sanitizer);
         (process.mapped, process.dynamic, process.vdso_without_page) = (0, dynamic, vdso);
         self.let_go(call.process);
         true

@@ -16,6 +16,7 @@ pub const FUTEX_WAIT_CALL: c_long = 455;
 #[rustfmt::skip]
 const ALWAYS: &[c_long] = &[
     SYS_clock_gettime, SYS_gettimeofday, SYS_time, SYS_times, SYS_getrusage, SYS_sysinfo,
+    SYS_adjtimex, SYS_clock_adjtime, SYS_settimeofday, SYS_clock_settime, SYS_statfs, SYS_fstatfs,
     SYS_mq_timedsend, SYS_mq_timedreceive, FUTEX_WAIT_CALL,
     SYS_nanosleep, SYS_clock_nanosleep, SYS_sched_yield, SYS_futex,
     SYS_alarm, SYS_setitimer, SYS_getitimer,

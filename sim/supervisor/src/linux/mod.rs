@@ -12,6 +12,7 @@ mod filter;
 mod guard;
 mod ids;
 mod readiness;
+mod sanitizers;
 mod scheduler;
 mod spinning;
 mod start;

@@ -230,12 +230,20 @@ fn environment(role: Role, command: &Command) -> BTreeMap<OsString, OsString> {
     }
     // A JVM's performance sampler reads the clock all the time. It also keeps a file that is named
     // after the pid, and made-up pids are the same in parallel runs.
-    let options = variables.entry("JAVA_TOOL_OPTIONS".into()).or_default();
+    add_option(&mut variables, "JAVA_TOOL_OPTIONS", "-XX:-UsePerfData");
+    // The search for leaks at the end of a program would trace it, and a process has only one tracer.
+    if role == Role::Client {
+        add_option(&mut variables, "LSAN_OPTIONS", "detect_leaks=0");
+    }
+    variables
+}
+
+fn add_option(variables: &mut BTreeMap<OsString, OsString>, name: &str, option: &str) {
+    let options = variables.entry(name.into()).or_default();
     if !options.is_empty() {
         options.push(" ");
     }
-    options.push("-XX:-UsePerfData");
-    variables
+    options.push(option);
 }
 
 fn c_string(text: &OsStr) -> io::Result<CString> {

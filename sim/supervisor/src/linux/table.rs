@@ -70,6 +70,7 @@ pub struct Process {
     pub mapped: u64,
     /// It has a dynamic loader.
     pub dynamic: bool,
+    pub has_sanitizer: bool,
     /// The address of its vDSO, until it has tried to attach the page for that.
     pub vdso_without_page: Option<u64>,
 }
@@ -87,6 +88,7 @@ impl Process {
             timer_fds: BTreeMap::new(),
             mapped: 0,
             dynamic: false,
+            has_sanitizer: false,
             vdso_without_page: None,
         }
     }

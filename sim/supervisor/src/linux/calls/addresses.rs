@@ -16,6 +16,9 @@ impl Supervisor {
     pub(super) fn place(&mut self, call: &Call) -> Step {
         let [address, length, new_length, flags, ..] = call.arguments;
         let process = self.process(call);
+        if process.has_sanitizer {
+            return Step::Pass;
+        }
         let mut reserve = |length: u64| {
             // The kernel moves a large mapping if it has no room to align it to a huge page.
             let (alignment, gap) =

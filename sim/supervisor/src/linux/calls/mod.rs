@@ -11,6 +11,8 @@ mod folders;
 mod futex;
 mod io;
 mod locks;
+mod machine;
+mod machine_files;
 mod network;
 mod output;
 mod peers;
@@ -31,6 +33,7 @@ use libc::*;
 
 pub use self::folders::Folders;
 pub use self::futex::FutexWait;
+pub use self::machine::STAND_IN;
 pub use self::network::Network;
 pub use self::output::Output;
 pub use self::peers::Address;
@@ -55,7 +58,11 @@ impl Supervisor {
         Some(match call.number {
             SYS_clock_gettime | SYS_gettimeofday | SYS_time => self.read_clock(call)?,
             SYS_times | SYS_getrusage => self.read_usage(call)?,
-            SYS_sysinfo => Self::read_uptime(call),
+            SYS_sysinfo => Self::show_system(call),
+            SYS_statfs | SYS_fstatfs => Self::show_disk(call),
+            SYS_adjtimex | SYS_clock_adjtime => self.show_clock_state(call)?,
+            // Under root, they would set the clock of the machine.
+            SYS_settimeofday | SYS_clock_settime => Step::fail(EPERM),
             // Their deadline lies in the real past, so they would return before the watchdog sees a sleep.
             SYS_mq_timedsend | SYS_mq_timedreceive | FUTEX_WAIT_CALL => {
                 self.give_up_at_sleep(call.thread, call.number);

@@ -5,8 +5,8 @@ use crate::linux::Supervisor;
 use crate::linux::table::{Awaited, Pid};
 use crate::linux::tracee::SIGNAL_SENDER;
 
-/// The longest path in `/proc` that the supervisor translates.
-const LONGEST_PATH: usize = 128;
+/// The longest path in `/proc` or `/sys` that the supervisor translates.
+const LONGEST_PATH: usize = 256;
 
 /// The index of the argument in which a call that looks up a file has the path.
 pub fn path_index(number: i64) -> Option<usize> {
@@ -72,6 +72,11 @@ impl Supervisor {
             if call.number == libc::SYS_waitid && result == 0 {
                 it.show_sender(call, call.arguments[2]);
             }
+            // The kernel has written the real CPU time of the child.
+            let usage = call.arguments[if call.number == libc::SYS_wait4 { 3 } else { 4 }];
+            if usage != 0 && result >= 0 {
+                call.tracee.write(usage, &[0; size_of::<libc::rusage>()]);
+            }
             Outcome::Return(it.ids.shown(result))
         })
     }
@@ -81,17 +86,21 @@ impl Supervisor {
         self.note_path(call, index);
         self.note_write(call, index);
         let bytes = call.tracee.read_some(call.arguments[index], LONGEST_PATH);
-        if bytes.starts_with(b"/proc/")
+        let is_of_processes = bytes.starts_with(b"/proc/");
+        if (is_of_processes || bytes.starts_with(b"/sys/"))
             && let Ok(path) = std::ffi::CStr::from_bytes_until_nul(&bytes)
             && let Ok(path) = path.to_str()
         {
             let mut parts: Vec<String> = path.split('/').map(str::to_owned).collect();
-            for part in &mut parts {
+            for part in parts.iter_mut().filter(|_| is_of_processes) {
                 if let Ok(id) = part.parse::<u32>() {
                     *part = self.ids.real(id.into()).to_string();
                 }
             }
             let real = parts.join("/");
+            if let Some(step) = self.open_machine_file(call, index, &real) {
+                return step;
+            }
             if real != path {
                 return Run::of(call).with_data(index, (real + "\0").into_bytes()).alone();
             }

@@ -1,6 +1,6 @@
 //! Clock reads, sleeps, and the time-outs of other calls.
 
-use super::{Call, Outcome, Repeat, Run, Step, error};
+use super::{Call, Outcome, Repeat, Step, error};
 use crate::linux::Supervisor;
 use crate::linux::clock::{Clock, Deadline, MICROSECOND, Nanos, SECOND, Scale};
 use crate::linux::table::Awaited;
@@ -9,7 +9,7 @@ use crate::linux::tracee::Tracee;
 /// The unit of a `timespec`. The unit of a `timeval` is `MICROSECOND`.
 pub const NANOSECOND: Nanos = 1;
 /// The unit of `times` (`USER_HZ`).
-const CLOCK_TICK: Nanos = SECOND / 100;
+pub const CLOCK_TICK: Nanos = SECOND / 100;
 /// Makes `rdtsc` look like that of a processor with 2 GHz.
 const CYCLES_IN_A_NANOSECOND: u64 = 2;
 
@@ -111,15 +111,6 @@ impl Supervisor {
             call.tracee.write_pair(first + 16, 0, 0)?;
         }
         Some(Step::Answer(clock.peek(self.now, Scale::Monotonic) / CLOCK_TICK))
-    }
-
-    /// The uptime is the first field of the answer to `sysinfo`.
-    pub(super) fn read_uptime(call: &Call) -> Step {
-        Run::of(call).then(|it, call, result| {
-            let seconds = it.clock(call).peek(it.now, Scale::Monotonic) / SECOND;
-            call.tracee.write(call.arguments[0], &seconds.to_ne_bytes());
-            Outcome::Return(result)
-        })
     }
 
     pub(super) fn sleep(&mut self, call: &Call) -> Option<Step> {

@@ -429,10 +429,10 @@ static void many_readings(void) {
     report("hash", readings);
 }
 
-/* Each stop for the supervisor is such a switch. */
+/* Each stop for the supervisor is such a switch. A relative path gives the real file. */
 static long switches(void) {
     char text[4000] = "";
-    read(open("/proc/self/status", O_RDONLY), text, sizeof text - 1);
+    read(openat(open("/proc/self", O_RDONLY), "status", O_RDONLY), text, sizeof text - 1);
     return atol(strstr(text, "\nvoluntary_ctxt_switches:") + 25);
 }
 
