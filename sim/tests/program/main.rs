@@ -18,6 +18,7 @@ mod released;
 mod settings;
 mod shrink;
 mod try_application;
+mod try_plans;
 mod try_program;
 mod try_search;
 mod virtual_time;

@@ -18,12 +18,12 @@ fn python(options: &str, arguments: &[&str]) -> Output {
     with_python(&words.chain(arguments.iter().copied()).collect::<Vec<_>>())
 }
 
-fn mistake(options: &str, words: &[&str]) -> Output {
+pub fn mistake(options: &str, words: &[&str]) -> Output {
     python(options, &[&["-m", "mistakes"], words].concat())
 }
 
 /// Tries some lines of Python that have `client`, `shop` and `sell`.
-fn code(options: &str, lines: &str) -> Value {
+pub fn code(options: &str, lines: &str) -> Value {
     let head = "import os, time, minimal\nfrom minimal import shop\n\
         client = 'REDIS_URL' in os.environ and minimal.from_url(os.environ['REDIS_URL'], 5)\n\
         def sell(work):\n left = int(shop('GET', '/stock')); time.sleep(work)\n return left and shop('POST', f'/order?left={left - 1}')\n";
@@ -52,27 +52,6 @@ fn the_gate_names_a_release_before_the_commit_in_its_first_lines() {
         assert!(top.contains(words), "{words}: {text}");
     }
     assert!(text.contains("outside of a hold") && !text.contains("The simulator shows"), "{text}");
-}
-
-#[test]
-fn a_saved_plan_replays_its_failure_and_passes_after_the_fix() {
-    let file = folder("saved-plan").join("bug.json");
-    let failure = mistake("--assume everyday --format json", &["release-before-commit"]);
-    // An editor on Windows adds the first character.
-    std::fs::write(&file, format!("\u{feff}{}", stdout(&failure))).expect("a folder");
-    let (failure, saved) = (json(&failure), format!("--plan {} --format json", path(&file)));
-    let again = json(&mistake(&saved, &["release-before-commit"]));
-    assert_eq!((&again["level"], &again["digest"]), (&"loses-data".into(), &failure["digest"]));
-    assert_eq!(again["collision"]["mistake"], "release-before-commit");
-
-    let fixed = json(&mistake(&saved, &["release-before-commit", "cured"]));
-    assert_eq!((&fixed["level"], &fixed["faults"][0]["kind"]), (&"holds".into(), &"pause".into()));
-
-    let no_order = "for _ in range(9):\n lock = client.lock('stock', timeout=10); lock.acquire()\n \
-        print('fencepost: acquired'); shop('POST', '/take'); print('fencepost: released')\n lock.release(); time.sleep(0.3)";
-    let other = code(&format!("--plan {}", path(&file)), no_order);
-    assert_eq!(other["level"], "not-judged");
-    assert!(other["doubts"].to_string().contains("that moment did not come"), "{other:#}");
 }
 
 #[test]

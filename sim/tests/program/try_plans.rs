@@ -1,0 +1,115 @@
+//! `fencepost try --save-plan` and `--plan`, also with the plans that releases have written.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use serde_json::Value;
+
+use super::try_program::python_command;
+use super::try_search::{code, mistake};
+use super::{fencepost, folder, json, path, stderr, stdout};
+
+fn released(name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released/plans-f941427").join(name)
+}
+
+#[test]
+fn a_saved_plan_replays_its_failure_and_passes_after_the_fix() {
+    let folder = folder("saved-plan");
+    let (plan, report) = (folder.join("bug.json"), folder.join("report.json"));
+    let gate = format!("--assume everyday --format json --save-plan {}", path(&plan));
+    let failure = mistake(&gate, &["release-before-commit"]);
+    // An editor on Windows adds the first character.
+    fs::write(&report, format!("\u{feff}{}", stdout(&failure))).expect("a folder");
+    let (failure, text) = (json(&failure), fs::read_to_string(&plan).expect("a plan"));
+    assert!(text.contains("A copy stopped for 0.3 s ") && text.lines().count() < 50, "{text}");
+    assert!(!text.contains("python") && !text.contains("baseline"), "{text}");
+    for file in [&report, &plan] {
+        let saved = format!("--plan {} --format json", path(file));
+        let again = json(&mistake(&saved, &["release-before-commit"]));
+        assert_eq!((&again["level"], &again["digest"]), (&"loses-data".into(), &failure["digest"]));
+        assert_eq!(again["collision"]["mistake"], "release-before-commit");
+
+        let saved = format!("{saved} --save-plan {}", path(&plan));
+        let fixed = json(&mistake(&saved, &["release-before-commit", "cured"]));
+        assert_eq!(
+            (&fixed["level"], &fixed["faults"][0]["kind"]),
+            (&"holds".into(), &"pause".into())
+        );
+
+        let no_order = "for _ in range(9):\n lock = client.lock('stock', timeout=10); lock.acquire()\n \
+        print('fencepost: acquired'); shop('POST', '/take'); print('fencepost: released')\n lock.release(); time.sleep(0.3)";
+        let other = code(&format!("--plan {}", path(file)), no_order);
+        assert_eq!(other["level"], "not-judged");
+        assert!(other["doubts"].to_string().contains("that moment did not come"), "{other:#}");
+    }
+    assert_eq!(fs::read_to_string(&plan).expect("a plan"), text, "a pass leaves the plan alone");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_released_plan_and_its_new_form_fail_before_the_fix_and_pass_after_it() {
+    let migrated = folder("released-plans").join("bug.json");
+    for (name, program, level) in [
+        ("report.json", "release-before-commit", "loses-data"),
+        ("crash.json", "no-expiry", "gets-stuck"),
+        ("hunt.json", "no-expiry", "gets-stuck"),
+    ] {
+        for file in [&released(name), &migrated] {
+            let options =
+                format!("--format json --plan {} --save-plan {}", path(file), path(&migrated));
+            assert_eq!(json(&mistake(&options, &[program]))["level"], level, "{name}");
+            assert_eq!(json(&mistake(&options, &[program, "cured"]))["level"], "holds", "{name}");
+        }
+    }
+    assert!(fs::read_to_string(migrated).expect("a plan").contains("aof-always"));
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_plan_file_finds_its_item_without_the_name() {
+    let (old, new) = (released("item.json"), folder("plan-of-item").join("bug.json"));
+    let level = |file: &Path, variant| {
+        let output =
+            python_command(&["try", "--format=json", "--load=./buy.sh 30", "--verify=true"])
+                .args(["--plan", path(file), "--save-plan", path(&new)])
+                .args(["--", "env", "SAYS=1", "python3", "-SB", "variants.py", variant])
+                .current_dir(
+                    Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/real/known/programs"),
+                )
+                .output();
+        json(&output.expect("starts"))["level"].take()
+    };
+    assert_eq!([level(&old, "unleased"), level(&new, "unleased")], ["gets-stuck"; 2]);
+    assert_eq!(
+        [level(&new, "unleased_script"), level(&new, "leased_script")],
+        ["gets-stuck", "holds"]
+    );
+    let old: Value = serde_json::from_slice(&fs::read(old).expect("a plan")).expect("JSON");
+    let item = old["run"]["faults"]["at-moments"]["attempts"][0]["moment"]["item"].as_str();
+    assert!(!fs::read_to_string(new).expect("a plan").contains(item.expect("a name")));
+}
+
+#[test]
+fn a_file_that_is_no_valid_plan_is_refused_with_the_reason() {
+    let file = folder("bad-plans").join("bug.json");
+    let plan = r#"{"version": 2, "seed": 0, "found_by": "gate", "faults": [{"fault": "pause"}],
+        "options": {"copies": 2, "on": "redis", "stock": 9, "time": "virtual"}}"#;
+    for (text, reason) in [
+        ("[0,".repeat(6 << 20), "up to 16 MiB"),
+        ("{}".to_owned(), "it has no plan"),
+        (plan.replace(r#": 2, "seed""#, r#": 3, "other""#), "version 3"),
+        (plan.replace("pause", "flood"), "`flood`"),
+        (plan.replace("redis", "flood"), "`flood`"),
+        (plan.replace("stock", "flood"), "`flood`"),
+        (plan.replace(r#""pause""#, r#""pause", "size": "1s""#), "needs `effect` and `moment`"),
+    ] {
+        fs::write(&file, text).expect("a folder");
+        let output = fencepost(&["try", "--plan", path(&file), "--", "true"]);
+        assert!(
+            output.status.code() == Some(2) && stderr(&output).contains(reason),
+            "{}",
+            stderr(&output)
+        );
+    }
+}
