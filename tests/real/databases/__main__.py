@@ -4,7 +4,7 @@
     python3 tests/real/databases pool etcd            these alone
     python3 tests/real/databases --times 20 replays   the cases whose names begin so
 
-The servers have to be installed, and Python needs examples/django-shop/requirements.txt, psycopg-pool, pymysql
+The servers have to be installed, and Python needs examples/django-shop/requirements.txt, psycopg-pool, pymysql, sqlalchemy
 and django-oscar[sorl-thumbnail].
 """
 
@@ -110,6 +110,49 @@ def example(level, says="", edit=("", "")):
             edit = [next(it[1:] for it in lines if it.startswith(f"{sign}    with")) for sign in "-+"]
         views.write_text(views.read_text().replace(*edit))
         return expect(level, line.split(" ", 2)[2], says, folder, report.splitlines())
+
+
+def orm(level, faults, edit=("", "")):
+    """Runs the form of docs/reference/fencing.md. An edit takes one of its conditions out."""
+    code = (REPOSITORY / "examples/try/orm_token.py").read_text()
+    assert edit[0] in code
+    with tempfile.TemporaryDirectory() as folder:
+        Path(folder, "shop.py").write_text(code.replace(*edit))
+        hooks = "--setup 'python3 shop.py setup' --verify 'python3 shop.py verify'"
+        line = f"--with postgres --copies 2 --faults {faults} --accept overlaps {hooks} -- python3 shop.py sell"
+        return expect(level, line, folder=folder)
+
+
+def configuration():
+    """The application keeps its driver, its user and its database."""
+    own = "postgresql+psycopg://app:made-up@127.0.0.1:1/shop?sslmode=require"
+    ask = """psql "$(echo $DATABASE_URL | sed s/+psycopg//)" -Atc 'SELECT user, current_database()'"""
+    verify = shlex.quote(f"--verify=echo ${{DATABASE_URL%%:*}}.; {ask}")
+    for files, variable, expected in [
+        ({}, own, ["postgresql+psycopg.", "app|shop"]),
+        ({".env": f'export DATABASE_URL="{own}"\r\n'}, "", ["postgresql+psycopg.", "app|shop"]),
+        ({"config/database.yml": "# DATABASE_URL overrides this file."}, "", [".", "postgres|postgres"]),
+    ]:
+        with tempfile.TemporaryDirectory() as folder:
+            for name, text in files.items():
+                Path(folder, name).parent.mkdir(exist_ok=True)
+                Path(folder, name).write_text(text)
+            report = answer(f"--with postgres {verify} {ALONE} sh -c '{HOLD}'", folder, DATABASE_URL=variable)
+        assert report["verification"]["output"] == expected, report["verification"]
+
+
+def secret_columns():
+    """The copies save a password and a token together with the credits, as an ORM does."""
+    read = "SELECT password, api_token, credits FROM users \\gset"
+    write = "UPDATE users SET password = :'password', api_token = :'api_token', credits = 49, spent = spent + 1;"
+    hooks = [
+        "--setup=psql -c \"CREATE TABLE users AS SELECT '$M-1' password, '$M-2' api_token, 50 credits, 0 spent\"",
+        "--verify=psql -Atc 'TABLE users'; psql -Atc 'SELECT credits + spent FROM users' | grep 50",
+    ]
+    copy = shlex.join(["printf", "%s\\n", read, "SELECT pg_sleep(1);", write]) + " | psql"
+    report = answer(f"--with postgres --copies 2 --faults none {shlex.join([*hooks, '--', 'sh', '-c', copy])}", M="made-up")
+    rows = [it["text"] for it in report["collision"]["rows"]]
+    assert "UPDATE users SET credits = 49" in rows and "made-up" not in json.dumps(report), report
 
 
 def replays(line):
@@ -365,6 +408,12 @@ CASES = {
     "replays-postgres": partial(replays, f"{stock(8)} -- python3 pg_worker.py redis"),
     "replays-mariadb": partial(replays, "--with mariadb -- python3 seller.py get_lock 5"),
     "replays-etcd": partial(replays, "--with etcd -- python3 seller.py etcd"),
+    "orm-token": partial(orm, "holds", "pause"),
+    "orm-unchecked": partial(orm, "loses-data", "pause", (", Item.token == token", "")),
+    "orm-loaded-object": partial(orm, "loses-data", "none", ("write(item.id, token, pieces)", "write(item.id, token, item.pieces)")),
+    "configuration": configuration,
+    "secret-columns": secret_columns,
+    "rolled-back": statements("not-judged", "took effect", "BEGIN", SALE.format('"left"'), "ROLLBACK"),
     "seeds": seeds,
     "one-date": one_date,
     "environment": environment,
