@@ -1,4 +1,10 @@
-//! Watches for a near miss: an attempt that was harmless only by chance.
+//! Watches for a near miss: an attempt that was harmless only by chance. No rival came at one of these times:
+//!
+//! * A copy was paused, worked without the lock, or worked under a session that it had given up.
+//! * After an outage, a copy relied on an answer older than its lease. On ZooKeeper, that does not count if all copies resumed their sessions quickly.
+//! * A cut delayed the grant of a real server for most of its lease.
+//! * The late write of a crashed copy could outlast its lease.
+//! * A release was late, and its copy could ask again with the same value on another connection.
 
 use std::collections::BTreeSet;
 

@@ -3,6 +3,9 @@
 //! The shop shows these two steps. A program with a database of its own does not, so its earlier
 //! holds serve as a sample: how long they took, and how often the copy looked at its lock. If
 //! the user checks that database, a fault comes in several rounds, each at another point of a hold.
+//!
+//! After `pause`, the copy goes on when the next holder is done. After `late-write`, it goes on when the next holder has
+//! reached the same point. A look at the lock gets two pauses: until the next holder is done, and until the middle of its work.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;

@@ -1,4 +1,7 @@
 //! Finds the locks of single items that a crash may leave behind, in a run without faults.
+//!
+//! A crash hits the item with the longest lease, or else the busiest one. If no release names the item, the next write of
+//! a holder shows whether the item goes on.
 
 mod work;
 
