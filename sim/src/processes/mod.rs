@@ -53,6 +53,7 @@ pub(super) trait Control {
     fn take_http_lines(&self) -> Vec<(u64, Vec<u8>)> {
         Vec::new()
     }
+    fn keep_all_requests(&self) {}
     fn take_requests(&self) -> Vec<Vec<u8>> {
         Vec::new()
     }

@@ -51,7 +51,13 @@ impl Request {
     /// Whether a reply without an error says that this write has changed nothing.
     pub fn is_refused_by(&self, reply: &Reply) -> bool {
         match self.unchanged {
-            Unchanged::NoRows => reply.count == 0,
+            // `WITH changed AS (… RETURNING id) SELECT count(*) FROM changed` has its count in a row.
+            Unchanged::NoRows => {
+                reply.count == 0
+                    || self.statement.name == "WITH"
+                        && reply.columns == ["count"]
+                        && reply.rows == [["0"]]
+            }
             Unchanged::Zero => reply.rows == [["0"]],
             Unchanged::Unsaid => false,
         }

@@ -109,7 +109,11 @@ impl Secrecy {
         let is_number = value.parse::<i64>().is_ok()
             || value.strip_prefix("0x").is_some_and(|it| u64::from_str_radix(it, 16).is_ok());
         match self {
-            _ if ["", NULL, "nil", "null", "None"].contains(&value) => false,
+            _ if ["", NULL, "nil", "null", "None", "true", "false", "True", "False"]
+                .contains(&value) =>
+            {
+                false
+            }
             Self::None => false,
             Self::Likely => !is_number && !names_lock(value),
             Self::Certain => true,

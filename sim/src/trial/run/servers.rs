@@ -5,6 +5,7 @@
 //! ```
 
 use std::cell::RefCell;
+use std::collections::BTreeSet;
 use std::ffi::OsStr;
 use std::net::TcpListener;
 use std::os::unix::net::UnixStream;
@@ -19,6 +20,7 @@ use super::needs::Application;
 use super::ports::{self, Ports};
 use super::relay::Relay;
 use super::supervised::Supervised;
+use crate::processes::Control;
 use crate::processes::reaper::Reaper;
 use crate::trial::error::TrialError;
 use crate::trial::servers::data::{Data, Prepared};
@@ -214,11 +216,26 @@ impl<'s> Servers<'s> {
     /// A setup may try a login only to see what it has to create. It can also succeed although a command in it has failed.
     pub fn end_setup(&self, process: Logged) -> Result<(), TrialError> {
         let result = process.succeeded("setup");
-        let controls = self.all.iter().filter_map(|it| it.process.as_ref()?.process.control());
-        let created: Vec<_> = controls.flat_map(|it| it.take_requests()).collect();
+        let created: Vec<_> = self.controls().flat_map(|it| it.take_requests()).collect();
         let is_lacking =
             |login: &Admission| result.is_err() || !created.iter().any(|it| login.is_named_in(it));
         self.take_refused_login(&is_lacking).map_or(result, |it| self.admit(it))
+    }
+
+    fn controls(&self) -> impl Iterator<Item = &dyn Control> {
+        self.all.iter().filter_map(|it| it.process.as_ref()?.process.control())
+    }
+
+    /// Begins to keep what the user's commands send. They reach the servers without the relay.
+    pub fn watch_verify(&self) {
+        self.controls().for_each(Control::keep_all_requests);
+    }
+
+    /// Returns the words of these requests, in lower case.
+    pub fn take_words(&self) -> BTreeSet<String> {
+        let bytes = Vec::from_iter(self.controls().flat_map(Control::take_requests)).join(&b' ');
+        let text = String::from_utf8_lossy(&bytes).to_lowercase();
+        text.split(|c: char| !c.is_alphanumeric() && c != '_').map(str::to_owned).collect()
     }
 
     /// Fails if a server has refused a login that it will accept in the next run.

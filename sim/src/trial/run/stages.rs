@@ -170,6 +170,7 @@ impl<'t> Stages<'t> {
         let has_written_files = supervised.supervisor().has_written_files();
         Host {
             has_written_files,
+            verify_words: self.harness.databases.iter().flat_map(|it| it.take_words()).collect(),
             verify_reads: sources
                 .map(|it| Reads { server: it.has_peer, changed_file: it.has_changed_file }),
             closed_ports: supervised.refusals(settings),
@@ -250,6 +251,7 @@ impl<'t> Stages<'t> {
                 (Stage::Recovery(_), _, Some(hook)) => {
                     if let RunClock::Virtual(supervised) = &harness.clock {
                         supervised.supervisor().watch_sources();
+                        harness.databases.iter().for_each(|it| it.watch_verify());
                     }
                     Stage::Verify(harness.start_hook(hook)?, now + PATIENCE)
                 }

@@ -236,6 +236,10 @@ impl Control for Program {
         self.shared.borrow_mut().supervisor.take_http_lines(self.id)
     }
 
+    fn keep_all_requests(&self) {
+        self.shared.borrow_mut().supervisor.keep_requests(self.id, |_| true);
+    }
+
     fn take_requests(&self) -> Vec<Vec<u8>> {
         self.shared.borrow_mut().supervisor.take_requests(self.id)
     }

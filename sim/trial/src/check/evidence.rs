@@ -55,7 +55,7 @@ fn written_data<'r>(request: &'r Request, lock_keys: &BTreeSet<&str>) -> Vec<(&'
     if !request.statement.is_sql() && request.statement.purpose != Purpose::Write {
         return Vec::new();
     }
-    if written.clone().next().is_none() {
+    if names_no_data(request) {
         return vec![(&request.statement.name, "")];
     }
     let mut all = Vec::new();
@@ -66,13 +66,18 @@ fn written_data<'r>(request: &'r Request, lock_keys: &BTreeSet<&str>) -> Vec<(&'
     all
 }
 
+fn names_no_data(write: &Request) -> bool {
+    write.accesses.iter().all(|it| !it.is_write)
+}
+
 pub fn doubts(settings: &Settings, log: &Log, evidence: &Evidence) -> Vec<Doubt> {
     [
         refused(evidence),
         cut_off(settings, log),
         unreadable(settings, log)
             .or_else(|| uncommitted(settings, log, evidence))
-            .or_else(|| unwritten(log, evidence)),
+            .or_else(|| unwritten(log, evidence))
+            .or_else(|| unsold(log)),
     ]
     .into_iter()
     .flatten()
@@ -125,7 +130,7 @@ fn unreadable(settings: &Settings, log: &Log) -> Option<Doubt> {
     ))
 }
 
-/// The orders can all roll back while a lease row, a token or a log is committed.
+/// The orders can all roll back or match no row while a lease row, a token or a log is committed.
 fn uncommitted(settings: &Settings, log: &Log, evidence: &Evidence) -> Option<Doubt> {
     if !settings.has_verify || log.observations.shop.is_used || !has_whole_traffic(log) {
         return None;
@@ -135,8 +140,19 @@ fn uncommitted(settings: &Settings, log: &Log, evidence: &Evidence) -> Option<Do
         Vec::from_iter(log.traffic.committed().iter().map(|it| &exchanges[it.0].request));
     let data = BTreeSet::from_iter(committed.iter().flat_map(|it| written_data(it, &keys)));
     let statements = BTreeSet::from_iter(committed.iter().map(|it| &it.statement));
+    let is_verified = |request: &Request| {
+        request.accesses.iter().any(|it| {
+            it.is_write && request.statement.is_sql() && log.host.verify_words.contains(&it.place)
+        })
+    };
+    let has_verified_write = committed.iter().any(|it| is_verified(it));
+    // A health check may roll its write back on purpose.
+    let may_be_order =
+        |request: &&Request| !has_verified_write || is_verified(request) || names_no_data(request);
     let mut undone = BTreeMap::<_, u64>::new();
-    for request in exchanges.iter().filter(|it| it.has_written()).map(|it| &it.request) {
+    for request in
+        exchanges.iter().filter(|it| it.has_written()).map(|it| &it.request).filter(may_be_order)
+    {
         if !statements.contains(&request.statement)
             && written_data(request, &keys).iter().any(|it| !data.contains(it))
         {
@@ -145,12 +161,27 @@ fn uncommitted(settings: &Settings, log: &Log, evidence: &Evidence) -> Option<Do
     }
     // Each fault, and the end of the run, can undo a rare write once.
     let by_chance = if evidence.writes == 0 { 0 } else { evidence.faults + 1 };
-    let (statement, _) = undone.into_iter().find(|it| it.1 > by_chance)?;
-    Some(doubt(
-        format!(
+    let cause = match undone.into_iter().find(|it| it.1 > by_chance) {
+        Some((statement, _)) => format!(
             "No `{}` took effect: the copies rolled it back or never committed it.",
             statement.name
         ),
+        None if has_verified_write
+            || committed.iter().any(|it| it.statement.is_sql() && names_no_data(it)) =>
+        {
+            return None;
+        }
+        None => {
+            let in_vain =
+                exchanges.iter().find(|it| it.has_succeeded() && is_verified(&it.request))?;
+            format!(
+                "No `{}` took effect, and no other write to a table that `--verify` reads.",
+                in_vain.request.statement.name
+            )
+        }
+    };
+    Some(doubt(
+        cause,
         "Check that the program commits its orders, and that `--setup` creates all that they need.",
     ))
 }
@@ -169,6 +200,17 @@ fn unwritten(log: &Log, evidence: &Evidence) -> Option<Doubt> {
         doubt(
             "No copy wrote any data, so `--verify` had nothing to find.",
             "Let `--setup` leave work to do, and check that the program accepts the orders.",
+        )
+    })
+}
+
+fn unsold(log: &Log) -> Option<Doubt> {
+    let mut of_shop = log.traffic.exchanges.iter().filter(|it| it.is_of_shop);
+    let is_only_judge = log.verification.is_none() && of_shop.clone().next().is_some();
+    (is_only_judge && has_whole_traffic(log) && !of_shop.any(|it| it.has_written())).then(|| {
+        doubt(
+            "The copies asked the shop, and it took no order.",
+            "Read the shop's answers to the orders: each one says why it was refused.",
         )
     })
 }
@@ -220,6 +262,33 @@ mod tests {
             assert!(causes(&shop(text)).starts_with("No `UPDATE item` took effect"), "{text}");
         }
         assert_eq!(causes(&shop(&format!("{with_token} / 2 WRITE 9"))), "");
+    }
+
+    #[test]
+    fn the_tables_that_verify_reads_tell_orders_from_a_log() {
+        let causes = |text: &str| {
+            let log =
+                shop(&format!("{text} / {text}").replace("LOG", "INSERT INTO log VALUES (1)"));
+            causes(&with(log, |it| it.host.verify_words = ["item".to_owned()].into()))
+        };
+        assert!(
+            causes("1 LOG / 1 UPDATE item SET stock = 1 -> none")
+                .starts_with("No `UPDATE item` took effect")
+        );
+        assert_eq!(causes("1 BEGIN / 1 LOG / 1 ROLLBACK / 1 WRITE 9"), "");
+    }
+
+    #[test]
+    fn a_shop_that_takes_no_order_shows_nothing() {
+        let causes = |text| {
+            causes(&with(shop(text), |log| {
+                log.traffic.exchanges.iter_mut().for_each(|it| it.is_of_shop = true)
+            }))
+        };
+        assert_eq!(
+            ["1 READ 9", "1 WRITE 8"].map(causes),
+            ["The copies asked the shop, and it took no order.", ""]
+        );
     }
 
     #[test]

@@ -97,6 +97,8 @@ pub struct Host {
     pub has_written_files: bool,
     /// What `--verify` has read. Only virtual time shows that.
     pub verify_reads: Option<Reads>,
+    /// The words of the SQL that `--verify` has sent to real servers, in lower case. Its tables are among them.
+    pub verify_words: BTreeSet<String>,
     /// The result of `--verify` on data that no copy has touched, if it was needed.
     pub untouched: Option<Verification>,
 }

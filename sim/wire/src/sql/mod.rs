@@ -154,10 +154,14 @@ impl Parsed {
         let goes_on = nodes.iter().any(|it| matches!(it.key(), "to" | "chain"));
         let control = control::control(tokens, syntax.dialect);
         let prepares = matches!(control, Some(Control::Prepare(_)));
-        let counts_rows = matches!(
-            verb,
-            "insert" | "replace" | "update" | "delete" | "merge" | "copy" | "load" | "with"
-        );
+        let is_counted = |verb: &str| {
+            matches!(verb, "insert" | "replace" | "update" | "delete" | "merge" | "copy" | "load")
+        };
+        // The rows of a `SELECT` say nothing about a write in its `WITH` that returns none.
+        let counts_rows = is_counted(verb)
+            || verb == "with"
+                && (nodes.iter().any(|it| is_counted(it.key()))
+                    || tokens.iter().any(|it| it.is("returning")));
         let accesses = access::accesses(nodes);
         let table = accesses.first().map_or("", |it| &it.place);
         let template = Template::new(tokens, &secrets::of_tokens(tokens, table, syntax));
