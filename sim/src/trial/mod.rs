@@ -29,6 +29,7 @@
 // secrets, readable, excerpt   make the text of a program fit for a report
 
 mod date;
+mod dotenv;
 mod error;
 mod excerpt;
 mod numbers;

@@ -37,8 +37,22 @@ fn given() -> MutexGuard<'static, BTreeSet<String>> {
 
 fn learn(password: &str) {
     if password.len() >= SHORTEST && !DEFAULTS.contains(&password) {
-        given().insert(password.to_owned());
+        given().extend(spellings(password));
     }
+}
+
+/// Returns a secret as it is, and as JSON and a URL escape it.
+fn spellings(secret: &str) -> [String; 4] {
+    let json = secret.replace('\\', "\\\\").replace('"', "\\\"");
+    let ascii = json.encode_utf16().map(|it| match u8::try_from(it) {
+        Ok(byte @ ..0x80) => char::from(byte).to_string(),
+        _ => format!("\\u{it:04x}"),
+    });
+    let url = secret.bytes().map(|it| match it.is_ascii_alphanumeric() || b"-._~".contains(&it) {
+        true => char::from(it).to_string(),
+        false => format!("%{it:02X}"),
+    });
+    [secret.to_owned(), ascii.collect(), url.collect(), json]
 }
 
 fn is_unique(value: &str) -> bool {
@@ -50,19 +64,22 @@ fn is_unique(value: &str) -> bool {
 pub fn learn_from(command: &[OsString], scripts: impl Iterator<Item = String>) {
     let mut texts = Vec::from_iter(scripts.chain([joined(command)]));
     let learn_named = |secrecy: Secrecy, value: &str| {
-        // A private key has many lines, and a `Cookie` header has many values.
-        let parts = value.split(['\n', ';']).map(|it| it.trim().trim_end_matches('='));
+        // A private key has many lines, and a `Cookie` header or a list has many values.
+        let parts = value.split(['\n', ';', ',']).map(|it| it.trim().trim_end_matches('='));
         parts.flat_map(|it| it.rsplit('=').next()).filter(|it| is_unique(it)).for_each(learn);
         if secrecy == Secrecy::Certain || is_unique(value) {
             learn(value);
         }
     };
-    for (name, value) in std::env::vars_os() {
-        let (secrecy, value) = (Secrecy::of(&name.to_string_lossy()), value.to_string_lossy());
+    let text = |it: OsString| it.to_string_lossy().into_owned();
+    for (name, value) in
+        std::env::vars_os().map(|it| (text(it.0), text(it.1))).chain(super::dotenv::variables())
+    {
+        let secrecy = Secrecy::of(&name);
         if secrecy.covers(&value) {
             learn_named(secrecy, &value);
         }
-        texts.push(value.into_owned());
+        texts.push(value);
     }
     for text in &texts {
         places::all(text)
@@ -209,10 +226,15 @@ mod tests {
             "curl -H 'X-Api-Key: %' -H 'Cookie: %' --cookie %",
             r#"{"authToken":"%","token": 12} ('X-Auth-Token', '%') Bearer %"#,
             "GET session:%",
+            "{'api_token': ['%'], 'secret': b'%'} Key (api_token)=(%) exists ?user[api_token]=%",
         ] {
             assert_eq!(hidden(&text.replace('%', "made-up-9")), text.replace('%', HIDDEN));
         }
         assert_eq!(hidden("curl -b a=b -b jar"), "curl -b REDACTED -b jar");
+        assert_eq!(
+            hidden("?a%5Bapi_key%5D=b&c=%3Ftoken%3Dde"),
+            "?a%5Bapi_key%5D=REDACTED&c=%3Ftoken%3DREDACTED"
+        );
         assert_eq!(hidden("Cookie: a=b; c=d"), "Cookie: REDACTED");
     }
 
@@ -260,6 +282,8 @@ mod tests {
     #[test]
     fn a_known_password_is_hidden_as_a_word() {
         learn("kiosk");
+        learn("k\"é/1");
+        assert_eq!(hidden(r#"k\"\u00e9/1 k%22%C3%A9%2F1"#), "REDACTED REDACTED");
         assert_eq!(hidden("kiosks kiosk.wsgi with kiosk."), "kiosks kiosk.wsgi with REDACTED.");
     }
 

@@ -8,6 +8,18 @@ use fencepost_wire::Secrecy;
 pub const END_OF_ARGUMENT: char = '\0';
 
 const QUOTES: [char; 2] = ['\'', '"'];
+
+/// Quotes, Python's bytes, the list of a form's field, and the parentheses in an error of PostgreSQL.
+const AROUND_VALUES: [(&str, &str); 7] = [
+    ("'", "'"),
+    ("\"", "\""),
+    ("\\\"", "\\\""),
+    ("b'", "'"),
+    ("['", "']"),
+    ("[\"", "\"]"),
+    ("(", ")"),
+];
+
 const ENDS_OF_COMMAND: [char; 4] = [';', '|', '&', '\n'];
 
 /// These can follow a value in a sentence.
@@ -66,8 +78,9 @@ fn after_name(
     let is_argument = name.starts_with('-') && text[..start].ends_with(END_OF_ARGUMENT);
     let quoted = || next_word(text, end).filter(|it| text[..it.start].ends_with(QUOTES));
     let assigned = || {
-        let sign = rest.trim_start_matches(['\'', '"', '\\', ' ']);
-        let after = sign.strip_prefix("=>").or_else(|| sign.strip_prefix(['=', ':']))?;
+        let sign =
+            rest.trim_start_matches("%5D").trim_start_matches(['\'', '"', '\\', ' ', ']', ')']);
+        let after = ["=>", "=", ":", "%3D"].into_iter().find_map(|it| sign.strip_prefix(it))?;
         // In a shell, a blank after `NAME=` means an empty value.
         let after = if rest.starts_with("= ") { after } else { after.trim_start_matches(' ') };
         Some(value(text, text.len() - after.len(), is_argument))
@@ -127,10 +140,10 @@ fn value(text: &str, start: usize, is_argument: bool) -> Range<usize> {
     if is_argument {
         return start..start + rest.len();
     }
-    for quote in ["'", "\"", "\\\""] {
-        if let Some(inner) = rest.strip_prefix(quote) {
-            let start = start + quote.len();
-            return start..start + inner.find(quote).unwrap_or(inner.len());
+    for (opening, closing) in AROUND_VALUES {
+        if let Some(inner) = rest.strip_prefix(opening) {
+            let start = start + opening.len();
+            return start..start + inner.find(closing).unwrap_or(inner.len());
         }
     }
     start..start + rest.find(|c| ends_word(c) || ENDS_OF_COMMAND.contains(&c)).unwrap_or(rest.len())

@@ -4,6 +4,7 @@ use std::path::Path;
 use std::{env, fs};
 
 use super::definition::Definition;
+use crate::trial::dotenv;
 
 pub const NAME: &str = "DATABASE_URL";
 
@@ -28,15 +29,10 @@ const OFF: [&str; 4] = ["disable", "disabled", "false", "0"];
 
 /// Returns the user's own value. The libraries that read `.env` prefer the environment, so a new variable would hide that file.
 pub fn of_user() -> Option<String> {
-    let of_line = |line: &str| {
-        let (name, value) = line.trim_start_matches('\u{feff}').split_once('=')?;
-        let value = value.split(" #").next()?.trim().trim_matches(['"', '\'']);
-        // Only the application can fill in `${USER}`.
-        (name.trim().trim_start_matches("export ") == NAME && !value.contains("${"))
-            .then(|| value.to_owned())
-    };
-    let of_file = || fs::read_to_string(".env").ok()?.lines().rev().find_map(of_line);
-    env::var(NAME).ok().filter(|it| !it.trim().is_empty()).or_else(of_file)
+    env::var(NAME)
+        .ok()
+        .filter(|it| !it.trim().is_empty())
+        .or_else(|| dotenv::variables().remove(NAME))
 }
 
 /// Whether the variable would override a configuration that does not ask for it. Rails prefers it to `database.yml`.
