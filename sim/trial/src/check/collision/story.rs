@@ -81,7 +81,12 @@ impl Collision {
             mistake,
             fix: mistake.map(Mistake::fix),
             sides: vec![side(writer.read, log), side(reader.read, log)],
-            rows: rows(&events),
+            // A read that has missed a commit of the same instant came before it.
+            rows: rows(
+                &events,
+                Some(done(reader.read))
+                    .filter(|it| *it == writer.committed() && reader.snapshot.is_none()),
+            ),
         }
     }
 
@@ -132,7 +137,7 @@ impl Collision {
             mistake: Some(Mistake::NoTransaction),
             fix: Some(Mistake::NoTransaction.fix()),
             sides: vec![side(last, log)],
-            rows: rows(&[events]),
+            rows: rows(&[events], None),
         })
     }
 
@@ -169,7 +174,7 @@ impl Collision {
             mistake: None,
             fix: None,
             sides: writers.iter().map(|it| side(it, log)).collect(),
-            rows: rows(&Vec::from_iter(writers.iter().map(|it| events(it.copy)))),
+            rows: rows(&Vec::from_iter(writers.iter().map(|it| events(it.copy))), None),
         })
     }
 }
@@ -343,12 +348,13 @@ fn faults(copy: usize, [from, until]: [SimTime; 2], settings: &Settings, log: &L
     own.rev().take(MOST_SHOWN).collect()
 }
 
-fn rows(sides: &[Events]) -> Vec<Row> {
+/// The events of one instant are in the order of the sides, except at the instant `swapped`.
+fn rows(sides: &[Events], swapped: Option<SimTime>) -> Vec<Row> {
     let all = sides
         .iter()
         .enumerate()
         .flat_map(|(side, it)| it.iter().map(move |it| (it.0, side, &it.1)));
     let mut all = Vec::from_iter(all);
-    all.sort_by_key(|it| it.0);
+    all.sort_by_key(|(at, side, _)| (*at, Some(*at) == swapped && *side == 0));
     all.into_iter().map(|(_, side, text)| Row { side, text: text.clone() }).collect()
 }
