@@ -1,0 +1,59 @@
+//! A shop whose lock and stock are in Redis. It knows nothing of fencepost.
+
+use std::hash::{BuildHasher, RandomState};
+use std::time::Duration;
+
+use redis::{AsyncCommands, RedisResult, Script};
+use tokio::time::sleep;
+
+const LOCK: &str = "lock:stock";
+const RELEASE: &str = "return redis.call('get', KEYS[1]) == ARGV[1] and redis.call('del', KEYS[1])";
+
+/// Sells one piece, and returns whether there was one. The bug: it releases the lock before its write.
+pub async fn buy_broken(redis: &mut impl AsyncCommands) -> RedisResult<bool> {
+    let owner = acquire(redis).await?;
+    let left = prepare_order(redis).await;
+    release(redis, owner).await?;
+    write_order(redis, left?).await
+}
+
+/// The fix: it writes under the lock.
+pub async fn buy(redis: &mut impl AsyncCommands) -> RedisResult<bool> {
+    let owner = acquire(redis).await?;
+    let has_sold = sell(redis).await;
+    release(redis, owner).await?;
+    has_sold
+}
+
+/// The caller has to have the lock.
+pub async fn sell(redis: &mut impl AsyncCommands) -> RedisResult<bool> {
+    let left = prepare_order(redis).await?;
+    write_order(redis, left).await
+}
+
+async fn prepare_order(redis: &mut impl AsyncCommands) -> RedisResult<u32> {
+    let left = redis.get("stock").await?;
+    sleep(Duration::from_millis(100)).await; // The payment.
+    Ok(left)
+}
+
+async fn write_order(redis: &mut impl AsyncCommands, left: u32) -> RedisResult<bool> {
+    if left > 0 {
+        redis::pipe().atomic().set("stock", left - 1).incr("sold", 1).exec_async(redis).await?;
+    }
+    Ok(left > 0)
+}
+
+async fn acquire(redis: &mut impl AsyncCommands) -> RedisResult<u64> {
+    let owner = RandomState::new().hash_one(LOCK);
+    let mut take = redis::cmd("SET");
+    take.arg(LOCK).arg(owner).arg("NX").arg("PX").arg(10_000);
+    while !take.query_async::<bool>(redis).await? {
+        sleep(Duration::from_millis(50)).await;
+    }
+    Ok(owner)
+}
+
+async fn release(redis: &mut impl AsyncCommands, owner: u64) -> RedisResult<()> {
+    Script::new(RELEASE).key(LOCK).arg(owner).invoke_async(redis).await
+}

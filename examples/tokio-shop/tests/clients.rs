@@ -1,0 +1,160 @@
+//! The same kind of test with other clients. Each has a failure and a pass.
+
+mod books;
+
+use std::env::var;
+use std::error::Error;
+use std::time::Duration;
+
+use books::{check_books, client, fill_stock};
+use fencepost_test::Gate;
+use tokio::time::sleep;
+
+type Outcome<T = ()> = Result<T, Box<dyn Error>>;
+
+const WORK: Duration = Duration::from_millis(100);
+
+async fn until_sold_out(order: impl AsyncFn() -> Outcome<bool>) -> Outcome {
+    while !matches!(order().await, Ok(false)) {
+        sleep(WORK).await;
+    }
+    Ok(())
+}
+
+/// One kind of fault keeps these tests short.
+fn gate(work: fn() -> Outcome, fault: &str) -> Gate<'static> {
+    Gate::new(work).option("--copies", 2).option("--faults", fault)
+}
+
+#[track_caller]
+fn must_fail_with(gate: Gate<'_>, words: &str) {
+    let failure = gate.must_fail();
+    assert!(failure.story().contains(words), "{failure}");
+}
+
+#[tokio::main]
+async fn with_deadpool() -> Outcome {
+    let config = deadpool_redis::Config::from_url(var("REDIS_URL")?);
+    let pool = config.create_pool(Some(deadpool_redis::Runtime::Tokio1))?;
+    until_sold_out(async || Ok(tokio_shop::buy(&mut pool.get().await?).await?)).await
+}
+
+#[test]
+fn deadpool_survives_a_crash() {
+    gate(with_deadpool, "holder-killed").setup(fill_stock).verify(check_books).must_hold();
+}
+
+#[test]
+fn deadpool_oversells_after_a_long_pause() {
+    must_fail_with(
+        gate(with_deadpool, "pause").setup(fill_stock).verify(check_books),
+        "loses-data",
+    );
+}
+
+#[tokio::main]
+async fn with_rslock() -> Outcome {
+    until_sold_out(async || {
+        let manager = rslock::LockManager::new(vec![var("REDIS_URL")?]);
+        let mut redis = client().get_multiplexed_async_connection().await?;
+        let lock = manager.lock("lock:stock", Duration::from_secs(10)).await?;
+        let has_sold = tokio_shop::sell(&mut redis).await;
+        manager.unlock(&lock).await;
+        Ok(has_sold?)
+    })
+    .await
+}
+
+#[test]
+fn rslock_survives_a_crash() {
+    gate(with_rslock, "holder-killed").setup(fill_stock).verify(check_books).must_hold();
+}
+
+#[test]
+fn rslock_oversells_after_a_long_pause() {
+    must_fail_with(gate(with_rslock, "pause").setup(fill_stock).verify(check_books), "loses-data");
+}
+
+#[tokio::main]
+async fn with_zookeeper() -> Outcome {
+    use zookeeper_client::{Acls, Client, CreateMode, LockPrefix};
+    let zookeeper = Client::connect(&var("ZOOKEEPER")?).await?;
+    zookeeper.mkdir("/locks", &CreateMode::Persistent.with_acls(Acls::anyone_all())).await?;
+    for _ in 0..30 {
+        let prefix = LockPrefix::new_curator("/locks", "lock-")?;
+        let _guard = zookeeper.lock(prefix, b"", Acls::anyone_all()).await?;
+        // ZooKeeper does not show who takes itself for the holder.
+        println!("fencepost: acquired");
+        sleep(WORK).await;
+        println!("fencepost: released");
+    }
+    Ok(())
+}
+
+#[test]
+fn zookeeper_survives_a_crash() {
+    gate(with_zookeeper, "crash").option("--on", "zookeeper").must_hold();
+}
+
+#[test]
+fn zookeeper_has_two_holders_after_a_long_pause() {
+    must_fail_with(gate(with_zookeeper, "pause").option("--on", "zookeeper"), "overlaps");
+}
+
+async fn postgres() -> Outcome<tokio_postgres::Client> {
+    let (client, connection) =
+        tokio_postgres::connect(&var("DATABASE_URL")?, tokio_postgres::NoTls).await?;
+    tokio::spawn(connection);
+    Ok(client)
+}
+
+#[tokio::main]
+async fn create_table() -> Outcome {
+    Ok(postgres().await?.batch_execute("CREATE TABLE stock AS SELECT 30 pieces, 0 sold").await?)
+}
+
+#[tokio::main]
+async fn check_table() -> Outcome {
+    let row = postgres().await?.query_one("SELECT pieces + sold FROM stock", &[]).await?;
+    assert_eq!(row.get::<_, i32>(0), 30);
+    Ok(())
+}
+
+#[tokio::main]
+async fn with_postgres(read: &str) -> Outcome {
+    let mut client = postgres().await?;
+    loop {
+        let order = client.transaction().await?;
+        let left: i32 = order.query_one(read, &[]).await?.get(0);
+        if left == 0 {
+            return Ok(());
+        }
+        sleep(WORK).await;
+        order.execute("UPDATE stock SET pieces = $1, sold = sold + 1", &[&(left - 1)]).await?;
+        order.commit().await?;
+    }
+}
+
+fn on_postgres(work: fn() -> Outcome) -> Gate<'static> {
+    gate(work, "holder-killed").option("--with", "postgres").setup(create_table).verify(check_table)
+}
+
+#[test]
+fn postgres_with_a_row_lock_survives_a_crash() {
+    on_postgres(|| with_postgres("SELECT pieces FROM stock FOR UPDATE")).must_hold();
+}
+
+#[test]
+fn postgres_without_a_lock_oversells() {
+    must_fail_with(on_postgres(|| with_postgres("SELECT pieces FROM stock")), "took no lock");
+}
+
+#[test]
+#[should_panic = "not judged"]
+fn one_copy_alone_is_no_pass() {
+    Gate::new(with_deadpool)
+        .option("--copies", 1)
+        .setup(fill_stock)
+        .verify(check_books)
+        .must_hold();
+}

@@ -1,0 +1,147 @@
+//! Calls `fencepost try` with the binary of the test.
+
+use std::env;
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use crate::report;
+use crate::role::{ROLE, Role};
+
+/// A plan has its own faults and its own seed, so it gets none of these options.
+const OF_SEARCH: [&str; 4] = ["--assume", "--faults", "--jobs", "--seed"];
+const OF_EACH_RUN: [&str; 10] = [
+    "--accept",
+    "--copies",
+    "--date",
+    "--limit",
+    "--max-wait",
+    "--on",
+    "--release",
+    "--set",
+    "--stock",
+    "--with",
+];
+
+/// The path and the name stand in variables, so that they need no quoting and stay out of the report.
+const START: &str = r#"exec "$FENCEPOST_TEST_BINARY" --exact "$FENCEPOST_TEST_NAME" --include-ignored --nocapture --quiet"#;
+
+pub fn options() -> Vec<&'static str> {
+    [&OF_SEARCH[..], &OF_EACH_RUN].concat()
+}
+
+/// Each has the text of the report.
+#[derive(Debug)]
+pub enum Answer {
+    Passed(String),
+    Failed(String),
+    NotJudged(String),
+}
+
+pub struct Program {
+    fencepost: OsString,
+    binary: PathBuf,
+    test: String,
+    options: Vec<(String, String)>,
+}
+
+impl Program {
+    pub fn new(
+        test: &str,
+        roles: &[Role],
+        mut options: Vec<(String, String)>,
+    ) -> Result<Self, String> {
+        check_system(env::consts::OS, env::consts::ARCH)?;
+        if !options.iter().any(|it| it.0 == "--assume" || it.0 == "--faults") {
+            options.push(("--assume".to_owned(), "everyday".to_owned()));
+        }
+        let hooks = roles.iter().filter(|it| **it != Role::Work);
+        options.extend(hooks.map(|it| {
+            (format!("--{}", it.name()), format!("export {ROLE}={}; {START}", it.name()))
+        }));
+        Ok(Self {
+            fencepost: env::var_os("FENCEPOST")
+                .filter(|it| !it.is_empty())
+                .unwrap_or("fencepost".into()),
+            binary: env::current_exe()
+                .map_err(|why| format!("The test cannot find its own binary: {why}."))?,
+            test: test.to_owned(),
+            options,
+        })
+    }
+
+    /// A failure saves its plan in this file.
+    pub fn search(&self, plan: &Path) -> Result<Answer, String> {
+        self.run(("--save-plan", plan), &[])
+    }
+
+    pub fn replay(&self, plan: &Path) -> Result<Answer, String> {
+        let advice = format!(
+            "That was the run of {}. Delete this plan if it no longer fits the test.",
+            plan.display()
+        );
+        self.run(("--plan", plan), &OF_SEARCH)
+            .map_err(|why| if why.contains("--plan") { format!("{why}\n{advice}") } else { why })
+    }
+
+    fn run(&self, (plan_option, plan): (&str, &Path), left_out: &[&str]) -> Result<Answer, String> {
+        let options = self.options.iter().filter(|it| !left_out.contains(&&*it.0));
+        let output = Command::new(&self.fencepost)
+            // In real time, the test could reach the user's own servers.
+            .args(["try", "--time=virtual", "--repeat=1", plan_option])
+            .arg(plan)
+            .args(options.map(|(name, value)| format!("{name}={value}")))
+            .args(["--", "/bin/sh", "-c", r#"eval "$FENCEPOST_TEST_START""#])
+            .env("FENCEPOST_TEST_BINARY", &self.binary)
+            .envs([("FENCEPOST_TEST_START", START), ("FENCEPOST_TEST_NAME", &self.test), (ROLE, Role::Work.name())])
+            // The harness makes other system calls for another number, which would change the run.
+            .env("RUST_TEST_THREADS", "1")
+            .output();
+        let name = self.fencepost.display();
+        let output = output.map_err(|why| {
+            format!("The test cannot start `{name}`: {why}.\nInstall the program fencepost. Put it into `PATH`, or its path into `FENCEPOST`.")
+        })?;
+        match (output.status.code(), report::for_test(&String::from_utf8_lossy(&output.stdout))) {
+            (Some(0), Some(report)) => Ok(Answer::Passed(report)),
+            (Some(1), Some(report)) => Ok(Answer::Failed(report)),
+            (Some(4), Some(report)) => Ok(Answer::NotJudged(report)),
+            _ => Err(format!(
+                "`{name} try` gave no result ({}).\n\n{}",
+                output.status,
+                String::from_utf8_lossy(&output.stderr)
+            )),
+        }
+    }
+}
+
+fn check_system(system: &str, processor: &str) -> Result<(), String> {
+    match (system, processor) {
+        ("linux", "x86_64") => Ok(()),
+        _ => Err(format!(
+            "A gate needs Linux on x86-64, and this is {system} on {processor}. Nothing was tested."
+        )),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn another_system_is_an_error() {
+        assert!(check_system("macos", "x86_64").unwrap_err().contains("this is macos"));
+        assert!(check_system("linux", "aarch64").is_err());
+    }
+
+    #[test]
+    #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+    fn a_program_that_is_missing_or_gives_no_report_is_neither_a_pass_nor_a_failure() {
+        for (name, said) in
+            [("/no/fencepost", "cannot start"), ("true", "no result"), ("false", "no result")]
+        {
+            let program =
+                Program { fencepost: name.into(), ..Program::new("a", &[], Vec::new()).unwrap() };
+            assert!(program.search(Path::new("plan")).unwrap_err().contains(said), "{name}");
+        }
+    }
+}

@@ -1,0 +1,42 @@
+//! The parts of a report that the reader of a test needs.
+
+use std::fmt;
+use std::path::PathBuf;
+
+const LEVEL: &str = "level ";
+
+/// A run in which the code has failed. `Display` gives the whole report.
+#[derive(Clone, Debug)]
+pub struct Failure {
+    pub(crate) report: String,
+    pub(crate) plan: PathBuf,
+}
+
+impl Failure {
+    /// Returns the two requests that have collided, the fault and the level. The text has no path, so it fits a snapshot.
+    pub fn story(&self) -> String {
+        let cause = self.report.lines().take_while(|it| !it.contains("; seed "));
+        let level = self.report.lines().find(|it| it.starts_with(LEVEL));
+        Vec::from_iter(cause.chain([""]).chain(level)).join("\n")
+    }
+}
+
+impl fmt::Display for Failure {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "{}\nplan      {}\n          Commit this file. The test runs it first.",
+            self.report,
+            self.plan.display()
+        )
+    }
+}
+
+/// Leaves out the commands, which work only within the test, and the banner of the harness. `None` if the text is no report.
+pub fn for_test(text: &str) -> Option<String> {
+    let lines = text.lines().skip(1).take_while(|it| !it.starts_with("replay "));
+    let is_banner =
+        |line: &str| line.starts_with(' ') && ["", "running 1 test"].contains(&line.trim());
+    let lines = Vec::from_iter(lines.filter(|it| !is_banner(it)));
+    lines.iter().any(|it| it.starts_with(LEVEL)).then(|| lines.join("\n"))
+}
