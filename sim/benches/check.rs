@@ -5,8 +5,7 @@
 //! ```
 //!
 //! The limit is 10 s for a lock on one Redis, and 45 s for any other. The slowest lock of each kind also has its time with
-//! rates, so that the two can be compared on any machine. A second table has the slowest checks. The text may have 25
-//! lines of 100 columns.
+//! rates, so that the two can be compared on any machine. A second table has the slowest checks.
 #![allow(clippy::disallowed_methods, reason = "real time is what a benchmark measures")]
 
 use std::num::NonZeroUsize;

@@ -12,8 +12,15 @@ use std::fs;
 use std::io::{BufRead as _, BufReader};
 use std::process::{Command, Stdio};
 
-const CHECKS: [&str; 5] =
-    ["redis-py", "redisson", "redisson@sentinel", "etcd", "redisson --assume everyday"];
+const CHECKS: [&str; 7] = [
+    "redis-py",
+    "redisson",
+    "redisson@sentinel",
+    "curator",
+    "kazoo --set work=1s",
+    "etcd",
+    "redisson --assume everyday",
+];
 
 /// CPU times in hundredths of a second.
 struct Times {
@@ -53,7 +60,7 @@ fn measure(program: &str, check: &str) -> Result<Times, Box<dyn Error>> {
     let mut child = command.stdout(Stdio::piped()).stderr(Stdio::null()).spawn()?;
     let mut levels = None;
     for line in BufReader::new(child.stdout.take().ok_or("no output")?).lines() {
-        if line?.starts_with("long-delays ") {
+        if line?.trim_start().replace('-', " ").starts_with("long delays ") {
             levels = Some(cpu_time(&child.id().to_string())?);
         }
     }

@@ -8,7 +8,7 @@ import tomllib
 REPOSITORY = Path(__file__).resolve().parents[2]
 COMMENT = r"(?:#|//|--|^;|<!--) "
 FILE = r"[\w/]+\.(?:conf|cfg|ini|properties|xml|rb)"
-PLACE = re.compile(rf"{COMMENT}(?:app: \w|(?:migration|shell|psql|{FILE})\b)", re.M)
+PLACE = re.compile(rf"{COMMENT}(?:app: \w|(?:(?:Run this )?migration|shell|psql|{FILE})\b)", re.M)
 
 
 def without_place(code):

@@ -7,6 +7,17 @@ use crate::judge::Level;
 use fencepost_search::table::NO_FAULT;
 pub use fencepost_search::words::clause;
 
+/// Returns a level as the rest of a sentence about a lock.
+pub const fn in_words(level: Level) -> &'static str {
+    match level {
+        Level::Holds => "holds",
+        Level::NotJudged => "was not judged",
+        Level::Overlaps => "can let two clients act at once",
+        Level::GetsStuck => "can get stuck",
+        _ => "can lose data",
+    }
+}
+
 impl CheckReport {
     /// Answers the question in one or two sentences.
     pub fn answer(&self) -> String {
@@ -59,6 +70,11 @@ impl CheckReport {
             .unwrap_or_else(|| "some random faults break the lock".to_owned())
     }
 
+    /// Returns the cause of the first group that has the lock's level.
+    pub(super) fn worst_cause(&self) -> Option<&str> {
+        self.groups.iter().find(|it| it.level == self.level)?.cause.as_deref()
+    }
+
     /// Names the user's limit that is nearest to its margin.
     pub(super) fn room(&self) -> Option<String> {
         let held = self.margins.iter().filter(|it| it.level == Level::Holds);
@@ -75,7 +91,7 @@ impl CheckReport {
         let fault =
             if fault == "clock" { "clock step".to_owned() } else { fault.replace('-', " ") };
         Some(format!(
-            "A {fault} breaks it from {}{}, and your limit is {}.",
+            "A {fault} breaks the lock from {}{}, and your limit is {}.",
             about(breaks),
             if is_timeout { " (the store's time-out)" } else { "" },
             about(assumed)

@@ -7,7 +7,7 @@ use fencepost_search::table::{self, ALL_LIMITS, NO_FAULT};
 use fencepost_search::{Shown, Subject as _, Worst};
 use serde::Serialize;
 
-use super::cause::{cause, effect, result};
+use super::cause::{FORGETS, cause, effect, result};
 use super::runner::Runner;
 use super::subject::Simulated;
 use super::times::{about, millis};
@@ -141,10 +141,14 @@ impl Case {
                 format!("{}, with a slow or cut-off client, {effect}", shown.row.in_words)
             }
             name if name != table::KILLED.name => format!("{} {effect}", shown.row.in_words),
-            _ if shown.targets > 1 => {
-                format!("a restart of {} servers in {size} {effect}", shown.targets)
+            _ if effect == FORGETS && shown.targets > 1 => {
+                format!("{} servers restart and forget the lock", shown.targets)
             }
-            _ => format!("a restart of {product} in {size} {effect}"),
+            _ if effect == FORGETS => format!("{product} restarts and forgets the lock"),
+            _ if shown.targets > 1 => {
+                format!("a restart of {} servers that takes {size} {effect}", shown.targets)
+            }
+            _ => format!("a restart of {product} that takes {size} {effect}"),
         }
     }
 

@@ -10,6 +10,8 @@ use crate::judge::{Level, ViolationKind as Kind};
 use crate::scenario::{Fencing, Outcome, Scenario};
 use crate::story::{Ending, Mechanism};
 
+pub const FORGETS: &str = "makes the server forget the lock";
+
 /// Returns what a fault does to the lock, as the rest of a sentence: "a restart of Redis …".
 pub fn effect(scenario: &Scenario, outcome: &Outcome, kinds: &[Kind]) -> &'static str {
     let is_own_result = worst(kinds.iter().copied())
@@ -25,9 +27,9 @@ pub fn effect(scenario: &Scenario, outcome: &Outcome, kinds: &[Kind]) -> &'stati
         }
         Some(Some(Ending::Expired)) => "lets the lease run out",
         Some(Some(Ending::ExpiredEarly)) => "ends the lease early",
-        Some(Some(Ending::Deleted)) => "gets the holder's lock deleted",
+        Some(Some(Ending::Deleted)) => "makes a client delete a lock that is still in use",
         Some(Some(Ending::Evicted)) => "evicts the lock",
-        Some(Some(Ending::Forgotten)) => "forgets the lock",
+        Some(Some(Ending::Forgotten)) => FORGETS,
         Some(Some(Ending::NeverThere)) => "leaves a server without the lock",
         Some(Some(Ending::SessionExpired)) => "ends the holder's session",
         Some(_) => result(twice.as_slice()),

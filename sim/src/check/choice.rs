@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 
+use super::answer::in_words;
 use super::margin::Margin;
 use super::report::CheckReport;
 use super::times::about;
@@ -14,7 +15,10 @@ pub struct Choice {
     pub locks: Vec<String>,
     /// `None` if each lock loses data, gets stuck or was not judged, also after its changes.
     take: Option<String>,
-    pub(super) why: String,
+    why: String,
+    /// The paragraphs of `why`. The first one is the decision.
+    #[serde(skip)]
+    pub(super) reasons: Vec<String>,
     pub checks: Vec<CheckReport>,
 }
 
@@ -70,35 +74,67 @@ impl Choice {
         }
         ranked.sort_unstable();
         let Some(&(first, place)) = ranked.first() else {
-            let why = "Take none of these: each one loses data, gets stuck or was not judged, with or without a change.".to_owned();
-            return Self { locks, take: None, why, checks };
+            let none = "Take none of these: each one loses data, gets stuck or was not judged, with or without a change.".to_owned();
+            let each = locks.iter().zip(&checks).filter_map(|(name, it)| weakness(name, it));
+            let reasons = Vec::from_iter([none].into_iter().chain(each));
+            return Self { locks, take: None, why: reasons.join(" "), reasons, checks };
         };
         let (best, changes) = at_best(&checks[place]);
-        let result =
-            if best.level == Level::Holds { "holds" } else { "can overlap, and loses no data" };
-        let how = if changes.is_empty() { "As it is" } else { "With its change" };
-        let next = match ranked.get(1).map(|(rank, place)| (rank, &locks[*place])) {
-            None => "No other one was shown to keep the data safe and the lock free".to_owned(),
-            Some((next, name)) if next.level > first.level => {
-                format!("The next best, {name}, still overlaps")
-            }
-            Some((next, name)) if next.changes > first.changes => format!(
-                "The next best, {name}, needs {} for that",
-                if changes.is_empty() { "a change" } else { "more changes" }
-            ),
-            Some((next, name)) if next.groups > first.groups => {
-                format!("The next best, {name}, holds in fewer groups")
-            }
-            Some((next, name)) if next.is_tight => {
-                let [own, other] = [0, 1].map(|it| about(room(&checks[ranked[it].1])));
-                format!("It has {own} of room below its margins, and {name} has {other}")
-            }
-            Some((next, name)) if next.latency_us > first.latency_us => {
-                format!("{name} is as safe, and slower")
-            }
-            Some((_, name)) => format!("{name} is as good"),
+        let how = if changes.is_empty() { "" } else { " with its fix" };
+        let result = if best.level == Level::Holds {
+            "holds"
+        } else {
+            "loses no data, although two clients can act at once"
         };
-        let why = format!("Take {}. {how}, it {result}. {next}.", locks[place]);
-        Self { take: Some(locks[place].clone()), why, locks, checks }
+        let mut reasons = vec![format!("Take {}{how}: it {result}.", locks[place])];
+        for (other, (name, check)) in locks.iter().zip(&checks).enumerate() {
+            let rank = ranked.iter().find(|it| it.1 == other && other != place).map(|it| it.0);
+            let equal = rank.filter(|it| it.level == first.level && it.changes == first.changes);
+            let behind = equal.map(|rank| match rank {
+                _ if rank.groups > first.groups => {
+                    format!("{name} holds under fewer kinds of faults.")
+                }
+                _ if rank.is_tight => format!(
+                    "{name} has only {} to spare before a fault breaks it, and {} has {}.",
+                    about(room(check)),
+                    locks[place],
+                    about(room(&checks[place]))
+                ),
+                _ if rank.latency_us > first.latency_us => {
+                    format!("{name} is as safe, but slower.")
+                }
+                _ => format!("{name} is as good."),
+            });
+            let sentences = Vec::from_iter(weakness(name, check).into_iter().chain(behind));
+            reasons.extend((!sentences.is_empty()).then(|| sentences.join(" ")));
+        }
+        Self { take: Some(locks[place].clone()), why: reasons.join(" "), reasons, locks, checks }
     }
+}
+
+/// Says why a lock does not hold as it is, and what its fix achieves.
+fn weakness(name: &str, check: &CheckReport) -> Option<String> {
+    let cause = match check.level {
+        Level::Holds => return None,
+        Level::NotJudged => Some(check.why_not_judged()),
+        _ => check.worst_cause().map(str::to_owned),
+    };
+    let cause = cause.map(|it| format!(": {it}")).unwrap_or_default();
+    let fix = match &check.recommendation {
+        Some(it) => {
+            let steps = Vec::from_iter(it.fixes.iter().map(|it| it.instruction.as_str()));
+            let data = if it.level == Level::Overlaps { "loses no data, but " } else { "" };
+            format!(
+                " The fix is to {}. Then it {data}{}.",
+                steps.join(", and to "),
+                in_words(it.level)
+            )
+        }
+        None if check.level != Level::NotJudged && !check.is_all_judged() => {
+            " Some faults were not judged.".to_owned()
+        }
+        None if check.is_advised => " The check has found no fix for that.".to_owned(),
+        None => String::new(),
+    };
+    Some(format!("{name} {}{cause}.{fix}", in_words(check.level)))
 }

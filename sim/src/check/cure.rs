@@ -19,6 +19,8 @@ const USUAL_LEASE: Duration = Duration::from_secs(30);
 #[derive(Clone, Debug)]
 pub struct Cure {
     pub change: String,
+    /// The change as an instruction.
+    pub fix: String,
     pub is_own: bool,
     /// Whether it keeps the data right even with two holders.
     pub protects: bool,
@@ -125,6 +127,7 @@ pub fn cures(question: &Question, assumed: &Assumed) -> Vec<Cure> {
         let is_granted = !is_other_lease || changed.granted_lease() == changed.lock.lease();
         (*changed != question.scenario && is_possible && is_granted).then(|| Cure {
             change: filled(&entry.change),
+            fix: filled(&entry.fix),
             is_own: entry.is_own,
             protects: entry.protects && !lacks_token,
             settings,

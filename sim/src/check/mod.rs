@@ -160,7 +160,7 @@ impl Check {
         self
     }
 
-    /// Sets whether the recommendation names a second choice. That takes a search, and only the advice in words shows it.
+    /// Sets whether the recommendation names a second choice. That takes a search, and only `--full` and the page show it.
     #[doc(hidden)]
     pub const fn second_choice(mut self, has_second_choice: bool) -> Self {
         self.has_second_choice = has_second_choice;

@@ -45,12 +45,14 @@ impl Protection {
     /// Returns the end of the sentence "No data is lost…".
     pub const fn in_words(self) -> &'static str {
         match self {
-            Self::None => ", but only by luck: the store would take a late write.",
+            Self::None => ", but only by luck: the database would take a late write.",
             Self::FallingToken => {
-                ", but the tokens go backwards, so the store may refuse the wrong client."
+                ", but the tokens go backwards, so the database may refuse the wrong client."
             }
-            Self::Token => ": the store checks the token of each write.",
-            Self::Refusal => ": two holders, and the store refuses the late one.",
+            Self::Token => ": the database checks the token of each write.",
+            Self::Refusal => {
+                ". Two clients can have the lock at once, but the database refuses the one with the older token."
+            }
             Self::SameServer => {
                 ": the lock's server refuses the write of a client that has lost the lock."
             }

@@ -124,9 +124,9 @@ impl Question {
     pub(super) fn place_of_data(&self) -> Option<&'static str> {
         lock_key(&self.scenario, "stock_in")?;
         Some(match &self.scenario.lock {
-            lock if !lock.has_stock() => "data in another store (stock_in=store)",
-            Recipe::PgRow(_) => "data in the lock's transaction (stock_in=database)",
-            _ => "data on the lock's own connection (stock_in=database)",
+            lock if !lock.has_stock() => "in another database (stock_in=store)",
+            Recipe::PgRow(_) => "in the lock's transaction (stock_in=database)",
+            _ => "on the lock's own connection (stock_in=database)",
         })
     }
 

@@ -43,6 +43,9 @@ pub struct Recommendation {
     pub code: String,
     /// What the changes do not give, or what they take.
     pub catch: String,
+    /// The changes one by one.
+    #[serde(skip)]
+    pub(super) fixes: Vec<Fix>,
     #[serde(skip)]
     pub(super) replaces_lock: bool,
     /// Whether the whole search has given the level. Only a brief answer may have had a short one.
@@ -55,6 +58,14 @@ pub struct Recommendation {
     /// A longer lease in the place of a token, with the faults that still lose data.
     #[serde(skip)]
     pub(super) second_choice: Option<String>,
+}
+
+/// One change of a recommendation, as the answer shows it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Fix {
+    pub instruction: String,
+    pub code: String,
+    pub catch: String,
 }
 
 struct Candidate {
@@ -149,9 +160,10 @@ impl Check {
                 let lease = best
                     .place_in(&protecting)
                     .and(single.iter().find(|it| it.changes_lease && !it.replaces_lock()));
-                let second_choice = lease.filter(|_| self.has_second_choice).and_then(|it| {
-                    self.under_longer_lease(it, report, recent.of(&it.question), watch)
-                });
+                let second_choice =
+                    lease.filter(|_| self.has_second_choice && !self.is_brief).and_then(|it| {
+                        self.under_longer_lease(it, report, recent.of(&it.question), watch)
+                    });
                 return Some(Recommendation { second_choice, ..self.recommended(best, found) });
             }
             let (failing, known) =
@@ -329,6 +341,14 @@ impl Check {
             groups: after.groups.clone(),
             code: each(|it| &it.code).join("\n"),
             catch: each(|it| &it.catch).join(" "),
+            fixes: cures
+                .iter()
+                .map(|it| Fix {
+                    instruction: it.fix.clone(),
+                    code: it.code.clone(),
+                    catch: it.catch.clone(),
+                })
+                .collect(),
             replaces_lock: best.replaces_lock(),
             is_confirmed: best.searched == Some(Depth::Whole),
             has_token_of_store: best.question.scenario.store_issues_tokens(),

@@ -38,10 +38,11 @@ fn a_user_sets_lease_and_work_and_opens_the_run_behind_a_margin() {
     browser.until(DONE);
     let asked = "#redis-py&on=redis&lease=10s&work=2s&set=clients=3&set=network.latency+=+1ms";
     assert_eq!(address(&browser), asked);
-    assert!(verdict(&browser).starts_with("Not safe"));
+    assert!(verdict(&browser).ends_with("can lose data."));
     let answer = text(&browser, "#answer");
     assert!(
-        answer.contains("a process pause of 8 s") && answer.contains("Change: store checks"),
+        answer.contains("A process pause of 8 s")
+            && answer.contains("Fix: let your database issue"),
         "{answer}"
     );
     assert!(answer.contains(
@@ -66,7 +67,7 @@ fn a_user_sets_lease_and_work_and_opens_the_run_behind_a_margin() {
 fn the_form_chooses_among_several_locks_within_limits() {
     let (site, browser) = (Site::serve("several"), Browser::start(DESK));
     site.open(&browser, "check.html#none&work=1s&assume=everyday&beside=set-nx@redis");
-    assert!(verdict(&browser).starts_with("Take set-nx@redis. As it is, it holds."));
+    assert!(verdict(&browser).starts_with("Take set-nx@redis: it holds."));
     assert_no_errors(&browser);
 }
 
@@ -91,7 +92,7 @@ fn no_answer_stays_beside_another_question() {
     enter(&browser, "lease", "5s", false);
     assert_eq!(text(&browser, "#answer"), "");
     enter(&browser, "lease", "5s", true);
-    assert!(verdict(&browser).starts_with("Not safe within your limits"));
+    assert!(verdict(&browser).ends_with("can lose data within your limits."));
 
     for (lease, said) in [("7s", "RuntimeError: unreachable"), ("<b>x</b>", "lease=<b>x</b>")] {
         ask_what_holds();

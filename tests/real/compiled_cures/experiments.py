@@ -84,10 +84,10 @@ def paused_holder(servers, command, sql):
 def failures(folder, jars, printed):
     classes, fences = {}, []
     for number, (lock, name, program, (plain_program, plain)) in enumerate(EXPERIMENTS):
-        java, alter, sql = printed(lock)[name].partition("ALTER")
+        java, comment, sql = printed(lock)[name].partition("-- Run this migration")
         classes[f"Plain{number}"] = BUYER % (plain_program % (HOLD % f"{plain} long token = 0;"))
         classes[f"Cured{number}"] = BUYER % (program % (HOLD % java))
-        fences.append(alter + sql)
+        fences.append(comment + sql)
     assert javac(folder, classes, jars)
     command = ["java", *QUICK_START, "-cp", f"{folder}:{jars}"]
     with Servers() as servers:

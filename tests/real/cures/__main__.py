@@ -90,7 +90,7 @@ def in_every_order(store):
         for question, name, cases, guards in EVERY_ORDER:
             if is_chosen(title := f"every order on {store}: {name}"):
                 # The cases have their own tokens, in the place of the Python before the SQL.
-                sql = re.sub(r"(?s)\A.*?(?=ALTER)", "", printed(question)[name])
+                sql = re.sub(r"(?s)\A.*?(?=-- Run this migration)", "", printed(question)[name])
                 wrong += interleavings.failures(getattr(servers, store), title, sql, cases, guards)
     return wrong
 

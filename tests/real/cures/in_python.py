@@ -38,8 +38,8 @@ def started(zk):
 def paused_holder(servers, code, library, store):
     """The first buyer reads the stock, and writes after the second one has the lock."""
     database, client, orders = getattr(servers, store).fresh(), empty_redis(servers), []
-    python, alter, sql = (code or "").partition("ALTER")
-    sql = set_up(database, alter + sql) or PLAIN
+    python, comment, sql = (code or "").partition("-- Run this migration")
+    sql = set_up(database, comment + sql) or PLAIN
     for _ in range(2):
         zk = started(KazooClient(hosts(servers))) if library in ("kazoo", "zookeeper") else None
         if library == "kazoo":

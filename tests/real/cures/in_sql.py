@@ -41,8 +41,9 @@ def execute(cursor, text, values):
 
 
 def set_up(database, code):
-    """Runs the lines that say `migration`, and returns the others."""
-    once = re.compile("^.*-- migration.*\n", re.M)
+    """Runs the lines whose comments say `migration`, and returns the others. Each comment then follows its statements."""
+    code = re.sub(r"^(--.*:)\n(.*)", r"\2 \1", code, flags=re.M)
+    once = re.compile("^.*--.* migration.*\n", re.M)
     run(database.connect(), "".join(once.findall(code)))
     return once.sub("", code)
 

@@ -57,12 +57,12 @@ WITHOUT_TOKENS = [TWO, Case("three", (0, 0, 0)), Case("leaders", (0, 0), sales=2
 # The cases of some code, and its guards. A guard has a pattern, and a case that oversells without it under autocommit.
 WRITE_GUARD = r" AND token ?= ?:token(?=; COMMIT)"
 FENCE = WITH_TOKENS, [
-    ("0 rows: stop", EQUAL),
-    (" AND token<:token", EQUAL_AND_HIGHER),
+    ("0 rows, stop", EQUAL),
+    (" AND token < :token", EQUAL_AND_HIGHER),
     (WRITE_GUARD, RISING),
-    ("0 rows: refused", RISING),
+    ("0 rows, another", RISING),
 ]
-CLAIM = WITHOUT_TOKENS, [("BEGIN;", TWO), (r" \+ 1", TWO), (WRITE_GUARD, TWO), ("0 rows: refused", TWO)]
+CLAIM = WITHOUT_TOKENS, [("BEGIN;", TWO), (r" \+ 1", TWO), (WRITE_GUARD, TWO), ("0 rows, another", TWO)]
 ROW_LOCK = WITHOUT_TOKENS, [("BEGIN;", TWO), (" FOR UPDATE", TWO)]
 ONE_STATEMENT = WITHOUT_TOKENS, [(" AND pieces > 0", TWO), ("0 rows: sold out", TWO)]
 
@@ -75,9 +75,9 @@ class Oversold(Exception):
 def program(code, sales):
     """Returns each statement, and whether its comment tells the buyer to stop without a row."""
     lines = code.splitlines()
-    repeated = next((number for number, it in enumerate(lines) if "per order" in it), 0)
+    repeated = next((number for number, it in enumerate(lines) if re.search("(per|each) order", it)), 0)
     return tuple(
-        (text, text.startswith(("SELECT", "UPDATE")) and bool(re.search("--.*(0 rows|no row): ", line)))
+        (text, text.startswith(("SELECT", "UPDATE")) and bool(re.search("--.*(0 rows|no row)[:,] ", line)))
         for line in lines[:repeated] + lines[repeated:] * sales
         for text in statements(line)
     )

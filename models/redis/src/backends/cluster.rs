@@ -97,6 +97,7 @@ impl System for Cluster {
     type Settings = RedisCluster;
 
     const NAME: &'static str = "redis-cluster";
+    const IN_WORDS: Option<&'static str> = Some("Redis Cluster");
     const HEADING: &'static str = "Redis";
     const ALSO: &'static [&'static str] = &["cluster"];
     const PRODUCT: Option<&'static str> = Some(super::PRODUCT);

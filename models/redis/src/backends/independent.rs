@@ -60,6 +60,7 @@ impl System for Independent {
     type Settings = RedisIndependent;
 
     const NAME: &'static str = "redis-independent";
+    const IN_WORDS: Option<&'static str> = Some("independent Redis servers");
     const HEADING: &'static str = "Several Redis servers";
     const ALSO: &'static [&'static str] = &["independent"];
     const PRODUCT: Option<&'static str> = Some(super::PRODUCT);

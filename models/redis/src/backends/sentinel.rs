@@ -110,6 +110,7 @@ impl System for Sentinel {
     type Settings = RedisSentinel;
 
     const NAME: &'static str = "redis-sentinel";
+    const IN_WORDS: Option<&'static str> = Some("Redis with Sentinel");
     const HEADING: &'static str = "Redis";
     const ALSO: &'static [&'static str] = &["sentinel"];
     const PRODUCT: Option<&'static str> = Some(super::PRODUCT);

@@ -85,6 +85,7 @@ const fn last() -> u32 {
 #[serde(deny_unknown_fields)]
 pub struct CureEntry {
     pub change: String,
+    pub fix: String,
     #[serde(default = "last")]
     order: u32,
     #[serde(default)]

@@ -251,6 +251,12 @@ impl Backend {
         }
     }
 
+    /// See [`System::IN_WORDS`].
+    #[doc(hidden)]
+    pub const fn in_words(&self) -> Option<&'static str> {
+        each!(self, S, _it => S::IN_WORDS)
+    }
+
     /// See [`System::HEADING`].
     #[doc(hidden)]
     pub const fn heading(&self) -> &'static str {

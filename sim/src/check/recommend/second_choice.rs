@@ -40,13 +40,10 @@ impl Check {
             Some((it.lost_data_ms.filter(|size| *size > 0)?, row.name, row.in_words))
         };
         let least = |found: &Findings| found.margins.iter().filter_map(sized).min();
-        let margin = least(&found).map(|short @ (size, name, fault)| {
+        let margin = least(&found).map(|short @ (_, name, fault)| {
             let limit = self.assumed.for_search().of(name).map(millis);
             let beyond =
                 |size| if limit.is_some_and(|it| it < size) { " (above your limit)" } else { "" };
-            if self.is_brief {
-                return format!("{fault} at most {}{}", about(size), beyond(size));
-            }
             // Readers take a bare size for a margin, so it needs the whole search.
             let whole = least(&search(&self.assumed.only(|it| it == name), Depth::Whole, &[]));
             let size = whole.unwrap_or(short).min(short).0;
@@ -56,6 +53,6 @@ impl Check {
         let faults =
             Vec::from_iter(margin.into_iter().chain(case.map(|it| it.sentence.0.to_owned())));
         (!faults.is_empty())
-            .then(|| format!("{}, but {} still loses data", lease.change, faults.join(" or ")))
+            .then(|| format!("{}. Then {} still loses data", lease.fix, faults.join(" or ")))
     }
 }

@@ -136,7 +136,7 @@ pub fn worse(report: &CheckReport, margins: &[Margin], cases: &[Case]) -> String
     let known: Vec<&str> = after.iter().map(|it| it.0).collect();
     match in_families(worse.map(|it| it.0.to_owned()).collect(), &known).as_slice() {
         [] => String::new(),
-        names => format!(" Worse: {}.", names.join(", ")),
+        names => format!(" The change makes these faults more harmful: {}.", names.join(", ")),
     }
 }
 

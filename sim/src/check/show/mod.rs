@@ -1,5 +1,6 @@
 //! Shows a check: in a terminal, in a browser, and as a row of the lock report.
 
+mod advice;
 mod brief;
 mod effect;
 mod example;
@@ -11,7 +12,8 @@ mod short;
 mod side_by_side;
 mod text;
 
-pub use self::brief::{advice_text, brief_text};
+pub use self::advice::advice_text;
+pub use self::brief::brief_text;
 pub use self::example::with_small_stock;
 #[cfg(test)]
 pub(super) use self::overview::questions;

@@ -131,7 +131,7 @@ impl Row {
             lock.version.as_deref().unwrap_or_default(),
             groups.join(" | "),
             evidence(lock),
-            rows::lease(check).trim_start_matches("lease "),
+            rows::lease(check),
             SizedFault::ALL.map(|fault| margin(check, fault)).join(" | "),
             lost_lock(check),
             cases(check)
@@ -152,11 +152,11 @@ impl Overview {
              Each lock has its library's defaults, once it is set up for these servers: Quartz, for example, needs \
              `isClustered=true`. `fencepost check NAME` shows the details of a lock, and what would help. [The reference of `check`](check.md) explains the margins, the cases and the levels.\n\n\
              * `everyday`, `outages` and `long-delays` are the levels of these [groups of faults](check.md#groups).\n\
-             * A margin is the smallest fault that gives two holders or loses data. `none` holds up to 10 min or two \
+             * A margin is the smallest fault that gives two holders or loses data. `none` means that no size does, up to 10 min or two \
              leases, whichever is longer. A time in brackets is only the client's time-out for the store.\n\
              * `lost-lock` is the shortest outage of the servers that costs a healthy holder its lock. `restart` means that \
              the servers also forget the lock at any restart. A lock that does not renew has `–`.\n\
-             * Each cell has the worse result of a short and a long hold. Under a fixed lease, outages also meet longer work. A case that no cell names holds.\n\
+             * Each cell has the worse result of [short and long work](check.md#if-you-set-no-work). The last column names every case that fails.\n\
              * `?` means not judged.\n\
              * `run` means that the real library ran on such servers under the same faults, and that a test compares \
              it with the model. `read` means that the model follows the library's source. [The evidence](check.md#run-or-read) has more.\n\

@@ -4,7 +4,7 @@ use maud::{Markup, html};
 
 use super::effect::{self, Effect};
 use super::rows::{self, CASE_COLUMNS};
-use super::{brief, pictures};
+use super::{advice, brief, pictures};
 use crate::check::margin::Margin;
 use crate::check::rates::table as rates;
 use crate::check::report::CheckReport;
@@ -40,20 +40,21 @@ pub fn page_body(
     let margins = rows::margins(report);
     let is_bad = |level| level > Level::NotJudged;
     html! {
-        p { (prose(&rows::title(report))) }
         @for warning in &report.warnings { p class="open" { "Warning: " (prose(warning)) } }
-        p class={ "answer " (verdict) } { (headline(report)) }
+        p class={ "answer " (verdict) } { (rows::headline(report)) }
+        p { (prose(&rows::conditions(report))) }
         (table(&rows::GROUP_COLUMNS, brief::causes(report).into_iter().map(|(name, level, cause)| (vec![name.to_owned(), level.to_string(), cause], is_bad(level), None))))
         @for remark in brief::remarks(report) { p { (remark) } }
         p class="dim" {
             "Everyday: delays of up to 1 s, a crashed client, a reset connection. Outages: a server or a machine fails. "
             "Long delays: pauses, network cuts, clock steps and late writes above 1 s. " (prose(brief::SCOPE))
         }
-        @if let Some(advice) = brief::advice(report) {
-            p { b { (advice.change) } }
-            @if !advice.code.is_empty() { pre { code { (advice.code) } } }
-            @for line in &advice.after { p { (prose(line)) } }
+        @for (heading, fix) in advice::fixes(report) {
+            p { b { (prose(&heading)) } }
+            pre { code { (fix.code) } }
+            p { (prose(&fix.catch)) }
         }
+        @for line in advice::result(report).into_iter().chain(advice::side_remarks(report)) { p { (prose(&line)) } }
         h2 { "Margins" }
         @if !margins.is_empty() {
             (bars(report, &margins))
@@ -83,17 +84,6 @@ pub fn page_body(
                 ul { @for difference in &report.lock.differs { li { (prose(difference)) } } }
             }
         }
-    }
-}
-
-fn headline(report: &CheckReport) -> String {
-    let within =
-        if report.assumed == crate::check::Assumed::default() { "" } else { " within your limits" };
-    match report.level {
-        Level::Holds => format!("The lock holds{within}."),
-        Level::NotJudged => report.answer(),
-        Level::Overlaps => format!("No data is lost{within}, but the lock overlaps."),
-        level => format!("Not safe{within}: {level}."),
     }
 }
 

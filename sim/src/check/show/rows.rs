@@ -4,12 +4,15 @@ use std::time::Duration;
 
 use fencepost_faults::show;
 
+use crate::check::Assumed;
+use crate::check::answer::in_words;
 use crate::check::case::Case;
 use crate::check::lost_lock::{LostLock, Outage};
 use crate::check::margin::Margin;
-use crate::check::report::{CheckReport, Cost, CureReport, GroupReport, Tried};
+use crate::check::report::{CheckReport, Cost, CureReport, GroupReport, LockReport, Tried};
 use crate::check::times::about;
 use crate::judge::Level;
+use crate::scenario::Backend;
 use fencepost_search::table::HOLDER_KILLED;
 
 /// Two margins that differ by less than this part are shown as one.
@@ -24,44 +27,84 @@ pub const CASE_COLUMNS: [&str; 4] = ["case", "level", "blocked", "cause"];
 const CURE_COLUMNS: [&str; 6] =
     ["what would help (short search)", "level", "latency", "messages", "blocked", LostLock::NAME];
 
-/// Names the lock with its library, its servers, its lease and its holds.
-pub fn title(report: &CheckReport) -> String {
+/// Names the lock and its servers, and says its level in words.
+pub fn headline(report: &CheckReport) -> String {
+    let is_limited = report.assumed != Assumed::default() && report.level != Level::NotJudged;
+    let within = if is_limited { " within your limits" } else { "" };
+    format!("{} {}{within}.", subject(report), in_words(report.level))
+}
+
+/// Names the lock with its library and its servers.
+fn subject(report: &CheckReport) -> String {
     let lock = &report.lock;
     let library = match (&lock.library, &lock.version, &lock.class) {
         (Some(library), ..) if library == "fencepost" => format!("The recipe {}", lock.recipe),
-        (Some(library), Some(version), Some(class)) => format!("{library} {version}, {class}"),
-        _ => lock.name.clone(),
+        (Some(library), Some(version), Some(class)) => format!("{library} {version} ({class})"),
+        _ => format!("The lock of \"{}\"", lock.name),
     };
-    let server = lock.server.map(|server| format!(" ({server})")).unwrap_or_default();
+    let servers = Backend::named(report.servers).and_then(|it| it.in_words());
+    let servers = servers.or_else(|| lock.server?.split(' ').next());
+    library + &servers.map(|it| format!(" on {it}")).unwrap_or_default()
+}
+
+/// Says which lease and which work the answer is about.
+pub fn assumptions(report: &CheckReport) -> String {
+    let lock = &report.lock;
+    let lease = match granted_lease(lock) {
+        None => "The lock never expires.".to_owned(),
+        Some(lease) if lock.is_renewed => {
+            format!("The lease is {lease}, and the holder renews it.")
+        }
+        Some(lease) => format!("The lease is {lease}, and nothing renews it."),
+    };
     let mut holds: Vec<u64> =
         report.margins.iter().map(|it| it.hold_ms).chain([lock.hold_ms]).collect();
     holds.sort_unstable();
     holds.dedup();
-    let holds = holds.into_iter().map(about).collect::<Vec<_>>().join(" and ");
-    let work = if lock.is_role { "a role for life, with orders of" } else { "work of" };
-    let evidence = match (&lock.run_version, lock.library.as_deref()) {
-        (Some(run), _) => format!("; real {run} run"),
-        (None, None | Some("fencepost")) => String::new(),
-        (None, _) => match &lock.partly_run {
-            Some(client) => format!("; {client} partly run"),
-            None => "; library not run".to_owned(),
-        },
+    let holds = holds.into_iter().map(about).collect::<Vec<_>>().join(" or ");
+    let work = if lock.is_role {
+        format!("a leader keeps its role, and works for {holds} on each order")
+    } else {
+        format!("your work under the lock takes {holds}")
     };
-    let data = lock.data.map(|it| format!("; {it}")).unwrap_or_default();
-    format!(
-        "{library}, on {}{server}, {}; {work} {holds}{data}{evidence}",
-        report.servers,
-        lease(report)
+    let data = lock.data.map(|it| format!(" It assumes that you write your data {it}."));
+    format!("{lease} The check assumes that {work}.{}", data.unwrap_or_default())
+}
+
+/// Says how far the model was compared with the real library. `None` if the lock is no library.
+pub fn evidence(lock: &LockReport) -> Option<String> {
+    let library = lock.library.as_ref().filter(|it| *it != "fencepost")?;
+    Some(match (&lock.run_version, &lock.partly_run) {
+        (Some(run), _) => format!("Tests compare the model with the real {library} {run}."),
+        (None, Some(client)) => {
+            format!("The model was compared with {client} under some of the faults.")
+        }
+        (None, None) => {
+            "The model follows the library's source. The real library was not run on such servers."
+                .to_owned()
+        }
+    })
+}
+
+/// Returns the assumptions, the release of the servers and the evidence.
+pub fn conditions(report: &CheckReport) -> String {
+    let server = report.lock.server.map(|it| format!("The servers are modelled on {it}."));
+    let all = [assumptions(report)].into_iter().chain(server).chain(evidence(&report.lock));
+    all.collect::<Vec<_>>().join(" ")
+}
+
+fn granted_lease(lock: &LockReport) -> Option<String> {
+    let (granted, shown) = (lock.granted_lease_ms?, |millis| show(Duration::from_millis(millis)));
+    let asked = lock.lease_ms.filter(|asked| *asked != granted);
+    Some(
+        shown(granted) + &asked.map(|it| format!(" (asked for {})", shown(it))).unwrap_or_default(),
     )
 }
 
 /// Names the lease that the servers grant.
 pub fn lease(report: &CheckReport) -> String {
-    let (lock, shown) = (&report.lock, |millis| show(Duration::from_millis(millis)));
-    let Some(granted) = lock.granted_lease_ms else { return "no expiry".to_owned() };
-    let asked = lock.lease_ms.filter(|asked| *asked != granted);
-    let asked = asked.map(|asked| format!(" (asked for {})", shown(asked))).unwrap_or_default();
-    format!("lease {}{asked}, {}renewed", shown(granted), if lock.is_renewed { "" } else { "not " })
+    let Some(lease) = granted_lease(&report.lock) else { return "no expiry".to_owned() };
+    format!("{lease}, {}renewed", if report.lock.is_renewed { "" } else { "not " })
 }
 
 /// Returns the results that differ by hold, each with its name. The worst one stands for similar results.

@@ -1,4 +1,4 @@
-//! Puts the cases into few rows, so that the text fits one screen. The page has a row for each.
+//! Puts the cases into few rows, so that each cause stands once. The page has a row for each.
 
 use std::cmp::Reverse;
 

@@ -3,10 +3,10 @@
 use anstyle::Style;
 use maud::{Markup, html};
 
-use super::brief::SCOPE;
+use super::brief::{GROUPS, SCOPE};
 use super::page::{self, PAGE_STYLE, page_body};
 use super::rows;
-use super::text::{self, DIM, Row, TextOptions, painted};
+use super::text::{self, DIM, Row, TextOptions, painted, paragraph};
 use crate::check::{CheckReport, Choice};
 use crate::judge::Level;
 use crate::report::html::prose;
@@ -14,42 +14,40 @@ use crate::scenario::Scenario;
 use crate::writing::paint::Styled as _;
 use crate::writing::web;
 
-const COLUMNS: [&str; 8] =
-    ["lock", "everyday", "outages", "long-delays", "latency", "messages", "blocked", "change"];
-const COSTS: &str =
-    "latency and messages: for each grant; blocked: how long a crashed holder keeps the lock";
+const COLUMNS: [&str; 7] =
+    ["lock", GROUPS[0], GROUPS[1], GROUPS[2], "latency", "messages", "blocked"];
+const LEGEND: &str = "The table shows each lock without a fix. Latency and messages are the costs of getting the lock once. \
+                      Blocked is how long a crashed holder keeps the lock.";
 
 fn cells(name: &str, check: &CheckReport) -> Vec<String> {
-    let change = match &check.recommendation {
-        Some(it) => format!("{} with: {}", it.level, it.changes.join(" + ")),
-        None if check.passes() => "needs no change".to_owned(),
-        None if check.is_advised => "no tried change gives a better level".to_owned(),
-        None => format!("not judged: {}", check.why_not_judged()),
-    };
     let levels = check.groups.iter().map(|it| it.level.to_string());
     let costs = rows::costs(check.cost.unwrap_or_default(), &check.cases);
-    [name.to_owned()].into_iter().chain(levels).chain(costs).chain([change]).collect()
+    [name.to_owned()].into_iter().chain(levels).chain(costs).collect()
 }
 
 pub fn choice_text(choice: &Choice, options: &TextOptions<'_>) -> String {
     let all = || choice.locks.iter().zip(&choice.checks);
     painted(options, |screen| {
-        screen.paragraph("", Style::new().bold(), &choice.why)?;
-        let row = |(name, check): (&String, &CheckReport)| {
-            let mut cells = cells(name, check);
-            Row { below: cells.pop(), cells, style: check.level.style() }
+        screen.paragraph("", Style::new().bold(), &choice.reasons[0])?;
+        choice.reasons[1..].iter().try_for_each(|it| paragraph(screen, Style::new(), it))?;
+        let row = |(name, check): (&String, &CheckReport)| Row {
+            cells: cells(name, check),
+            style: check.level.style(),
+            below: None,
         };
-        text::table(screen, &COLUMNS[..COLUMNS.len() - 1], all().map(row).collect())?;
-        screen.end_line()?;
+        text::table(screen, &COLUMNS, all().map(row).collect())?;
+        paragraph(screen, DIM, LEGEND)?;
         for (name, check) in all() {
             check
                 .warnings
                 .iter()
-                .try_for_each(|it| screen.paragraph("warning: ", DIM, &format!("{name}: {it}")))?;
+                .try_for_each(|it| paragraph(screen, DIM, &format!("warning: {name}: {it}")))?;
         }
-        [COSTS, SCOPE, "The check of one lock has its causes and its code."]
-            .into_iter()
-            .try_for_each(|line| screen.paragraph("", DIM, line))
+        paragraph(
+            screen,
+            DIM,
+            "Check one lock alone to see what the check assumes, and the code of its fix.",
+        )
     })
 }
 
@@ -62,9 +60,10 @@ pub fn choice_page(choice: &Choice) -> String {
 pub fn choice_body(choice: &Choice, address: &dyn Fn(&str, &Scenario) -> Option<String>) -> Markup {
     let all = || choice.locks.iter().zip(&choice.checks);
     html! {
-        p class="answer" { (choice.why) }
+        p class="answer" { (choice.reasons[0]) }
+        @for reason in &choice.reasons[1..] { p { (prose(reason)) } }
         (page::table(&COLUMNS, all().map(|(name, it)| (cells(name, it), it.level > Level::NotJudged, None))))
-        p class="dim" { (COSTS) ". " (prose(SCOPE)) }
+        p class="dim" { (LEGEND) " " (prose(SCOPE)) }
         @for (name, check) in all() { details { summary { (name) } (page_body(check, address)) } }
     }
 }

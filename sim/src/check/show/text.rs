@@ -7,7 +7,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::effect::{self, Effect};
 use super::rows::{self, CASE_COLUMNS};
-use super::{brief, short};
+use super::{advice, brief, short};
 use crate::check::question::shown;
 use crate::check::rates::table;
 use crate::check::report::CheckReport;
@@ -16,7 +16,7 @@ use crate::judge::Level;
 use crate::writing::paint::Styled as _;
 use crate::writing::paint::{PAGE_WIDTH, Painter};
 
-type Screen<'s> = Painter<'s, String>;
+pub type Screen<'s> = Painter<'s, String>;
 
 pub const DIM: Style = Style::new().dimmed();
 
@@ -33,11 +33,11 @@ pub struct TextOptions<'a> {
 /// Shows the lock and its level. [`text`] begins with the same lines.
 pub fn head_text(report: &CheckReport, options: &TextOptions<'_>) -> String {
     painted(options, |screen| {
-        screen.paragraph("", DIM, &rows::title(report))?;
+        screen.paragraph("", report.level.style().bold(), &rows::headline(report))?;
         for warning in &report.warnings {
             screen.paragraph("warning: ", AnsiColor::Yellow.on_default(), warning)?;
         }
-        screen.paragraph("", report.level.style().bold(), &format!("level: {}", report.level))
+        screen.paragraph("", DIM, &format!("level: {}", report.level))
     })
 }
 
@@ -46,7 +46,8 @@ pub fn head_text(report: &CheckReport, options: &TextOptions<'_>) -> String {
 pub fn text(report: &CheckReport, options: &TextOptions<'_>) -> String {
     head_text(report, options)
         + &painted(options, |screen| {
-            screen.paragraph("", report.level.style().bold(), &report.answer())?;
+            paragraph(screen, Style::new(), &report.answer())?;
+            paragraph(screen, DIM, &format!("{} {}", rows::conditions(report), brief::SCOPE))?;
             results(screen, report)?;
             if report.troubles.is_empty() { Ok(()) } else { rates(screen, report) }
         })
@@ -59,12 +60,10 @@ pub fn cures_text(report: &CheckReport, options: &TextOptions<'_>) -> String {
             report.cures.iter().map(|cure| effect::effect(report, cure)).collect();
         cures(screen, report, &effects)?;
         if let Some(it) = &report.recommendation {
-            screen.plain(&brief::with_code(
-                report,
-                &TextOptions { command: None, ..*options },
-                true,
-                true,
-            ))?;
+            advice::write(screen, report)?;
+            advice::side_remarks(report)
+                .iter()
+                .try_for_each(|it| paragraph(screen, Style::new(), it))?;
             return commands(screen, report, Some(&it.settings), options.command);
         }
         let best = effects.iter().filter(|it| it.repairs()).min_by_key(|it| it.cure.level);
@@ -88,6 +87,12 @@ pub fn painted(
     // Writing into a string cannot fail.
     let _ = write(&mut Painter { out: &mut page, colour: options.colour, width: PAGE_WIDTH });
     page
+}
+
+/// Writes a paragraph after an empty line.
+pub fn paragraph(screen: &mut Screen<'_>, style: Style, text: &str) -> fmt::Result {
+    screen.end_line()?;
+    screen.paragraph("", style, text)
 }
 
 /// A row of a table, and a paragraph below it.
@@ -223,13 +228,12 @@ fn commands(
     let Some(command) = command else { return Ok(()) };
     let mut lines = Vec::new();
     lines.extend(report.worst_run().map(|name| format!("--run {name}")));
-    let passing = brief::passing(report).map(|it| (it, ", and the check that passes"));
+    let passing = advice::passing(report).map(|it| (it, ", and the check that passes"));
     let next = passing.or_else(|| Some((shown(cure?), ", and the check with that cure")));
     lines.extend(next.iter().map(|it| it.0.trim_start().to_owned()));
     if !lines.is_empty() {
         let more = next.map_or("", |it| it.1);
-        let gap = if cure.is_some() { "" } else { "\n" };
-        screen.plain(&format!("{gap}A run as a timeline (--format html gives a page){more}:\n"))?;
+        screen.plain(&format!("\nA run as a timeline (--format html gives a page){more}:\n"))?;
     }
     lines.iter().try_for_each(|line| screen.plain(&format!("  {command} {line}\n")))
 }

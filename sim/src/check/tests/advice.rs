@@ -11,10 +11,7 @@ fn advised(check: &Check) -> CheckReport {
     let command = format!("fencepost check {}", check.question.asked);
     let options = TextOptions { colour: false, command: Some(&command) };
     let shown = brief_text(&report, &options) + &advice_text(&report, &options);
-    assert!(
-        shown.lines().count() <= 25 && shown.lines().all(|it| it.chars().count() <= 100),
-        "{shown}"
-    );
+    assert!(shown.lines().all(|it| it.chars().count() <= 100), "{shown}");
     report
 }
 
@@ -23,10 +20,7 @@ fn advised(check: &Check) -> CheckReport {
 fn a_recommendation_combines_cures_and_needs_each_of_them() {
     let asked = "timeout=10 work=2s";
     let report = advised(&check_of("redis-py", "", asked, ""));
-    assert_eq!(
-        report.groups[1].cause.as_deref(),
-        Some("a restart of Redis in 100 ms forgets the lock")
-    );
+    assert_eq!(report.groups[1].cause.as_deref(), Some("Redis restarts and forgets the lock"));
     let page = page(&report);
     assert_eq!(page.matches("<img").count(), 5, "three margins and two cases fail");
     assert!(
@@ -60,7 +54,9 @@ fn a_token_comes_before_a_lease_and_a_lock_that_needs_no_change_is_taken() {
     let second = change.second_choice.as_deref();
     assert_eq!(
         second,
-        Some("lease of 42s, but a process pause of 41 s (above your limit) still loses data")
+        Some(
+            "set the lease to 42s. Then a process pause of 41 s (above your limit) still loses data"
+        )
     );
     let plain =
         advised(&check_of("redis-py", "", "timeout=2 work=1s", LIMITS).second_choice(false));
@@ -70,30 +66,34 @@ fn a_token_comes_before_a_lease_and_a_lock_that_needs_no_change_is_taken() {
     );
     assert_eq!((long.level, &long.recommendation), (Level::Holds, &None));
     let choice = Choice::new(vec!["short".to_owned(), "long".to_owned()], vec![short, long]);
-    assert_eq!(choice.why, "Take long. As it is, it holds. The next best, short, still overlaps.");
+    let short = "short can lose data: a process pause of 1 s lets the lease run out. \
+                 The fix is to let your database issue a fencing token. \
+                 Then it loses no data, but can let two clients act at once.";
+    assert_eq!(choice.reasons, ["Take long: it holds.", short]);
 }
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_brief_answer_says_what_only_a_short_search_has_shown() {
     let own_token = "work=1s lease=3s persistence=aof-always";
-    for (lock, settings, subject) in
-        [("redis-py", "timeout=2 work=1s", "it"), ("redisson", own_token, "a short search")]
-    {
+    for (lock, settings, result) in [
+        ("redis-py", "timeout=2 work=1s", "no data is lost"),
+        ("redisson", own_token, "a short search finds no lost data"),
+    ] {
         let [whole, brief] =
             [false, true].map(|it| advised(&check_of(lock, "", settings, LIMITS).brief(it)));
         let [of_whole, of_brief] = [&whole, &brief].map(|it| it.recommendation.as_ref().unwrap());
         assert_eq!((&of_brief.settings, of_brief.level), (&of_whole.settings, Level::Overlaps));
         assert!(2 * of_brief.after.search.runs < of_whole.after.search.runs, "{lock}");
+        assert!(of_whole.second_choice.is_some() && of_brief.second_choice.is_none(), "{lock}");
         let options = TextOptions { colour: false, command: Some("check") };
         let [whole, brief] = [whole, brief].map(|it| advice_text(&it, &options));
         for (in_whole, in_brief) in [
-            ("This passes: check", "Confirm it: check"),
-            ("Then it loses no data", &format!("Then {subject} loses no data")),
+            ("This check has the fix, and passes", "Confirm the fix"),
+            ("With this fix, no data is lost", result),
         ] {
             assert!(whole.contains(in_whole) && brief.contains(in_brief), "{whole}{brief}");
         }
-        assert!(brief.contains(" of at most ") && !whole.contains("at most"), "{whole}{brief}");
     }
 }
 
@@ -112,7 +112,7 @@ fn the_second_choice_marks_a_fault_above_a_limit_and_has_cases_that_the_lock_has
         ("timeout=2 work=1500ms", "everyday", " (above your limit) still loses data"),
         ("timeout=2 work=3s", "", " or a crashed server still loses data"),
     ] {
-        let report = advised(&check_of("redis-py", "", settings, limits).brief(true));
+        let report = advised(&check_of("redis-py", "", settings, limits));
         let second = report.recommendation.unwrap().second_choice.unwrap();
         assert!(second.ends_with(part), "{second}");
     }
@@ -163,12 +163,12 @@ fn the_token_of_the_lock_is_taken_where_it_cannot_repeat() {
 fn only_a_protected_overlap_gets_the_command_that_accepts_it() {
     let fenced = answered("redis-py", "", "timeout=2 work=1s token_from=store", LIMITS);
     let text = said(&fenced);
-    assert!(text.contains("two holders, and the store refuses the late one"), "{text}");
-    assert!(text.contains("This passes: check --accept overlaps"), "{text}");
+    assert!(text.contains("the database refuses the one with the older token"), "{text}");
+    assert!(text.contains("and passes:   check --accept overlaps"), "{text}");
     let unfenced = question("redis-py", "", "timeout=2").unwrap().scenario;
     let protection = protection::Protection::of(&unfenced, &fenced.kinds, false);
     let text = said(&CheckReport { protection, ..fenced });
-    assert!(text.contains("only by luck") && !text.contains("This passes"), "{text}");
+    assert!(text.contains("only by luck") && !text.contains("passes"), "{text}");
 }
 
 #[test]
@@ -199,7 +199,7 @@ fn a_token_under_too_short_a_lease_sells_nothing_and_is_no_cure() {
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_row_lock_gets_one_transaction_keepalives_and_a_time_out() {
     let report = advised(&check_of("pg-row", "", "work=2s stock_in=store", ""));
-    assert!(said(&report).contains("data in another store"), "{}", said(&report));
+    assert!(said(&report).contains("data in another database"), "{}", said(&report));
     let advice = report.recommendation.unwrap();
     assert_eq!(
         advice.changes,

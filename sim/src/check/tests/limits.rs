@@ -11,7 +11,7 @@ fn a_lock_holds_within_limits_until_a_change_uses_up_the_room() {
     let report = answered("redis-py", "", DURABLE, LIMITS);
     assert_eq!((report.level, report.safe), (Level::Holds, Some(true)), "{}", report.answer());
     assert!(
-        report.answer().ends_with("A pause breaks it from 13 s, and your limit is 4 s."),
+        report.answer().ends_with("A pause breaks the lock from 13 s, and your limit is 4 s."),
         "{}",
         report.answer()
     );

@@ -181,7 +181,7 @@ fn a_lock_that_does_not_renew_has_no_such_margin() {
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_cures_show_the_longer_outage_and_the_longer_wait() {
     let report = check_of("client-go", "", "", "").run().unwrap();
-    assert_one_screen(&report);
+    assert_fits_terminal(&report);
     let shown = cures_text(&report, &TextOptions::default());
     let row = |start: &str| shown.lines().find(|line| line.starts_with(start)).expect(start);
     // A rival sees the last renewal and the end of the lease up to one poll of 4.4 s late each.

@@ -82,16 +82,16 @@ fn breaks(report: &CheckReport, fault: &str) -> Option<u64> {
     report.margins.iter().filter(|it| it.fault == fault).filter_map(Margin::breaks_from).min()
 }
 
-/// Checks that the whole text has at most 70 lines in a terminal of 100 columns. Only a command may be wider.
+/// Checks that the whole text fits a terminal of 100 columns. Only a command may be wider.
 #[track_caller]
-fn assert_one_screen(report: &CheckReport) {
+fn assert_fits_terminal(report: &CheckReport) {
     let command = format!("fencepost check {} --on {}", report.lock.name, report.servers);
     let options = TextOptions { colour: false, command: Some(&command) };
     let shown = text(report, &options) + &cures_text(report, &options);
-    let height = |line: &str| line.chars().count().div_ceil(100).max(1);
-    let lines: usize = shown.lines().map(height).sum();
-    assert!(lines <= 70, "{lines} lines\n{shown}");
-    assert!(shown.lines().all(|line| height(line) == 1 || line.contains(&command)), "{shown}");
+    assert!(
+        shown.lines().all(|line| line.chars().count() <= 100 || line.contains(&command)),
+        "{shown}"
+    );
 }
 
 fn count(report: &CheckReport, trouble: Trouble, kind: ViolationKind) -> u64 {
@@ -172,7 +172,7 @@ fn the_answer_does_not_depend_on_the_threads() {
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_text_fits_a_terminal_and_the_page_escapes_names() {
     let report = check_of("redis-py", "", "timeout=10s work=2s", "").run().unwrap();
-    assert_one_screen(&report);
+    assert_fits_terminal(&report);
     let file = "title = '<b>&'\nbackend.kind = 'redis'\nlock.recipe = 'set-nx'";
     let question = Question::of_file("x.toml", file, &[]).unwrap();
     let report = Check::new(question).seeds(0..1).run().unwrap();
