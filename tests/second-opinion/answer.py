@@ -61,7 +61,7 @@ def parse(text: str) -> Answer:
     cases = _cases(text[case_head.start() :])
     if None in cases.values() or any("not judged" in cell for holds in rows.values() for row in holds for cell in row):
         level = None
-    lease = re.search(r"(?:, lease|The lease is) (\w+)", " ".join(head.split()))
+    lease = re.search(r"(?:, lease|The lease is) ([\d.]+ ?\w+)", " ".join(head.split()))
     return Answer(level, (nanos(lease[1]) or None) if lease else None, margins, cases)
 
 

@@ -229,6 +229,9 @@ impl Base {
 }
 
 impl Kept for Base {
+    /// Each case repeats its near misses on the same base runs, and on ZooKeeper these are thousands.
+    const MOST_BYTES: usize = 192 << 20;
+
     fn bytes(&self) -> usize {
         let lists = [&self.moments, &self.sample, &self.timed, &self.first_hold];
         let moments =

@@ -16,9 +16,6 @@ use crate::place::Placed;
 use crate::strategy::clocks::Notes;
 use crate::subject::{Experiment, Ran, Subject};
 
-/// A table takes no more entries once they have about this many bytes.
-const MOST_BYTES: usize = 48 << 20;
-
 /// The runs of one lock.
 #[derive(Default)]
 pub struct Memory {
@@ -51,6 +48,9 @@ impl AttemptKey {
 
 /// What the search keeps of a run.
 pub(crate) trait Kept: Clone {
+    /// Its table takes no more entries once they have about this many bytes.
+    const MOST_BYTES: usize = 48 << 20;
+
     /// Returns the approximate size of the memory that it points to.
     fn bytes(&self) -> usize;
 }
@@ -104,7 +104,7 @@ impl<K: PartialEq, V: Kept> Table<K, V> {
         let (value, ran) = run().map_err(|why| tally.failure = Some(why)).ok()?;
         let Ran { events, has_refusal, .. } = tally.count(Ok(ran))?;
         let mut entries = lock();
-        if entries.bytes < MOST_BYTES {
+        if entries.bytes < V::MOST_BYTES {
             entries.bytes +=
                 size_of::<Entry<K, V>>() + size_of_val(&experiment.faults[..]) + value.bytes();
             let all = entries.by_hash.get_or_default(hash);

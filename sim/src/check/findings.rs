@@ -1,5 +1,6 @@
 //! Searches one lock with each of its holds, and puts the margins, the cases and the random faults together.
 
+mod brief;
 mod early;
 mod long_work;
 
@@ -39,6 +40,8 @@ pub struct Findings {
     pub cases: Vec<Case>,
     pub random: RandomRuns,
     pub tried: Tried,
+    /// The cases that were not tried, because a brief answer would not name them.
+    pub unnamed: Vec<&'static str>,
     /// For each hold, where faults have broken the lock.
     pub hints: Vec<Vec<Hint>>,
     /// The runs that break the lock within the limits.
@@ -96,6 +99,8 @@ pub struct Search<'s> {
     is_alone: bool,
     pub seeks_lost_lock: bool,
     pub tries_long_work: bool,
+    /// Whether the answer shows only the level and the first cause of each group.
+    pub names_one_cause: bool,
     /// Set if only the first case above this level matters.
     pub ends_above: Option<Level>,
     pub adjusts: Option<Adjust<'s>>,
@@ -130,12 +135,19 @@ impl<'s> Search<'s> {
             is_alone: question.is_alone,
             seeks_lost_lock: is_renewed,
             tries_long_work: !is_renewed && question.hold().is_none(),
+            names_one_cause: false,
             ends_above: None,
             adjusts: None,
             hints: &[],
             memory: None,
             early: None,
         }
+    }
+
+    /// `None` if the search has only one hold.
+    pub fn of_first_hold(&self) -> Option<Self> {
+        let [first, _, ..] = self.holds[..] else { return None };
+        Some(Self { holds: vec![first], tries_long_work: false, ..self.clone() })
     }
 
     pub fn at_all_moments_of_shortest_hold(self) -> Self {
@@ -183,9 +195,12 @@ impl<'s> Search<'s> {
             return all;
         }
         self.try_without_faults(&subject, watch);
+        all.unnamed = self.unnamed_outages(&subject, (runner, watch));
+        let assumed = self.assumed.only(|it| !all.unnamed.contains(&it));
+        let named = Search { assumed: &assumed, ..self.clone() };
         let at = |place: usize| {
             let hints = self.hints.get(place).or(self.hints.last()).map_or(&[][..], Vec::as_slice);
-            self.at(self.holds[place], hints, &subject, (runner, watch))
+            named.at(self.holds[place], hints, &subject, (runner, watch))
         };
         let (parts, lost_lock): (Vec<Findings>, _) = rayon::join(
             || (0..self.holds.len()).into_par_iter().map(at).collect(),

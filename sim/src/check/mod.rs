@@ -8,7 +8,7 @@
 //! let limits = "pause=0s,cut=0s,clock=1s,late-write=6s,\
 //!               server-killed=never,server-power-loss=never,long-outage=never";
 //! let check = Check::new(question).assume(limits.parse()?).seeds(0..2).rates(false);
-//! let report = check.troubles(&mut |_| std::ops::ControlFlow::Continue(()))?;
+//! let report = check.run()?;
 //! assert_eq!(report.level, Level::Holds, "{}", report.answer());
 //! // The lease less the work.
 //! assert_eq!(report.margins[0].two_holders_ms.map(|ms| ms / 100), Some(130));
@@ -167,7 +167,8 @@ impl Check {
         self
     }
 
-    /// Sets whether only the brief text shows the recommendation. A change that protects the data then gets a short search.
+    /// Sets whether only the brief text shows the report. The report then lacks what that text does not name, and a
+    /// change that protects the data gets a short search.
     #[doc(hidden)]
     pub const fn brief(mut self, is_brief: bool) -> Self {
         self.is_brief = is_brief;
@@ -231,7 +232,7 @@ impl Check {
         let mut search = Watch::over(&pool, scenario, progress, |watch| {
             self.search(&self.question, Depth::Whole, watch)
         })?;
-        search.early = Some(&known);
+        (search.early, search.names_one_cause) = (Some(&known), self.is_brief);
         let (mut head, mut is_told) = (self.report(search.untried(), Level::LosesData), false);
         let mut tell = |has_lost_data: bool| {
             let groups = known.groups().clone();
@@ -264,7 +265,9 @@ impl Check {
     }
 
     fn search<'s>(&'s self, question: &'s Question, depth: Depth, watch: &Watch) -> Search<'s> {
-        Search::new(question, &self.assumed, self.seeds.clone(), depth, watch)
+        let mut search = Search::new(question, &self.assumed, self.seeds.clone(), depth, watch);
+        search.seeks_lost_lock &= !self.is_brief || self.assumed.outage.is_some();
+        search
     }
 
     fn report(&self, found: Findings, level: Level) -> CheckReport {
@@ -296,6 +299,7 @@ impl Check {
             accepted: self.accepted,
             recommendation: None,
             is_advised: false,
+            unnamed: found.unnamed,
             hints: found.hints,
             failing: found.failing,
             kinds: found.kinds,

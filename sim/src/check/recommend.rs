@@ -311,7 +311,10 @@ impl Check {
         let mut search = Search::new(question, &assumed, Some(0..0), Depth::Short, watch);
         (search.hints, search.memory, search.ends_above) = (&hints, Some(memory), Some(known));
         search.seeks_lost_lock &= lost_lock::ROWS.iter().any(|row| row.name == name);
-        let mut found = search.run(watch);
+        // One failure rules a set out, and long work takes most of the time.
+        let first = search.of_first_hold().filter(|_| self.is_brief).map(|it| it.run(watch));
+        let failed = first.filter(|it| it.level() > known.max(Level::NotJudged));
+        let mut found = failed.unwrap_or_else(|| search.run(watch));
         // A case ends at its first lost data, which can hide a stuck lock at another moment. A brief answer has no whole
         // search that would show it.
         let is_case = name != ALL_LIMITS.name && case::all().iter().any(|row| row.name == name);
@@ -384,11 +387,12 @@ fn can_repeat_token(fenced: &Question, memory: &Memory, watch: &Watch) -> bool {
     is_of_lock && (shows_it(Depth::Short) || shows_it(Depth::Pair))
 }
 
-/// Returns the margins and cases that have failed. If the lock fails without a fault, any of them may.
+/// Returns the margins and cases that have failed or were not tried. If the lock fails without a fault, any of them may.
 fn failures(report: &CheckReport) -> Vec<&'static str> {
     let margins = report.margins.iter().map(|it| (it.fault, it.level));
     let all = margins.chain(report.cases.iter().map(|it| (it.name, it.level)));
-    let mut names: Vec<&str> = all.filter(|it| it.1 > Level::NotJudged).map(|it| it.0).collect();
+    let mut names = report.unnamed.clone();
+    names.extend(all.filter(|it| it.1 > Level::NotJudged).map(|it| it.0));
     if names.contains(&NO_FAULT.name) {
         names.extend(case::all().iter().map(|row| row.name));
     }

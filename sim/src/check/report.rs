@@ -56,6 +56,9 @@ pub struct CheckReport {
     /// Whether the check has looked for one.
     #[serde(skip)]
     pub(super) is_advised: bool,
+    /// The cases that were not tried, because a brief answer would not name them.
+    #[serde(skip)]
+    pub(super) unnamed: Vec<&'static str>,
     /// Where faults have broken the lock, for the search of its cures.
     #[serde(skip)]
     pub(super) hints: Vec<Vec<fencepost_search::Hint>>,

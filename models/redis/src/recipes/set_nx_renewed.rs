@@ -45,7 +45,7 @@ impl Method for SetNxRenewed {
         keys.key("renew_every", every, Maybe(Time::from(MILLISECOND)), &mut it.renew_every);
         let lost = "what a holder does if a renewal finds the lock lost";
         keys.key("on_lost", lost, OneOf("reaction", OnLost::ALL), &mut it.on_lost);
-        let keeps = "whether a client has one value for all its holds, and takes a key that has this value, as RQ does";
+        let keeps = "whether a client has the same value in each turn, and takes a key that has this value, as RQ does";
         keys.key("keeps_value", keeps, Switch, &mut it.keeps_value);
         let release = "how a holder removes its key";
         keys.key("release", release, OneOf("release", Release::ALL), &mut it.release);

@@ -34,7 +34,7 @@ pub fn write(screen: &mut Screen<'_>, report: &CheckReport) -> fmt::Result {
             let begins_step = number == 0 || line.starts_with("-- ") && line.ends_with(':');
             screen.plain(&format!("{}{indent}{line}\n", if begins_step { "\n" } else { "" }))?;
         }
-        paragraph(screen, Style::new(), catch)?;
+        paragraph(screen, Style::new(), &format!("Note: {catch}"))?;
     }
     result(report).map_or(Ok(()), |it| paragraph(screen, Style::new(), &it))
 }

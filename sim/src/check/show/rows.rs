@@ -12,6 +12,7 @@ use crate::check::margin::Margin;
 use crate::check::report::{CheckReport, Cost, CureReport, GroupReport, LockReport, Tried};
 use crate::check::times::about;
 use crate::judge::Level;
+use crate::report::html::drawing::spaced;
 use crate::scenario::Backend;
 use fencepost_search::table::HOLDER_KILLED;
 
@@ -50,7 +51,7 @@ fn subject(report: &CheckReport) -> String {
 /// Says which lease and which work the answer is about.
 pub fn assumptions(report: &CheckReport) -> String {
     let lock = &report.lock;
-    let lease = match granted_lease(lock) {
+    let lease = match granted_lease(lock, spaced) {
         None => "The lock never expires.".to_owned(),
         Some(lease) if lock.is_renewed => {
             format!("The lease is {lease}, and the holder renews it.")
@@ -93,7 +94,7 @@ pub fn conditions(report: &CheckReport) -> String {
     all.collect::<Vec<_>>().join(" ")
 }
 
-fn granted_lease(lock: &LockReport) -> Option<String> {
+fn granted_lease(lock: &LockReport, show: fn(Duration) -> String) -> Option<String> {
     let (granted, shown) = (lock.granted_lease_ms?, |millis| show(Duration::from_millis(millis)));
     let asked = lock.lease_ms.filter(|asked| *asked != granted);
     Some(
@@ -103,7 +104,7 @@ fn granted_lease(lock: &LockReport) -> Option<String> {
 
 /// Names the lease that the servers grant.
 pub fn lease(report: &CheckReport) -> String {
-    let Some(lease) = granted_lease(&report.lock) else { return "no expiry".to_owned() };
+    let Some(lease) = granted_lease(&report.lock, show) else { return "no expiry".to_owned() };
     format!("{lease}, {}renewed", if report.lock.is_renewed { "" } else { "not " })
 }
 

@@ -99,6 +99,20 @@ fn a_brief_answer_says_what_only_a_short_search_has_shown() {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
+fn a_brief_answer_leaves_outages_out_only_if_a_restart_loses_data_and_has_the_same_groups() {
+    let go_on = &mut |_: &HuntReport| ControlFlow::Continue(());
+    for (persistence, has_power_loss) in [("none", false), ("aof-everysec", true)] {
+        let settings = format!("timeout=2 work=1s persistence={persistence}");
+        let [whole, brief] = [false, true]
+            .map(|it| check_of("redis-py", "", &settings, "").brief(it).troubles(go_on).unwrap());
+        assert_eq!((&brief.groups, &brief.margins), (&whole.groups, &whole.margins));
+        assert_eq!(brief.groups[1].level, Level::LosesData);
+        assert_eq!(brief.cases.iter().any(|it| it.name == "server-power-loss"), has_power_loss);
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
 fn a_brief_answer_finds_a_stuck_lock_that_lost_data_has_hidden() {
     let report = advised(&check_of("django-pglock", "", "work=1s", "").brief(true));
     let changes = report.recommendation.unwrap().changes;

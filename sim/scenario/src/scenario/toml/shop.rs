@@ -42,7 +42,7 @@ pub(super) fn shop(keys: &mut Keys<'_, '_>, it: &mut Shop) {
     let fencing = "the requests on which the store checks tokens; it refuses a token that is older \
                    than the newest it has seen";
     keys.shown("fencing", fencing, OneOf("fencing mode", &FENCING_MODES), &mut it.fencing);
-    let from = "who issues the fencing token; with `store`, a holder claims one when it reads the stock, and \
+    let from = "who issues the fencing token; with `store`, a holder gets one when it reads the stock, and \
                 the store checks it even if `fencing` is off";
     keys.key(
         "token_from",
