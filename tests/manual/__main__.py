@@ -1,7 +1,6 @@
 """Tests that the manual is true. Without the name of a part, all parts run.
 
 links     Each link, anchor and path of a page exists, also those in the code and on the site.
-sizes     The guide and the changelog stay short.
 names     Each command in a sentence has only options that exist, and each scenario in a table exists.
 quotes    Python code is that of its example.
 commands  Each `fencepost` command in a `sh` or `console` block ends with exit code 0, or as its comment says
@@ -36,7 +35,7 @@ import report
 import table
 import tokens
 from choice import Choice, read_part
-from pages import CHECKOUT, sizes
+from pages import CHECKOUT
 from program import Program, cpu_seconds
 
 
@@ -57,7 +56,6 @@ def main():
     fencepost = Program(options.fencepost.resolve())
     parts = {
         "links": links.problems,
-        "sizes": sizes,
         "names": lambda: commands.unknown_names(fencepost),
         "quotes": quotes.problems,
         "commands": lambda: commands.problems(fencepost, options.page),

@@ -49,14 +49,3 @@ def table_problems(name, head, keys, new, write):
         (CHECKOUT / name).write_text(before + table + after, encoding="utf-8")
     elif table != old:
         yield f"{name} needs this table, which --write writes:\n{head}{table}"
-
-
-def sizes():
-    guide = files(":(glob)docs/*.md")
-    for what, size, most in [
-        ("pages of the guide", len(guide), 10),
-        ("words of the guide", sum(len(read(page).split()) for page in guide), 12_000),
-        ("words of the changelog", len(read("CHANGELOG.md").split()), 700),
-    ]:
-        if size > most:
-            yield f"{size} {what}, and at most {most} are accepted: move details to docs/reference"

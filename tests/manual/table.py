@@ -34,7 +34,7 @@ DATA = {"loses-data": "**oversold**", "gets-stuck": "safe, but can get stuck", "
 
 
 def with_token(fencepost, lock, setting):
-    text = fencepost.run(f"fencepost check {lock} --set {setting}", until=("level: loses-data", "This judges")).stdout
+    text = fencepost.run(f"fencepost check {lock} --set {setting}", until=("level: loses-data", "The lease is")).stdout
     if "gives no tokens" in text:
         return "has none"
     return DATA["not-judged" if "not judged" in text else re.search(r"^level: (\S+)", text, re.MULTILINE)[1]]

@@ -37,9 +37,14 @@ pub fn brief_text(report: &CheckReport, options: &TextOptions<'_>) -> String {
                     &cause,
                 )?;
             }
-            let all = remarks(report).into_iter().chain(doubt(report));
-            all.chain([rows::assumptions(report)])
-                .try_for_each(|it| paragraph(screen, Style::new(), &it))
+            let mut all = remarks(report).into_iter().chain(doubt(report));
+            all.try_for_each(|it| paragraph(screen, Style::new(), &it))?;
+            screen.end_line()?;
+            // With a line for each sentence, no number is parted from its unit.
+            for sentence in rows::assumptions(report).split_inclusive(". ") {
+                screen.paragraph("", Style::new(), sentence)?;
+            }
+            Ok(())
         })
 }
 
