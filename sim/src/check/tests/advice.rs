@@ -66,7 +66,7 @@ fn a_token_comes_before_a_lease_and_a_lock_that_needs_no_change_is_taken() {
     );
     assert_eq!((long.level, &long.recommendation), (Level::Holds, &None));
     let choice = Choice::new(vec!["short".to_owned(), "long".to_owned()], vec![short, long]);
-    let short = "short can lose data: a process pause of 1 s lets the lease run out. \
+    let short = "short can lose data: the sum of the everyday faults loses data. \
                  The fix is to let your database issue a fencing token. \
                  Then it loses no data, but can let two clients act at once.";
     assert_eq!(choice.reasons, ["Take long: it holds.", short]);

@@ -179,7 +179,7 @@ fn zookeeper_grants_a_shorter_session_and_no_cure_asks_for_more() {
     assert!(
         text(&report, &TextOptions::default())
             .replace('\n', " ")
-            .contains("lease 40s (asked for 180s)")
+            .contains("The lease is 40 s (asked for 180 s)")
     );
     assert!(report.cures.iter().all(|cure| !cure.change.starts_with("lease of")));
     assert_eq!(report.cures[0].change, "holder stops at SUSPENDED");
