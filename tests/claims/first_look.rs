@@ -3,8 +3,8 @@
 #[path = "../../examples/first-look/src/page.rs"]
 mod page;
 
+use fencepost::judge::ViolationKind::StaleWrite;
 use fencepost::report;
-use fencepost_stories::of_corpus;
 
 #[test]
 fn the_first_command_fits_seventy_lines() {
@@ -14,18 +14,19 @@ fn the_first_command_fits_seventy_lines() {
 }
 
 #[test]
-fn each_system_oversells_without_a_token_and_not_with_one() {
-    for (_, [failure, cure]) in page::SYSTEMS {
-        assert!(of_corpus(cure).cures.iter().any(|it| it == failure), "{cure}");
-        for (name, sold) in [(failure, 2), (cure, 1)] {
-            let scenario = of_corpus(name);
-            let outcome = scenario.run(scenario.seed).unwrap();
-            let verdict = &outcome.verdict;
+fn each_system_oversells_without_a_token_and_refuses_the_stale_holder_with_one() {
+    for (_, name, seed) in page::SYSTEMS {
+        let [failure, cure] = page::scenarios(name).unwrap();
+        for (scenario, ending, sold) in [(failure, "", 2), (cure, "-store-token", 1)] {
+            let outcome = scenario.run(seed).unwrap();
+            let (verdict, trace) = (&outcome.verdict, report::trace(&scenario, &outcome));
             assert_eq!(
                 (verdict.books.initial, verdict.books.sold, verdict.max_holders),
                 (1, sold, 2)
             );
-            insta::assert_snapshot!(name, report::trace(&scenario, &outcome));
+            assert_eq!(verdict.first(StaleWrite).is_none(), sold == 1, "{name}");
+            assert_eq!(trace.contains("its token 1 is behind 2"), sold == 1, "{name}");
+            insta::assert_snapshot!(format!("{name}{ending}"), trace);
         }
     }
 }

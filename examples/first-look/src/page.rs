@@ -6,20 +6,25 @@ use std::time::Duration;
 
 use fencepost_scenario::corpus;
 use fencepost_scenario::judge::{Books, Level, ViolationKind, holds};
-use fencepost_scenario::scenario::{Backend, Outcome, Scenario};
+use fencepost_scenario::scenario::{Backend, Outcome, Scenario, TokenFrom};
 use fencepost_scenario::story::{Mechanism, two_grants};
 use fencepost_scenario::world::history::{Event, Record};
 use fencepost_timeline::describe::{Glyph, Sentence, State, View as _, walk};
 use fencepost_timeline::paint::{PAGE_WIDTH, Painter, Styled as _};
 use fencepost_timeline::roles::Roles;
 
-/// Each system with the scenarios of its failure and of its cure.
-pub const SYSTEMS: [(&str, [&str; 2]); 4] = [
-    ("One Redis", ["paused-holder", "paused-holder-store-token"]),
-    ("Redis with Sentinel", ["sentinel-lost-lock", "sentinel-lost-lock-store-token"]),
-    ("RedLock", ["redlock-restart-forgets", "redlock-restart-forgets-store-token"]),
-    ("ZooKeeper", ["zookeeper-paused-holder", "zookeeper-paused-holder-store-token"]),
+/// Each system with its scenario and a seed. Under RedLock's seed, the buyers get their tokens in the order of their
+/// grants. The lesson `redlock` has the other order too.
+pub const SYSTEMS: [(&str, &str, u64); 4] = [
+    ("One Redis", "paused-holder", 2),
+    ("Redis with Sentinel", "sentinel-lost-lock", 27),
+    ("RedLock", "redlock-restart-forgets", 50),
+    ("ZooKeeper", "zookeeper-paused-holder", 1),
 ];
+
+/// Two buyers come once each, so the store issues two tokens.
+const BUYERS: u16 = 2;
+const BROWSE: Duration = Duration::from_secs(120);
 
 const OPENING: &str = "\
 A shop has one piece. Each buyer takes a lock, reads the stock, and writes one less.
@@ -27,34 +32,36 @@ Each seed runs twice. The second time, the store gives each holder a fencing tok
 that grows. It takes a write only with the newest one.
 ";
 
-const CLOSING: &str = "
-A token does not prevent two holders. It prevents the second sale.
-Next: cargo install --locked --path sim, then fencepost demo
-";
-
 type Screen<'s> = Painter<'s, String>;
 
 pub fn page(colour: bool) -> Result<String, Box<dyn Error>> {
     let mut page = OPENING.to_owned();
     let screen = &mut Painter { out: &mut page, colour, width: PAGE_WIDTH };
-    for (system, [failure, cure]) in SYSTEMS {
-        let (scenario, broken) = run(failure)?;
-        let (lease, seed) = (seconds(scenario.granted_lease().unwrap_or_default()), scenario.seed);
-        screen.plain(&format!(
-            "\n{system}, lease {lease}   (fencepost run {failure} --seed {seed})\n"
-        ))?;
-        story(screen, &scenario, &broken)?;
+    for (system, name, seed) in SYSTEMS {
+        let [failure, cure] = scenarios(name)?;
+        let (broken, cured) = (failure.run(seed)?, cure.run(seed)?);
+        let lease = seconds(failure.granted_lease().unwrap_or_default());
+        screen.plain(&format!("\n{system}, lease {lease}   ({name}, seed {seed})\n"))?;
+        story(screen, &failure, &broken)?;
         books(screen, "  without a token: ", &broken)?;
-        books(screen, "  with a token:    ", &run(cure)?.1)?;
+        books(screen, "  with a token:    ", &cured)?;
     }
-    Ok(page + CLOSING)
+    Ok(format!(
+        "{page}
+A token does not prevent two holders. It prevents the second sale.
+Next:   cargo install --locked --path sim, then fencepost demo
+Replay: fencepost run NAME --seed SEED --set shop.buyers={BUYERS} --set shop.browse={}s
+",
+        BROWSE.as_secs()
+    ))
 }
 
-fn run(name: &str) -> Result<(Scenario, Outcome), Box<dyn Error>> {
+/// Returns a scenario without a token, and with the store's.
+pub fn scenarios(name: &str) -> Result<[Scenario; 2], Box<dyn Error>> {
     let known = corpus::find(name).ok_or_else(|| format!("the corpus has no `{name}`"))?;
-    let scenario = Scenario::from_toml(name, known.toml)?;
-    let outcome = scenario.run(scenario.seed)?;
-    Ok((scenario, outcome))
+    let failure = Scenario::from_toml(name, known.toml)?
+        .but(|s| (s.shop.buyers, s.shop.buyer.browse) = (BUYERS, (BROWSE, BROWSE)));
+    Ok([failure.clone(), failure.but(|s| s.shop.lock_use.token_from = TokenFrom::Store)])
 }
 
 /// Writes the steps that lead to two holders, and how long both hold the lock.
@@ -113,19 +120,26 @@ fn cause(state: &State<'_>, record: &Record, said: &[Sentence]) -> Option<String
     }
 }
 
+/// Writes the orders that the store has refused, and then the sales.
 fn books(screen: &mut Screen<'_>, label: &str, outcome: &Outcome) -> fmt::Result {
     let books @ Books { initial, sold, .. } = outcome.verdict.books;
     let style = if books.surplus() == 0 { Level::Holds } else { Level::LosesData }.style();
-    screen.paragraph(
-        label,
-        style,
-        &format!("{sold} sold of {initial}, {} oversold", books.oversold()),
-    )?;
+    let (mut lines, mut buyers) = (Vec::new(), Vec::new());
+    walk(outcome, &Roles::of(&outcome.run.history), |state, _, record, said| {
+        let refusals = said.iter().filter(|it| it.mark == Some(Glyph::Refused));
+        lines.extend(refusals.map(|it| format!("The {}.", it.text)));
+        if state.history().note_of(record).is_some_and(|it| it.kind() == "write-taken") {
+            buyers.extend(state.brought_by(record).map(|it| state.name(it.from).to_owned()));
+        }
+        fmt::Result::Ok(())
+    })?;
+    let (buyers, oversold) = (buyers.join(" and to "), books.oversold());
+    lines.push(format!(
+        "The piece goes to {buyers}: {sold} sold of {initial}, {oversold} oversold."
+    ));
     let indent = " ".repeat(label.len());
-    walk(outcome, &Roles::of(&outcome.run.history), |_, _, _, said| {
-        let mut refusals = said.iter().filter(|it| it.mark == Some(Glyph::Refused));
-        refusals.try_for_each(|it| screen.paragraph(&indent, style, &format!("The {}.", it.text)))
-    })
+    let labels = std::iter::once(label).chain(std::iter::repeat(indent.as_str()));
+    labels.zip(&lines).try_for_each(|(label, line)| screen.paragraph(label, style, line))
 }
 
 fn seconds(time: Duration) -> String {
