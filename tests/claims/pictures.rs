@@ -33,6 +33,9 @@ fn the_known_stories_have_their_steps() {
         "jvm-one-process",
         "snapshot-old-lock",
         "redisson-rw-paused-reader",
+        "sentinel-other-replica",
+        "redlock-restart-forgets-store-token",
+        "zookeeper-leader-crash",
     ];
     let story = |name| format!("{name}\n  {}\n", sentences(&of_corpus(name)).join("\n  "));
     insta::assert_snapshot!(names.map(story).join("\n"));
@@ -98,6 +101,9 @@ fn each_picture_shows_the_mechanism_of_its_system() {
         ("sentinel-wiped", "copies all data", &[(">all data<", 1)]),
         ("redlock-restart-forgets", "cuts", &[(">side A<", 1), (">side B<", 2)]),
         ("redlock-delayed-restart", "gets only 2 of 5", &[(">stays away<", 1)]),
+        ("redlock-restart-forgets-store-token", "buys a piece", &[(">1 sold, of 1<", 1)]),
+        ("zookeeper-paused-holder", "a majority", &[(">stored<", 1)]),
+        ("zookeeper-paused-holder", "pauses", &[(">leader<", 1)]),
         ("zookeeper-paused-holder", "reads", &[(">no. 0: buyer-1<", 3), (">no. 1: buyer-2<", 3)]),
         ("zookeeper-paused-holder", "no heartbeat", &[(">no heartbeat<", 1), (">heartbeat<", 1)]),
         // The server behind the cut keeps its old copy.
@@ -151,4 +157,19 @@ fn a_title_stays_text() {
     let scenario = of_corpus("race").but(|s| s.title = "<script>&\u{1}".to_owned());
     let drawn = html::animated(&scenario, &scenario.run(scenario.seed).unwrap());
     assert!(drawn.contains("&lt;script&gt;&amp;") && !drawn.contains('\u{1}'), "{drawn}");
+}
+
+#[test]
+fn an_old_key_on_an_old_master_is_no_part_of_a_new_grant() {
+    let file = r#"
+seed = 3
+title = "SET NX on Redis with Sentinel"
+duration = "20s"
+backend = { kind = "redis-sentinel", down_after = "1s", repl_diskless_sync_delay_s = 0 }
+lock = { recipe = "set-nx", ttl = "4s" }
+shop = { stock = 1000, buyers = 3, hold = "1s..2s" }
+random_faults = { kinds = ["pause", "crash", "partition", "failover"], max = 6, focused = true }"#;
+    let story = sentences(&Scenario::from_toml("two masters", file).unwrap()).join("\n");
+    assert!(story.contains("buyer-3 gets the lock from the master redis-3"), "{story}");
+    assert!(!story.contains("The lease of buyer-3 runs out"), "{story}");
 }

@@ -1,5 +1,6 @@
 //! The headline of a run's page, in plain words.
 
+use std::cmp::Reverse;
 use std::time::Duration;
 
 use fencepost_faults::{Fault, HOLDER, REQUESTER};
@@ -27,23 +28,41 @@ pub fn headline(scenario: &Scenario, outcome: &Outcome) -> String {
         (Some(faults), false) => format!("after {faults}, {}.", list(&effects)),
     });
     let refused = verdict.books.fenced_off;
+    let requests = words::count(refused, "request", "requests");
     if refuses_all(verdict) {
-        let requests = words::count(refused, "request", "requests");
         let unsold = format!("Nothing is sold, and the store refuses {requests}.");
         return if effects.is_empty() { unsold } else { format!("{events} {unsold}") };
     }
     if let Some(untested) = crate::hunt::untested_by(scenario, outcome) {
         return format!("Nothing goes wrong, but {}.", untested.in_words());
     }
-    let late = words::count(refused, "late request", "late requests");
     match (crate::hunt::level_of(scenario, outcome), refused) {
         (Level::Overlaps, 0) => format!("{events} This run loses no data."),
         (Level::Overlaps, _) => {
-            format!("Nothing is sold twice, and the store refuses {late}. {events}")
+            format!("Nothing is sold twice, and the store refuses {requests}. {events}")
         }
         (_, 0) => events,
-        _ => format!("{events} The store refuses {late}."),
+        _ => format!("{events} The store refuses {requests}."),
     }
+}
+
+/// Returns the worst result of a run in one short sentence, such as `The only piece is sold twice.`
+pub fn short_headline(scenario: &Scenario, outcome: &Outcome) -> String {
+    let verdict = &outcome.verdict;
+    let worst = verdict.kinds().into_iter().min_by_key(|kind| Reverse(Level::of([*kind])));
+    let requests = words::count(verdict.books.fenced_off, "request", "requests");
+    capitalised(&match (worst, crate::hunt::untested_by(scenario, outcome)) {
+        (Some(kind), _) if Level::of([kind]) > Level::Overlaps => {
+            format!("{}.", effect(kind, verdict))
+        }
+        _ if refuses_all(verdict) => format!("nothing is sold, and the store refuses {requests}."),
+        (_, Some(untested)) => format!("nothing goes wrong, but {}.", untested.in_words()),
+        _ if verdict.books.fenced_off > 0 => {
+            format!("nothing is sold twice, and the store refuses {requests}.")
+        }
+        (Some(kind), None) => format!("{}, but no data are lost.", effect(kind, verdict)),
+        (None, None) => "nothing goes wrong.".to_owned(),
+    })
 }
 
 /// Returns a clause for each kind of violation, except those that follow from another one.
@@ -79,6 +98,7 @@ pub fn effect(kind: ViolationKind, verdict: &Verdict) -> String {
             let sold = words::count(books.sold, "piece", "pieces");
             format!("the shop sells {sold} but has only {}", books.initial)
         }
+        ViolationKind::NoProgress if books.sold > 0 => "the shop stops selling".to_owned(),
         _ => kind.sentence(|row| row.clause),
     }
 }
@@ -160,7 +180,7 @@ mod tests {
             ("race", "The shop sells 6 pieces but has only 5."),
             (
                 "paused-holder-reads-and-writes",
-                "Nothing is sold twice, and the store refuses 1 late request. After buyer-1 stops for 15 s, two buyers hold the lock at once.",
+                "Nothing is sold twice, and the store refuses 1 request. After buyer-1 stops for 15 s, two buyers hold the lock at once.",
             ),
             ("crash-while-holding", "Nothing goes wrong, although buyer-1 crashes."),
         ];
@@ -168,6 +188,20 @@ mod tests {
             let known = corpus::find(name).unwrap();
             let scenario = Scenario::from_toml(name, known.toml).unwrap();
             assert_eq!(headline(&scenario, &scenario.run(scenario.seed).unwrap()), said, "{name}");
+        }
+    }
+
+    #[test]
+    fn a_short_headline_has_only_the_worst_result() {
+        for (name, said) in [
+            ("redlock-restart-forgets", "The only piece is sold twice."),
+            ("every-order-refused", "Every order fails."),
+            ("no-lock-crowd", "The shop stops selling."),
+            ("stale-claim", "Nothing is sold twice, and the store refuses 1 request."),
+            ("crash-while-holding", "Nothing goes wrong."),
+        ] {
+            let scenario = Scenario::from_toml(name, corpus::find(name).unwrap().toml).unwrap();
+            assert_eq!(short_headline(&scenario, &scenario.run(scenario.seed).unwrap()), said);
         }
     }
 

@@ -3,10 +3,11 @@
 use maud::{Markup, html};
 
 /// The signs that a reader needs first: a sample's class, the name of the sign in the script's data, and its meaning.
-const KEY: [(&str, &str, &str); 10] = [
+const KEY: [(&str, &str, &str); 11] = [
     ("span holds c0", "holds", "holds the lock"),
     ("overlap", "overlap", "two hold it at once"),
     ("span waits c0", "waits", "waits for it"),
+    ("polls c0", "polls", "asks again"),
     ("span owner c0", "owner", "locked, says the server"),
     ("span paused", "paused", "paused"),
     ("span down", "down", "crashed"),
@@ -89,7 +90,14 @@ pub fn legend() -> Markup {
 fn bar(class: &str) -> Markup {
     html! {
         svg viewBox="0 0 36 16" aria-hidden="true" {
-            g class=(class) { rect x="1" y="3" width="34" height="10" rx="3"; }
+            g class=(class) {
+                @if class.starts_with("polls") {
+                    path d="M6,4v8m6,-8v8m6,-8v8m6,-8v8m6,-8v8";
+                } @else {
+                    rect x="1" y="3" width="34" height="10" rx="3" {}
+                    @if class == "span paused" { path class="stripes" d="M4,13l8,-10M14,13l8,-10M24,13l8,-10"; }
+                }
+            }
         }
     }
 }

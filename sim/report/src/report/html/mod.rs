@@ -74,7 +74,9 @@ const STYLE: &str = concat!(
 /// The parts of the page that the lab has too. Both draw a run with the same script.
 #[doc(hidden)]
 pub mod drawing {
-    pub use super::headline::{capitalised, clause, effects, headline, list, spaced};
+    pub use super::headline::{
+        capitalised, clause, effects, headline, list, short_headline, spaced,
+    };
     pub use super::legend::key;
     pub use super::picture::Picture;
     pub use super::section::SectionData;

@@ -2,12 +2,13 @@
 
 const MOST_ARROWS = 700;
 const DENSE = 150;
+// The least distance between two polls, in pixels. Closer ones would merge into a block.
+const POLL_GAP = 6;
 
 class Arrows {
   constructor(diagram) { Object.assign(this, { diagram, run: diagram.run }); }
 
-  // The messages in view, at most so many: when there are more, those that are worth telling come first.
-  shown() {
+  inView() {
     const { run, diagram } = this;
     const { messages } = run;
     const { begin, end } = diagram.scale;
@@ -20,6 +21,13 @@ class Arrows {
         found.push(message);
       }
     }
+    return found;
+  }
+
+  // At most so many of these messages: when there are more, those that are worth telling come first.
+  shown(found) {
+    const { run, diagram } = this;
+    const { messages } = run;
     if (found.length <= MOST_ARROWS) return { found, left: 0 };
     const dear = (message) => {
       const over = messages.end[message];
@@ -39,8 +47,11 @@ class Arrows {
   draw() {
     const { diagram } = this;
     const group = svg("g", {});
-    const { found, left } = this.shown();
-    const withLabels = found.length <= diagram.width / 28;
+    const all = this.inView();
+    const withLabels = all.length <= diagram.width / 28;
+    const isStroke = (message) => !withLabels && this.run.polls.has(message) && !diagram.near.has(message) && this.run.about[diagram.selected] !== message;
+    const { found, left } = this.shown(all.filter((message) => !isStroke(message)));
+    group.append(...this.strokes(all.filter(isStroke)));
     const isDense = found.length > DENSE;
     if (isDense) group.setAttribute("class", "dense");
     const [alike, named] = [new Map(), []];
@@ -58,6 +69,21 @@ class Arrows {
       group.append(svg("text", { class: "note", x: diagram.width - 6, y: diagram.isNarrow ? diagram.foot - 22 : diagram.height - 6, "text-anchor": "end" }, text));
     }
     return group;
+  }
+
+  // Polls are short strokes on the lane of their client.
+  strokes(polls) {
+    const { run, diagram } = this;
+    const lanes = new Map();
+    for (const message of polls) {
+      const [{ lane }, x] = [run.polls.get(message), diagram.x(run.time(run.messages.sent[message]))];
+      if (!lanes.has(lane)) lanes.set(lane, [x]);
+      else if (x - lanes.get(lane).at(-1) >= POLL_GAP) lanes.get(lane).push(x);
+    }
+    return [...lanes].map(([lane, places]) => {
+      const d = places.map((x) => `M${short(x)},${short(diagram.y(lane))}v9`).join("");
+      return svg("g", { class: `polls c${(run.lanes[lane].number - 1) % 6}` }, svg("path", { d }));
+    });
   }
 
   // The way of a message, and the classes that give it its look.

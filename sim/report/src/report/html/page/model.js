@@ -21,6 +21,28 @@ class Run {
     this.spans = this.spans.map(([lane, track, sign, from, to, owner, label]) => ({
       lane, track, sign, owner, label, from, to, begin: this.time(from), end: to < 0 ? this.end : this.time(to),
     }));
+    this.polls = this.findPolls();
+  }
+
+  // The messages that a client repeats while it waits for the lock, and their answers, each with the span of that wait.
+  // The first and the last message of each sort tell the story, so they are no polls.
+  findPolls() {
+    const { from, to, sent, name, fate } = this.messages;
+    const waits = this.lanes.map((_, lane) => this.spans.filter((span) => span.lane === lane && span.sign === "waits").reverse());
+    const waitOf = (node, record) => {
+      const own = waits[this.laneOf.get(node)] ?? [];
+      while (own.at(-1)?.to >= 0 && own.at(-1).to < record) own.pop();
+      return own.at(-1)?.from <= record ? own.at(-1) : undefined;
+    };
+    const [polls, latest] = [new Map(), new Map()];
+    sent.forEach((record, message) => {
+      const wait = waitOf(from[message], record) ?? waitOf(to[message], record);
+      if (!wait || fate[message] !== 1 || this.hindrances.has(message)) return;
+      const sort = [wait.from, from[message], to[message], name[message]].join();
+      if (latest.get(sort) >= 0) polls.set(latest.get(sort), wait);
+      latest.set(sort, latest.has(sort) ? message : -1);
+    });
+    return polls;
   }
 
   get length() { return this.at.length; }

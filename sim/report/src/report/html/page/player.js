@@ -26,7 +26,7 @@ class Player {
   // address names the chosen moment, unless it has something else to remember. `ask` gets data with every event, or with
   // the most important ones again, if the data do not always have all.
   constructor(section, data, { drawn = () => {}, namesMoment = true, faultHeight = 17, ask = null } = {}) {
-    Object.assign(this, { section, drawn, namesMoment, faultHeight, ask, isTrue: false, everyEvent: false, pictures: [], opensAtResult: false });
+    Object.assign(this, { section, drawn, namesMoment, faultHeight, ask, isTrue: false, everyEvent: false, pictures: [] });
     this.build();
     this.width = this.stage.clientWidth;
     this.show(data);
@@ -43,6 +43,7 @@ class Player {
     this.parting = data.parting;
     this.curve = data.curve;
     this.active = 0;
+    this.story = [0, -1].map((step) => data.pictures[0].steps.at(step)?.at);
     if (!isStill) this.makeScale();
     this.diagrams = this.runs.map((run, place) => new Diagram(run, this.scale, place === 0 ? data.curve : null, run.summary, this.faultHeight, Boolean(data.parting)));
     this.overview = new Overview(this.runs, () => this.draw());
@@ -83,7 +84,7 @@ class Player {
     times.sort((one, other) => one - other);
     const [begin, end] = [Math.min(...this.runs.map((run) => run.begin)), Math.max(...this.runs.map((run) => run.end))];
     const pixels = this.scale?.pixels ?? 1;
-    this.scale = new Scale(times, begin, end, this.isTrue);
+    this.scale = new Scale(times, begin, end, this.isTrue, this.story);
     this.scale.pixels = pixels;
   }
 
@@ -125,6 +126,7 @@ class Player {
     if (signs.has("doubly")) signs.add("holds");
     if (this.runs.some((run) => run.overlaps.length > 0)) signs.add("overlap");
     if (this.runs.some((run) => run.faults.length > 0)) signs.add("fault");
+    if (this.runs.some((run) => run.polls.size > 0)) signs.add("polls");
     if (this.curve) signs.add("curve");
     if (this.runs.some((run) => run.marks.some(([, kind, text]) => kind === "granted" && text.startsWith("token")))) signs.add("token");
     for (const item of this.section.querySelectorAll(".key [data-sign]")) item.hidden = !signs.has(item.dataset.sign);
@@ -136,14 +138,23 @@ class Player {
     return html("label", {}, box, ` ${text}`);
   }
 
-  // At the first step of the picture, or at its last one.
+  // At the first step of the picture. While something is dragged, the last step shows what comes of it.
   begin(isStill) {
     const [{ steps }] = this.pictures;
-    const step = this.opensAtResult ? steps.length - 1 : 0;
+    const step = isStill ? steps.length - 1 : 0;
     this.isFitted = isStill;
     this.fit();
     this.pictures[0].show(step);
     this.mark(0, this.runs[0].recordOf(steps[step]?.record ?? 0), false, true);
+  }
+
+  // Plays the picture from the fault that was added last, or from the first step if the picture ends before a fault begins.
+  playFromFault() {
+    const [[picture], [run]] = [this.pictures, this.runs];
+    const fault = [...run.faults].sort((one, other) => other.number - one.number)[0];
+    picture.go(Math.max(picture.steps.findIndex(({ record }) => fault && record >= run.number(fault.record)), 0));
+    const isCalm = matchMedia("(prefers-reduced-motion: reduce)").matches;
+    if (!isCalm && picture.step < picture.steps.length - 1) picture.start();
   }
 
   layOut() {

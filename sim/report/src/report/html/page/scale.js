@@ -2,8 +2,9 @@
 // is drawn by what happens in it, unless true proportions are asked for.
 
 class Scale {
-  // `times`: the moments worth telling, in order, of all runs that share the scale.
-  constructor(times, begin, end, isTrue) {
+  // `times`: the moments worth telling, in order, of all runs that share the scale. `story`: the times of the first and the
+  // last step of the picture.
+  constructor(times, begin, end, isTrue, story) {
     const moments = [begin, ...times.filter((time) => time > begin && time < end), Math.max(end, begin + 1)];
     this.times = moments.filter((time, place) => place === 0 || time > moments[place - 1]);
     this.places = [0];
@@ -11,11 +12,19 @@ class Scale {
       const gap = this.times[next] - this.times[next - 1];
       this.places.push(this.places[next - 1] + (isTrue ? gap / SECOND : Scale.width(gap)));
     }
+    if (!isTrue) this.stretch(story);
     this.isTrue = isTrue;
     this.whole = this.places[this.places.length - 1];
     this.from = 0;
     this.to = this.whole;
     this.pixels = 1;
+  }
+
+  // Half of the story's width follows the real time. Otherwise a long quiet lease looks shorter than a short busy overlap.
+  stretch([from, to]) {
+    if (!(from < to)) return;
+    const width = this.place(to) - this.place(from);
+    this.places = this.places.map((place, moment) => place + width * Math.min(Math.max((this.times[moment] - from) / (to - from), 0), 1));
   }
 
   // A tenfold gap is a little wider, and the shortest has some width too.

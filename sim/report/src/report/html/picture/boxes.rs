@@ -234,9 +234,10 @@ fn place(machines: &Machines<'_>, client: Option<NodeId>) -> Option<usize> {
 fn client(machines: &Machines<'_>, node: NodeId, place: usize) -> Content {
     let belief = machines.state.belief(node);
     let is_holder = matches!(belief, Glyph::Holds | Glyph::Doubly);
-    let read = machines.read.get(&node).filter(|_| is_holder || belief == Glyph::Reads);
+    let is_working = is_holder || belief == Glyph::Reads;
+    let read = machines.read.get(&node).filter(|_| is_working);
     let token =
-        machines.token(machines.granted.get(&node).copied().flatten()).filter(|_| is_holder);
+        machines.token(machines.granted.get(&node).copied().flatten()).filter(|_| is_working);
     let facts = [token.map(|it| format!("token {it}")), read.map(|it| format!("saw {it} left"))];
     let how =
         |token| machines.token(token).map_or("a piece".to_owned(), |it| format!("with token {it}"));

@@ -8,6 +8,8 @@ use fencepost_models::zookeeper::protocol::{Packet, Quorum, Zxid};
 use fencepost_world::owners::zookeeper::last_transaction;
 use fencepost_world::owners::{Asker, Owners};
 
+use crate::world::history::Envelope;
+
 /// A znode in the queue of a lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Entry {
@@ -16,18 +18,23 @@ pub struct Entry {
     pub client: Option<NodeId>,
 }
 
-/// The last transaction in the log of each server.
 #[derive(Default)]
-pub struct Copies(VecMap<NodeId, Zxid>);
+pub struct Copies {
+    /// The last transaction in the log of each server.
+    logged: VecMap<NodeId, Zxid>,
+    /// The last acknowledgement of each follower that has arrived, with the leader that got it.
+    acknowledged: VecMap<NodeId, (NodeId, Zxid)>,
+}
 
 impl Copies {
-    pub fn receive(&mut self, server: NodeId, message: &Message) {
-        let Message::ZooKeeper(packet) = message else { return };
+    pub fn receive(&mut self, server: NodeId, envelope: &Envelope) {
+        let Message::ZooKeeper(packet) = &envelope.message else { return };
         let Packet::Quorum(packet) = &**packet else { return };
         match packet {
             Quorum::Proposal(proposal) => self.extend(server, proposal.zxid),
-            Quorum::Snap { tree } => _ = self.0.insert(server, tree.0.last_zxid()),
-            Quorum::Trunc { zxid } => _ = self.0.insert(server, *zxid),
+            Quorum::Ack { zxid } => _ = self.acknowledged.insert(envelope.from, (server, *zxid)),
+            Quorum::Snap { tree } => _ = self.logged.insert(server, tree.0.last_zxid()),
+            Quorum::Trunc { zxid } => _ = self.logged.insert(server, *zxid),
             _ => {}
         }
     }
@@ -38,15 +45,21 @@ impl Copies {
                 self.extend(server, *zxid)
             }
             Note::ZooKeeper { event: "looking", detail } => {
-                self.0.insert(server, last_transaction(detail).unwrap_or_default());
+                self.logged.insert(server, last_transaction(detail).unwrap_or_default());
             }
             _ => {}
         }
     }
 
     fn extend(&mut self, server: NodeId, zxid: Zxid) {
-        let last = self.0.entry(server).or_default();
+        let last = self.logged.entry(server).or_default();
         *last = zxid.max(*last);
+    }
+
+    /// Returns the followers that have told a leader that they have a transaction on disk.
+    pub fn acknowledged_to(&self, leader: NodeId, zxid: Zxid) -> Vec<NodeId> {
+        let followers = self.acknowledged.iter().filter(|(_, it)| it.0 == leader && it.1 >= zxid);
+        followers.map(|it| *it.0).collect()
     }
 
     /// Returns the agreed znodes that a server has. `None` if it is no ZooKeeper server.
@@ -56,6 +69,12 @@ impl Copies {
             number: (!queues.is_single(lock)).then_some(number),
             client: owners.client(Asker::Session(session)),
         };
-        Some(queues.until(lock.as_bytes(), *self.0.get(&server)?).into_iter().map(entry).collect())
+        Some(
+            queues
+                .until(lock.as_bytes(), *self.logged.get(&server)?)
+                .into_iter()
+                .map(entry)
+                .collect(),
+        )
     }
 }

@@ -24,6 +24,8 @@ pub struct Turn {
 pub struct Focus<'o> {
     /// The last record of the picture.
     pub end: RecordId,
+    /// The event that the picture explains. Only a refusal comes before the end: the rival's sale follows it.
+    pub result: RecordId,
     /// The first of the worst violations.
     pub violation: Option<&'o Violation>,
     pub turns: Vec<Turn>,
@@ -41,7 +43,7 @@ impl<'o> Focus<'o> {
         let refusal = history.notes().find(|it| is_refusal(it.2)).map(|it| it.0);
         let refusal = refusal.filter(|_| Level::of(verdict.kinds()) <= Level::Overlaps);
         let last = RecordId(history.records().len().saturating_sub(1) as u32);
-        let (end, turns) = match (refusal, violation) {
+        let (result, turns) = match (refusal, violation) {
             (Some(refusal), _) => (refusal, all.around(refusal, &[])),
             (None, Some(it)) => {
                 let turns = all.around(it.record, &it.nodes);
@@ -62,7 +64,8 @@ impl<'o> Focus<'o> {
                 (if turns.is_empty() { last } else { all.end_of(&turns).max(fault) }, turns)
             }
         };
-        Self { end, violation: violation.filter(|_| refusal.is_none()), turns }
+        let end = refusal.and_then(|_| all.first_sale(&turns)).map_or(result, |it| it.max(result));
+        Self { end, result, violation: violation.filter(|_| refusal.is_none()), turns }
     }
 
     /// Returns the turn of the picture in which a client is at a record.
@@ -211,6 +214,13 @@ impl<'h> Turns<'h> {
         let next =
             begun().filter(|it| it.began > own.began).min_by_key(|it| (is_same(it), it.began));
         [own].into_iter().chain(next).copied().collect()
+    }
+
+    /// Returns the first order that the store takes from one of these turns.
+    fn first_sale(&self, turns: &[Turn]) -> Option<RecordId> {
+        let sales = self.history.notes().filter(|it| matches!(it.2, Note::WriteTaken { .. }));
+        let turn_of = |sale| sender(self.history, sale).and_then(|it| self.place(it.0, it.1));
+        sales.map(|it| it.0).find(|it| turn_of(*it).is_some_and(|it| turns.contains(&self.all[it])))
     }
 
     /// Returns the record at which the last of these turns has its result.

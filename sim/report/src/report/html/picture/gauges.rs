@@ -67,10 +67,9 @@ pub fn add_ends_of_sessions(
                 let whole = if session.is_silent { *whole.get_or_insert(left) } else { left };
                 (content.gauge, content.gauge_owner) =
                     (Some(Gauge::of(left, whole)), content.owner);
-                match (session.is_silent, content.is_queue) {
-                    (true, true) => content.role += &format!(", {}", in_words(left)),
-                    (true, false) => content.state[1] = in_words(left),
-                    (false, _) => {}
+                // A queue fills both lines, so its bar stands alone.
+                if session.is_silent && !content.is_queue {
+                    content.state[1] = in_words(left);
                 }
             }
         }

@@ -109,7 +109,7 @@ pub struct Machines<'o> {
     pub leases: VecMap<NodeId, Duration>,
     /// The servers whose supervisor delays their restart: since when, and for how long.
     pub away: VecMap<NodeId, (SimTime, Duration)>,
-    copies: Copies,
+    pub copies: Copies,
     /// The cuts that have begun and are not over.
     cuts: Vec<(FaultId, &'o Groups)>,
     /// `None` if tokens decide nothing in this run, and would only distract.
@@ -165,7 +165,7 @@ impl<'o> Machines<'o> {
             }
             Event::FaultEnded(fault) => self.cuts.retain(|it| it.0 != fault),
             Event::Delivered(message) => {
-                self.copies.receive(node, &self.state.history().message(message).message);
+                self.copies.receive(node, self.state.history().message(message));
             }
             Event::Noted(note) => {
                 let note = self.state.history().note(note);

@@ -45,7 +45,7 @@ impl Teller<'_, '_> {
 
     /// Whether this client's last order is on its way. What the client learns now comes too late.
     fn has_sent_result(&self) -> bool {
-        let sent = sender(self.machines.state.history(), self.focus.end);
+        let sent = sender(self.machines.state.history(), self.focus.result);
         sent.is_some_and(|(client, sent)| client == self.record.node && sent < self.id)
     }
 
@@ -172,11 +172,17 @@ impl Teller<'_, '_> {
         let (client, machines) = (self.record.node, &self.machines);
         let (roles, mut grantors) = (machines.state.roles, self.machines.grantors(client));
         let history = machines.state.history();
+        let sender = history.brought_by(self.record).map(|it| history.message(it).from);
+        // An old master can still have an earlier key of this client. Two masters make no majority.
+        if let Some(master) =
+            sender.filter(|it| grantors.contains(it) && machines.rank(*it) == Some(Rank::Master))
+        {
+            grantors = vec![master];
+        }
         let by_queue = grantors.first().and_then(|it| self.grant_by_queue(client, *it));
         match grantors[..] {
-            _ if by_queue.is_some() => text.extend(by_queue.iter().map(|it| it.0.as_str())),
+            _ if by_queue.is_some() => text.extend(by_queue.as_deref()),
             [] => {
-                let sender = history.brought_by(self.record).map(|it| history.message(it).from);
                 grantors.extend(sender.filter(|it| machines.state.is_down(*it)));
                 text.extend(
                     grantors
@@ -202,7 +208,6 @@ impl Teller<'_, '_> {
         let label = token.map_or("the lock".to_owned(), |it| format!("the lock, {it}"));
         let senders = if by_queue.is_some() { self.partners(client) } else { grantors.clone() };
         let mut arrows = arrows_to(client, &senders, &label, Fate::Arrives);
-        let copies = by_queue.map(|it| it.1).unwrap_or_default();
 
         let is_second = machines.state.belief(client) == Glyph::Doubly;
         let replicas = self.replicas_with_copies(client, &grantors);
@@ -215,14 +220,14 @@ impl Teller<'_, '_> {
             let believe =
                 if others.len() == 1 { "believes that it holds" } else { "believe that they hold" };
             text += &format!(", while {} still {believe} it", list(&others));
-        } else if !copies.is_empty() {
-            text += &format!(
-                ". The leader has sent a copy to {}",
-                count(copies.len() as u64, "follower", "followers")
+        } else if let Some(master) = grantors.first().filter(|_| !copied.is_empty()) {
+            text += &match copied[..] {
+                [replica] => format!(", after {} has got a copy", self.name(replica)),
+                _ => format!(", after {} replicas have got a copy", copied.len()),
+            };
+            arrows.extend(
+                copied.iter().flat_map(|it| arrows_to(*it, &[*master], "copy", Fate::Arrives)),
             );
-            arrows.extend(copies);
-        } else if !copied.is_empty() {
-            text += ", after a replica has got a copy";
         } else if let Some(master) = grantors.first().filter(|_| !uncopied.is_empty()) {
             text += ", before any replica has a copy";
             let copy =
@@ -235,6 +240,7 @@ impl Teller<'_, '_> {
             (self.holder, self.uncopied) = (Some((client, grantors)), uncopied);
         }
         self.restarted.clear();
+        self.promoted = None;
     }
 
     /// The store has issued a token. The read that gets it takes the place of this step.
@@ -260,6 +266,15 @@ impl Teller<'_, '_> {
         step.topic = Some(topic);
     }
 
+    /// Whether the store has issued its highest token to a client that got the lock before this turn did.
+    fn is_overtaken(&self, turn: &Turn, highest: u64) -> bool {
+        let is_issued = self.machines.state.history().lock_token(Some(highest)).is_none();
+        let has_highest = |it: &Turn| {
+            self.id < it.until && self.machines.granted.get(&it.client) == Some(&Some(highest))
+        };
+        is_issued && self.focus.turns.iter().any(|it| it.began < turn.began && has_highest(it))
+    }
+
     /// `highest` is the store's highest token before the note.
     pub(super) fn of_store(&mut self, note: &Note, highest: Option<u64>) {
         let (history, machines) = (self.machines.state.history(), &self.machines);
@@ -283,7 +298,8 @@ impl Teller<'_, '_> {
             }
             return;
         };
-        let is_result = self.id == self.focus.end;
+        let is_result = self.id == self.focus.result;
+        let follows_refusal = self.id == self.focus.end && !is_result;
         let is_oversell =
             is_result && self.focus.violation.is_some_and(|it| it.kind == ViolationKind::Oversell);
         let (mut text, what, token, fate) = match note {
@@ -322,8 +338,12 @@ impl Teller<'_, '_> {
                     Some((own, mark)) => format!("its token {own} is lower than {mark}"),
                     None => "it has no token".to_owned(),
                 };
+                let price = match self.is_overtaken(turn, *mark) {
+                    true => format!(". {name} got the lock last, but asked for its token first"),
+                    false => String::new(),
+                };
                 (
-                    format!("the store refuses the {what} of {name}, because {why}"),
+                    format!("the store refuses the {what} of {name}, because {why}{price}"),
                     what,
                     *token,
                     Fate::Refused,
@@ -339,13 +359,14 @@ impl Teller<'_, '_> {
             text = format!("token {own} is not lower than {mark}, so {text}");
         }
         let label = token.map_or(what.to_owned(), |it| format!("{what}, token {it}"));
-        let is_last = is_oversell || is_result && fate == Fate::Refused;
+        let is_last = is_oversell || follows_refusal || is_result && fate == Fate::Refused;
         let step = self.add(if is_last { Need::Result } else { Need::Turn }, &text);
         step.about = vec![Spot::Store];
         step.arrows.push(arrow(Spot::Node(from), Spot::Store, &label, fate));
         step.topic = (!is_last).then_some((note.kind(), turn.asked));
         step.tone = match fate {
             Fate::Refused => Tone::Good,
+            _ if follows_refusal => Tone::Good,
             _ if is_oversell => Tone::Bad,
             _ => Tone::Plain,
         };

@@ -34,6 +34,8 @@ struct Teller<'t, 'o> {
     holder: Option<(NodeId, Vec<NodeId>)>,
     /// The replicas that have never had the key of that grant.
     uncopied: Vec<NodeId>,
+    /// The replica that has become the master without that grant.
+    promoted: Option<NodeId>,
     /// The servers that have started again without that grant, each with the place of its step.
     restarted: Vec<(NodeId, usize)>,
     /// The step for a waiting client that has some of the independent servers. It counts once the client gives them back.
@@ -56,6 +58,7 @@ pub fn all<'o>(outcome: &'o Outcome, focus: &Focus<'o>, machines: Machines<'o>) 
         is_shared: false,
         holder: None,
         uncopied: Vec::new(),
+        promoted: None,
         restarted: Vec::new(),
         attempt: None,
         heard: VecMap::new(),

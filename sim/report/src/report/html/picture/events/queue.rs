@@ -2,30 +2,33 @@
 
 use fencepost_models::machine::NodeId;
 use fencepost_models::note::Note;
+use fencepost_models::zookeeper::protocol::Zxid;
 use fencepost_world::owners::Asker;
 
 use super::super::copies::Entry;
 use super::super::machines::Rank;
 use super::super::steps::Arrow;
-use super::{Fate, Need, Spot, Teller, arrow};
+use super::{Fate, Need, Spot, Teller, arrow, arrows_to};
 use crate::world::history::Envelope;
 
 impl Teller<'_, '_> {
-    /// A client joins the queue behind another one.
+    /// The leader has committed a znode: its client is the first in the queue, or joins it behind another one.
     pub(super) fn of_queue(&mut self, note: &Note) {
-        let Note::ZnodeCreated { session, .. } = note else { return };
+        let Note::ZnodeCreated { session, zxid, .. } = note else { return };
         let leader = self.record.node;
         let client = self.machines.state.owners.client(Asker::Session(*session));
         let queue = self.machines.queue(leader).unwrap_or_default();
-        let [.., Entry { client: Some(ahead), .. }, own @ Entry { number: Some(number), .. }] =
-            queue[..]
-        else {
-            return;
-        };
+        let Some((&own, earlier)) = queue.split_last() else { return };
         let Some(client) = client.filter(|it| own.client == Some(*it)) else { return };
         let Some(turn) =
             self.focus.turn(client, self.id).filter(|it| it.began.is_none_or(|it| self.id < it))
         else {
+            return;
+        };
+        if earlier.is_empty() && self.holder.is_none() {
+            return self.quorum(client, *zxid);
+        }
+        let Some((ahead, number)) = earlier.last().and_then(|it| it.client).zip(own.number) else {
             return;
         };
         let (topic, arrows) = (("queue", turn.asked), self.copies_of(own, leader));
@@ -38,21 +41,30 @@ impl Teller<'_, '_> {
         (step.about, step.arrows, step.topic) = (vec![Spot::Node(client)], arrows, Some(topic));
     }
 
-    /// Returns the words and the arrows for a grant by the queue of this leader.
-    pub(super) fn grant_by_queue(
-        &self,
-        client: NodeId,
-        leader: NodeId,
-    ) -> Option<(String, Vec<Arrow>)> {
+    /// The acknowledgements for which the leader has waited. A single server needs none.
+    fn quorum(&mut self, client: NodeId, zxid: Zxid) {
+        let (leader, first) = (self.record.node, self.first);
+        let followers = self.machines.copies.acknowledged_to(leader, zxid);
+        if followers.is_empty() {
+            return;
+        }
+        let all = self.machines.state.roles.servers.len();
+        let text = format!(
+            "{} asks for the lock. The leader {} waits until a majority has stored the request: {} of {all} servers",
+            self.name(client),
+            self.name(leader),
+            all / 2 + 1
+        );
+        let step = self.add(Need::Cause, &text);
+        step.arrows = arrows_to(leader, &followers, "stored", Fate::Arrives);
+        step.topic = Some(("quorum", first));
+    }
+
+    /// Returns the words for a grant by the queue of this leader.
+    pub(super) fn grant_by_queue(&self, client: NodeId, leader: NodeId) -> Option<String> {
         let own = *self.machines.queue(leader)?.first().filter(|it| it.client == Some(client))?;
         let place = own.number.map(|it| format!(" as no. {it}, the first in the queue"));
-        // A client that has waited has had its step with the copies.
-        let asked = self.focus.turn(client, self.id).map(|it| ("queue", it.asked));
-        let has_waited = self.steps.iter().any(|it| it.topic.is_some() && it.topic == asked);
-        Some((
-            place.unwrap_or_default(),
-            if has_waited { Vec::new() } else { self.copies_of(own, leader) },
-        ))
+        Some(place.unwrap_or_default())
     }
 
     /// Returns an arrow to each follower that has a znode.
@@ -111,6 +123,12 @@ impl Teller<'_, '_> {
         self.machines.grantors(client).first().is_some_and(|it| self.machines.queue(*it).is_some())
     }
 
+    /// Returns the server that misses the heartbeats of a client. A client that runs may still reach its own server.
+    pub(super) fn listener(&self, silent: NodeId) -> NodeId {
+        let is_stopped = self.machines.state.failure(silent).is_some();
+        self.heard.get(&silent).filter(|_| is_stopped).map_or(self.record.node, |it| it.0)
+    }
+
     /// Returns the missing heartbeat of a client, and those that the other clients have sent since its last one.
     pub(super) fn heartbeats(&self, silent: NodeId) -> Vec<Arrow> {
         let last = self.heard.get(&silent).and_then(|it| it.1);
@@ -122,10 +140,7 @@ impl Teller<'_, '_> {
         let beat = |(client, (server, _)): (&NodeId, &(NodeId, _))| {
             arrow(Spot::Node(*client), Spot::Node(*server), "heartbeat", Fate::Arrives)
         };
-        // A client that runs may still reach its own server.
-        let is_stopped = self.machines.state.failure(silent).is_some();
-        let own =
-            self.heard.get(&silent).filter(|_| is_stopped).map_or(self.record.node, |it| it.0);
+        let own = self.listener(silent);
         let missing = arrow(Spot::Node(silent), Spot::Node(own), "no heartbeat", Fate::Lost);
         [missing].into_iter().chain(alive.map(beat)).collect()
     }

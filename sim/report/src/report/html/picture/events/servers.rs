@@ -27,14 +27,20 @@ impl Teller<'_, '_> {
             Some(Rank::Master) => self.promotion(holder.filter(|it| self.believes(*it)), has_lock),
             // The first election is no news.
             Some(Rank::Leader) if self.steps.iter().any(|it| it.tone == Tone::Fault) => {
-                let (text, first) = (
-                    format!("the servers elect {} as their leader", self.name(server)),
-                    self.first,
-                );
-                self.add(Need::Detail, &text).topic = Some(("election", first));
+                self.election(holder.filter(|it| self.believes(*it)));
             }
             _ => {}
         }
+    }
+
+    fn election(&mut self, holder: Option<NodeId>) {
+        let (leader, first) = (self.record.node, self.first);
+        let head = self.machines.queue(leader).and_then(|it| it.first()?.client);
+        let mut text = format!("the servers elect {} as their leader", self.name(leader));
+        let kept = holder.filter(|it| head == Some(*it));
+        text.extend(kept.map(|it| format!(". It has the lock of {} in its log", self.name(it))));
+        let step = self.add(if kept.is_some() { Need::Cause } else { Need::Detail }, &text);
+        step.topic = Some(("election", first));
     }
 
     /// Returns the replicas that copy the key of a grant.
@@ -69,10 +75,12 @@ impl Teller<'_, '_> {
         }
     }
 
-    /// A replica has lost a lock. That is a step if its master has restarted without that lock.
+    /// A replica has lost a lock. That is a step if its master has restarted or was promoted without that lock.
     fn copy_goes(&mut self, owner: NodeId) {
         let (replica, first) = (self.record.node, self.first);
-        let has_forgotten = |master: &NodeId| self.restarted.iter().any(|it| it.0 == *master);
+        let has_forgotten = |master: &NodeId| {
+            self.promoted == Some(*master) || self.restarted.iter().any(|it| it.0 == *master)
+        };
         let master = self.machines.followed.get(&replica).copied().filter(has_forgotten);
         let Some(master) = master.filter(|_| self.believes(owner)) else { return };
         let [name, source, whose] = [replica, master, owner].map(|it| self.name(it));
@@ -108,6 +116,7 @@ impl Teller<'_, '_> {
         let server = self.record.node;
         let master = self.holder.as_ref().and_then(|it| it.1.first().copied());
         let is_lost = holder.is_some() && self.uncopied.contains(&server);
+        self.promoted = is_lost.then_some(server);
         let cause = self.steps.iter().rfind(|it| it.tone == Tone::Fault || it.need == Need::Turn);
         if let Some((master, cause)) =
             master.zip(cause.map(|it| (it.record, it.at))).filter(|_| is_lost)
@@ -164,6 +173,9 @@ impl Teller<'_, '_> {
         }
         // A leader can come back to a grant of an earlier turn.
         let current = self.focus.turn(owner, self.id).filter(|_| self.believes(owner));
+        // The key of an earlier turn on an old master is not the lock that the client has now.
+        let is_old = self.machines.is_replaced(server);
+        let current = current.filter(|it| !is_old || it.asked < lost.grant.said);
         let turn = current.or(self.focus.turn(owner, lost.grant.granted)).map(|it| it.asked);
         let Some(turn) = turn else { return };
         let (name, whose) = (self.name(server), self.name(owner));
@@ -209,8 +221,11 @@ impl Teller<'_, '_> {
             (End::Expired, _) => format!("the lease of {whose} runs out on {place}"),
             (End::Evicted, _) => format!("{name} evicts the lock of {whose} to free memory"),
             (End::SessionExpired, _) if has_queue => {
+                let listener = self.name(self.listener(owner));
+                let leader =
+                    if listener == name { "It".to_owned() } else { format!("The leader {name}") };
                 format!(
-                    "{name} gets no heartbeat from {whose}. It ends the session and takes the lock away"
+                    "{listener} gets no heartbeat from {whose}. {leader} ends the session and takes the lock away"
                 )
             }
             (End::SessionExpired, _) => {
