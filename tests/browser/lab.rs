@@ -124,7 +124,7 @@ fn a_student_solves_tasks_and_takes_the_run_along() {
     pause_after_the_read(&browser);
     browser.until("document.querySelector('#task.done')");
     let headline = text(&browser, "#headline");
-    assert!(headline.ends_with("the only piece is sold twice."), "{headline}");
+    assert_eq!(headline, "The only piece is sold twice.");
     browser.until(LOOKED);
     let others = text(&browser, "#others");
     assert!(others.contains(" lose data") && !others.contains(": 0 lose"), "{others}");
@@ -180,7 +180,7 @@ fn a_student_solves_tasks_and_takes_the_run_along() {
     assert_eq!(browser.run("return document.querySelectorAll('#task.done').length"), 0);
 
     again.press("#next-lesson", ENTER);
-    again.until(&format!("{QUIET} && location.hash === '#failover&task=1'"));
+    again.until(&format!("{QUIET} && /^#failover&.*task=1$/.test(location.hash)"));
     assert_no_errors(&browser);
     assert_no_errors(&again);
 }
@@ -265,7 +265,7 @@ fn it_works_on_a_phone_in_the_dark_and_for_a_screen_reader() {
         );
     }
     assert!(named("slider").contains(&"buyer-1 stops".to_owned()), "{:?}", named("slider"));
-    assert!(named("heading")[0].contains("two buyers"), "{:?}", named("heading"));
+    assert!(named("heading")[0].contains("sold twice"), "{:?}", named("heading"));
     assert_eq!(named("status").len(), 2, "the sentence on the change, and the chosen moment");
 }
 

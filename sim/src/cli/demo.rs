@@ -121,6 +121,9 @@ fn write_lesson(
     }
     writeln!(out, "\n{:─<1$}", "", width())?;
     write_paragraph(out, "", lesson.conclusion)?;
+    if let Some(table) = class::waste(lesson) {
+        write!(out, "\n{}", textwrap::indent(&table, "    "))?;
+    }
     for check in class::checks(lesson) {
         writeln!(out)?;
         write_paragraph(out, "", check.what)?;

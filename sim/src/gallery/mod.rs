@@ -73,7 +73,7 @@ pub fn index() -> String {
              You can replay each run, event by event."
         }
         h2 { "Start here" }
-        p { "These four lessons take 20 minutes." }
+        p { "These five lessons take 30 minutes." }
         ol { @for lesson in class::lessons() { (entry(lesson)) } }
         @if let Some(Told { scenario, outcome, .. }) = first_look() {
             p { b { (headline(&scenario, &outcome)) } }
@@ -131,6 +131,7 @@ pub fn lesson(lesson: &Lesson, of_site: bool) -> Result<String, GalleryError> {
         (sections(&shown))
         h2 { "Conclusion" }
         p class="notice" { (prose(lesson.conclusion)) }
+        @if let Some(table) = class::waste(lesson) { pre class="table" { (table) } }
         @for check in class::checks(lesson) { p { (check.what) } pre { (check.sql) } }
         (tasks(lesson))
         (sources(lesson.sources))

@@ -41,13 +41,13 @@ fn a_page_leads_to_its_neighbours() {
 }
 
 #[test]
-fn start_here_leads_through_four_lessons_that_pose_the_problem_first() {
+fn start_here_leads_through_five_lessons_that_pose_the_problem_first() {
     let index = index();
     let start = index.split("Start here").nth(1).unwrap().split("</ol>").next().unwrap();
     let links = start.split("href=\"").skip(1).filter_map(|rest| rest.split('"').next());
     assert_eq!(
         links.collect::<Vec<_>>(),
-        ["paused-holder.html", "failover.html", "redlock.html", "sessions.html"]
+        ["paused-holder.html", "failover.html", "redlock.html", "sessions.html", "no-lock.html"]
     );
     assert!(index.contains("class=\"run picture\""));
     for found in class::lessons() {

@@ -30,16 +30,20 @@ pub fn follows_remedy(tasks: &[Task], number: usize) -> bool {
 
 /// Returns the task of an address that names none.
 pub fn first_task(lesson: Option<&Lesson>, file: &DocumentMut) -> usize {
-    if lesson.is_some_and(class::has) && file.contains_key("faults") { 2 } else { 1 }
+    if lesson.is_some_and(class::has_arc) && file.contains_key("faults") { 2 } else { 1 }
 }
 
-/// Returns the task that judges a scenario. A cure is no remedy, so it goes to the last task.
+/// Returns the task that judges a scenario. A cure is no remedy, so it goes to the last task that asks for one.
 pub fn task_for(scenario: &Scenario, number: usize) -> usize {
     let lock = &scenario.lock;
     let is_protected = scenario.fencing() != Fencing::Off
         || *lock == Recipe::ConditionalUpdate
         || lock.has_stock();
-    if is_protected && is_remedy(&scenario.tasks, number) { scenario.tasks.len() } else { number }
+    if !is_protected || !is_remedy(&scenario.tasks, number) {
+        return number;
+    }
+    let cure = scenario.tasks.iter().rposition(|it| it.shows.is_empty()).map(|place| place + 1);
+    cure.filter(|it| *it > number).unwrap_or(scenario.tasks.len())
 }
 
 /// Prepares the document for a task of a lesson. `file` is the lesson's own file.
@@ -50,11 +54,11 @@ pub fn begin(
     number: usize,
 ) -> Result<(), String> {
     let faults =
-        file.get("faults").and_then(Item::as_array_of_tables).filter(|_| class::has(lesson));
+        file.get("faults").and_then(Item::as_array_of_tables).filter(|_| class::has_arc(lesson));
     let Ok(scenario) = Scenario::from_toml("", &document.to_string()) else { return Ok(()) };
     let mut changes = Vec::new();
     match number {
-        1 if class::has(lesson) => {
+        1 if class::has_arc(lesson) => {
             changes.push(format!("shop.browse={}", show(BUYS_ONCE)));
             changes.extend(faults.map(|all| format!("remove=faults.{}", all.len())));
         }

@@ -60,12 +60,12 @@ pub struct Slider {
     is_kept: bool,
 }
 
-/// Returns the settings that matter, and those that the file sets. In a task that asks for a remedy, the lease is a main one.
+/// Returns the settings that matter, and those that the file sets. `main_key` is one that the task is about.
 pub fn controls(
     scenario: &Scenario,
     document: &DocumentMut,
     keeps: &[String],
-    is_remedy: bool,
+    main_key: Option<&str>,
 ) -> Vec<Control> {
     let lock = scenario.lock.as_str();
     let backend = scenario.backend.as_ref().map(|backend| backend.as_str());
@@ -131,9 +131,9 @@ pub fn controls(
         let is_special = set.iter().any(|it| (it.0, it.1) == (path, key) && path != "judge");
         // A time makes a failure rarer, and seldom cures it.
         let is_pace = matches!(accepts, Accepted::Text) && path != "backend";
-        let is_lease = is_remedy && (path, key) == ("lock", scenario.lock.lease_key());
+        let is_asked = main_key == Some(dotted.as_str());
         let is_main =
-            !is_kept && (MAIN.contains(&dotted.as_str()) || is_lease || is_special && !is_pace);
+            !is_kept && (MAIN.contains(&dotted.as_str()) || is_asked || is_special && !is_pace);
         let label = if label.is_empty() { sentence(key) } else { label.to_owned() };
         // A store that issues tokens checks them, whatever the file says.
         let is_implied = dotted == "shop.fencing" && scenario.fencing() != scenario.shop.fencing;

@@ -38,6 +38,8 @@ pub struct Offer {
     fault: String,
     /// Its kind, by which the menu is grouped.
     group: &'static str,
+    /// Whether the menu has it before the reader asks for more.
+    is_main: bool,
 }
 
 /// Returns all faults of the run.
@@ -66,7 +68,8 @@ pub fn shown(scenario: &Scenario, outcome: &Outcome) -> Vec<Shown> {
 }
 
 /// Returns the faults that can happen in this scenario: each kind once at each node, with and without a restart.
-pub fn offers(scenario: &Scenario) -> Vec<Offer> {
+/// The `main` ones come first. If there are none, the menu has all from the start.
+pub fn offers(scenario: &Scenario, main: &[Fault]) -> Vec<Offer> {
     let mut seen = BTreeSet::new();
     let mut menu = scenario.stage().menu();
     menu.retain(|fault| {
@@ -86,9 +89,11 @@ pub fn offers(scenario: &Scenario) -> Vec<Offer> {
             (false, _) => clause(&fault),
         },
         group: fault.kind().as_str(),
+        is_main: main.is_empty() || main.contains(&fault),
         fault: as_change(fault),
     };
-    menu.into_iter().map(offer).collect()
+    menu.retain(|fault| !main.contains(fault));
+    main.iter().cloned().chain(menu).map(offer).collect()
 }
 
 /// A fault as in a change: `pause for=15s node=buyer-1`.

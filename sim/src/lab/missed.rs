@@ -23,12 +23,22 @@ pub fn why(scenario: &Scenario, outcome: &Outcome) -> Option<(&'static str, Stri
     let (fault, begin) = (outcome.run.faults.get(place)?, moments::begin(history, place));
     let refusal = history.notes().find_map(|(id, _, note)| match note {
         Note::Fenced { from, write, .. } if begin.is_some_and(|it| it < id) => {
-            Some((*from, *write))
+            Some((id, *from, *write))
         }
         _ => None,
     });
-    if let Some((buyer, is_write)) = refusal {
+    if let Some((id, buyer, is_write)) = refusal {
         let (what, name) = (if is_write { "order" } else { "read" }, history.name(buyer));
+        let is_rightful = moments::holders(history, id).last() == Some(&name);
+        if is_rightful
+            && scenario.store_issues_tokens()
+            && kinds.contains(&ViolationKind::StaleWrite)
+        {
+            let why = format!(
+                "The store refuses {name}, which got the lock last. An earlier holder has the newer token"
+            );
+            return Some(("That is the price of the store's token.", why));
+        }
         return Some(("The token holds.", format!("The store refuses the {what} of {name}")));
     }
     let never = || "The fault does not begin in this run".to_owned();
@@ -100,6 +110,7 @@ fn at_server(
     let granted = of_role(Role::Server).take_while(|it| *it < begin).last();
     let copied = granted.and_then(|at| of_role(Role::Replica).find(|it| *it > at));
     let is_delayed = matches!(&scenario.backend, Some(Backend::RedisIndependent(it)) if !it.restart_delay.is_zero());
+    let is_ensemble = scenario.backend.as_ref().is_some_and(|it| it.as_str() == "zookeeper");
     Some(match (role, copied) {
         (Role::Store | Role::Replica | Role::Sentinel, _) => {
             format!("{name} does not grant the lock")
@@ -109,6 +120,9 @@ fn at_server(
         }
         (Role::Server, Some(_)) if fault.fault.kind() == FaultKind::Crash => {
             format!("The host of {name} survives the crash and still sends the lock to a replica")
+        }
+        (Role::Server, None) if is_ensemble && fault.fault.kind().restarts() => {
+            "A majority has stored the lock before the grant".to_owned()
         }
         (Role::Server, _) if is_delayed && fault.fault.kind().restarts() => {
             format!("{name} stays away after its restart")

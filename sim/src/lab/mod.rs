@@ -23,6 +23,7 @@
 //! timing     tries a cure with other times  page      the page
 //! requests   works on a request             page/     its style and its script
 //! arc        the order of a lesson's tasks  missed    says why an attempt has missed
+//! opening    begins a task of the class     menus     the few locks and faults of a task
 //! ```
 
 mod arc;
@@ -35,6 +36,7 @@ mod http;
 mod menus;
 mod missed;
 mod moments;
+mod opening;
 mod page;
 mod refuted;
 mod requests;

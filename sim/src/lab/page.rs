@@ -4,6 +4,7 @@ use fencepost_models::lean::VecMap;
 use maud::{Markup, PreEscaped, html};
 use toml_edit::DocumentMut;
 
+use super::opening;
 use super::state::Start;
 use crate::corpus;
 use crate::lessons::{self, CHAPTERS, class};
@@ -37,7 +38,8 @@ pub fn script(ask: &str) -> String {
 /// Returns the page, which begins with this scenario unless its address names another.
 pub fn page(start: &Start) -> String {
     let start = serde_json::to_string(start).unwrap_or_default().replace('<', "\\u003c");
-    let arcs: Vec<&str> = class::lessons().map(|lesson| lesson.name).collect();
+    let openings: Vec<_> = class::lessons().map(|it| (it.name, opening::of_lesson(it))).collect();
+    let openings = serde_json::to_string(&openings).unwrap_or_default();
     let body = html! {
         header {
             p id="problem" hidden {}
@@ -53,7 +55,9 @@ pub fn page(start: &Start) -> String {
             button type="button" id="next" hidden { "Next task" }
             button type="button" id="next-lesson" hidden {}
             p id="missed" hidden {}
+            p id="waste" hidden {}
             p id="conclusion" hidden {}
+            pre id="table" class="table" hidden {}
             div id="primer" hidden {}
         }
         div class="bench" {
@@ -111,7 +115,7 @@ pub fn page(start: &Start) -> String {
             }
             textarea id="text" spellcheck="false" aria-label="the scenario file" rows="24" {}
         }
-        script type="application/json" id="start" data-arcs=(arcs.join(" ")) { (PreEscaped(start)) }
+        script type="application/json" id="start" data-openings=(openings) { (PreEscaped(start)) }
     };
     let script = html! { script src="lab.js" {} };
     web::page("fencepost lab", &format!("{}{STYLE}", drawing::style()), &body, &script)

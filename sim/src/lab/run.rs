@@ -1,18 +1,18 @@
 //! Runs a state of the page, and collects what the page shows of it.
 
+use fencepost_faults::FaultKind;
 use serde::{Deserialize, Serialize};
 
 use super::controls::{self, Control, Slider};
 use super::faults::{self, Offer};
-use super::menus::Menus;
-use super::moments;
 use super::said::{Summary, said};
 use super::state::{Edited, State};
-use super::task;
+use super::{menus, moments, task};
 use crate::judge::Level;
 use crate::lessons::class;
+use crate::lessons::waste::Waste;
 use crate::report::html::Besides;
-use crate::report::html::drawing::{SectionData, headline};
+use crate::report::html::drawing::{SectionData, short_headline};
 use crate::scenario::{Outcome, Scenario};
 use crate::writing::words::in_shell;
 
@@ -78,9 +78,11 @@ struct Lesson {
     problem: &'static str,
     /// The page shows it when the last task is solved.
     conclusion: &'static str,
-    /// The locks and the kinds of faults that the menus have until the reader asks for more.
-    #[serde(flatten)]
-    menus: Menus,
+    /// The locks that the menu has until the reader asks for more.
+    locks: Vec<&'static str>,
+    /// The refused orders of this run in a sentence. A table for other numbers of buyers follows the last task.
+    waste: Option<String>,
+    table: Option<String>,
     /// The definition of a token.
     token: Option<&'static str>,
     /// The checks of a token: a sentence and a statement for each.
@@ -110,9 +112,15 @@ pub fn run(request: &Request) -> Result<String, String> {
     // A new attempt begins in the run without the last one.
     let without = |number: usize| scenario.clone().but(|s| drop(s.faults.remove(number - 1)));
     let calm = task::replaced(&edited).map(|number| self::outcome(&without(number))).transpose()?;
+    let main = menus::faults(&edited);
+    // Only a cut has to begin before the grant.
+    let has_cut = main.iter().any(|it| it.kind() == FaultKind::Partition);
+    let task = task::shown(&edited, &outcome);
+    let is_over =
+        edited.task == scenario.tasks.len() && task.as_ref().is_some_and(|it| it.is_solved);
     let answer = Answer {
         title: &scenario.title,
-        headline: headline(scenario, &outcome),
+        headline: short_headline(scenario, &outcome),
         level: crate::hunt::level_of(scenario, &outcome),
         is_wrong: !outcome.verdict.violations.is_empty(),
         warnings: scenario.misplaced_settings(),
@@ -121,21 +129,28 @@ pub fn run(request: &Request) -> Result<String, String> {
         file: &edited.file,
         command: command(&edited),
         text: edited.document.to_string(),
-        controls: controls::controls(scenario, &edited.document, keeps, task::is_remedy(&edited)),
+        controls: controls::controls(
+            scenario,
+            &edited.document,
+            keeps,
+            task::main_key(&edited).as_deref(),
+        ),
         sliders: controls::sliders(scenario, keeps),
         faults: faults::shown(scenario, &outcome),
         keeps_faults: controls::is_kept(keeps, "faults"),
-        offers: faults::offers(scenario),
+        offers: faults::offers(scenario, &main),
         moments: moments::of(&calm.as_ref().unwrap_or(&outcome).run.history)
-            .filter(|moment| moment.own.event != "acquiring")
+            .filter(|moment| moment.own.event != "acquiring" || has_cut && moment.own.nth == 1)
             .take(MOMENTS_TO_ADD)
             .map(|moment| moment.shown())
             .collect(),
-        task: task::shown(&edited, &outcome),
+        task,
         lesson: request.state.lesson().map(|lesson| Lesson {
             problem: class::PROBLEM,
             conclusion: lesson.conclusion,
-            menus: Menus::of(lesson),
+            locks: menus::locks(lesson),
+            waste: class::counts_waste(lesson).then(|| Waste::of(&outcome).in_words()),
+            table: is_over.then(|| class::waste(lesson)).flatten(),
             token: class::token(lesson),
             checks: class::checks(lesson).iter().map(|check| [check.what, check.sql]).collect(),
             next: class::next(lesson).map(|next| next.name),

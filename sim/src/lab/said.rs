@@ -43,7 +43,9 @@ pub fn said(change: &str, edited: &Edited, outcome: &Outcome, before: &Summary) 
     if now.sold == 0 && outcome.verdict.books.fenced_off > 0 {
         return capitalised(&format!("{}, the store refuses every order.", cause(change, edited)));
     }
-    let mut clauses: Vec<String> = waits(outcome, before, &now).into_iter().collect();
+    // A wait is no news beside a new violation.
+    let wait = waits(outcome, before, &now).filter(|_| now.kinds.is_subset(&before.kinds));
+    let mut clauses: Vec<String> = wait.into_iter().collect();
     let effects = effects(&outcome.verdict);
     if now.sold == 0 && before.sold > 0 && now.kinds.is_empty() {
         return capitalised(&format!(

@@ -125,8 +125,8 @@ impl Edited {
                 Some(("text", text)) => {
                     let old = std::mem::replace(&mut document, parse(&file, text)?);
                     let differs = |key| written(&old, key) != written(&document, key);
-                    // A text from an older release has other hints and goals for the same tasks.
-                    if differs("tasks") && task_texts(&old) != task_texts(&document) {
+                    // A text from an older release has other hints and goals for the same task, and other tasks beside it.
+                    if differs("tasks") && task_text(&old, task) != task_text(&document, task) {
                         (task, began, are_faults_edited) = (1, document.clone(), false);
                     } else {
                         are_faults_edited |= differs("faults");
@@ -155,9 +155,9 @@ impl Edited {
     }
 }
 
-fn task_texts(document: &DocumentMut) -> Option<Vec<String>> {
+fn task_text(document: &DocumentMut, number: usize) -> Option<String> {
     let scenario = Scenario::from_toml("", &document.to_string()).ok()?;
-    Some(scenario.tasks.into_iter().map(|task| task.text).collect())
+    Some(scenario.tasks.into_iter().nth(number.checked_sub(1)?)?.text)
 }
 
 /// Reads TOML. An error is the message for a scenario file.

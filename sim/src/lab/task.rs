@@ -5,8 +5,9 @@ use toml_edit::{DocumentMut, Item};
 
 use super::run::limited;
 use super::state::Edited;
-use super::{arc, cure, missed, refuted};
+use super::{arc, cure, missed, opening, refuted};
 use crate::judge::ViolationKind;
+use crate::lessons::class;
 use crate::report::html::drawing::capitalised;
 use crate::scenario::{Outcome, Recipe, Scenario, Task};
 use crate::writing::words;
@@ -30,6 +31,8 @@ pub struct Shown<'s> {
     missed: Option<String>,
     /// The number of the fault whose place a new one takes.
     replaces: Option<usize>,
+    /// The changes that begin the next task.
+    next: Vec<String>,
 }
 
 #[derive(Debug, Serialize)]
@@ -100,6 +103,7 @@ pub fn shown<'s>(edited: &'s Edited, outcome: &Outcome) -> Option<Shown<'s>> {
         attempt,
         missed,
         replaces: replaced(edited),
+        next: opening::of_next_task(edited),
     })
 }
 
@@ -152,8 +156,14 @@ fn other_runs(
 }
 
 /// Whether the current task only asks for a remedy.
-pub fn is_remedy(edited: &Edited) -> bool {
+fn is_remedy(edited: &Edited) -> bool {
     arc::is_remedy(&edited.scenario.tasks, edited.task)
+}
+
+/// Returns a setting that only this task needs in view: the lease for a remedy, or the buyers that waste their work.
+pub fn main_key(edited: &Edited) -> Option<String> {
+    let buyers = edited.lesson.is_some_and(class::counts_waste).then(|| "shop.buyers".to_owned());
+    buyers.or_else(|| is_remedy(edited).then(|| lease_key(&edited.scenario)))
 }
 
 /// Returns the number of the last fault, if the current task allows no more faults.

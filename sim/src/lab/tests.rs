@@ -89,7 +89,7 @@ fn a_fault_stays_with_its_event_when_the_lock_or_the_servers_change() {
 #[test]
 fn released_addresses_show_the_same_runs() {
     let pause = "add=pause for=15s node=buyer-1 at=1900ms";
-    let addresses: [(&str, &[&str], &str); 7] = [
+    let addresses: [(&str, &[&str], &str); 10] = [
         (
             "paused-holder",
             &[pause, "task=2", "lock.recipe=zookeeper"],
@@ -115,6 +115,25 @@ fn released_addresses_show_the_same_runs() {
         ),
         ("sentinel", &["seed=3"], "aeb15d97d1757215b00e30154c8993e8"),
         ("redlock", &["lock.ttl=5s"], "73a4803b163683269e5c2c97a691bd05"),
+        // Commit f941427 gave these.
+        (
+            "failover",
+            &[
+                "task=1",
+                "task=2",
+                "lock.wait_replicas=1",
+                "task=3",
+                "remove=faults.1",
+                "add=crash for=100ms node=redis-1 when={event='acquired',node='buyer-2'}",
+            ],
+            "ee66663869d01720f4d5772477f2db39",
+        ),
+        (
+            "redlock",
+            &["task=1", "task=2", "task=4", "shop.token_from=store"],
+            "9e90ad1fd4284078fda9bb2b800e1788",
+        ),
+        ("sessions", &["task=1"], "fa640e527bb9fe6da60f7f7ff8241be2"),
     ];
     for (lesson, changes, digest) in addresses {
         let scenario = edited(json!({"from": lesson}), changes).unwrap().scenario;
@@ -185,7 +204,7 @@ fn every_choice_on_the_page_gives_a_scenario() {
         }
     }
     let start = || text("sentinel-minority");
-    let offers = faults::offers(&edited(start(), &[]).unwrap().scenario);
+    let offers = faults::offers(&edited(start(), &[]).unwrap().scenario, &[]);
     assert!(offers.len() > 40);
     for offer in serde_json::to_value(offers).unwrap().as_array().unwrap() {
         let change = format!("add={} at=1s", offer["fault"].as_str().unwrap());

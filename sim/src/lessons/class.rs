@@ -3,13 +3,16 @@
 use super::{Lesson, all, find};
 
 /// These lessons have one arc: break the lock, try a remedy, break it again, add a token.
-const NAMES: [&str; 4] = ["paused-holder", "failover", "redlock", "sessions"];
+const ARCS: [&str; 4] = ["paused-holder", "failover", "redlock", "sessions"];
+
+/// The last lesson takes the lock away.
+const NO_LOCK: &str = "no-lock";
 
 /// What all lessons are about.
 pub const PROBLEM: &str =
     "Buyers read a shop's stock and write one less. The shop must never sell more than it has.";
 
-const TOKEN: &str = "A fencing token is a number that comes with every grant of a lock and is higher than the one \
+const TOKEN: &str = "A fencing token is a number that each holder of a lock gets, and that is higher than the one \
                      before. A client sends it with its requests. The store can keep the highest one that it has \
                      seen, and refuse lower ones.";
 
@@ -44,12 +47,25 @@ const CLAIM: Check = Check {
 
 /// Returns the lessons of the class, in order.
 pub fn lessons() -> impl Iterator<Item = &'static Lesson> {
-    NAMES.into_iter().filter_map(find)
+    ARCS.into_iter().chain([NO_LOCK]).filter_map(find)
 }
 
 /// Whether a lesson is one of the class.
 pub fn has(lesson: &Lesson) -> bool {
-    NAMES.contains(&lesson.name)
+    has_arc(lesson) || counts_waste(lesson)
+}
+
+pub(crate) fn has_arc(lesson: &Lesson) -> bool {
+    ARCS.contains(&lesson.name)
+}
+
+pub(crate) fn counts_waste(lesson: &Lesson) -> bool {
+    lesson.name == NO_LOCK
+}
+
+/// Returns a table of the refused orders for more and more buyers, if the lesson is about them.
+pub fn waste(lesson: &Lesson) -> Option<String> {
+    super::waste::table(lesson.steps.last().filter(|_| counts_waste(lesson))?)
 }
 
 /// Returns the lesson after this one. The class comes first, and the other lessons follow.
@@ -70,7 +86,7 @@ pub fn checks(lesson: &Lesson) -> &'static [Check] {
     match lesson.name {
         "paused-holder" => &[WRITE],
         "writes-alone" | "sessions" => &[WRITE, READ],
-        "failover" | "redlock" => &[CLAIM],
+        "failover" | "redlock" | NO_LOCK => &[CLAIM],
         _ => &[],
     }
 }
@@ -83,17 +99,22 @@ mod tests {
     fn the_class_comes_first_and_leads_on_to_the_other_lessons() {
         let way = std::iter::successors(lessons().next(), |lesson| next(lesson));
         let way: Vec<&str> = way.map(|lesson| lesson.name).collect();
-        assert_eq!(way[..6], ["paused-holder", "failover", "redlock", "sessions", "race", "jvm"]);
+        assert_eq!(
+            way[..6],
+            ["paused-holder", "failover", "redlock", "sessions", "no-lock", "race"]
+        );
         assert_eq!((way.last(), way.len()), (Some(&"choosing"), all().count()));
     }
 
     #[test]
-    fn the_manual_has_the_same_definition_and_the_same_statements() {
+    fn the_manual_has_the_same_definition_statements_and_counts() {
         let page = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/class.md");
         let page = std::fs::read_to_string(page).unwrap();
         for check in [WRITE, READ, CLAIM] {
             assert!(page.contains(check.sql) && check.sql.lines().count() == 3, "{}", check.sql);
         }
+        let table = waste(find(NO_LOCK).unwrap()).unwrap();
+        assert!(page.contains(&table), "docs/class.md needs:\n{table}");
         let page = page.replace("**", "").split_whitespace().collect::<Vec<_>>().join(" ");
         assert_eq!(page.find(TOKEN), page.find("token").map(|first| first - "A fencing ".len()));
     }

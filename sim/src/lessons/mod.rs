@@ -33,6 +33,7 @@ macro_rules! cure {
 
 #[doc(hidden)]
 pub mod class;
+pub(crate) mod waste;
 
 /// A group of lessons on one topic.
 #[derive(Clone, Copy, Debug)]

@@ -264,7 +264,7 @@ fn the_lessons_are_written_as_a_site_whose_links_and_commands_lead_somewhere() {
             .map(str::to_owned)
             .collect()
     };
-    assert_eq!(links(&index).len(), fencepost::lessons::all().count() + 4, "and \"Start here\"");
+    assert_eq!(links(&index).len(), fencepost::lessons::all().count() + 5, "and \"Start here\"");
     for lesson in fencepost::lessons::all() {
         let page = fs::read_to_string(folder.join(format!("{}.html", lesson.name))).unwrap();
         for link in links(&page) {

@@ -1,4 +1,4 @@
-//! A student plays the four main lessons, with wrong attempts and wrong remedies.
+//! A student plays the lessons of the class, with wrong attempts and wrong remedies.
 
 use serde_json::json;
 
@@ -43,13 +43,21 @@ fn play(lesson: &str, window: Window, moves: &[(Move, &str)]) {
         ));
         let task = text(&browser, "#task");
         assert!(task.contains(words), "{lesson}, {act:?}: {task}");
-        let is_end = task.contains(SOLVED);
+        let is_solved = task.contains(SOLVED);
+        let is_end = is_solved
+            && browser.run("return lab.answer.task.number === lab.answer.task.of") == true;
         assert!(
-            !is_end || [SOLVED, "missed", "holds"].iter().any(|it| words.contains(it)),
+            !is_solved
+                || [SOLVED, "missed", "holds", "price", "waste"]
+                    .iter()
+                    .any(|it| words.contains(it)),
             "{lesson}, {act:?}: {task}"
         );
         assert_eq!(browser.run("return !document.getElementById('conclusion').hidden"), is_end);
         assert!(!task.contains("At most"), "an attempt replaces the one before: {task}");
+        let headline = text(&browser, "#headline");
+        assert!(headline.split(' ').count() <= 13 && !headline.contains(". "), "{headline}");
+        assert!(browser.run("return document.getElementById('offers').length").as_u64() <= Some(4));
         assert_eq!(overprints(&browser), json!([]), "{lesson}, {act:?}");
     }
     assert!(text(&browser, "#task").contains(SOLVED));
@@ -80,7 +88,7 @@ fn a_longer_lease_falls_to_a_longer_pause_and_a_token_does_not() {
 
 #[test]
 #[ignore = "needs chromium and chromedriver"]
-fn wait_falls_to_a_restart_and_only_the_token_of_the_store_does_not() {
+fn wait_falls_to_the_other_replica_and_only_the_token_of_the_store_does_not() {
     let moves = [
         (
             Add("redis-1 loses power, and stays down", "buyer-2 reads 1"),
@@ -90,7 +98,7 @@ fn wait_falls_to_a_restart_and_only_the_token_of_the_store_does_not() {
         (Next, OPEN),
         (Set("lock.wait_replicas", "1"), NARROWED),
         (Next, "Task 3 of 4"),
-        (Add("redis-1 crashes, and restarts", "buyer-2 gets the lock"), BROKEN),
+        (Add("the network cuts redis-1 and redis-2", "buyer-2 asks for the lock"), BROKEN),
         (Next, OPEN),
         (Set("shop.fencing", "reads-and-writes"), "the lock's token does not grow"),
         (Set("shop.token_from", "store"), SOLVED),
@@ -112,6 +120,11 @@ fn a_delayed_restart_falls_to_a_clock_and_the_token_of_the_store_does_not() {
         (Set("shop.fencing", "reads-and-writes"), "No cure yet. The shop sells nothing"),
         (Set("shop.token_from", "store"), SOLVED),
         (Add("redis-3 crashes, and restarts", "buyer-1 gets the lock"), "Your fault missed"),
+        (Next, "Task 5 of 5"),
+        (
+            Add("buyer-1 stops for 2 s", "buyer-1 gets the lock"),
+            "price of the store's token. The store refuses buyer-2",
+        ),
     ];
     play("redlock", Window { dark: true, ..PHONE }, &moves);
 }
@@ -120,7 +133,7 @@ fn a_delayed_restart_falls_to_a_clock_and_the_token_of_the_store_does_not() {
 #[ignore = "needs chromium and chromedriver"]
 fn a_longer_session_falls_to_a_longer_pause_and_a_token_does_not() {
     let moves = [
-        (Add("zk-3 crashes, and stays down", "buyer-1 reads 1"), "No other buyer gets the lock"),
+        (Add("zk-3 loses power", "buyer-1 reads 1"), "A majority has stored the lock"),
         (Add("buyer-1 stops", "buyer-1 reads 1"), BROKEN),
         (Next, OPEN),
         (Set("lock.session_timeout", "20s"), NARROWED),
@@ -130,4 +143,16 @@ fn a_longer_session_falls_to_a_longer_pause_and_a_token_does_not() {
         (Set("shop.fencing", "reads-and-writes"), SOLVED),
     ];
     play("sessions", NIGHT, &moves);
+}
+
+#[test]
+#[ignore = "needs chromium and chromedriver"]
+fn without_a_lock_more_buyers_waste_more_work() {
+    let moves = [
+        (Set("shop.buyers", "10"), "refuses 138 orders, and the buyers waste 138 s of work"),
+        (Set("shop.buyers", "20"), SOLVED),
+        (Next, "○ The shop keeps selling"),
+        (Set("lock.recipe", "set-nx"), "refuses 0 orders, and the buyers waste 0 s of work"),
+    ];
+    play("no-lock", DESK, &moves);
 }

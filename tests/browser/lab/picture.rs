@@ -3,7 +3,7 @@
 use fencepost::{gallery, lessons};
 use serde_json::json;
 
-use super::{QUIET, assert_no_errors, choose, lab, open, text};
+use super::{QUIET, assert_no_errors, choose, lab, open, pause_after_the_read, text};
 use crate::driver::Browser;
 use crate::{DESK, END, PHONE, RIGHT, write_page};
 
@@ -111,6 +111,7 @@ fn a_phone_shows_a_control_and_its_result_together() {
     browser.until("document.querySelector('#task').innerText.startsWith('Task 4')");
     choose(&browser, "shop.fencing", "reads-and-writes");
     browser.until("document.querySelector('#task.done')");
+    browser.press(".scene", END);
     assert!(text(&browser, ".sentence").starts_with("The store refuses the order of buyer-1"));
     let locks = "return document.forms.settings.elements['lock.recipe'].length";
     let fits = "const box = (it) => document.querySelector(it).getBoundingClientRect();
@@ -118,4 +119,31 @@ fn a_phone_shows_a_control_and_its_result_together() {
     assert_eq!((browser.run(locks), browser.run(fits)), (json!(3), json!(true)));
     browser.press("#more", " ");
     assert!(browser.run(locks).as_u64() > Some(30) && browser.run(fits) == true);
+}
+
+#[test]
+#[ignore = "needs chromium and chromedriver"]
+fn a_new_run_plays_from_its_fault_and_its_polls_are_strokes() {
+    let lab = lab("paused-holder");
+    let browser = open(DESK, &lab);
+    browser.run(
+        "const sentence = document.querySelector('.sentence');
+         window.seen = [];
+         new MutationObserver(() => seen.push(sentence.textContent)).observe(sentence, { childList: true });",
+    );
+    pause_after_the_read(&browser);
+    browser.until("seen.length > 1");
+    assert_eq!(browser.run("return seen[0]"), "The process of buyer-1 pauses for 15 s.");
+    assert_eq!(browser.run("return seen[1].includes('runs out')"), true);
+
+    let count = |paths: &str| {
+        let all = format!("[...document.querySelectorAll('.diagram {paths}')]");
+        browser
+            .run(&format!("return {all}.flatMap((it) => it.getAttribute('d').match(/M/g)).length"))
+            .as_u64()
+    };
+    assert!(count(".polls path") > Some(10) && count(".message path:not([class])") < Some(50));
+    browser.press("#more", " ");
+    assert!(browser.run("return document.getElementById('offers').length").as_u64() > Some(20));
+    assert_no_errors(&browser);
 }

@@ -52,7 +52,9 @@ fn a_user_sets_lease_and_work_and_opens_the_run_behind_a_margin() {
     browser.run("[...document.links].find((link) => link.text === 'pause').click()");
     browser.until(QUIET);
     assert_eq!(level(&browser), "loses-data");
-    assert!(text(&browser, "#headline").starts_with("After buyer-1 stops for 8 s,"));
+    let fault =
+        browser.run("const [{ text, length }] = lab.answer.faults; return `${text} for ${length}`");
+    assert_eq!(fault, "buyer-1 stops for 8s");
 
     site.open(&browser, &format!("check.html{asked}"));
     browser.until(DONE);

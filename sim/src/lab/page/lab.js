@@ -13,7 +13,8 @@ class Lab {
     this.list = new FaultList(byId("faults"), byId("adding"), change);
     this.others = new Others(change);
     this.range = new Range(change);
-    this.task = new Task(change, (from) => this.open({ from, changes: [] }));
+    const begin = (changes) => this.go({ ...this.wanted, changes: [...this.wanted.changes, ...changes] }, { change: changes.at(-1) });
+    this.task = new Task(begin, (from) => this.open({ from, changes: [] }));
     this.listen();
     this.follow({ ...start, changes: [] });
   }
@@ -131,7 +132,7 @@ class Lab {
   }
 
   // `isSame`: only the number of events on the chart is another.
-  show(state, answer, { isStill = false, isText = false, isSame = false }) {
+  show(state, answer, { isStill = false, isText = false, isSame = false, change }) {
     document.body.classList.remove("broken");
     byId("left-out").textContent = answer.left_out ?? "";
     byId("left-out").hidden = !answer.left_out;
@@ -150,9 +151,8 @@ class Lab {
     const bars = answer.keeps_faults ? [] : answer.faults;
     this.bars?.show(bars);
     if (this.player) {
-      // After a change, the reader wants to see what has come of it.
-      this.player.opensAtResult = state.changes.some((change) => change !== "task=1");
       this.player.show(answer.data, isStill);
+      if (!isStill && (change || isText)) this.player.playFromFault();
     } else {
       this.section.classList.add("alive");
       this.player = new Player(this.section, answer.data, {
@@ -189,11 +189,10 @@ class Lab {
   showControls({ task, lesson, controls, faults, offers, moments, keeps_faults }, typed) {
     byId("more").hidden = !task;
     const isFew = Boolean(task) && !this.wantsMore;
-    const menus = isFew ? lesson : null;
-    const offered = offers.filter(({ group }) => !menus || menus.faults.includes(group));
+    const offered = offers.filter(({ is_main }) => is_main || !isFew);
     this.list.show(faults, offered, moments, keeps_faults, typed);
     byId("adding").querySelector("button").textContent = task?.replaces ? "Try instead" : "Add";
-    this.settings.show(controls, typed, isFew, menus?.locks);
+    this.settings.show(controls, typed, isFew, isFew ? lesson?.locks : null);
   }
 
   // What other seeds do, once the reader has stopped changing things.

@@ -29,10 +29,10 @@ function replaced(state, number, add) {
   return changed({ ...state, changes }, add);
 }
 
-// A lesson with an arc begins with its first task. An address with changes keeps its run.
+// A lesson of the class begins with its first task. An address with changes keeps its run.
 function begun(state) {
-  const hasArc = document.getElementById("start").dataset.arcs.split(" ").includes(state.from);
-  return hasArc && state.changes.length === 0 ? { ...state, changes: ["task=1"] } : state;
+  const changes = new Map(JSON.parse(document.getElementById("start").dataset.openings)).get(state.from);
+  return changes && state.changes.length === 0 ? { ...state, changes } : state;
 }
 
 // The state after the reader has edited the whole file. What came before the current task stays, because the task compares

@@ -1,11 +1,11 @@
 // The current task of the lesson, its goals, its hint, and the way on.
 
 class Task {
-  // `open` opens the lesson with a name.
-  constructor(change, open) {
-    const ids = ["task", "goals", "solved", "next", "next-lesson", "primer", "missed", "conclusion"];
-    [this.section, this.goals, this.solved, this.next, this.onward, this.primer, this.missed, this.conclusion] = ids.map((id) => document.getElementById(id));
-    this.next.addEventListener("click", () => change(`task=${this.number + 1}`));
+  // `begin` makes the changes that begin a task. `open` opens the lesson with a name.
+  constructor(begin, open) {
+    const ids = ["task", "goals", "solved", "next", "next-lesson", "primer", "missed", "conclusion", "waste", "table"];
+    [this.section, this.goals, this.solved, this.next, this.onward, this.primer, this.missed, this.conclusion, this.waste, this.table] = ids.map((id) => document.getElementById(id));
+    this.next.addEventListener("click", () => begin(this.opening));
     this.onward.addEventListener("click", () => open(this.lesson.next));
   }
 
@@ -16,8 +16,8 @@ class Task {
     const { number, of, text, hint, goals, is_solved, is_narrowed, status, attempt, missed } = task;
     const isPassed = is_solved || is_narrowed;
     const isOpen = this.text === text && this.goals.querySelector("details")?.open;
-    if (JSON.stringify(lesson) !== JSON.stringify(this.lesson)) this.explain(lesson);
-    Object.assign(this, { number, text, lesson });
+    if (lesson?.conclusion !== this.lesson?.conclusion) this.explain(lesson);
+    Object.assign(this, { text, lesson, opening: task.next });
     const parts = [html("p", { class: "text" }, html("b", {}, of > 1 ? `Task ${number} of ${of}: ` : "Task: "), ...prose(text))];
     parts.push(html("ul", {}, ...goals.map((goal) => html("li", { class: goal.is_met ? "met" : "" }, goal.is_met ? "✓ " : "○ ", ...prose(goal.text)))));
     if (hint && !isPassed) parts.push(html("details", isOpen ? { open: "" } : {}, html("summary", {}, "Hint"), ...prose(hint)));
@@ -30,6 +30,7 @@ class Task {
     this.missed.replaceChildren(html("b", {}, `${attempt} `), ...prose(`${missed}.`));
     this.conclusion.hidden = !is_solved || number < of || !lesson;
     this.conclusion.replaceChildren(...prose(lesson?.conclusion ?? ""));
+    for (const part of ["waste", "table"]) Object.assign(this[part], { hidden: !lesson?.[part], textContent: lesson?.[part] ?? "" });
     const focused = [this.next, this.onward].find((button) => button === document.activeElement);
     this.next.hidden = !isPassed || number === of;
     this.next.textContent = is_narrowed ? "Now break it again" : "Next task";

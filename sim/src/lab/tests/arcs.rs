@@ -2,9 +2,11 @@
 
 use serde_json::json;
 
-use super::tasks::task;
+use super::tasks::{task, walk};
 use super::{answer, edited};
 use crate::corpus;
+use crate::lab::opening;
+use crate::report::html::drawing::Picture;
 use crate::scenario::Scenario;
 
 fn fault(what: &str, event: &str) -> String {
@@ -142,4 +144,54 @@ fn an_attack_that_breaks_the_token_under_any_seed_opens_the_last_task_again() {
     };
     assert!(attacked("stock-seen")["goals"].to_string().contains("No cure yet. With seed"));
     assert_eq!(attacked("acquired")["attempt"], "You broke the token.");
+}
+
+/// Returns the sentences of the picture after these changes to a task.
+fn story(lesson: &str, task: usize, more: &[&str]) -> String {
+    let (mut changes, _) = walk(lesson).remove(task - 1);
+    changes.extend(more.iter().map(|it| (*it).to_owned()));
+    let scenario =
+        edited(json!({"from": lesson}), &Vec::from_iter(changes.iter().map(String::as_str)))
+            .unwrap()
+            .scenario;
+    let picture = Picture::of(&scenario.run(scenario.seed).unwrap(), scenario.fencing());
+    Vec::from_iter(picture.steps.into_iter().map(|it| it.text)).join(" ")
+}
+
+#[test]
+fn the_token_refuses_the_stale_holder_of_a_redlock_and_its_price_has_a_task_of_its_own() {
+    let cured = story("redlock", 4, &["shop.token_from=store"]);
+    let end = "of buyer-1, because its token 1 is lower than 2. buyer-2 buys a piece, and the stock goes from 1 to 0.";
+    assert!(cured.ends_with(end), "{cured}");
+    let price = story("redlock", 5, walk("redlock")[4].1);
+    assert!(
+        price.contains("buyer-2 got the lock last, but asked for its token first. buyer-1 buys"),
+        "{price}"
+    );
+    assert_eq!(edited(json!({"from": "redlock"}), &["shop.token_from=store"]).unwrap().task, 4);
+}
+
+#[test]
+fn the_lesson_on_zookeeper_begins_with_a_dead_leader_that_loses_no_lock() {
+    let story = story("sessions", 1, &[]);
+    for words in
+        ["The leader zk-3 waits until a majority", "zk-3 loses power", "It has the lock of buyer-1"]
+    {
+        assert!(story.contains(words) && !story.contains("still believes"), "{words}: {story}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "second tier")]
+fn persistence_does_not_cure_the_fault_that_breaks_wait() {
+    let story = story("failover", 4, &["backend.persistence=aof-always"]);
+    for words in ["redis-2 has got a copy", "redis-3 is promoted", "sold 2 pieces"] {
+        assert!(story.contains(words), "{words}: {story}");
+    }
+}
+
+#[test]
+fn a_task_begins_without_the_changes_that_do_not_fit_its_scenario() {
+    let alone = edited(json!({"from": "redlock"}), &["task=4", "remove=faults"]).unwrap();
+    assert_eq!(opening::of_next_task(&alone), ["task=5"]);
 }

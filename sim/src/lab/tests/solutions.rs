@@ -9,7 +9,7 @@ use serde_json::json;
 
 use super::super::{run, task};
 use super::edited;
-use super::tasks::SOLUTIONS;
+use super::tasks::{SOLUTIONS, walk};
 use crate::scenario::{Recipe, Scenario, sections};
 
 /// A short, a middle and a long time, and one that is longer than the faults of the lessons.
@@ -92,12 +92,9 @@ fn accepted(lesson: &str, before: &[&str]) -> String {
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn only_cures_solve_a_task() {
     let mut tasks = Vec::new();
-    for (lesson, solutions) in SOLUTIONS {
-        let mut before = vec!["task=1".to_owned()];
-        for (number, solution) in (1..).zip(solutions) {
+    for (lesson, _) in SOLUTIONS {
+        for (before, _) in walk(lesson) {
             tasks.push(accepted(lesson, &before.iter().map(String::as_str).collect::<Vec<_>>()));
-            before.extend(solution.iter().map(|change| (*change).to_owned()));
-            before.push(format!("task={}", number + 1));
         }
     }
     insta::assert_snapshot!(tasks.join("\n"));

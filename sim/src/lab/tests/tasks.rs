@@ -2,7 +2,9 @@
 
 use serde_json::{Value, json};
 
-use super::answer;
+use super::super::opening;
+use super::{answer, edited};
+use crate::lessons::class;
 use crate::{corpus, lessons};
 
 /// A change that adds a fault at an event of a buyer.
@@ -14,10 +16,15 @@ macro_rules! add {
 
 const AFTER_THE_READ: &str = add!("pause for=15s node=buyer-1", "stock-seen", 1);
 const LONGER_PAUSE: &str = add!("pause for=30s node=buyer-1", "stock-seen", 1);
+const SPLIT: &str = add!(
+    r#"partition for=6s between=["redis-1","redis-2"] and=["redis-3","sentinel-1","sentinel-2","sentinel-3"]"#,
+    "acquiring",
+    2
+);
 const AT_A_TIME: &str = "add=pause node=buyer-1 at=1900ms for=15s";
 
 /// The changes that the hint of each task suggests, in the order of the tasks.
-pub const SOLUTIONS: [(&str, &[&[&str]]); 22] = [
+pub const SOLUTIONS: [(&str, &[&[&str]]); 23] = [
     ("race", &[&["lock=set-nx"]]),
     ("jvm", &[&["backend.processes=2"]]),
     ("expiry", &[&["lock=set-nx"]]),
@@ -37,12 +44,13 @@ pub const SOLUTIONS: [(&str, &[&[&str]]); 22] = [
     ("writes-alone", &[&["shop.fencing=reads-and-writes"]]),
     ("forgetful-server", &[&["backend.persistence=aof-always"]]),
     ("retry", &[&["shop.order_id=true"]]),
+    ("no-lock", &[&["shop.buyers=20"], &["lock=set-nx"]]),
     (
         "failover",
         &[
             &[add!("power-loss node=redis-1", "acquired", 2)],
             &["lock.wait_replicas=1"],
-            &["remove=faults.1", add!("crash for=100ms node=redis-1", "acquired", 2)],
+            &["remove=faults.1", SPLIT],
             &["shop.token_from=store"],
         ],
     ),
@@ -61,13 +69,14 @@ pub const SOLUTIONS: [(&str, &[&[&str]]); 22] = [
             &["backend.restart_delay=9s"],
             &["remove=faults.2", add!("clock-jump node=redis-3 by=12s", "acquired", 1)],
             &["shop.token_from=store"],
+            &[add!("pause for=2s node=buyer-1", "acquired", 1)],
         ],
     ),
     ("watchdog", &[&["lock=redisson-fenced", "shop.fencing=reads-and-writes"]]),
     (
         "sessions",
         &[
-            &[add!("pause for=9s node=buyer-1", "stock-seen", 1)],
+            &["remove=faults.1", add!("pause for=9s node=buyer-1", "stock-seen", 1)],
             &["lock.session_timeout=20s"],
             &["remove=faults.1", LONGER_PAUSE],
             &["shop.fencing=reads-and-writes"],
@@ -81,16 +90,27 @@ pub const SOLUTIONS: [(&str, &[&[&str]]); 22] = [
     ("choosing", &[&["lock=conditional-update"]]),
 ];
 
+/// Returns the changes with which each task of a lesson begins if the student follows the hints, and its solution.
+pub fn walk(lesson: &str) -> Vec<(Vec<String>, &'static [&'static str])> {
+    let (_, solutions) = SOLUTIONS.iter().find(|it| it.0 == lesson).expect(lesson);
+    let mut changes = opening::of_lesson(lessons::find(lesson).unwrap());
+    let mut tasks = Vec::new();
+    for solution in *solutions {
+        tasks.push((changes.clone(), *solution));
+        changes.extend(solution.iter().map(|it| (*it).to_owned()));
+        let so_far: Vec<&str> = changes.iter().map(String::as_str).collect();
+        changes.extend(opening::of_next_task(&edited(json!({"from": lesson}), &so_far).unwrap()));
+    }
+    tasks
+}
+
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn every_lesson_has_a_task_that_its_hint_solves_and_that_is_not_solved_yet() {
     let mut problems = Vec::new();
     for lesson in lessons::all() {
-        let solutions = SOLUTIONS.iter().find(|(name, _)| *name == lesson.name);
-        let (_, solutions) = solutions.unwrap_or_else(|| panic!("{} has no task", lesson.name));
-        let mut changes: Vec<String> = Vec::new();
-        for (number, solution) in (1..).zip(*solutions) {
-            changes.push(format!("task={number}"));
+        let solutions = walk(lesson.name);
+        for (number, (mut changes, solution)) in (1..).zip(solutions.clone()) {
             let task = |changes: &[String]| {
                 let found = answer(json!({"from": lesson.name, "changes": changes})).unwrap();
                 assert_eq!(found["task"]["number"], number, "{}", lesson.name);
@@ -104,7 +124,7 @@ fn every_lesson_has_a_task_that_its_hint_solves_and_that_is_not_solved_yet() {
             let solved = task(&changes);
             // The next task breaks a remedy with a fault.
             let is_remedy =
-                solutions.get(number).is_some_and(|next| next[0].starts_with("remove="));
+                solutions.get(number).is_some_and(|next| next.1[0].starts_with("remove="));
             if solved["is_solved"] != !is_remedy || solved["is_narrowed"] != is_remedy {
                 problems.push(format!("{} {number}: {}", lesson.name, solved["goals"]));
             }
@@ -115,12 +135,10 @@ fn every_lesson_has_a_task_that_its_hint_solves_and_that_is_not_solved_yet() {
 
 /// Calls `visit` with each task as it begins, and with its solution.
 fn each_task(mut visit: impl FnMut(&str, Value, &[&str])) {
-    for (lesson, solutions) in SOLUTIONS {
-        let mut changes = vec!["task=1".to_owned()];
-        for (next, solution) in (2..).zip(solutions) {
-            visit(lesson, answer(json!({"from": lesson, "changes": changes})).unwrap(), solution);
-            changes
-                .extend(solution.iter().map(|it| (*it).to_owned()).chain([format!("task={next}")]));
+    for lesson in std::iter::successors(class::lessons().next(), |it| class::next(it)) {
+        for (changes, solution) in walk(lesson.name) {
+            let page = answer(json!({"from": lesson.name, "changes": changes})).unwrap();
+            visit(lesson.name, page, solution);
         }
     }
 }
@@ -128,7 +146,7 @@ fn each_task(mut visit: impl FnMut(&str, Value, &[&str])) {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn each_answer_has_its_control_in_view_and_stands_on_the_teachers_page() {
-    let mut table = String::new();
+    let mut tables = [("class.md", String::new()), ("reference/lab.md", String::new())];
     each_task(|lesson, page, solution| {
         let has =
             |menu: &str, it: &str| page["lesson"][menu].as_array().unwrap().contains(&json!(it));
@@ -145,7 +163,9 @@ fn each_answer_has_its_control_in_view_and_stands_on_the_teachers_page() {
                 };
                 let (offer, moment) =
                     (find("offers", "fault", fault), find("moments", "when", when));
-                assert!(has("faults", offer["group"].as_str().unwrap()), "{lesson}");
+                let few =
+                    page["offers"].as_array().unwrap().iter().filter(|it| it["is_main"] == true);
+                assert!(offer["is_main"] == true && few.count() <= 4, "{lesson}");
                 return format!("Fault: {}; after {}", offer["text"], moment["text"])
                     .replace('"', "");
             }
@@ -158,13 +178,15 @@ fn each_answer_has_its_control_in_view_and_stands_on_the_teachers_page() {
         // The page replaces a fault by itself.
         let typed = solution.iter().filter(|it| !it.starts_with("remove="));
         let answer = typed.map(in_words).collect::<Vec<_>>().join("; ");
-        table += &format!("| `{lesson}` | {} | {answer} |\n", page["task"]["number"]);
+        let is_further = !class::has(lessons::find(lesson).unwrap());
+        tables[usize::from(is_further)].1 +=
+            &format!("| `{lesson}` | {} | {answer} |\n", page["task"]["number"]);
     });
-    let page = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/class.md");
-    assert!(
-        std::fs::read_to_string(page).unwrap().contains(&table),
-        "docs/class.md needs:\n{table}"
-    );
+    for (name, table) in tables {
+        let page = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs").join(name);
+        let page = std::fs::read_to_string(page).unwrap();
+        assert!(page.contains(&table), "docs/{name} needs:\n{table}");
+    }
 }
 
 #[test]
@@ -322,6 +344,7 @@ fn an_edited_text_stays_in_its_task() {
     assert_eq!(without_fault["number"], 2);
     assert!(!is_unchanged(&without_fault), "{without_fault}");
     assert_eq!(after(toml.replace("A lease ends", "Leases end") + pause)["number"], 2);
-    let other_tasks = after(toml.replace("Sell one piece", "Please sell one piece"));
+    assert_eq!(after(toml.replace("Sell one", "Please sell one") + pause)["number"], 2);
+    let other_tasks = after(toml.replace("Try the popular", "Try a popular"));
     assert_eq!(other_tasks["number"], 1);
 }
