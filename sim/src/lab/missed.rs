@@ -16,7 +16,8 @@ pub fn why(scenario: &Scenario, outcome: &Outcome) -> Option<(&'static str, Stri
     if kinds.contains(&ViolationKind::Oversell) {
         let has_failed =
             scenario.fencing() != Fencing::Off && kinds.contains(&ViolationKind::TokenRegression);
-        let why = "The lock's token does not grow after this fault. The lesson `failover` has one that does";
+        let why =
+            "The lock's token does not grow after this fault. A token that the store issues does";
         return has_failed.then(|| ("You broke the token.", why.to_owned()));
     }
     let place = scenario.faults.len().checked_sub(1)?;

@@ -89,7 +89,9 @@ pub fn shown<'s>(edited: &'s Edited, outcome: &Outcome) -> Option<Shown<'s>> {
     };
     let is_about_sale =
         task.shows.iter().chain(&task.avoids).any(|it| *it == ViolationKind::Oversell);
-    let is_attempt = is_about_sale && task.most_faults.is_some() && edited.are_faults_edited;
+    // A token that fails needs its reason too.
+    let is_tried = edited.are_faults_edited || kinds.contains(&ViolationKind::Oversell);
+    let is_attempt = is_about_sale && task.most_faults.is_some() && is_tried;
     let (attempt, missed) = missed::why(&edited.scenario, outcome).filter(|_| is_attempt).unzip();
     Some(Shown {
         number: edited.task,

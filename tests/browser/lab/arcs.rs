@@ -100,7 +100,7 @@ fn wait_falls_to_the_other_replica_and_only_the_token_of_the_store_does_not() {
         (Next, "Task 3 of 4"),
         (Add("the network cuts redis-1 and redis-2", "buyer-2 asks for the lock"), BROKEN),
         (Next, OPEN),
-        (Set("shop.fencing", "reads-and-writes"), "the lock's token does not grow"),
+        (Set("shop.fencing", "reads-and-writes"), "The lock's token does not grow"),
         (Set("shop.token_from", "store"), SOLVED),
     ];
     play("failover", PHONE, &moves);
@@ -114,7 +114,7 @@ fn a_delayed_restart_falls_to_a_clock_and_the_token_of_the_store_does_not() {
         (Next, OPEN),
         (Set("backend.restart_delay", "100ms"), OPEN),
         (Set("backend.restart_delay", "9s"), NARROWED),
-        (Next, "Task 3 of 4"),
+        (Next, "Task 3 of 5"),
         (Add("the clock of redis-3 jumps forward", "buyer-1 gets the lock"), BROKEN),
         (Next, OPEN),
         (Set("shop.fencing", "reads-and-writes"), "No cure yet. The shop sells nothing"),
