@@ -7,7 +7,7 @@ const KEY: [(&str, &str, &str); 11] = [
     ("span holds c0", "holds", "holds the lock"),
     ("overlap", "overlap", "two hold it at once"),
     ("span waits c0", "waits", "waits for it"),
-    ("polls c0", "polls", "asks again"),
+    ("polls c0", "polls", "polls or heartbeats"),
     ("span owner c0", "owner", "locked, says the server"),
     ("span paused", "paused", "paused"),
     ("span down", "down", "crashed"),

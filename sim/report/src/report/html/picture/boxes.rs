@@ -156,7 +156,8 @@ fn sentinel(machines: &Machines<'_>, node: NodeId) -> Content {
 
 fn server(machines: &Machines<'_>, node: NodeId, now: SimTime) -> Content {
     let (state, rank, grants) = (&machines.state, machines.rank(node), machines.grants(node));
-    let old = if machines.is_replaced(node) { "old " } else { "" };
+    let has_led = rank == Some(Rank::Leader) && state.is_down(node);
+    let old = if has_led || machines.is_replaced(node) { "old " } else { "" };
     let role = old.to_owned() + rank.map_or("lock server", Rank::word);
     let mut content = Content { role, ..machine(machines, node) };
     let line = |lock: &Name| {
