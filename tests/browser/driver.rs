@@ -64,6 +64,8 @@ impl Browser {
         let wanted = json!({"capabilities": {"alwaysMatch": {
             "goog:chromeOptions": {"args": arguments},
             "goog:loggingPrefs": {"browser": "ALL"},
+            // One script draws every step of a lesson. On a busy machine, that takes more than the usual 30 s.
+            "timeouts": {"script": 300_000},
         }}});
         let started = post(&format!("{address}/session"), &wanted);
         let id = started["sessionId"].as_str().expect("a session");
