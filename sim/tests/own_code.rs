@@ -32,10 +32,8 @@ fn without_the_cfg_three_lines_say_what_is_missing_what_to_add_and_where() {
     let lines: Vec<&str> = error.lines().collect();
     let [missing, add, place] = lines[..] else { panic!("not three lines: {error}") };
     assert!(missing.contains("`--cfg madsim` is missing"), "{error}");
-    assert!(place.contains(".cargo/config.toml") && place.contains("RUSTFLAGS"), "{error}");
-    let line = add.split_once(':').map(|(_, line)| line).unwrap_or_default();
-    let config: toml::Table = line.parse().expect("a line of TOML");
-    assert_eq!(config["build"]["rustflags"].as_array().map(Vec::len), Some(2));
+    assert!(add.ends_with(r#"RUSTFLAGS="--cfg madsim" cargo test"#), "{error}");
+    assert!(place.contains("Never ship") && place.contains(".cargo/config.toml"), "{error}");
 }
 
 #[cfg(madsim)]
@@ -43,6 +41,7 @@ fn without_the_cfg_three_lines_say_what_is_missing_what_to_add_and_where() {
 fn a_lock_that_calls_the_real_tokio_is_told_what_to_put_in_its_place() {
     let error = error();
     assert!(error.contains("no reactor running"), "{error}");
+    assert!(error.contains("`redis::Client`") && error.contains("fencepost-test"), "{error}");
     let line = error.lines().last().unwrap_or_default();
     let manifest: toml::Table = line.parse().expect("a line of TOML");
     assert_eq!(manifest["tokio"]["package"].as_str(), Some("madsim-tokio"));

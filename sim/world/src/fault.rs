@@ -6,6 +6,7 @@ use fencepost_core::machine::{ConnectionId, NodeId};
 use fencepost_faults::{Action, FaultKind};
 
 use super::history::{Event, FaultId, LossReason, RecordId, SignedNanos};
+use super::logging;
 use super::network::{HostState, LinkId};
 use super::node::{Body, Pending};
 use super::queue::Upcoming;
@@ -20,6 +21,7 @@ impl Running {
         }
         let armed = &mut self.injector.faults[id.0 as usize];
         let record = self.kernel.record(None, armed.place(), Event::FaultBegan(id));
+        logging::fault(now, self.kernel.history.name(armed.place()), &armed.fault, "fault begins");
         debug_assert!(armed.began_at.is_none(), "a fault begins once");
         armed.began_at = Some(now);
         armed.record = Some(record);
@@ -35,6 +37,8 @@ impl Running {
         if std::mem::replace(&mut armed.has_ended, true) {
             return None;
         }
+        let node = self.kernel.history.name(armed.place());
+        logging::fault(self.kernel.now, node, &armed.fault, "fault ends");
         Some(self.kernel.record(armed.record, armed.place(), Event::FaultEnded(id)))
     }
 

@@ -14,6 +14,7 @@
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::future::{Future, poll_fn};
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::pin::Pin;
 use std::rc::Rc;
 use std::task::{Poll, Waker};
@@ -26,21 +27,25 @@ use madsim::runtime::{Handle, NodeHandle, Runtime};
 use madsim::task::NodeId as MadsimNodeId;
 use madsim::time::TimeHandle;
 use send_wrapper::SendWrapper;
+use tracing::{Instrument as _, Span};
 
 use super::RunError;
 use super::clock::NodeClock;
 use super::history::{Event, RecordId};
 use super::limits::LimitReached;
+use super::logging;
 use super::node::{Body, Node};
+use super::own_code::{Panic, Steps};
 use super::running::Running;
 use super::time::SimTime;
 
 /// Runs a world in a madsim runtime.
-pub fn run(running: &mut Running, end: SimTime) -> Result<(), LimitReached> {
+pub fn run(running: &mut Running, steps: &mut Steps<'_>) -> Result<(), LimitReached> {
     let runtime = Runtime::with_seed_and_config(running.seed, Default::default());
-    runtime.block_on(async {
+    let span = logging::run_span(running.seed);
+    let run = async {
         if running.nodes.iter().any(Node::is_foreign) {
-            let outcome = running.run_beside_tasks(end).await;
+            let outcome = running.run_beside_tasks(steps).await;
             running.end_foreign_tasks();
             return outcome;
         }
@@ -48,13 +53,23 @@ pub fn run(running: &mut Running, end: SimTime) -> Result<(), LimitReached> {
         // The time of madsim's clock. Nothing else moves it while this future runs, and reading it
         // would cost a lock per event.
         let mut shown = SimTime::after(time.elapsed());
-        running.run_until(end, |at| {
-            if at > shown {
-                time.advance(at.saturating_since(shown));
-                shown = at;
+        loop {
+            running.run_until(steps.end(), |at| {
+                if at > shown {
+                    time.advance(at.saturating_since(shown));
+                    shown = at;
+                }
+            })?;
+            if !steps.go_on(&running.kernel.history) {
+                return Ok(());
             }
-        })
-    })
+        }
+    };
+    let outcome = runtime.block_on(run.instrument(span));
+    if let Some((_, panic)) = running.gate.panic.take() {
+        resume_unwind(panic);
+    }
+    outcome
 }
 
 type ForeignTask = Pin<Box<dyn Future<Output = ()>>>;
@@ -84,11 +99,12 @@ impl ForeignBody {
         clock: Rc<Cell<NodeClock>>,
         gate: Rc<Gate>,
     ) -> Box<dyn Machine> {
-        let watcher = Rc::new(Watcher { clock, gate });
-        let (hosted, host) = Hosted::new(boot, watcher);
+        let span = logging::node_span(&self.name);
+        let watcher = Rc::new(Watcher { node: boot.node, span, clock, gate });
+        let (hosted, host) = Hosted::new(boot, watcher.clone());
         let hosted = Rc::new(RefCell::new(hosted));
         self.hosted = Some(hosted.clone());
-        let task = (self.spawn)(host);
+        let task = watcher.watch((self.spawn)(host));
         // It never leaves this thread; madsim's signature cannot know that.
         self.madsim_node().spawn(SendWrapper::new(task));
         Box::new(Shared(hosted))
@@ -144,6 +160,8 @@ pub struct Gate {
     /// record of what woke them.
     woken: RefCell<BTreeMap<NodeId, RecordId>>,
     pub next_connection: Cell<u32>,
+    /// The first panic of a task, and its process.
+    panic: RefCell<Option<(NodeId, Panic)>>,
 }
 
 impl Gate {
@@ -203,8 +221,26 @@ impl Gate {
 
 /// The view of the world of one foreign process.
 struct Watcher {
+    node: NodeId,
+    span: Span,
     clock: Rc<Cell<NodeClock>>,
     gate: Rc<Gate>,
+}
+
+impl Watcher {
+    /// Puts a task into the span of its node, and hands its panic to the loop. madsim would print a line for the panic
+    /// in each run of a shrinking.
+    fn watch(&self, mut task: ForeignTask) -> impl Future<Output = ()> + use<> {
+        let (node, gate) = (self.node, self.gate.clone());
+        let watched = poll_fn(move |context| {
+            catch_unwind(AssertUnwindSafe(|| task.as_mut().poll(context))).unwrap_or_else(|panic| {
+                gate.panic.borrow_mut().get_or_insert((node, panic));
+                gate.knock();
+                Poll::Ready(())
+            })
+        });
+        watched.instrument(self.span.clone())
+    }
 }
 
 impl Outside for Watcher {
@@ -225,31 +261,38 @@ impl Outside for Watcher {
 
     fn spawn(&self, task: BoxedFuture) {
         // The process's own task asks for it, so it is one of the same madsim node, and ends with it.
-        madsim::task::spawn_local(task);
+        madsim::task::spawn_local(self.watch(task));
     }
 }
 
 impl Running {
-    /// Runs every event up to `end`, and the foreign tasks between the events.
-    async fn run_beside_tasks(&mut self, end: SimTime) -> Result<(), LimitReached> {
-        let time = TimeHandle::current();
+    /// Runs every event of all steps, and the foreign tasks between the events.
+    async fn run_beside_tasks(&mut self, steps: &mut Steps<'_>) -> Result<(), LimitReached> {
+        let (time, limit) = (TimeHandle::current(), SimTime::after(steps.limit));
         loop {
             let next = self.next_at();
-            if self.gate.clone().wait_until(next.min(end)).await {
-                let now = SimTime::after(time.elapsed());
-                if now > end {
-                    self.kernel.now = end;
-                    return Ok(());
+            // The loop does not wake at the end of a step, because each poll changes madsim's random numbers.
+            let has_knocked = self.gate.clone().wait_until(next.min(limit)).await;
+            let now = if has_knocked { SimTime::after(time.elapsed()) } else { next };
+            while now > steps.end() {
+                if !steps.go_on(&self.kernel.history) {
+                    // A panic after the end is no part of the run.
+                    self.gate.panic.take();
+                    self.kernel.now = steps.end();
+                    return self.stop_at(steps.end());
                 }
-                self.kernel.now = self.kernel.now.max(now);
-                self.collect_from_foreign_tasks();
-                self.count_event()?;
+            }
+            if !has_knocked {
+                self.happen_next()?;
                 continue;
             }
-            if next > end {
-                return self.stop_at(end);
+            self.kernel.now = self.kernel.now.max(now);
+            self.collect_from_foreign_tasks();
+            if let Some((node, _)) = *self.gate.panic.borrow() {
+                self.kernel.record(self.gate.woken_by(node), node, Event::TasksRan);
+                return Ok(());
             }
-            self.happen_next()?;
+            self.count_event()?;
         }
     }
 

@@ -31,7 +31,7 @@ use super::role::Role;
 use super::time::SimTime;
 
 /// The target for filters of `tracing`: the module's public path.
-const TARGET: &str = "fencepost::world::history";
+pub(crate) const TARGET: &str = "fencepost::world::history";
 
 /// The position of a record in the history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -484,7 +484,7 @@ impl History {
         {
             self.lists.incidents.push(id);
         }
-        if tracing::enabled!(target: TARGET, tracing::Level::DEBUG) {
+        if tracing::enabled!(target: TARGET, tracing::Level::INFO) {
             self.trace(at, node, event);
         }
         self.lists.records.push(Record { at, cause, node, event });
@@ -538,6 +538,7 @@ impl History {
         let node = self.name(node);
         match event {
             Event::Noted(id) => {
+                crate::logging::note(self, at, node, self.note(id));
                 tracing::debug!(target: TARGET, sim_time = %at, node, note = ?self.note(id))
             }
             Event::Sent(id) | Event::Delivered(id) => {

@@ -56,9 +56,11 @@ pub mod judge;
 mod kernel;
 mod limits;
 pub mod live;
+mod logging;
 mod master;
 mod network;
 mod node;
+mod own_code;
 #[doc(hidden)]
 pub mod owners;
 mod queue;
@@ -104,6 +106,7 @@ pub use self::network::{
     RETRANSMISSION_TIMEOUT, SYN_TIMEOUT,
 };
 use self::node::{Body, Node};
+use self::own_code::Steps;
 use self::queue::Upcoming;
 use self::rest::Rest;
 pub use self::role::Role;
@@ -360,7 +363,7 @@ impl World {
     pub fn run(self, duration: Duration) -> Result<Run, RunError> {
         self.limits.check_duration(duration)?;
         let mut running = self.start()?;
-        foreign::run(&mut running, SimTime::after(duration))?;
+        foreign::run(&mut running, &mut Steps::one(duration))?;
         Ok(running.close(duration))
     }
 
@@ -371,6 +374,7 @@ impl World {
         self,
         next: &mut dyn FnMut(&History, Duration) -> Option<Duration>,
     ) -> Result<Run, RunError> {
+        let _span = logging::run_span(self.seed).entered();
         let idle = Idle::new(if self.fork.is_none() { self.skips } else { Skips::Nothing });
         let (mut running, mut now) = (Running { idle, ..self.start()? }, Duration::ZERO);
         while let Some(end) = next(&running.kernel.history, now) {

@@ -14,15 +14,22 @@ use super::RunError;
 use super::clock::NodeClock;
 use super::history::RecordId;
 use super::limits::LimitReached;
+use super::logging;
+use super::own_code::Steps;
 use super::running::Running;
-use super::time::SimTime;
 
 /// Makes the main future of a process.
 pub type ForeignSpawn = Box<dyn FnMut(Host) -> Pin<Box<dyn Future<Output = ()>>>>;
 
 /// Runs a world. Only its state machines read the clock.
-pub fn run(running: &mut Running, end: SimTime) -> Result<(), LimitReached> {
-    running.run_until(end, |_| {})
+pub fn run(running: &mut Running, steps: &mut Steps<'_>) -> Result<(), LimitReached> {
+    let _span = logging::run_span(running.seed).entered();
+    loop {
+        running.run_until(steps.end(), |_| {})?;
+        if !steps.go_on(&running.kernel.history) {
+            return Ok(());
+        }
+    }
 }
 
 /// An async process, which cannot exist in this build.
