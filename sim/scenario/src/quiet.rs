@@ -32,10 +32,10 @@ pub fn install() {
 /// Runs a function that catches its own panics. Also returns the place (`file:line:column`) of the
 /// last panic.
 pub fn quietly<T>(run: impl FnOnce() -> T) -> (T, Option<String>) {
-    QUIET.set(true);
+    let was_quiet = QUIET.replace(true);
     PLACE.set(None);
     let result = run();
-    QUIET.set(false);
+    QUIET.set(was_quiet);
     (result, PLACE.take())
 }
 

@@ -1,6 +1,9 @@
 //! Tests your own lock under the same faults, verdicts, hunts and timelines as the built-in
 //! recipes.
 //!
+//! Code that opens its own connections, for example with `redis::Client`, cannot run here. The crate `fencepost-test`
+//! runs it unchanged.
+//!
 //! A lock implements [`OwnLock`]. Its [`Node`] gives it connections to the servers, time, tasks and
 //! random numbers. This lock uses a Redis, and forgets that a lease can end:
 //!
@@ -61,24 +64,18 @@
 //! # Setup: `--cfg madsim`
 //!
 //! Your async code needs a simulated clock and simulated random numbers. These exist only if all
-//! crates of the build are compiled for them. Write this into `.cargo/config.toml`, beside your
-//! `Cargo.toml` or that of your workspace:
+//! crates of the build are compiled for them. Begin the file of your tests with `#![cfg(madsim)]`, and run:
 //!
-//! ```toml
-//! [build]
-//! rustflags = ["--cfg", "madsim"]
-//! rustdocflags = ["--cfg", "madsim"]
+//! ```sh
+//! RUSTFLAGS="--cfg madsim" cargo test
 //! ```
 //!
-//! Without it, a run of your lock returns
-//! [`RunError::NeedsMadsim`](crate::world::RunError::NeedsMadsim). Cargo ignores these lines if
-//! there is a `RUSTFLAGS` variable or a `[target.…] rustflags` in a `config.toml`. It does not find
-//! the file if you start it in another folder with `--manifest-path`.
+//! Without the flag, a run of your lock returns [`RunError::NeedsMadsim`](crate::world::RunError::NeedsMadsim).
 //!
-//! Outside a simulation the cfg changes nothing, with one exception: a program that is built with
-//! `madsim-tokio` becomes a simulation as a whole. To build the rest of your package without the
-//! cfg, begin its tests with `#![cfg(madsim)]`, and run them with
-//! `RUSTFLAGS="--cfg madsim" cargo test`.
+//! Never ship a build with the flag: a program that is built with `madsim-tokio` becomes a simulation as a whole.
+//! Only a package that has nothing but tests should set `build.rustflags` and `build.rustdocflags` in
+//! `.cargo/config.toml`. Cargo ignores the first key if there is a `RUSTFLAGS` variable or a `[target.…] rustflags`. It
+//! does not find the file if you start it in another folder with `--manifest-path`.
 //!
 //! Scenarios with built-in locks need no cfg. Neither do your own servers and invariants, which are
 //! not async. In a build without the cfg, however, a `HashMap` in them has a different order in

@@ -19,7 +19,7 @@ use fencepost_models::shop::store::{Books, Store, StoreSettings};
 use fencepost_product::{Buyers, Client, Servers, Setup};
 
 use super::{Backend, LinkSettings, Recipe, Scenario, Shop, TokenFrom, Version};
-use crate::judge::{Verdict, ViolationKind, judge};
+use crate::judge::{Level, Verdict, Violation, ViolationKind, judge};
 use crate::own::{Node, OwnRecipe};
 use crate::quiet;
 use crate::world::history::{History, RecordId};
@@ -153,36 +153,51 @@ impl Scenario {
         skips: Skips,
         next: &mut (dyn FnMut(&History, Duration) -> Option<Duration> + Send),
     ) -> Result<Outcome, Failure> {
-        if self.has_own_code() {
-            return self.run_longer_and_longer(next);
-        }
         self.attempt(self.seed, || {
             let (mut world, plan) = self.world(self.seed)?;
-            world.let_rest(watchers.to_vec(), earliest);
-            // An invariant sees every record.
-            if self.invariants.is_empty() {
+            let run = if self.has_own_code() {
+                world.run_own_code_in_steps(next)?
+            } else {
+                world.let_rest(watchers.to_vec(), earliest);
                 world.let_skip(skips);
-            }
-            let run = world.run_in_steps(next)?;
+                world.run_in_steps(next)?
+            };
             let verdict = judge(&run.history, &self.judge_settings());
             Ok(Outcome { plan, run, verdict })
         })
     }
 
-    /// A user's own code runs on an executor that cannot stop and go on. So each step begins at the start.
-    fn run_longer_and_longer(
-        &self,
-        next: &mut dyn FnMut(&History, Duration) -> Option<Duration>,
-    ) -> Result<Outcome, Failure> {
-        let mut scenario = self.clone().but(|s| s.duration = Duration::from_secs(1));
-        loop {
-            scenario.limits.simulated = scenario.duration;
-            let outcome = scenario.run(self.seed)?;
-            let Some(end) = next(&outcome.run.history, scenario.duration) else {
-                return Ok(outcome);
-            };
-            scenario.duration = end.max(2 * scenario.duration);
-        }
+    /// The violation that stands for a panic. No invariant can have this name.
+    #[doc(hidden)]
+    pub const PANIC: ViolationKind = ViolationKind::Own("assert!");
+
+    /// The same as [`Scenario::run`], but a panic in a process ends the run with the violation [`Scenario::PANIC`].
+    /// Its detail is `place: message`.
+    #[doc(hidden)]
+    pub fn run_until_panic(&self, seed: u64) -> Result<Outcome, Failure> {
+        quiet::install();
+        self.attempt(seed, || {
+            let (world, plan) = self.world(seed)?;
+            let (ran, place) = quiet::quietly(|| world.run_until_panic(self.duration));
+            let (run, panic) = ran?;
+            let mut verdict = judge(&run.history, &self.judge_settings());
+            if let Some(panic) = panic {
+                let (message, records) = (message_of(panic.as_ref()), run.history.records());
+                // No fault is the cause of this panic.
+                if message.ends_with(REAL_TOKIO.trim_end()) {
+                    return Err(Failure::Panicked { seed, message });
+                }
+                let detail =
+                    format!("{}: {message}", place.as_deref().unwrap_or("an unknown place"));
+                let last = RecordId(records.len().saturating_sub(1) as u32);
+                let mut violation = Violation::new(Self::PANIC, run.history.end(), last, detail);
+                violation.nodes.extend(records.last().map(|record| record.node));
+                // The other checks would take an unfinished order for a lost one.
+                verdict.violations.retain(|it| it.kind.row().level == Level::Overlaps);
+                verdict.violations.push(violation);
+            }
+            Ok(Outcome { plan, run, verdict })
+        })
     }
 
     fn judged(&self, (world, plan): (World, Plan)) -> Result<Outcome, Failure> {
@@ -291,7 +306,7 @@ impl Scenario {
             let nobody = || Servers { nodes: Vec::new(), details: Rc::new(()) };
             let servers = servers.clone().unwrap_or_else(nobody);
             if let Recipe::Own(own) = &self.lock {
-                self.add_own(&mut world, &name, own.clone(), shop, servers.nodes.into());
+                self.add_own(&mut world, &name, own.clone(), &client, servers.nodes.into());
                 continue;
             }
             let lock = self.lock.clone();
@@ -359,11 +374,11 @@ impl Scenario {
         world: &mut World,
         name: &str,
         own: OwnRecipe,
-        shop: ShopAddress,
+        client: &Client,
         servers: Rc<[NodeId]>,
     ) {
         let names: Rc<[String]> = self.node_names().into();
-        let (opens_after, settings) = (self.opens_after(), self.shop.buyer.clone());
+        let (shop, opens_after, settings) = (client.shop, client.opens_after, client.buyer.clone());
         let lock_use = self.lock_use_of_own_code();
         let deployment = Rc::new(self.deployment.clone());
         world.add_foreign(name, move |host| {

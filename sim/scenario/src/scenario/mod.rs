@@ -31,6 +31,7 @@ mod network;
 mod reference;
 mod release;
 mod render;
+mod systems;
 mod task;
 #[cfg(test)]
 mod tests;
@@ -67,7 +68,7 @@ pub use crate::products::settings::*;
 pub use crate::recipes::Recipe;
 use crate::world::{Limits, Role};
 
-/// One scenario. All fields are public: start from [`Scenario::default`] and change what differs.
+/// One scenario. All fields are public: start from [`Scenario::redis`] or another system, and change what differs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Scenario {
@@ -150,7 +151,7 @@ pub struct Shop {
     pub opens: Option<Duration>,
     /// The behaviour of the buyers.
     pub buyer: BuyerSettings,
-    /// How the code of the buyers uses the lock. Only its `token_from` has an effect on a recipe that is your own code.
+    /// How the code of the buyers uses the lock. Only `token_from`, `hold` and `rivals_after` have an effect on a recipe that is your own code.
     pub lock_use: LockUse,
 }
 
@@ -180,7 +181,8 @@ impl Shop {
 
 impl Default for Scenario {
     /// Two buyers, one piece, one Redis, the recipe `set-nx`, no faults, and 60 s of simulated
-    /// time.
+    /// time. This shop is sold out within milliseconds, so few faults can do harm. Test a lock in the busy shop of
+    /// [`Scenario::redis`].
     fn default() -> Self {
         Self {
             title: "untitled".to_owned(),
@@ -279,10 +281,25 @@ impl Scenario {
         }
     }
 
+    /// Whether the clients buy. Those of [`worker`](crate::own::worker) do the user's work instead.
+    #[doc(hidden)]
+    pub const fn uses_shop(&self) -> bool {
+        !matches!(&self.lock, Recipe::Own(own) if !own.buys)
+    }
+
+    /// Whether the store checks the lock's tokens, although the lock has none.
+    #[doc(hidden)]
+    pub fn lacks_tokens(&self) -> bool {
+        self.shop.fencing != Fencing::Off
+            && !self.store_issues_tokens()
+            && !self.lock.sends_tokens()
+            && !self.lock.gives_tokens()
+    }
+
     /// Says why no buyer of this scenario can claim a token.
     fn why_no_claims(&self) -> Option<&'static str> {
         match &self.lock {
-            Recipe::Own(own) if !own.buys => Some("your own code does the work under the lock"),
+            _ if !self.uses_shop() => Some("your own code does the work under the lock"),
             lock if lock.has_stock() => {
                 Some("the database with the stock and the lock issues no tokens")
             }
@@ -297,6 +314,8 @@ impl Scenario {
     fn lock_use_of_own_code(&self) -> LockUse {
         let mut lock_use = LockUse::default();
         lock_use.token_from = self.shop.lock_use.token_from;
+        lock_use.rivals_after = self.shop.lock_use.rivals_after;
+        lock_use.hold = self.shop.lock_use.hold.filter(|_| self.uses_shop());
         lock_use
     }
 

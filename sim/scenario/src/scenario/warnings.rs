@@ -33,11 +33,7 @@ impl Scenario {
     pub fn warnings(&self) -> Vec<Warning> {
         let recipe = self.lock.as_str();
         let mut misplaced = Vec::new();
-        if self.shop.fencing != Fencing::Off
-            && !self.store_issues_tokens()
-            && !self.lock.sends_tokens()
-            && !self.lock.gives_tokens()
-        {
+        if self.lacks_tokens() {
             let why = match self.lock {
                 Recipe::ConditionalUpdate => "and needs none",
                 _ => "so the store refuses each request that it checks",
@@ -150,10 +146,11 @@ impl Scenario {
         if matches!(self.lock, Recipe::Own(_)) && self.shop.lock_use != self.lock_use_of_own_code()
         {
             let why = "your own code decides when it runs, how long it tries and when it commits";
-            return vec![Warning::new(
-                "try_for, without_lock, commit, job, hold, rivals_after",
-                why,
-            )];
+            let keys = match self.uses_shop() {
+                true => "try_for, without_lock, commit, job",
+                false => "try_for, without_lock, commit, job, hold",
+            };
+            return vec![Warning::new(keys, why)];
         }
         if !self.lock.waits() && try_for.is_some() {
             misplaced.push(Warning::new("try_for", format!("a buyer never waits for `{recipe}`")));

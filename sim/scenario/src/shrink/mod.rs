@@ -95,7 +95,7 @@ impl Shrink {
     ///
     /// The scenario cannot be run under that seed.
     pub fn carry_out(self) -> Result<Option<Shrunk>, Failure> {
-        let first = self.scenario.run(self.seed)?;
+        let first = run(&self.scenario, self.seed, self.kind)?;
         let shown = first.verdict.violations.iter().map(|violation| violation.kind);
         let mut wanted = shown.filter(|kind| self.kind.is_none_or(|wanted| wanted == *kind));
         let Some(kind) = wanted.next() else { return Ok(None) };
@@ -118,6 +118,15 @@ impl Shrink {
         while smallest.get_smaller() {}
         Ok(Some(smallest.conclude(faults_before)))
     }
+}
+
+fn run(scenario: &Scenario, seed: u64, kind: Option<ViolationKind>) -> Result<Outcome, Failure> {
+    if kind == Some(Scenario::PANIC) { scenario.run_until_panic(seed) } else { scenario.run(seed) }
+}
+
+/// The message of an `assert!` can change with the run. Its place stays.
+fn place_of_panic(outcome: &Outcome) -> Option<&str> {
+    outcome.verdict.first(Scenario::PANIC)?.detail.split(": ").next()
 }
 
 /// The smallest run so far.
@@ -151,7 +160,10 @@ impl Smallest {
         }
         self.runs += 1;
         // A scenario may not run at all, for example if a fault names a node that is gone.
-        let Ok(outcome) = scenario.run(scenario.seed) else { return false };
+        let Ok(outcome) = run(&scenario, scenario.seed, Some(self.kind)) else { return false };
+        if place_of_panic(&outcome) != place_of_panic(&self.outcome) {
+            return false;
+        }
         let mechanism = Mechanism::of(&scenario, &outcome, self.kind);
         let Some(mechanism) = mechanism.filter(|one| one.may_come_of(&self.original)) else {
             return false;
@@ -164,7 +176,7 @@ impl Smallest {
         let Self { scenario, outcome, kind, mechanism, runs, .. } = self;
         let shown: BTreeSet<ViolationKind> = outcome.verdict.kinds();
         Shrunk {
-            scenario: scenario.but(|s| s.expect = Some(shown)),
+            scenario: scenario.but(|s| s.expect = (kind != Scenario::PANIC).then_some(shown)),
             outcome,
             kind,
             mechanism,

@@ -1,0 +1,49 @@
+//! A busy shop on each of four systems, with the faults that matter for it.
+//!
+//! The leases and the servers' time-outs are far below the products' defaults, so that a run is short.
+
+use super::{Fencing, Scenario, TokenFrom};
+
+impl Scenario {
+    /// A `SET NX` lock on one Redis, under pauses, crashes and network cuts.
+    ///
+    /// Three buyers keep the lock busy. Each works for 1 to 2 s under a lease of 4 s. A seed draws up to six faults
+    /// around one buyer's turn with the lock.
+    pub fn redis() -> Self {
+        Self::system(include_str!("systems/redis.toml"))
+    }
+
+    /// The shop and the lock of [`Scenario::redis`] on a master with two replicas and three Sentinels, under pauses,
+    /// crashes, network cuts and failovers.
+    pub fn sentinel() -> Self {
+        Self::system(include_str!("systems/sentinel.toml"))
+    }
+
+    /// The shop of [`Scenario::redis`] with RedLock on five servers, under pauses, crashes, network cuts and clock steps.
+    pub fn redlock() -> Self {
+        Self::system(include_str!("systems/redlock.toml"))
+    }
+
+    /// The shop of [`Scenario::redis`] with Curator's lock on three ZooKeeper servers, under pauses, network cuts and
+    /// late messages. The holder has no listener for its connection, so it works on after its session has ended.
+    pub fn zookeeper() -> Self {
+        Self::system(include_str!("systems/zookeeper.toml"))
+    }
+
+    /// Returns the scenario with a store that checks a fencing token on each read and each write.
+    ///
+    /// ```
+    /// use fencepost::prelude::*;
+    ///
+    /// // A Redis that has crashed gives the same token out again.
+    /// Scenario::redis().with_token(TokenFrom::Lock).sweep(0..300).must_find(ViolationKind::Oversell);
+    /// ```
+    #[must_use]
+    pub fn with_token(self, from: TokenFrom) -> Self {
+        self.but(|s| (s.shop.lock_use.token_from, s.shop.fencing) = (from, Fencing::ReadsAndWrites))
+    }
+
+    fn system(text: &str) -> Self {
+        Self::from_toml("system.toml", text).expect("the tests read each of these files")
+    }
+}
