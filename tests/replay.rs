@@ -5,7 +5,7 @@ use std::process::{Command, Output};
 
 use fencepost::claim::Claims as _;
 use fencepost::judge::ViolationKind::Oversell;
-use fencepost::scenario::{Recipe, Scenario};
+use fencepost::scenario::{Recipe, Scenario, TokenFrom};
 
 fn race() -> Scenario {
     Scenario::default().but(|s| {
@@ -32,6 +32,17 @@ fn the_race_oversells() {
     race().sweep(0..200).must_find(Oversell);
 }
 
+#[test]
+#[ignore = "the other tests run it and read what it says"]
+fn two_claims_hold() {
+    cured().sweep(0..10).must_never(Oversell);
+    Scenario::default().sweep(0..3).must_never(Oversell);
+}
+
+fn cured() -> Scenario {
+    Scenario::redis().with_token(TokenFrom::Store)
+}
+
 /// Set for the tests that this program runs itself.
 const INSIDE: &str = "FENCEPOST_RUN_BY_ANOTHER_TEST";
 
@@ -39,10 +50,13 @@ const INSIDE: &str = "FENCEPOST_RUN_BY_ANOTHER_TEST";
 fn test(name: &str, variables: &[(&str, &str)]) -> Output {
     let this = std::env::current_exe().expect("a program");
     Command::new(this)
-        .args(["--exact", name, "--include-ignored", "--nocapture"])
+        .args(["--exact", name, "--include-ignored", "--show-output"])
         .env(INSIDE, "1")
         .env_remove("FENCEPOST_SEED")
         .env_remove("FENCEPOST_SEEDS")
+        .env_remove("MADSIM_TEST_SEED")
+        .env_remove("MADSIM_TEST_NUM")
+        .env_remove("RUST_TEST_NOCAPTURE")
         .envs(variables.iter().copied())
         .output()
         .expect("starts")
@@ -83,7 +97,11 @@ fn a_failing_claim_names_its_seed_and_the_command_that_replays_it() {
     );
     assert!(command.starts_with(&cargo), "{said}");
     assert!(command.contains("--exact the_race_never_oversells"), "{said}");
-    assert!(said.contains("VIOLATION oversell"), "{said}");
+    let at_once = String::from_utf8_lossy(&output.stderr);
+    assert!(
+        at_once.contains(&format!("seed {guilty} of")),
+        "the harness holds back the rest: {at_once}"
+    );
 }
 
 #[test]
@@ -98,8 +116,12 @@ fn fencepost_seed_replays_one_seed_and_shows_it() {
     assert!(passing.status.success(), "{}", said(&passing));
     assert!(said(&passing).contains("\nresult "), "a replay shows its run: {}", said(&passing));
 
-    let not_found = test("the_race_oversells", &[("FENCEPOST_SEED", &innocent_seed)]);
-    assert!(!not_found.status.success(), "{}", said(&not_found));
+    for variable in ["FENCEPOST_SEED", "MADSIM_TEST_SEED"] {
+        for name in ["the_race_oversells", "the_race_never_oversells"] {
+            let output = test(name, &[(variable, &innocent_seed)]);
+            assert!(output.status.success(), "{}", said(&output));
+        }
+    }
 }
 
 #[test]
@@ -118,4 +140,20 @@ fn a_variable_that_is_no_seed_says_what_is() {
     let output = test("the_race_oversells", &[("FENCEPOST_SEED", "seventeen")]);
     assert!(!output.status.success());
     assert!(said(&output).contains("FENCEPOST_SEED=17"), "{}", said(&output));
+}
+
+#[test]
+fn a_claim_that_holds_counts_its_close_runs_and_warns_without_any() {
+    let verdicts = (0..10).map(|seed| cured().run(seed).expect("runs").verdict);
+    let two = Vec::from_iter(verdicts.filter(|it| it.max_holders > 1));
+    let refused = two.iter().filter(|it| it.books.fenced_off > 0).count();
+    let output = test("two_claims_hold", &[]);
+    let counts = format!(
+        "10 runs. {} had two holders, and the store refused a request in {refused} of",
+        two.len()
+    );
+    assert!(output.status.success() && said(&output).contains(&counts), "{}", said(&output));
+    let shown = String::from_utf8_lossy(&output.stderr);
+    assert_eq!(shown.matches("says little").count(), 1, "{shown}");
+    assert!(shown.contains("says little, because 0 of 3 runs"), "{shown}");
 }

@@ -8,16 +8,17 @@
 //! ```
 //! use fencepost::prelude::*;
 //!
-//! let sale = Scenario::default().under(&[FaultKind::Pause, FaultKind::Delay], 3);
-//! sale.clone().sweep(0..200).must_find(ViolationKind::TwoHolders);
-//! let without_lock = sale.but(|s| (s.lock, s.backend) = (Recipe::ConditionalUpdate, None));
-//! without_lock.sweep(0..200).must_never(ViolationKind::Oversell);
+//! let sale = Scenario::redis(); // or sentinel(), redlock(), zookeeper()
+//! let found = sale.clone().sweep(0..300).must_find(ViolationKind::Oversell);
+//! println!("{}", found.story());
+//! sale.with_token(TokenFrom::Store).sweep(0..50).must_never(ViolationKind::Oversell);
 //! ```
 //!
-//! The first claim says that a Redis lock lets two clients in under pauses and slow messages. The
-//! second says that a conditional update never oversells under the same faults. A claim that does
-//! not hold panics. It prints the seed, the timeline, the smallest scenario that fails in the same
-//! way, and the command that replays it, and it writes an HTML page of the run. See [`claim`].
+//! The first claim says that a shop with a Redis lock sells a piece twice under random faults. The second says that
+//! a fencing token from the store prevents that. A claim that does not hold panics. It prints the seed, the steps of the
+//! failure and the command that replays it, and it writes an HTML page of the run. See [`claim`].
+//!
+//! The crate `fencepost-test` tests your unchanged tokio code.
 //!
 //! # Modules
 //!
@@ -127,18 +128,17 @@ pub mod world {
 /// ```
 /// use fencepost::prelude::*;
 ///
-/// let sale = Scenario::default().under(&[FaultKind::Pause], 3);
-/// let found = sale.sweep(0..300).must_find(ViolationKind::Oversell);
-/// assert!(report::trace(&found.scenario, &found.outcome).contains("pause"));
+/// let found = Scenario::zookeeper().sweep(0..300).must_find(ViolationKind::Oversell);
+/// println!("{}", found.story());
 /// ```
 pub mod prelude {
     #[doc(no_inline)]
     pub use crate::{
-        claim::Claims,
+        claim::{Claims, Faults},
         judge::ViolationKind,
         own::{self, Node, OwnLock, ReleaseOutcome},
         report,
-        scenario::{FaultKind, Fencing, Recipe, Scenario, TokenFrom},
+        scenario::{Backend, FaultKind, Fencing, Recipe, Scenario, TokenFrom},
     };
 }
 

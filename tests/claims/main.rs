@@ -38,6 +38,7 @@ mod row_locks;
 mod semaphores;
 mod shrink;
 mod store_token;
+mod systems;
 mod timings;
 mod trace;
 mod two_stores;

@@ -132,7 +132,9 @@ fn a_random_value_as_a_token_goes_back_without_any_fault() {
         s.shop.fencing = Fencing::ReadsAndWrites;
     };
     synced(5).but(values).sweep(0..20).must_find(TokenRegression);
-    synced(5).sweep(0..20).must_never(TokenRegression);
+    synced(5).sweep(0..20).must_hold("no token goes back", |outcome| {
+        outcome.verdict.first(TokenRegression).map_or(Ok(()), |it| Err(it.detail.clone()))
+    });
 }
 
 #[test]

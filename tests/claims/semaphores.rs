@@ -39,7 +39,10 @@ fn as_many_clients_work_as_there_are_permits() {
     for permits in 1..=3 {
         for lock in [redis_semaphore(permits), curator_semaphore(permits)] {
             let scenario = busy(lock);
-            for kind in [TwoHolders, TooManyHolders, Oversell] {
+            scenario.clone().sweep(0..10).must_hold("permits are not two holders", |outcome| {
+                outcome.verdict.first(TwoHolders).map_or(Ok(()), |it| Err(it.detail.clone()))
+            });
+            for kind in [TooManyHolders, Oversell] {
                 scenario.clone().sweep(0..10).must_never(kind);
             }
             let most = scenario.run(0).expect("runs").verdict.max_holders;

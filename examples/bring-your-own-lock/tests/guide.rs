@@ -65,7 +65,9 @@ fn claim(variables: &[(&str, &str)]) -> Output {
     command.args(["--exact", "my_lock_keeps_the_books", "--ignored", "--nocapture"]);
     for (name, _) in std::env::vars() {
         // The guide has the cfg in a file: a variable would be part of the replay command.
-        if name.starts_with("NEXTEST") || name.starts_with("FENCEPOST") || name == "RUSTFLAGS" {
+        if ["NEXTEST", "FENCEPOST", "MADSIM"].iter().any(|start| name.starts_with(start))
+            || name == "RUSTFLAGS"
+        {
             command.env_remove(name);
         }
     }
@@ -94,7 +96,7 @@ fn the_claim_of_the_third_step_fails_and_says_what_the_guide_says() {
     let output = claim(&[]);
     let said = said(&output);
     assert!(!output.status.success(), "{said}");
-    assert!(said.contains("VIOLATION oversell") && said.contains("[[faults]]"), "{said}");
+    assert!(said.contains("The smallest run that fails in the same way"), "{said}");
     let [promised] = &blocks("text")[..] else { panic!("one block of text") };
     for promised in promised.lines() {
         let (what, promised) = promised.split_once(": ").unwrap();

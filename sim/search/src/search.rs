@@ -1,5 +1,7 @@
 //! The whole search for one length of the work: the base runs, each margin, each case, and their sums.
 
+pub mod first_loss;
+
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;

@@ -349,7 +349,7 @@ impl<'s> Search<'s> {
 
 /// Moves a cluster's lock to another shard if it is on the node that a new client asks first. When that node goes silent,
 /// each new client would wait for its time-out, and that would hide the failures of a failover.
-fn off_the_first_node(scenario: &Scenario) -> Scenario {
+pub fn off_the_first_node(scenario: &Scenario) -> Scenario {
     let is_on_first = |it: &Scenario| match &it.backend {
         Some(backend) if backend.behaviour().is_sharded => {
             backend.grantors(it.lock.key()).first() == backend.server_names().first()

@@ -26,6 +26,7 @@ mod cause;
 mod choice;
 mod cure;
 mod findings;
+pub(crate) mod first_failure;
 mod groups;
 mod lost_lock;
 mod margin;

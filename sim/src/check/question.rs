@@ -1,5 +1,6 @@
 //! A question about a lock: the lock, its servers, and the settings that the user names.
 
+mod of_scenario;
 mod options;
 pub(super) mod time;
 

@@ -1,54 +1,93 @@
-//! The message of a claim that does not hold: the run, the smallest scenario with the same
-//! violation, an HTML page, and the command that replays the run.
+//! The message of a claim that does not hold: the seed, the steps of the smallest run with the same violation, the
+//! command that replays the failure, and an HTML page.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use super::progress;
 use super::running::Running;
+use super::story::story;
 use crate::judge::ViolationKind;
-use crate::report;
-use crate::report::html::Besides;
+use crate::report::html::{self, Shown};
 use crate::scenario::{Outcome, Scenario};
 use crate::shrink::{Shrink, Shrunk};
 use crate::writing::words;
 
-/// Describes a run that breaks a claim. `kind` is the violation that the claim is about, if any.
-pub fn explain(scenario: &Scenario, outcome: &Outcome, kind: Option<ViolationKind>) -> String {
-    let seed = outcome.run.seed;
-    let text = format!("{}\n", report::text(scenario, outcome));
-    let shrink = |kind| Shrink::new(scenario.clone(), seed).kind(kind).carry_out().ok().flatten();
-    if let Some(shrunk) = kind.and_then(shrink) {
-        return text + &smallest(&shrunk, seed);
-    }
-    let running = Running::here();
-    let command = running.replay(seed);
-    let page = Besides::of(scenario, outcome).page(scenario, outcome, Some(&command));
-    text + &look_at(save(&running, scenario, seed, "html", &page)) + &replay(&running, seed)
+/// How a claim has come to a run.
+#[derive(Clone, Copy, Debug)]
+pub enum Origin {
+    Seed(u64),
+    /// A search always comes to the same run.
+    Search,
 }
 
-/// Describes the smallest scenario with the same violation as the run under `seed`. The test itself
-/// cannot run that scenario, so the function writes it to a file.
-pub fn smallest(shrunk: &Shrunk, seed: u64) -> String {
-    let Shrunk { scenario, outcome, mechanism, faults_before, .. } = shrunk;
-    let (running, toml) = (Running::here(), scenario.to_toml());
-    let page = Besides::of(scenario, outcome).page(scenario, outcome, None);
-    let page = save(&running, scenario, seed, "html", &page);
-    let file = save(&running, scenario, seed, "toml", &toml);
-    let before = words::count(*faults_before as u64, "fault", "faults");
+impl Origin {
+    fn in_words(self) -> String {
+        match self {
+            Self::Seed(seed) => format!("seed {seed}"),
+            Self::Search => "the search".to_owned(),
+        }
+    }
+
+    fn command(self, running: &Running) -> String {
+        match self {
+            Self::Seed(seed) => running.replay(seed),
+            Self::Search => running.again(),
+        }
+    }
+}
+
+/// Fails the test because a run shows a violation. Names the run before it shrinks it.
+#[track_caller]
+pub fn violation(scenario: &Scenario, outcome: &Outcome, kind: ViolationKind, origin: Origin) -> ! {
+    let run = format!("{} of \"{}\"", origin.in_words(), scenario.title);
+    let what = match kind == Scenario::PANIC {
+        true => format!("{run} panics"),
+        false => format!("{kind} must never happen, but {run} shows it"),
+    };
+    progress::say(&what);
+    let shrunk =
+        Shrink::new(scenario.clone(), outcome.run.seed).kind(kind).carry_out().ok().flatten();
+    let (shown, steps) = match &shrunk {
+        Some(shrunk) => (&shrunk.outcome, smallest(shrunk, origin)),
+        None => (outcome, explain(scenario, outcome, Some(kind), origin)),
+    };
+    let detail = shown.verdict.first(kind).map_or("", |violation| &violation.detail);
+    panic!("{what}: {detail}\n\n{steps}")
+}
+
+/// Describes a run. `kind` is the violation that the claim is about, if any.
+pub fn explain(
+    scenario: &Scenario,
+    outcome: &Outcome,
+    kind: Option<ViolationKind>,
+    origin: Origin,
+) -> String {
+    let running = Running::here();
+    let command = origin.command(&running);
+    let page = html::page(&Shown { replay: Some(&command), ..Shown::new(scenario, outcome) });
+    let page = look_at(save(&running, scenario, origin, "html", &page));
+    format!("{}\n{}\n{page}", story(scenario, outcome, kind), replay(origin))
+}
+
+/// Describes the smallest scenario with the same violation. The test itself cannot run that scenario, so the function
+/// writes it to a file.
+pub fn smallest(shrunk: &Shrunk, origin: Origin) -> String {
+    let Shrunk { scenario, outcome, kind, .. } = shrunk;
+    let file = save(&Running::here(), scenario, origin, "toml", &scenario.to_toml());
     format!(
-        "The smallest run that fails in the same way ({before} → {}; cause: {mechanism}):\n\n{}\n{toml}\n{}{}{}",
-        scenario.faults.len(),
-        report::text(scenario, outcome),
-        look_at(page),
+        "The smallest run that fails in the same way has {}:\n\n{}{}",
+        words::count(scenario.faults.len() as u64, "fault", "faults"),
+        explain(scenario, outcome, Some(*kind), origin),
         file.map(|file| run_again(scenario, &file)).unwrap_or_default(),
-        replay(&running, seed),
     )
 }
 
-/// Returns the line with the command that runs the test with this seed.
-pub fn replay(running: &Running, seed: u64) -> String {
+/// Returns the line with the command that repeats the failure.
+pub fn replay(origin: Origin) -> String {
+    let running = Running::here();
     let vagueness = running.vagueness().map(|text| format!("\n        ({text})"));
-    format!("replay: {}{}", running.replay(seed), vagueness.unwrap_or_default())
+    format!("replay: {}{}", origin.command(&running), vagueness.unwrap_or_default())
 }
 
 fn look_at(page: Result<PathBuf, String>) -> String {
@@ -73,14 +112,14 @@ fn run_again(scenario: &Scenario, file: &Path) -> String {
 fn save(
     running: &Running,
     scenario: &Scenario,
-    seed: u64,
+    origin: Origin,
     kind: &str,
     text: &str,
 ) -> Result<PathBuf, String> {
     let target = running.target_folder().ok_or("cannot find cargo's target folder")?;
     let folder = target.join("fencepost");
     let name = slug(&format!("{} {}", running.name(), scenario.title));
-    let path = folder.join(format!("{name}-seed-{seed}.{kind}"));
+    let path = folder.join(format!("{name}-{}.{kind}", slug(&origin.in_words())));
     fs::create_dir_all(&folder)
         .and_then(|()| fs::write(&path, text))
         .map_err(|error| format!("{}: {error}", path.display()))?;

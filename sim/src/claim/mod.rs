@@ -1,65 +1,83 @@
-//! Claims as tests: the violations that a scenario must show or must never show, over a range of
-//! seeds.
+//! Claims as tests: the violations that a scenario must show or must never show.
+//!
+//! A [`Sweep`] runs a range of seeds, each with random faults. A [`Search`] puts each fault at each kind of message.
 //!
 //! ```
-//! use std::time::Duration;
-//! use fencepost::claim::Claims as _;
-//! use fencepost::judge::ViolationKind::{Oversell, StaleWrite};
-//! use fencepost::scenario::{Recipe, Scenario};
+//! use fencepost::prelude::*;
 //!
-//! let race = || Scenario::default().but(|s| {
-//!     s.lock = Recipe::None;
-//!     s.shop.stock = 10;
-//!     s.duration = Duration::from_secs(5);
-//! });
-//! race().sweep(0..20).must_find(Oversell);
-//! race().sweep(0..20).must_never(StaleWrite);
-//! race().but(|s| s.lock = Recipe::ConditionalUpdate).sweep(0..20).must_never(Oversell);
+//! let found = Scenario::redis().sweep(0..300).must_find(ViolationKind::Oversell);
+//! println!("{}", found.story());
+//! let fenced = Scenario::redis().with_token(TokenFrom::Lock);
+//! fenced.search(Faults::all()).must_find(ViolationKind::Oversell);
 //! ```
 //!
-//! If a run breaks a claim, the test panics. The message has the seed, the timeline, and the
-//! command that replays the run with `cargo test` or `cargo nextest`. [`Sweep::must_never`] and
-//! [`Found::shrunk_to`] also show the smallest scenario with the same violation. The claim writes
-//! an HTML page, and that scenario if there is one, to the folder `fencepost` in cargo's target
-//! folder. The files are named after the test.
+//! If a run breaks a claim, the test names its seed at once, and then panics. The message has the steps of the
+//! smallest run that fails in the same way, and the command that replays the failure with `cargo test` or
+//! `cargo nextest`. The claim writes an HTML page and the scenario of that run to the folder `fencepost` in cargo's
+//! target folder. The files are named after the test. A panic of your own simulated code breaks every claim.
 //!
-//! Two environment variables change the seeds of every claim:
+//! # Seeds
 //!
-//! * `FENCEPOST_SEED=17` runs only that seed and prints its timeline.
+//! These environment variables change the seeds of a sweep:
+//!
+//! * `FENCEPOST_SEED=17` or `MADSIM_TEST_SEED=17` runs only that seed and prints its timeline.
 //! * `FENCEPOST_SEEDS=0..1000000` runs that range in place of the claim's own.
+//! * `MADSIM_TEST_NUM=1000` runs that many seeds, from `MADSIM_TEST_SEED` or from the claim's first seed on.
+//!
+//! [`Sweep::must_find`] tries its own seeds first, because the variable may be meant for another claim.
 
+mod evidence;
 mod failing;
 mod fired;
 #[cfg(madsim)]
 #[cfg(test)]
 mod own_locks;
+mod possible;
 mod progress;
 mod running;
+mod search;
 mod seeds;
+mod story;
 mod target;
 
 use std::ops::Range;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use rayon::prelude::*;
 
+use self::failing::Origin;
 use self::fired::Fired;
-use self::running::Running;
+pub use self::search::{Faults, Search};
 pub use self::seeds::Seeds;
-use crate::judge::{Invariant, ViolationKind};
+#[cfg(doc)]
+use crate::judge::Invariant;
+use crate::judge::ViolationKind;
 use crate::report;
-use crate::scenario::{Outcome, Scenario};
+use crate::scenario::{Failure, Outcome, Scenario};
 use crate::shrink::{Shrink, Shrunk};
 use crate::writing::words;
 
 /// Starts claims about a scenario.
 pub trait Claims {
-    /// Selects the seeds of a claim. `FENCEPOST_SEED` and `FENCEPOST_SEEDS` override them.
+    /// Selects the seeds of a claim. [Environment variables](self#seeds) can change them.
     fn sweep(self, seeds: Range<u64>) -> Sweep;
+
+    /// Selects the faults of a claim that uses the search of `fencepost check`.
+    fn search(self, faults: Faults) -> Search
+    where
+        Self: Into<Scenario>,
+    {
+        Search { scenario: self.into(), faults }
+    }
 }
 
 impl Claims for Scenario {
     fn sweep(self, seeds: Range<u64>) -> Sweep {
-        Sweep { scenario: self, seeds: Seeds::from_environment(seeds) }
+        Sweep {
+            scenario: self,
+            seeds: Seeds::from_environment(seeds.clone()),
+            own: Seeds::Range(seeds),
+        }
     }
 }
 
@@ -68,9 +86,11 @@ impl Claims for Scenario {
 pub struct Sweep {
     scenario: Scenario,
     seeds: Seeds,
+    /// The seeds that the test itself names.
+    own: Seeds,
 }
 
-/// The run with the lowest seed that shows the violation.
+/// The first run that shows the violation.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Found {
@@ -78,6 +98,7 @@ pub struct Found {
     /// The run and its verdict.
     pub outcome: Outcome,
     kind: ViolationKind,
+    origin: Origin,
 }
 
 impl Found {
@@ -85,8 +106,7 @@ impl Found {
         self.outcome.run.seed
     }
 
-    /// Returns the smallest scenario that shows the same violation by the same mechanism: see
-    /// [`crate::shrink`].
+    /// Returns the smallest scenario that shows the same violation by the same mechanism.
     ///
     /// ```
     /// use fencepost::claim::Claims as _;
@@ -104,7 +124,6 @@ impl Found {
     #[track_caller]
     pub fn shrunk_to(self, most: usize) -> Self {
         let shrink = Shrink::new(self.scenario, self.outcome.run.seed).kind(self.kind);
-        let seed = self.outcome.run.seed;
         let Ok(Some(shrunk)) = shrink.carry_out() else {
             unreachable!("the run has shown the violation")
         };
@@ -114,14 +133,20 @@ impl Found {
             "{} needs {}, but the claim allows at most {most}\n\n{}",
             self.kind,
             words::count(faults as u64, "fault", "faults"),
-            failing::smallest(&shrunk, seed),
+            failing::smallest(&shrunk, self.origin),
         );
         let Shrunk { scenario, outcome, kind, .. } = shrunk;
-        Self { scenario, outcome, kind }
+        Self { scenario, outcome, kind, origin: self.origin }
     }
 
-    /// Returns the timeline that `fencepost run` prints. Pass it to `insta::assert_snapshot!` to
+    /// Returns the seed, and the ten or so steps that lead to the violation. Pass it to `insta::assert_snapshot!` to
     /// keep it as a snapshot.
+    pub fn story(&self) -> String {
+        let steps = story::story(&self.scenario, &self.outcome, Some(self.kind));
+        format!("{}, seed {}\n\n{steps}", self.scenario.title, self.seed())
+    }
+
+    /// Returns the timeline that `fencepost run` prints.
     ///
     /// ```
     /// use fencepost::claim::Claims as _;
@@ -163,12 +188,18 @@ impl Sweep {
     #[track_caller]
     pub fn must_find(self, kind: impl Into<ViolationKind>) -> Found {
         let kind = kind.into();
-        self.require(kind);
-        let (scenario, seeds) = (self.scenario.judged_for(Some(kind)), self.seeds);
+        possible::require(&self.scenario, kind);
+        let scenario = self.scenario.judged_for(Some(kind));
         let fired = Fired::of(&scenario);
         let shows = |outcome: &Outcome| outcome.verdict.first(kind).map(|_| ());
-        let Some((outcome, ())) = first(&scenario, &seeds, &fired, shows) else {
-            show_if_replayed(&scenario, &seeds);
+        show_if_replayed(&scenario, &self.seeds);
+        let (mut found, mut seeds) =
+            (first(&scenario, &self.own, &fired, shows), self.own.to_string());
+        if found.is_none() && self.seeds != self.own {
+            found = first(&scenario, &self.seeds, &fired, shows);
+            seeds = format!("{seeds} and {}", self.seeds);
+        }
+        let Some((outcome, ())) = found else {
             let unjudged = fired.never_judged(kind).map(|reason| reason + "\n");
             panic!(
                 "{kind} must be found, but none of the seeds {seeds} of \"{}\" shows it\n{}{fired}",
@@ -176,12 +207,13 @@ impl Sweep {
                 unjudged.unwrap_or_default(),
             );
         };
-        show_if_replayed(&scenario, &seeds);
-        Found { scenario, outcome, kind }
+        Found { origin: Origin::Seed(outcome.run.seed), scenario, outcome, kind }
     }
 
     /// Claims that no run shows the violation. `kind` is a [`ViolationKind`], or an [`Invariant`]
     /// of the scenario or its name.
+    ///
+    /// Prints how many runs had two holders. Warns on standard error if almost no run came close to the violation.
     ///
     /// ```
     /// use fencepost::claim::Claims as _;
@@ -217,7 +249,7 @@ impl Sweep {
     #[track_caller]
     pub fn must_never(self, kind: impl Into<ViolationKind>) {
         let kind = kind.into();
-        self.require(kind);
+        possible::require_for_never(&self.scenario, kind);
         let shows =
             |outcome: &Outcome| outcome.verdict.first(kind).map(|found| found.detail.clone());
         self.must_hold_of_all(&format!("{kind} must never happen"), Some(kind), shows);
@@ -226,7 +258,7 @@ impl Sweep {
     /// Claims that `check` accepts the outcome of every run.
     ///
     /// `check` returns an error that says what is wrong. To check a rule at each moment of a run,
-    /// write an [`Invariant`]: the timeline then shows the breach, and [`crate::shrink`] can reduce
+    /// write an [`Invariant`]: the timeline then shows the breach, and the claim shrinks
     /// the run.
     ///
     /// ```
@@ -242,45 +274,17 @@ impl Sweep {
     ///
     /// # Panics
     ///
-    /// * `check` rejects an outcome.
+    /// * `check` rejects an outcome, or panics.
     /// * A declared fault or a kind of random fault took effect in no run. With `FENCEPOST_SEED`,
     ///   this is allowed.
     /// * The range of seeds is empty, or a run fails with an error.
     #[track_caller]
     pub fn must_hold(self, law: &str, check: impl Fn(&Outcome) -> Result<(), String> + Sync) {
-        let breaks = |outcome: &Outcome| check(outcome).err();
+        let breaks = |outcome: &Outcome| match catch_unwind(AssertUnwindSafe(|| check(outcome))) {
+            Ok(result) => result.err(),
+            Err(_) => Some("the check panics".to_owned()),
+        };
         self.must_hold_of_all(&format!("{law}: this must hold"), None, breaks);
-    }
-
-    /// A claim about an invariant that the scenario does not have would say nothing. The same is
-    /// true of a bound, and of readers.
-    #[track_caller]
-    fn require(&self, kind: ViolationKind) {
-        assert!(
-            kind != ViolationKind::LongWait || self.scenario.max_wait.is_some(),
-            "the claim about `{kind}` proves nothing: \"{}\" sets no bound (`Scenario::max_wait`)",
-            self.scenario.title,
-        );
-        assert!(
-            !kind.row().needs_jobs || self.scenario.shop.lock_use.job.is_some(),
-            "the claim about `{kind}` proves nothing: \"{}\" has no schedule (`LockUse::job`)",
-            self.scenario.title,
-        );
-        assert!(
-            kind != ViolationKind::TornRead || self.scenario.has_readers(),
-            "the claim about `{kind}` proves nothing: \"{}\" has no buyers that only read (`Shop::readers`)",
-            self.scenario.title,
-        );
-        let ViolationKind::Own(name) = kind else { return };
-        let invariants = &self.scenario.invariants;
-        let known: Vec<&str> = invariants.iter().map(Invariant::name).collect();
-        assert!(
-            known.contains(&name),
-            "the claim about `{name}` proves nothing: the judge has no violation of this name, and \"{}\" has no such \
-             invariant (it has: {})",
-            self.scenario.title,
-            if known.is_empty() { "none".to_owned() } else { known.join(", ") },
-        );
     }
 
     /// `breaks` returns the problem of a run. `about` is the kind of violation that the claim
@@ -294,23 +298,37 @@ impl Sweep {
     ) {
         let (scenario, seeds) = (self.scenario.judged_for(about), self.seeds);
         let fired = Fired::of(&scenario);
+        let title = &scenario.title;
+        show_if_replayed(&scenario, &seeds);
         if let Some((outcome, wrong)) = first(&scenario, &seeds, &fired, breaks) {
             let seed = outcome.run.seed;
-            let shows = if about.is_some() { "shows" } else { "breaks" };
+            if let Some(kind) = about {
+                failing::violation(&scenario, &outcome, kind, Origin::Seed(seed));
+            }
+            let steps = failing::explain(&scenario, &outcome, None, Origin::Seed(seed));
+            panic!("{claim}, but seed {seed} of \"{title}\" breaks it: {wrong}\n\n{steps}");
+        }
+        if let Some(reason) = fired.says_nothing(&scenario, about, seeds.is_replay()) {
             panic!(
-                "{claim}, but seed {seed} of \"{}\" {shows} it: {wrong}\n\n{}",
-                scenario.title,
-                failing::explain(&scenario, &outcome, about),
+                "the claim \"{claim}\" about \"{title}\" under the seeds {seeds} proves nothing: {reason}"
             );
         }
-        show_if_replayed(&scenario, &seeds);
-        if let Some(reason) = fired.says_nothing(about, seeds.is_replay()) {
-            panic!(
-                "the claim \"{claim}\" about \"{}\" under the seeds {seeds} proves nothing: {reason}",
-                scenario.title,
-            );
+        println!(
+            "\"{title}\": no {} in {}",
+            about.map_or("failure", ViolationKind::as_str),
+            fired.evidence
+        );
+        if let Some(kind) = about.filter(|_| !seeds.is_replay())
+            && let Some(warning) = fired.evidence.warning(&scenario, kind)
+        {
+            progress::say(&warning);
         }
     }
+}
+
+/// Runs a seed. A panic of the user's own code is a violation.
+fn run(scenario: &Scenario, seed: u64) -> Result<Outcome, Failure> {
+    if scenario.has_own_code() { scenario.run_until_panic(seed) } else { scenario.run(seed) }
 }
 
 /// Returns the run with the lowest seed for which `find` has a result. It uses every core, but
@@ -318,7 +336,7 @@ impl Sweep {
 ///
 /// # Panics
 ///
-/// There are no seeds, or a run with a lower seed could not be run.
+/// There are no seeds, or a run with a lower seed has panicked or could not be run.
 #[track_caller]
 fn first<T: Send>(
     scenario: &Scenario,
@@ -332,31 +350,36 @@ fn first<T: Send>(
             scenario.title
         );
     };
-    let test = std::thread::current().name().map(|name| format!("{name}: ")).unwrap_or_default();
-    let so_far = || format!("{test}{} of the seeds {seeds} have run", fired.runs());
-    let run = || {
-        range.into_par_iter().find_map_first(|seed| match scenario.run(seed) {
-            Ok(outcome) => {
-                fired.note(&outcome);
-                find(&outcome).map(|found| Ok((outcome, found)))
-            }
-            Err(failure) => Some(Err((seed, failure))),
-        })
+    let so_far = || format!("{} of the seeds {seeds} have run", fired.runs());
+    let ends_at = |seed| match run(scenario, seed) {
+        Ok(outcome) if outcome.verdict.first(Scenario::PANIC).is_some() => {
+            Some((seed, Ok((outcome, None))))
+        }
+        Ok(outcome) => {
+            fired.note(&outcome);
+            find(&outcome).map(|found| (seed, Ok((outcome, Some(found)))))
+        }
+        Err(failure) => Some((seed, Err(failure))),
     };
-    let first = progress::reporting(so_far, run);
-    first.transpose().unwrap_or_else(|(seed, failure)| {
-        panic!(
+    let (seed, ran) =
+        progress::reporting(so_far, || range.into_par_iter().find_map_first(ends_at))?;
+    match ran {
+        Ok((outcome, Some(found))) => Some((outcome, found)),
+        Ok((outcome, None)) => {
+            failing::violation(scenario, &outcome, Scenario::PANIC, Origin::Seed(seed))
+        }
+        Err(failure) => panic!(
             "seed {seed} of \"{}\" could not be run: {failure}\n{}",
             scenario.title,
-            failing::replay(&Running::here(), seed),
-        )
-    })
+            failing::replay(Origin::Seed(seed)),
+        ),
+    }
 }
 
-/// Prints the timeline if `FENCEPOST_SEED` selects one run.
+/// Prints the timeline if the environment selects one run.
 fn show_if_replayed(scenario: &Scenario, seeds: &Seeds) {
     if let Seeds::Replay(seed) = seeds
-        && let Ok(outcome) = scenario.run(*seed)
+        && let Ok(outcome) = run(scenario, *seed)
     {
         println!("{}", report::text(scenario, &outcome));
     }

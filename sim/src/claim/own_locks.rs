@@ -3,12 +3,12 @@
 use std::cell::Cell;
 use std::time::Duration;
 
-use crate::claim::Claims as _;
+use crate::claim::{Claims as _, Faults};
 use crate::determinism;
 use crate::judge::ViolationKind::{self, Oversell, TwoHolders};
 use crate::judge::{Invariant, Moment};
 use crate::own::*;
-use crate::scenario::{FaultKind, Fencing, Recipe, Scenario};
+use crate::scenario::{FaultKind, Fencing, Recipe, Scenario, TokenFrom};
 
 const KEY: &str = "lock:stock";
 const LEASE: Duration = Duration::from_millis(800);
@@ -209,8 +209,6 @@ fn a_failing_claim_says_how_to_see_it_and_leaves_a_page() {
         std::panic::catch_unwind(|| sale().under(&[], 4).sweep(0..300).must_never(TwoHolders));
     let said = *panic.unwrap_err().downcast::<String>().unwrap();
     assert!(said.contains("The smallest run that fails in the same way"), "{said}");
-    assert!(said.contains("recipe = \"own\"") && said.contains("[[faults]]"), "{said}");
-    assert!(said.contains("# In code, and in no file: the recipe of \"lock:stock\"."), "{said}");
     let test = "claim::own_locks::a_failing_claim_says_how_to_see_it_and_leaves_a_page";
     assert!(said.contains("FENCEPOST_SEED=") && said.contains(test), "{said}");
     let file = |what| said.lines().find_map(|line| line.strip_prefix(what)).unwrap();
@@ -219,6 +217,10 @@ fn a_failing_claim_says_how_to_see_it_and_leaves_a_page() {
     assert!(page.contains("A lease of my own"), "{path}");
     let (smallest, _) = file("smallest: ").split_once(" (").unwrap();
     let smallest = std::fs::read_to_string(smallest).unwrap();
+    assert!(
+        smallest.starts_with("# In code, and in no file: the recipe of \"lock:stock\"."),
+        "{smallest}"
+    );
     let again = sale().read_toml("smallest.toml", &smallest).unwrap();
     let outcome = again.run(again.seed).unwrap();
     assert!(again.is_met_by(&outcome.verdict) && again.random_faults.is_none());
@@ -279,4 +281,68 @@ fn who_shares_a_lock_may_hold_it_beside_others() {
     };
     assert!(kinds(false).contains(&TwoHolders));
     assert!(!kinds(true).contains(&TwoHolders));
+}
+
+#[test]
+fn the_search_finds_the_token_that_a_crashed_server_repeats() {
+    let found = sale().with_token(TokenFrom::Lock).search(Faults::all()).must_find(Oversell);
+    let [fault] = &found.scenario.faults[..] else { panic!("{}", found.story()) };
+    assert_eq!((fault.kind(), fault.action.nodes()), (FaultKind::Crash, vec!["redis"]));
+}
+
+#[test]
+fn the_search_holds_back_the_write_of_a_users_task() {
+    let zero = Duration::ZERO;
+    let late = |by| Faults::everyday().pause(zero).cut(zero).clock(zero).late_write(by);
+    let found = sale().search(late(LEASE)).must_find(Oversell);
+    assert_eq!(
+        Vec::from_iter(found.scenario.faults.iter().map(|it| it.kind())),
+        [FaultKind::HoldMessage]
+    );
+    sale().search(late(LEASE / 4)).must_never(Oversell);
+}
+
+/// Clients that assert that no other one gets the lock during their work.
+fn asserting(is_spawned: bool) -> Scenario {
+    let check = async |node: Node, token: Option<u64>| {
+        madsim::time::sleep(LEASE / 4).await;
+        if let Some(newest) = Lease::new(node).ask(&["INCRBY", "token", "0"]).await {
+            assert!(token == Some(newest.unsigned_abs()), "grant {newest} has overtaken me");
+        }
+    };
+    let work = async move |node, token| match is_spawned {
+        true => drop(madsim::task::spawn_local(check(node, token)).await),
+        false => check(node, token).await,
+    };
+    let lock = worker(KEY, async |node| Lease::new(node), work).lease(LEASE);
+    sale().but(|s| (s.lock, s.duration) = (lock.into(), 5 * LEASE))
+}
+
+#[test]
+fn a_users_assert_fails_a_claim_with_its_place_and_is_shrunk() {
+    let sweep = |sale: Scenario| {
+        sale.under(&[FaultKind::Pause], 4).sweep(0..300).must_hold("it runs", |_| Ok(()))
+    };
+    let search =
+        |sale: Scenario| sale.search(Faults::all()).must_never(ViolationKind::ForeignRelease);
+    for (claim, is_spawned) in [(sweep as fn(Scenario), false), (sweep, true), (search, false)] {
+        let panic = std::panic::catch_unwind(|| claim(asserting(is_spawned)));
+        let said = *panic.unwrap_err().downcast::<String>().unwrap();
+        for part in [
+            "\" panics: ",
+            "own_locks.rs:",
+            "The code panics at",
+            "has overtaken me",
+            "has 1 fault:",
+            "\nlook at: ",
+        ] {
+            assert!(said.contains(part), "{part} in {said}");
+        }
+    }
+}
+
+#[test]
+#[should_panic(expected = "has no client that uses the shop")]
+fn a_claim_about_the_shop_fails_if_the_clients_do_other_work() {
+    asserting(false).sweep(0..3).must_never(Oversell);
 }

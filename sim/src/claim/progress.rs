@@ -1,22 +1,33 @@
-//! Progress lines of claims that take long.
+//! The lines that `cargo test` shows while a test runs.
 
 use std::io::{self, Write as _};
 use std::sync::mpsc::{self, RecvTimeoutError};
-use std::thread;
+use std::thread::{self, Thread};
 use std::time::Duration;
 
 /// The first line comes after this time, each further one after twice the time of the one before it.
 const FIRST_PAUSE: Duration = Duration::from_secs(3);
 
+/// Writes a line with the name of the test to standard error.
+pub fn say(line: &str) {
+    say_for(&thread::current(), line);
+}
+
+fn say_for(test: &Thread, line: &str) {
+    let test = test.name().map(|name| format!("{name}: ")).unwrap_or_default();
+    // The test harness would hold back the output of `eprintln!`.
+    let _ = io::stderr().write_all(format!("{test}{line}\n").as_bytes());
+}
+
 /// Runs `work`. Until it ends, writes a line from `so_far` to standard error from time to time.
 pub fn reporting<T>(so_far: impl Fn() -> String + Send, work: impl FnOnce() -> T) -> T {
     let (working, done) = mpsc::channel::<()>();
+    let test = thread::current();
     thread::scope(|scope| {
         scope.spawn(move || {
             let mut pause = FIRST_PAUSE;
             while done.recv_timeout(pause) == Err(RecvTimeoutError::Timeout) {
-                // The test harness would hold back the output of `eprintln!`.
-                let _ = writeln!(io::stderr(), "{}", so_far());
+                say_for(&test, &so_far());
                 pause *= 2;
             }
         });

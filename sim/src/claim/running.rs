@@ -97,7 +97,12 @@ impl Running {
 
     /// Returns the command that runs the test with one seed.
     pub fn replay(&self, seed: u64) -> String {
-        format!("{ONE}={seed} {}{}", self.flags(), self.command())
+        format!("{ONE}={seed} {}", self.again())
+    }
+
+    /// Returns the command that runs the test as it is.
+    pub fn again(&self) -> String {
+        self.flags() + &self.command()
     }
 
     /// Returns the assignment of `RUSTFLAGS`. Without it, cargo would build another program.

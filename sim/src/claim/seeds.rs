@@ -11,42 +11,54 @@ pub const ONE: &str = "FENCEPOST_SEED";
 /// Runs another range.
 const MANY: &str = "FENCEPOST_SEEDS";
 
-/// The seeds of a claim, after `FENCEPOST_SEED` and `FENCEPOST_SEEDS` are applied. Use it in tests
+/// The first seed and the number of seeds, as `#[madsim::test]` reads them.
+const FIRST: &str = "MADSIM_TEST_SEED";
+const COUNT: &str = "MADSIM_TEST_NUM";
+
+/// In the order of their precedence.
+const VARIABLES: [&str; 4] = [ONE, MANY, FIRST, COUNT];
+
+/// Returns the variable that chooses the seeds, if one is set.
+pub fn variable_in_use() -> Option<&'static str> {
+    VARIABLES.into_iter().find(|name| std::env::var_os(name).is_some())
+}
+
+/// The seeds of a claim, after [the environment variables](super#seeds) are applied. Use it in tests
 /// that run scenarios without [`Sweep`](super::Sweep) and should obey these variables too.
 ///
 /// ```
 /// use fencepost::claim::Seeds;
 ///
-/// let seeds = Seeds::from_environment(0..100);
-/// let runs = seeds.range().map_or(0, |range| range.count());
-/// assert!(seeds.is_replay() || runs == 100 || std::env::var("FENCEPOST_SEEDS").is_ok());
+/// for seed in Seeds::from_environment(0..3).range().into_iter().flatten() {
+///     assert!(fencepost::scenario::Scenario::default().run(seed).is_ok());
+/// }
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Seeds {
-    /// The one seed that `FENCEPOST_SEED` names.
+    /// The one seed that the environment names.
     Replay(u64),
     Range(Range<u64>),
 }
 
 impl Seeds {
     /// Returns the seeds that the environment sets, or `own` if it sets none. `FENCEPOST_SEED` has
-    /// precedence over `FENCEPOST_SEEDS`.
+    /// precedence over `FENCEPOST_SEEDS`, and both over madsim's variables.
     ///
     /// # Panics
     ///
     /// If a variable is neither a seed nor a range of seeds.
     pub fn from_environment(own: Range<u64>) -> Self {
-        Self::choose(own, std::env::var(ONE).ok(), std::env::var(MANY).ok())
-            .unwrap_or_else(|problem| panic!("{problem}"))
+        let read = |name| std::env::var_os(name).map(|text| text.to_string_lossy().into_owned());
+        Self::choose(own, VARIABLES.map(read)).unwrap_or_else(|problem| panic!("{problem}"))
     }
 
-    fn choose(own: Range<u64>, one: Option<String>, many: Option<String>) -> Result<Self, String> {
+    fn choose(
+        own: Range<u64>,
+        [one, many, first, count]: [Option<String>; 4],
+    ) -> Result<Self, String> {
         if let Some(text) = one {
-            let seed = text.trim().parse();
-            return seed.map(Self::Replay).map_err(|_| {
-                format!("{ONE}={text} is not a seed: write a whole number, such as {ONE}=17")
-            });
+            return seed(ONE, &text).map(Self::Replay);
         }
         match many {
             Some(text) => parse_range(&text).map(Self::Range).ok_or_else(|| {
@@ -55,7 +67,26 @@ impl Seeds {
                      {MANY}=0..1000"
                 )
             }),
-            None => Ok(Self::Range(own)),
+            None => Self::of_madsim(own, first, count),
+        }
+    }
+
+    /// Without a first seed, madsim takes the time. A claim takes its own first seed, so that it can be repeated.
+    fn of_madsim(
+        own: Range<u64>,
+        first: Option<String>,
+        count: Option<String>,
+    ) -> Result<Self, String> {
+        let first = first.map(|text| seed(FIRST, &text)).transpose()?;
+        let Some(count) = count else { return Ok(first.map_or(Self::Range(own), Self::Replay)) };
+        let first = first.unwrap_or(own.start);
+        match count.trim().parse::<u64>() {
+            Ok(1) => Ok(Self::Replay(first)),
+            Ok(count @ 2..) if count <= u64::MAX - first => Ok(Self::Range(first..first + count)),
+            _ => Err(format!(
+                "{COUNT}={count} is not a number of seeds: accepted are 1 to {}",
+                (u64::MAX - first).max(1)
+            )),
         }
     }
 
@@ -68,10 +99,16 @@ impl Seeds {
         }
     }
 
-    /// Returns whether `FENCEPOST_SEED` selects a single run.
+    /// Returns whether the environment selects a single run.
     pub const fn is_replay(&self) -> bool {
         matches!(self, Self::Replay(_))
     }
+}
+
+fn seed(variable: &str, text: &str) -> Result<u64, String> {
+    text.trim().parse().map_err(|_| {
+        format!("{variable}={text} is not a seed: write a whole number, such as {variable}=17")
+    })
 }
 
 impl fmt::Display for Seeds {
@@ -88,7 +125,24 @@ mod tests {
     use super::*;
 
     fn choose(one: Option<&str>, many: Option<&str>) -> Result<Seeds, String> {
-        Seeds::choose(0..10, one.map(str::to_owned), many.map(str::to_owned))
+        Seeds::choose(0..10, [one, many, None, None].map(|it| it.map(str::to_owned)))
+    }
+
+    #[test]
+    fn madsims_variables_name_the_first_seed_and_the_number_of_seeds() {
+        let choose =
+            |all: [Option<&str>; 4]| Seeds::choose(3..10, all.map(|it| it.map(str::to_owned)));
+        assert_eq!(choose([None, None, Some("17"), None]), Ok(Seeds::Replay(17)));
+        assert_eq!(choose([None, None, Some("17"), Some("1")]), Ok(Seeds::Replay(17)));
+        assert_eq!(choose([None, None, Some("17"), Some("5")]), Ok(Seeds::Range(17..22)));
+        assert_eq!(choose([None, None, None, Some("50")]), Ok(Seeds::Range(3..53)));
+        assert_eq!(choose([Some("1"), None, Some("17"), Some("5")]), Ok(Seeds::Replay(1)));
+        assert!(choose([None, None, Some("x"), None]).unwrap_err().contains("MADSIM_TEST_SEED=17"));
+        for count in ["0", "x", "18446744073709551615"] {
+            assert!(
+                choose([None, None, None, Some(count)]).unwrap_err().contains("accepted are 1 to")
+            );
+        }
     }
 
     #[test]

@@ -48,13 +48,13 @@ fn a_claim_that_finds_nothing_fails() {
 }
 
 #[test]
-fn a_broken_claim_prints_the_seed_the_timeline_and_the_command() {
+fn a_broken_claim_prints_the_seed_the_steps_and_the_command() {
     let said = complaint(|| race().sweep(0..50).must_never(Oversell));
     let seed = race().sweep(0..50).must_find(Oversell).seed();
     assert!(said.contains(&format!("seed {seed} of \"The race\" shows it")), "{said}");
     assert!(said.contains(&format!("replay: FENCEPOST_SEED={seed} cargo ")), "{said}");
     assert!(said.contains("claim::tests::a_broken_claim_prints"), "{said}");
-    assert!(said.contains("buyer-2"), "{said}");
+    assert!(said.contains("buyer-2") && said.lines().count() <= 20, "{said}");
 }
 
 #[test]
@@ -69,6 +69,8 @@ fn a_law_that_is_broken_says_by_what() {
     let said = complaint(|| too_short().sweep(3..5).must_hold("everything is sold", sells_out));
     assert!(said.starts_with("everything is sold: this must hold, but seed 3 of"), "{said}");
     assert!(said.contains("breaks it: 10 are left"), "{said}");
+    let said = complaint(|| too_short().sweep(3..5).must_hold("it asserts", |_| panic!("no")));
+    assert!(said.contains("seed 3 of \"The race\" breaks it: the check panics"), "{said}");
 }
 
 /// No buyer buys more than once.
@@ -121,7 +123,7 @@ fn a_claim_about_an_invariant_that_is_not_there_fails() {
 fn a_claim_under_a_fault_that_never_fired_fails() {
     let late = pause("buyer-1", Duration::from_secs(60));
     let said = complaint(|| {
-        race().but(|s| s.faults.push(late)).sweep(0..5).must_never(StaleWrite);
+        Scenario::default().but(|s| s.faults.push(late)).sweep(0..5).must_never(StaleWrite);
     });
     assert!(said.contains("at least one fault never fired"), "{said}");
     assert!(said.contains("fired in 0 of 5 runs: pause buyer-1 at 60s for 5ms"), "{said}");
@@ -130,7 +132,7 @@ fn a_claim_under_a_fault_that_never_fired_fails() {
 #[test]
 fn a_claim_under_a_fault_that_fired_holds() {
     let early = pause("buyer-1", Duration::from_millis(1));
-    race().but(|s| s.faults.push(early)).sweep(0..5).must_never(StaleWrite);
+    Scenario::default().but(|s| s.faults.push(early)).sweep(0..5).must_never(StaleWrite);
 }
 
 #[test]
@@ -188,4 +190,45 @@ fn a_claim_about_what_no_run_could_have_shown_fails() {
     assert!(said.contains("no run could have shown it"), "{said}");
     let said = complaint(|| drop(short.sweep(0..3).must_find(StuckLock)));
     assert!(said.contains("no run could have shown it"), "{said}");
+}
+
+#[test]
+fn a_claim_that_no_client_could_break_fails() {
+    let sale = Scenario::default;
+    for (scenario, kind, reason) in [
+        (race(), TwoHolders, "has no lock"),
+        (sale().but(|s| s.shop.buyers = 1), TwoHolders, "has only one client"),
+        (sale().but(|s| s.shop.stock = 0), Oversell, "no client bought anything"),
+        (sale(), ViolationKind::TooManyHolders, "the lock is no semaphore"),
+        (Scenario::redlock().under(&[], 0), ViolationKind::TokenRegression, "no grant had a token"),
+    ] {
+        let said = complaint(|| scenario.sweep(0..1).must_never(kind));
+        assert!(said.contains("proves nothing") && said.contains(reason), "{said}");
+    }
+}
+
+#[test]
+fn a_broken_search_prints_its_steps_and_a_command_without_a_seed() {
+    let said = complaint(|| race().search(Faults::all()).must_never(Oversell));
+    assert!(said.contains("but the search of \"The race\" shows it"), "{said}");
+    assert!(said.contains("\nreplay: ") && !said.contains("FENCEPOST_SEED"), "{said}");
+    assert_eq!(said, complaint(|| race().search(Faults::all()).must_never(Oversell)));
+}
+
+#[test]
+fn a_search_that_cannot_do_what_it_is_asked_fails() {
+    let (sale, all) = (Scenario::redis, Faults::all);
+    for (scenario, faults, reason) in [
+        (sale().but(|s| s.backend = None), all(), "does not fit the backend"),
+        (sale().but(|s| s.limits.events = 5), all(), "limits.events"),
+        (
+            sale().but(|s| s.faults.push(pause("buyer-1", Duration::ZERO))),
+            all(),
+            "chooses its own faults",
+        ),
+        (sale(), all().cut(Duration::MAX), "is too long"),
+    ] {
+        let said = complaint(|| scenario.search(faults).must_never(Oversell));
+        assert!(said.contains(reason), "{said}");
+    }
 }

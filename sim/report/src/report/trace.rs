@@ -14,7 +14,7 @@ use crate::writing::paint::printable;
 use crate::writing::words;
 
 /// Returns a run as a text for snapshot tests. The text changes only if the events that it
-/// describes change. `docs/rust.md` shows how to keep it with `insta`.
+/// describes change.
 ///
 /// ```text
 /// The title of the scenario

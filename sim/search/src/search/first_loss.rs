@@ -1,0 +1,111 @@
+//! The search of a test. It stays within the limits, seeks no margin, and ends at the first run that loses data.
+
+use std::ops::ControlFlow;
+use std::time::Duration;
+
+use fencepost_product::{Act, Need, Row, Target};
+use fencepost_world::judge::Level;
+
+use super::{Bases, Depth, Limits, Search};
+use crate::attempt::{Sum, Tally};
+use crate::choice::Conditions;
+use crate::strategy::case::Worst;
+use crate::strategy::margin::ladder;
+use crate::strategy::{Field, calm};
+use crate::subject::Subject;
+use crate::table::{self, ALL_LIMITS, CUT, LATE_WRITE, NO_FAULT, PAUSE, SERVER_AHEAD};
+
+/// Most locks fail under a fault of up to this many leases. Longer faults cost more, so they come last.
+const SHORT_LEASES: u32 = 4;
+
+/// Searches a lock whose clients work for this time, until `has_failed`. The subject keeps the run that has failed.
+/// Only a search that `seeks_stuck` waits until the judge can call a lock stuck.
+///
+/// # Errors
+///
+/// Why a part of the search has no verdict.
+pub fn until_first_loss(
+    subject: &dyn Subject,
+    work: Duration,
+    limits: &Limits,
+    seeks_stuck: bool,
+    has_failed: &dyn Fn() -> bool,
+) -> Result<(), String> {
+    let usual =
+        Conditions { subject, work, opens: subject.facts().opens, settings: &[], faults: &[] };
+    let (depth, mut tally) = (Depth::Pair, Tally::default());
+    let Some(bases) = Bases::under(&usual, depth, &mut tally) else {
+        return Err(tally.failure.unwrap_or_else(|| "no run without faults has ended".to_owned()));
+    };
+    if subject.facts().is_lock && !bases.pairs.iter().flatten().any(|base| base.seen.grant) {
+        return Err("no client got the lock".to_owned());
+    }
+    let ends_above = (!seeks_stuck).then_some(Level::GetsStuck);
+    let field = Field { ends_above, ..bases.field(subject, limits) };
+    let mut left_out = None;
+    let _ =
+        Search { field, usual, limits, depth, on_loss: &|_| {} }.each_part(&mut |row, worst| {
+            if let Some(why) = worst.tally.failure {
+                left_out.get_or_insert(format!("`{}` is not judged: {why}", row.name));
+            }
+            if has_failed() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+        });
+    left_out.map_or(Ok(()), Err)
+}
+
+impl Search<'_> {
+    /// Runs the parts one after the other, so that the first failure does not depend on the threads.
+    fn each_part(&self, done: &mut dyn FnMut(&Row, Worst) -> ControlFlow<()>) -> ControlFlow<()> {
+        done(&NO_FAULT, calm::worst(&self.field, &self.usual))?;
+        let (sized, others): (Vec<Row>, Vec<Row>) =
+            self.limits.rows(self.facts()).into_iter().partition(table::has_margin);
+        let cases = || others.chunk_by(|one, next| one.name == next.name);
+        let sized =
+            sized.iter().flat_map(|row| self.sizes(row).into_iter().map(move |size| (row, size)));
+        let (short, long): (Vec<_>, Vec<_>) =
+            sized.partition(|it| it.1 <= SHORT_LEASES * self.facts().usual_lease());
+        short.into_iter().try_for_each(|(row, size)| done(row, self.at_each_moment(row, size)))?;
+        cases().try_for_each(|rows| done(&rows[0], self.case(rows, None)))?;
+        long.into_iter().try_for_each(|(row, size)| done(row, self.at_each_moment(row, size)))?;
+
+        let [pause, cut, clock, late] = [PAUSE, CUT, SERVER_AHEAD, LATE_WRITE]
+            .map(|row| self.limits.of(row.name).unwrap_or_default());
+        let slow = Sum { pause, cut, late, ..Sum::default() };
+        if slow == Sum::default() {
+            return ControlFlow::Continue(());
+        }
+        done(&ALL_LIMITS, self.orders(Sum { clock, ..slow }, clock))?;
+        let ends_client = |row: &Row| {
+            row.target == Target::Client && matches!(row.act, Act::Kill | Act::PowerLoss)
+        };
+        let mut with_write = cases().filter(|rows| !ends_client(&rows[0]));
+        with_write.try_for_each(|rows| done(&rows[0], self.case(rows, Some(slow))))
+    }
+
+    /// Returns the sizes that a margin would try on its way up to the limit.
+    fn sizes(&self, row: &Row) -> Vec<Duration> {
+        let facts = self.facts();
+        let most = self.limits.of(row.name).unwrap_or_else(|| self.most(row.name));
+        let is_tried = |(place, size): &(usize, Duration)| {
+            let is_long = *size > SHORT_LEASES * facts.usual_lease() && *size < most;
+            !(is_long && facts.has(Need::Fencing)) || place % 3 == 0
+        };
+        // A client may give up in a longer cut, and then survive it.
+        let room = facts.lease.and_then(|lease| lease.checked_sub(self.usual.work));
+        let room = room.filter(|room| *row == CUT && *room < most);
+        ladder(&[*row], most)
+            .into_iter()
+            .enumerate()
+            .filter(is_tried)
+            .map(|it| it.1)
+            .chain(room)
+            .collect()
+    }
+
+    fn at_each_moment(&self, row: &Row, size: Duration) -> Worst {
+        let (field, mut worst) = (&self.field, Worst::default());
+        let spots = field.spots(row, field.bases().chain(field.races));
+        worst.sweep(field, &spots, &|it| _ = field.attempt_alone(it, row, size));
+        worst
+    }
+}

@@ -1,0 +1,129 @@
+//! Counts what the runs of a claim have shown. A claim that holds says little if no run came close to a failure.
+
+use std::fmt;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use fencepost_models::note::Note;
+
+use super::possible::is_of_shop;
+use crate::judge::{Books, ViolationKind};
+use crate::scenario::Scenario;
+use crate::world::history::{Event, History};
+use crate::writing::words;
+
+/// A sweep gets a warning if less than this share of its runs came close, unless `ENOUGH` runs did.
+const LEAST_PERCENT: u64 = 5;
+const ENOUGH: u64 = 100;
+
+#[derive(Default)]
+pub struct Evidence(Mutex<Runs>);
+
+/// Numbers of runs.
+#[derive(Default)]
+struct Runs {
+    all: u64,
+    with_grant: u64,
+    with_token: u64,
+    with_permit: u64,
+    with_sale: u64,
+    with_refusal: u64,
+    with_two_holders: u64,
+    with_two_holders_and_refusal: u64,
+    /// The store had something left to lose to two holders, or it has refused a request.
+    with_danger: u64,
+    /// A fault began before the clients were done with the lock.
+    with_fault_in_time: u64,
+}
+
+impl Evidence {
+    fn counts(&self) -> MutexGuard<'_, Runs> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub fn runs(&self) -> u64 {
+        self.counts().all
+    }
+
+    pub fn note(&self, history: &History, kinds: &[ViolationKind]) {
+        let books = Books::of(history);
+        let has = |is_it: fn(&Note) -> bool| u64::from(history.notes().any(|it| is_it(it.2)));
+        let overlaps = [ViolationKind::TwoHolders, ViolationKind::TooManyHolders]
+            .iter()
+            .any(|it| kinds.contains(it));
+        let refuses = books.fenced_off > 0;
+        let fault = history.incidents().find(|it| matches!(it.1.event, Event::FaultBegan(_)));
+        let is_of_lock = |note: &Note| {
+            matches!(note, Note::Acquiring { .. } | Note::Acquired { .. } | Note::Released { .. })
+        };
+        let last_use = history.notes().filter(|it| is_of_lock(it.2)).last();
+        let is_in_time = fault.zip(last_use).is_some_and(|(fault, last)| {
+            fault.0 < last.0 || !matches!(last.2, Note::Released { .. })
+        });
+
+        let mut runs = self.counts();
+        runs.all += 1;
+        runs.with_grant += has(|it| matches!(it, Note::Acquired { .. }));
+        runs.with_token += has(|it| matches!(it, Note::Acquired { token: Some(_), .. }));
+        runs.with_permit += has(|it| matches!(it, Note::Permitted { .. }));
+        runs.with_sale += u64::from(books.sold > 0);
+        runs.with_refusal += u64::from(refuses);
+        runs.with_two_holders += u64::from(overlaps);
+        runs.with_two_holders_and_refusal += u64::from(overlaps && refuses);
+        runs.with_danger += u64::from(refuses || overlaps && books.remaining > 0);
+        runs.with_fault_in_time += u64::from(is_in_time);
+    }
+
+    /// Returns why the runs never used the lock or the store, if that is so. An unused lock never fails.
+    pub fn never_used(&self, scenario: &Scenario, kind: ViolationKind) -> Option<String> {
+        let (runs, has_lock) = (self.counts(), scenario.lock.is_lock());
+        let reason = match kind {
+            // A user's invariant may be about anything.
+            ViolationKind::Own(_) => return None,
+            _ if has_lock && runs.with_grant == 0 => "no client got the lock in any run",
+            _ if has_lock && runs.with_sale == 0 && runs.with_refusal > 0 => {
+                "no run sold anything, because the store refused the requests. The store checks tokens, so the lock \
+                 must return one with each grant (`OwnLock::token`)"
+            }
+            _ if is_of_shop(kind) && runs.with_sale == 0 => "no client bought anything in any run",
+            ViolationKind::TokenRegression if runs.with_token == 0 => "no grant had a token",
+            ViolationKind::TooManyHolders if runs.with_permit == 0 => {
+                "the lock is no semaphore: claim `two-holders`"
+            }
+            _ => return None,
+        };
+        Some(reason.to_owned())
+    }
+
+    /// Returns a warning if almost no run came close to the violation.
+    pub fn warning(&self, scenario: &Scenario, kind: ViolationKind) -> Option<String> {
+        let runs = self.counts();
+        let (close, how) = match kind {
+            _ if !scenario.lock.is_lock() => return None,
+            _ if is_of_shop(kind) => {
+                (runs.with_danger, "a refused request, or two holders and pieces left")
+            }
+            _ => (runs.with_fault_in_time, "a fault while the lock was in use"),
+        };
+        (close < ENOUGH && 100 * close < LEAST_PERCENT * runs.all).then(|| {
+            format!(
+                "warning: \"no {kind}\" says little, because {close} of {} had {how}. Use `search`, or sweep a busy \
+                 shop such as `Scenario::redis()`.",
+                words::count(runs.all, "run", "runs")
+            )
+        })
+    }
+}
+
+impl fmt::Display for Evidence {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let runs = self.counts();
+        write!(f, "{}. ", words::count(runs.all, "run", "runs"))?;
+        match (runs.with_two_holders, runs.with_two_holders_and_refusal) {
+            (0, _) => write!(f, "None had two holders."),
+            (two, refused) => write!(
+                f,
+                "{two} had two holders, and the store refused a request in {refused} of these."
+            ),
+        }
+    }
+}

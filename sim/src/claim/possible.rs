@@ -1,0 +1,78 @@
+//! Refuses a claim before its first run, if no run could show the violation.
+
+use crate::judge::{Invariant, ViolationKind};
+use crate::scenario::Scenario;
+
+#[track_caller]
+pub fn proves_nothing(kind: ViolationKind, reason: &str) -> ! {
+    panic!("the claim about `{kind}` proves nothing: {reason}")
+}
+
+/// Whether only the requests to the store can show this kind.
+pub const fn is_of_shop(kind: ViolationKind) -> bool {
+    matches!(kind, ViolationKind::Oversell | ViolationKind::StaleWrite | ViolationKind::TornRead)
+}
+
+/// Checks what every claim needs, and prints the settings that have no effect.
+#[track_caller]
+pub fn require(scenario: &Scenario, kind: ViolationKind) {
+    let Scenario { title, lock, .. } = scenario;
+    let invariants: Vec<&str> = scenario.invariants.iter().map(Invariant::name).collect();
+    let lacks = match kind {
+        ViolationKind::Own(name) if !invariants.contains(&name) => &format!(
+            "has no such invariant (it has: {}), and the judge has no violation of this name",
+            if invariants.is_empty() { "none".to_owned() } else { invariants.join(", ") },
+        ),
+        ViolationKind::LongWait if scenario.max_wait.is_none() => {
+            "sets no bound (`Scenario::max_wait`)"
+        }
+        _ if kind.row().needs_jobs && scenario.shop.lock_use.job.is_none() => {
+            "has no schedule (`LockUse::job`)"
+        }
+        _ if (is_of_shop(kind) || kind == ViolationKind::NoProgress) && !scenario.uses_shop() => {
+            "has no client that uses the shop, because `own::worker` does your work instead. Check that work with \
+             `assert!` or an `Invariant`"
+        }
+        ViolationKind::TornRead if !scenario.has_readers() => {
+            "has no buyers that only read (`Shop::readers`)"
+        }
+        _ if is_of_shop(kind)
+            && scenario.lacks_tokens()
+            && lock.is_lock()
+            && !lock.has_stock()
+            && lock.permits() == 1 =>
+        {
+            &format!(
+                "lets the store check the lock's token, but `{}` has no token. Use `with_token(TokenFrom::Store)`",
+                lock.as_str()
+            )
+        }
+        _ => {
+            scenario.warnings().iter().for_each(|warning| println!("warning: {warning}"));
+            return;
+        }
+    };
+    proves_nothing(kind, &format!("\"{title}\" {lacks}"));
+}
+
+/// Also refuses the claims that would pass for lack of a lock or a rival.
+#[track_caller]
+pub fn require_for_never(scenario: &Scenario, kind: ViolationKind) {
+    use ViolationKind::{
+        Deadlock, ForeignRelease, LostLock, StaleWrite, TokenRegression, TooManyHolders, TwoHolders,
+    };
+
+    require(scenario, kind);
+    let lacks = match kind {
+        TwoHolders | TooManyHolders | StaleWrite | TokenRegression | ForeignRelease | Deadlock
+        | LostLock
+            if !scenario.lock.is_lock() =>
+        {
+            "has no lock"
+        }
+        TwoHolders | TooManyHolders if scenario.shop.buyers == 1 => "has only one client",
+        TwoHolders if scenario.lock.permits() > 1 => "has a semaphore: claim `too-many-holders`",
+        _ => return,
+    };
+    proves_nothing(kind, &format!("\"{}\" {lacks}", scenario.title));
+}

@@ -1,0 +1,138 @@
+//! Claims about each fault at each kind of message.
+
+use std::time::Duration;
+
+use fencepost_search::{Limits, Ran};
+
+use super::evidence::Evidence;
+use super::failing::{self, Origin};
+use super::{Found, possible, progress, seeds};
+use crate::check::Assumed;
+use crate::check::first_failure::first_failure;
+use crate::judge::ViolationKind;
+use crate::scenario::{Outcome, Scenario};
+
+/// The faults of a [`Search`]. The search also adds up the faults that have a limit. A limit of zero leaves its fault out.
+///
+/// ```
+/// use std::time::Duration;
+/// use fencepost::prelude::*;
+///
+/// let long_pauses = Faults::everyday().pause(Duration::from_secs(10));
+/// Scenario::redis().search(long_pauses).must_find(ViolationKind::Oversell);
+/// ```
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[must_use]
+pub struct Faults(Limits);
+
+impl Faults {
+    /// All faults of `fencepost check`: everyday faults, delays of up to ten minutes or two leases, and outages of the servers.
+    pub fn all() -> Self {
+        Self(Limits::default())
+    }
+
+    /// A crashed holder, a reset connection, and pauses, cuts, clock steps and late writes of up to 1 s. No server fails.
+    pub fn everyday() -> Self {
+        Self(Assumed::everyday().for_search())
+    }
+
+    /// Sets the longest pause of a client.
+    pub fn pause(mut self, longest: Duration) -> Self {
+        self.0.sizes.pause = Some(longest);
+        self
+    }
+
+    /// Sets the longest network cut between a client and the lock's servers.
+    pub fn cut(mut self, longest: Duration) -> Self {
+        self.0.sizes.cut = Some(longest);
+        self
+    }
+
+    /// Sets the largest step of a clock.
+    pub fn clock(mut self, largest: Duration) -> Self {
+        self.0.sizes.clock = Some(largest);
+        self
+    }
+
+    /// Sets the longest delay of a write on its way to the store.
+    pub fn late_write(mut self, longest: Duration) -> Self {
+        self.0.sizes.late_write = Some(longest);
+        self
+    }
+}
+
+/// A scenario, and the faults to put at each kind of its messages. [`Claims::search`](super::Claims::search) makes one.
+///
+/// The search keeps the lock, the servers, the network and the longest work of the scenario. It chooses the faults, the
+/// seeds, the stock, the duration and the arrivals of the clients. It stops at the first failure, which is always the same one.
+///
+/// Unlike `fencepost check`, it does not repeat races under more seeds. Keep a [`Sweep`](super::Sweep) beside it.
+#[must_use = "a search runs nothing until you call `must_find` or `must_never`"]
+pub struct Search {
+    pub(super) scenario: Scenario,
+    pub(super) faults: Faults,
+}
+
+impl Search {
+    /// Claims that a run shows the violation, and returns the first one that does.
+    ///
+    /// # Panics
+    ///
+    /// No run shows it, your own code panics, or the scenario has `faults` of its own.
+    #[track_caller]
+    pub fn must_find(self, kind: impl Into<ViolationKind>) -> Found {
+        let (kind, evidence) = (kind.into(), Evidence::default());
+        possible::require(&self.scenario, kind);
+        let Some((scenario, outcome)) = self.first(kind, &evidence) else {
+            let title = &self.scenario.title;
+            panic!(
+                "{kind} must be found, but the search of \"{title}\" does not show it in {evidence}"
+            );
+        };
+        Found { scenario, outcome, kind, origin: Origin::Search }
+    }
+
+    /// Claims that no run shows the violation. Prints how many runs had two holders.
+    ///
+    /// # Panics
+    ///
+    /// * A run shows the violation, or your own code panics.
+    /// * No run could have shown it, or a part of the search has no verdict.
+    /// * The scenario has `faults` of its own.
+    #[track_caller]
+    pub fn must_never(self, kind: impl Into<ViolationKind>) {
+        let (kind, evidence) = (kind.into(), Evidence::default());
+        possible::require_for_never(&self.scenario, kind);
+        if let Some((scenario, outcome)) = self.first(kind, &evidence) {
+            failing::violation(&scenario, &outcome, kind, Origin::Search);
+        }
+        if let Some(reason) = evidence.never_used(&self.scenario, kind) {
+            possible::proves_nothing(kind, &reason);
+        }
+        println!("\"{}\": no {kind} in {evidence}", self.scenario.title);
+    }
+
+    #[track_caller]
+    fn first(&self, kind: ViolationKind, evidence: &Evidence) -> Option<(Scenario, Outcome)> {
+        let Self { scenario, faults } = self;
+        assert!(
+            scenario.faults.is_empty(),
+            "a search chooses its own faults, but \"{}\" has some: clear `Scenario::faults`, or use `sweep`",
+            scenario.title
+        );
+        if let Some(variable) = seeds::variable_in_use() {
+            progress::say(&format!(
+                "{variable} has no effect on a search, which chooses its own seeds"
+            ));
+        }
+        let note = |ran: &Ran| evidence.note(&ran.history, &ran.kinds);
+        let so_far = || format!("the search has made {} runs", evidence.runs());
+        match progress::reporting(so_far, || first_failure(scenario, kind, &faults.0, &note)) {
+            Ok(Some((scenario, outcome))) if outcome.verdict.first(Scenario::PANIC).is_some() => {
+                failing::violation(&scenario, &outcome, Scenario::PANIC, Origin::Search)
+            }
+            Ok(first) => first,
+            Err(reason) => possible::proves_nothing(kind, &reason),
+        }
+    }
+}
