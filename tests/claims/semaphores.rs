@@ -39,12 +39,13 @@ fn as_many_clients_work_as_there_are_permits() {
     for permits in 1..=3 {
         for lock in [redis_semaphore(permits), curator_semaphore(permits)] {
             let scenario = busy(lock);
-            scenario.clone().sweep(0..10).must_hold("permits are not two holders", |outcome| {
-                outcome.verdict.first(TwoHolders).map_or(Ok(()), |it| Err(it.detail.clone()))
+            scenario.clone().sweep(0..10).must_hold("no holder is one too many", |outcome| {
+                let first = |kind| outcome.verdict.first(kind);
+                first(TwoHolders)
+                    .or(first(TooManyHolders))
+                    .map_or(Ok(()), |it| Err(it.detail.clone()))
             });
-            for kind in [TooManyHolders, Oversell] {
-                scenario.clone().sweep(0..10).must_never(kind);
-            }
+            scenario.clone().sweep(0..10).must_never(Oversell);
             let most = scenario.run(0).expect("runs").verdict.max_holders;
             assert_eq!(most, permits as usize, "{}", scenario.title);
         }

@@ -18,6 +18,12 @@ fn broken() -> Vec<Scenario> {
     systems().into_iter().chain(fenced).chain([on_writes]).collect()
 }
 
+/// Returns a lock of `check`, whose work the search chooses.
+fn library(name: &str) -> Scenario {
+    let sale = fencepost::check::Question::typed(name, None, &[]).expect("a known lock").scenario;
+    sale.but(|s| s.shop.buyer.work = Scenario::default().shop.buyer.work)
+}
+
 fn no_delays(faults: Faults) -> Faults {
     let zero = Duration::ZERO;
     faults.pause(zero).cut(zero).clock(zero).late_write(zero)
@@ -76,7 +82,7 @@ fn the_search_keeps_to_each_limit_and_adds_them_up() {
         Scenario::redis().search(limit(calm(), short)).must_never(Oversell);
         Scenario::redis().search(limit(calm(), 3 * SECOND)).must_find(Oversell);
     }
-    Scenario::zookeeper().search(calm().cut(8 * SECOND)).must_find(Oversell);
+    library("kazoo").search(calm().cut(8 * SECOND)).must_find(Oversell);
     Scenario::redis().search(calm().pause(short).late_write(short)).must_find(Oversell);
     Scenario::redis().search(no_delays(Faults::all())).must_find(Oversell);
 }
@@ -95,8 +101,6 @@ fn the_search_seeks_only_the_violation_of_its_claim() {
 #[cfg_attr(not(long_tests), ignore = "second tier")]
 fn the_search_finds_the_everyday_losses_that_check_reports() {
     for lock in ["django-pglock", "quartz", "terraform-s3", "redsync@independent", "redis-lock"] {
-        let sale = fencepost::check::Question::typed(lock, None, &[]).unwrap().scenario;
-        let any_work = sale.but(|s| s.shop.buyer.work = Scenario::default().shop.buyer.work);
-        any_work.search(Faults::everyday()).must_find(Oversell);
+        library(lock).search(Faults::everyday()).must_find(Oversell);
     }
 }
