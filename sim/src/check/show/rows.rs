@@ -62,6 +62,7 @@ pub fn assumptions(report: &CheckReport) -> String {
         report.margins.iter().map(|it| it.hold_ms).chain([lock.hold_ms]).collect();
     holds.sort_unstable();
     holds.dedup();
+    let each = if holds.len() > 1 { " It tries each, and shows the worst result." } else { "" };
     let holds = holds.into_iter().map(about).collect::<Vec<_>>().join(" or ");
     let work = if lock.is_role {
         format!("a leader keeps its role, and works for {holds} on each order")
@@ -69,7 +70,7 @@ pub fn assumptions(report: &CheckReport) -> String {
         format!("your work under the lock takes {holds}")
     };
     let data = lock.data.map(|it| format!(" It assumes that you write your data {it}."));
-    format!("{lease} The check assumes that {work}.{}", data.unwrap_or_default())
+    format!("{lease} The check assumes that {work}.{each}{}", data.unwrap_or_default())
 }
 
 /// Says how far the model was compared with the real library. `None` if the lock is no library.
