@@ -158,3 +158,26 @@ fn one_copy_alone_is_no_pass() {
         .verify(check_books)
         .must_hold();
 }
+
+#[test]
+#[should_panic = "The work panicked"]
+fn a_panic_in_a_thread_of_the_work_is_no_pass() {
+    let work = || {
+        std::thread::spawn(|| panic!("the user's own check"));
+        with_deadpool()
+    };
+    gate(work, "none").setup(fill_stock).verify(check_books).must_hold();
+}
+
+#[test]
+#[should_panic = "cannot tell right data from wrong data"]
+fn a_verify_that_reads_nothing_is_no_pass() {
+    gate(with_deadpool, "none").setup(fill_stock).verify(|| ()).must_hold();
+}
+
+#[test]
+#[should_panic = "cannot tell right data from wrong data"]
+fn a_verify_that_always_fails_has_found_no_bug() {
+    let verify = || redis::cmd("GET").arg("no-such-key").query::<u32>(&mut client()).map(drop);
+    gate(with_deadpool, "none").setup(fill_stock).verify(verify).must_fail();
+}

@@ -19,12 +19,14 @@
 //! Each function runs in a process of its own, which first runs the test up to its gate. So the functions share no
 //! memory, and a test has only one gate.
 
+mod panics;
 mod plans;
 mod program;
 mod report;
 mod role;
 
 use std::cell::Cell;
+use std::io::{self, Write as _};
 use std::panic::Location;
 use std::process::Termination;
 
@@ -81,7 +83,7 @@ impl<'t> Gate<'t> {
     ///
     /// # Panics
     ///
-    /// The code fails, the result is not judged, or fencepost cannot run. A new failure saves its plan in the folder
+    /// The code fails, the work panics, the result is not judged, or fencepost cannot run. A new failure saves its plan in the folder
     /// `fencepost-plans` beside the test's file.
     #[track_caller]
     pub fn must_hold(self) {
@@ -121,7 +123,20 @@ impl<'t> Gate<'t> {
             }
         }
         match plans.with_new_file(|plan| program.search(plan))? {
-            (Answer::Passed(report), _) => Ok(Ok(report)),
+            (Answer::Passed(report), _) => {
+                let mut warnings = report::warnings(&report);
+                if !self.functions.roles().contains(&Role::Verify) {
+                    warnings.push(
+                        "The gate has no `verify`, so it has judged the lock and not the data."
+                            .to_owned(),
+                    );
+                }
+                for warning in warnings {
+                    // The test harness would hold back the output of `eprintln!`.
+                    _ = writeln!(io::stderr(), "{test}: warning: {warning}");
+                }
+                Ok(Ok(report))
+            }
             (Answer::NotJudged(report), _) => {
                 Err(format!("The code was not judged, which is no pass.\n\n{report}"))
             }

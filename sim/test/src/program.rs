@@ -5,8 +5,8 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use crate::report;
 use crate::role::{ROLE, Role};
+use crate::{panics, report};
 
 /// A plan has its own faults and its own seed, so it gets none of these options.
 const OF_SEARCH: [&str; 4] = ["--assume", "--faults", "--jobs", "--seed"];
@@ -86,6 +86,7 @@ impl Program {
 
     fn run(&self, (plan_option, plan): (&str, &Path), left_out: &[&str]) -> Result<Answer, String> {
         let options = self.options.iter().filter(|it| !left_out.contains(&&*it.0));
+        let panic_file = panics::new_file();
         let output = Command::new(&self.fencepost)
             // In real time, the test could reach the user's own servers.
             .args(["try", "--time=virtual", "--repeat=1", plan_option])
@@ -93,6 +94,7 @@ impl Program {
             .args(options.map(|(name, value)| format!("{name}={value}")))
             .args(["--", "/bin/sh", "-c", r#"eval "$FENCEPOST_TEST_START""#])
             .env("FENCEPOST_TEST_BINARY", &self.binary)
+            .env(panics::FILE, &panic_file)
             .envs([("FENCEPOST_TEST_START", START), ("FENCEPOST_TEST_NAME", &self.test), (ROLE, Role::Work.name())])
             // The harness makes other system calls for another number, which would change the run.
             .env("RUST_TEST_THREADS", "1")
@@ -101,8 +103,14 @@ impl Program {
         let output = output.map_err(|why| {
             format!("The test cannot start `{name}`: {why}.\nInstall the program fencepost. Put it into `PATH`, or its path into `FENCEPOST`.")
         })?;
+        let panic = panics::take(panic_file).map(|message| {
+            format!("The work {message}\n\nIf that is an error from a fault, such as a closed connection, let the work go on after it.")
+        });
         match (output.status.code(), report::for_test(&String::from_utf8_lossy(&output.stdout))) {
-            (Some(0), Some(report)) => Ok(Answer::Passed(report)),
+            (Some(0 | 1), Some(report)) if report::doubts_verify(&report) => Err(format!(
+                "The function `verify` cannot tell right data from wrong data. It has to read the data, and to pass right after `setup`.\n\n{report}"
+            )),
+            (Some(0), Some(report)) => panic.map_or(Ok(Answer::Passed(report)), Err),
             (Some(1), Some(report)) => Ok(Answer::Failed(report)),
             (Some(4), Some(report)) => Ok(Answer::NotJudged(report)),
             _ => Err(format!(

@@ -40,3 +40,16 @@ pub fn for_test(text: &str) -> Option<String> {
     let lines = Vec::from_iter(lines.filter(|it| !is_banner(it)));
     lines.iter().any(|it| it.starts_with(LEVEL)).then(|| lines.join("\n"))
 }
+
+/// Returns each warning on one line.
+pub fn warnings(report: &str) -> Vec<String> {
+    let paragraphs = report.replace("\n ", " ");
+    let warnings = paragraphs.lines().filter_map(|it| it.strip_prefix("warning "));
+    warnings.map(|it| Vec::from_iter(it.split_whitespace()).join(" ")).collect()
+}
+
+/// Whether `verify` gives the same answer for any data.
+pub fn doubts_verify(report: &str) -> bool {
+    let doubts = ["may pass on any data", "in the same way on untouched data"];
+    warnings(report).iter().any(|warning| doubts.iter().any(|it| warning.contains(it)))
+}

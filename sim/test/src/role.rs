@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 use std::process::{self, ExitCode, Termination};
 use std::{env, panic, thread};
 
+use crate::panics;
+
 /// The variable that tells a process its role.
 pub const ROLE: &str = "FENCEPOST_TEST_ROLE";
 
@@ -57,7 +59,12 @@ impl<'t> Functions<'t> {
 
     pub fn run_and_exit(mut self, role: Role) -> ! {
         // The usual message has the real id of the thread, and a backtrace would take most of the time of a run.
-        panic::set_hook(Box::new(|info| eprintln!("{info}")));
+        panic::set_hook(Box::new(move |info| {
+            eprintln!("{info}");
+            if role == Role::Work {
+                panics::save(&info.to_string());
+            }
+        }));
         // The thread of a `#[tokio::test]` cannot start another runtime.
         let code =
             self.0.remove(&role).and_then(|it| thread::scope(|scope| scope.spawn(it).join().ok()));
