@@ -48,10 +48,14 @@ async fn acquire(redis: &mut impl AsyncCommands) -> RedisResult<u64> {
     let owner = RandomState::new().hash_one(LOCK);
     let mut take = redis::cmd("SET");
     take.arg(LOCK).arg(owner).arg("NX").arg("PX").arg(10_000);
-    while !take.query_async::<bool>(redis).await? {
-        sleep(Duration::from_millis(50)).await;
+    loop {
+        match take.query_async(redis).await {
+            Ok(true) => return Ok(owner),
+            Ok(false) => sleep(Duration::from_millis(50)).await,
+            // A SET that has timed out can still take the lock.
+            Err(error) => return release(redis, owner).await.and(Err(error)),
+        }
     }
-    Ok(owner)
 }
 
 async fn release(redis: &mut impl AsyncCommands, owner: u64) -> RedisResult<()> {
