@@ -114,6 +114,9 @@ fn fencepost_seed_replays_one_seed_and_shows_it() {
     let innocent_seed = innocent.to_string();
     let passing = test("the_race_never_oversells", &[("FENCEPOST_SEED", &innocent_seed)]);
     assert!(passing.status.success(), "{}", said(&passing));
+    assert!(
+        String::from_utf8_lossy(&passing.stderr).contains(&format!("only seed {innocent} has run"))
+    );
     assert!(said(&passing).contains("\nresult "), "a replay shows its run: {}", said(&passing));
 
     for variable in ["FENCEPOST_SEED", "MADSIM_TEST_SEED"] {

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use fencepost::claim::Claims as _;
-use fencepost::judge::ViolationKind::{JobMissed, JobRanTwice, TwoHolders};
+use fencepost::judge::ViolationKind::{JobMissed, JobRanTwice, TooManyHolders, TwoHolders};
 use fencepost::scenario::{Backend, Recipe, Scenario};
 use fencepost_models::locks::laravel_schedule::Probe;
 use fencepost_models::shop::Schedule;
@@ -28,7 +28,11 @@ fn mutual_exclusion_alone_lets_every_node_run_a_short_job() {
             continue;
         }
         scenario.clone().sweep(0..5).must_find(JobRanTwice);
-        scenario.sweep(0..5).must_never(TwoHolders);
+        scenario.sweep(0..5).must_never(if lock.permits() > 1 {
+            TooManyHolders
+        } else {
+            TwoHolders
+        });
     }
 }
 

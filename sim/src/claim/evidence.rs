@@ -3,6 +3,7 @@
 use std::fmt;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use fencepost_faults::show;
 use fencepost_models::note::Note;
 
 use super::possible::is_of_shop;
@@ -25,6 +26,7 @@ struct Runs {
     with_grant: u64,
     with_token: u64,
     with_permit: u64,
+    with_two_locks: u64,
     with_sale: u64,
     with_refusal: u64,
     with_two_holders: u64,
@@ -59,9 +61,15 @@ impl Evidence {
         let is_in_time = fault.zip(last_use).is_some_and(|(fault, last)| {
             fault.0 < last.0 || !matches!(last.2, Note::Released { .. })
         });
+        let mut locks = history.notes().filter_map(|it| match it.2 {
+            Note::Acquiring { lock, .. } => Some(lock),
+            _ => None,
+        });
+        let has_two_locks = locks.next().is_some_and(|first| locks.any(|it| it != first));
 
         let mut runs = self.counts();
         runs.all += 1;
+        runs.with_two_locks += u64::from(has_two_locks);
         runs.with_grant += has(|it| matches!(it, Note::Acquired { .. }));
         runs.with_token += has(|it| matches!(it, Note::Acquired { token: Some(_), .. }));
         runs.with_permit += has(|it| matches!(it, Note::Permitted { .. }));
@@ -86,6 +94,9 @@ impl Evidence {
             }
             _ if is_of_shop(kind) && runs.with_sale == 0 => "no client bought anything in any run",
             ViolationKind::TokenRegression if runs.with_token == 0 => "no grant had a token",
+            ViolationKind::Deadlock if runs.with_two_locks == 0 => {
+                "the clients ask for only one lock: claim `stuck-lock`"
+            }
             ViolationKind::TooManyHolders if runs.with_permit == 0 => {
                 "the lock is no semaphore: claim `two-holders`"
             }
@@ -96,9 +107,22 @@ impl Evidence {
 
     /// Returns a warning if almost no run came close to the violation.
     pub fn warning(&self, scenario: &Scenario, kind: ViolationKind) -> Option<String> {
+        // A deadlock needs no fault, and a long lease only helps it.
+        if kind == ViolationKind::Deadlock || !scenario.lock.is_lock() {
+            return None;
+        }
         let runs = self.counts();
+        if let Some(lease) = scenario.lock.lease().filter(|it| *it >= scenario.duration)
+            && runs.with_two_holders == 0
+        {
+            return Some(format!(
+                "warning: \"no {kind}\" says little, because a run of {} ends before the lease of {}. Use `search`, or \
+                 make the run and its faults longer than the lease.",
+                show(scenario.duration),
+                show(lease)
+            ));
+        }
         let (close, how) = match kind {
-            _ if !scenario.lock.is_lock() => return None,
             _ if is_of_shop(kind) => {
                 (runs.with_danger, "a refused request, or two holders and pieces left")
             }
@@ -106,8 +130,8 @@ impl Evidence {
         };
         (close < ENOUGH && 100 * close < LEAST_PERCENT * runs.all).then(|| {
             format!(
-                "warning: \"no {kind}\" says little, because {close} of {} had {how}. Use `search`, or sweep a busy \
-                 shop such as `Scenario::redis()`.",
+                "warning: \"no {kind}\" says little, because {close} of {} had {how}. Use `search`, or give the \
+                 shop more stock, more work and longer faults.",
                 words::count(runs.all, "run", "runs")
             )
         })
@@ -125,5 +149,38 @@ impl fmt::Display for Evidence {
                 "{two} had two holders, and the store refused a request in {refused} of these."
             ),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use super::*;
+
+    fn of(scenario: &Scenario) -> Evidence {
+        let evidence = Evidence::default();
+        evidence.note(&scenario.run(0).expect("runs").run.history, &[]);
+        evidence
+    }
+
+    #[test]
+    fn one_lock_cannot_show_a_deadlock() {
+        let sale = Scenario::redis();
+        let reason = |kind| of(&sale).never_used(&sale, kind);
+        assert!(reason(ViolationKind::Deadlock).is_some_and(|it| it.contains("only one lock")));
+        assert_eq!(reason(ViolationKind::TwoHolders), None);
+    }
+
+    #[test]
+    fn a_run_that_ends_before_the_lease_gets_a_warning() {
+        let evidence = of(&Scenario::redis());
+        let warns = |seconds| {
+            let sale = Scenario::redis().but(|it| it.duration = Duration::from_secs(seconds));
+            evidence
+                .warning(&sale, ViolationKind::TwoHolders)
+                .is_some_and(|it| it.contains("before the lease of 4"))
+        };
+        assert_eq!([4, 15].map(warns), [true, false]);
     }
 }

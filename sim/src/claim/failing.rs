@@ -48,11 +48,11 @@ pub fn violation(scenario: &Scenario, outcome: &Outcome, kind: ViolationKind, or
     progress::say(&what);
     let shrunk =
         Shrink::new(scenario.clone(), outcome.run.seed).kind(kind).carry_out().ok().flatten();
-    let (shown, steps) = match &shrunk {
-        Some(shrunk) => (&shrunk.outcome, smallest(shrunk, origin)),
-        None => (outcome, explain(scenario, outcome, Some(kind), origin)),
+    let steps = match &shrunk {
+        Some(shrunk) => smallest(shrunk, origin),
+        None => explain(scenario, outcome, Some(kind), origin),
     };
-    let detail = shown.verdict.first(kind).map_or("", |violation| &violation.detail);
+    let detail = outcome.verdict.first(kind).map_or("", |violation| &violation.detail);
     panic!("{what}: {detail}\n\n{steps}")
 }
 

@@ -86,7 +86,7 @@ impl Fired {
         let all = self.runs();
         let (_, runs, why) = self.unjudged.iter().find(|(one, ..)| *one == kind)?;
         let reason = (runs.load(Ordering::Relaxed) == all).then(|| why.get()).flatten()?;
-        Some(format!("no run could have shown it: {reason}"))
+        Some(format!("no run could have shown it. In one of them, {reason}"))
     }
 
     /// Whether a declared fault, or a kind that may be drawn, has fired in no run.

@@ -318,7 +318,11 @@ impl Sweep {
             about.map_or("failure", ViolationKind::as_str),
             fired.evidence
         );
-        if let Some(kind) = about.filter(|_| !seeds.is_replay())
+        if let Seeds::Replay(seed) = seeds {
+            progress::say(&format!(
+                "warning: only seed {seed} has run, because an environment variable names it."
+            ));
+        } else if let Some(kind) = about
             && let Some(warning) = fired.evidence.warning(&scenario, kind)
         {
             progress::say(&warning);
