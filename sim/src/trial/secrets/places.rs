@@ -41,7 +41,11 @@ pub fn all(text: &str) -> Vec<(Range<usize>, Secrecy)> {
             name if name.starts_with("mysql") || name.starts_with("mariadb") => client = "mysql",
             _ => {}
         }
-        let secrecy = Secrecy::of(&text[start..end]);
+        // In `%5Bapi_key`, the name begins after the escape.
+        let name = &text[start..end];
+        let is_escape =
+            text[..start].ends_with('%') && name.starts_with(|c: char| c.is_ascii_digit());
+        let secrecy = Secrecy::of(name.get(2..).filter(|_| is_escape).unwrap_or(name));
         let place = after_name(text, start..end, secrecy, client)
             .filter(|it| is_literal(&text[it.clone()]));
         places.extend(place.and_then(|it| match secrecy {
