@@ -265,15 +265,14 @@ fn no_process_is_left_when_fencepost_is_killed() {
 
 fn no_process_is_left(time: &str) {
     let file = folder(&format!("killed-{time}")).join("processes");
-    // Each copy has a child of its own, which must go too. In virtual time, only /proc has the real numbers.
-    let tell =
-        format!("read me _ _ parent _ < /proc/self/stat; echo $me $parent >> \"{}\"", path(&file));
-    let program = format!("setsid sh -c '{tell}; while :; do sleep 0.1; done' & wait");
+    // Each copy has a child of its own, which must go too. In virtual time, only this link has the real number.
+    let tell = format!("cd -P /proc/self; echo ${{PWD#/proc/}} >> \"{}\"", path(&file));
+    let program = format!("setsid sh -c '{tell}; while :; do sleep 0.1; done' & {tell}; wait");
     let mut command = Command::new(FENCEPOST);
     command.args(["try", "--time", time, "--copies", "2", "--", "sh", "-c", &program]);
     let mut fencepost = command.stdout(Stdio::null()).spawn().expect("starts");
     let processes: Vec<String> = until("the copies start", || {
-        let text = fs::read_to_string(&file).ok().filter(|text| text.lines().count() == 2)?;
+        let text = fs::read_to_string(&file).ok().filter(|text| text.lines().count() == 4)?;
         Some(text.split_whitespace().map(str::to_owned).collect())
     });
     assert_eq!(processes.len(), 4);
