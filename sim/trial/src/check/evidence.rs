@@ -186,6 +186,12 @@ fn uncommitted(settings: &Settings, log: &Log, evidence: &Evidence) -> Option<Do
     ))
 }
 
+/// Whether `--verify` takes its data only from servers whose traffic fencepost reads.
+pub fn sees_data(log: &Log) -> bool {
+    log.host.verify_reads.is_some_and(|it| it.server && !it.changed_file)
+        && log.traffic.unreadable.is_empty()
+}
+
 /// The other runs of a search have no exchanges unless they lose data.
 fn has_whole_traffic(log: &Log) -> bool {
     log.plan.series().is_none() || log.plan.is_saved()
@@ -193,9 +199,7 @@ fn has_whole_traffic(log: &Log) -> bool {
 
 /// A service can refuse an order with the status 200, and a worker can find no work.
 fn unwritten(log: &Log, evidence: &Evidence) -> Option<Doubt> {
-    let is_data_seen = log.host.verify_reads.is_some_and(|it| it.server && !it.changed_file)
-        && log.traffic.unreadable.is_empty()
-        && has_whole_traffic(log);
+    let is_data_seen = sees_data(log) && has_whole_traffic(log);
     (is_data_seen && evidence.writes == 0 && !log.observations.shop.is_used).then(|| {
         doubt(
             "No copy wrote any data, so `--verify` had nothing to find.",
@@ -209,7 +213,7 @@ fn unsold(log: &Log) -> Option<Doubt> {
     let is_only_judge = log.verification.is_none() && of_shop.clone().next().is_some();
     (is_only_judge && has_whole_traffic(log) && !of_shop.any(|it| it.has_written())).then(|| {
         doubt(
-            "The copies asked the shop, and it took no order.",
+            "The copies sent requests, but the shop took no order.",
             "Read the shop's answers to the orders: each one says why it was refused.",
         )
     })
@@ -287,7 +291,7 @@ mod tests {
         };
         assert_eq!(
             ["1 READ 9", "1 WRITE 8"].map(causes),
-            ["The copies asked the shop, and it took no order.", ""]
+            ["The copies sent requests, but the shop took no order.", ""]
         );
     }
 

@@ -1,6 +1,7 @@
 //! What the user should know about a run besides its verdict.
 
 use super::coverage::{deaths, has_trigger};
+use super::evidence::sees_data;
 use super::progress::{describe, forgotten_locks, lockout};
 use crate::log::Log;
 use crate::plan::Trigger;
@@ -59,6 +60,7 @@ fn blind_spots(settings: &Settings, log: &Log) -> impl Iterator<Item = String> {
                 && settings.has_verify
                 && !shop.is_used
                 && log.span.time == Time::Virtual
+                && !sees_data(log)
                 && !sees_writes
                 || has_points && !sees_writes,
             "fencepost does not see your database, so it also aims its faults at five points of a hold. They can miss a step that \
