@@ -1,0 +1,88 @@
+"""Draws small programs whose right answer follows from their design, and tallies the answers of `fencepost try`.
+
+    python3 tests/real/drawn FENCEPOST SEED 200            the first 200 programs of this seed
+    python3 tests/real/drawn FENCEPOST SEED 200 --fixes    also follows each printed fix, and runs the gate again
+    python3 tests/real/drawn FENCEPOST SEED --only 7 12    these programs
+    python3 tests/real/drawn FENCEPOST SEED --show 7       the report of one program
+
+It needs PostgreSQL and MariaDB, and no library. It fails on a false pass, a false alarm, a wrong level or mistake, and a fix that does not cure.
+"""
+
+import argparse
+import json
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from designs import FLAWS, draw
+
+HARMLESS = {"right pass", "right mistake", "no mistake", "not judged", "cured"}
+# One of so many programs may be not judged, and one of so many failures may have no mistake.
+NOT_JUDGED, UNNAMED = 50, 10
+
+
+def gate(design):
+    """Returns the exit code, the report and the CPU time."""
+    command = ["timeout", options.timeout, options.fencepost, "try", "--repeat=1", "--format=json", *design.arguments()]
+    process = subprocess.Popen(command, cwd=folder, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+    report = json.loads(process.stdout.read() or "{}")
+    _, status, used = os.wait4(process.pid, 0)
+    return os.waitstatus_to_exitcode(status), report, used.ru_utime + used.ru_stime
+
+
+def grade(flaw, code, level, mistake):
+    if code not in (0, 1):
+        return "not judged" if code == 4 else "no answer"
+    if not flaw:
+        return "false alarm" if code else "right pass"
+    if code == 0:
+        return "false pass"
+    if level != flaw.level:
+        return "wrong level"
+    return {flaw.mistake: "right mistake", None: "no mistake"}.get(mistake, "wrong mistake")
+
+
+def judge(number):
+    design = draw(options.seed, number)
+    code, report, seconds = gate(design)
+    cause = report.get("collision") or {}
+    results = [grade(FLAWS.get(design.flaw), code, report.get("level"), cause.get("mistake"))]
+    if options.fixes and design.flaw in FLAWS and cause.get("fix"):
+        results.append("not cured" if gate(design.fixed(cause["fix"]))[0] else "cured")
+    said = [cause.get("mistake") or "", *(it["cause"] for it in report.get("doubts", [])[:1])]
+    print(f"{number:3} {', '.join(results):22} {seconds:5.1f} s  {design}  {' '.join(said)}", flush=True)
+    return results, seconds if design.flaw == "none" else 0
+
+
+parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+parser.add_argument("fencepost", type=os.path.abspath)
+parser.add_argument("seed")
+parser.add_argument("count", type=int, nargs="?", default=12)
+parser.add_argument("--only", type=int, nargs="+")
+parser.add_argument("--show", type=int)
+parser.add_argument("--fixes", action="store_true")
+parser.add_argument("--jobs", type=int, default=1)
+parser.add_argument("--timeout", default="600", help="the seconds after which a gate counts as no answer")
+options = parser.parse_args()
+# A version manager's `python3` is a shell script, which would take most of the time.
+os.environ["PATH"] = f"{Path(sys.executable).parent}:{os.environ['PATH']}"
+
+with tempfile.TemporaryDirectory() as folder:
+    shutil.copytree(Path(__file__).parent / "program", folder, dirs_exist_ok=True)
+    subprocess.run([sys.executable, "-m", "compileall", "-q", folder], check=True)
+    if options.show is not None:
+        sys.exit(subprocess.run([options.fencepost, "try", *draw(options.seed, options.show).arguments()], cwd=folder).returncode)
+    with ThreadPoolExecutor(options.jobs) as pool:
+        judged = list(pool.map(judge, options.only or range(options.count)))
+
+tally = Counter(result for results, _ in judged for result in results)
+print(", ".join(f"{count} {result}" for result, count in tally.most_common()))
+print(f"The gates of the correct programs took {sum(seconds for _, seconds in judged):.0f} s of CPU time.")
+failures = tally["right mistake"] + tally["no mistake"]
+is_vague = tally["not judged"] > max(1, len(judged) // NOT_JUDGED) or tally["no mistake"] > max(1, failures // UNNAMED)
+sys.exit(is_vague or not HARMLESS.issuperset(tally))

@@ -1,0 +1,137 @@
+"""The designs of the drawn programs, and the right answer for each."""
+
+import random
+import shlex
+from collections.abc import Callable
+from dataclasses import asdict, dataclass, replace
+
+GATES = {
+    "everyday": "--assume everyday",
+    "fencing": "--faults pause,late-write --accept overlaps",
+    "deploy": "--faults sigterm",
+    "hang": "--faults no-answer",
+}
+CHOICES = {
+    "form": ["service", "service", "worker", "consumer", "cron", "leader"],
+    "items": ["one", "few", "once", "two"],
+    "lock": ["lease", "watchdog", "lease-row", "row", "advisory", "zookeeper", "redlock", "version", "script"],
+    "loser": ["waits", "gives-up", "refused"],
+    "store": ["redis", "postgres", "mariadb"],
+    "work": [0, 60, 200],
+    "stock": [15, 1000],
+    "copies": [2, 2, 3],
+}
+IN_DATABASE = ("lease-row", "row", "advisory")
+LEASES = ("lease", "watchdog", "lease-row", "redlock")
+# A job takes these and releases them with requests of their own.
+NAMED = (*LEASES, "advisory", "zookeeper")
+
+
+@dataclass(frozen=True)
+class Design:
+    form: str = "service"
+    items: str = "one"
+    lock: str = "lease"
+    loser: str = "waits"
+    store: str = "redis"
+    work: int = 60
+    stock: int = 1000
+    copies: int = 2
+    gate: str = "everyday"
+    flaw: str = "none"
+
+    def __str__(self):
+        return " ".join(f"{key}={value}" for key, value in asdict(self).items())
+
+    def is_possible(self):
+        rules = [
+            self.store != "redis" or self.lock not in (*IN_DATABASE, "zookeeper"),
+            self.lock != "script" or self.store == "redis",
+            # The queue is in Redis.
+            self.form != "consumer" or self.lock != "zookeeper",
+            self.form != "leader" or self.lock in ("lease", "lease-row", "advisory") and self.items != "once",
+            # A job that waits for its second lock would outlast the first one.
+            self.items != "two" or self.loser != "waits" or self.lock in ("row", "advisory", "version", "script"),
+            self.gate != "fencing" or self.lock in (*LEASES, "zookeeper"),
+            self.gate != "deploy" or self.locks("lease", "watchdog"),
+            self.gate != "hang" or self.locks("watchdog"),
+        ]
+        return all(rules)
+
+    def locks(self, *kinds):
+        """Whether each job takes a lock of one of these kinds."""
+        return self.form != "leader" and self.lock in kinds
+
+    def returns(self):
+        """Whether a job asks for an item again after its work has failed."""
+        return (self.form, self.items) != ("cron", "once")
+
+    def arguments(self):
+        servers = {"zookeeper": ["--on=zookeeper"], "redlock": ["--on=independent"]}.get(self.lock, [])
+        servers += [f"--with={self.store}"] * (self.store != "redis")
+        hooks = [f"--{it}=python3 -S shop.py {it} {self}" for it in ["setup", "verify"] + ["load"] * (self.form == "service")]
+        return [*GATES[self.gate].split(), f"--copies={self.copies}", *servers, *hooks, "--", *shlex.split(f"python3 -S shop.py run {self}")]
+
+    def fixed(self, fix):
+        """Follows a printed fix. The program has one place for each flaw, and only the right advice leads there."""
+        return replace(self, flaw="none") if FLAWS[self.flaw].cure in fix else self
+
+
+@dataclass
+class Flaw:
+    # The name that the report has to give, and the words of the fix that takes this flaw out.
+    mistake: str
+    cure: str
+    # Whether it does harm in a design.
+    fits: Callable[[Design], bool]
+    level: str = "loses-data"
+    gate: str = "everyday"
+
+
+STUCK = "gets-stuck"
+FLAWS = {
+    "no-lock": Flaw("no-lock", "take one lock", lambda it: it.locks("lease")),
+    "lock-of-copy": Flaw("different-locks", "name the lock after the data", lambda it: it.locks(*NAMED)),
+    "one-of-two-locks": Flaw("different-locks", "lock each", lambda it: it.locks(*NAMED) and it.items == "two" and it.form != "cron"),
+    "early-read": Flaw("read-before-lock", "take the lock, then read", lambda it: it.locks(*NAMED, "row")),
+    # Only the last piece is sold twice, so the jobs have to get there.
+    "early-check": Flaw(
+        "read-before-lock", "take the lock, then read", lambda it: it.locks(*NAMED, "row") and it.stock == 15 and it.form != "cron"
+    ),
+    "early-release": Flaw("release-before-commit", "commit, then release", lambda it: it.locks(*NAMED)),
+    "old-snapshot": Flaw("old-snapshot", "before BEGIN", lambda it: it.locks("lease", "watchdog", "advisory") and it.store == "mariadb"),
+    "no-transaction": Flaw("no-transaction", "writes of an order into one transaction", lambda it: it.lock in NAMED),
+    "autocommit": Flaw("lock-outside-transaction", "the lock, the read and the write into one transaction", lambda it: it.locks("row")),
+    "look-then-take": Flaw("two-step-lock", "one conditional", lambda it: it.locks("lease", "lease-row")),
+    "ignored-refusal": Flaw("failed-acquire", "only if acquire", lambda it: it.locks(*NAMED) and it.loser != "waits"),
+    "fail-open": Flaw("failed-acquire", "only if acquire", lambda it: it.lock in ("lease", "watchdog", "lease-row", "advisory", "zookeeper")),
+    "loser-releases": Flaw(
+        "foreign-release",
+        "release only",
+        lambda it: it.locks("lease", "lease-row") and it.loser == "refused" and it.items == "one" and it.form != "cron",
+    ),
+    "blind-retry": Flaw("repeated-write", "not send a write again", lambda it: it.lock in LEASES),
+    "ignored-conflict": Flaw("unchecked-write", "roll back", lambda it: it.lock == "version" and it.store != "redis"),
+    "short-lease": Flaw("lock-lost", "longer", lambda it: it.locks("lease", "redlock") and it.loser == "waits"),
+    "no-expiry": Flaw("no-expiry", "give the lock an expiry", lambda it: it.locks("lease", "lease-row", "redlock") and it.returns(), STUCK),
+    "late-expiry": Flaw("two-step-lock", "in the command that takes", lambda it: it.locks("lease") and it.returns(), STUCK),
+    "skipped-release": Flaw("skipped-release", "`finally`", lambda it: it.locks("watchdog") and it.returns(), STUCK),
+    "watchdog-outlives": Flaw("endless-renewal", "stop the renewals", lambda it: it.locks("watchdog") and it.returns(), STUCK),
+    "no-token": Flaw("lock-lost", "fencing token", Design.returns, gate="fencing"),
+    "token-unused": Flaw("unchecked-token", "token in the write", Design.returns, gate="fencing"),
+    "token-looked-up": Flaw("unchecked-token", "token in the write", Design.returns, gate="fencing"),
+    "release-at-sigterm": Flaw("release-before-commit", "let the job finish", lambda it: it.form != "cron" or it.loser == "waits", gate="deploy"),
+    "exit-at-sigterm": Flaw("skipped-release", "before the exit", lambda it: it.form != "cron", STUCK, "deploy"),
+    "no-timeout": Flaw("no-timeout", "a time-out", Design.returns, STUCK, "hang"),
+}
+
+
+def draw(seed, number):
+    """Each third program is correct."""
+    chance = random.Random(f"{seed} {number}")
+    name, flaw = chance.choice(list(FLAWS.items()))
+    is_correct = number % 3 == 0
+    while True:
+        design = Design(**{key: chance.choice(values) for key, values in CHOICES.items()}, gate=flaw.gate)
+        if design.is_possible() and (is_correct or flaw.fits(design)):
+            return design if is_correct else replace(design, flaw=name)
